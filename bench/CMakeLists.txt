@@ -13,10 +13,8 @@ raftlab_benchmark(sim_bench DEPS sim)
 raftlab_benchmark(labrpc_bench DEPS labrpc)
 raftlab_benchmark(raft_bench DEPS raft_program)
 # With lab 4's tests and their harness, and a main() of its own.
-raftlab_benchmark(shard_scale_bench DEPS shardkv_test_objects shardkv_program)
-set(local_host ${PROJECT_SOURCE_DIR}/tests/harness/local_host.cc)
-target_sources(shard_scale_bench PRIVATE ${local_host})
+raftlab_benchmark(shard_scale_bench DEPS shardkv_test_objects shardkv_program local_host)
 
 # The tests without the message oracles, for oracles.sh.
-add_executable(raft_tests_unwatched EXCLUDE_FROM_ALL no_oracles.cc ${local_host})
-target_link_libraries(raft_tests_unwatched PRIVATE raft_test_objects raft_program)
+add_executable(raft_tests_unwatched EXCLUDE_FROM_ALL no_oracles.cc)
+target_link_libraries(raft_tests_unwatched PRIVATE raft_test_objects raft_program local_host)

@@ -59,11 +59,13 @@ if(LAB_SOLUTION)
 endif()
 # LAB_STAFF end
 
-# Compiles faster, runs slower: for programs that run for a short time, and for the files that students edit. Newer
-# compilers refuse the precompiled header then.
+# These options compile faster, and the code runs slower. The first is for the labs and their tests. The second is for
+# tools and unit tests, which mostly wait. Newer compilers refuse the precompiled header with these options.
 set(raftlab_quick_to_compile)
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+set(raftlab_quickest_to_compile)
+if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   set(raftlab_quick_to_compile -O1)
+  set(raftlab_quickest_to_compile -Og)
 endif()
 
 # Common headers, read once for all sources.
@@ -81,6 +83,16 @@ function(raftlab_library name)
   endif()
   add_library(${name} STATIC ${ARG_SOURCES})
   target_link_libraries(${name} PUBLIC raftlab_flags ${ARG_DEPS})
+  target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
+endfunction()
+
+# raftlab_objects(NAME SOURCES a.cc... DEPS targets...): compiled once, and linked completely into each program that
+# names it.
+function(raftlab_objects name)
+  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  add_library(${name} OBJECT ${ARG_SOURCES})
+  target_link_libraries(${name} PUBLIC raftlab_flags ${ARG_DEPS})
+  target_compile_options(${name} PRIVATE ${raftlab_quick_to_compile})
   target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
 endfunction()
 
@@ -176,6 +188,7 @@ using Raft = paxos::PaxosLog;
   endif()
   set_target_properties(${lab} ${lab}_program PROPERTIES UNITY_BUILD OFF)
   target_compile_options(${lab} PUBLIC ${raftlab_unfinished_flags} PRIVATE ${raftlab_quick_to_compile})
+  target_compile_options(${lab}_program PRIVATE ${raftlab_quick_to_compile})
 
   set(objects $<TARGET_OBJECTS:${lab}> $<TARGET_OBJECTS:${lab}_program>)
   foreach(below ${${lab}_builds_on})
@@ -225,7 +238,7 @@ function(raftlab_unit_test name)
   endif()
   add_executable(${name} ${ARG_SOURCES} ${ARG_ALONE})
   set_source_files_properties(${ARG_ALONE} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  target_compile_options(${name} PRIVATE ${raftlab_quick_to_compile})
+  target_compile_options(${name} PRIVATE ${raftlab_quickest_to_compile})
   target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
   target_link_libraries(${name} PRIVATE raftlab_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
   raftlab_check(${name} COMMAND ${name})

@@ -10,7 +10,7 @@ raftlab_embed(reports reports/page.html reports/page.css reports/page.js reports
 file(GLOB sources CONFIGURE_DEPENDS submissions/*.cc)
 raftlab_library(submissions SOURCES ${sources} DEPS runner PRIVATE LibArchive::LibArchive OpenSSL::Crypto yaml-cpp)
 # How student_build.cc compiles students' files. The common headers are precompiled without this machine's paths.
-set(options -std=c++20 -O2 -g1 -fno-omit-frame-pointer -fPIC -fno-semantic-interposition -DNDEBUG)
+set(options -std=c++20 -O1 -g1 -fno-omit-frame-pointer -fPIC -fno-semantic-interposition -DNDEBUG -D_GLIBCXX_ASSERTIONS)
 set(precompiled ${CMAKE_CURRENT_BINARY_DIR}/precompiled.h.gch)
 add_custom_command(OUTPUT ${precompiled} DEPFILE ${precompiled}.d WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
   COMMAND ${CMAKE_CXX_COMPILER} ${options} -I. -x c++-header cmake/precompiled.h -o ${precompiled}
@@ -29,8 +29,9 @@ list(FILTER sources EXCLUDE REGEX "_host[.]cc$")
 raftlab_library(known_bugs SOURCES ${sources} DEPS reports submissions)
 raftlab_embed(known_bugs known_bugs/kill_matrix.css)
 # The tests of each lab on servers that are loaded into the run's own process, for ./lab mutants.
+raftlab_objects(loaded_host SOURCES known_bugs/loaded_host.cc DEPS sim)
 foreach(lab ${raftlab_labs})
-  add_executable(${lab}_tests_loaded known_bugs/loaded_host.cc ${raftlab_explain})
+  add_executable(${lab}_tests_loaded $<TARGET_OBJECTS:loaded_host> ${raftlab_explain})
   target_link_libraries(${lab}_tests_loaded PRIVATE ${lab}_test_objects ${CMAKE_DL_LIBS})
   raftlab_loads_servers(${lab}_tests_loaded)
 endforeach()
@@ -40,3 +41,4 @@ list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 raftlab_library(grading SOURCES ${sources} DEPS reports submissions known_bugs)
 add_executable(raftlab_staff main.cc)
 target_link_libraries(raftlab_staff PRIVATE grading)
+target_precompile_headers(raftlab_staff REUSE_FROM raftlab_precompiled)

@@ -16,6 +16,8 @@ namespace grading {
 
 // Of each test, for `grade`.
 inline constexpr char kDefaultGradeSeeds[] = "20";
+// The same for `grade --reference`, which is a newcomer's first command and decides no grade.
+inline constexpr char kDefaultReferenceSeeds[] = "3";
 
 struct GradeOptions {
   CampaignOptions campaign;

@@ -47,7 +47,8 @@ int GradeCommand(const GradeOptions& given, const Site& site) {
   GradeOptions options = given;
   const absl::Status checked = CheckOptions(options);
   if (!checked.ok()) return Complain(checked);
-  absl::StatusOr<Campaign> campaign = MakeCampaign("grade", options.campaign, kDefaultGradeSeeds);
+  absl::StatusOr<Campaign> campaign =
+      MakeCampaign("grade", options.campaign, kDefaultReferenceSeeds);
   if (!campaign.ok()) return Complain(campaign.status());
   const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
   if (!catalog.ok()) return Complain(catalog.status());

@@ -47,7 +47,9 @@ Action AddGrade(CLI::App* app) {
   grade->add_flag("--merge", options->merge, "write the class's reports after the parts");
   grade->add_option("--budget", options->budget,
                     "seconds of real time after which a submission begins no further seed");
-  AddCampaignOptions(grade, "20", &options->campaign);
+  AddCampaignOptions(
+      grade, absl::StrCat(kDefaultGradeSeeds, "; with --reference ", kDefaultReferenceSeeds),
+      &options->campaign);
   grade->footer(absl::StrCat("\n", std::string(PointsPolicy()), "\n\n", kRubricFiles));
   return [options](const Site& site) { return GradeCommand(*options, site); };
 }

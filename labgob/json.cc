@@ -84,6 +84,10 @@ std::string DumpJson(const nlohmann::ordered_json& json) {
   return json.dump(1, ' ', false, Written::error_handler_t::replace) + "\n";
 }
 
+std::string DumpLine(const nlohmann::ordered_json& json) {
+  return json.dump(-1, ' ', false, Written::error_handler_t::replace) + "\n";
+}
+
 absl::StatusOr<nlohmann::json> ParseJson(std::string_view text) {
   bool deep = false;
   const auto shallow = [&deep](int depth, Parsed::parse_event_t, const Parsed&) {
@@ -110,7 +114,7 @@ absl::StatusOr<nlohmann::json> OpenDocument(std::string_view schema, std::string
 bool IsUtf8(std::string_view bytes) {
   // The library checks a string when it is written.
   try {
-    static_cast<void>(Parsed(std::string(bytes)).dump());
+    static_cast<void>(Written(std::string(bytes)).dump());
     return true;
   } catch (const Parsed::type_error&) {
     return false;

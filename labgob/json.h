@@ -26,12 +26,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "labgob/enum_names.h"
 
 namespace labgob {
-
-// Specialise this for an enum: `names` has a text for each value, in the order of the values.
-template <typename Enum>
-struct EnumNames;
 
 namespace json_internal {
 
@@ -148,10 +145,17 @@ class Reader {
 
 // For people: one key a line.
 std::string DumpJson(const nlohmann::ordered_json& json);
+// For programs: one line, with its end.
+std::string DumpLine(const nlohmann::ordered_json& json);
 
 template <typename T>
 nlohmann::ordered_json ToJson(const T& value) {
   return json_internal::Write(value);
+}
+
+template <typename T>
+std::string ToLine(const T& value) {
+  return DumpLine(ToJson(value));
 }
 
 // InvalidArgument if the JSON is not a T; the message names the place and the mistake.

@@ -83,7 +83,7 @@ void Pool::SendJobs() {
     from->pop_front();
     if (options_.wanted && !options_.wanted(job)) continue;
     under_way_.insert(job);
-    unsent_ += tests::ToLine(jobs_[job]);
+    unsent_ += labgob::ToLine(jobs_[job]);
   }
   if (!unsent_.empty()) worker_->Send(&unsent_);
   // A worker may keep its last answers back until it knows that no job comes (run_record.h).

@@ -6,6 +6,9 @@ list(FILTER harness EXCLUDE REGEX "_host[.]cc$")
 raftlab_library(test_harness SOURCES ${harness} DEPS viewer labgob_json labrpc sim GTest::gtest)
 # Benchmarks have others in the place of these.
 set_source_files_properties(harness/main.cc oracles/message_oracles.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_compile_options(test_harness PRIVATE ${raftlab_quick_to_compile})
+raftlab_objects(local_host SOURCES harness/local_host.cc DEPS sim)
+raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim)
 set(support test_harness linearizability)
 if(TARGET raft)  # a handout of an earlier lab has none
   file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc)
@@ -16,9 +19,7 @@ endif()
 # A course may leave this folder out.
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/explain)
   file(GLOB sources CONFIGURE_DEPENDS explain/*.cc)
-  add_library(test_explain OBJECT ${sources})
-  target_link_libraries(test_explain PUBLIC test_harness)
-  target_precompile_headers(test_explain REUSE_FROM raftlab_precompiled)
+  raftlab_objects(test_explain SOURCES ${sources} DEPS test_harness)
   set(raftlab_explain $<TARGET_OBJECTS:test_explain>)
   set(raftlab_explain ${raftlab_explain} PARENT_SCOPE)
 endif()
@@ -35,22 +36,21 @@ function(raftlab_test_program lab)
   list(FILTER support EXCLUDE REGEX "_test[.]cc$")
   if(support)
     raftlab_library(${lab}_test_support SOURCES ${support} DEPS ${ARG_DEPS})
+    target_compile_options(${lab}_test_support PRIVATE ${raftlab_quick_to_compile})
   else()
     add_library(${lab}_test_support INTERFACE)
     target_link_libraries(${lab}_test_support INTERFACE raftlab_flags ${ARG_DEPS})
   endif()
 
   file(GLOB tests CONFIGURE_DEPENDS ${lab}/*_test.cc)
-  add_library(${lab}_test_objects OBJECT ${tests})
-  target_link_libraries(${lab}_test_objects PUBLIC ${lab}_test_support)
-  target_precompile_headers(${lab}_test_objects REUSE_FROM raftlab_precompiled)
+  raftlab_objects(${lab}_test_objects SOURCES ${tests} DEPS ${lab}_test_support)
 
   # With the servers in the run's own process, for development...
-  add_executable(${lab}_tests harness/local_host.cc ${raftlab_explain})
+  add_executable(${lab}_tests $<TARGET_OBJECTS:local_host> ${raftlab_explain})
   target_link_libraries(${lab}_tests PRIVATE ${lab}_test_objects ${lab}_program)
 
   # ...and with each in a locked-down process, for grading: the judge has no line of a student's code.
-  add_executable(${lab}_judge harness/remote_host.cc)
+  add_executable(${lab}_judge $<TARGET_OBJECTS:remote_host>)
   target_link_libraries(${lab}_judge PRIVATE ${lab}_test_objects)
 
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)

@@ -42,8 +42,7 @@ std::string Compressed(std::string_view bytes) {
 }  // namespace
 
 std::string PageData(const About& about, std::string_view recording) {
-  return absl::StrCat(labgob::ToJson(about).dump(), "\n",
-                      absl::string_view(recording.data(), recording.size()));
+  return absl::StrCat(labgob::ToLine(about), absl::string_view(recording.data(), recording.size()));
 }
 
 std::string MakePage(const About& about, std::string_view recording) {

@@ -24,6 +24,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "labgob/json.h"
 #include "tests/harness/run_record.h"
 
 namespace {
@@ -73,7 +74,7 @@ int List() {
   for (const FakeTest& test : kTests) {
     const std::string name = test.name;
     if (name.find(only) == std::string::npos) continue;
-    std::cout << tests::ToLine(tests::Test{
+    std::cout << labgob::ToLine(tests::Test{
         .name = name, .stage = name.substr(4, 2), .title = test.title, .points = test.points});
   }
   std::cout << Environment("FAKE_LIST");
@@ -134,7 +135,7 @@ int Work(size_t jobs) {
         .bytes = 1234567,
         .commits = 11};
     if (seed == 3) run.warnings = {"a mutex is held across Call"};
-    std::string text = tests::ToLine(tests::Answer{.id = job->id, .run = run});
+    std::string text = labgob::ToLine(tests::Answer{.id = job->id, .run = run});
     text.pop_back();
     if (!passed && run.verdict == sim::Verdict::kPass) {
       text = absl::StrReplaceAll(

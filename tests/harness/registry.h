@@ -20,8 +20,6 @@
 #include <string_view>
 #include <vector>
 
-#include <gtest/gtest.h>
-
 #include "sim/world/world.h"
 #include "tests/harness/run_record.h"
 
@@ -30,6 +28,7 @@ namespace tests {
 struct LabTest {
   Test about;
   std::string_view file;
+  int line = 0;
   void (*body)(sim::World& world) = nullptr;
 };
 
@@ -47,22 +46,19 @@ struct Worth {
 
 // Adds a test; returns true, for an initialiser. The suite's last two letters are the stage.
 bool Register(const std::string& suite, const std::string& name, const Worth& worth,
-              std::string_view file, void (*body)(sim::World& world));
-
-// Runs a test under GoogleTest: each seed from the flags (runner.h) in its own child process.
-void RunUnderGoogleTest(const std::string& full_name);
+              std::string_view file, int line, void (*body)(sim::World& world));
 
 }  // namespace tests
 
 // A suite may be the name of a macro, so that other tests can include a source under another name.
 #define LAB_TEST(suite, test_name, points, title) LAB_TEST_OF(suite, test_name, points, title)
-#define LAB_TEST_OF(suite, test_name, points, title)                                              \
-  static void LabTest_##suite##_##test_name(sim::World& world);                                   \
-  [[gnu::section("lab_worth")]] static const ::tests::Worth worth_##suite##_##test_name{points,   \
-                                                                                        title};   \
-  static const bool registered_##suite##_##test_name = ::tests::Register(                         \
-      #suite, #test_name, worth_##suite##_##test_name, __FILE__, &LabTest_##suite##_##test_name); \
-  TEST(suite, test_name) { ::tests::RunUnderGoogleTest(#suite "." #test_name); }                  \
+#define LAB_TEST_OF(suite, test_name, points, title)                                            \
+  static void LabTest_##suite##_##test_name(sim::World& world);                                 \
+  [[gnu::section("lab_worth")]] static const ::tests::Worth worth_##suite##_##test_name{points, \
+                                                                                        title}; \
+  static const bool registered_##suite##_##test_name =                                          \
+      ::tests::Register(#suite, #test_name, worth_##suite##_##test_name, __FILE__, __LINE__,    \
+                        &LabTest_##suite##_##test_name);                                        \
   static void LabTest_##suite##_##test_name([[maybe_unused]] sim::World& world)
 
 #endif  // RAFTLAB_TESTS_HARNESS_REGISTRY_H_

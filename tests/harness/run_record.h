@@ -18,7 +18,7 @@
 
 #include <boost/describe.hpp>
 
-#include "labgob/json.h"
+#include "labgob/enum_names.h"
 #include "sim/verdict.h"
 
 template <>
@@ -86,13 +86,6 @@ struct Answer {
   Run run;
 };
 BOOST_DESCRIBE_STRUCT(Answer, (), (id, run))
-
-// One line, with its end.
-template <typename T>
-std::string ToLine(const T& value) {
-  using Json = nlohmann::ordered_json;
-  return labgob::ToJson(value).dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
-}
 
 }  // namespace tests
 

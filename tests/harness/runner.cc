@@ -11,11 +11,14 @@
 #include <unistd.h>
 #include <utility>
 
+#include <gtest/gtest.h>
+
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "sim/world/report.h"
 #include "tests/harness/host.h"
 #include "tests/harness/replay.h"
@@ -30,11 +33,6 @@ struct Seeds {
   uint64_t last = 1;
   sim::StrategyKind strategy = sim::StrategyKind::kMix;
 };
-
-Seeds& TheSeeds() {
-  static Seeds seeds;
-  return seeds;
-}
 
 // The main file of a stage is raft_2a_test.cc; others have more words, as in raft_2a_terms_test.cc.
 std::tuple<std::string, bool, std::string_view> PlaceOf(const LabTest& test) {
@@ -57,13 +55,14 @@ const LabTest* FindTest(std::string_view full_name) {
 }
 
 bool Register(const std::string& suite, const std::string& name, const Worth& worth,
-              std::string_view file, void (*body)(sim::World& world)) {
+              std::string_view file, int line, void (*body)(sim::World& world)) {
   LabTest test{.about = {.name = absl::StrCat(suite, ".", name),
                          .stage = suite.substr(suite.size() - 2),
                          .title = worth.title,
                          .points = worth.points,
                          .hidden = file.ends_with("_hidden_test.cc")},
                .file = file,
+               .line = line,
                .body = body};
   std::vector<LabTest>& tests = AllTests();
   tests.insert(std::ranges::upper_bound(tests, PlaceOf(test), {}, PlaceOf), std::move(test));
@@ -145,9 +144,9 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   return {second, report};
 }
 
-void RunUnderGoogleTest(const std::string& full_name) {
-  const LabTest& test = *FindTest(full_name);
-  const Seeds& seeds = TheSeeds();
+namespace {
+
+void RunUnderGoogleTest(const LabTest& test, const Seeds& seeds) {
   bool passed = false;
   std::string skipped;
   for (uint64_t seed = seeds.first; seed <= seeds.last; ++seed) {
@@ -165,7 +164,18 @@ void RunUnderGoogleTest(const std::string& full_name) {
   if (!passed) GTEST_SKIP() << skipped;
 }
 
-namespace {
+void AddToGoogleTest(const LabTest& test, const Seeds& seeds) {
+  struct Adapter : testing::Test {
+    Adapter(const LabTest& test, const Seeds& seeds) : test(test), seeds(seeds) {}
+    void TestBody() override { RunUnderGoogleTest(test, seeds); }
+    const LabTest& test;
+    const Seeds seeds;
+  };
+  const std::pair<std::string, std::string> name = absl::StrSplit(test.about.name, '.');
+  testing::RegisterTest(name.first.c_str(), name.second.c_str(), nullptr, nullptr,
+                        std::string(test.file).c_str(), test.line,
+                        [&test, seeds] { return new Adapter(test, seeds); });
+}
 
 // Runs as a GoogleTest program, with GoogleTest's flags and the flags for seeds.
 int RunGoogleTest(std::vector<std::string> words) {
@@ -174,7 +184,7 @@ int RunGoogleTest(std::vector<std::string> words) {
   argv.push_back(nullptr);
   int argc = static_cast<int>(argv.size()) - 1;
   testing::InitGoogleTest(&argc, argv.data());
-  Seeds& seeds = TheSeeds();
+  Seeds seeds;
   for (int i = 1; i < argc; i += 2) {
     const std::string flag = argv[static_cast<size_t>(i)];
     const std::string value = i + 1 < argc ? argv[static_cast<size_t>(i) + 1] : "";
@@ -197,6 +207,7 @@ int RunGoogleTest(std::vector<std::string> words) {
                  "--worker, --replay Suite.Test, and GoogleTest's\n";
     return 2;
   }
+  for (const LabTest& test : AllTests()) AddToGoogleTest(test, seeds);
   return RUN_ALL_TESTS();
 }
 

@@ -19,6 +19,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "labgob/json.h"
 #include "sim/world/processor.h"
 #include "sim/world/run.h"
 #include "tests/harness/host.h"
@@ -36,7 +37,7 @@ struct StartedJob {
   sim::ChildRun run;
 };
 
-void Print(const Answer& answer) { std::cout << ToLine(answer) << std::flush; }
+void Print(const Answer& answer) { std::cout << labgob::ToLine(answer) << std::flush; }
 
 void AnswerUnknown(int64_t id, const std::string& why) {
   Answer answer{.id = id};
@@ -165,7 +166,7 @@ class JobLines {
 
 int ListTests() {
   for (const LabTest& test : AllTests()) {
-    std::cout << ToLine(test.about);
+    std::cout << labgob::ToLine(test.about);
   }
   return 0;
 }
