@@ -6,11 +6,12 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <fcntl.h>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <set>
 #include <string>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -18,6 +19,7 @@
 
 #include <CLI/CLI.hpp>
 #include <boost/asio/connect.hpp>
+#include <boost/asio/ip/host_name.hpp>
 #include <boost/asio/read_until.hpp>
 #include <boost/asio/write.hpp>
 
@@ -41,8 +43,11 @@ namespace fs = std::filesystem;
 
 constexpr int kPeerPorts = 1000;  // above the port for clients
 constexpr int kPagePort = 900;
+constexpr int kLooksForLeader = 25;  // five a second
 constexpr int kWrongUse = 2;
 constexpr int kFault = 3;
+// Real-time signals wait in a queue, so none is lost if several servers come back at once.
+const int kRestartSignal = SIGRTMIN;
 
 // The folder of this program.
 fs::path Here() { return fs::canonical("/proc/self/exe").parent_path(); }
@@ -70,6 +75,9 @@ size_t MachineOf(const Options& options, int server) {
 }
 std::string HostOf(const Options& options, int server) {
   return options.hosts.empty() ? "127.0.0.1" : options.hosts[MachineOf(options, server)];
+}
+bool IsHere(const Options& options, int server) {
+  return options.self < 0 || MachineOf(options, server) == static_cast<size_t>(options.self);
 }
 Address ForClients(const Options& options, int server) {
   return {HostOf(options, server), options.port + server};
@@ -142,41 +150,49 @@ std::string Ask(const Address& address, const std::string& command) {
   }
 }
 
+// The servers that have these words in their line of the reply to INFO.
+std::vector<int> ServersWith(const std::string& words, const std::string& info) {
+  std::vector<int> servers;
+  for (const absl::string_view line : absl::StrSplit(info, '\n')) {
+    if (absl::StrContains(line, words))
+      servers.push_back(std::atoi(std::string(line.substr(1)).c_str()));
+  }
+  return servers;
+}
+
 // Starts the servers, tells what to do with them, and watches them until an interrupt.
 class Cluster {
  public:
   Cluster(const Options& options, Lab lab) : options_(options), lab_(std::move(lab)) {
     sigemptyset(&signals_);
-    for (const int signal : {SIGINT, SIGTERM, SIGCHLD, SIGUSR1}) sigaddset(&signals_, signal);
+    for (const int signal : {SIGINT, SIGTERM, SIGCHLD, kRestartSignal})
+      sigaddset(&signals_, signal);
     sigprocmask(SIG_BLOCK, &signals_, nullptr);
   }
 
   int Run() {
-    std::ofstream(PidFile(options_)) << getpid() << "\n";
     if (options_.page) StartPage();
     for (int i = 0; i < static_cast<int>(lab_.server_configs.size()); ++i) {
-      const bool is_here =
-          options_.self < 0 || MachineOf(options_, i) == static_cast<size_t>(options_.self);
-      if (is_here) Start(i, false);
+      if (IsHere(options_, i)) Start(i, false);
     }
-    while (true) {
+    for (int looks = 1;; ++looks) {
       const timespec soon{.tv_sec = 0, .tv_nsec = 200'000'000};
       siginfo_t signal{};
       const int number = sigtimedwait(&signals_, &signal, told_ ? nullptr : &soon);
       if (number == SIGINT || number == SIGTERM) return Stop();
-      if (number == SIGUSR1) Restart(signal.si_value.sival_int);
+      if (number == kRestartSignal) Restart(signal.si_value.sival_int);
       if (number == SIGCHLD && !Reap()) return Stop(), kFault;
       if (!told_) told_ = Tell();
+      if (!told_ && looks == kLooksForLeader) TellWhyNoLeader();
     }
   }
-
-  static std::string PidFile(const Options& options) { return options.data + "/pid"; }
 
  private:
   void Start(int server, bool comes_back) {
     const pid_t process = fork();
     if (process == 0) {
       sigprocmask(SIG_UNBLOCK, &signals_, nullptr);
+      prctl(PR_SET_PDEATHSIG, SIGKILL);  // no server may outlive the lock on its disk
       Options one = options_;
       one.one = server;
       std::exit(RunServer(one, lab_, events_[1], comes_back));
@@ -192,6 +208,7 @@ class Cluster {
     page_ = fork();
     if (page_ != 0) return;
     sigprocmask(SIG_UNBLOCK, &signals_, nullptr);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
     LivePage page = {
         .port = options_.port + kPagePort,
         .events = events_[0],
@@ -201,7 +218,8 @@ class Cluster {
               boost::asio::io_context io;
               Type(&io, ForClients(options_, server), command);
             },
-        .restart = [cluster](int server) { sigqueue(cluster, SIGUSR1, {.sival_int = server}); }};
+        .restart =
+            [cluster](int server) { sigqueue(cluster, kRestartSignal, {.sival_int = server}); }};
     page.server_groups.resize(lab_.server_configs.size());
     try {
       ServePage(page);
@@ -235,7 +253,7 @@ class Cluster {
       }
       const int server = processes_[process];
       processes_.erase(process);
-      if (!told_ && WIFEXITED(status)) return false;
+      if (!told_ && (WIFEXITED(status) || processes_.empty())) return false;
       EventLog(server, events_[1]).Tell({.kind = Event::Kind::kEnded});
       Say(absl::StrCat(Name(server), " has ended",
                        WIFSIGNALED(status) ? ", killed by a signal" : "",
@@ -247,11 +265,7 @@ class Cluster {
   // Prints what one can type, as soon as every Raft has a leader.
   bool Tell() const {
     const Address first = ForClients(options_, processes_.begin()->second);
-    std::vector<int> leaders;
-    for (const absl::string_view line : absl::StrSplit(Ask(first, "INFO"), '\n')) {
-      if (absl::StrContains(line, ": leader"))
-        leaders.push_back(std::atoi(std::string(line.substr(1)).c_str()));
-    }
+    const std::vector<int> leaders = ServersWith(": leader", Ask(first, "INFO"));
     const std::set<std::string> rafts(lab_.server_groups.begin(), lab_.server_groups.end());
     if (leaders.size() < std::max<size_t>(1, rafts.size())) return false;
     if (is_new_ && options_.self <= 0) {
@@ -279,7 +293,26 @@ class Cluster {
                             options_.data, ".\n\n")
                    .c_str(),
                stderr);
+    if (!options_.hosts.empty()) TellOfMissing();
     return true;
+  }
+
+  // Names the servers that do not answer. False if there are none.
+  bool TellOfMissing() const {
+    const std::string info = Ask(ForClients(options_, processes_.begin()->second), "INFO");
+    std::vector<std::string> missing;
+    for (const int server : ServersWith(": no answer", info)) {
+      const Address address = ForServers(options_, server);
+      missing.push_back(absl::StrCat(Name(server), " at ", address.host, ":", address.port));
+    }
+    if (missing.empty()) return false;
+    Say(absl::StrCat("no answer yet from ", absl::StrJoin(missing, " and "),
+                     ": check the name, the firewall, and that ./lab serve runs there."));
+    return true;
+  }
+
+  void TellWhyNoLeader() const {
+    if (!TellOfMissing()) Say("the servers run, but they elect nobody. Does ./lab test 2A pass?");
   }
 
   int Stop() {
@@ -287,8 +320,6 @@ class Cluster {
     if (page_ > 0) kill(page_, SIGKILL);
     while (wait(nullptr) > 0) {
     }
-    std::error_code ignored;
-    fs::remove(PidFile(options_), ignored);
     return 0;
   }
 
@@ -302,13 +333,20 @@ class Cluster {
   bool told_ = false;         // how to use the cluster
 };
 
+// Locks the folder of the disks until this process ends. Returns 0, or the process of a running
+// cluster that has the lock. Several machines may share the folder, so each has its own lock.
+pid_t LockDisks(const Options& options) {
+  const std::string path = absl::StrCat(options.data, "/lock-", boost::asio::ip::host_name());
+  const int file = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+  struct flock lock = {.l_type = F_WRLCK};
+  if (fcntl(file, F_SETLK, &lock) != 0) fcntl(file, F_GETLK, &lock);
+  return lock.l_pid;
+}
+
 int AskToRestart(const Options& options) {
-  pid_t process = 0;
-  std::ifstream(Cluster::PidFile(options)) >> process;
-  std::error_code gone;
-  const bool is_ours = fs::read_symlink(absl::StrCat("/proc/", process, "/exe"), gone) ==
-                       fs::canonical("/proc/self/exe");
-  if (is_ours && sigqueue(process, SIGUSR1, {.sival_int = options.restart}) == 0) return 0;
+  const pid_t process = LockDisks(options);
+  if (process > 0 && sigqueue(process, kRestartSignal, {.sival_int = options.restart}) == 0)
+    return 0;
   Say("no cluster is running: ./lab serve starts one.");
   return kWrongUse;
 }
@@ -355,14 +393,21 @@ int Main(int argc, char** argv) {
     return kWrongUse;
   }
   std::error_code error;
-  if (options.fresh) fs::remove_all(options.data, error);
   fs::create_directories(options.data, error);
   if (error) {
     Say(absl::StrCat("cannot write to ", options.data, ": ", error.message(), "."));
     return kFault;
   }
+  if (const pid_t other = LockDisks(options); other != 0) {
+    Say(absl::StrCat("a cluster runs already (process ", other,
+                     "): stop it, or give another --data and --port."));
+    return kWrongUse;
+  }
   Lab lab = Labs().at(options.lab)(options.servers);
   AddCommonCommands(&lab);
+  for (int server = 0; options.fresh && server < std::ssize(lab.server_configs); ++server) {
+    if (IsHere(options, server)) fs::remove_all(FolderOf(options, server), error);
+  }
   return Cluster(options, std::move(lab)).Run();
 }
 

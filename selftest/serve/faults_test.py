@@ -4,8 +4,8 @@
 
   faults_test.py RAFTLAB_SERVE LINEARIZE_COMMAND [SECONDS]
 
-What the clients saw must be linearizable, so no answered write may be lost. A server that is killed finds random bytes
-at the end of its file, as after a power cut.
+What the clients saw must be linearizable, so no answered write may be lost. A server that is killed finds a torn write
+at the end of its file, as after a power cut. Sometimes all servers are killed at once.
 """
 
 import json
@@ -23,7 +23,7 @@ import time
 
 SERVE, LINEARIZE = sys.argv[1:3]
 SECONDS = float(sys.argv[3]) if len(sys.argv) > 3 else 60
-SERVERS, CLIENTS, KEYS, PAUSE = 3, 6, 4, 0.02
+SERVERS, CLIENTS, KEYS, PAUSE = 3, 8, 16, 0.01
 PORT = 20000 + os.getpid() % 11000
 end = time.monotonic() + SECONDS
 history, faults = [], []
@@ -70,40 +70,53 @@ def use(number):
             line["return"] = time.monotonic_ns()
             if kind == "get":
                 line["output"] = reply
+        except ConnectionRefusedError:  # the operation has reached no server
+            time.sleep(0.1)
+            continue
         except OSError:
             number += 100  # the old operation may still take effect, so this is another client now
         history.append(line)
         time.sleep(PAUSE)
 
 
-def servers_of(cluster):
+def find_servers():
     """Maps the number of each server to its process."""
-    found = {}
-    for process in subprocess.run(["pgrep", "-P", str(cluster.pid)], capture_output=True, text=True, check=False).stdout.split():
-        ports = subprocess.run(["ss", "-Hltnp"], capture_output=True, text=True, check=True).stdout
-        port = re.search(rf":({PORT // 1000}\d+)\s.*pid={process},", ports)
-        if port and 0 <= int(port.group(1)) - PORT < SERVERS:
-            found[int(port.group(1)) - PORT] = int(process)
-    return found
+    ports = subprocess.run(["ss", "-Hltnp"], capture_output=True, text=True, check=True).stdout
+    found = {int(port) - PORT: int(process) for port, process in re.findall(r":(\d+)\s.*\"raftlab_serve\",pid=(\d+),", ports)}
+    return {server: found[server] for server in range(SERVERS) if server in found}
 
 
-def disturb(cluster, data):
-    """Brings one fault after the other, so that a majority always works."""
+def tear(path, chance):
+    """Appends a write that the disk has not finished: a record that is cut at a random byte, or random bytes."""
+    saved = path.read_bytes()
+    record = saved[saved.rindex(saved[:4]):]  # all records begin with the same mark
+    with open(path, "ab") as file:
+        file.write(chance.choice([record, chance.randbytes(len(record))])[:chance.randrange(len(record))])
+
+
+def disturb(data):
+    """Brings one fault after the other."""
     chance = random.Random(1)
     while time.monotonic() < end - 5:
         time.sleep(chance.uniform(0.5, 3))
         server = chance.randrange(SERVERS)
-        process = servers_of(cluster).get(server)
-        if process is None:
-            continue
-        fault = chance.choice(["kill", "stop", "cut"])
+        processes = find_servers()
+        for _ in range(100):
+            if len(processes) < SERVERS:
+                time.sleep(0.3)
+                processes = find_servers()
+        assert len(processes) == SERVERS, "a server has ended by itself, or has not come back"
+        process = processes[server]
+        fault = chance.choice(3 * ["kill", "stop", "cut"] + ["kill all"])
         faults.append(fault)
-        if fault == "kill":
-            os.kill(process, signal.SIGKILL)
-            time.sleep(chance.uniform(0.1, 2))
-            with open(data / "lab3" / f"n{server}" / "saved", "ab") as file:
-                file.write(chance.randbytes(chance.randrange(200)))
-            subprocess.run([SERVE, "--data", data, "--restart", str(server)], check=True)
+        if fault.startswith("kill"):
+            victims = range(SERVERS) if fault == "kill all" else [server]
+            for victim in victims:
+                os.kill(processes[victim], signal.SIGKILL)
+            time.sleep(chance.uniform(0.5, 2))
+            for victim in victims:
+                tear(data / "lab3" / f"n{victim}" / "saved", chance)
+                subprocess.run([SERVE, "--data", data, "--restart", str(victim)], check=True)
         elif fault == "stop":
             os.kill(process, signal.SIGSTOP)
             time.sleep(chance.uniform(0.1, 2))
@@ -125,14 +138,16 @@ def main():
         while "a leader" not in pathlib.Path(said.name).read_text(encoding="utf-8"):
             time.sleep(0.1)
             assert cluster.poll() is None
-        clients = [threading.Thread(target=use, args=(number,)) for number in range(CLIENTS)]
+        clients = [threading.Thread(target=use, args=(number,), daemon=True) for number in range(CLIENTS)]
         for client in clients:
             client.start()
-        disturb(cluster, data)
-        for client in clients:
-            client.join()
-        cluster.send_signal(signal.SIGINT)
-        cluster.wait()
+        try:
+            disturb(data)
+            for client in clients:
+                client.join()
+        finally:
+            cluster.send_signal(signal.SIGINT)
+            cluster.wait()
         answered = [line for line in history if line["return"]]
         slowest = max(line["return"] - line["call"] for line in answered) / 1e9
         print(f"{len(history)} operations, {len(answered)} answered, the slowest after {slowest:.1f} s;",

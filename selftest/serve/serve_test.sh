@@ -67,11 +67,22 @@ wait_for 'there is no n7: the last one is n2'
 "$program" --port "$port" --data "$work/others" >"$work/second" 2>&1 && fail "two clusters have the same ports"
 grep -q 'cannot open port' "$work/second" || fail "a port in use is not reported"
 
+# The same command in another terminal must not touch the disks of the running servers.
+"$program" --port "$port" --data "$work/disks" --fresh >"$work/second" 2>&1 && fail "two clusters have the same disks"
+grep -q 'a cluster runs already' "$work/second" || fail "the second command says: $(<"$work/second")"
+[[ $(client 0 append x 4) == 4 ]] || fail "the second command has disturbed the cluster"
+
 # All of them stop, and come back.
 kill -INT "$cluster"
 wait "$cluster"
 start
-[[ $(client 0 get x) == 123 ]] || fail "the value was lost"
+[[ $(client 0 get x) == 1234 ]] || fail "the value was lost"
+kill -INT "$cluster"
+wait "$cluster"
+
+touch "$work/disks/thesis.tex"
+start --fresh
+[[ -z $(client 0 get x) && -f $work/disks/thesis.tex ]] || fail "--fresh must remove the servers' files, and no others"
 kill -INT "$cluster"
 wait "$cluster"
 
