@@ -33,6 +33,7 @@ Cluster::Options ServersOf(const CoordCluster::Options& options) {
       .servers = {}};
   return {.servers = options.servers,
           .reliable = options.reliable,
+          .slowest_save = options.slowest_save,
           .service_config = labgob::Encode(config)};
 }
 

@@ -29,6 +29,7 @@ Cluster::Options ServersOf(const KvCluster::Options& options) {
   };
   return {.servers = options.servers,
           .reliable = options.reliable,
+          .slowest_save = options.slowest_save,
           .service_config = labgob::Encode(config),
           .clients = options.clients};
 }

@@ -25,6 +25,7 @@ PaxosCluster::PaxosCluster(sim::World& world, const Options& options)
           world,
           {.servers = options.servers,
            .reliable = options.reliable,
+           .slowest_save = options.slowest_save,
            .service_config = labgob::Encode(paxos::ServerConfig{
                .slowest_save_micros = absl::ToInt64Microseconds(options.slowest_save)}),
            .service_event = [this](int server, const std::string& event,

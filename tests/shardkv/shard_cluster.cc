@@ -86,6 +86,7 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
                                   Cluster::Options{.name = absl::StrCat("group ", config.gid),
                                                    .servers = SizeOf(options, group),
                                                    .reliable = options.reliable,
+                                                   .slowest_save = options.slowest_save,
                                                    .service_config = labgob::Encode(config),
                                                    .service_event = std::move(events)}));
   }
