@@ -65,7 +65,7 @@ set(raftlab_quick_to_compile)
 set(raftlab_quickest_to_compile)
 if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   set(raftlab_quick_to_compile -O1)
-  set(raftlab_quickest_to_compile -Og)
+  set(raftlab_quickest_to_compile -Og -Wno-maybe-uninitialized)  # with -Og, <regex> causes false warnings
 endif()
 
 # Common headers, read once for all sources.
