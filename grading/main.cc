@@ -179,7 +179,8 @@ Action AddMutants(CLI::App* app) {
   mutants->add_flag("--quick", options->quick,
                     "only until the first kill: hard 1 with one seed, and a sample of the others");
   mutants->add_option("--sample", options->sample,
-                      "with --quick: any word, which draws the sample (default: the commit)");
+                      "with --quick: any word, which draws the sample (default: the commit); "
+                      "`all` runs every mutant with the seeds of its hardness");
   mutants->add_option("--zoo", options->zoo,
                       "the folder with LAB/known_bugs/NAME.patch and LAB/variants/NAME (default "
                       "tests/)");

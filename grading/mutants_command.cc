@@ -68,7 +68,10 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
   if (!options.sample.empty() && !options.quick) {
     return absl::InvalidArgumentError("--sample draws the mutants of --quick: give both.");
   }
-  if (options.quick) {
+  if (options.sample == "all") {
+    run->plan.quick_seeds = run->plan.seeds;
+    absl::StrAppend(how, ", until the first kill");
+  } else if (options.quick) {
     const std::string word = options.sample.empty() ? CommitOf(site) : options.sample;
     *selected = SampleOf(*selected, word);
     *how = absl::StrCat("quick, with the sample ", word, "; again: ./lab mutants --quick --sample ",

@@ -32,11 +32,11 @@ bool IsKilledByItsStage(const Mutant& mutant, const MutantResult& result) {
   return !mutant.control && FirstKill(result, mutant.stage).has_value();
 }
 
-bool IsWantedQuickly(const Mutant& mutant, const MutantResult& result, const MutantTest& test,
-                     uint64_t seed) {
+bool IsWantedQuickly(const MutantPlan& plan, const Mutant& mutant, const MutantResult& result,
+                     const MutantTest& test, uint64_t seed) {
   if (mutant.control) return seed <= kQuickControlSeeds;
   return test.stage == mutant.stage &&
-         seed <= std::min(kEveryTest, uint64_t(SeedsToKill(mutant))) && !AnyKill(result);
+         seed <= std::min(plan.quick_seeds, uint64_t(SeedsToKill(mutant))) && !AnyKill(result);
 }
 
 }  // namespace
@@ -76,7 +76,7 @@ bool IsWanted(const MutantPlan& plan, const Mutant& mutant, const MutantResult& 
               const MutantRun& run) {
   const MutantTest& test = result.tests[run.test];
   if (test.killed() || run.seed <= test.seeds() || run.seed > plan.seeds) return false;
-  if (plan.quick) return IsWantedQuickly(mutant, result, test, run.seed);
+  if (plan.quick) return IsWantedQuickly(plan, mutant, result, test, run.seed);
   if (CpuSeconds(result) > kEnoughCpuSeconds && IsKilledByItsStage(mutant, result)) return false;
   if (run.seed <= kEveryTest || !AnyKill(result)) return true;
   // Tests of other stages have killed the mutant, but the tests of its own stage have not.

@@ -62,8 +62,9 @@ BOOST_DESCRIBE_STRUCT(MutantResult, (),
 // The requested runs.
 struct MutantPlan {
   std::vector<Test> tests;
-  uint64_t seeds = 100;  // maximum for each test
-  bool quick = false;    // only the stage's tests, and only until the first kill
+  uint64_t seeds = 100;               // maximum for each test
+  bool quick = false;                 // only the stage's tests, and only until the first kill
+  uint64_t quick_seeds = kEveryTest;  // with `quick`, the maximum for a mutant
 };
 
 // The plan with only the tests of the mutant's lab, and of the stages that a control solves.

@@ -129,6 +129,8 @@ TEST(KillMatrixTest, QuickStopsAtTheFirstKill) {
   EXPECT_EQ(FateOf(Bug(3), RunAll(plan, Bug(3), {})), Fate::kOpen);
   const Mutant control{.name = "odd", .control = true};
   EXPECT_THAT(SeedsOf(RunAll(plan, control, {})), ElementsAre(3, 3, 3));
+  plan.quick_seeds = plan.seeds;
+  EXPECT_EQ(FateOf(Bug(3), RunAll(plan, Bug(3), {})), Fate::kSurvived);
 }
 
 TEST(KillMatrixTest, ALongerRunGoesOnFromAShorterOne) {
