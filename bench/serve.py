@@ -2,9 +2,10 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Compares ./lab serve with etcd: three servers each on this machine, which save before they answer.
 
-  bench/serve.py [--build DIR] [--seconds 5]
+  bench/serve.py [--build DIR] [--seconds 2] [--rounds 5]
 
-Prints a table. etcd's clients speak JSON over HTTP, which costs a little more than Redis's protocol. Needs etcd-server.
+Prints a table of medians. etcd's clients speak JSON over HTTP, which costs more than Redis's protocol.
+Needs etcd-server.
 """
 
 import argparse
@@ -39,8 +40,8 @@ class Ours:
     def said(self):
         return pathlib.Path(self.log.name).read_text(encoding="utf-8")
 
-    def connect(self, server):
-        return socket.create_connection(("127.0.0.1", PORT + server), timeout=20).makefile("rwb")
+    def connect(self, server, timeout=20):
+        return socket.create_connection(("127.0.0.1", PORT + server), timeout).makefile("rwb")
 
     def operate(self, file, key, value=None):
         words = [b"GET", key] if value is None else [b"SET", key, value]
@@ -93,8 +94,8 @@ class Etcd:
                 pass
         return None
 
-    def connect(self, server):
-        return socket.create_connection(("127.0.0.1", self.port + server), timeout=20).makefile("rwb")
+    def connect(self, server, timeout=20):
+        return socket.create_connection(("127.0.0.1", self.port + server), timeout).makefile("rwb")
 
     def post(self, file, path, body):
         text = json.dumps(body).encode()
@@ -148,30 +149,39 @@ def time_to_recover(system):
     """Returns the seconds from the death of the leader to the next write."""
     dead = system.kill_leader()
     begin = time.monotonic()
-    file = system.connect((dead + 1) % 3)
     while True:
         try:
-            system.operate(file, b"after", b"1")
+            # etcd lets a request to a dead leader wait for seconds. A client that tries again soon is fair to both.
+            system.operate(system.connect((dead + 1) % 3, timeout=0.1), b"after", b"1")
             return time.monotonic() - begin
         except OSError:
-            file = system.connect((dead + 1) % 3)
+            pass
+
+
+def measure(kind, options):
+    """Returns the figures of one row of the table, from a new cluster."""
+    with tempfile.TemporaryDirectory() as folder:
+        system = kind(options.build, folder)
+        try:
+            one, _ = load(system, 1, options.seconds, b"v" * 100)
+            many, slow = load(system, 64, options.seconds, b"v" * 100)
+            reads, _ = load(system, 64, options.seconds, None)
+            return one, many, slow, reads, time_to_recover(system)
+        finally:
+            system.stop()
 
 
 def main():
     parser = argparse.ArgumentParser(description="Compares ./lab serve with etcd.")
     parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build" / "release")
-    parser.add_argument("--seconds", type=float, default=5)
+    parser.add_argument("--seconds", type=float, default=2)
+    parser.add_argument("--rounds", type=int, default=5)
     options = parser.parse_args()
     print("| | writes/s, 1 client | writes/s, 64 clients | 99% within | reads/s, 64 clients | writes again after |\n|---|---|---|---|---|---|")
-    for kind in [Ours, Etcd]:
-        with tempfile.TemporaryDirectory() as folder:
-            system = kind(options.build, folder)
-            one, _ = load(system, 1, options.seconds, b"v" * 100)
-            many, slow = load(system, 64, options.seconds, b"v" * 100)
-            reads, _ = load(system, 64, options.seconds, None)
-            again = time_to_recover(system)
-            system.stop()
-            print(f"| {system.name} | {one:.0f} | {many:.0f} | {slow:.0f} ms | {reads:.0f} | {again:.1f} s |")
+    rounds = [{kind: measure(kind, options) for kind in (Ours, Etcd)} for _ in range(options.rounds)]
+    for kind in (Ours, Etcd):
+        one, many, slow, reads, again = map(statistics.median, zip(*(figures[kind] for figures in rounds)))
+        print(f"| {kind.name} | {one:.0f} | {many:.0f} | {slow:.0f} ms | {reads:.0f} | {again:.1f} s |")
 
 
 if __name__ == "__main__":
