@@ -5,15 +5,15 @@
   crowd.py RAFTLAB TREE WORK [SIZE]
 
 RAFTLAB is the tool's program, TREE is the source tree, and WORK is a new folder that all users may enter. SIZE is 300
-by default. The class repeats the attacks on stage 2A and the submissions of the made-up class. The honest submissions
-are graded again without the hostile ones: their grades must be the same.
+by default. The class repeats the attacks on stage 2A and the submissions of the made-up class. Each kind of honest
+submission is graded again without the hostile ones: all its copies must have that grade.
 """
 
 import importlib
 import itertools
 import os
 import random
-import shutil
+import re
 import subprocess
 import sys
 import time
@@ -77,6 +77,20 @@ def grade(raftlab, tree, folders, key, out):
     return most, size
 
 
+def compare_copies(crowd, alone, expected):
+    """Returns the differences between the grades of the honest copies in the crowd and those of their originals."""
+    def as_original(text):
+        return re.sub(r"honest\d+\.", "honest0.", text)
+
+    copies = [name for name in made_up_class.names_in(crowd) if name.startswith("honest")]
+    differ = [f"{len(copies)} honest grades, not {expected}"] * (len(copies) != expected)
+    for name in copies:
+        copy = made_up_class.without_times(made_up_class.grade_of(crowd, name))
+        original = made_up_class.without_times(made_up_class.grade_of(alone, as_original(name)))
+        differ += [f"{name}: {key} differs" for key in original if as_original(repr(copy.get(key))) != repr(original[key])]
+    return differ
+
+
 def main():
     raftlab, tree, work = (os.path.abspath(path) for path in sys.argv[1:4])
     size = int(sys.argv[4]) if len(sys.argv) > 4 else 300
@@ -91,11 +105,9 @@ def main():
     made_up.write({"key": "a course key for tests, of no value"}, work)
     key = os.path.join(work, "key")
     memory, disk = grade(raftlab, tree, [honest, hostile], key, os.path.join(work, "all"))
-    grade(raftlab, tree, [honest], key, os.path.join(work, "alone"))
-    for name in os.listdir(os.path.join(work, "all", "submissions")):
-        if not os.path.exists(os.path.join(work, "alone", "submissions", name)):
-            shutil.rmtree(os.path.join(work, "all", "submissions", name))
-    differ = made_up_class.compare_grades(os.path.join(work, "all"), os.path.join(work, "alone"))
+    originals = [os.path.join(honest, name) for name in os.listdir(honest) if name.startswith("honest0.")]
+    grade(raftlab, tree, originals, key, os.path.join(work, "alone"))
+    differ = compare_copies(os.path.join(work, "all"), os.path.join(work, "alone"), size - size // 3)
     wrong = [f"it took {memory >> 20} MiB of memory"] * (memory > MOST_MEMORY)
     wrong += [f"the folder has {disk >> 20} MiB"] * (disk > MOST_ON_DISK)
     print("\n".join(wrong + differ) or "nobody was touched")
