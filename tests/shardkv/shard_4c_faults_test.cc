@@ -159,6 +159,33 @@ LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much l
   three.transactions.CheckAll(0);
 }
 
+// The client loses its call and tries again, while the votes of its first try are still on their way.
+LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive when the next attempt has begun") {
+  Three three(world, 2);
+  GroupMail mail(three.cluster);
+  for (int round = 0; round < 4; ++round) {
+    three.transactions.Run(1, three.Work({0, 1}));
+    mail.Hold(
+        [](const labrpc::Call& call) { return call.state == labrpc::Call::State::kReplySent; });
+    three.transactions.Start(1, three.Work({0, 1}));
+    SleepMillis(20);
+    const std::vector<labrpc::Call> votes = mail.held();
+    mail.Hold([](const labrpc::Call&) { return true; });
+    three.cluster.SetHears(1, 0, false);
+    SleepMillis(120);
+    three.cluster.SetHears(1, 0, true);
+    SleepMillis(200);
+    mail.StopHolding();
+    for (const labrpc::Call& vote : votes) three.cluster.network().Release(vote.id);
+    SleepMillis(20);
+    mail.Deliver(30);
+    SleepMillis(500);  // a group that has voted asks for the decision
+    mail.Deliver();
+    three.transactions.AwaitClient(1, kAllUpAgain);
+  }
+  three.transactions.CheckAll(0);
+}
+
 LAB_TEST(Shard4C, InDoubt, 2, "Two groups cannot reach each other, and leaders change") {
   Three three(world, 3);
   for (int round = 0; round < 4; ++round) {
