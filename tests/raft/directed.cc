@@ -21,6 +21,7 @@ constexpr absl::Duration kArrival = absl::Milliseconds(5);
 constexpr sim::Nanos kLossNanos = 50'000'000;
 // Every wait ends by this time, so that the run ends before the world's limit.
 constexpr sim::Nanos kLatest = 90'000'000'000;
+constexpr int kLooksToSignOfLife = 120;  // a wait looks once a millisecond
 
 // True for an RPC that a Raft defines itself, such as a pre-vote before stage 2E.
 bool IsOwnRpcOfRaft(std::string_view method, bool is_steady) {
@@ -66,6 +67,7 @@ void Director::SetRule(Rule rule) {
 
 void Director::Heal() {
   rule_ = {};
+  signs_of_life_.clear();
   for (const Call& call : cluster_.network().Held()) Lose(call);
   sim::SleepFor(kArrival);
 }
@@ -96,8 +98,12 @@ std::optional<Call> Director::FindHeld(const Filter& filter) const {
 bool Director::TryAwait(const std::function<bool()>& happened, absl::Duration limit) {
   const sim::World& world = cluster_.world();
   const sim::Nanos deadline = std::min(kLatest, world.now() + absl::ToInt64Nanoseconds(limit));
-  while (!happened()) {
+  for (int looks = 1; !happened(); ++looks) {
     if (world.now() >= deadline) return false;
+    if (looks % kLooksToSignOfLife == 0 && !signs_of_life_.empty()) {
+      cluster_.network().Release(signs_of_life_.back());
+      signs_of_life_.pop_back();
+    }
     SleepMillis(1);
   }
   return true;
@@ -146,11 +152,25 @@ void Director::Forget() {
 void Director::Retry(const std::function<bool()>& schedule) {
   constexpr int kTries = 12;
   for (int tries = 0; tries < kTries; ++tries) {
+    most_tries_ = std::max(most_tries_, tries + 1);
     if (schedule()) return;
     Heal();
     Forget();
   }
   Skip(absl::StrFormat("in %d tries the servers never kept their roles for long enough", kTries));
+}
+
+void Director::KeepSignsOfLife(int leader, int follower) {
+  constexpr int kPlainTries = 3;
+  if (most_tries_ <= kPlainTries) return;
+  SetRule([=, this](const Call& call) {
+    if (!IsBetween(call, leader, follower) || !IsReply(call, kAppendEntries)) return Fate::kDeliver;
+    signs_of_life_.push_back(call.id);
+    return Fate::kHold;
+  });
+  SleepMillis(700);
+  SetRule({});
+  SleepMillis(300);  // the leader hears the follower again
 }
 
 std::optional<Director::Taken> Director::Give(int leader) {

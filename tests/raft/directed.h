@@ -87,6 +87,10 @@ class Director {
   // Runs a schedule until it returns true, twelve times at most, and then skips the run. A retry
   // begins without a rule, without held messages, and with an empty sent().
   void Retry(const std::function<bool()>& schedule);
+  // Some leaders send only heartbeats to a silent follower, as etcd does. If the schedule has failed
+  // several times, this holds back some replies of the follower. They arrive one by one during later
+  // waits, so the follower does not look silent. It may remove the rule.
+  void KeepSignsOfLife(int leader, int follower);
   // Gives `leader` a new command. Returns nothing if the server does not lead.
   struct Taken {
     std::string command;
@@ -141,9 +145,11 @@ class Director {
   Cluster& cluster_;
   Rule rule_;
   std::vector<labrpc::Call> sent_;
-  std::vector<Fate> fates_;           // by index in sent_
-  uint64_t last_of_before_ = 0;       // the last call of the previous schedule
-  std::map<uint64_t, bool> waiting_;  // by call: held for the test, and not about to be lost
+  std::vector<Fate> fates_;              // by index in sent_
+  uint64_t last_of_before_ = 0;          // the last call of the previous schedule
+  std::map<uint64_t, bool> waiting_;     // by call: held for the test, and not about to be lost
+  int most_tries_ = 0;                   // of a schedule so far
+  std::vector<uint64_t> signs_of_life_;  // held replies
 };
 
 }  // namespace tests

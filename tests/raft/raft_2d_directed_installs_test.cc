@@ -42,6 +42,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     const int leader = cluster.AwaitOneLeader();
     const int follower = cluster.After(leader);
     const int third = cluster.After(leader, 2);
+    director.KeepSignsOfLife(leader, follower);
     director.Follow(leader, {third});
     if (!CommitUpTo(cluster, director, leader, 12)) return false;
     SleepMillis(1000);  // the follower, which hears nothing, begins elections
@@ -81,6 +82,7 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
       const int leader = cluster.AwaitOneLeader();
       const int follower = cluster.After(leader);
       const int third = cluster.After(leader, 2);
+      director.KeepSignsOfLife(leader, follower);
       // Two snapshots for the follower are held: one through index 9 and one through index 19.
       std::vector<Call> snapshots;
       for (const int64_t index : {int64_t{12}, int64_t{22}}) {
@@ -123,6 +125,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
       const int leader = cluster.AwaitOneLeader();
       const int follower = cluster.After(leader);
       const int third = cluster.After(leader, 2);
+      director.KeepSignsOfLife(leader, follower);
       cluster.PauseAtSnapshot(follower);
       if (!CommitUpTo(cluster, director, leader, 10)) return false;
       if (!director.TryAwait([&] { return cluster.paused(follower); }, absl::Seconds(1))) {
@@ -162,6 +165,7 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
     const int third = cluster.After(kLeader, 2);
     if (cluster.AwaitOneLeader() == third) director.Depose(third, follower);
     director.Elect(kLeader, {third});
+    director.KeepSignsOfLife(kLeader, follower);
     director.Follow(kLeader, {follower, third}, [=](const Call& call) -> std::optional<Fate> {
       const bool answer = IsBetween(call, kLeader, follower) && IsReply(call, kAppendEntries);
       return answer ? std::optional(Fate::kLose) : std::nullopt;

@@ -82,6 +82,7 @@ LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that 
     const int leader = cluster.AwaitOneLeader();
     const int follower = cluster.After(leader);
     const int third = cluster.After(leader, 2);
+    director.KeepSignsOfLife(leader, follower);
     // The follower gets entries, but the leader gets no replies. So nothing is committed.
     director.SetRule([=](const Call& call) {
       return IsBetween(call, leader, follower) && IsRequest(call, kAppendEntries) ? Fate::kDeliver
