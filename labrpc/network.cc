@@ -269,8 +269,9 @@ void Network::ArriveReply(uint64_t id) {
   if (viewer::Recording* recording = world_.recording()) recording->Replied(id);
   call.state = Call::State::kReplied;
   Observe(call);
-  world_.Deliver(call.from,
-                 {.kind = Input::Kind::kReply, .id = call.caller_id, .bytes = call.reply});
+  world_.Deliver(
+      call.from,
+      {.kind = Input::Kind::kReply, .id = call.caller_id, .bytes = std::move(call.reply)});
 }
 
 void Network::FailCallAt(uint64_t id, Nanos when, const char* why) {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <iterator>
 #include <new>
 #include <string_view>
 #include <utility>
@@ -13,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
 #include "sim/failure.h"
+#include "sim/memory.h"
 #include "sim/mutex.h"
 #include "sim/scheduler.h"
 
@@ -110,11 +110,16 @@ StepResult Machine::Step(Nanos now, std::vector<Input> inputs) {
   clock_ = std::max(clock_, now);
   step_end_ = clock_ + kLongestStep;
   FireTimers();
-  std::move(inputs.begin(), inputs.end(), std::back_inserter(inbox_));
+  large_bytes_ -= LargeBytesInUse();
+  for (Input& input : inputs) {
+    large_bytes_ += LargeBytesOf(input.bytes);
+    inbox_.push_back(std::move(input));
+  }
   if (!booted_) RunFibers();
   TakeInputs();
   RunFibers();
   if (ready_.empty()) CheckDeadlock();
+  large_bytes_ += LargeBytesInUse();
   g_current = before;
   // A wait until a time that has passed ends with the next step.
   return {.outputs = std::exchange(outputs_, {}),
@@ -128,9 +133,10 @@ void Machine::RunFibers() {
 
 void Machine::TakeInputs() {
   if (!booted_) return;
-  for (Input& input : std::exchange(inbox_, {})) {
+  for (Input& input : inbox_) {
     if (input_handler_) input_handler_(std::move(input));
   }
+  inbox_.clear();
 }
 
 std::vector<std::string> Machine::DescribeFibers(Nanos at_least) const {
@@ -145,8 +151,13 @@ std::vector<std::string> Machine::DescribeFibers(Nanos at_least) const {
   return lines;
 }
 
+int64_t Machine::LargeBytes() const { return large_bytes_ + LargeBytesInUse(); }
+
 void Machine::Emit(Output output) {
+  constexpr size_t kUsualOutputs = 4;  // of a step
   output.at = clock_;
+  large_bytes_ -= LargeBytesOf(output.bytes) + LargeBytesOf(output.extra);
+  outputs_.reserve(kUsualOutputs);
   outputs_.push_back(std::move(output));
 }
 
@@ -381,11 +392,11 @@ void WaitQueue::WakeOne() {
 
 void WaitQueue::WakeAll() {
   DropDead();
-  const std::vector<Waiter> woken = std::exchange(waiters_, {});
-  for (const Waiter& waiter : woken) {
+  for (const Waiter& waiter : waiters_) {
     Machine* machine = Machine::Current() != nullptr ? Machine::Current() : waiter.fiber->machine;
     machine->MakeReady(waiter.fiber);
   }
+  waiters_.clear();
 }
 
 }  // namespace sim

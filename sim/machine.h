@@ -70,6 +70,8 @@ class Machine {
   NodeId id() const { return id_; }
   Nanos clock() const { return clock_; }
   bool logging() const { return logging_; }
+  // The memory in this machine's large blocks (memory.h). Only differences have a meaning.
+  int64_t LargeBytes() const;
   // The node's own random numbers.
   Choices& random() { return random_; }
   // Inputs that arrive before the program has returned wait until then.
@@ -136,6 +138,9 @@ class Machine {
   bool booted_ = false;  // the program has returned
   std::vector<Input> inbox_;
   std::vector<Output> outputs_;
+  // Machines may share a heap, so each counts the changes during its own steps, and the blocks that
+  // cross the border. During a step, LargeBytesInUse() must be added.
+  int64_t large_bytes_ = 0;
   std::set<std::string> warned_;
   InputHandler input_handler_;
   std::shared_ptr<void> service_slot_;

@@ -12,6 +12,8 @@
 #if defined(__SANITIZE_ADDRESS__)  // AddressSanitizer has its own heap and finds more errors
 
 void sim::GuardMemory() {}
+int64_t sim::LargeBytesInUse() { return 0; }
+int64_t sim::LargeBytesOf(const std::string&) { return 0; }
 
 #else
 
@@ -70,6 +72,7 @@ bool g_guarded = false;
 char* g_heap = nullptr;
 size_t g_heap_bytes = 0;  // size of g_heap
 size_t g_used_runs = 0;
+int64_t g_large_bytes = 0;
 FreeBlock* g_free[std::size(kSizes)];
 uint8_t g_size_of_run[kHeapBytes / kRunBytes];
 // One bit for each unit. It is set if a block in use begins there.
@@ -127,7 +130,21 @@ void Free(void* block) {
   g_free[size] = new (block) FreeBlock{g_free[size]};
 }
 
+int64_t IfLarge(size_t bytes) {
+  return bytes >= kLargeBlockBytes ? static_cast<int64_t>(bytes) : 0;
+}
+
+// Counts a block of libc that is new (+1) or about to be freed (-1), and returns the block.
+void* Count(int sign, void* block) {
+  if (g_guarded) g_large_bytes += sign * IfLarge(malloc_usable_size(block));
+  return block;
+}
+
 }  // namespace
+
+int64_t LargeBytesInUse() { return g_large_bytes; }
+
+int64_t LargeBytesOf(const std::string& text) { return IfLarge(text.capacity()); }
 
 void GuardMemory() {
   g_guarded = true;
@@ -146,21 +163,23 @@ extern "C" {
 
 void* malloc(size_t bytes) noexcept {
   void* block = sim::Allocate(bytes, sim::kFresh);
-  return block != nullptr ? block : __libc_malloc(bytes);
+  return block != nullptr ? block : sim::Count(+1, __libc_malloc(bytes));
 }
 
 void* calloc(size_t count, size_t bytes) noexcept {
   size_t all = 0;
   const bool overflows = __builtin_mul_overflow(count, bytes, &all);
   void* block = overflows ? nullptr : sim::Allocate(all, 0);
-  return block != nullptr ? block : __libc_calloc(count, bytes);
+  return block != nullptr ? block : sim::Count(+1, __libc_calloc(count, bytes));
 }
 
-void free(void* block) noexcept { sim::IsOurs(block) ? sim::Free(block) : __libc_free(block); }
+void free(void* block) noexcept {
+  sim::IsOurs(block) ? sim::Free(block) : __libc_free(sim::Count(-1, block));
+}
 
 void* realloc(void* block, size_t bytes) noexcept {
   if (block == nullptr) return malloc(bytes);
-  if (!sim::IsOurs(block)) return __libc_realloc(block, bytes);
+  if (!sim::IsOurs(block)) return sim::Count(+1, __libc_realloc(sim::Count(-1, block), bytes));
   void* moved = malloc(bytes);
   if (moved == nullptr) return nullptr;
   std::memcpy(moved, block, std::min(bytes, sim::BytesOf(block)));

@@ -3,12 +3,22 @@
 #ifndef RAFTLAB_SIM_MEMORY_H_
 #define RAFTLAB_SIM_MEMORY_H_
 
+#include <cstdint>
+#include <string>
+
 namespace sim {
 
 // Makes memory errors visible, in the same way in every run. Fresh and freed memory holds
 // a pattern, so a program that reads it goes wrong. Freeing a block twice ends the program.
 // Every process that runs a student's code calls this first.
 void GuardMemory();
+
+// The heap counts blocks of at least this size, so that a test can see whether they are freed. With
+// AddressSanitizer it counts nothing.
+inline constexpr size_t kLargeBlockBytes = 8 << 10;
+// The bytes in all such blocks of this process, and in the block of one string.
+int64_t LargeBytesInUse();
+int64_t LargeBytesOf(const std::string& text);
 
 }  // namespace sim
 
