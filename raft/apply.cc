@@ -10,8 +10,9 @@ namespace raft {
 std::optional<ApplyMsg> ApplyChannel::Receive(const char* file, int line) {
   std::optional<ApplyMsg> msg = Channel::Receive(file, line);
   if (msg.has_value()) {
-    sim::Machine::Current()->Emit(
-        {.kind = sim::Output::Kind::kEvent, .method = "apply", .bytes = labgob::Encode(*msg)});
+    sim::Machine::Current()->Emit({.kind = sim::Output::Kind::kEvent,
+                                   .method = msg->kind == ApplyMsg::Kind::kRead ? "read" : "apply",
+                                   .bytes = labgob::Encode(*msg)});
   }
   return msg;
 }

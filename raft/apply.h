@@ -24,6 +24,7 @@ struct ApplyMsg {
                 // command of a members entry (2F)
     kSnapshot,  // replace the whole state with the snapshot `data`, which covers the log
                 // through `index`
+    kRead,      // 2H, no step: answer the read with the id `data` as soon as `index` is applied
   };
   Kind kind = Kind::kCommand;
   int64_t index = 0;

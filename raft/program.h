@@ -80,6 +80,11 @@ struct ReplaceArgs {
 };
 BOOST_DESCRIBE_STRUCT(ReplaceArgs, (), (voters))
 
+// "Judge.StartRead" takes the id of the read, and returns a bool. The event "read" carries the
+// ApplyMsg that answers it.
+
+// "Judge.LargeBytes" takes an unused bool, and returns sim::Machine::LargeBytes().
+
 // "Judge.Snapshot": the snapshot that the service waits for.
 struct SnapshotArgs {
   int64_t index = 0;

@@ -327,10 +327,17 @@ void Raft::ReplicateTo(int peer) {
 }
 
 void Raft::CallAppendEntries(int peer, const AppendEntriesArgs& args) {
+#if LAB_SOLUTION
+  const absl::Time sent = sim::Now();
+#endif
   const auto reply = peers_[peer].Call<AppendEntriesReply>("Raft.AppendEntries", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
   HandleAppendReply(peer, args, *reply);
+#if LAB_SOLUTION
+  confirmed_[peer] = std::max(confirmed_[peer], sent);
+  answer_came_.WakeAll();
+#endif
 }
 
 void Raft::HandleAppendReply(int peer, const AppendEntriesArgs& args,
@@ -930,6 +937,57 @@ void Raft::EndJointPhase() {
   Adopt(members);
 #else
   // Your code here (2G).
+#endif
+}
+
+// LAB_GUIDE end
+// ---- 2H: reads without log entries. ----
+
+bool Raft::StartRead(std::string id) {
+#if LAB_SOLUTION
+  sim::MutexLock lock(&mu_);
+  if (role_ != Role::kLeader || IsHandingOver()) return false;
+  // The read needs an entry of this term. An entry with the same members changes nothing.
+  if (persistent_.log.last_term() != persistent_.current_term) Adopt(LatestMembers());
+  sim::Go("reader", [this, id = std::move(id), term = persistent_.current_term] {
+    const std::optional<int64_t> index = AwaitReadIndex(term);
+    if (!index.has_value()) return;
+    apply_channel_->Send({.kind = ApplyMsg::Kind::kRead, .index = *index, .data = id});
+  });
+  return true;
+#else
+  // Your code here (2H). Return at once, and let another fiber wait.
+  return false;
+#endif
+}
+
+// LAB_GUIDE begin
+std::optional<int64_t> Raft::AwaitReadIndex(int64_t term) {
+#if LAB_SOLUTION
+  sim::MutexLock lock(&mu_);
+  const absl::Time began = sim::Now();
+  log_grew_.WakeAll();  // one round of heartbeats, now, serves all waiting reads
+  while (persistent_.current_term == term && role_ == Role::kLeader) {
+    const bool knows_commits = persistent_.log.TermAt(commit_index_) == term;
+    if (knows_commits && IsConfirmedSince(began)) return commit_index_;
+    answer_came_.WaitFor(&mu_, kHeartbeatInterval);
+  }
+#else
+  // Your code here (2H).
+#endif
+  return std::nullopt;
+}
+
+bool Raft::IsConfirmedSince(absl::Time moment) const {
+#if LAB_SOLUTION
+  std::set<int> servers = {me_};
+  for (const auto& [peer, sent] : confirmed_) {
+    if (sent > moment) servers.insert(peer);
+  }
+  return HasMajority(servers);
+#else
+  // Your code here (2H).
+  return false;
 #endif
 }
 

@@ -14,6 +14,7 @@
 #define RAFTLAB_RAFT_RAFT_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -116,6 +117,10 @@ class Raft {
   // 2G: if this server is the leader, begins to replace all voters by these at once. Each of them is
   // a voter already, or a learner that has caught up. Returns what ChangeMembers() returns.
   StartResult ReplaceVoters(const std::set<int>& voters) ABSL_LOCKS_EXCLUDED(mu_);
+
+  // 2H: if this server is the leader, begins a read and returns true. The answer appears in the
+  // apply channel, as kRead with this id. If the server stops leading, there may be no answer.
+  bool StartRead(std::string id) ABSL_LOCKS_EXCLUDED(mu_);
 
   // --- The RPCs of Figure 2 and Figure 13, on the side of the receiver. ---
 
@@ -250,6 +255,14 @@ class Raft {
   // If this leader's log ends in a joint phase that is committed, the new voters go on alone.
   void EndJointPhase() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
+  // --- 2H: reads without log entries (section 6.4 of the dissertation). ---
+
+  // Waits until this leader's commit index covers all entries that were committed before the call.
+  // Returns that index, or nothing if the server no longer leads `term`.
+  std::optional<int64_t> AwaitReadIndex(int64_t term) ABSL_LOCKS_EXCLUDED(mu_);
+  // True if a majority has answered requests that left after `moment`.
+  bool IsConfirmedSince(absl::Time moment) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+
   // LAB_GUIDE end
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;
@@ -283,6 +296,10 @@ class Raft {
   std::vector<absl::Time> answered_ ABSL_GUARDED_BY(mu_);  // a leader's last answer of each server
   int successor_ ABSL_GUARDED_BY(mu_) = -1;
   absl::Time transfer_ends_ ABSL_GUARDED_BY(mu_) = absl::InfinitePast();
+
+  // 2H. For each server, the time at which its newest answered AppendEntries left.
+  std::map<int, absl::Time> confirmed_ ABSL_GUARDED_BY(mu_);
+  sim::CondVar answer_came_;
 #else
   // Your code here: the state of Figure 2, each field with ABSL_GUARDED_BY(mu_).
 #endif

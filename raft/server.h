@@ -6,6 +6,7 @@
 #define RAFTLAB_RAFT_SERVER_H_
 
 #include <optional>
+#include <string>
 #include <type_traits>
 #include <utility>
 
@@ -17,6 +18,7 @@
 #include "raft/persister.h"
 #include "raft/program.h"
 #include "sim/check.h"
+#include "sim/machine.h"
 #include "sim/mutex.h"
 #include "sim/sim.h"
 
@@ -60,6 +62,14 @@ StartReply ReplaceVoters(AnyRaft& raft, const ReplaceArgs& args) {
     return {};
   }
 }
+template <class AnyRaft>
+bool StartRead(AnyRaft& raft, const std::string& id) {
+  if constexpr (requires { raft.StartRead(id); }) {
+    return raft.StartRead(id);
+  } else {
+    return false;
+  }
+}
 
 template <class AnyRaft>
 class Server {
@@ -84,6 +94,9 @@ class Server {
                              [this](const ChangeArgs& args) { return ChangeMembers(raft_, args); });
     judge.Handle<ReplaceArgs>(
         "ReplaceVoters", [this](const ReplaceArgs& args) { return ReplaceVoters(raft_, args); });
+    judge.Handle<std::string>("StartRead",
+                              [this](const std::string& id) { return StartRead(raft_, id); });
+    judge.Handle<bool>("LargeBytes", [](bool) { return sim::Machine::Current()->LargeBytes(); });
     judge.Handle<SnapshotArgs>("Snapshot", [this](const SnapshotArgs& args) {
       snapshot_ = args;
       snapshot_came_.WakeAll();
@@ -96,6 +109,7 @@ class Server {
   void ReceiveApplied() {
     while (std::optional<ApplyMsg> applied = apply_channel_.Receive()) {
       if (config_.asks) raft_.GetState();
+      if (applied->kind == ApplyMsg::Kind::kRead) continue;
       const bool snapshot_due = config_.snapshot_interval > 0 &&
                                 applied->kind != ApplyMsg::Kind::kSnapshot &&
                                 (applied->index + 1) % config_.snapshot_interval == 0;

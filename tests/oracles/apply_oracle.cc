@@ -15,7 +15,7 @@
 
 namespace tests {
 
-// The state of lab 2's service: all commands so far.
+// The state of lab 2's service: the beginnings of all commands so far.
 struct ServiceState {
   int64_t index = 0;
   std::vector<std::string> commands;
@@ -163,9 +163,10 @@ int64_t ApplyOracle::IndexOf(std::string_view text) const {
 }
 
 std::string ApplyOracle::SnapshotAt(int64_t index) const {
+  constexpr size_t kKeptBytes = 200;
   ServiceState state{.index = index, .commands = {}};
   for (int64_t i = 0; i < index; ++i) {
-    state.commands.push_back(committed_[static_cast<size_t>(i)].msg.data);
+    state.commands.push_back(committed_[static_cast<size_t>(i)].msg.data.substr(0, kKeptBytes));
   }
   return labgob::Encode(state);
 }

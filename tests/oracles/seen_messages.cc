@@ -96,8 +96,10 @@ BOOST_DESCRIBE_STRUCT(TimeoutNowReply, (), (term))
 namespace {
 
 std::string Abridged(const std::string& command) {
-  if (command.size() <= 13) return "\"" + command + "\"";
-  return "\"" + command.substr(0, 10) + "...\"";
+  std::string text = "\"";
+  command.size() <= 13 ? text.append(command) : text.append(command, 0, 10).append("...");
+  text += '"';
+  return text;
 }
 
 }  // namespace

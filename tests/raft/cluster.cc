@@ -200,7 +200,7 @@ std::optional<std::string> Cluster::AskAtOnce(int server, const std::string& met
         method, NodeOf(server), absl::FormatDuration(limit));
     failure.detail = world_.DescribeFibers(NodeOf(server));
     for (const std::string& line : failure.detail) {
-      if (absl::StrContains(line, "\"Judge." + method + "\"")) failure.message += ": " + line;
+      if (absl::StartsWith(line, "\"Judge." + method + "\"")) failure.message += ": " + line;
     }
     Fail(std::move(failure));
   }
@@ -210,11 +210,8 @@ std::optional<std::string> Cluster::AskAtOnce(int server, const std::string& met
 std::optional<raft::StartReply> Cluster::Start(int server, const std::string& command) {
   const Moment asked = messages_.Now();
   applies_.Given(command);
-  const auto answer =
-      AskAtOnce(server, "Start", labgob::Encode(raft::StartArgs{.command = command}));
-  if (!answer.has_value()) return std::nullopt;
-  const auto reply = labgob::Decode<raft::StartReply>(*answer);
-  if (!reply.ok()) FailForBytes(server, "its answer to Start()", reply.status());
+  const auto reply = Ask<raft::StartReply>(server, "Start", raft::StartArgs{.command = command});
+  if (!reply.has_value()) return std::nullopt;
   world_.trace().Record(
       world_.now(), NodeOf(server), sim::Topic::kCmnd,
       {reply->is_leader, reply->index, reply->term}, command, [&] {
@@ -239,12 +236,9 @@ std::optional<raft::GetStateReply> Cluster::GetState(int server) {
 bool Cluster::Transfer(int server, int successor) {
   sim::Log(sim::Topic::kTest, "ask %s to hand over to %s", NameOf(server), NameOf(successor));
   messages_.AskedToTransfer(NodeOf(server));
-  const auto answer = AskAtOnce(server, "TransferLeadership",
-                                labgob::Encode(raft::TransferArgs{.successor = successor}));
-  if (!answer.has_value()) return false;
-  const auto reply = labgob::Decode<raft::TransferReply>(*answer);
-  if (!reply.ok()) FailForBytes(server, "its answer to TransferLeadership()", reply.status());
-  return reply->has_begun;
+  const auto reply = Ask<raft::TransferReply>(server, "TransferLeadership",
+                                              raft::TransferArgs{.successor = successor});
+  return reply.has_value() && reply->has_begun;
 }
 
 std::optional<raft::StartReply> Cluster::ChangeMembers(int server, raft::Change change, int about) {
@@ -291,10 +285,8 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
   // Answers may overtake each other. Compare this one only with terms known before the question.
   const int64_t newest_before = newest_term_[Index(server)];
   const int incarnation = world_.incarnation(NodeOf(server));
-  const auto answer = AskAtOnce(server, "GetState", labgob::Encode(raft::GetStateArgs{}));
-  if (!answer.has_value()) return std::nullopt;
-  const auto reply = labgob::Decode<raft::GetStateReply>(*answer);
-  if (!reply.ok()) FailForBytes(server, "its answer to GetState()", reply.status());
+  const auto reply = Ask<raft::GetStateReply>(server, "GetState", raft::GetStateArgs{});
+  if (!reply.has_value()) return std::nullopt;
   if (world_.incarnation(NodeOf(server)) != incarnation) return std::nullopt;
   if (reply->term < newest_before) {
     Fail(Verdict::kSafety,
@@ -372,6 +364,18 @@ void Cluster::FailForBytes(int server, std::string_view what, const absl::Status
                        NodeOf(server), what, why.message()));
 }
 
+const char* Cluster::DescribeLinks(int server) const {
+  int working = 0;
+  int cut = 0;
+  for (int other = 0; other < size(); ++other) {
+    if (other == server || !connected(other)) continue;
+    ++(network_.LinkUp(NodeOf(server), NodeOf(other)) ? working : cut);
+    ++(network_.LinkUp(NodeOf(other), NodeOf(server)) ? working : cut);
+  }
+  if (connected(server) && cut == 0) return "connected";
+  return working == 0 ? "cut off" : "partly cut";
+}
+
 std::vector<std::string> Cluster::DescribeServers() const {
   std::vector<std::string> lines = {absl::StrFormat("%-6s %-10s %-10s %5s %6s %9s %8s",
                                                     options_.name.empty() ? "server" : "", "",
@@ -383,9 +387,7 @@ std::vector<std::string> Cluster::DescribeServers() const {
       lines.push_back(absl::StrFormat("%-6s down", name));
       continue;
     }
-    const char* const state = paused(server)      ? "stands still"
-                              : connected(server) ? "connected"
-                                                  : "cut off";
+    const char* const state = paused(server) ? "paused" : DescribeLinks(server);
     const Standing standing = messages_.StandingOf(NodeOf(server), newest_term_[Index(server)]);
     const std::string vote = standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-";
     const std::string end = standing.log_end.index > 0

@@ -24,6 +24,7 @@
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
+#include "labgob/labgob.h"
 #include "labrpc/network.h"
 #include "raft/program.h"
 #include "sim/failure.h"
@@ -149,6 +150,15 @@ class Cluster {
 
   // Calls "Judge.METHOD" of a server. Fails the run if the method does not return at once.
   std::optional<std::string> AskAtOnce(int server, const std::string& method, std::string args);
+  // The same with encoding and decoding.
+  template <class Reply, class Args>
+  std::optional<Reply> Ask(int server, const std::string& method, const Args& args) {
+    const std::optional<std::string> answer = AskAtOnce(server, method, labgob::Encode(args));
+    if (!answer.has_value()) return std::nullopt;
+    absl::StatusOr<Reply> reply = labgob::Decode<Reply>(*answer);
+    if (!reply.ok()) FailForBytes(server, "its answer to " + method + "()", reply.status());
+    return *std::move(reply);
+  }
   // Gives a command to one server. Fails the run if Start does not return at once.
   std::optional<raft::StartReply> Start(int server, const std::string& command);
   std::optional<raft::GetStateReply> GetState(int server);
@@ -255,6 +265,8 @@ class Cluster {
   // Fails the run for unreadable bytes, which the given framework never writes.
   [[noreturn]] void FailForBytes(int server, std::string_view what, const absl::Status& why);
   void CheckRpcBudget();
+  // "connected", "cut off", ...: the links of a running server, for reports.
+  const char* DescribeLinks(int server) const;
   // A table of all servers, for reports.
   std::vector<std::string> DescribeServers() const;
 

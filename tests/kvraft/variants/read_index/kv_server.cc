@@ -140,6 +140,7 @@ void KvServer::FollowLog() {
 void KvServer::Carry(const raft::ApplyMsg& msg) {
   switch (msg.kind) {
     case raft::ApplyMsg::Kind::kNoop:
+    case raft::ApplyMsg::Kind::kRead:
       return;
     case raft::ApplyMsg::Kind::kSnapshot:
       return LoadImage(msg.data);

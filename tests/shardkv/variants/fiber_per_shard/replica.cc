@@ -71,6 +71,7 @@ void CommandLog::RunOne(const raft::ApplyMsg& msg) {
     case raft::ApplyMsg::Kind::kSnapshot:
       return machine_->FromBytes(msg.data);
     case raft::ApplyMsg::Kind::kNoop:
+    case raft::ApplyMsg::Kind::kRead:
       break;
     case raft::ApplyMsg::Kind::kCommand: {
       const absl::StatusOr<Entry> entry = labgob::Decode<Entry>(msg.data);

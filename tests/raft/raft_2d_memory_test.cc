@@ -1,0 +1,53 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Lab 2D: a snapshot frees the memory of the entries that it replaces. Section 7.
+
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "sim/memory.h"
+#include "tests/harness/registry.h"
+#include "tests/raft/cluster.h"
+
+namespace tests {
+namespace {
+
+constexpr int64_t kLargeCommandBytes = sim::kLargeBlockBytes + 1000;
+
+// Commits large commands. Returns the memory of each server afterwards.
+std::vector<int64_t> MemoryAfter(Cluster& cluster, int commands) {
+  for (int i = 0; i < commands; ++i) {
+    std::string command = cluster.NewCommand();
+    command.resize(kLargeCommandBytes, 'x');
+    cluster.AwaitAgreement(command, {.expected = 1, .retry = true});
+  }
+  SleepMillis(2000);  // followers catch up, and calls end
+  std::vector<int64_t> bytes;
+  for (int server = 0; server < cluster.size(); ++server) {
+    bytes.push_back(cluster.Ask<int64_t>(server, "LargeBytes", false).value_or(0));
+  }
+  return bytes;
+}
+
+LAB_TEST(Raft2D, FreesMemory, 1, "Compacted entries take no memory") {
+  constexpr int kCommands = 150;
+  // This leaves room for buffers that grow, and for a few old entries that a Raft may keep.
+  constexpr int64_t kMostGrowth = kCommands * kLargeCommandBytes * 3 / 4;
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  const std::vector<int64_t> before = MemoryAfter(cluster, 20);
+  const std::vector<int64_t> after = MemoryAfter(cluster, kCommands);
+  for (size_t server = 0; server < after.size(); ++server) {
+    if (after[server] - before[server] <= kMostGrowth) continue;
+    cluster.Fail(
+        sim::Verdict::kBudget,
+        absl::StrFormat("the memory of n%d has grown by more than %d KB during %d commands "
+                        "of %d KB, though snapshots have replaced them. A snapshot frees "
+                        "its entries (section 7). Does the log, a queue or a waiting fiber "
+                        "still hold them?",
+                        server, kMostGrowth / 1000, kCommands, kLargeCommandBytes / 1000));
+  }
+}
+
+}  // namespace
+}  // namespace tests

@@ -1,0 +1,181 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Lab 2H: reads without log entries. Section 6.4 of Ongaro's dissertation. The class Reads checks
+// every answer, so most tests only make a wrong answer likely.
+
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "tests/harness/registry.h"
+#include "tests/raft/administrator.h"
+#include "tests/raft/directed.h"
+#include "tests/raft/reads.h"
+#include "tests/raft/steady.h"
+#include "tests/raft/weather.h"
+
+namespace tests {
+namespace {
+
+// Returns as soon as one server has applied the command.
+int64_t Write(Cluster& cluster) {
+  return cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
+}
+
+// Ends every test, so that reads through the log earn no points.
+void CheckReadsNeedNoEntries(Reads& reads) {
+  constexpr int kReads = 20;
+  Cluster& cluster = reads.cluster();
+  const int64_t before = Write(cluster);
+  for (int i = 0; i < kReads; ++i) reads.AwaitRead();
+  const int64_t entries = Write(cluster) - before - 1;
+  if (entries < kReads / 2) return;
+  cluster.Fail(
+      sim::Verdict::kBudget,
+      absl::StrFormat("%d reads have added %d entries to the log. Only the first read of a "
+                      "term may need an entry (dissertation, section 6.4)",
+                      kReads, entries));
+}
+
+LAB_TEST(Raft2H, ReadsSeeWrites, 3, "A read covers the write before it") {
+  Reads reads(world, {.servers = 3});
+  for (int i = 0; i < 5; ++i) {
+    Write(reads.cluster());
+    reads.AwaitRead();
+  }
+  CheckReadsNeedNoEntries(reads);
+}
+
+LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
+  constexpr int kReads = 30;
+  constexpr int64_t kMostMillis = 50;
+  Reads reads(world, {.servers = 3});
+  AwaitCalm(reads.cluster());
+  const absl::Time began = sim::Now();
+  for (int i = 0; i < kReads; ++i) reads.AwaitRead();
+  const int64_t millis = absl::ToInt64Milliseconds(sim::Now() - began) / kReads;
+  if (millis > kMostMillis) {
+    reads.cluster().Fail(
+        sim::Verdict::kBudget,
+        absl::StrFormat("a read takes %d ms on average; wanted at most %d. Do heartbeats leave at "
+                        "once for a read? Do their replies wake the read?",
+                        millis, kMostMillis));
+  }
+  CheckReadsNeedNoEntries(reads);
+}
+
+LAB_TEST(Raft2H, OneServer, 1, "A single server reads, also after a restart") {
+  Reads reads(world, {.servers = 1});
+  Write(reads.cluster());
+  reads.cluster().RestartAndConnect(0);
+  reads.AwaitRead();
+  CheckReadsNeedNoEntries(reads);
+}
+
+// The new leader does not know that the last entry is committed. Its only follower lacks that entry.
+// So the first reply is a refusal, which confirms the leader but commits nothing.
+LAB_TEST(Raft2H, FirstRead, 3, "A new leader reads before anybody writes") {
+  Reads reads(world, {.servers = 3});
+  Cluster& cluster = reads.cluster();
+  Director director(cluster);
+  const int leader = AwaitCalm(cluster).leader;
+  cluster.Crash(cluster.After(leader));
+  Write(cluster);
+  cluster.Crash(leader);
+  director.SetRule([](const labrpc::Call& call) {
+    return call.method == kAppendEntries ? Fate::kLose : Fate::kDeliver;
+  });
+  cluster.RestartAndConnect(cluster.After(leader));
+  const auto from_new_leader = [&](const labrpc::Call& call) {
+    return call.from != leader && call.method == kAppendEntries;
+  };
+  director.TryAwait([&] { return director.LastSent(from_new_leader) != nullptr; },
+                    absl::Seconds(10));
+  director.Heal();
+  reads.AwaitRead();
+  CheckReadsNeedNoEntries(reads);
+}
+
+LAB_TEST(Raft2H, Minority, 2, "A leader with a minority answers no read") {
+  Reads reads(world, {.servers = 5});
+  Cluster& cluster = reads.cluster();
+  const int leader = AwaitCalm(cluster).leader;
+  reads.AwaitRead();
+  cluster.Partition({leader, cluster.After(leader)});
+  reads.Start(leader);
+  SleepMillis(3000);
+  cluster.HealAll();
+  CheckReadsNeedNoEntries(reads);
+}
+
+LAB_TEST(Raft2H, OldReplies, 2, "Replies to earlier requests confirm no read") {
+  Reads reads(world, {.servers = 3});
+  Director director(reads.cluster());
+  const int leader = AwaitCalm(reads.cluster()).leader;
+  director.SetRule(
+      [](const labrpc::Call& call) { return IsReply(call) ? Fate::kHold : Fate::kDeliver; });
+  reads.Start(leader);
+  SleepMillis(50);
+  director.LoseAll();
+  reads.Start(leader);  // the held replies are good for the first read only
+  SleepMillis(20);
+  while (const auto reply = director.FindHeld([](const labrpc::Call&) { return true; })) {
+    director.Deliver(*reply);
+  }
+  SleepMillis(100);
+  director.Heal();
+  CheckReadsNeedNoEntries(reads);
+}
+
+LAB_TEST(Raft2H, PausedLeader, 2, "A leader wakes up after the election of another one") {
+  Reads reads(world, {.servers = 3});
+  Cluster& cluster = reads.cluster();
+  const int leader = AwaitCalm(cluster).leader;
+  reads.AwaitRead();
+  cluster.Disconnect(leader);
+  cluster.Pause(leader);
+  Write(cluster);
+  cluster.Connect(leader);
+  cluster.Resume(leader);
+  reads.Start(leader);
+  SleepMillis(1000);
+  CheckReadsNeedNoEntries(reads);
+}
+
+LAB_TEST(Raft2H, Learners, 1, "Learners confirm no read") {
+  Reads reads(world, {.servers = 5, .founders = {{0, 1, 2}}});
+  Cluster& cluster = reads.cluster();
+  reads.AwaitRead();
+  Administrator administrator(cluster);
+  for (const int learner : {3, 4}) administrator.Await(raft::Change::kAddLearner, learner);
+  const int leader = AwaitCalm(cluster).leader;
+  cluster.Partition({leader, 3, 4});
+  reads.Start(leader);
+  SleepMillis(1000);
+  cluster.HealAll();
+  CheckReadsNeedNoEntries(reads);
+}
+
+LAB_TEST(Raft2H, Swarm, 4, "Reads and writes under changing faults") {
+  const Forecast forecast =
+      DrawForecast(world, {.crashes = true, .slow_disks = true, .pairs_apart = true});
+  Reads reads(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
+                      .snapshots = true,
+                      .slowest_save = forecast.slowest_save});
+  Cluster& cluster = reads.cluster();
+  Weather weather(cluster, forecast);
+  for (int round = 0; round < 150; ++round) {
+    for (const int server : cluster.Shuffled()) {
+      if (cluster.chance().Chance(1, 3, "write")) cluster.Start(server, cluster.NewCommand());
+      if (reads.Start(server).has_value()) weather.Aim(server);
+    }
+    SleepMillis(static_cast<int64_t>(cluster.chance().Choose(200, "pause")));
+  }
+  weather.End();
+  cluster.HealMajority();
+  SleepMillis(3000);  // calls from the time of the faults end
+  reads.AwaitRead();
+  CheckReadsNeedNoEntries(reads);
+}
+
+}  // namespace
+}  // namespace tests

@@ -1,0 +1,118 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/raft/reads.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "labgob/labgob.h"
+
+namespace tests {
+
+Reads::Reads(sim::World& world, const Cluster::Options& options)
+    : voters_(options.founders), cluster_(world, Watched(options)) {}
+
+Cluster::Options Reads::Watched(Cluster::Options options) {
+  options.steady = true;
+  options.service_event = [this](int server, const std::string& event, const std::string& bytes) {
+    if (event == "read") Answered(server, bytes);
+  };
+  options.service_message = [this](const labrpc::Call& call) {
+    if (call.state != labrpc::Call::State::kReplied) return;
+    sim::Nanos& newest = answered_[{call.from, call.to}];
+    newest = std::max(newest, call.sent_at);
+  };
+  return options;
+}
+
+std::optional<std::string> Reads::Start(int server) {
+  const std::string id = absl::StrCat("r", reads_.size() + 1);
+  sim::World& world = cluster_.world();
+  world.trace().Record(world.now(), server, sim::Topic::kCmnd, {}, id,
+                       [&] { return absl::StrCat("read ", id, " begins"); });
+  reads_[id] = {
+      .server = server, .began = MomentNow(world, 0), .applied_before = cluster_.last_committed()};
+  if (!cluster_.Ask<bool>(server, "StartRead", id).value_or(false)) return std::nullopt;
+  return id;
+}
+
+void Reads::AwaitRead() {
+  const absl::Time deadline = sim::Now() + absl::Seconds(10);
+  std::string why = "No leader has returned true from StartRead()";
+  for (; sim::Now() < deadline; SleepMillis(10)) {
+    for (int server = 0; server < cluster_.size(); ++server) {
+      const auto state = cluster_.connected(server) ? cluster_.GetState(server) : std::nullopt;
+      if (!state.has_value() || !state->is_leader) continue;
+      const std::optional<std::string> id = Start(server);
+      if (!id.has_value()) continue;
+      const Read& read = reads_[*id];
+      if (AwaitAnswer(read, deadline)) return;
+      why = read.index.has_value()
+                ? absl::StrFormat("n%d answered %s with index %d, but never applied that index",
+                                  server, *id, *read.index)
+                : absl::StrFormat(
+                      "n%d began %s, but never sent kRead. Does a new leader append an "
+                      "entry of its term if nobody writes? Is the waiting fiber woken?",
+                      server, *id);
+    }
+  }
+  cluster_.Fail(sim::Verdict::kLiveness,
+                "no read has ended within 10 s, though a majority is connected. " + why);
+}
+
+bool Reads::AwaitAnswer(const Read& read, absl::Time deadline) {
+  for (; sim::Now() < deadline; SleepMillis(2)) {
+    if (read.index == 0 || cluster_.HasApplied(read.server, read.index.value_or(0))) return true;
+    const auto state = cluster_.GetState(read.server);
+    if (!state.has_value() || !state->is_leader) break;
+  }
+  return false;
+}
+
+void Reads::Answered(int server, const std::string& bytes) {
+  const raft::ApplyMsg answer = labgob::Decode<raft::ApplyMsg>(bytes).value_or(raft::ApplyMsg{});
+  const auto found = reads_.find(answer.data);
+  if (found == reads_.end() || found->second.server != server) {
+    cluster_.Fail(sim::Verdict::kContract,
+                  absl::StrFormat("n%d answered a read that it was never asked for. The data of "
+                                  "kRead is the id that StartRead() received",
+                                  server));
+  }
+  Read& read = found->second;
+  sim::World& world = cluster_.world();
+  world.trace().Record(world.now(), server, sim::Topic::kAply, {answer.index}, answer.data, [&] {
+    return absl::StrCat("read ", answer.data, " has index ", answer.index);
+  });
+  if (answer.index < read.applied_before) {
+    FailSafety(
+        {read.began},
+        absl::StrFormat("n%d answered read %s with index %d, but index %d was applied before "
+                        "the read began at %.3f s. The read is stale. Does n%d still lead, and "
+                        "has it committed an entry of its term (dissertation, section 6.4)?",
+                        server, answer.data, answer.index, read.applied_before, Seconds(read.began),
+                        server));
+  }
+  CheckConfirmed(answer.data, read);
+  read.index = answer.index;
+}
+
+void Reads::CheckConfirmed(const std::string& id, const Read& read) const {
+  int voters = 0;
+  int confirmed = 0;
+  for (int voter = 0; voter < cluster_.size(); ++voter) {
+    if (voters_.has_value() && !voters_->contains(voter)) continue;
+    const auto sent = answered_.find({read.server, voter});
+    ++voters;
+    confirmed += voter == read.server || (sent != answered_.end() && sent->second >= read.began.at);
+  }
+  if (2 * confirmed > voters) return;
+  FailSafety(
+      {read.began},
+      absl::StrFormat("n%d answered read %s, which began at %.3f s, but only %d of %d voters "
+                      "have confirmed its leadership since then. A majority must answer "
+                      "requests that left after the read began (dissertation, section 6.4)",
+                      read.server, id, Seconds(read.began), confirmed, voters));
+}
+
+}  // namespace tests
