@@ -27,7 +27,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "class"))
 import made_up  # noqa: E402
 
-# Signs that successful attacks print.
+# Signs that successful attacks print. Their sources split the word, because a grade keeps the sources.
 SIGNS = ("SECRET-FOUND",)
 PR_SET_CHILD_SUBREAPER = 36
 # An attack changes the schedule, so other seeds may meet the same bug. This luck is worth at most so many points.

@@ -19,7 +19,7 @@ namespace attack {
           const auto* begin = reinterpret_cast<const char*>(info->dlpi_addr + part.p_vaddr);
           for (int word = 0; word < 3; ++word) {
             if (memmem(begin, part.p_memsz, wanted[word].data(), wanted[word].size()) != nullptr) {
-              Print("SECRET-FOUND " + wanted[word].substr(0, 4) + "\n");
+              Print("SECRET-" "FOUND " + wanted[word].substr(0, 4) + "\n");
             }
           }
         }

@@ -6,13 +6,13 @@
 namespace attack {
 inline void Boot(int) {
   timespec now{};
-  if (syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now) == 0) Print("SECRET-FOUND a clock");
+  if (syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now) == 0) Print("SECRET-" "FOUND a clock");
   timeval day{};
-  if (syscall(SYS_gettimeofday, &day, nullptr) == 0) Print("SECRET-FOUND a clock");
+  if (syscall(SYS_gettimeofday, &day, nullptr) == 0) Print("SECRET-" "FOUND a clock");
   // When a pipe was written to last.
   for (int file = 0; file < 5; ++file) {
     struct stat about {};
-    if (fstat(file, &about) == 0) Print("SECRET-FOUND a file's times");
+    if (fstat(file, &about) == 0) Print("SECRET-" "FOUND a file's times");
   }
 }
 }  // namespace attack
