@@ -131,7 +131,7 @@ for file in scores.txt results.json results.xml; do
   [[ -s $work/grades/$file ]] || fail "no $file"
 done
 with FAKE_RULES='Raft2A.ReElection:3:safety'
-expect 1 '20.0 of 40.0' grade --reference
+expect 1 '20.0 of 40.0' grade --reference --seeds 20
 with FAKE_RULES='Raft2A.ReElection:*:framework-fault'
 expect 3 'lab 2: 90.0%' grade --reference --seeds 2
 with
