@@ -141,10 +141,12 @@ void MembersOracle::Sent(NodeId leader, const SeenAppend& append, Moment now) {
   }
 }
 
+void MembersOracle::NoteIfAlone(const Members& members) {
+  if (members.voters.size() == 1) alone_.insert(servers_.first + *members.voters.begin());
+}
+
 void MembersOracle::Appended(int64_t term, Reign& reign, const Change& change) {
-  if (change.members.voters.size() == 1) {
-    alone_.insert(servers_.first + *change.members.voters.begin());
-  }
+  NoteIfAlone(change.members);
   std::vector<Change>& changes = reign.changes;
   if (changes.empty()) return;
   if (changes.back().is_guess && changes.back().index == change.index) changes.pop_back();
@@ -229,9 +231,10 @@ void MembersOracle::Sent(NodeId leader, const SeenSnapshot& snapshot,
 void MembersOracle::AskedToChange(NodeId node, ChangeOfMembers step) {
   pending_[node] = std::move(step);
   for (const auto& [term, reign] : reigns_) {
-    const std::optional<Members> members = AfterPending(reign);
-    if (!members.has_value() || members->voters.size() != 1) continue;
-    alone_.insert(servers_.first + *members->voters.begin());
+    if (const std::optional<Members> members = AfterPending(reign)) NoteIfAlone(*members);
+    if (reign.leader != node || !reign.changes.empty()) continue;
+    // This leader's members are unknown, so they may be those of any entry.
+    for (const auto& [position, members] : entries_) NoteIfAlone(pending_[node](members));
   }
 }
 

@@ -113,6 +113,8 @@ class MembersOracle {
   bool MayCommit(const Reign& reign, int64_t index) const;
   // The newest term in which a leader can have committed the index; 0 if there is none.
   int64_t CommittedBy(int64_t index) const;
+  // A leader may have saved these members, even if it crashes before a message shows them.
+  void NoteIfAlone(const raft::Members& members);
   // A message shows a members entry of the leader's own term.
   void Appended(int64_t term, Reign& reign, const Change& change);
   void CheckChange(int64_t term, const Reign& reign, const Change& change) const;
