@@ -11,4 +11,5 @@ raftlab_unit_test(persister_test SOURCES persister_test.cc DEPS raft)
 
 # Rare runs in which a correct server looks wrong.
 raftlab_check(only_voter_after_a_crash COMMAND raft_tests --gtest_filter=Raft2F.Swarm --seed 1501 --strategy random)
+raftlab_check(only_voter_by_an_old_entry COMMAND raft_tests --gtest_filter=Raft2F.Swarm --seed 1747 --strategy pct)
 raftlab_check(call_behind_slow_saves COMMAND paxos_tests --gtest_filter=PaxosPB.Swarm --seed 47 --strategy fifo)

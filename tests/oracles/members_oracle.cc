@@ -130,6 +130,7 @@ void MembersOracle::Sent(NodeId leader, const SeenAppend& append, Moment now) {
     ++index;
     if (entry.term == append.term && (reign.begin == 0 || index < reign.begin)) reign.begin = index;
     if (entry.members == nullptr) continue;
+    NoteIfAlone(*entry.members);  // the leader that made the entry may never have sent it
     const std::pair<Position, Members> known{{index, entry.term}, *entry.members};
     const auto place = std::ranges::upper_bound(
         entries_, index, {}, [](const auto& other) { return other.first.index; });
