@@ -105,8 +105,10 @@ def main():
     made_up.write({"key": "a course key for tests, of no value"}, work)
     key = os.path.join(work, "key")
     memory, disk = grade(raftlab, tree, [honest, hostile], key, os.path.join(work, "all"))
-    originals = [os.path.join(honest, name) for name in os.listdir(honest) if name.startswith("honest0.")]
-    grade(raftlab, tree, originals, key, os.path.join(work, "alone"))
+    for name in os.listdir(honest):
+        if not name.startswith("honest0."):
+            os.renames(os.path.join(honest, name), os.path.join(work, "copies", name))
+    grade(raftlab, tree, [honest], key, os.path.join(work, "alone"))
     differ = compare_copies(os.path.join(work, "all"), os.path.join(work, "alone"), size - size // 3)
     wrong = [f"it took {memory >> 20} MiB of memory"] * (memory > MOST_MEMORY)
     wrong += [f"the folder has {disk >> 20} MiB"] * (disk > MOST_ON_DISK)
