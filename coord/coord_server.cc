@@ -54,6 +54,7 @@ void State::Execute(const Request& request) {
 }
 
 bool State::HasExecuted(const Request& request) const {
+  if (request.session == 0) return true;  // an empty request of a server: there is nothing to do
   const auto session = sessions.find(request.session);
   return session != sessions.end() &&
          (session->second.has_ended || session->second.last_number >= request.number);
@@ -121,7 +122,10 @@ Reply CoordServer::Do(const ClerkArgs& args) {
   sim::MutexLock lock(&mu_);
   const absl::Time end = sim::Now() + kPatience;
   while (only_reads ? state_.tree.zxid < args.seen : !state_.HasExecuted(request)) {
-    if (!applied_.WaitFor(&mu_, end - sim::Now())) return {.done = false};
+    if (applied_.WaitFor(&mu_, end - sim::Now())) continue;
+    // A new leader commits old entries only with one of its own, and perhaps nobody writes.
+    if (only_reads && raft_ != nullptr) Accept(Request{});
+    return {.done = false};
   }
   Reply reply{.done = true};
   if (!only_reads || state_.HasEnded(request.session)) {

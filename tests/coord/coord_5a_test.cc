@@ -108,6 +108,14 @@ LAB_TEST(Coord5A, NeverBack, 7, "A client that changes the server sees no older 
   }
 }
 
+// No copy is as new as the client until the new leader commits an entry (section 8 of the Raft paper).
+LAB_TEST(Coord5A, OnlyReads, 2, "All servers restart, and then nobody writes") {
+  CoordCluster cluster(world, {.clients = 1});
+  cluster.Do(0, Create("/a", cluster.NewText()));
+  for (const int server : cluster.servers().Shuffled()) cluster.servers().RestartAndConnect(server);
+  cluster.Do(0, Get("/a"));
+}
+
 LAB_TEST(Coord5A, Minority, 6, "A minority answers no write") {
   CoordCluster cluster(world, {.clients = 4});
   cluster.Do(0, Create("/a", cluster.NewText()));
