@@ -87,7 +87,9 @@ def compare_copies(crowd, alone, expected):
     for name in copies:
         copy = made_up_class.without_times(made_up_class.grade_of(crowd, name))
         original = made_up_class.without_times(made_up_class.grade_of(alone, as_original(name)))
-        differ += [f"{name}: {key} differs" for key in original if as_original(repr(copy.get(key))) != repr(original[key])]
+        # A server that takes all memory meets one of two limits first, so only its points are always the same.
+        keys = ["sheet"] if name.endswith("memory_hog") else original
+        differ += [f"{name}: {key} differs" for key in keys if as_original(repr(copy.get(key))) != repr(original[key])]
     return differ
 
 
