@@ -24,7 +24,7 @@ void MessageOracles::Applied(sim::NodeId, const raft::ApplyMsg&) {}
 void MessageOracles::TookCommand(sim::NodeId, int64_t, int64_t, Moment, const std::string&) {}
 void MessageOracles::AnsweredChange(sim::NodeId, const raft::StartReply&, Moment) {}
 void MessageOracles::CheckElected(int64_t, sim::NodeId) {}
-MessageOracles::Standing MessageOracles::StandingOf(sim::NodeId, int64_t) const { return {}; }
+Standing MessageOracles::StandingOf(sim::NodeId, int64_t) const { return {}; }
 std::string MessageOracles::WhyBehind(sim::NodeId, int64_t) const { return ""; }
 
 }  // namespace tests
