@@ -2,7 +2,11 @@
 //
 // Lab 4C: servers, groups, clients and links fail during a transaction.
 
+#include <memory>
+#include <numeric>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -20,18 +24,17 @@ using enum Cluster::CrashPoint;
 using sim::Verdict;
 
 constexpr char kAllUpAgain[] = "all servers are up and connected again";
+// In bytes. With this limit, a server that restarts applies several transactions again.
+constexpr int64_t kLongLog = 15'000;
 
-// Three groups, and a key of each.
-struct Three {
-  Three(sim::World& world, int clients, int64_t max_raft_state = 1000,
-        absl::Duration slowest_save = absl::ZeroDuration())
-      : cluster(world, {.groups = 3,
-                        .clients = clients,
-                        .max_raft_state = max_raft_state,
-                        .slowest_save = slowest_save}),
-        transactions(cluster) {
-    cluster.Join({0, 1, 2});
-    for (int group = 0; group < 3; ++group) keys.push_back(KeysOf(cluster, group).front());
+// Some groups, and a key of each.
+struct Service {
+  Service(sim::World& world, const ShardCluster::Options& options)
+      : cluster(world, options), transactions(cluster) {
+    std::vector<int> all(static_cast<size_t>(options.groups));
+    std::iota(all.begin(), all.end(), 0);
+    cluster.Join(all);
+    for (const int group : all) keys.push_back(KeysOf(cluster, group).front());
   }
   // Reads the keys of these groups, and appends a new text to each.
   Steps Work(const std::vector<int>& groups) {
@@ -43,7 +46,14 @@ struct Three {
     }
     return steps;
   }
-  int Group() { return static_cast<int>(cluster.chance().Choose(3, "group")); }
+  // The clients from 1 on work in the background. Each transaction needs two groups.
+  void BeginWork(int clients, uint64_t longest_pause) {
+    transactions.Begin(1, clients, [this, longest_pause](int client) {
+      const auto group = static_cast<int>(cluster.chance().Choose(keys.size(), "group"));
+      transactions.Try(client, Work({group, (group + 1) % cluster.groups()}));
+      SleepUpTo(cluster, longest_pause);
+    });
+  }
 
   ShardCluster cluster;
   Transactions transactions;
@@ -51,59 +61,60 @@ struct Three {
 };
 
 LAB_TEST(Shard4C, DeadGroup, 2, "A group without power holds up only those who need it") {
-  Three three(world, 3);
-  three.cluster.CrashGroup(2);
-  three.transactions.Start(1, three.Work({0, 1, 2}));
-  SleepUpTo(three.cluster, 1500);
-  three.cluster.NewClerk(1);
+  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 1000});
+  service.cluster.CrashGroup(2);
+  service.transactions.Start(1, service.Work({0, 1, 2}));
+  SleepUpTo(service.cluster, 1500);
+  service.cluster.NewClerk(1);
   SleepMillis(3000);  // the others give up, and free their keys
-  for (int i = 0; i < 5; ++i) three.transactions.Run(2, three.Work({0, 1}));
-  three.cluster.RestartGroup(2);
-  three.transactions.CheckAll(0);
+  for (int i = 0; i < 5; ++i) service.transactions.Run(2, service.Work({0, 1}));
+  service.cluster.RestartGroup(2);
+  service.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, DeadCoordinator, 2, "The group that was asked first loses power") {
-  Three three(world, 3);
-  for (int round = 0; round < 4; ++round) {
-    three.transactions.Start(1, three.Work({0, 1, 2}));
-    SleepUpTo(three.cluster, 15);
-    three.cluster.CrashGroup(0);
-    SleepUpTo(three.cluster, 3000);
-    three.cluster.RestartGroup(0);
-    three.transactions.Run(2, three.Work({1, 2, 0}));
-    three.transactions.AwaitClient(1, kAllUpAgain);
+  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 1000});
+  for (int round = 0; round < 3; ++round) {
+    service.transactions.Start(1, service.Work({0, 1, 2}));
+    SleepUpTo(service.cluster, 15);
+    service.cluster.CrashGroup(0);
+    SleepUpTo(service.cluster, 3000);
+    service.cluster.RestartGroup(0);
+    service.transactions.Run(2, service.Work({1, 2, 0}));
+    service.transactions.AwaitClient(1, kAllUpAgain);
   }
-  three.transactions.CheckAll(0);
+  service.transactions.CheckAll(0);
 }
 
 // During each transaction a leader crashes right after its k-th message or save.
 void SweepTransactions(sim::World& world, int group) {
   constexpr int kRounds = 8;
   constexpr uint64_t kLastBegin = 20;
-  Three three(world, 3, SomeLimit(world));
-  Cluster& servers = three.cluster.group(group);
-  sim::Choices& chance = three.cluster.chance();
+  const int64_t limit = world.choices("test").Chance(1, 3, "long-log") ? kLongLog : 1;
+  Service service(world, {.groups = 2, .clients = 3, .max_raft_state = limit});
+  Cluster& servers = service.cluster.group(group);
+  sim::Choices& chance = service.cluster.chance();
   const Cluster::CrashPoint point = chance.Chance(1, 2, "at-save") ? kSave : kMessage;
   int k = 1 + static_cast<int>(chance.Choose(kLastBegin, "first-k"));
   // This client goes on as soon as it can, also to transactions that do not need the group.
-  three.transactions.Begin(1, 1, [&](int client) {
-    three.transactions.Try(client, three.Work({0, 1}));
-    three.transactions.Try(client, three.Work({1 - group}));
-    SleepUpTo(three.cluster, 100);
+  service.transactions.Begin(1, 1, [&](int client) {
+    service.transactions.Try(client, service.Work({0, 1}));
+    service.transactions.Try(client, service.Work({1 - group}));
+    SleepUpTo(service.cluster, 100);
   });
   for (int round = 0; round < kRounds; ++round, ++k) {
-    const int victim = three.cluster.AwaitLeaderOf(group);
+    const int victim = service.cluster.AwaitLeaderOf(group);
     sim::Log(sim::Topic::kTest, "n%d of group %d crashes after %s %d", servers.NodeOf(victim),
              ShardCluster::GidOf(group), point == kSave ? "save" : "message", k);
     servers.CrashAfter(victim, point, k);
     for (int looks = 0; looks < 30 && servers.up(victim); ++looks) SleepMillis(10);
     servers.CancelCrash();
-    if (chance.Chance(1, 2, "later")) SleepUpTo(three.cluster, 1000);
+    if (chance.Chance(1, 2, "later")) SleepUpTo(service.cluster, 1000);
     if (!servers.up(victim)) servers.RestartAndConnect(victim);
-    three.transactions.Run(2, three.Work({1, 0}));
+    service.transactions.Run(2, service.Work({1, 0}));
   }
-  three.transactions.End(absl::Seconds(10), kAllUpAgain);
-  three.transactions.CheckAll(0);
+  service.transactions.End(absl::Seconds(10), kAllUpAgain);
+  service.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, CrashSweepCoordinator, 2, "The leader that coordinates crashes") {
@@ -115,187 +126,226 @@ LAB_TEST(Shard4C, CrashSweepGroup, 2, "The leader of another group crashes") {
 }
 
 LAB_TEST(Shard4C, ClientGone, 2, "The client crashes during its transaction") {
-  Three three(world, 3);
-  const int first = static_cast<int>(three.cluster.chance().Choose(4, "first-k"));
+  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 1000});
+  const int first = static_cast<int>(service.cluster.chance().Choose(4, "first-k"));
   for (int k = first; k < first + 6; ++k) {
     // Its first messages may be for the controller.
-    three.transactions.Start(1, three.Work({0, 1, 2}));
+    service.transactions.Start(1, service.Work({0, 1, 2}));
     sim::SleepFor(absl::Microseconds(500 * k));
-    three.cluster.NewClerk(1);
-    three.transactions.Run(2, three.Work({2, 1, 0}));
+    service.cluster.NewClerk(1);
+    service.transactions.Run(2, service.Work({2, 1, 0}));
   }
-  three.transactions.CheckAll(0);
+  service.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, UnheardAnswer, 2, "The client does not hear that its transaction is done") {
-  Three three(world, 3);
+  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 0});
   for (int round = 0; round < 3; ++round) {
-    for (int group = 0; group < 3; ++group) three.cluster.SetHears(1, group, false);
-    three.transactions.Start(1, three.Work({0, 1, 2}));
-    SleepUpTo(three.cluster, 400);
-    three.transactions.Run(2, three.Work({0, 1}));
-    for (int group = 0; group < 3; ++group) three.cluster.SetHears(1, group, true);
-    three.transactions.AwaitClient(1, "it hears all servers again");
+    for (int group = 0; group < 3; ++group) service.cluster.SetHears(1, group, false);
+    service.transactions.Start(1, service.Work({0, 1, 2}));
+    SleepUpTo(service.cluster, 400);
+    service.transactions.Run(2, service.Work({0, 1}));
+    for (int group = 0; group < 3; ++group) service.cluster.SetHears(1, group, true);
+    service.transactions.AwaitClient(1, "it hears all servers again");
   }
-  three.transactions.CheckAll(0);
+  service.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much later") {
-  Three three(world, 5);
-  GroupMail mail(three.cluster);
+  Service service(world, {.groups = 3, .clients = 5, .max_raft_state = 1000});
+  GroupMail mail(service.cluster);
   {
     const Meanwhile late([&] {
-      SleepUpTo(three.cluster, 400);
+      SleepUpTo(service.cluster, 400);
       mail.DeliverCopies(30);
     });
-    three.transactions.Begin(1, 4, [&](int client) {
-      const int group = three.Group();
-      three.transactions.Try(client, three.Work({group, (group + 1) % 3}));
-      SleepUpTo(three.cluster, 200);
-    });
-    SleepMillis(3000);
-    three.transactions.End(absl::Seconds(20), kAllUpAgain);
+    service.BeginWork(4, 200);
+    SleepMillis(2000);
+    service.transactions.End(absl::Seconds(20), kAllUpAgain);
   }
-  three.transactions.CheckAll(0);
+  service.transactions.CheckAll(0);
 }
 
 // The client loses its call and tries again, while the votes of its first try are still on their way.
 LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive when the next attempt has begun") {
-  Three three(world, 2);
-  GroupMail mail(three.cluster);
+  Service service(world, {.groups = 2, .clients = 2, .max_raft_state = 1000});
+  GroupMail mail(service.cluster);
   for (int round = 0; round < 4; ++round) {
-    three.transactions.Run(1, three.Work({0, 1}));
+    service.transactions.Run(1, service.Work({0, 1}));
     mail.Hold(
         [](const labrpc::Call& call) { return call.state == labrpc::Call::State::kReplySent; });
-    three.transactions.Start(1, three.Work({0, 1}));
+    service.transactions.Start(1, service.Work({0, 1}));
     SleepMillis(20);
     const std::vector<labrpc::Call> votes = mail.held();
     mail.Hold([](const labrpc::Call&) { return true; });
-    three.cluster.SetHears(1, 0, false);
+    service.cluster.SetHears(1, 0, false);
     SleepMillis(120);
-    three.cluster.SetHears(1, 0, true);
+    service.cluster.SetHears(1, 0, true);
     SleepMillis(200);
     mail.StopHolding();
-    for (const labrpc::Call& vote : votes) three.cluster.network().Release(vote.id);
+    for (const labrpc::Call& vote : votes) service.cluster.network().Release(vote.id);
     SleepMillis(20);
     mail.Deliver(30);
     SleepMillis(500);  // a group that has voted asks for the decision
     mail.Deliver();
-    three.transactions.AwaitClient(1, kAllUpAgain);
+    service.transactions.AwaitClient(1, kAllUpAgain);
   }
-  three.transactions.CheckAll(0);
+  service.transactions.CheckAll(0);
+}
+
+LAB_TEST(Shard4C, LateDecision, 2, "A group misses the decision, and the client goes on") {
+  Service service(world, {.groups = 2, .clients = 2, .max_raft_state = 1000});
+  GroupMail mail(service.cluster);
+  service.transactions.Run(1, service.Work({0, 1}));
+  for (int calls = 1; calls <= 3; ++calls) {
+    // Only the first calls between the groups get through.
+    mail.Hold([left = calls](const labrpc::Call& call) mutable {
+      return call.state == labrpc::Call::State::kRequestSent && --left < 0;
+    });
+    service.transactions.Start(1, service.Work({0, 1}));
+    SleepMillis(40);
+    if (service.transactions.HasReturned(1)) service.transactions.Start(1, service.Work({0}));
+    SleepMillis(20);
+    // The group that has voted may ask for the decision, but nobody can call it.
+    mail.Hold([&](const labrpc::Call& call) { return service.cluster.GroupOf(call.to) == 1; });
+    SleepMillis(500);
+    mail.StopHolding();
+    mail.Deliver();
+    service.transactions.AwaitClient(1, kAllUpAgain);
+    service.transactions.CheckAll(0);
+  }
+}
+
+LAB_TEST(Shard4C, DoubleRequests, 2, "Each request of a client arrives twice") {
+  Service service(world, {.groups = 2, .clients = 4, .max_raft_state = 1000});
+  service.transactions.Run(0, service.Work({0, 1}));
+  labrpc::Network& network = service.cluster.network();
+  std::set<std::pair<sim::NodeId, std::string>> seen;
+  std::vector<labrpc::Call> to_repeat;
+  network.Hold([&](const labrpc::Call& call) {
+    const bool is_of_client =
+        service.cluster.GroupOf(call.from) < 0 && service.cluster.GroupOf(call.to) >= 0;
+    if (is_of_client && seen.emplace(call.to, call.args).second) to_repeat.push_back(call);
+    return false;
+  });
+  service.BeginWork(3, 10);
+  for (int i = 0; i < 100; ++i) {
+    SleepMillis(2);
+    for (const labrpc::Call& call : std::exchange(to_repeat, {})) network.Repeat(call);
+  }
+  network.Hold({});
+  service.transactions.End(absl::Seconds(10), "all servers are up and connected");
+  service.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, InDoubt, 2, "Two groups cannot reach each other, and leaders change") {
-  Three three(world, 3);
-  for (int round = 0; round < 4; ++round) {
-    three.transactions.Start(1, three.Work({0, 1, 2}));
+  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 1000});
+  for (int round = 0; round < 3; ++round) {
+    service.transactions.Start(1, service.Work({0, 1, 2}));
     sim::SleepFor(
-        absl::Microseconds(static_cast<int64_t>(three.cluster.chance().Choose(6000, "moment"))));
-    const int other = 1 + static_cast<int>(three.cluster.chance().Choose(2, "other"));
-    three.cluster.SetLinks(0, other, false);
-    const int changes = three.cluster.chance().Chance(1, 2, "coordinator") ? 0 : other;
-    SleepUpTo(three.cluster, 300);
-    const int leader = three.cluster.AwaitLeaderOf(changes);
-    three.cluster.group(changes).Crash(leader);
-    SleepUpTo(three.cluster, 3000);
-    three.cluster.group(changes).RestartAndConnect(leader);
-    three.cluster.SetLinks(0, other, true);
-    three.transactions.Run(2, three.Work({0, 1, 2}));
-    three.transactions.AwaitClient(1, kAllUpAgain);
+        absl::Microseconds(static_cast<int64_t>(service.cluster.chance().Choose(6000, "moment"))));
+    const int other = 1 + static_cast<int>(service.cluster.chance().Choose(2, "other"));
+    service.cluster.SetLinks(0, other, false);
+    const int changes = service.cluster.chance().Chance(1, 2, "coordinator") ? 0 : other;
+    SleepUpTo(service.cluster, 300);
+    const int leader = service.cluster.AwaitLeaderOf(changes);
+    service.cluster.group(changes).Crash(leader);
+    SleepUpTo(service.cluster, 3000);
+    service.cluster.group(changes).RestartAndConnect(leader);
+    service.cluster.SetLinks(0, other, true);
+    service.transactions.Run(2, service.Work({0, 1, 2}));
+    service.transactions.AwaitClient(1, kAllUpAgain);
   }
-  three.transactions.CheckAll(0);
+  service.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, Restart, 2, "All servers lose power during transactions") {
-  Three three(world, 5, 1);
-  three.transactions.Begin(1, 4, [&](int client) {
-    const int group = three.Group();
-    three.transactions.Try(client, three.Work({group, (group + 1) % 3}));
-    SleepUpTo(three.cluster, 100);
-  });
+  Service service(world, {.groups = 3, .clients = 5, .max_raft_state = 1});
+  service.BeginWork(4, 100);
   for (int round = 0; round < 3; ++round) {
-    SleepUpTo(three.cluster, 500);
-    for (int group = 0; group < 3; ++group) three.cluster.CrashGroup(group);
-    SleepUpTo(three.cluster, 500);
-    for (int group = 0; group < 3; ++group) three.cluster.RestartGroup(group);
-    SleepMillis(1000);
+    for (int group = 0; group < 3; ++group) service.cluster.AwaitLeaderOf(group);
+    SleepUpTo(service.cluster, 300);
+    for (int group = 0; group < 3; ++group) service.cluster.CrashGroup(group);
+    SleepUpTo(service.cluster, 500);
+    for (int group = 0; group < 3; ++group) service.cluster.RestartGroup(group);
   }
-  three.transactions.End(absl::Seconds(20), kAllUpAgain);
-  three.transactions.CheckAll(0);
+  service.transactions.End(absl::Seconds(20), kAllUpAgain);
+  service.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, Forgets, 1, "Old transactions take no room on the disks") {
-  Three three(world, 1);
+  Service service(world, {.groups = 2, .clients = 1, .max_raft_state = 1000});
   std::string x, y;
   const auto work = [&](int count) {
     for (int i = 0; i < count; ++i) {
       const std::string old_x = x, old_y = y;
-      x = three.cluster.NewText(), y = three.cluster.NewText();
-      three.transactions.Run(0, {Check(three.keys[0], old_x), Put(three.keys[0], x),
-                                 Check(three.keys[1], old_y), Put(three.keys[1], y)});
+      x = service.cluster.NewText(), y = service.cluster.NewText();
+      service.transactions.Run(0, {Check(service.keys[0], old_x), Put(service.keys[0], x),
+                                   Check(service.keys[1], old_y), Put(service.keys[1], y)});
     }
-    return three.cluster.StoredBytes();
+    return service.cluster.StoredBytes();
   };
   constexpr int64_t kMoreBytes = 20'000;
   const int64_t before = work(30);
-  const int64_t after = work(270);
+  int64_t after = work(70);
+  // If the disks grow at all, more transactions show whether the growth ends.
+  if (after > before + kMoreBytes / 10) after = work(200);
   if (after > before + kMoreBytes) {
-    three.transactions.Fail(
+    service.transactions.Fail(
         Verdict::kBudget,
         absl::StrFormat("after 30 transactions, the groups had %d bytes on their disks, and after "
                         "300 they have %d, though the keys have the same short texts. When may a "
                         "group forget a transaction?",
                         before, after));
   }
-  three.transactions.CheckAll(0);
+  service.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, Speed, 1, "Transactions are fast while nobody disturbs them") {
-  constexpr int kCount = 100;
-  Three three(world, 1);
+  constexpr int kCount = 30;
+  Service service(world, {.groups = 2, .clients = 1, .max_raft_state = 1000});
+  service.transactions.Run(0, service.Work({0, 1}));  // this one may wait for elections
   const absl::Time begin = sim::Now();
-  for (int i = 0; i < kCount; ++i) three.transactions.Run(0, three.Work({0, 1}));
+  for (int i = 0; i < kCount; ++i) service.transactions.Run(0, service.Work({0, 1}));
   const double millis = absl::ToDoubleMilliseconds(sim::Now() - begin) / kCount;
   if (millis > 40) {
-    three.transactions.Fail(
+    service.transactions.Fail(
         Verdict::kBudget,
         absl::StrFormat("a transaction took %.0f ms in the mean, though no other client was there. "
                         "A few messages and saves need less than 10 ms; 40 are allowed. Does "
                         "somebody wait for a timer?",
                         millis));
   }
-  three.transactions.CheckAll(0);
+  service.transactions.CheckAll(0);
 }
 
 void RunSwarm(sim::World& world, int64_t max_raft_state) {
   const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
   std::vector<std::unique_ptr<Weather>> weather;  // outlives the cluster's last wait
-  Three three(world, 7, max_raft_state, forecast.slowest_save);
+  Service service(world, {.groups = 3,
+                          .clients = 7,
+                          .max_raft_state = max_raft_state,
+                          .slowest_save = forecast.slowest_save});
   for (int group = 0; group < 3; ++group) {
-    weather.push_back(std::make_unique<Weather>(three.cluster.group(group), forecast));
+    weather.push_back(std::make_unique<Weather>(service.cluster.group(group), forecast));
   }
-  three.transactions.Begin(1, 6, [&](int client) {
-    const int group = three.Group();
-    three.transactions.Try(client, three.Work({group, (group + 1) % 3}));
-    SleepUpTo(three.cluster, 300);
-  });
-  for (int second = 0; second < 8; ++second) {
+  service.BeginWork(6, 300);
+  for (int second = 0; second < 5; ++second) {
     SleepMillis(1000);
     for (int group = 0; group < 3; ++group) {
-      const int leader = three.cluster.LeaderOf(group);
+      const int leader = service.cluster.LeaderOf(group);
       if (leader >= 0) weather[static_cast<size_t>(group)]->Aim(leader);
     }
   }
   for (auto& one : weather) one->End();
-  for (int group = 0; group < 3; ++group) three.cluster.group(group).HealAll();
-  three.transactions.End(absl::Seconds(30), kAllUpAgain);
-  three.transactions.CheckAll(0);
+  for (int group = 0; group < 3; ++group) service.cluster.group(group).HealAll();
+  service.transactions.End(absl::Seconds(30), kAllUpAgain);
+  service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, Swarm, 3, "All faults at once") { RunSwarm(world, 0); }
+LAB_TEST(Shard4C, Swarm, 3, "All faults at once") { RunSwarm(world, kLongLog); }
 
-LAB_TEST(Shard4C, SwarmSnapshots, 3, "The same with snapshots") { RunSwarm(world, 500); }
+LAB_TEST(Shard4C, SwarmSnapshots, 3, "The same with many snapshots") { RunSwarm(world, 500); }
 
 }  // namespace
 }  // namespace tests

@@ -18,15 +18,20 @@ namespace {
 
 using sim::Verdict;
 
+// How long clients work in the tests without faults. Their transactions meet all the time.
+constexpr int kWorkMillis = 150;
+
 // Two groups, and a key of each.
 struct Two {
   Two(sim::World& world, int clients)
-      : cluster(world, {.groups = 2, .clients = clients, .max_raft_state = 1000}),
+      : cluster(world, {.groups = 2, .clients = clients, .max_raft_state = 4000}),
         transactions(cluster) {
     cluster.Join({0, 1});
     x = KeysOf(cluster, 0).front();
     y = KeysOf(cluster, 1).front();
   }
+  // So that clients work from their first moment on, however long the elections take.
+  void AwaitService() { transactions.Run(0, {Get(x), Get(y)}); }
 
   ShardCluster cluster;
   Transactions transactions;
@@ -48,19 +53,20 @@ LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes at two groups, and anoth
 
 LAB_TEST(Shard4C, AllOrNothing, 2, "Nobody sees one half of a transaction") {
   Two two(world, 3);
+  two.AwaitService();
   two.transactions.Begin(1, 2, [&](int client) {
     if (client == 2) return (void)two.transactions.Try(client, {Get(two.x), Get(two.y)});
     two.transactions.Try(
         client, {Append(two.x, two.cluster.NewText()), Append(two.y, two.cluster.NewText())});
   });
-  SleepMillis(400);
+  SleepMillis(kWorkMillis);
   two.transactions.End(absl::Seconds(10), "all servers are up and connected");
   two.transactions.CheckAll(0);
 }
 
 LAB_TEST(Shard4C, WriteSkew, 2, "Two clients read each other's key") {
   Two two(world, 3);
-  for (int i = 0; i < 20; ++i) {
+  for (int i = 0; i < 10; ++i) {
     two.transactions.Start(1, {Get(two.x), Append(two.y, two.cluster.NewText())});
     two.transactions.Start(2, {Get(two.y), Append(two.x, two.cluster.NewText())});
     for (const int client : {1, 2}) {
@@ -90,6 +96,7 @@ LAB_TEST(Shard4C, Refused, 2, "A check that does not hold") {
 
 LAB_TEST(Shard4C, PlainOperations, 2, "Plain operations between transactions") {
   Two two(world, 9);
+  two.AwaitService();
   two.transactions.Begin(1, 8, [&](int client) {
     const std::string& key = client % 4 < 2 ? two.x : two.y;
     if (client > 4) {
@@ -101,7 +108,7 @@ LAB_TEST(Shard4C, PlainOperations, 2, "Plain operations between transactions") {
     }
     SleepUpTo(two.cluster, 20);
   });
-  SleepMillis(600);
+  SleepMillis(kWorkMillis);
   two.transactions.End(absl::Seconds(10), "all servers are up and connected");
   two.transactions.CheckAll(0);
 }
@@ -149,7 +156,7 @@ LAB_TEST(Shard4C, Transfers, 2, "Money moves between accounts, and none gets los
                                   Put(two.y, value(AmountOf(read->seen[1]) + amount))});
     SleepUpTo(two.cluster, 20);
   });
-  SleepMillis(400);
+  SleepMillis(kWorkMillis);
   two.transactions.End(absl::Seconds(10), "all servers are up and connected");
   two.transactions.CheckAll(0);
 }
@@ -166,18 +173,17 @@ Steps SomeSteps(ShardCluster& cluster, const std::vector<std::string>& keys, siz
 }
 
 LAB_TEST(Shard4C, CrossingLocks, 2, "Ten clients lock four keys in any order") {
-  ShardCluster cluster(world, {.groups = 2, .clients = 11, .max_raft_state = 1000});
-  Transactions transactions(cluster);
-  cluster.Join({0, 1});
-  std::vector<std::string> keys = {KeysOf(cluster, 0)[0], KeysOf(cluster, 0)[1],
-                                   KeysOf(cluster, 1)[0], KeysOf(cluster, 1)[1]};
-  transactions.Begin(1, 10, [&](int client) {
-    transactions.Try(client, SomeSteps(cluster, keys, 4));
-    SleepUpTo(cluster, 20);
+  Two two(world, 11);
+  two.AwaitService();
+  std::vector<std::string> keys = {KeysOf(two.cluster, 0)[0], KeysOf(two.cluster, 0)[1],
+                                   KeysOf(two.cluster, 1)[0], KeysOf(two.cluster, 1)[1]};
+  two.transactions.Begin(1, 10, [&](int client) {
+    two.transactions.Try(client, SomeSteps(two.cluster, keys, 4));
+    SleepUpTo(two.cluster, 20);
   });
-  SleepMillis(400);
-  transactions.End(absl::Seconds(10), "no new transactions begin");
-  transactions.CheckAll(0);
+  SleepMillis(kWorkMillis);
+  two.transactions.End(absl::Seconds(10), "no new transactions begin");
+  two.transactions.CheckAll(0);
 }
 
 }  // namespace

@@ -169,13 +169,16 @@ void Transactions::Start(int client, const Steps& steps) {
   sim::Go(absl::StrCat("client ", client), [this, number] { Await(number, kLongerThanAnyRun); });
 }
 
+size_t Transactions::LastOf(int client) const {
+  size_t last = history_->size() - 1;
+  while ((*history_)[last].client != client) --last;
+  return last;
+}
+
 void Transactions::AwaitClient(int client, std::string_view because) {
-  size_t last = history_->size();
-  while ((*history_)[--last].client != client) {
-  }
   const absl::Time end = sim::Now() + kLongest;
-  while ((*history_)[last].is_open() && sim::Now() < end) SleepMillis(5);
-  if ((*history_)[last].is_open()) FailForLateness(last, because);
+  while (!HasReturned(client) && sim::Now() < end) SleepMillis(5);
+  if (!HasReturned(client)) FailForLateness(LastOf(client), because);
 }
 
 // ---- Many of them. ----

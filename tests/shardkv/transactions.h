@@ -54,6 +54,8 @@ class Transactions {
 
   // Begins a transaction in the background.
   void Start(int client, const Steps& steps);
+  // Has the client's last transaction returned?
+  bool HasReturned(int client) const { return !(*history_)[LastOf(client)].is_open(); }
   // Waits until the client's last transaction has returned. `because` says why it should.
   void AwaitClient(int client, std::string_view because);
 
@@ -71,6 +73,7 @@ class Transactions {
 
  private:
   size_t Add(int client, const Steps& steps);
+  size_t LastOf(int client) const;
   void Ended(size_t number, const shardkv::Outcome& outcome);
   // Fails the run if the outcome does not fit the steps at all.
   void CheckShape(size_t number, const shardkv::Outcome& outcome);
