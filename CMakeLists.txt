@@ -18,11 +18,11 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 option(CMAKE_UNITY_BUILD "" ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-# -O2 with frame pointers and line tables: failures carry file and line in every build. Asserts of
+# With frame pointers and line tables, failures carry file and line in every build. Asserts of
 # ours are always on (CHECK-like), so NDEBUG only switches off those of the libraries.
 # In DWARF 5, Debian 12's addr2line takes all sources that are compiled together for one. -gdwarf-4 also asks
 # for all variables and types, which is slow to compile. So -g1 must come after it.
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -gdwarf-4 -g1 -fno-omit-frame-pointer -DNDEBUG")
+set(CMAKE_CXX_FLAGS_RELEASE "-O1 -gdwarf-4 -g1 -fno-omit-frame-pointer -DNDEBUG")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g3")
 
 if(LAB_ON_PAXOS AND NOT EXISTS ${PROJECT_SOURCE_DIR}/tests/paxos/paxos_pc_rules_test.cc)

@@ -4,6 +4,7 @@
 function(raftlab_benchmark name)
   cmake_parse_arguments(ARG "" "" "DEPS" ${ARGN})
   add_executable(${name} ${name}.cc)
+  target_compile_options(${name} PRIVATE ${raftlab_quick_to_run})
   target_link_libraries(${name} PRIVATE raftlab_flags ${ARG_DEPS} benchmark::benchmark_main)
 endfunction()
 
@@ -18,3 +19,4 @@ raftlab_benchmark(shard_scale_bench DEPS shardkv_test_objects shardkv_program lo
 # The tests without the message oracles, for oracles.sh.
 add_executable(raft_tests_unwatched EXCLUDE_FROM_ALL no_oracles.cc)
 target_link_libraries(raft_tests_unwatched PRIVATE raft_test_objects raft_program local_host)
+target_link_options(raft_tests_unwatched PRIVATE -Wl,-z,muldefs)  # the first definition counts

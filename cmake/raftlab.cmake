@@ -59,29 +59,43 @@ if(LAB_SOLUTION)
 endif()
 # LAB_STAFF end
 
-# These options compile faster, and the code runs slower. The first is for the labs and their tests. The second is for
-# tools and unit tests, which mostly wait. Newer compilers refuse the precompiled header with these options.
-set(raftlab_quick_to_compile)
-set(raftlab_quickest_to_compile)
-if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  set(raftlab_quick_to_compile -O1)
-  set(raftlab_quickest_to_compile -Og -Wno-maybe-uninitialized)  # with -Og, <regex> causes false warnings
+# Most code is compiled with -O1. The first option is for the libraries in which runs spend their time. The second is for
+# tools and unit tests, which mostly wait.
+if(CMAKE_BUILD_TYPE STREQUAL Release)
+  set(raftlab_quick_to_run -O2)
+  set(raftlab_quick_to_compile -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # <regex> causes false warnings
+endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # The compiler saves time if it does not collect its garbage. The number is in KiB.
+  target_compile_options(raftlab_flags INTERFACE --param=ggc-min-heapsize=1000000)
+  # -O2 turns this option on, and a precompiled header must have the same setting as its users.
+  include(CheckCXXCompilerFlag)
+  check_cxx_compiler_flag(-munroll-only-small-loops RAFTLAB_HAS_SMALL_LOOPS)
+  if(RAFTLAB_HAS_SMALL_LOOPS)
+    target_compile_options(raftlab_flags INTERFACE -munroll-only-small-loops)
+  endif()
 endif()
 
 # Common headers, read once for all sources.
 add_library(raftlab_precompiled OBJECT ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)
 target_include_directories(raftlab_precompiled PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(raftlab_precompiled PRIVATE $<TARGET_PROPERTY:raftlab_flags,INTERFACE_COMPILE_OPTIONS>)
+# g++ 12 crashes if a source is optimised more than its precompiled header.
+target_compile_options(raftlab_precompiled PRIVATE ${raftlab_quick_to_run})
 target_compile_definitions(raftlab_precompiled PRIVATE _GLIBCXX_ASSERTIONS)
 target_precompile_headers(raftlab_precompiled PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h)
 
-# raftlab_library(NAME [SOURCES a.cc...] DEPS targets...): by default from all sources of the current folder.
+# raftlab_library(NAME [QUICK] [SOURCES a.cc...] DEPS targets...): by default from all sources of the current folder.
+# A QUICK library runs faster, and takes longer to compile.
 function(raftlab_library name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "QUICK" "" "SOURCES;DEPS" ${ARGN})
   if(NOT ARG_SOURCES)
     file(GLOB ARG_SOURCES CONFIGURE_DEPENDS *.cc)
   endif()
   add_library(${name} STATIC ${ARG_SOURCES})
+  if(ARG_QUICK)
+    target_compile_options(${name} PRIVATE ${raftlab_quick_to_run})
+  endif()
   target_link_libraries(${name} PUBLIC raftlab_flags ${ARG_DEPS})
   target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
 endfunction()
@@ -92,7 +106,6 @@ function(raftlab_objects name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
   add_library(${name} OBJECT ${ARG_SOURCES})
   target_link_libraries(${name} PUBLIC raftlab_flags ${ARG_DEPS})
-  target_compile_options(${name} PRIVATE ${raftlab_quick_to_compile})
   target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
 endfunction()
 
@@ -187,8 +200,7 @@ using Raft = paxos::PaxosLog;
     target_compile_options(${lab} PUBLIC "SHELL:-iquote ${PROJECT_BINARY_DIR}/on_paxos")
   endif()
   set_target_properties(${lab} ${lab}_program PROPERTIES UNITY_BUILD OFF)
-  target_compile_options(${lab} PUBLIC ${raftlab_unfinished_flags} PRIVATE ${raftlab_quick_to_compile})
-  target_compile_options(${lab}_program PRIVATE ${raftlab_quick_to_compile})
+  target_compile_options(${lab} PUBLIC ${raftlab_unfinished_flags})
 
   set(objects $<TARGET_OBJECTS:${lab}> $<TARGET_OBJECTS:${lab}_program>)
   foreach(below ${${lab}_builds_on})
@@ -238,7 +250,7 @@ function(raftlab_unit_test name)
   endif()
   add_executable(${name} ${ARG_SOURCES} ${ARG_ALONE})
   set_source_files_properties(${ARG_ALONE} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  target_compile_options(${name} PRIVATE ${raftlab_quickest_to_compile})
+  target_compile_options(${name} PRIVATE ${raftlab_quick_to_compile})
   target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
   target_link_libraries(${name} PRIVATE raftlab_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
   raftlab_check(${name} COMMAND ${name})

@@ -9,10 +9,11 @@ raftlab_library(runner SOURCES ${sources}
 target_compile_definitions(runner PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                                           RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}")
 # The tool waits for others most of the time: its own speed is worth less than that of its compilation.
-target_compile_options(runner PUBLIC ${raftlab_quickest_to_compile})
+target_compile_options(runner PUBLIC ${raftlab_quick_to_compile})
 
 add_executable(raftlab main.cc)
 target_link_libraries(raftlab PRIVATE runner)
+target_precompile_headers(raftlab REUSE_FROM raftlab_precompiled)
 
 # ./lab linearize; apart, since lab 2 does without it.
 file(GLOB sources CONFIGURE_DEPENDS linearize/*.cc)
@@ -20,3 +21,4 @@ list(FILTER sources EXCLUDE REGEX "_command[.]cc$")
 raftlab_library(linearize SOURCES ${sources} DEPS runner linearizability viewer)
 add_executable(linearize_command linearize/linearize_command.cc)
 target_link_libraries(linearize_command PRIVATE linearize)
+target_precompile_headers(linearize_command REUSE_FROM raftlab_precompiled)

@@ -57,7 +57,8 @@ absl::StatusOr<std::vector<Test>> ListTests(const Site& site, const std::string&
 
 Site Site::Find() {
   return {.root = FromEnvironment("RAFTLAB_ROOT", RAFTLAB_SOURCE_DIR),
-          .build = FromEnvironment("RAFTLAB_BUILD", RAFTLAB_BINARY_DIR)};
+          .build = FromEnvironment("RAFTLAB_BUILD", RAFTLAB_BINARY_DIR),
+          .labs = absl::StrSplit(FromEnvironment("RAFTLAB_LABS", ""), '\n', absl::SkipEmpty())};
 }
 
 std::string FolderOf(const std::string& program) { return program.substr(0, program.find('_')); }
@@ -80,7 +81,10 @@ std::string Site::ProgramPath(const std::string& program) const {
 absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
   auto labs = LoadLabs(site.root);
   if (!labs.ok()) return labs.status();
-  const std::vector<Stage> stages = StagesOf(*labs);
+  std::vector<Stage> stages = StagesOf(*labs);
+  std::erase_if(stages, [&site](const Stage& stage) {
+    return !site.labs.empty() && !site.labs.contains(FolderOf(stage.program));
+  });
   std::vector<std::string> programs;
   for (const Stage& stage : stages) {
     if (std::ranges::find(programs, stage.program) == programs.end()) {

@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_RUNNER_CATALOG_H_
 #define RAFTLAB_RUNNER_CATALOG_H_
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ namespace grading {
 struct Site {
   std::string root;
   std::string build;
+  // The folders of the labs that the launcher has built, from RAFTLAB_LABS. Empty means all labs.
+  std::set<std::string> labs;
 
   static Site Find();
   std::string ProgramPath(const std::string& program) const;

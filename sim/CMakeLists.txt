@@ -1,15 +1,16 @@
-# The simulated world, and the judge's end of isolated servers.
-file(GLOB sources CONFIGURE_DEPENDS *.cc world/*.cc isolation/*.cc)
-# The other end: what the node host is made of.
-set(node_sources lockdown.cc node_process.cc)
-list(TRANSFORM node_sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/isolation/)
-set(node_host ${CMAKE_CURRENT_SOURCE_DIR}/isolation/node_host.cc)
-list(REMOVE_ITEM sources ${node_sources} ${node_host})
-raftlab_library(sim SOURCES ${sources}
+# The simulated world.
+file(GLOB sources CONFIGURE_DEPENDS *.cc world/*.cc)
+raftlab_library(sim QUICK SOURCES ${sources}
   DEPS labgob recording absl::strings absl::str_format absl::time absl::status absl::statusor Boost::fiber
        Boost::context ${CMAKE_DL_LIBS})
+
+# Isolated servers have two ends: sim_isolation is in the judge, and sim_node in the node host.
+file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} isolation/*.cc)
+set(node_sources isolation/lockdown.cc isolation/node_process.cc)
+list(REMOVE_ITEM sources ${node_sources} isolation/node_host.cc)
+raftlab_library(sim_isolation QUICK SOURCES ${sources} DEPS sim)
 
 find_package(PkgConfig REQUIRED)
 set(CMAKE_FIND_LIBRARY_SUFFIXES .a .so)  # statically, as in raftlab_link_statically
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
-raftlab_library(sim_node SOURCES ${node_sources} DEPS sim PkgConfig::SECCOMP)
+raftlab_library(sim_node SOURCES ${node_sources} DEPS sim_isolation PkgConfig::SECCOMP)

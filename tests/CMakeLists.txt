@@ -4,16 +4,13 @@
 file(GLOB harness CONFIGURE_DEPENDS harness/*.cc)
 list(FILTER harness EXCLUDE REGEX "_host[.]cc$")
 raftlab_library(test_harness SOURCES ${harness} DEPS viewer labgob_json labrpc sim GTest::gtest)
-# Benchmarks have others in the place of these.
-set_source_files_properties(harness/main.cc oracles/message_oracles.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-target_compile_options(test_harness PRIVATE ${raftlab_quick_to_compile})
+# Benchmarks have their own main().
+set_source_files_properties(harness/main.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 raftlab_objects(local_host SOURCES harness/local_host.cc DEPS sim)
-raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim)
-set(support test_harness linearizability)
+raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim_isolation)
 if(TARGET raft)  # a handout of an earlier lab has none
   file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc)
   raftlab_library(test_oracles SOURCES ${oracles} DEPS labrpc labgob sim)
-  list(PREPEND support test_oracles)
 endif()
 
 # A course may leave this folder out.
@@ -26,20 +23,37 @@ endif()
 
 add_executable(node_host ${PROJECT_SOURCE_DIR}/sim/isolation/node_host.cc)
 target_link_libraries(node_host PRIVATE sim_node labrpc labgob sim)
+target_precompile_headers(node_host REUSE_FROM raftlab_precompiled)
 raftlab_loads_servers(node_host)
 
-# raftlab_test_program(LAB DEPS targets...): the graded tests of one lab. Its other sources are a library,
-# LAB_test_support, which the tests of later labs use as well.
+# raftlab_included_by(RESULT LAB): the libraries whose headers the lab's tests include. Students wait for no others.
+function(raftlab_included_by result lab)
+  file(GLOB files ${lab}/*.h ${lab}/*.cc)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
+  set(libraries)
+  foreach(file ${files})
+    file(STRINGS ${file} lines REGEX "^#include \"(tests|linearizability)/")
+    list(APPEND libraries ${lines})
+  endforeach()
+  list(TRANSFORM libraries REPLACE "^#include \"linearizability/.*" linearizability)
+  list(TRANSFORM libraries REPLACE "^#include \"tests/(harness|oracles)/.*" "test_\\1")
+  list(TRANSFORM libraries REPLACE "^#include \"tests/([^/]*)/.*" "\\1_test_support")
+  list(REMOVE_DUPLICATES libraries)
+  list(REMOVE_ITEM libraries ${lab}_test_support)
+  set(${result} ${libraries} PARENT_SCOPE)
+endfunction()
+
+# raftlab_test_program(LAB): the graded tests of one lab. Its other sources are a library, LAB_test_support, which the
+# tests of later labs may use as well.
 function(raftlab_test_program lab)
-  cmake_parse_arguments(ARG "" "" "DEPS" ${ARGN})
+  raftlab_included_by(libraries ${lab})
   file(GLOB support CONFIGURE_DEPENDS ${lab}/*.cc)
   list(FILTER support EXCLUDE REGEX "_test[.]cc$")
   if(support)
-    raftlab_library(${lab}_test_support SOURCES ${support} DEPS ${ARG_DEPS})
-    target_compile_options(${lab}_test_support PRIVATE ${raftlab_quick_to_compile})
+    raftlab_library(${lab}_test_support SOURCES ${support} DEPS ${libraries})
   else()
     add_library(${lab}_test_support INTERFACE)
-    target_link_libraries(${lab}_test_support INTERFACE raftlab_flags ${ARG_DEPS})
+    target_link_libraries(${lab}_test_support INTERFACE raftlab_flags ${libraries})
   endif()
 
   file(GLOB tests CONFIGURE_DEPENDS ${lab}/*_test.cc)
@@ -51,7 +65,7 @@ function(raftlab_test_program lab)
 
   # ...and with each in a locked-down process, for grading: the judge has no line of a student's code.
   add_executable(${lab}_judge $<TARGET_OBJECTS:remote_host>)
-  target_link_libraries(${lab}_judge PRIVATE ${lab}_test_objects)
+  target_link_libraries(${lab}_judge PRIVATE sim_isolation ${lab}_test_objects)
 
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
     target_sources(${lab}_test_objects PRIVATE paxos/paxos_pc_rules_test.cc)
@@ -60,8 +74,7 @@ function(raftlab_test_program lab)
 endfunction()
 
 foreach(lab ${raftlab_labs})
-  raftlab_test_program(${lab} DEPS ${support})
-  list(PREPEND support ${lab}_test_support)
+  raftlab_test_program(${lab})
   # One seed each under ctest, with a label for each stage; ./lab test runs more.
   foreach(stage ${${lab}_stages})
     gtest_discover_tests(${lab}_tests TEST_FILTER "*${stage}.*" TEST_LIST tests_${stage}

@@ -3,7 +3,4 @@ raftlab_library(recording SOURCES recording.cc story.cc DEPS nlohmann_json::nloh
 
 find_package(ZLIB REQUIRED)
 raftlab_library(viewer SOURCES page.cc headline.cc DEPS recording labgob_json absl::strings ZLIB::ZLIB)
-foreach(library recording viewer)
-  target_compile_options(${library} PRIVATE ${raftlab_quick_to_compile})
-endforeach()
 raftlab_embed(viewer page.html page.css run.js scale.js lanes.js svg.js panels.js figures.js live.js main.js)

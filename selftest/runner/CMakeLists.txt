@@ -1,6 +1,6 @@
 add_executable(fake_tests fake_tests.cc)
 target_link_libraries(fake_tests PRIVATE raftlab_flags labgob_json)
-target_compile_options(fake_tests PRIVATE ${raftlab_quickest_to_compile})
+target_compile_options(fake_tests PRIVATE ${raftlab_quick_to_compile})
 
 raftlab_unit_test(runner_test
   SOURCES labs_test.cc names_test.cc output_file_test.cc plain_text_test.cc points_test.cc pool_test.cc

@@ -2,7 +2,7 @@ raftlab_unit_test(sim_test
   SOURCES channel_test.cc choices_test.cc crash_test.cc fiber_test.cc forbidden_test.cc frames_test.cc hangs_test.cc
           hostile_frames_test.cc mutex_test.cc program_crash_test.cc report_test.cc strategy_test.cc tape_test.cc
           trace_test.cc world_test.cc
-  DEPS sim)
+  DEPS sim_isolation)
 # These make the very mistakes that clang's analysis finds at compile time.
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
   set_source_files_properties(forbidden_test.cc hangs_test.cc mutex_test.cc PROPERTIES
@@ -18,10 +18,11 @@ raftlab_fuzzer(frames_fuzz SOURCES selftest/sim/frames_fuzz.cc sim/isolation/fra
 foreach(kind misbehaving throws_early exits_early empty)
   add_library(node_${kind} MODULE nodes_test.cc)
   target_link_libraries(node_${kind} PRIVATE raftlab_flags)
+  target_precompile_headers(node_${kind} REUSE_FROM raftlab_precompiled)
   string(TOUPPER ${kind} upper)
   target_compile_definitions(node_${kind} PRIVATE NODE_${upper})
 endforeach()
-raftlab_unit_test(remote_host_test SOURCES remote_host_test.cc DEPS sim)
+raftlab_unit_test(remote_host_test SOURCES remote_host_test.cc DEPS sim_isolation)
 add_dependencies(remote_host_test node_host node_misbehaving node_throws_early node_exits_early node_empty)
 target_compile_definitions(remote_host_test PRIVATE NODE_HOST="$<TARGET_FILE:node_host>"
                                                     NODES="$<TARGET_FILE_DIR:node_misbehaving>")

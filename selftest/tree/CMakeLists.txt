@@ -16,6 +16,7 @@ raftlab_check(headers LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.sh $
 # What students receive: made, built, and tried as they will.
 set(release_test ${PROJECT_SOURCE_DIR}/handout/release_test.sh ${PROJECT_SOURCE_DIR})
 raftlab_check(handout COMMAND ${release_test} ${PROJECT_BINARY_DIR}/handout --quick)
+set_tests_properties(handout PROPERTIES COST 1000)  # the longest test starts first
 raftlab_check(handouts LONG COMMAND ${release_test} ${PROJECT_BINARY_DIR}/handouts)
 foreach(lab ${raftlab_labs})
   execute_process(COMMAND grep -rqF LAB_GUIDE ${PROJECT_SOURCE_DIR}/${lab} RESULT_VARIABLE no_guide)

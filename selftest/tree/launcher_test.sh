@@ -16,7 +16,7 @@ failures=0
 
 # ---- The simulated system. ----
 
-mkdir -p "$bin" "$root/raft" && cp "$launcher" "$root/" && touch "$root/raft/lab.json"
+mkdir -p "$bin" "$root" && (cd "$1" && cp --parents lab raft/lab.json kvraft/lab.json "$root/")
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch uname; do
   ln -s "$(command -v "$program")" "$bin/"
 done
@@ -52,6 +52,7 @@ END
 # A build waits after its first step while its folder has a pipe "go".
 stub ninja <<'END'
 [[ " $* " != *" -n "* ]] || exit 0
+echo "${*:3}" >"$WORK/built"
 echo "[1/2] Building a.o"
 [[ ! -p $2/go ]] || cat "$2/go"
 echo "[2/2] Linking a"
@@ -129,6 +130,21 @@ exec {go}>"$root/build/release/go" && rm "$root/build/release/go" && exec {go}>&
 wait
 cat "$work/first" "$work/second" >"$work/said"
 expect 0 0 'the tool runs: test 2A' 'the tool runs: test 2B'
+
+# ---- A command builds what it runs, and no other labs. ----
+
+# builds TARGETS COMMAND...
+builds() {
+  lab "${@:2}"
+  [[ $(<"$work/built") == "$1" ]] || fail "./lab ${*:2} did not build $1"
+}
+builds 'raftlab raft_tests' test 2a --seeds 3
+builds 'raftlab kvraft_tests' list 3
+builds 'raftlab kvraft_tests raft_tests' test 2A --seed 1 3B
+builds 'raftlab kvraft_tests raft_tests' test 2A backup
+builds 'raftlab kvraft_tests raft_tests' test --seeds 2
+builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
+builds 'raftlab_staff raft_tests raft_judge raft_server node_host' replay Raft2B.Backup --submission ada
 
 # ---- A run that changed when it was repeated. ----
 
