@@ -312,7 +312,7 @@ struct StructCodec<T, List<Field...>> {
   using TypeOfField = std::remove_reference_t<decltype(std::declval<T&>().*F::pointer)>;
 
   static void Describe(TypeBuilder& type) {
-    if (!type.AddStruct(&kId, TypeSignature<T>(), sizeof...(Field), &MakeDefault)) return;
+    if (!type.AddStruct(&kId, TypeSignature<T>(), sizeof...(Field), &WriteDefault)) return;
     ((type.AddField(Field::name), Codec<TypeOfField<Field>>::Describe(type)), ...);
   }
   static void Write(Writer& out, const T& value, int depth) {
@@ -326,11 +326,7 @@ struct StructCodec<T, List<Field...>> {
       return in.Prefix({"\0", 1}) || in.Fail("a struct is broken");
     return (Codec<TypeOfField<Field>>::Read(in, value.*Field::pointer, depth + 1) && ...);
   }
-  static std::string MakeDefault() {
-    Writer out;
-    Write(out, T{}, 0);
-    return out.Take();
-  }
+  static void WriteDefault(Writer& out) { Write(out, T{}, 0); }
 };
 
 // Every type without a Codec of its own must be a described struct.

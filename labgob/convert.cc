@@ -30,7 +30,7 @@ struct Plan {
 // The result of comparing a descriptor with a type. It is made once and used for every message.
 struct Match {
   Match(std::string_view header, const Type& type)
-      : header(header), type(type), defaults(type.make_default.size()) {}
+      : header(header), type(type), defaults(type.write_default.size()) {}
   Match(const Match&) = delete;
   Match& operator=(const Match&) = delete;
 
@@ -305,7 +305,11 @@ bool Converter::FieldsInto(const Plan& plan, const Node& w, const Node& f,
 std::vector<std::string_view> Converter::DefaultsOf(const Node& wanted, std::string_view defaults) {
   if (defaults.empty()) {
     const size_t number = static_cast<size_t>(wanted.number);
-    if (defaults_[number].empty()) defaults_[number] = type_.make_default[number]();
+    if (defaults_[number].empty()) {
+      Writer out;
+      type_.write_default[number](out);
+      defaults_[number] = out.Take();
+    }
     defaults = defaults_[number];
   }
   std::vector<std::string_view> slices;

@@ -11,48 +11,36 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "labgob/codec.h"
-#include "labgob/convert.h"
 #include "labgob/labgob.h"
 
 namespace labgob {
 
-// Runs once for each type. "cold" saves compile time, because speed does not matter here.
-template <class T>
-[[gnu::cold]] const Type* MakeType() {
-  TypeBuilder builder;
-  Codec<T>::Describe(builder);
-  return new Type(builder.Build());
-}
+// The parts that are the same for all types. They are no templates, so they are compiled only once,
+// and not after each edit of a student.
+const Type& MakeType(void (*describe)(TypeBuilder&));
+std::string EncodeAny(const Type& type, const void* value, void (*write)(Writer&, const void*));
+absl::Status FillAny(std::string_view bytes, const Type& type, void* fresh,
+                     bool (*read)(Reader&, void*));
 
 template <class T>
 const Type& TypeOf() {
-  static const Type& type = *MakeType<T>();
+  static const Type& type = MakeType(&Codec<T>::Describe);
   return type;
 }
 
 template <class T>
 std::string Encode(const T& value) {
-  Writer out(TypeOf<T>().header);
-  Codec<T>::Write(out, value, 0);
-  return out.Take();
+  return EncodeAny(TypeOf<T>(), &value, [](Writer& out, const void* any) {
+    Codec<T>::Write(out, *static_cast<const T*>(any), 0);
+  });
 }
 
 // `fresh` must be a new T{}. After an error, its value means nothing.
 template <class T>
 absl::Status Fill(std::string_view bytes, T& fresh) {
-  const Type& type = TypeOf<T>();
-  Reader in(bytes);
-  std::string converted;
-  const bool own_type = in.Prefix(type.header);
-  if (!own_type) [[unlikely]] {
-    absl::StatusOr<std::string> conversion = Convert(bytes, type);
-    if (!conversion.ok()) return conversion.status();
-    converted = *std::move(conversion);
-    in = Reader(converted);
-  }
-  if (Codec<T>::Read(in, fresh, 0) && in.remaining() == 0) [[likely]]
-    return absl::OkStatus();
-  return own_type ? Refuse(bytes, type, in.why()) : Malformed(in.why());
+  return FillAny(bytes, TypeOf<T>(), &fresh, [](Reader& in, void* any) {
+    return Codec<T>::Read(in, *static_cast<T*>(any), 0);
+  });
 }
 
 template <class T>

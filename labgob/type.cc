@@ -17,7 +17,7 @@ void TypeBuilder::Add(Kind kind) {
 }
 
 bool TypeBuilder::AddStruct(const void* id, std::string_view signature, size_t fields,
-                            MakeDefault make) {
+                            WriteDefault write) {
   const auto known = std::find(structs_.begin(), structs_.end(), id);
   if (known != structs_.end()) {
     Add(Kind::kStructAgain);
@@ -25,7 +25,7 @@ bool TypeBuilder::AddStruct(const void* id, std::string_view signature, size_t f
     return false;
   }
   structs_.push_back(id);
-  make_default_.push_back(make);
+  write_default_.push_back(write);
   Add(Kind::kStruct);
   out_.String(NameInSignature(signature));
   out_.Varint(fields);
@@ -45,7 +45,7 @@ void TypeBuilder::AddEnum(std::initializer_list<std::string_view> signatures) {
 void TypeBuilder::AddField(std::string_view name) { out_.String(name); }
 
 Type TypeBuilder::Build() {
-  Type type{out_.Take(), std::move(make_default_)};
+  Type type{out_.Take(), std::move(write_default_)};
   Reader in(type.header);
   const absl::StatusOr<Schema> schema = Schema::Parse(in);
   if (!schema.ok()) Die(std::string(schema.status().message()));  // For example, a repeated field.

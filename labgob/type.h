@@ -14,12 +14,12 @@
 
 namespace labgob {
 
-// Returns a new struct as bytes, without a header.
-using MakeDefault = std::string (*)();
+// Writes a new struct, without a header.
+using WriteDefault = void (*)(Writer&);
 
 struct Type {
-  std::string header;                     // kMagic and the descriptor, the start of every message.
-  std::vector<MakeDefault> make_default;  // One for each struct, in the descriptor's order.
+  std::string header;  // kMagic and the descriptor, the start of every message.
+  std::vector<WriteDefault> write_default;  // One for each struct, in the descriptor's order.
 };
 
 // Builds a Type. Each Codec adds its part.
@@ -34,7 +34,7 @@ class TypeBuilder {
 
   // Begins a struct. Returns false if the descriptor already contains it: then add no fields. `id`
   // is unique for each type, and `signature` is TypeSignature<T>().
-  bool AddStruct(const void* id, std::string_view signature, size_t fields, MakeDefault make);
+  bool AddStruct(const void* id, std::string_view signature, size_t fields, WriteDefault write);
 
   // Adds the name of the next field. The type of the field must follow.
   void AddField(std::string_view name);
@@ -44,7 +44,7 @@ class TypeBuilder {
  private:
   Writer out_;
   std::vector<const void*> structs_;
-  std::vector<MakeDefault> make_default_;
+  std::vector<WriteDefault> write_default_;
   size_t types_ = 0;
 };
 

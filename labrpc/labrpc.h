@@ -58,9 +58,10 @@ class ClientEnd {
     const std::optional<std::string> bytes =
         internal::CallBytes(server_, method, labgob::Encode(args), {file, line});
     if (!bytes.has_value()) return std::nullopt;
-    absl::StatusOr<Reply> reply = labgob::Decode<Reply>(*bytes);
-    if (!reply.ok()) internal::CannotDecode("reply", method, reply.status());
-    return *std::move(reply);
+    Reply reply{};
+    const absl::Status status = labgob::Fill(*bytes, reply);
+    if (!status.ok()) internal::CannotDecode("reply", method, status);
+    return reply;
   }
 
   int server() const { return server_; }
@@ -89,9 +90,9 @@ class Service {
   void Handle(std::string_view method, Function function) {
     Add(method,
         [function = std::move(function)](std::string_view bytes) -> absl::StatusOr<std::string> {
-          absl::StatusOr<Args> args = labgob::Decode<Args>(bytes);
-          if (!args.ok()) return args.status();
-          return labgob::Encode(function(*args));
+          Args args{};
+          if (absl::Status status = labgob::Fill(bytes, args); !status.ok()) return status;
+          return labgob::Encode(function(args));
         });
   }
 

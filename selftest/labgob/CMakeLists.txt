@@ -20,5 +20,5 @@ labgob_refuses(CONTAINER "of containers only std::vector")
 
 raftlab_fuzzer(labgob_fuzz
   SOURCES selftest/labgob/labgob_fuzz.cc labgob/convert.cc labgob/describe.cc labgob/schema.cc labgob/type.cc
-          labgob/warnings.cc labgob/wire.cc
+          labgob/labgob.cc labgob/warnings.cc labgob/wire.cc
   DEPS statusor status strings str_format)
