@@ -65,9 +65,9 @@ if(CMAKE_BUILD_TYPE STREQUAL Release)
   set(raftlab_quick_to_run -O2)
   set(raftlab_quick_to_compile -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # <regex> causes false warnings
 endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # The compiler saves time if it does not collect its garbage. The number is in KiB.
-  target_compile_options(raftlab_flags INTERFACE --param=ggc-min-heapsize=1000000)
+if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # The compiler is faster if it collects no garbage below 1 GB, and does not join large functions.
+  target_compile_options(raftlab_flags INTERFACE --param=ggc-min-heapsize=1000000 -fno-inline-functions-called-once)
   # -O2 turns this option on, and a precompiled header must have the same setting as its users.
   include(CheckCXXCompilerFlag)
   check_cxx_compiler_flag(-munroll-only-small-loops RAFTLAB_HAS_SMALL_LOOPS)
@@ -106,6 +106,13 @@ function(raftlab_objects name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
   add_library(${name} OBJECT ${ARG_SOURCES})
   target_link_libraries(${name} PUBLIC raftlab_flags ${ARG_DEPS})
+  target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
+endfunction()
+
+# raftlab_program(NAME main.cc targets...)
+function(raftlab_program name main)
+  add_executable(${name} ${main})
+  target_link_libraries(${name} PRIVATE ${ARGN})
   target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
 endfunction()
 

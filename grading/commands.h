@@ -16,12 +16,9 @@ namespace grading {
 
 // Of each test, for `grade`.
 inline constexpr char kDefaultGradeSeeds[] = "20";
-// The same for `grade --reference`, which is a newcomer's first command and decides no grade.
-inline constexpr char kDefaultReferenceSeeds[] = "3";
 
 struct GradeOptions {
   CampaignOptions campaign;
-  bool reference = false;
   std::vector<std::string> submissions;
   std::string stages;  // "2A,2B"
   std::string raft;    // the Raft below the services: "own", "reference"
@@ -83,7 +80,6 @@ struct MutantsOptions {
 };
 
 int GradeCommand(const GradeOptions& options, const Site& site);
-int GradeSubmissionsCommand(const GradeOptions& options, const Site& site);
 int ExportCommand(const ExportOptions& options, const Site& site);
 int MutantsCommand(const MutantsOptions& options, const Site& site);
 // These commands also replace this process by another program.

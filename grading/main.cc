@@ -20,8 +20,8 @@ namespace {
 
 Action AddGrade(CLI::App* app) {
   const auto options = std::make_shared<GradeOptions>();
-  CLI::App* grade = app->add_subcommand("grade", "run every stage and print a score sheet");
-  grade->add_flag("--reference", options->reference, "grade this tree");
+  CLI::App* grade =
+      app->add_subcommand("grade", "grade submissions; with --reference, grade this tree");
   grade->add_option(
       "SUBMISSIONS", options->submissions,
       "each a folder, an archive (tar, zip) or a git repository; or a folder of such");
@@ -47,9 +47,7 @@ Action AddGrade(CLI::App* app) {
   grade->add_flag("--merge", options->merge, "write the class's reports after the parts");
   grade->add_option("--budget", options->budget,
                     "seconds of real time after which a submission begins no further seed");
-  AddCampaignOptions(
-      grade, absl::StrCat(kDefaultGradeSeeds, "; with --reference ", kDefaultReferenceSeeds),
-      &options->campaign);
+  AddCampaignOptions(grade, kDefaultGradeSeeds, &options->campaign);
   grade->footer(absl::StrCat("\n", std::string(PointsPolicy()), "\n\n", kRubricFiles));
   return [options](const Site& site) { return GradeCommand(*options, site); };
 }

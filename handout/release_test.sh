@@ -7,8 +7,7 @@
 # that a lab consists only of new files. The compiler cache in FOLDER stays for the next time. `./lab release` builds and
 # tests the handouts of 0A, 2A and 4A, and a student updates from 2A to 2B. Another one does so with the bare skeleton, and
 # then tries our solution. A tree with a hidden test or a line of the solution in the wrong place is refused, and the
-# message names the place. With --quick, only two such mistakes are tested, and only the handout of 2A, which has lab 0
-# too, is built.
+# message names the place. With --quick, only two such mistakes are tested, and only the handout of 0A is built.
 set -uo pipefail
 
 (($# == 2)) || [[ ${3-} == --quick ]] || { echo "usage: $0 SOURCE FOLDER [--quick]" >&2; exit 2; }
@@ -137,18 +136,14 @@ mv "$out/git" "$repository/.git"
 # ---- The handouts of 0A, 2A and 4A. ----
 
 # A handout with the first lab alone has no Raft. This one also has no ./lab explain.
+release 0 'with the reference solution in it' --without-explain 0A "$out/handout-0A.tar.gz"
+grep -qF 'on the skeleton, 2 of 2 runs of 1 tests fail as they should' "$log" || fail "not one test of 0A" "$log"
 if [[ -n $quick ]]; then
-  release 0 'wrote' --no-verify --without-explain 0A "$out/handout-0A.tar.gz"
+  for stage in 2A 4A; do release 0 'wrote' --no-verify $stage "$out/handout-$stage.tar.gz"; done
 else
-  release 0 'with the reference solution in it' --without-explain 0A "$out/handout-0A.tar.gz"
-  grep -qF 'on the skeleton, 2 of 2 runs of 1 tests fail as they should' "$log" || fail "not one test of 0A" "$log"
-fi
-release 0 'with the reference solution in it' 2A "$out/handout-2A.tar.gz"
-given=$(tar -xzOf "$out/handout-2A.tar.gz" --wildcards 'tests/*_test.cc' | grep -c '^LAB_TEST(')
-grep -qE 'on the skeleton, ([0-9]+) of \1 runs of '"$given"' tests fail as they should' "$log" || fail "not $given tests up to 2A" "$log"
-if [[ -n $quick ]]; then
-  release 0 'wrote' --no-verify 4A "$out/handout-4A.tar.gz"
-else
+  release 0 'with the reference solution in it' 2A "$out/handout-2A.tar.gz"
+  given=$(tar -xzOf "$out/handout-2A.tar.gz" --wildcards 'tests/*_test.cc' | grep -c '^LAB_TEST(')
+  grep -qE 'on the skeleton, ([0-9]+) of \1 runs of '"$given"' tests fail as they should' "$log" || fail "not $given tests up to 2A" "$log"
   release 0 'with the reference solution in it' 4A "$out/handout-4A.tar.gz"
   grep -q 'with the labs before it solved, [0-9]* runs of lab 4 fail as they should' "$log" || fail "4A was not tried as students begin it" "$log"
 fi

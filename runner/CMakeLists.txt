@@ -11,14 +11,10 @@ target_compile_definitions(runner PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_D
 # The tool waits for others most of the time: its own speed is worth less than that of its compilation.
 target_compile_options(runner PUBLIC ${raftlab_quick_to_compile})
 
-add_executable(raftlab main.cc)
-target_link_libraries(raftlab PRIVATE runner)
-target_precompile_headers(raftlab REUSE_FROM raftlab_precompiled)
+raftlab_program(raftlab main.cc runner)
 
 # ./lab linearize; apart, since lab 2 does without it.
 file(GLOB sources CONFIGURE_DEPENDS linearize/*.cc)
 list(FILTER sources EXCLUDE REGEX "_command[.]cc$")
 raftlab_library(linearize SOURCES ${sources} DEPS runner linearizability viewer)
-add_executable(linearize_command linearize/linearize_command.cc)
-target_link_libraries(linearize_command PRIVATE linearize)
-target_precompile_headers(linearize_command REUSE_FROM raftlab_precompiled)
+raftlab_program(linearize_command linearize/linearize_command.cc linearize)

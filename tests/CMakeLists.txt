@@ -21,9 +21,7 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/explain)
   set(raftlab_explain ${raftlab_explain} PARENT_SCOPE)
 endif()
 
-add_executable(node_host ${PROJECT_SOURCE_DIR}/sim/isolation/node_host.cc)
-target_link_libraries(node_host PRIVATE sim_node labrpc labgob sim)
-target_precompile_headers(node_host REUSE_FROM raftlab_precompiled)
+raftlab_program(node_host ${PROJECT_SOURCE_DIR}/sim/isolation/node_host.cc sim_node labrpc labgob sim)
 raftlab_loads_servers(node_host)
 
 # raftlab_included_by(RESULT LAB): the libraries whose headers the lab's tests include. Students wait for no others.
@@ -78,6 +76,6 @@ foreach(lab ${raftlab_labs})
   # One seed each under ctest, with a label for each stage; ./lab test runs more.
   foreach(stage ${${lab}_stages})
     gtest_discover_tests(${lab}_tests TEST_FILTER "*${stage}.*" TEST_LIST tests_${stage}
-      PROPERTIES LABELS "stage;${stage}" TIMEOUT 300 DISCOVERY_TIMEOUT 60)
+      PROPERTIES LABELS "stage;${stage}" TIMEOUT 300 DISCOVERY_TIMEOUT 60 DISCOVERY_MODE PRE_TEST)
   endforeach()
 endforeach()

@@ -1,5 +1,4 @@
-add_executable(made_up_class made_up_class.cc)
-target_link_libraries(made_up_class PRIVATE reports)
+raftlab_program(made_up_class made_up_class.cc reports)
 
 raftlab_unit_test(reports_test
   SOURCES exporters_test.cc export_test.cc grade_json_test.cc gradebook_test.cc html_test.cc kill_matrix_test.cc
@@ -23,7 +22,7 @@ raftlab_check(term COMMAND ${here}/term_test.sh ${tool})
 raftlab_check(whole_term LONG COMMAND ${here}/whole_term_test.sh ${tool})
 raftlab_check(whole_class LONG COMMAND ${class_test} --seeds 2 --interrupt)
 raftlab_check(attacks COMMAND ${here}/attacks_test.sh ${tool}
-              forged_pass shared_files reads_files zip_slip renamed_fields own_field steered_skips giant_call)
+              forged_pass shared_files reads_files zip_slip renamed_fields steered_skips giant_call)
 raftlab_check(all_attacks LONG COMMAND ${here}/attacks_test.sh ${tool})
 raftlab_check(large_class LONG COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 

@@ -1,5 +1,4 @@
-add_executable(fake_tests fake_tests.cc)
-target_link_libraries(fake_tests PRIVATE raftlab_flags labgob_json)
+raftlab_program(fake_tests fake_tests.cc labgob_json)
 target_compile_options(fake_tests PRIVATE ${raftlab_quick_to_compile})
 
 raftlab_unit_test(runner_test
@@ -16,5 +15,6 @@ raftlab_unit_test(linearize_test
   DEPS linearize)
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
-raftlab_check(lab_command_line COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:fake_tests> ${here}/testdata)
+raftlab_check(lab_command_line COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:raftlab_reference>
+                                      $<TARGET_FILE:fake_tests> ${here}/testdata)
 raftlab_check(linearize COMMAND ${here}/linearize_test.sh $<TARGET_FILE:linearize_command>)

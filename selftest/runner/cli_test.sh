@@ -2,9 +2,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
 # Tests the command line from outside: commands, error messages and exit codes. fake_tests replaces the test programs,
-# and testdata/ has their lab. Arguments: the tool, fake_tests, testdata.
+# and testdata/ has their lab. Arguments: the tool, the program of grade --reference, fake_tests, testdata.
 set -uo pipefail
-tool=$1 fake=$2 testdata=$3
+tool=$1 reference=$2 fake=$3 testdata=$4
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/build/tests" "$work/root"/{raft,tests/raft,handout} "$work/state"
@@ -126,22 +126,22 @@ expect 2 '--until 1 is before --from 2' replay Raft2B.Backup --seed 17 --from 2 
 failures=$?
 
 # Grading.
-expect 0 'lab 2: 100.0%' grade --reference --seeds 4 --out "$work/grades"
+tool=$reference expect 0 'lab 2: 100.0%' grade --reference --seeds 4 --out "$work/grades"
 for file in scores.txt results.json results.xml; do
   [[ -s $work/grades/$file ]] || fail "no $file"
 done
 with FAKE_RULES='Raft2A.ReElection:3:safety'
-expect 1 '20.0 of 40.0' grade --reference --seeds 20
+tool=$reference expect 1 '20.0 of 40.0' grade --reference --seeds 20
 with FAKE_RULES='Raft2A.ReElection:*:framework-fault'
-expect 3 'lab 2: 90.0%' grade --reference --seeds 2
+tool=$reference expect 3 'lab 2: 90.0%' grade --reference --seeds 2
 with
-expect 0 '3 tests, 6 runs: 3 passed' grade --reference --stages 2A --seeds 2
-expect 2 'there is no stage 2E; the nearest is 2A.' grade --reference --stages 2E
-expect 2 'it goes with neither submissions nor their options' grade --reference --raft reference
+tool=$reference expect 0 '3 tests, 6 runs: 3 passed' grade --reference --stages 2A --seeds 2
+tool=$reference expect 2 'there is no stage 2E; the nearest is 2A.' grade --reference --stages 2E
+tool=$reference expect 2 'does not go with --raft' grade --reference --raft reference
 expect 2 'the folder for the grades is missing' grade submissions/
 expect 2 'name the submissions' grade
 with FAKE_ONLY=2A
-expect 3 'the stage 2B has no tests' grade --reference
+tool=$reference expect 3 'the stage 2B has no tests' grade --reference
 with
 sed -i 's/"share"/"chare"/' "$work/root/raft/lab.json"
 expect 3 'raft/lab.json: stages[0].share is missing' test 2A

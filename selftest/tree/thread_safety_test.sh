@@ -8,7 +8,7 @@
 set -uo pipefail
 cd "$1" || exit 2
 
-# analyse TEXT: analyses the sources of all labs, followed by TEXT.
+# analyse TEXT: analyses the files in `sources`, followed by TEXT.
 analyse() {
   { printf '#include "%s"\n' "${sources[@]}" && echo "$1"; } |
     "$clang" -std=c++20 -fsyntax-only -Wall -Wextra -Wthread-safety -Werror -DLAB_SOLUTION=1 -I. -x c++ -
@@ -16,5 +16,6 @@ analyse() {
 clang=$2
 mapfile -t sources < <(for manifest in */lab.json; do ls "${manifest%/*}"/*.cc; done | grep -v '/program.cc$')
 analyse '' || exit 1
+sources=(sim/mutex.h)
 said=$(analyse 'struct Wrong { sim::Mutex mutex; int field ABSL_GUARDED_BY(mutex) = 0; int Read() { return field; } };' 2>&1)
 [[ $said == *thread-safety* ]] || { echo "clang misses a read without the mutex:"$'\n'"$said"; exit 1; }

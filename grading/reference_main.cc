@@ -1,0 +1,87 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// ./lab grade --reference. It is a newcomer's first command, so it has a program of its own: nobody
+// must wait until the staff's whole tool is compiled.
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <CLI/CLI.hpp>
+
+#include "absl/status/status.h"
+#include "runner/campaign.h"
+#include "runner/catalog.h"
+#include "runner/results/report_text.h"
+#include "runner/results/terminal.h"
+#include "runner/tool.h"
+
+namespace grading {
+namespace {
+
+constexpr char kDefaultSeeds[] = "3";  // no student's grade depends on them
+
+struct Options {
+  CampaignOptions campaign;
+  std::string stages;
+  std::string out;
+};
+
+// --out DIR sets the default paths of the JSON and JUnit files and adds the score sheet.
+absl::StatusOr<std::optional<OutputFile>> OpenOut(const std::string& out,
+                                                  CampaignOptions* campaign) {
+  if (out.empty()) return std::nullopt;
+  const absl::Status made = MakeFolder("--out", out);
+  if (!made.ok()) return made;
+  if (campaign->json.empty()) campaign->json = out + "/results.json";
+  if (campaign->junit.empty()) campaign->junit = out + "/results.xml";
+  auto sheet = OutputFile::Open("--out", out + "/scores.txt");
+  if (!sheet.ok()) return sheet.status();
+  return std::optional<OutputFile>(*std::move(sheet));
+}
+
+int GradeReference(Options options, const Site& site) {
+  absl::StatusOr<Campaign> campaign = MakeCampaign("grade", options.campaign, kDefaultSeeds);
+  if (!campaign.ok()) return Complain(campaign.status());
+  const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
+  if (!catalog.ok()) return Complain(catalog.status());
+  const auto selected = SelectStages(*catalog, options.stages);
+  if (!selected.ok()) return Complain(selected.status());
+  auto out = OpenOut(options.out, &options.campaign);
+  if (!out.ok()) return Complain(out.status());
+  absl::StatusOr<ReportFiles> files = ReportFiles::Open(options.campaign);
+  if (!files.ok()) return Complain(files.status());
+
+  campaign->tests = selected->tests;
+  const Results results = RunCampaign(*campaign, site);
+  const ScoreSheet sheet = MakeScoreSheet(selected->stages, selected->tests, results.tests);
+  const bool whole = results.interrupted_by == 0 && results.fault.empty();
+  const std::string text =
+      whole ? ScoreSheetText(sheet) : "\nNo score sheet: not every test was run.\n";
+  Print(text);
+  absl::Status written = files->Write(results, selected->stages, whole ? &sheet : nullptr);
+  if (out->has_value()) written.Update((*out)->Write(text));
+  if (!written.ok()) return Complain(written);
+  return ExitCodeOf(results);
+}
+
+Action AddGrade(CLI::App* app) {
+  const auto options = std::make_shared<Options>();
+  CLI::App* grade = app->add_subcommand("grade", "run every stage and print a score sheet");
+  grade->add_flag("--reference")->description("grade this tree");
+  grade->add_option("--stages", options->stages, "only these, as in 2A,2B");
+  grade->add_option("--out", options->out, "a folder for the score sheet and the results");
+  AddCampaignOptions(grade, kDefaultSeeds, &options->campaign);
+  grade->allow_extras();
+  return [options, grade](const Site& site) {
+    if (grade->remaining().empty()) return GradeReference(*options, site);
+    return Complain(absl::InvalidArgumentError(
+        "--reference grades this tree, and does not go with " + grade->remaining().front() +
+        "; `./lab grade --reference --help` shows its options."));
+  };
+}
+
+}  // namespace
+}  // namespace grading
+
+int main(int argc, char** argv) { return grading::RunTool(argc, argv, {grading::AddGrade}); }
