@@ -3,6 +3,7 @@
 #include "sim/mutex.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <exception>
 
 #include "absl/strings/str_format.h"
@@ -12,6 +13,10 @@
 
 namespace sim {
 namespace {
+
+// With the strategy pct, a fiber of low priority could lose every race for a busy mutex. No real
+// system is that unfair. So after this many lost races, the fiber comes first.
+constexpr int kMostLostRaces = 32;
 
 Fiber* Self() {
   Fiber* self = CurrentFiber();
@@ -25,10 +30,13 @@ void Mutex::Lock(const char* file, int line) {
   Fiber* self = Self();
   const Place place{file, line};
   self->machine->AtLock(place);
-  while (holder_ != nullptr) {
+  const uint64_t priority = self->priority;
+  for (int lost = 0; holder_ != nullptr; ++lost) {
     CheckNoCircle(self, place);
+    if (lost == kMostLostRaces) self->priority = UINT64_MAX;
     waiters_.Wait(WaitKind::kMutex, place, this);
   }
+  self->priority = priority;
   Take(self, place);
 }
 
