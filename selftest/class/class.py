@@ -7,7 +7,8 @@
     class.py compare GRADES GRADES           compares two folders of grades, except for times
 
 class.csv: `packing` is the form of the submission, and `changes` names its differences from the reference
-(changes.txt). For each stage, "full" means all points, "zero" none, "less" fewer than all, and "any" no expectation,
+(changes.txt). For each stage, "full" means all points, and "open" that one skipped test waits for a person.
+"none" means no points, "less" fewer than all, and "any" no expectation,
 for a bug that only some seeds show.
 """
 
@@ -82,14 +83,21 @@ def names_in(grades):
 
 
 def share(stage):
-    return stage["points"] / stage["possible"] if stage["possible"] else None
+    return stage["points"] / stage["possible"]
+
+
+def is_only_open(stage):
+    """No run has failed, and the points of one test wait for a person's decision."""
+    tests = stage["tests"]
+    return sum(not test["graded"] for test in tests) == 1 and not any(test["tally"]["failed"] for test in tests)
 
 
 FITS = {
-    "full": lambda got: got == 1,
-    "less": lambda got: got is not None and got < 1,
-    "none": lambda got: got == 0,
-    "any": lambda got: got is not None,
+    "full": lambda stage: share(stage) == 1,
+    "open": is_only_open,
+    "less": lambda stage: share(stage) < 1,
+    "none": lambda stage: share(stage) == 0,
+    "any": lambda stage: True,
 }
 
 
@@ -97,16 +105,16 @@ def check(grades, seeds, wanted):
     wrong = []
     for row in rows_of(wanted):
         grade = grade_of(grades, row["name"])
-        got = {stage["stage"]["name"]: share(stage) for stage in grade["sheet"]["stages"]}
         line = f"{row['name']:24} {row['kind']:10}"
-        for stage in got:
-            line += "      -" if got[stage] is None else f"{100 * got[stage]:7.1f}"
-            if not FITS[row[stage]](got[stage]):
+        for score in grade["sheet"]["stages"]:
+            stage = score["stage"]["name"]
+            line += f"{100 * share(score):7.1f}"
+            if not FITS[row[stage]](score):
                 line += "!"
                 failed = [f"{test['test']['name']} seed {run['seed']} {run['verdict']}: {run['message'][:200]}"
                           for test in grade["results"]["tests"] for run in test["runs"]
                           if run["verdict"] != "pass"]
-                wrong.append(f"{row['name']}: {stage} is to be {row[stage]}, but got {got[stage]}: "
+                wrong.append(f"{row['name']}: {stage} is to be {row[stage]}, but got {share(score):.0%}: "
                              + "; ".join(failed[:3]))
         print(line)
         if grade["build"]["ok"] != (row["kind"] not in ("build", "files")):

@@ -158,7 +158,10 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
   constexpr int kLeader = 0;
   Cluster cluster(world, {.servers = 3, .snapshots = true, .never_snapshots = kLeader});
   Director director(cluster);
+  int tries = 0;
   director.Retry([&] {
+    // A leader with small batches needs some answers. Later tries lose them only near the snapshot.
+    const int64_t first_unanswered = ++tries <= 4 ? 0 : 18;
     cluster.StartOver();
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int follower = cluster.After(kLeader);
@@ -168,7 +171,8 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
     director.KeepSignsOfLife(kLeader, follower);
     director.Follow(kLeader, {follower, third}, [=](const Call& call) -> std::optional<Fate> {
       const bool answer = IsBetween(call, kLeader, follower) && IsReply(call, kAppendEntries);
-      return answer ? std::optional(Fate::kLose) : std::nullopt;
+      if (answer && ReadAppendRequest(call).last_index() >= first_unanswered) return Fate::kLose;
+      return std::nullopt;
     });
     if (!CommitUpTo(cluster, director, kLeader, 25)) return false;
     if (!director.TryAwait([&] { return cluster.CountApplied(25) == 3; }, absl::Seconds(3))) {
