@@ -68,20 +68,12 @@ endif()
 if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # The compiler is faster if it collects no garbage below 1 GB, and does not join large functions.
   target_compile_options(raftlab_flags INTERFACE --param=ggc-min-heapsize=1000000 -fno-inline-functions-called-once)
-  # -O2 turns this option on, and a precompiled header must have the same setting as its users.
-  include(CheckCXXCompilerFlag)
-  check_cxx_compiler_flag(-munroll-only-small-loops RAFTLAB_HAS_SMALL_LOOPS)
-  if(RAFTLAB_HAS_SMALL_LOOPS)
-    target_compile_options(raftlab_flags INTERFACE -munroll-only-small-loops)
-  endif()
 endif()
 
 # Common headers, read once for all sources.
 add_library(raftlab_precompiled OBJECT ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)
 target_include_directories(raftlab_precompiled PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(raftlab_precompiled PRIVATE $<TARGET_PROPERTY:raftlab_flags,INTERFACE_COMPILE_OPTIONS>)
-# g++ 12 crashes if a source is optimised more than its precompiled header.
-target_compile_options(raftlab_precompiled PRIVATE ${raftlab_quick_to_run})
 target_compile_definitions(raftlab_precompiled PRIVATE _GLIBCXX_ASSERTIONS)
 target_precompile_headers(raftlab_precompiled PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h)
 
@@ -93,11 +85,12 @@ function(raftlab_library name)
     file(GLOB ARG_SOURCES CONFIGURE_DEPENDS *.cc)
   endif()
   add_library(${name} STATIC ${ARG_SOURCES})
-  if(ARG_QUICK)
-    target_compile_options(${name} PRIVATE ${raftlab_quick_to_run})
-  endif()
   target_link_libraries(${name} PUBLIC raftlab_flags ${ARG_DEPS})
-  target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
+  if(ARG_QUICK)  # with -O2, g++ cannot use a header that was precompiled with -O1
+    target_compile_options(${name} PRIVATE ${raftlab_quick_to_run})
+  else()
+    target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
+  endif()
 endfunction()
 
 # raftlab_objects(NAME SOURCES a.cc... DEPS targets...): compiled once, and linked completely into each program that

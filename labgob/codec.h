@@ -28,6 +28,12 @@
 #include "labgob/type.h"
 #include "labgob/wire.h"
 
+// With -O1, g++ 14 takes the new element of a map for uninitialized.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
+
 namespace labgob {
 
 template <class T>
@@ -345,5 +351,7 @@ struct Codec {
 };
 
 }  // namespace labgob
+
+#pragma GCC diagnostic pop
 
 #endif  // RAFTLAB_LABGOB_CODEC_H_
