@@ -28,12 +28,6 @@
 #include "labgob/type.h"
 #include "labgob/wire.h"
 
-// With -O1, g++ 14 takes the new element of a map for uninitialized.
-#pragma GCC diagnostic push
-#ifndef __clang__
-#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
-#endif
-
 namespace labgob {
 
 template <class T>
@@ -302,7 +296,11 @@ struct Codec<std::optional<E>> {
     if (depth >= kMaxDepth) return in.FailDeep();
     if (!in.Bool(present)) return false;
     value.reset();
-    return !present || Codec<E>::Read(in, value.emplace(), depth + 1);
+    if (!present) return true;
+    E element{};  // not read in place, because g++ 14 would give a false warning
+    if (!Codec<E>::Read(in, element, depth + 1)) return false;
+    value.emplace(std::move(element));
+    return true;
   }
 };
 
@@ -351,7 +349,5 @@ struct Codec {
 };
 
 }  // namespace labgob
-
-#pragma GCC diagnostic pop
 
 #endif  // RAFTLAB_LABGOB_CODEC_H_
