@@ -143,6 +143,7 @@ builds 'raftlab kvraft_tests' list 3
 builds 'raftlab kvraft_tests raft_tests' test 2A --seed 1 3B
 builds 'raftlab kvraft_tests raft_tests' test 2A backup
 builds 'raftlab kvraft_tests raft_tests' test --seeds 2
+builds 'raftlab kvraft_tests raft_tests' test --json after2A.json
 builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
 builds 'raftlab_reference kvraft_tests raft_tests' grade --reference
 builds 'raftlab_staff raft_tests raft_judge raft_server node_host' replay Raft2B.Backup --submission ada
