@@ -35,7 +35,7 @@ grade() { "$raftlab" grade "$work/submissions" --stages 2A,2B,2C,2D --seeds "1..
 # grade_until OUT SIGNAL SECONDS: interrupts a grading. Fails if it ended too early, or if SIGINT left temporary files.
 grade_until() {
   local temporary=$work/temporary
-  mkdir -p "$temporary" && chmod 755 "$temporary"
+  mkdir -p "$temporary" && chmod 755 "$work" "$temporary"  # the sandbox runs as another user
   TMPDIR=$temporary setsid "$raftlab" grade "$work/submissions" --stages 2A,2B,2C,2D --seeds "1..$seeds" --jobs "$jobs" --out "$1" \
     >"$work/interrupted.log" 2>&1 &
   local pid=$!
