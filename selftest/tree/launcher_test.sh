@@ -135,6 +135,7 @@ expect 0 0 'the tool runs: test 2A' 'the tool runs: test 2B'
 
 # builds TARGETS COMMAND...
 builds() {
+  : >"$work/built"
   lab "${@:2}"
   [[ $(<"$work/built") == "$1" ]] || fail "./lab ${*:2} did not build $1"
 }
