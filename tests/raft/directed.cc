@@ -19,6 +19,8 @@ using labrpc::Call;
 constexpr absl::Duration kArrival = absl::Milliseconds(5);
 // The sender of a lost message learns of the loss after this time.
 constexpr sim::Nanos kLossNanos = 50'000'000;
+// A server that has its pre-votes asks for votes within this time.
+constexpr sim::Nanos kPreVoteToVoteNanos = 100'000'000;
 // Every wait ends by this time, so that the run ends before the world's limit.
 constexpr sim::Nanos kLatest = 90'000'000'000;
 constexpr int kLooksToSignOfLife = 120;  // a wait looks once a millisecond
@@ -45,8 +47,7 @@ Director::Director(Cluster& cluster) : cluster_(cluster) {
   cluster_.network().Hold([this](const Call& call) {
     // Replies to calls of an earlier schedule do not count in this one.
     const bool is_old = call.id <= last_of_before_;
-    const bool is_own = IsOwnRpcOfRaft(call.method, cluster_.is_steady());
-    const Fate fate = is_old ? Fate::kLose : rule_ && !is_own ? rule_(call) : Fate::kDeliver;
+    const Fate fate = is_old ? Fate::kLose : Decide(call);
     if (!is_old) {
       sent_.push_back(call);
       fates_.push_back(fate);
@@ -60,6 +61,18 @@ Director::Director(Cluster& cluster) : cluster_(cluster) {
   });
 }
 
+Fate Director::Decide(const Call& call) {
+  if (call.from == call.to) return Fate::kDeliver;  // as if the server had called a function
+  const sim::Nanos now = cluster_.world().now();
+  const bool is_own = IsOwnRpcOfRaft(call.method, cluster_.is_steady());
+  if (is_own && IsReply(call)) own_reply_at_ = now;
+  if (!has_pre_votes_.has_value() && IsRequest(call, kRequestVote)) {
+    has_pre_votes_ = own_reply_at_.has_value() && now - *own_reply_at_ < kPreVoteToVoteNanos;
+  }
+  const Rule& rule = is_own ? pre_vote_rule_ : rule_;
+  return rule ? rule(call) : Fate::kDeliver;
+}
+
 void Director::SetRule(Rule rule) {
   rule_ = std::move(rule);
   sim::SleepFor(kArrival);
@@ -67,6 +80,8 @@ void Director::SetRule(Rule rule) {
 
 void Director::Heal() {
   rule_ = {};
+  pre_vote_rule_ = {};
+  early_request_.reset();
   signs_of_life_.clear();
   for (const Call& call : cluster_.network().Held()) Lose(call);
   sim::SleepFor(kArrival);
@@ -75,6 +90,11 @@ void Director::Heal() {
 const Call* Director::LastSent(const Filter& filter) const {
   const auto found = std::find_if(sent_.rbegin(), sent_.rend(), filter);
   return found == sent_.rend() ? nullptr : &*found;
+}
+
+bool Director::HasCalled(int server, size_t from) const {
+  return std::any_of(sent_.begin() + static_cast<ptrdiff_t>(from), sent_.end(),
+                     [server](const Call& call) { return call.from == server && IsRequest(call); });
 }
 
 // ---- Held messages. ----
@@ -252,6 +272,9 @@ int64_t Director::Elect(int leader, const std::vector<int>& voters, const Except
 void Director::Depose(int leader, int by) {
   sim::Log(sim::Topic::kTest, "n%d is to depose n%d", by, leader);
   int64_t term = 0;  // the newest term in which `by` was a candidate
+  if (early_request_.has_value() && early_request_->from == by) {
+    term = ReadVoteRequest(*early_request_).term;
+  }
   SetRule([leader, by, term](const Call& call) mutable {
     if (IsRequest(call, kRequestVote) && call.from == by) {
       term = std::max(term, ReadVoteRequest(call).term);
@@ -300,6 +323,12 @@ Director::Ballot Director::AwaitBallot(int candidate, int voter) {
   sim::Log(sim::Topic::kTest, "n%d is to ask n%d for its vote", candidate, voter);
   Follow(candidate, {voter});
   const size_t from = sent_.size();
+  if (early_request_.has_value()) {
+    LimitPreVotes([](const Call&) { return false; });
+    Await([&] { return HasCalled(voter, from); }, absl::StrFormat("n%d missed its leader", voter));
+    Deliver(*std::exchange(early_request_, std::nullopt));
+    pre_vote_rule_ = {};
+  }
   size_t next = from;
   std::optional<Ballot> ballot;
   const auto has_answered = [&] {
@@ -369,6 +398,56 @@ bool Director::HasAcknowledged(int follower, int leader, int64_t term, int64_t i
     if (request.term == term && request.last_index() >= index) return true;
   }
   return false;
+}
+
+// ---- Rafts with pre-votes. ----
+
+void Director::LimitPreVotes(const Filter& travels) {
+  if (!has_pre_votes()) return;
+  pre_vote_rule_ = [travels](const Call& call) {
+    return travels(call) ? Fate::kDeliver : Fate::kLose;
+  };
+}
+
+void Director::LetStandTogether(int one, int other) {
+  if (!has_pre_votes()) return;
+  pre_vote_rule_ = [=, this, first = std::optional<Call>()](const Call& call) mutable {
+    if (!IsBetween(call, one, other) && !IsBetween(call, other, one)) return Fate::kLose;
+    if (IsRequest(call)) return Fate::kDeliver;
+    if (!first.has_value() || first->from == call.from) {
+      first = call;
+      return Fate::kHold;
+    }
+    sim::World& world = cluster_.world();
+    world.At(world.now(), [this, id = first->id] { cluster_.network().Release(id); });
+    first.reset();
+    return Fate::kDeliver;
+  };
+}
+
+bool Director::Leads(int server) {
+  const auto state = cluster_.GetState(server);
+  return state.has_value() && state->is_leader;
+}
+
+std::map<int64_t, Call> Director::LetStandEarly(int candidate, int leader, size_t terms) {
+  constexpr size_t kTermsForElection = 3;  // a leader that has stepped down needs a term in between
+  if (!has_pre_votes()) return {};
+  const int voter = 3 - candidate - leader;
+  if (Leads(candidate)) Depose(candidate, leader);
+  std::map<int64_t, Call> requests;
+  LimitPreVotes([=](const Call& call) { return call.from == candidate; });
+  SetRule([&](const Call& call) {
+    if (!IsBetween(call, candidate, voter) || !IsRequest(call, kRequestVote)) return Fate::kLose;
+    return requests.emplace(ReadVoteRequest(call).term, call).second ? Fate::kHold : Fate::kLose;
+  });
+  const std::string what = absl::StrFormat("n%d got pre-votes and stood for election", candidate);
+  Await([&] { return requests.size() >= terms; }, what);
+  if (!Leads(leader)) Await([&] { return requests.size() >= terms + kTermsForElection; }, what);
+  early_request_ = requests.rbegin()->second;
+  LimitPreVotes([=](const Call& call) { return IsBetween(call, leader, voter); });
+  Elect(leader, {voter});
+  return requests;
 }
 
 }  // namespace tests

@@ -2,8 +2,8 @@
 //
 // Directed tests: schedules in which a test decides the fate of every message between servers. A
 // test may deliver, hold, lose, copy and reorder messages, and read their fields by name. It never
-// makes up a message. RPCs that a Raft defines itself always travel. So do the RPCs of stage 2E,
-// unless the cluster is steady.
+// makes up a message. The rule does not see RPCs that a Raft defines itself, nor the RPCs of stage
+// 2E unless the cluster is steady. Those travel freely, except under "Rafts with pre-votes" below.
 //
 //   Director director(cluster);
 //   director.SetRule([](const labrpc::Call& call) {
@@ -62,6 +62,8 @@ class Director {
   // All messages of this schedule, in the order in which they left: each request, and the same call
   // again with its reply. The rule decided whether they arrived.
   const std::vector<labrpc::Call>& sent() const { return sent_; }
+  // True if `server` has sent a request of any kind, from sent()[from] on.
+  bool HasCalled(int server, size_t from) const;
   // Clears sent(). Earlier calls get no reply any more.
   void Forget();
   // The last message in sent() that matches, or null.
@@ -141,9 +143,33 @@ class Director {
   // the rule let the reply travel.
   bool HasAcknowledged(int follower, int leader, int64_t term, int64_t index) const;
 
+  // --- Rafts with pre-votes. ---
+  //
+  // Such a Raft begins a term only if it can win, so it needs help to lose an election. The test
+  // cannot read its pre-votes, and steers them by sender and receiver, until Heal(). For all other
+  // Rafts, these functions do nothing. REQUIRES: three servers.
+
+  // True if the run's first candidate had just received a reply to an RPC of its own design.
+  bool has_pre_votes() const { return has_pre_votes_.value_or(false); }
+  // Loses the pre-votes that do not match.
+  void LimitPreVotes(const Filter& travels);
+  // The two servers get their pre-votes at the same moment, so they stand in the same term.
+  void LetStandTogether(int one, int other);
+  // Lets `candidate` begin some terms while its log is still good enough. No server learns of them,
+  // and `leader` then leads the third server in an older term. Returns the held requests for the
+  // third server's vote, by term. AwaitBallot() delivers the last one.
+  std::map<int64_t, labrpc::Call> LetStandEarly(int candidate, int leader, size_t terms = 1);
+
  private:
+  Fate Decide(const labrpc::Call& call);
+  bool Leads(int server);
+
   Cluster& cluster_;
   Rule rule_;
+  Rule pre_vote_rule_;
+  std::optional<bool> has_pre_votes_;          // unknown before the first election
+  std::optional<sim::Nanos> own_reply_at_;     // the last reply to an RPC that the Raft defines
+  std::optional<labrpc::Call> early_request_;  // held by LetStandEarly()
   std::vector<labrpc::Call> sent_;
   std::vector<Fate> fates_;              // by index in sent_
   uint64_t last_of_before_ = 0;          // the last call of the previous schedule

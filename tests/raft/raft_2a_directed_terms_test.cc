@@ -161,8 +161,12 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
   constexpr int64_t kAhead = 5;
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
-  const int behind = cluster.After(cluster.AwaitOneLeader());
+  const int third = cluster.AwaitOneLeader();
+  const int behind = cluster.After(third);
   const int ahead = cluster.After(behind);
+  // Only the third server gives pre-votes, because its replies do not tell of the new terms.
+  if (director.has_pre_votes()) director.Depose(third, ahead);
+  director.LimitPreVotes([=](const Call& call) { return call.to == third; });
   const auto state = cluster.GetState(behind);
   // One server is paused while another one stands for election again and again.
   cluster.Pause(behind);

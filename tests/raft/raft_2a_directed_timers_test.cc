@@ -27,6 +27,7 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
     director.Depose(voter, cluster.After(voter));
     director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
     director.Forget();
+    director.LetStandTogether(cluster.After(voter), cluster.After(voter, 2));
     int leader = -1;
     director.SetRule([&leader, voter](const Call& call) {
       if (call.from == voter || call.to != voter) return Fate::kLose;
@@ -78,26 +79,18 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
 // Returns a held vote request from `stale` to `follower`. By then `follower` follows
 // `leader` in a newer term.
 Call HoldOldRequest(Director& director, int leader, int follower, int stale) {
-  bool held = false;
-  int64_t newest = 0;  // the newest term in which `stale` asked for votes
-  const Director::Exception hold = [&held, &newest, leader, follower,
-                                    stale](const Call& call) -> std::optional<Fate> {
-    if (IsBetween(call, leader, stale) && call.method == kAppendEntries) {
-      return ReadAppendRequest(call).term < newest ? Fate::kDeliver : Fate::kLose;
-    }
-    if (call.from != stale || !IsRequest(call)) return std::nullopt;
-    if (call.method == kRequestVote) newest = std::max(newest, ReadVoteRequest(call).term);
-    if (call.to != follower) return Fate::kDeliver;  // so that the leader learns of these terms
-    if (held || !IsRequest(call, kRequestVote)) return Fate::kLose;
-    held = true;
-    return Fate::kHold;
-  };
-  director.Follow(leader, {follower}, hold);
+  director.SetRule([=](const Call& call) {
+    const bool asks = IsBetween(call, stale, follower) && IsRequest(call, kRequestVote);
+    return asks ? Fate::kHold : Fate::kLose;
+  });
   const Call request = director.AwaitHeld(
       [](const Call& call) { return IsRequest(call, kRequestVote); },
       absl::StrFormat("n%d, which hears nothing, asked n%d for its vote", stale, follower));
   director.Await(
-      [&] { return director.Elect(leader, {follower}, hold) > ReadVoteRequest(request).term; },
+      [&] {
+        director.Depose(leader, follower);
+        return director.Elect(leader, {follower}) > ReadVoteRequest(request).term;
+      },
       absl::StrFormat("n%d led a newer term than that of n%d", leader, stale));
   return request;
 }
@@ -115,10 +108,7 @@ LAB_TEST(Raft2A, RefusedVotesDelayNobody, 4, "A refused vote does not reset the 
   const size_t from = director.sent().size();
   int copies = 0;
   const auto stands = [&] {
-    for (size_t i = from; i < director.sent().size(); ++i) {
-      const Call& call = director.sent()[i];
-      if (call.from == follower && IsRequest(call)) return true;
-    }
+    if (director.HasCalled(follower, from)) return true;
     cluster.network().Duplicate(request.id);
     ++copies;
     SleepMillis(30);

@@ -26,6 +26,7 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
   director.Depose(voter, cluster.After(voter));
   director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
   director.Forget();
+  director.LetStandTogether(cluster.After(voter), cluster.After(voter, 2));
   int winner = -1;
   director.SetRule([&winner, voter](const Call& call) {
     if (call.from == voter || call.to != voter) return Fate::kLose;
@@ -45,7 +46,9 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
       },
       "a follower that had lost its leader was elected by it and sent it a heartbeat");
   const Call request = director.AwaitHeld(
-      [&](const Call& call) { return ReadVoteRequest(call).term >= term; },
+      [&](const Call& call) {
+        return IsRequest(call, kRequestVote) && ReadVoteRequest(call).term >= term;
+      },
       absl::StrFormat("a second server asked n%d for its vote in term %d or later", voter, term));
   if (ReadVoteRequest(request).term != term) return false;
   const VoteReply reply = ReadVoteReply(director.DeliverAndAwaitReply(request));
@@ -73,6 +76,7 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
   for (int round = 0; round < 10; ++round) {
     const int voter = cluster.AwaitOneLeader();
     cluster.Pause(voter);
+    director.LetStandTogether(cluster.After(voter), cluster.After(voter, 2));
     std::map<int64_t, std::vector<Call>> by_term;
     const std::vector<Call>* both = nullptr;
     director.SetRule([&](const Call& call) {

@@ -146,5 +146,37 @@ LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas again
   });
 }
 
+// Figure 2, AppendEntries, rule 5. A request may end before the follower's conflicting entries: it is
+// an empty heartbeat, or the leader has gone back too far and sends only a part of its log.
+LAB_TEST(Raft2B, CommitAfterShortBatch, 2, "A follower commits no further than a batch") {
+  constexpr int kCommonEntries = 300;  // more than a usual batch
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.Retry([&] {
+    const int stale = cluster.AwaitOneLeader();
+    const int leader = cluster.After(stale), third = cluster.After(stale, 2);
+    const auto applied_by = [&](int servers, const std::optional<Director::Taken>& entry) {
+      return entry.has_value() &&
+             director.TryAwait([&] { return cluster.CountApplied(entry->index) >= servers; });
+    };
+    // All logs share many entries of one term. Only the first leader has the term's last entry.
+    director.LoseAll();
+    std::optional<Director::Taken> common;
+    for (int i = 0; i < kCommonEntries; ++i) common = director.Give(stale);
+    director.Heal();
+    if (!applied_by(3, common)) return false;
+    director.LoseAll();
+    if (!director.Give(stale).has_value()) return false;
+    // The others commit another entry at that index. The next leader begins behind that entry.
+    director.Elect(third, {leader});
+    if (!applied_by(2, director.Give(third))) return false;
+    director.Depose(third, leader);
+    director.Elect(leader, {third});
+    director.Heal();  // the oracles check each entry that the first leader applies
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    return true;
+  });
+}
+
 }  // namespace
 }  // namespace tests

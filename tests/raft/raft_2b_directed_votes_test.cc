@@ -44,6 +44,8 @@ std::optional<Committed> CommitWithOne(Cluster& cluster, Director& director, boo
       cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   const int leader = cluster.AwaitOneLeader();
   const int keeper = cluster.After(leader);
+  const int other = cluster.After(leader, 2);
+  director.LetStandEarly(other, leader);
   director.Follow(leader, {keeper}, [=](const labrpc::Call& call) -> std::optional<Fate> {
     const bool tells = quietly && call.from == leader && IsRequest(call, kAppendEntries) &&
                        ReadAppendRequest(call).leader_commit > before;
@@ -54,7 +56,7 @@ std::optional<Committed> CommitWithOne(Cluster& cluster, Director& director, boo
   if (!entry.has_value()) return std::nullopt;
   const auto committed = [&] { return cluster.CountApplied(entry->index) > 0; };
   if (!director.TryAwait(committed, absl::Seconds(3))) return std::nullopt;
-  return Committed{leader, keeper, cluster.After(leader, 2), *entry};
+  return Committed{leader, keeper, other, *entry};
 }
 
 LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "A longer log of an older term gets no vote") {
@@ -69,6 +71,7 @@ LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "A longer log of an older term gets no
     for (int i = 0; i < 8; ++i) {
       if (!director.Give(longest).has_value()) return false;
     }
+    director.LetStandEarly(longest, leader);
     director.Elect(leader, {voter});
     const auto entry = director.Give(leader);
     if (!entry.has_value()) return false;
@@ -87,8 +90,9 @@ LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "A shorter log of the same term gets n
   director.Retry([&] {
     const auto committed = CommitWithOne(cluster, director, false);
     if (!committed.has_value()) return false;
-    CheckRefused(cluster, director.AwaitBallot(committed->other, committed->keeper),
-                 committed->keeper, committed->other, committed->entry,
+    const Director::Ballot ballot = director.AwaitBallot(committed->other, committed->keeper);
+    if (ballot.request.last_log_term < committed->entry.term) return false;
+    CheckRefused(cluster, ballot, committed->keeper, committed->other, committed->entry,
                  "If the logs end in the same term, the longer one is more up-to-date");
     return true;
   });
@@ -144,6 +148,7 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int leader = cluster.AwaitOneLeader();
     const int follower = cluster.After(leader), behind = cluster.After(leader, 2);
+    std::map<int64_t, Call> requests = director.LetStandEarly(behind, leader, kRequests);
     director.Follow(leader, {follower});
     const auto entry = director.Give(leader);
     if (!entry.has_value()) return false;
@@ -154,7 +159,6 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
 
     // The server that lacks the entry stands for election again and again. Its requests are held.
     cluster.Pause(follower);
-    std::map<int64_t, Call> requests;  // by term
     director.SetRule([&](const Call& call) {
       if (!IsBetween(call, behind, follower) || !IsRequest(call, kRequestVote)) return Fate::kLose;
       return requests.emplace(ReadVoteRequest(call).term, call).second ? Fate::kHold : Fate::kLose;
@@ -165,13 +169,7 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
     cluster.Resume(follower);
     SleepMillis(100);
     const size_t from = director.sent().size();
-    const auto stands = [&] {
-      for (size_t i = from; i < director.sent().size(); ++i) {
-        const Call& call = director.sent()[i];
-        if (call.from == follower && IsRequest(call)) return true;
-      }
-      return false;
-    };
+    const auto stands = [&] { return director.HasCalled(follower, from); };
     for (const auto& [term, request] : requests) {
       director.Deliver(request);
       if (director.TryAwait(stands, absl::Milliseconds(200))) return true;

@@ -23,11 +23,23 @@ const labrpc::Call* LastSince(const Director& director, size_t from,
   return nullptr;
 }
 
+// The second candidate needs its pre-vote before the first election. The reply waits for it while
+// it is paused.
+void FetchPreVote(Cluster& cluster, Director& director) {
+  const size_t from = director.sent().size();
+  cluster.Pause(kFirst);
+  director.TryAwait([&] { return director.HasCalled(kSecond, from); });
+  cluster.Pause(kSecond);
+  cluster.Resume(kFirst);
+  SleepMillis(10);
+}
+
 // Crashes the voter right after its k-th message. Returns the term if that message was a vote.
 std::optional<int64_t> VoteAndCrash(Cluster& cluster, Director& director, int k) {
   cluster.StartOver();
   const size_t from = director.sent().size();
   cluster.Pause(kVoter);
+  if (director.has_pre_votes()) FetchPreVote(cluster, director);
   cluster.Pause(kSecond);
   cluster.Disconnect(kSecond);
   cluster.CrashAfter(kVoter, Cluster::CrashPoint::kMessage, k);

@@ -43,6 +43,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     const int follower = cluster.After(leader);
     const int third = cluster.After(leader, 2);
     director.KeepSignsOfLife(leader, follower);
+    director.LetStandEarly(follower, leader);
     director.Follow(leader, {third});
     if (!CommitUpTo(cluster, director, leader, 12)) return false;
     SleepMillis(1000);  // the follower, which hears nothing, begins elections

@@ -128,8 +128,10 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     director.LoseAll();
     if (!GiveUpTo(director, follower, kBeyondTwoSnapshots + 10)) return false;
     director.Elect(leader, {third});
-    if (!GiveUpTo(director, leader, kBeyondTwoSnapshots)) return false;
-    const auto compacted = [&] { return cluster.last_committed() >= 20; };
+    // The other logs end with a snapshot, so the follower can get pre-votes after it.
+    constexpr int64_t kThirdSnapshot = 29;
+    if (!GiveUpTo(director, leader, kThirdSnapshot)) return false;
+    const auto compacted = [&] { return cluster.CountApplied(kThirdSnapshot) == 2; };
     if (!director.TryAwait(compacted, absl::Seconds(5))) return false;
     // Deliver only the snapshot. Entries after it would remove the conflict, too.
     director.Follow(leader, {third, follower}, [=](const Call& call) -> std::optional<Fate> {
@@ -223,6 +225,7 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
     const int leader = cluster.AwaitOneLeader();
     const int behind = cluster.After(leader);
     const int voter = cluster.After(leader, 2);
+    director.LetStandEarly(behind, leader);
     director.Follow(leader, {voter});
     const auto last = director.Give(leader);
     if (!last.has_value() || last->index != 9) return false;
