@@ -165,8 +165,9 @@ void KvClients::FailForLostWrite(size_t operation) {
   Fail(Verdict::kSafety,
        absl::StrFormat(
            "client %d's %s returned at %.3f s, but no committed entry of the servers' log held its "
-           "text: a crash would lose it. A server gives each write to Raft::Start(), with its text "
-           "unchanged, and replies when the entry is applied (%s)",
+           "text: a crash would lose it. Does the server give the text unchanged to Raft::Start(), "
+           "and reply only when the entry of that index and term is applied (%s)? Does the clerk "
+           "retry until a server says kOk?",
            done.client, linearizability::KvModel().Call(done.input),
            static_cast<double>(done.return_ns.value_or(0)) / 1e9, words_.server));
 }

@@ -9,6 +9,13 @@
 #include "absl/strings/str_join.h"
 
 namespace tests {
+namespace {
+
+constexpr char kOwnTermRule[] =
+    "A leader counts replicas only for entries of its own term; older ones are committed with them "
+    "(section 5.4.2, Figure 8)";
+
+}  // namespace
 
 using sim::NodeId;
 
@@ -131,8 +138,7 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index,
   }
   const char* const rule =
       entry_term > 0 && entry_term < newest_leader_
-          ? "A leader counts replicas only for entries of its own term; older ones are committed "
-            "with them (section 5.4.2, Figure 8)"
+          ? kOwnTermRule
           : "A leader commits an entry of its own term that a majority stores, and all entries "
             "before it. A success counts only for the entries of its request, and a refusal never "
             "counts (Figure 2, Rules for Leaders, rules 3 and 4)";
@@ -161,6 +167,7 @@ void CommitOracle::Tell(NodeId node, int64_t term, int64_t commit, int64_t throu
 
 void CommitOracle::Arrived(NodeId node, NodeId leader, const SeenAppend& append, Moment now) {
   newest_leader_ = std::max(newest_leader_, append.term);
+  Of(leader).led_term = std::max(Of(leader).led_term, append.term);
   Tell(node, append.term, append.leader_commit, append.through());
   Follower& follower = Of(node);
   follower.leader = leader;
@@ -181,6 +188,13 @@ int64_t CommitOracle::MayHaveCommitted(NodeId node) const {
 void CommitOracle::CheckMayApply(NodeId node, int64_t index, Moment now) const {
   if (servers_.count == 1 || index <= MayHaveCommitted(node)) return;
   const Follower& follower = followers_[node];
+  if (follower.led_term > 0 &&
+      follower.told.lower_bound(follower.led_term) == follower.told.end()) {
+    FailForMessage({}, absl::StrFormat(
+                           "n%d applied index %d at %.3f s as leader of term %d, before a majority "
+                           "had acknowledged an entry of that term at or after this index. %s",
+                           node, index, Seconds(now), follower.led_term, kOwnTermRule));
+  }
   const std::string last =
       follower.at.event == 0
           ? "it has not received any AppendEntries"

@@ -97,6 +97,7 @@ class CommitOracle {
     int64_t through = 0;
     Moment at;
     int64_t has_led_through = 0;  // may have committed this much as a leader
+    int64_t led_term = 0;         // the last term that it has led
   };
 
   Follower& Of(sim::NodeId node) { return followers_[node]; }

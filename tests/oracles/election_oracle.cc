@@ -57,6 +57,15 @@ bool ElectionOracle::Led(NodeId leader, int64_t term, Moment now) {
   const auto [it, inserted] = leaders_.try_emplace(term, leader, now);
   const auto& [first, since] = it->second;
   if (!IsCandidateOf(term, leader) && !members_.MayBeAlone(leader)) {
+    const auto ballot = ballots_.find({leader, term});
+    if (ballot != ballots_.end() && ballot->second.candidate == leader) {
+      FailForMessage(
+          {ballot->second.at},
+          absl::StrFormat("n%d stood for election in term %d at %.3f s, and leads the same term "
+                          "after its restart, at %.3f s. A server restarts as a follower, with the "
+                          "currentTerm that it has saved (Figure 2, persistent state)",
+                          leader, term, Seconds(ballot->second.at), Seconds(now)));
+    }
     FailForMessage(
         {news_[leader].term == term ? news_[leader].at : Moment()},
         absl::StrFormat("n%d acted as leader of term %d at %.3f s, but never stood for election "
