@@ -9,7 +9,7 @@ raftlab_library(runner SOURCES ${sources}
 target_compile_definitions(runner PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                                           RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}")
 # The tool waits for others most of the time: its own speed is worth less than that of its compilation.
-target_compile_options(runner PUBLIC ${raftlab_quick_to_compile})
+target_compile_options(runner PUBLIC ${raftlab_quick_to_compile} $<$<CONFIG:Release>:-g0>)
 
 raftlab_program(raftlab main.cc runner)
 

@@ -11,7 +11,7 @@
 
 namespace grading {
 
-// The usual costs of a test: medians over runs of the reference solution, from
+// The usual costs of a test: those of the reference solution with seed 1, from
 // tests/LAB/costs.csv.
 struct UsualCost {
   std::string test;

@@ -61,6 +61,11 @@ std::string TitleOf(const Run& run, bool colour) {
                colour);
 }
 
+std::string CostLine(const char* owner, const UsualCost& cost) {
+  return absl::StrFormat("  %-12s %7s virtual s %9s RPCs %13s bytes\n", owner,
+                         Whole(cost.virtual_seconds), Whole(cost.rpcs), Whole(cost.bytes));
+}
+
 }  // namespace
 
 std::string CausesText(const Results& results, bool colour) {
@@ -224,22 +229,33 @@ std::string SummaryText(const Results& results) {
 
 std::string CostsText(const Results& results, const std::vector<UsualCost>& usual) {
   constexpr double kFarMore = 3;
-  std::string text;
+  UsualCost own, ours;  // sums
+  std::string far_more;
   for (const TestResult& result : results.tests) {
     const auto cost = std::ranges::find(usual, result.test.name, &UsualCost::test);
-    if (cost == usual.end() || result.Summary() != Verdict::kPass) continue;
+    // Another seed may choose other faults, or a larger cluster.
+    const auto run = std::ranges::find(result.runs, uint64_t{1}, &Run::seed);
+    if (cost == usual.end() || run == result.runs.end() || run->verdict != Verdict::kPass) continue;
     std::vector<std::string> parts;
-    const auto compare = [&parts](double own, double ours, const char* unit) {
-      if (ours <= 0 || own <= kFarMore * ours) return;
-      parts.push_back(absl::StrCat(Whole(own), " ", unit, " (ours: ", Whole(ours), ")"));
+    const auto compare = [&](auto of_run, double UsualCost::*of_cost, const char* unit) {
+      const auto needed = static_cast<double>((*run).*of_run);
+      const double normal = (*cost).*of_cost;
+      own.*of_cost += needed;
+      ours.*of_cost += normal;
+      if (normal <= 0 || std::min(needed, result.Median(of_run)) <= kFarMore * normal) return;
+      parts.push_back(absl::StrCat(Whole(needed), " ", unit, " (ours: ", Whole(normal), ")"));
     };
-    compare(result.Median(&Run::rpcs), cost->rpcs, "RPCs");
-    compare(result.Median(&Run::bytes), cost->bytes, "bytes");
-    compare(result.Median(&Run::virtual_seconds), cost->virtual_seconds, "virtual seconds");
+    compare(&Run::rpcs, &UsualCost::rpcs, "RPCs");
+    compare(&Run::bytes, &UsualCost::bytes, "bytes");
+    compare(&Run::virtual_seconds, &UsualCost::virtual_seconds, "virtual seconds");
     if (parts.empty()) continue;
-    absl::StrAppend(&text, "  ", result.test.name, ": ", absl::StrJoin(parts, ", "), "\n");
+    absl::StrAppend(&far_more, "  ", result.test.name, ": ", absl::StrJoin(parts, ", "), "\n");
   }
-  return text.empty() ? "" : "\nYour code passes, but needs far more than our solution:\n" + text;
+  if (ours.rpcs == 0) return "";
+  return absl::StrCat(
+      "\nThe passed runs of seed 1 together:\n", CostLine("your code", own),
+      CostLine("our solution", ours),
+      far_more.empty() ? "" : "These tests pass, but need far more than our solution:\n", far_more);
 }
 
 std::string ConfidenceText(int64_t seeds) {

@@ -49,8 +49,8 @@ std::string HowOften(const TestResult& result, int64_t runs);
 // The warnings and repeated runs of all tests, each text once. Empty if there are none.
 std::string WarningsText(const Results& results);
 
-// Names the tests that need far more messages, bytes or virtual time than the reference solution.
-// Empty if there are none.
+// Compares the messages, bytes and virtual time with those of the reference solution, and names the
+// tests that need far more. Empty if no test has passed with seed 1.
 std::string CostsText(const Results& results, const std::vector<UsualCost>& usual);
 
 // The last lines: the counts, and the confidence that the passed seeds give.

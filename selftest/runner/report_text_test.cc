@@ -79,7 +79,11 @@ TEST(ReportTextTest, FarMoreThanOursIsNamed) {
   results.tests[0].runs[0].rpcs = results.tests[0].runs[1].rpcs = 3001;
   EXPECT_THAT(CostsText(results, {{.test = "Raft2A.X", .rpcs = 1000}}),
               HasSubstr("  Raft2A.X: 3,001 RPCs (ours: 1,000)\n"));
-  EXPECT_EQ(CostsText(results, {{.test = "Raft2A.X", .rpcs = 1001}}), "");
+  const std::string usual = CostsText(results, {{.test = "Raft2A.X", .rpcs = 1001}});
+  EXPECT_THAT(usual, HasSubstr("1,001 RPCs"));
+  EXPECT_THAT(usual, Not(HasSubstr("far more")));
+  results.tests[0].runs[0].rpcs = 1;  // only another seed is expensive
+  EXPECT_THAT(CostsText(results, {{.test = "Raft2A.X", .rpcs = 1}}), Not(HasSubstr("far more")));
   EXPECT_EQ(CostsText(results, {}), "");
 }
 

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "linearizability/kv/kv_check.h"
 #include "sim/check.h"
@@ -237,6 +238,22 @@ void KvClients::CheckValue(int client, const std::string& key, const std::string
                        linearizability::Quoted(got), linearizability::Quoted(wanted)));
 }
 
+std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {
+  std::string text;
+  for (const size_t operation : operations) {
+    const KvInput& input = history_[operation].input;
+    if (input.value.empty()) continue;
+    for (const Cluster* servers : CarriedOutBy(static_cast<int>(history_[operation].client))) {
+      const std::vector<std::string> entries = servers->EntriesWith(input.value);
+      if (entries.empty()) continue;
+      absl::StrAppendFormat(&text, " The group of n%d committed %s at %s (term/index).",
+                            servers->NodeOf(0), linearizability::Quoted(input.value),
+                            absl::StrJoin(entries, ", "));
+    }
+  }
+  return text;
+}
+
 void KvClients::CheckHistory() {
   claims_.Check();
   const linearizability::Report report = linearizability::CheckKv(history_);
@@ -246,8 +263,8 @@ void KvClients::CheckHistory() {
     case linearizability::Verdict::kIllegal:
       Fail(Verdict::kLinearizability,
            absl::StrFormat("the clients' history is not linearizable: one table that executes one "
-                           "operation at a time cannot explain it. %s",
-                           report.explanation));
+                           "operation at a time cannot explain it. %s%s",
+                           report.explanation, DescribeEntries(report.witness)));
     case linearizability::Verdict::kUnknown:
       Fail(Verdict::kFrameworkFault,
            absl::StrFormat("it is unknown whether the history is linearizable: %s; the check "

@@ -162,6 +162,15 @@ int64_t ApplyOracle::IndexOf(std::string_view text) const {
   return index;
 }
 
+std::vector<std::string> ApplyOracle::EntriesWith(std::string_view text) const {
+  std::vector<std::string> entries;
+  for (const Committed& entry : committed_) {
+    if (entry.msg.data.find(text) == std::string::npos) continue;
+    entries.push_back(absl::StrFormat("%d/%d", entry.msg.term, entry.msg.index));
+  }
+  return entries;
+}
+
 std::string ApplyOracle::SnapshotAt(int64_t index) const {
   constexpr size_t kKeptBytes = 200;
   ServiceState state{.index = index, .commands = {}};

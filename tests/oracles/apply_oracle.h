@@ -45,6 +45,8 @@ class ApplyOracle {
   int64_t last_applied(sim::NodeId node) const { return servers_[node].last; }
   // The largest index of an applied entry that contains `text`, or 0.
   int64_t IndexOf(std::string_view text) const;
+  // All applied entries that contain `text`, each as "term/index".
+  std::vector<std::string> EntriesWith(std::string_view text) const;
   // The members in the last members entry that any server has applied, or nothing (2F).
   std::optional<raft::Members> LatestMembers() const;
   // The largest index that any server has ever applied.

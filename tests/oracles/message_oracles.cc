@@ -155,6 +155,7 @@ Standing MessageOracles::StandingOf(NodeId node, int64_t seen) const {
   }
   standing.vote = elections_.VoteOf(standing.term, node);
   standing.log_end = promises_.EndOf(node);
+  if (!members_.may_change()) standing.most_commit = commits_.MayHaveCommitted(node);
   return standing;
 }
 

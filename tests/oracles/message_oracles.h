@@ -57,8 +57,9 @@ namespace tests {
 struct Standing {
   int64_t term = 0;
   const char* role = "follower";
-  std::optional<sim::NodeId> vote = {};  // in this term
-  Position log_end = {};                 // index 0: not known
+  std::optional<sim::NodeId> vote = {};     // in this term
+  Position log_end = {};                    // index 0: not known
+  std::optional<int64_t> most_commit = {};  // the largest commit index that it can have
 };
 
 // The rules of another protocol with the interface of Raft. The functions are those of

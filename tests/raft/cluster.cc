@@ -377,9 +377,9 @@ const char* Cluster::DescribeLinks(int server) const {
 }
 
 std::vector<std::string> Cluster::DescribeServers() const {
-  std::vector<std::string> lines = {absl::StrFormat("%-6s %-10s %-10s %5s %6s %9s %8s",
-                                                    options_.name.empty() ? "server" : "", "",
-                                                    "role", "term", "vote", "log ends", "applied")};
+  std::vector<std::string> lines = {absl::StrFormat(
+      "%-6s %-10s %-10s %5s %6s %9s %10s %8s", options_.name.empty() ? "server" : "", "", "role",
+      "term", "vote", "log ends", "may commit", "applied")};
   if (!options_.name.empty()) lines.insert(lines.begin(), options_.name + ":");
   for (int server = 0; server < size(); ++server) {
     const std::string name = NameOf(server);
@@ -393,9 +393,11 @@ std::vector<std::string> Cluster::DescribeServers() const {
     const std::string end = standing.log_end.index > 0
                                 ? absl::StrCat(standing.log_end.term, "/", standing.log_end.index)
                                 : "-";
-    lines.push_back(absl::StrFormat("%-6s %-10s %-10s %5d %6s %9s %8d", name, state, standing.role,
-                                    standing.term, vote, end,
-                                    applies_.last_applied(NodeOf(server))));
+    const bool knows_commit = standing.most_commit.has_value() && size() > 1;
+    const std::string commit = knows_commit ? absl::StrCat(*standing.most_commit) : "-";
+    const int64_t applied = applies_.last_applied(NodeOf(server));
+    lines.push_back(absl::StrFormat("%-6s %-10s %-10s %5d %6s %9s %10s %8d", name, state,
+                                    standing.role, standing.term, vote, end, commit, applied));
   }
   return lines;
 }

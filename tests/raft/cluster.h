@@ -182,6 +182,10 @@ class Cluster {
   }
   // The largest index of an applied entry that contains `text`; 0 if there is none.
   int64_t IndexOf(std::string_view text) const { return applies_.IndexOf(text); }
+  // All such entries, each as "term/index".
+  std::vector<std::string> EntriesWith(std::string_view text) const {
+    return applies_.EntriesWith(text);
+  }
   // The size in bytes of the largest Raft state on a server's disk.
   int64_t LogSize();
   int64_t TotalReceivedRpcs() const;
