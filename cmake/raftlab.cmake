@@ -70,6 +70,12 @@ if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   target_compile_options(raftlab_flags INTERFACE --param=ggc-min-heapsize=1000000 -fno-inline-functions-called-once)
 endif()
 
+# By default, ccache keeps nothing that uses a precompiled header.
+if(CMAKE_CXX_COMPILER_LAUNCHER MATCHES "ccache$")
+  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1
+       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime)
+endif()
+
 # Common headers, read once for all sources.
 add_library(raftlab_precompiled OBJECT ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)
 target_include_directories(raftlab_precompiled PRIVATE ${PROJECT_SOURCE_DIR})

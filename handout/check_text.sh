@@ -53,14 +53,9 @@ hidden_tests_of "$root" | sed -E 's/\./(\\.|_|, *)/' >"$work/hidden_patterns"
 complain "names a hidden test" < <(grep -rInEf "$work/hidden_patterns" . | sed 's|^\./||' | sort)
 
 "$here/solution_lines.sh" "$root" >"$work/solution" || exit 1
-find . -type f -printf '%P\n' | LC_ALL=C sort >"$work/files"
-mapfile -t files <"$work/files"
-complain "has a line of the solution" < <(awk -F '\t' '
-  FILENAME == ARGV[1] { origin[$2] = $1; next }
-  {
-    line = $0; gsub(/[ \t]+/, " ", line)
-    for (text in origin) {
-      if (index(line, text)) print FILENAME ":" FNR ":" text " (" origin[text] ")"
-    }
-  }' "$work/solution" "${files[@]}")
+complain "has a line of the solution" < <(
+  grep -rIn '' | tr -s ' \t' ' ' | grep -aFf <(cut -f2 "$work/solution") | sort | awk '
+    FS != ":" { origin[$2] = $1; next }
+    { for (text in origin) if (index($0, text)) print $1 ":" $2 ":" text " (" origin[text] ")" }
+  ' FS='\t' "$work/solution" FS=: -)
 exit $bad

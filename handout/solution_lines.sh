@@ -23,14 +23,19 @@ for file in "${files[@]}"; do
   unifdef -DLAB_SOLUTION=0 "$file" >>"$skeletons"
   (($? <= 1)) || { echo "lab: unifdef could not read $file; see its message above." >&2; exit 1; }
 done
-awk '
-  FNR == 1 { folder[FILENAME] = FILENAME; sub(/^tests\//, "", folder[FILENAME]); sub(/\/.*/, "", folder[FILENAME]) }
+# Prints "FILE:TEXT" for the given lines that contain a line of a lab. This keeps the search below short.
+suspects() {
+  grep -H '' "${given[@]}" | tr -s ' \t' ' ' |
+    grep -aFf <(cat "${files[@]}" | tr -s ' \t' ' ' | sed 's/^ //; s/ $//' | awk 'length >= 16')
+}
+suspects | awk -F: '
+  function folder(path) { sub(/^tests\//, "", path); sub(/\/.*/, "", path); return path }
   { line = $0; gsub(/[ \t]+/, " ", line); sub(/^ /, "", line); sub(/ $/, "", line) }
   kind == "skeleton" { skeletons = skeletons "\n" line; next }
-  kind == "given" { code[FILENAME] = code[FILENAME] "\n" line; next }
+  kind == "given" { code[folder($1)] = code[folder($1)] "\n" line; next }
   length(line) < 16 || index(skeletons, line) || line ~ /^#.*LAB_SOLUTION/ { next }
   {
-    for (file in code) if (folder[file] != folder[FILENAME] && index(code[file], line)) next
+    for (other in code) if (index(code[other], line) && other != folder(FILENAME)) next
     print FILENAME ":" FNR "\t" line
   }
-' kind=skeleton "$skeletons" kind=given "${given[@]}" kind=solution "${files[@]}"
+' kind=skeleton "$skeletons" kind=given - kind=solution "${files[@]}"

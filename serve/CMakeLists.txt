@@ -12,6 +12,7 @@ foreach(lab ${raftlab_labs})
 endforeach()
 add_executable(raftlab_serve main.cc ${labs})
 set_target_properties(raftlab_serve PROPERTIES UNITY_BUILD OFF)  # the labs' files use the same names
+set_source_files_properties(main.cc PROPERTIES COMPILE_OPTIONS "${raftlab_quick_to_compile}")
 target_link_libraries(raftlab_serve PRIVATE serve CLI11::CLI11 sim_node labrpc labgob sim)
 target_precompile_headers(raftlab_serve REUSE_FROM raftlab_precompiled)
 raftlab_loads_servers(raftlab_serve)

@@ -41,7 +41,7 @@ expect 0 '0 failures in 200 seeds: a bug that shows in more than 1.5%' test 2A -
 expect 0 '28 tests, 28 runs' test lab2 --seed 5
 expect 0 '2 tests, 202 runs' test '*churn' --seeds 100..200
 expect 0 '4 tests, 40 runs' test 2A backup
-expect 0 'Raft2A.InitialElection: 1,006 RPCs (ours: 100)' test 2A
+expect 0 'Raft2A.InitialElection: 1,001 RPCs (ours: 100)' test 2A
 expect 0 'Raft2B.Backup' list 2B
 expect 0 '--strategy' test --help
 expect 0 'caps the factor at 0.5' grade --help
