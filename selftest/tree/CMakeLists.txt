@@ -66,3 +66,4 @@ raftlab_check(on_paxos LONG COMMAND ${PROJECT_SOURCE_DIR}/lab --preset paxos tes
 foreach(release 12 13)
   raftlab_check(debian_${release} LONG COMMAND ${PROJECT_SOURCE_DIR}/.ci/on-debian ${release} ./lab selftest)
 endforeach()
+raftlab_check(arm LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/arm_test.sh $<TARGET_FILE:raft_tests>)
