@@ -153,6 +153,7 @@ void GuardMemory() {
   void* heap = mmap(nullptr, kHeapBytes, PROT_READ | PROT_WRITE,
                     MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   if (heap == MAP_FAILED) return;
+  madvise(heap, kHeapBytes, MADV_NOHUGEPAGE);  // or each short life would begin by clearing 2 MiB
   g_heap = static_cast<char*>(heap);
   g_heap_bytes = kHeapBytes;
 }

@@ -102,6 +102,8 @@ char* AllocateStack() {
                            "of %d KiB. Does the program keep starting fibers that wait for ever?",
                            made, kStackBytes >> 10));
     }
+    // A fiber uses few pages of its stack. With huge pages, the whole stack would take memory.
+    madvise(more, kStacks * kBytes, MADV_NOHUGEPAGE);
     made += kStacks;
     memory = static_cast<char*>(more);
     left = kStacks;

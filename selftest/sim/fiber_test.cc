@@ -5,6 +5,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
+#include <cstdio>
+#include <fstream>
 #include <memory>
 #include <random>
 #include <set>
@@ -346,6 +349,24 @@ TEST(Log, LinesAreMadeOnlyWhenWantedAndNeverChangeTheRun) {
   EXPECT_EQ(quiet.hash, verbose.hash);
   EXPECT_TRUE(quiet.last_lines.empty());
   EXPECT_THAT(absl::StrJoin(verbose.last_lines, "\n"), HasSubstr("n0  VOTE  granted to n2"));
+}
+
+// Debian's kernels use huge pages unless a program refuses. Then many fibers break the memory limit.
+TEST(Fiber, StacksRefuseHugePages) {
+  if (access("/sys/kernel/mm/transparent_hugepage", F_OK) != 0) GTEST_SKIP();
+  const std::string flags = OutputOf([] {
+    const auto stack = reinterpret_cast<uintptr_t>(__builtin_frame_address(0));
+    std::ifstream mappings("/proc/self/smaps");
+    bool is_stack = false;
+    for (std::string line; std::getline(mappings, line);) {
+      uintptr_t begin = 0, end = 0;
+      if (std::sscanf(line.c_str(), "%lx-%lx", &begin, &end) == 2) {
+        is_stack = begin <= stack && stack < end;
+      }
+      if (is_stack && line.starts_with("VmFlags:")) std::puts(line.c_str());
+    }
+  });
+  EXPECT_THAT(flags, HasSubstr(" nh"));
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ build_for_arm() {
   dpkg --add-architecture arm64
   apt-get -qq update
   apt-get -qq install --no-install-recommends g++-aarch64-linux-gnu cmake ninja-build pkgconf:arm64 \
-    nlohmann-json3-dev "${libraries[@]}" busybox-static:arm64 qemu-system-arm cpio
+    nlohmann-json3-dev "${libraries[@]}" busybox-static:arm64 libbinutils:arm64 qemu-system-arm cpio
   PKG_CONFIG=aarch64-linux-gnu-pkgconf cmake --preset release -DCMAKE_SYSTEM_NAME=Linux \
     -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++
   cmake --build build/release --target raft_tests raft_judge raft_server node_host remote_host_test
@@ -27,19 +27,22 @@ make_machine() {
   cd /tmp
   apt-get -qq download "$(apt-cache depends linux-image-cloud-arm64:arm64 | awk '/Depends: linux-image/ { print $2 }')"
   dpkg -x linux-image-*.deb kernel
+  apt-get -qq download binutils-aarch64-linux-gnu:arm64
+  dpkg -x binutils-*.deb binutils
+  cp binutils/usr/bin/*-addr2line /usr/bin/addr2line
   cat >/init <<'END'
 #!/usr/bin/busybox sh
 /usr/bin/busybox --install -s /usr/bin
 mount -t proc proc /proc && mount -t devtmpfs dev /dev && cd /raftlab/build/release
 tests/raft_tests --worker </jobs
 tests/raft_judge --worker --node-host "$PWD/tests/node_host" "$PWD/raft/libraft_server.so" </jobs
-selftest/sim/remote_host_test
+selftest/sim/remote_host_test --gtest_color=no
 poweroff -f
 END
   chmod +x /init
   {
-    ls -d /init /jobs /bin /lib /dev /proc /tmp /usr /usr/bin /usr/bin/busybox /usr/lib /usr/lib/ld-linux-aarch64* \
-      /usr/lib/aarch64-linux-gnu /usr/lib/aarch64-linux-gnu/*.so* /raftlab
+    ls -d /init /jobs /bin /lib /dev /proc /tmp /usr /usr/bin /usr/bin/{busybox,addr2line} /usr/lib \
+      /usr/lib/ld-linux-aarch64* /usr/lib/aarch64-linux-gnu /usr/lib/aarch64-linux-gnu/*.so* /raftlab
     find /raftlab/build -name CMakeFiles -prune -o -perm -100 -print
   } | cpio --quiet -o -H newc >files
 }

@@ -44,7 +44,7 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
   constexpr int kCommands = 20;
   constexpr int kSize = 5000;
   for (int i = 0; i < kCommands; ++i) {
-    cluster.AwaitAgreement(cluster.NewCommand() + std::string(kSize, 'x'), {.expected = 3});
+    cluster.AwaitAgreement(cluster.NewCommand().append(kSize, 'x'), {.expected = 3});
   }
   // Messages to the old leader do not count, because it cannot be reached.
   const int old_leader = cluster.AwaitOneLeader();
