@@ -59,6 +59,18 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
                                  "term must not clear votedFor. One vote per term (section 5.2)",
                                  voter, term, winner, request.from));
   }
+  // A voter may refuse every candidate while it hears its leader (section 6). So the request comes
+  // again and again, until the voter misses its leader. The oracles check the replies.
+  director.LoseAll();
+  const size_t from = director.sent().size();
+  director.TryAwait(
+      [&] {
+        const bool misses_leader = director.HasCalled(voter, from);
+        cluster.network().Repeat(request);
+        SleepMillis(30);
+        return misses_leader;
+      },
+      absl::Seconds(5));
   return true;
 }
 
@@ -75,6 +87,11 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
   Director director(cluster);
   for (int round = 0; round < 10; ++round) {
     const int voter = cluster.AwaitOneLeader();
+    // A leader may disregard both candidates (section 6).
+    if (round % 2 == 1) {
+      director.Depose(voter, cluster.After(voter));
+      director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
+    }
     cluster.Pause(voter);
     director.LetStandTogether(cluster.After(voter), cluster.After(voter, 2));
     std::map<int64_t, std::vector<Call>> by_term;
@@ -93,6 +110,16 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
     SleepMillis(20);  // the oracles check votes in every run
     director.Heal();
   }
+}
+
+// Figure 2, Rules for Candidates, rule 4. With pre-votes, an election rarely fails by chance.
+LAB_TEST(Raft2A, LostElections, 2, "A candidate without answers tries again") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.LoseAll();
+  SleepMillis(5000);
+  director.Heal();
+  cluster.AwaitOneLeader();
 }
 
 LAB_TEST(Raft2A, LateVote, 5, "A late vote does not count in a newer term") {
