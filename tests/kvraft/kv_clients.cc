@@ -239,6 +239,8 @@ void KvClients::CheckValue(int client, const std::string& key, const std::string
 }
 
 std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {
+  constexpr size_t kMostOperations = 5;
+  if (operations.size() > kMostOperations) return "";
   std::string text;
   for (const size_t operation : operations) {
     const KvInput& input = history_[operation].input;

@@ -111,7 +111,7 @@ class KvClients {
   // entry.
   void CheckReplicated(size_t operation);
   [[noreturn]] void FailForLostWrite(size_t operation);
-  // Sentences that name the committed entries with the texts of these operations.
+  // Sentences that name the committed entries with the texts of these operations, if they are few.
   std::string DescribeEntries(const std::vector<size_t>& operations);
   [[noreturn]] void FailForLateness(size_t operation, std::string_view because);
   void Record(size_t operation);

@@ -169,12 +169,12 @@ LAB_TEST(Raft2B, CommitAfterShortBatch, 2, "A follower commits no further than a
     if (!director.Give(stale).has_value()) return false;
     // The others commit another entry at that index. The next leader begins behind that entry.
     director.Elect(third, {leader});
-    if (!applied_by(2, director.Give(third))) return false;
+    const auto rival = director.Give(third);
+    if (!applied_by(2, rival)) return false;
     director.Depose(third, leader);
     director.Elect(leader, {third});
     director.Heal();  // the oracles check each entry that the first leader applies
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    return true;
+    return applied_by(3, rival);
   });
 }
 
