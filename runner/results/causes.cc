@@ -17,14 +17,14 @@ size_t EndOfEvent(const std::string& message) {
 }
 
 // A key for the cause of a failure: the verdict, the broken rule and the source line. The rule
-// is the message after its first sentence, or the whole message, without numbers and quotes.
+// is the message after its first sentence, or the whole message: its letters, except in quotes.
 std::string CauseOf(const Run& run, bool by_place) {
   std::string cause = std::string(VerdictName(run.verdict)) + " ";
   const size_t rule = EndOfEvent(run.message);
   bool quoted = false;
   for (const char c : run.message.substr(rule == std::string::npos ? 0 : rule)) {
     if (c == '"') quoted = !quoted;
-    if (!quoted && !absl::ascii_isdigit(c)) cause += c;
+    if (!quoted && absl::ascii_isalpha(c)) cause += c;
   }
   const std::string where = "where it happened:\n";
   const size_t at = run.report.find(where);
