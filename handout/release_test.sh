@@ -35,7 +35,9 @@ commit() { git -C "$repository" add -A && git -C "$repository" -c user.name=T -c
 release() {
   local code=$1 text=$2 got=0
   shift 2
+  [[ ! -d $student ]] || mv "$student" "$out/student"  # release.sh removes that folder
   "$repository/handout/release.sh" "$@" >"$log" 2>&1 </dev/null || got=$?
+  [[ ! -d $out/student ]] || { mkdir -p "${student%/*}" && mv "$out/student" "$student"; }
   [[ $got == "$code" ]] || fail "release $*: exit code $got, wanted $code" "$log"
   grep -qF -- "$text" "$log" || fail "release $*: wanted the text: $text" "$log"
 }
