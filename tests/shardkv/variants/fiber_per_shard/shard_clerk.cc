@@ -35,9 +35,9 @@ std::string ShardClerk::Do(Action action, const std::string& key, const std::str
   while (true) {
     for (const int server : ServersFor(key)) {
       auto reply = labrpc::ClientEnd(server).Call<DoReply>("ShardServer.Do", args);
-      if (!reply.has_value() || reply->outcome == Outcome::kUnknown) continue;
+      if (!reply.has_value() || reply->outcome == Verdict::kUnknown) continue;
       helper_[ShardOf(key, config_.shards.size())] = server;
-      if (reply->outcome == Outcome::kDone) return std::move(reply->value);
+      if (reply->outcome == Verdict::kDone) return std::move(reply->value);
       break;
     }
     sim::SleepFor(kRest);

@@ -28,10 +28,10 @@ struct DoArgs {
 };
 BOOST_DESCRIBE_STRUCT(DoArgs, (), (caller, action, key, value))
 
-enum class Outcome : uint8_t { kUnknown, kElsewhere, kDone };
+enum class Verdict : uint8_t { kUnknown, kElsewhere, kDone };
 
 struct DoReply {
-  Outcome outcome = Outcome::kUnknown;
+  Verdict outcome = Verdict::kUnknown;
   std::string value = {};  // of kGet
 };
 BOOST_DESCRIBE_STRUCT(DoReply, (), (outcome, value))

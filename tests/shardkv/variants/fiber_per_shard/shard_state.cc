@@ -35,15 +35,15 @@ std::string Cells::Run(const std::string& bytes) {
 
 DoReply Cells::Do(const DoArgs& args) {
   Cell& cell = cells_[ShardOf(args.key, cells_.size())];
-  if (cell.label.stage != Stage::kHere) return {.outcome = Outcome::kElsewhere};
+  if (cell.label.stage != Stage::kHere) return {.outcome = Verdict::kElsewhere};
   Belongings& belongings = cell.belongings;
   if (args.action == Action::kGet) {
     const auto it = belongings.values.find(args.key);
-    if (it == belongings.values.end()) return {.outcome = Outcome::kDone};
-    return {.outcome = Outcome::kDone, .value = it->second};
+    if (it == belongings.values.end()) return {.outcome = Verdict::kDone};
+    return {.outcome = Verdict::kDone, .value = it->second};
   }
   int64_t& last_write = belongings.last_write[args.caller.name];
-  if (args.caller.serial <= last_write) return {.outcome = Outcome::kDone};
+  if (args.caller.serial <= last_write) return {.outcome = Verdict::kDone};
   last_write = args.caller.serial;
   std::string& value = belongings.values[args.key];
   if (args.action == Action::kPut) {
@@ -51,7 +51,7 @@ DoReply Cells::Do(const DoArgs& args) {
   } else {
     value += args.value;
   }
-  return {.outcome = Outcome::kDone};
+  return {.outcome = Verdict::kDone};
 }
 
 void Cells::Take(const Crossing& step) {
