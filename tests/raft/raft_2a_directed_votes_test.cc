@@ -74,7 +74,7 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
   return true;
 }
 
-LAB_TEST(Raft2A, VoteOutlastsHeartbeat, 5, "A heartbeat does not clear a vote") {
+LAB_TEST(Raft2A, VoteOutlastsHeartbeat, 4, "A heartbeat does not clear a vote") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] { return SecondCandidateIsRefused(cluster, director); });
@@ -122,7 +122,7 @@ LAB_TEST(Raft2A, LostElections, 2, "A candidate without answers tries again") {
   cluster.AwaitOneLeader();
 }
 
-LAB_TEST(Raft2A, LateVote, 5, "A late vote does not count in a newer term") {
+LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   const int candidate = cluster.After(cluster.AwaitOneLeader());
