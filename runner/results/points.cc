@@ -3,6 +3,7 @@
 #include "runner/results/points.h"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 
 namespace grading {
@@ -15,6 +16,28 @@ struct Step {
 };
 constexpr Step kSteps[] = {{100, 1.0}, {99, 0.9}, {95, 0.75}, {80, 0.5}, {50, 0.25}};
 constexpr double kWrongAnswerCap = 0.5;
+
+// Divides the 100 points of a stage among its tests, whose own points add up to `sum`. Each weight
+// is a multiple of 2^-40. Such doubles add up without rounding, so a full score is exactly 100.
+class Weights {
+ public:
+  explicit Weights(double sum) : sum_(sum) {}
+
+  double Next(const Test& test) {
+    const double before = Scaled(given_);
+    given_ += test.points;
+    return Scaled(given_) - before;
+  }
+
+ private:
+  double Scaled(double points) const {
+    constexpr double kUnit = 0x1p-40;
+    return sum_ > 0 ? std::round(points * 100 / sum_ / kUnit) * kUnit : 0;
+  }
+
+  double sum_;
+  double given_ = 0;
+};
 
 double PointsOf(const TestScore& score) {
   return score.graded ? score.weight * PointsFactor(score.tally) : 0;
@@ -34,6 +57,7 @@ StageScore ScoreStage(const Stage& stage, const std::vector<Test>& tests,
                       const std::vector<TestResult>& results) {
   double sum = 0;
   for (const Test& test : tests) sum += test.stage == stage.name ? test.points : 0;
+  Weights weights(sum);
   StageScore score;
   score.stage = stage;
   for (const Test& test : tests) {
@@ -41,7 +65,7 @@ StageScore ScoreStage(const Stage& stage, const std::vector<Test>& tests,
     const auto result = std::ranges::find_if(
         results, [&](const auto& each) { return each.test.name == test.name; });
     if (result == results.end()) continue;
-    score.tests.push_back(ScoreTest(test, *result, sum > 0 ? test.points * 100 / sum : 0));
+    score.tests.push_back(ScoreTest(test, *result, weights.Next(test)));
     score.points += score.tests.back().points;
     score.possible += score.tests.back().weight;
   }
@@ -99,12 +123,13 @@ void Recount(const std::vector<Test>& tests, StageScore* score) {
     all_known &= about(test) != tests.end();
     if (all_known) sum += about(test)->points;
   }
+  Weights weights(sum);
   score->changes.clear();
   score->points = 0;
   for (TestScore& test : score->tests) {
     if (all_known) {
       test.title = about(test)->title;
-      test.weight = sum > 0 ? about(test)->points * 100 / sum : 0;
+      test.weight = weights.Next(*about(test));
     }
     test.points = PointsOf(test);
     score->points += test.points;

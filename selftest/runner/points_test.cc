@@ -73,6 +73,21 @@ TEST(PointsTest, StagesAndLabsSumUp) {
   EXPECT_DOUBLE_EQ(sheet.labs[0].percent, 0.4 * 77.5 + 0.6 * 25);
 }
 
+TEST(PointsTest, AFullScoreIsExactly100WithAnyWeights) {
+  std::vector<grading::Test> tests;
+  std::vector<TestResult> results;
+  for (int count = 1; count <= 40; ++count) {
+    const std::string name = "Raft2A.Test" + std::to_string(count);
+    tests.push_back(MakeTest(name, "2A", 1 + count % 7));
+    results.push_back(MakeResult(name, "2A", {kPass}));
+    StageScore score = MakeScoreSheet({MakeStage("2A", 100)}, tests, results).stages[0];
+    EXPECT_EQ(score.points, 100) << count;
+    EXPECT_EQ(score.possible, 100) << count;
+    Recount(tests, &score);
+    EXPECT_EQ(score.points, 100) << count;
+  }
+}
+
 TEST(PointsTest, ATestThatSaysTooLittleStaysOpen) {
   const ScoreSheet sheet = MakeScoreSheet(
       {MakeStage("2A", 40), MakeStage("2B", 60)},
