@@ -79,6 +79,7 @@ class Network {
 
   // --- Weather. At first, all links are connected and reliable, with short delays. ---
 
+  bool reliable() const { return reliable_; }
   void SetReliable(bool reliable) { reliable_ = reliable || !world_.FaultHappens(); }
   // Calls to unreachable nodes take up to 7 s to fail, instead of up to 0.1 s.
   void SetLongDelays(bool long_delays) { long_delays_ = long_delays; }

@@ -210,6 +210,7 @@ class Cluster {
   };
   // Gives a command to the leader and waits until `expected` servers have applied it. Returns its
   // index. Fails after 10 s. Without `retry`, fails after 2 s unless a newer term has begun.
+  // On an unreliable network, up to 20 s without a leader do not count.
   int64_t AwaitAgreement(const std::string& command, const Agreement& agreement);
   // Waits until `servers` servers have applied `index`, and returns the command. Returns nothing if
   // a server is in a newer term than `start_term` (unless that is -1). Fails after about 30 s.

@@ -107,10 +107,14 @@ std::optional<raft::StartReply> Cluster::StartAnywhere(const std::string& comman
 int64_t Cluster::AwaitAgreement(const std::string& command, const Agreement& agreement) {
   const absl::Time began = sim::Now();
   std::vector<int64_t> indices;  // that Start() returned
-  while (sim::Now() - began < absl::Seconds(10)) {
+  absl::Duration limit = absl::Seconds(10);
+  while (sim::Now() - began < limit) {
     const std::optional<raft::StartReply> accepted = StartAnywhere(command);
     if (!accepted.has_value()) {
-      SleepMillis(50);
+      constexpr absl::Duration kPause = absl::Milliseconds(50);
+      sim::SleepFor(kPause);
+      // Lost messages can spoil many elections in a row. That is not the fault of the servers.
+      if (!network_.reliable() && limit < absl::Seconds(30)) limit += kPause;
       continue;
     }
     indices.push_back(accepted->index);
@@ -155,7 +159,9 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
       hint = messages_.WhyBehind(NodeOf(server), applies_.last_applied(NodeOf(server)));
     }
   }
-  if (indices.empty()) {
+  if (indices.empty() && last_committed() > 0) {
+    hint = "No connected server was the leader in that time, according to Start() and GetState()";
+  } else if (indices.empty()) {
     hint =
         "No connected server accepted it as leader, according to Start() and GetState(). First "
         "make `./lab test 2A` pass, then write Start()";

@@ -129,6 +129,8 @@ bool Director::TryAwait(const std::function<bool()>& happened, absl::Duration li
   return true;
 }
 
+bool Director::HasTimeForRound() const { return cluster_.world().now() < kLatest / 2; }
+
 void Director::Await(const std::function<bool()>& happened, std::string_view what) {
   if (TryAwait(happened)) return;
   Skip(absl::StrFormat("in 30 s of virtual time it never happened that %s", what));

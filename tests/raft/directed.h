@@ -81,6 +81,8 @@ class Director {
 
   // Returns false after `limit`, or when the run gets too long.
   bool TryAwait(const std::function<bool()>& happened, absl::Duration limit = absl::Seconds(30));
+  // Servers with slow timers need long for each round of a test, and so they play fewer rounds.
+  bool HasTimeForRound() const;
   void Await(const std::function<bool()>& happened, std::string_view what);
   labrpc::Call AwaitHeld(const Filter& filter, std::string_view what);
   // Delivers a held request and waits until the reply leaves, even if the reply is held.

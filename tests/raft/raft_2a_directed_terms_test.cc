@@ -113,7 +113,7 @@ LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
   Director director(cluster);
   const int leader = cluster.AwaitOneLeader();
   const int rival = cluster.After(leader);
-  for (int round = 0; round < kRounds; ++round) {
+  for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
     const int64_t term =
         director.Elect(leader, {cluster.After(leader, 2), cluster.After(leader, 3)});
     director.SetRule([=](const Call& call) {

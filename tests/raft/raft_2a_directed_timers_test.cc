@@ -35,15 +35,13 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
       return call.from == leader ? Fate::kDeliver : Fate::kLose;
     });
     int64_t term = 0;
-    director.Await(
-        [&] {
-          const Call* beat = director.LastSent([&](const Call& call) {
-            return call.from == leader && IsRequest(call, kAppendEntries);
-          });
-          if (beat != nullptr) term = ReadAppendRequest(*beat).term;
-          return leader != -1 && beat != nullptr;
-        },
-        absl::StrFormat("a server that had lost its leader was elected by n%d", voter));
+    const bool has_won = director.TryAwait([&] {
+      const Call* beat = director.LastSent(
+          [&](const Call& call) { return call.from == leader && IsRequest(call, kAppendEntries); });
+      if (beat != nullptr) term = ReadAppendRequest(*beat).term;
+      return leader != -1 && beat != nullptr;
+    });
+    if (!has_won) return false;  // the voter's own elections kept its term ahead
     const int candidate = 3 - voter - leader;
     const auto stands = [&](const Call& call) {
       return call.from == candidate && IsRequest(call, kRequestVote);

@@ -35,16 +35,15 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
     return call.from == winner ? Fate::kDeliver : Fate::kHold;
   });
   int64_t term = 0;
-  director.Await(
-      [&] {
-        const Call* answer = director.LastSent([&](const Call& call) {
-          return call.from == winner && call.to == voter && IsReply(call, kAppendEntries);
-        });
-        if (winner == -1 || answer == nullptr) return false;
-        term = ReadAppendRequest(*answer).term;
-        return term == ReadAppendReply(*answer).term;
-      },
-      "a follower that had lost its leader was elected by it and sent it a heartbeat");
+  const bool has_won = director.TryAwait([&] {
+    const Call* answer = director.LastSent([&](const Call& call) {
+      return call.from == winner && call.to == voter && IsReply(call, kAppendEntries);
+    });
+    if (winner == -1 || answer == nullptr) return false;
+    term = ReadAppendRequest(*answer).term;
+    return term == ReadAppendReply(*answer).term;
+  });
+  if (!has_won) return false;  // the voter's own elections kept its term ahead
   const Call request = director.AwaitHeld(
       [&](const Call& call) {
         return IsRequest(call, kRequestVote) && ReadVoteRequest(call).term >= term;
