@@ -95,6 +95,10 @@ lab install
 expect 0 $?
 [[ ! -f $work/apt ]] || fail "packages were installed, though a newer Boost was there"
 
+system "$all libboost-fiber-dev=1.99" "gdb=13"
+lab build && touch -d 2000-01-01 "$root"/build/release/{CMakeCache.txt,build.ninja} && lab install
+[[ $root/build/release/CMakeCache.txt -nt $root/build/release/build.ninja ]] || fail "CMake does not learn of new packages"
+
 system "" "${all//cmake=99/cmake=3.18.4-2} libboost-fiber-dev=1.99"
 lab test 2A
 expect 3 $? 'this system is too old: its cmake is 3.18.4-2, and Raftlab needs 3.25' 'Reopen in Container'
