@@ -246,10 +246,11 @@ function(raftlab_loads_servers program)
 endfunction()
 
 # LAB_STAFF begin
-# raftlab_unit_test(NAME [SOURCES a_test.cc...] [ALONE b_test.cc...] DEPS targets...): the framework's own tests, with
-# the ctest label "framework"; by default all of the current folder. Sources in ALONE share names with others.
+# raftlab_unit_test(NAME [SOURCES a_test.cc...] [ALONE b_test.cc...] [LONG Suite.Test...] DEPS targets...): the
+# framework's own tests, by default all of the current folder. Sources in ALONE share names with others. The tests in
+# LONG are left to the long run.
 function(raftlab_unit_test name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;ALONE;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SOURCES;ALONE;LONG;DEPS" ${ARGN})
   if(NOT ARG_SOURCES)
     file(GLOB ARG_SOURCES RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.cc)
     list(REMOVE_ITEM ARG_SOURCES ${ARG_ALONE} "")
@@ -259,7 +260,11 @@ function(raftlab_unit_test name)
   target_compile_options(${name} PRIVATE ${raftlab_quick_to_compile})
   target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
   target_link_libraries(${name} PRIVATE raftlab_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
-  raftlab_check(${name} COMMAND ${name})
+  list(JOIN ARG_LONG : long)
+  raftlab_check(${name} COMMAND ${name} --gtest_filter=*-${long})
+  if(long)
+    raftlab_check(${name}_long LONG COMMAND ${name} --gtest_filter=${long})
+  endif()
 endfunction()
 
 # raftlab_check(NAME [LONG] COMMAND words...): a test that is a command; exit code 77 skips it. `./lab selftest`

@@ -8,8 +8,8 @@
 # file has changed. The results are in BUILD/long_run.txt.
 set -uo pipefail
 
-# One more job than cores, because some tests only wait for a time limit.
-build=$1 jobs=$(($(nproc) + 1)) long=''
+# Two more jobs than cores, because some tests only wait for a time limit.
+build=$1 jobs=$(($(nproc) + 2)) long=''
 shift
 while (($# > 0)); do
   case $1 in

@@ -9,8 +9,8 @@ if(RAFTLAB_PYTHON AND LAB_SOLUTION AND NOT LAB_SANITIZE AND NOT CMAKE_CXX_COMPIL
   # Before 2C, students have an empty Persist(): 2A and 2B pass without it, 2C does not.
   set(unsaved "server=$($1 mutants --build-only P18_nothing_saved) && $2 --server $server --seeds 5 --gtest_filter=$3")
   foreach(stage 2A 2B 2C)
-    raftlab_check(lab_unsaved_${stage} COMMAND sh -c ${unsaved} sh $<TARGET_FILE:raftlab_staff>
-                                               $<TARGET_FILE:raft_tests_loaded> Raft${stage}.*)
+    raftlab_check(lab_unsaved_${stage} LONG COMMAND sh -c ${unsaved} sh $<TARGET_FILE:raftlab_staff>
+                                                    $<TARGET_FILE:raft_tests_loaded> Raft${stage}.*)
   endforeach()
   set_tests_properties(lab_unsaved_2C PROPERTIES WILL_FAIL ON)
 endif()

@@ -8,6 +8,7 @@ target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT
 
 raftlab_unit_test(submissions_test
   SOURCES archive_test.cc crypto_test.cc intake_test.cc student_build_test.cc submissions_test.cc suspicious_test.cc
+  LONG StudentBuildTest.TheReferenceBuilds StudentBuildTest.AServiceOn* StudentBuildTest.ShardsDoNot*
   DEPS submissions LibArchive::LibArchive)
 target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
@@ -21,13 +22,12 @@ raftlab_check(class COMMAND ${class_test} --seeds 1 reference_zip old_term_commi
 raftlab_check(term COMMAND ${here}/term_test.sh ${tool})
 raftlab_check(whole_term LONG COMMAND ${here}/whole_term_test.sh ${tool})
 raftlab_check(whole_class LONG COMMAND ${class_test} --seeds 2 --interrupt)
-raftlab_check(attacks COMMAND ${here}/attacks_test.sh ${tool}
-              forged_pass shared_files reads_files zip_slip renamed_fields steered_skips giant_call)
+raftlab_check(attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass reads_files zip_slip)
 raftlab_check(all_attacks LONG COMMAND ${here}/attacks_test.sh ${tool})
 raftlab_check(large_class LONG COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 
 # Do the tests kill every known bug, and does the command that says so work?
-raftlab_check(some_mutants COMMAND ${tool} mutants --quick --jobs 1 E04 P01 S08 K01 M05)
+raftlab_check(some_mutants COMMAND ${tool} mutants --quick --jobs 1 E04 K01)
 raftlab_check(mutants_command LONG COMMAND ${here}/mutants_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 raftlab_check(mutants LONG COMMAND ${tool} mutants --jobs 2)
 

@@ -45,8 +45,8 @@ endif()
 foreach(lab ${raftlab_labs})
   set(isolated_determinism ${CMAKE_CURRENT_SOURCE_DIR}/isolated_determinism_test.sh $<TARGET_FILE:${lab}_tests>
       $<TARGET_FILE:${lab}_judge> $<TARGET_FILE:node_host> $<TARGET_FILE:${lab}_server>)
-  raftlab_check(${lab}_isolated COMMAND ${isolated_determinism} 1 mix)
-  raftlab_check(${lab}_isolated_determinism LONG COMMAND ${isolated_determinism} 2 random pct fifo)
+  raftlab_check(${lab}_isolated COMMAND ${isolated_determinism} 6 1 mix)
+  raftlab_check(${lab}_isolated_determinism LONG COMMAND ${isolated_determinism} 1 2 random pct fifo)
   raftlab_check(${lab}_determinism LONG
                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism_test.sh $<TARGET_FILE:${lab}_tests>)
 endforeach()

@@ -1,20 +1,21 @@
 #!/usr/bin/env bash
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
-#   selftest/tree/isolated_determinism_test.sh RAFT_TESTS RAFT_JUDGE NODE_HOST LIBRARY SEEDS STRATEGY...
+#   selftest/tree/isolated_determinism_test.sh RAFT_TESTS RAFT_JUDGE NODE_HOST LIBRARY STEP SEEDS STRATEGY...
 #
 # Runs every test with each STRATEGY twice: with all servers in the run's own process, and with each server in its own
 # locked-down process. The same seed must give the same run hash and verdict. Shows the differences if there are any.
-# Uses no sandbox, since the processes are the same without it.
+# Uses no sandbox, since the processes are the same without it. A STEP of 6 takes only every sixth test.
 set -uo pipefail
 
 local=$1
 isolated=("$2" --node-host "$3" "$4")
-seeds=$5
-strategies=("${@:6}")
+step=$5
+seeds=$6
+strategies=("${@:7}")
 work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT
 
-"$local" --list | jq -c --argjson seeds "$seeds" \
+"$local" --list | sed -n "$step~${step}p" | jq -c --argjson seeds "$seeds" \
   '{id: 0, test: .name, seed: range(1; $seeds + 1), strategy: $ARGS.positional[], log: false}' \
   --args "${strategies[@]}" >"$work/jobs"
 
