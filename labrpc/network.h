@@ -115,6 +115,11 @@ class Network {
   // Delivers a copy of an earlier request now, even if the request is finished or the link is cut.
   // The copy's reply is dropped.
   void Repeat(const Call& request) { CopyRequest(request, world_.now()); }
+  // The same for a server that has restarted since. Other requests end with the life that they are for.
+  void RepeatAfterRestart(Call request) {
+    request.to_incarnation = world_.incarnation(request.to);
+    Repeat(request);
+  }
 
   // --- Messages and crashes of nodes. ---
 

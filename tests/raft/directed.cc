@@ -321,6 +321,33 @@ void Director::ShareTerms(int one, int other) {
                       other));
 }
 
+Call Director::SplitVote() {
+  const auto last_request = [&](int from, int to) {
+    return LastSent([=](const Call& call) {
+      return IsBetween(call, from, to) && IsRequest(call, kRequestVote);
+    });
+  };
+  const Call* request = nullptr;
+  Retry([&] {
+    cluster_.HealAll();
+    const int leader = cluster_.AwaitOneLeader();
+    const int one = cluster_.After(leader);
+    const int other = cluster_.After(leader, 2);
+    cluster_.Disconnect(leader);
+    Forget();
+    LetStandTogether(one, other);
+    LoseAll();
+    const auto is_split = [&] {
+      request = last_request(one, other);
+      const Call* rival = last_request(other, one);
+      return request != nullptr && rival != nullptr &&
+             ReadVoteRequest(*request).term == ReadVoteRequest(*rival).term;
+    };
+    return TryAwait(is_split, absl::Seconds(5));
+  });
+  return *request;
+}
+
 Director::Ballot Director::AwaitBallot(int candidate, int voter) {
   sim::Log(sim::Topic::kTest, "n%d is to ask n%d for its vote", candidate, voter);
   Follow(candidate, {voter});

@@ -117,6 +117,9 @@ class Director {
   void Depose(int leader, int by);
   // Delivers requests for votes between the two until they are in the same term, and nothing else.
   void ShareTerms(int one, int other);
+  // Disconnects the leader. The two others then stand for election in the same term, and all their
+  // messages are lost. Returns the request of one for the other's vote. REQUIRES: three servers.
+  labrpc::Call SplitVote();
   // Waits until `voter` answers a RequestVote of `candidate`, under the rule of Follow. The voter
   // is in no newer term, and has not voted for itself in that term.
   struct Ballot {

@@ -103,6 +103,10 @@ LAB_TEST(Raft2A, OverruledCandidate, 4, "A candidate that hears of a newer term"
     // The request comes so late that the candidate's election timer has run out, too.
     const int64_t rivals = last != nullptr ? ReadVoteRequest(*last).term : 0;
     const int64_t term = std::max(state.has_value() ? state->term : 0, rivals) + 2;
+    if (director.has_pre_votes()) {  // then the replies begin an election, and not the timer
+      const size_t from = director.sent().size();
+      director.TryAwait([&] { return director.HasCalled(candidate, from); });
+    }
     SurpriseWithNewerTerm(cluster, director, candidate, rival, term);
   }
 }

@@ -11,12 +11,24 @@
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/steady.h"
 
 namespace tests {
 namespace {
 
 using labrpc::Call;
 using sim::Verdict;
+
+// With pre-votes, a leader may step down and stay in its term. It still has voted for itself.
+void AskFormerLeader(Cluster& cluster, Director& director, int leader, int64_t term) {
+  director.LimitPreVotes([](const Call&) { return false; });
+  SleepMillis(3000);
+  const Call* request = director.LastSent([=](const Call& call) {
+    return call.to == leader && IsRequest(call, kRequestVote) && ReadVoteRequest(call).term == term;
+  });
+  if (request != nullptr) cluster.network().Repeat(*request);
+  SleepMillis(30);  // the oracles check the reply
+}
 
 // Two servers that hear nothing campaign in the same term, and both reach the previous leader. It
 // votes for the first candidate, which becomes leader and sends a heartbeat. Then the request of
@@ -70,6 +82,7 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
         return misses_leader;
       },
       absl::Seconds(5));
+  if (director.has_pre_votes()) AskFormerLeader(cluster, director, winner, term);
   return true;
 }
 
@@ -109,6 +122,18 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
     SleepMillis(20);  // the oracles check votes in every run
     director.Heal();
   }
+}
+
+// Section 5.2: only a new term frees the votes.
+LAB_TEST(Raft2A, SplitVote, 2, "Two candidates that voted for themselves try again") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.SplitVote();
+  director.Heal();
+  AwaitElected(
+      cluster,
+      "Two of three servers can reach each other, and both had voted for themselves. Does a "
+      "candidate begin a new term after each timeout? (Figure 2, Rules for Candidates, rule 4)");
 }
 
 // Figure 2, Rules for Candidates, rule 4. With pre-votes, an election rarely fails by chance.

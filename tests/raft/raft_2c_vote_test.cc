@@ -110,5 +110,26 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
   Skip("the voter never crashed right after a vote in a term with a later candidate");
 }
 
+// A server has voted, and crashes at its first save for the next term. The disk must then have the
+// new term or the old vote.
+LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next term") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  for (int round = 0; round < 4 && director.HasTimeForRound(); ++round) {
+    const labrpc::Call request = director.SplitVote();
+    const int voter = request.to;
+    director.LimitPreVotes([=](const labrpc::Call& call) { return call.to == voter; });
+    director.Follow(request.from, {voter});
+    cluster.CrashAfter(voter, Cluster::CrashPoint::kSave, 1);
+    director.TryAwait([&] { return !cluster.up(voter); }, absl::Seconds(5));
+    cluster.CancelCrash();
+    director.LoseAll();
+    cluster.RestartAndConnect(voter);
+    cluster.network().RepeatAfterRestart(request);
+    SleepMillis(30);  // the oracles check the reply
+    director.Heal();
+  }
+}
+
 }  // namespace
 }  // namespace tests
