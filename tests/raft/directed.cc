@@ -261,13 +261,17 @@ int64_t Director::Elect(int leader, const std::vector<int>& voters, const Except
     }
     return false;
   };
-  Await(
-      [&] {
-        if (leads() && std::ranges::all_of(voters, follows)) return true;
-        SleepMillis(9);
-        return false;
-      },
-      what);
+  const auto is_elected = [&] {
+    if (leads() && std::ranges::all_of(voters, follows)) return true;
+    SleepMillis(9);
+    return false;
+  };
+  if (has_pre_votes() && TryAwait(is_elected, absl::Seconds(5))) return term;
+  // Rivals that get pre-votes may begin new terms so fast that the chosen server never stands.
+  const Rule before = pre_vote_rule_;
+  if (!before) LimitPreVotes([leader](const Call& call) { return call.from == leader; });
+  Await(is_elected, what);
+  pre_vote_rule_ = before;
   return term;
 }
 
