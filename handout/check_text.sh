@@ -45,8 +45,9 @@ complain "names a function that is not in this handout" < <(
     awk -F '[`:()]+' 'FILENAME == ARGV[1] { words[$0]; next } !($(NF - 1) in words)' "$work/words" -)
 
 complain "has a mark of text that is not for students" < <(grep -rInE 'LAB_(SOLUTION|STAFF|GUIDE)' . | sed 's|^\./||' | sort)
-complain "has a path of this machine" < <(
-  grep -rInF -e "$root" -e "$tree" -e "${HOME:-/root}/" . | sed 's|^\./||' | sort)
+# A path of one word, such as /raftlab in the container, tells nothing about a machine.
+printf '%s\n' "$root" "$tree" "${HOME:-/root}/" | grep '^/.\+/' >"$work/paths"
+complain "has a path of this machine" < <(grep -rInFf "$work/paths" . | sed 's|^\./||' | sort)
 
 # Tests appear as "Raft2A.Name" or "Raft2A, Name".
 hidden_tests_of "$root" | sed -E 's/\./(\\.|_|, *)/' >"$work/hidden_patterns"
