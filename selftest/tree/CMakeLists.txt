@@ -57,6 +57,13 @@ if(RAFTLAB_CLANGXX AND LAB_SOLUTION AND NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
   raftlab_check(thread_safety COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/thread_safety_test.sh ${PROJECT_SOURCE_DIR}
                                       ${RAFTLAB_CLANGXX})
   raftlab_check(clang LONG COMMAND ${PROJECT_SOURCE_DIR}/lab --preset clang test --seeds 2)
+  set_tests_properties(clang PROPERTIES FIXTURES_SETUP clang_build)
+  # The same seed must give the same run with both compilers.
+  foreach(lab ${raftlab_labs})
+    raftlab_check(${lab}_clang LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism_test.sh $<TARGET_FILE:${lab}_tests>
+                                            ${PROJECT_SOURCE_DIR}/build/clang/tests/${lab}_tests)
+    set_tests_properties(${lab}_clang PROPERTIES FIXTURES_REQUIRED clang_build)
+  endforeach()
 endif()
 raftlab_check(benchmarks LONG COMMAND ${CMAKE_COMMAND} --build ${PROJECT_BINARY_DIR} --target bench/all)
 raftlab_check(asan LONG COMMAND ${PROJECT_SOURCE_DIR}/lab --preset asan test --seeds 20)

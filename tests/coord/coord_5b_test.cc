@@ -25,11 +25,16 @@ using coord::Get;
 using coord::Set;
 using coord::Sync;
 
+coord::Operation NewEphemeral(CoordCluster& cluster, int client) {
+  const std::string text = cluster.NewText();  // compilers evaluate arguments in different orders
+  return Ephemeral(Create(cluster.NewPath(client), text));
+}
+
 // Makes the client's home, with some ephemeral nodes in it.
 void MoveIn(CoordCluster& cluster, int client, int nodes = 1) {
   cluster.Do(client, Create(CoordCluster::HomeOf(client), cluster.NewText()));
   for (int i = 0; i < nodes; ++i) {
-    cluster.Do(client, Ephemeral(Create(cluster.NewPath(client), cluster.NewText())));
+    cluster.Do(client, NewEphemeral(cluster, client));
   }
 }
 
@@ -201,7 +206,7 @@ LAB_TEST(Coord5B, Swarm, 6, "Sessions under changing faults") {
   for (int client = 0; client < kClients; ++client) {
     cluster.MayEnd(client);
     cluster.BeginWork(client, [&cluster, client] {
-      cluster.DoSometime(client, {Ephemeral(Create(cluster.NewPath(client), cluster.NewText()))});
+      cluster.DoSometime(client, {NewEphemeral(cluster, client)});
       WorkAtRandom(cluster, client);
       SleepMillis(static_cast<int64_t>(cluster.chance().Choose(500, "pause")));
     });

@@ -145,7 +145,8 @@ void JoinAndLeaveAtOnce(ShardCluster& cluster, const std::function<void(int)>& c
   while (working > 0) SleepMillis(5);
   const Config last = cluster.Query();
   for (int64_t number = 1; number <= last.number; ++number) {
-    CheckMoves(cluster, cluster.Query(number - 1), cluster.Query(number));
+    const Config after = cluster.Query(number);  // compilers evaluate arguments in different orders
+    CheckMoves(cluster, cluster.Query(number - 1), after);
   }
 }
 
