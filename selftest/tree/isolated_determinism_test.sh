@@ -15,7 +15,7 @@ seeds=$6
 strategies=("${@:7}")
 work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT
 
-"$local" --list | sed -n "$step~${step}p" | jq -c --argjson seeds "$seeds" \
+"$local" --list | sed -n "1~${step}p" | jq -c --argjson seeds "$seeds" \
   '{id: 0, test: .name, seed: range(1; $seeds + 1), strategy: $ARGS.positional[], log: false}' \
   --args "${strategies[@]}" >"$work/jobs"
 
