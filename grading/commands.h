@@ -69,6 +69,7 @@ struct ExportOptions {
 
 struct MutantsOptions {
   std::vector<std::string> names;  // mutants and controls; empty means all
+  std::vector<std::string> tests;  // as for ./lab test; empty means all
   std::string stage;
   std::string seeds;
   std::string jobs;

@@ -169,6 +169,11 @@ Action AddMutants(CLI::App* app) {
   mutants->add_option("NAMES", options->names,
                       "only these: names, numbers or patterns, as in 'R*' or 'control-*'");
   mutants->add_option("--stage", options->stage, "only the mutants of this stage");
+  mutants
+      ->add_option("--tests", options->tests,
+                   "only these tests, named as for ./lab test, as in 2A,Raft2B.Backup")
+      ->delimiter(',')
+      ->allow_extra_args(false);
   mutants->add_option("--seeds", options->seeds, "at most so many seeds a test (default 100)");
   mutants->add_option("--jobs", options->jobs, "mutants at once (default: one for each core)");
   mutants->add_option("--out", options->out,

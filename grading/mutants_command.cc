@@ -15,6 +15,7 @@
 #include "grading/known_bugs/mutant_run.h"
 #include "grading/reports/export.h"
 #include "grading/submissions/crypto.h"
+#include "runner/campaign.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
@@ -39,6 +40,14 @@ absl::StatusOr<std::vector<Mutant>> SelectZoo(const MutantsOptions& options, con
   return SelectMutants(*all, options.names, options.stage);
 }
 
+// A mutant needs a test of its stage, and a control needs a test of a stage that it solves.
+bool HasTests(const Mutant& mutant, const std::vector<Test>& tests) {
+  if (!mutant.wrong.empty()) return true;  // the run reports the error
+  return std::ranges::any_of(PlanFor({.tests = tests}, mutant).tests, [&](const Test& test) {
+    return mutant.control || test.stage == mutant.stage;
+  });
+}
+
 // Turns the options into a run.
 absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* run,
                      std::vector<Mutant>* zoo, std::string* how) {
@@ -46,6 +55,12 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
   if (!catalog.ok()) return catalog.status();
   auto selected = SelectZoo(options, site, catalog->labs);
   if (!selected.ok()) return selected.status();
+  const auto tests = SelectAll(catalog->tests, options.tests);
+  if (!tests.ok()) return tests.status();
+  std::erase_if(*selected, [&](const Mutant& mutant) { return !HasTests(mutant, *tests); });
+  if (selected->empty()) {
+    return absl::InvalidArgumentError("none of these tests is for these mutants and controls.");
+  }
   if (!options.seeds.empty()) {
     const auto seeds = ParseSeeds(options.seeds);
     if (!seeds.ok()) return seeds.status();
@@ -77,7 +92,7 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
     *how = absl::StrCat("quick, with the sample ", word, "; again: ./lab mutants --quick --sample ",
                         word);
   }
-  for (const Test& test : catalog->tests) {
+  for (const Test& test : *tests) {
     if (run->tests_digests.contains(FolderOf(test.program))) run->plan.tests.push_back(test);
   }
   run->plan.quick = options.quick;

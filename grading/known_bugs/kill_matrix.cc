@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "runner/catalog.h"
+#include "runner/results/points.h"
 
 namespace grading {
 namespace {
@@ -26,6 +27,12 @@ bool AnyKill(const MutantResult& result) { return FirstKill(result, "").has_valu
 bool IsSure(const MutantResult& result) {
   return std::ranges::all_of(result.tests, &std::vector<std::string>::empty,
                              &MutantTest::uncertain);
+}
+
+Fate FateOfControl(const MutantResult& result) {
+  if (AnyKill(result)) return Fate::kFailed;
+  if (!IsSure(result)) return Fate::kFault;
+  return SkippedTests(result).size() > kMostSkippedTests ? Fate::kSkips : Fate::kKilled;
 }
 
 bool IsKilledByItsStage(const Mutant& mutant, const MutantResult& result) {
@@ -89,7 +96,9 @@ void Record(const Mutant& mutant, const Run& run, MutantTest* test) {
   if (IsKill(mutant, run.verdict)) {
     test->verdict = run.verdict;
     test->message = run.message;
-  } else if (run.verdict != Verdict::kPass && run.verdict != Verdict::kSkip) {
+  } else if (run.verdict == Verdict::kSkip) {
+    if (++test->skips == 1) test->first_skip = absl::StrCat("seed ", run.seed, ": ", run.message);
+  } else if (run.verdict != Verdict::kPass) {
     test->uncertain.push_back(absl::StrCat(
         "seed ", run.seed, ": ", std::string(VerdictName(run.verdict)), ": ", run.message));
   }
@@ -101,6 +110,16 @@ double CpuSeconds(const MutantResult& result) {
     cpu_ms = std::accumulate(test.cpu_ms.begin(), test.cpu_ms.end(), cpu_ms);
   }
   return cpu_ms / 1000;
+}
+
+std::vector<std::string> SkippedTests(const MutantResult& result) {
+  std::vector<std::string> names;
+  for (const MutantTest& test : result.tests) {
+    const Tally tally{.passed = static_cast<int>(test.seeds()) - test.skips,
+                      .left_out = test.skips};
+    if (test.skips > 0 && !HasEnoughRuns(tally)) names.push_back(test.test);
+  }
+  return names;
 }
 
 std::optional<Kill> FirstKill(const MutantResult& result, const std::string& stage) {
@@ -130,8 +149,7 @@ std::optional<Kill> ShownKill(const Mutant& mutant, const MutantResult& result) 
 Fate FateOf(const Mutant& mutant, const MutantResult& result) {
   if (!result.problem.empty()) return Fate::kBroken;
   if (!result.fault.empty()) return Fate::kFault;
-  const std::optional<Kill> any = FirstKill(result, "");
-  if (mutant.control) return any ? Fate::kFailed : IsSure(result) ? Fate::kKilled : Fate::kFault;
+  if (mutant.control) return FateOfControl(result);
   const uint64_t needed = uint64_t(SeedsToKill(mutant));
   uint64_t ran = needed;  // fewest seeds of a test of its stage that has no kill
   for (const MutantTest& test : result.tests) {
@@ -141,7 +159,7 @@ Fate FateOf(const Mutant& mutant, const MutantResult& result) {
   }
   if (ran < needed) return Fate::kOpen;
   if (FirstKill(result, mutant.stage).has_value()) return Fate::kLate;
-  return any ? Fate::kElsewhere : Fate::kSurvived;
+  return AnyKill(result) ? Fate::kElsewhere : Fate::kSurvived;
 }
 
 std::string FateName(const Mutant& mutant, Fate fate) {
@@ -160,6 +178,8 @@ std::string FateName(const Mutant& mutant, Fate fate) {
       return "broken";
     case Fate::kFailed:
       return "failed";
+    case Fate::kSkips:
+      return "skipping";
     case Fate::kFault:
       return "fault";
   }

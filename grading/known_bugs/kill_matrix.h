@@ -27,6 +27,9 @@ inline constexpr uint64_t kEveryTest = 20;
 // A mutant that hangs costs seconds in every run. Its runs stop after this much CPU time of all
 // tests together, if the tests of its stage have killed it.
 inline constexpr double kEnoughCpuSeconds = 30;
+// A skipped test checks nothing, and a person must decide its points. So a control may skip only
+// this many tests.
+inline constexpr size_t kMostSkippedTests = 2;
 
 // The runs of one test on one mutant.
 struct MutantTest {
@@ -36,13 +39,16 @@ struct MutantTest {
   Verdict verdict = Verdict::kPass;    // of the kill; kPass without a kill
   std::string message;                 // of the kill
   std::vector<std::string> uncertain;  // neither a kill nor a pass: "seed 3: ..."
+  int skips = 0;                       // the number of skipped runs
+  std::string first_skip;              // "seed 3: ..."
 
   bool killed() const { return verdict != Verdict::kPass; }
   uint64_t seeds() const { return cpu_ms.size(); }  // also the seed of the kill, if there is one
 
   bool operator==(const MutantTest&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(MutantTest, (), (test, stage, cpu_ms, verdict, message, uncertain))
+BOOST_DESCRIBE_STRUCT(MutantTest, (),
+                      (test, stage, cpu_ms, verdict, message, uncertain, skips, first_skip))
 
 // The runs of all tests on one mutant.
 struct MutantResult {
@@ -89,6 +95,9 @@ void Record(const Mutant& mutant, const Run& run, MutantTest* test);
 
 double CpuSeconds(const MutantResult& result);  // of all runs
 
+// The tests that skipped so many runs that a submission's points would stay open.
+std::vector<std::string> SkippedTests(const MutantResult& result);
+
 struct Kill {
   const MutantTest* test = nullptr;
   double cpu_seconds = 0;  // of all runs of the chosen tests until the kill
@@ -107,6 +116,7 @@ enum class Fate {
   kSurvived,   // killed by no test
   kBroken,     // nothing to run: the patch does not apply, or the code does not compile
   kFailed,     // a control failed
+  kSkips,      // a control skipped more than kMostSkippedTests
   kFault,      // a fault of the framework
 };
 Fate FateOf(const Mutant& mutant, const MutantResult& result);

@@ -29,7 +29,8 @@ std::string TestCell(const MutantTest& test) {
                          std::string(VerdictName(test.verdict)), ": ", test.message);
   }
   for (const std::string& run : test.uncertain) absl::StrAppend(&title, "; ", run);
-  const char* kind = test.killed() ? "k" : test.uncertain.empty() ? "o" : "u";
+  if (test.skips > 0) absl::StrAppend(&title, "; ", test.skips, " skipped, ", test.first_skip);
+  const char* kind = test.killed() ? "k" : test.uncertain.empty() && test.skips == 0 ? "o" : "u";
   return absl::StrCat("<td class=\"", kind, "\" title=\"", XmlEscape(CutText(title, 600)), "\">",
                       test.killed()       ? absl::StrCat(test.seeds())
                       : test.seeds() == 0 ? ""
@@ -40,7 +41,8 @@ std::string TestCell(const MutantTest& test) {
 std::string MatrixHtml(const std::vector<Test>& tests, const std::vector<ZooEntry>& zoo) {
   std::string text =
       "<section>\n<h2>Mutants and tests</h2>\n<p class=\"soft\">A number is the seed of the first "
-      "kill. CPU is the time of the stage's tests until then.</p>\n"
+      "kill. CPU is the time of the stage's tests until then. A dot on a coloured cell marks "
+      "skipped or unfinished runs.</p>\n"
       "<div class=\"scroll\" tabindex=\"0\"><table id=\"matrix\">\n<thead><tr><th>mutant</th>"
       "<th>stage</th><th>hard</th><th>fate</th><th>CPU s</th>";
   for (const Test& test : tests) text += Element("th", "class=\"t\"", test.name);

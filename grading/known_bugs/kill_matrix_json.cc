@@ -10,8 +10,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr char kMutantSchema[] = "raftlab-mutant-2";
-constexpr char kMatrixSchema[] = "raftlab-mutants-2";
+constexpr char kMutantSchema[] = "raftlab-mutant-3";
+constexpr char kMatrixSchema[] = "raftlab-mutants-3";
 
 // A mutant, its fate, and its tests.
 Json EntryJson(const ZooEntry& entry) {

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The results of the zoo as JSON. Each mutant has its own file (raftlab-mutant-1), so that a run
-// can resume. Another file has all results and the conclusions (raftlab-mutants-1).
+// The results of the zoo as JSON. Each mutant has its own file, so that a run can resume.
+// Another file has all results and the conclusions.
 
 #ifndef RAFTLAB_GRADING_KNOWN_BUGS_KILL_MATRIX_JSON_H_
 #define RAFTLAB_GRADING_KNOWN_BUGS_KILL_MATRIX_JSON_H_

@@ -37,6 +37,10 @@ std::string Details(const ZooEntry& entry) {
   if (!result.problem.empty()) {
     absl::StrAppend(&text, "  it ", result.problem, ":\n", Indented(result.output));
   }
+  if (FateOf(mutant, result) == Fate::kSkips) {
+    absl::StrAppend(&text, "  it skips most runs of ", absl::StrJoin(SkippedTests(result), ", "),
+                    "; a control may skip ", Plural(kMostSkippedTests, "test"), "\n");
+  }
   if (!result.fault.empty()) absl::StrAppend(&text, "  fault: ", PlainText(result.fault), "\n");
   if (const auto kill = ShownKill(mutant, entry.result)) {
     absl::StrAppend(&text, "  ", mutant.control ? "failed: " : "first kill: ", kill->test->test,
@@ -76,6 +80,18 @@ std::string UncertainLines(const std::vector<ZooEntry>& zoo) {
     }
   }
   return text.empty() ? "" : "\nRuns that are neither kill nor pass:\n" + text;
+}
+
+std::string SkipLines(const std::vector<ZooEntry>& zoo) {
+  std::string text;
+  for (const ZooEntry& entry : zoo) {
+    for (const MutantTest& test : entry.result.tests) {
+      if (!entry.mutant.control || test.skips == 0) continue;
+      absl::StrAppendFormat(&text, "  %s: %s, %d of %d; %s\n", entry.mutant.id(), test.test,
+                            test.skips, test.seeds(), CutText(PlainText(test.first_skip), 200));
+    }
+  }
+  return text.empty() ? "" : "\nSkipped runs of controls:\n" + text;
 }
 
 std::string OtherMessages(const std::vector<ZooEntry>& zoo) {
@@ -158,7 +174,7 @@ std::string ZooSummary(const MutantPlan& plan, const std::vector<ZooEntry>& zoo)
   for (const ZooEntry& entry : zoo) {
     if (IsBad(FateOf(entry.mutant, entry.result))) text += Details(entry);
   }
-  return absl::StrCat(text, UncertainLines(zoo), OtherMessages(zoo),
+  return absl::StrCat(text, UncertainLines(zoo), SkipLines(zoo), OtherMessages(zoo),
                       plan.quick ? "" : WorthTable(plan.tests, zoo), "\n", ZooCounts(zoo));
 }
 

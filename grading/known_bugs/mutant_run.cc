@@ -2,6 +2,7 @@
 
 #include "grading/known_bugs/mutant_run.h"
 
+#include <algorithm>
 #include <list>
 #include <optional>
 #include <sys/resource.h>
@@ -79,9 +80,11 @@ class OneMutant {
         Sha256Hex(absl::StrCat(build->digest, " ", run_.tests_digests.at(mutant_.folder)));
     auto old = ReadResult(run_.out, mutant_);
     if (!old.has_value() || old->digest != result_.digest) return;
-    if (old->tests.size() != result_.tests.size()) return;
-    result_ = *std::move(old);
-    result_.fault.clear();
+    result_.real_seconds = old->real_seconds;
+    for (MutantTest& test : result_.tests) {
+      const auto ran = std::ranges::find(old->tests, test.test, &MutantTest::test);
+      if (ran != old->tests.end()) test = *std::move(ran);
+    }
   }
 
   absl::Status RunTests(const MutantBuild& build) {

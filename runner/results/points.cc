@@ -47,8 +47,7 @@ TestScore ScoreTest(const Test& test, const TestResult& result, double weight) {
   TestScore score = {
       .test = test.name, .title = test.title, .tally = TallyOf(result), .weight = weight};
   score.hidden = test.hidden;
-  const int counting = score.tally.passed + score.tally.failed;
-  score.graded = counting > 0 && counting >= score.tally.left_out;
+  score.graded = HasEnoughRuns(score.tally);
   score.points = PointsOf(score);
   return score;
 }
@@ -91,6 +90,11 @@ Tally TallyOf(const TestResult& test) {
       static_cast<int>(std::ranges::count_if(test.runs, IsWrongAnswer, &Run::verdict));
   tally.left_out = test.Count(Verdict::kSkip) + test.Count(Verdict::kFrameworkFault) + test.missing;
   return tally;
+}
+
+bool HasEnoughRuns(const Tally& tally) {
+  const int counting = tally.passed + tally.failed;
+  return counting > 0 && counting >= tally.left_out;
 }
 
 double PointsFactor(const Tally& tally) {

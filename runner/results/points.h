@@ -48,6 +48,9 @@ struct Tally {
 BOOST_DESCRIBE_STRUCT(Tally, (), (passed, failed, wrong_answers, left_out))
 Tally TallyOf(const TestResult& test);
 
+// False if too few runs count for a grade, so the test's points stay open.
+bool HasEnoughRuns(const Tally& tally);
+
 // The share of its weight that a test earns, from 0 to 1.
 double PointsFactor(const Tally& tally);
 

@@ -192,6 +192,23 @@ TEST(KillMatrixTest, AControlMustPass) {
             Fate::kFault);
 }
 
+TEST(KillMatrixTest, AControlMaySkipTwoTests) {
+  const Mutant control{.name = "odd", .control = true};
+  const Failing skip{1, Verdict::kSkip};
+  const Failures two = {{"Raft2A.A", skip}, {"Raft2A.B", skip}};
+  const Failures three = {{"Raft2A.A", skip}, {"Raft2A.B", skip}, {"Raft2B.C", skip}};
+  MutantPlan plan = Plan();
+  plan.seeds = 1;
+  EXPECT_EQ(FateOf(control, RunAll(plan, control, two)), Fate::kKilled);
+  EXPECT_EQ(FateOf(control, RunAll(plan, control, three)), Fate::kSkips);
+  EXPECT_TRUE(IsBad(Fate::kSkips));
+  // Rare skips leave enough runs for a grade. The summary still lists them.
+  plan.seeds = 5;
+  const MutantResult rare = RunAll(plan, control, three);
+  EXPECT_EQ(FateOf(control, rare), Fate::kKilled);
+  EXPECT_THAT(ZooSummary(plan, {{control, rare}}), HasSubstr("odd: Raft2B.C, 1 of 5; seed 1: "));
+}
+
 TEST(KillMatrixTest, WhatCannotBeBuiltIsBroken) {
   MutantResult result = NothingYet(Plan(), Bug(2));
   result.problem = "does not apply";

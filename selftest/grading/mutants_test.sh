@@ -72,6 +72,8 @@ grep -q 'error: #error no' "$work/output" || fail "the compiler is not heard"
 expect 1 'it does not apply' M5 --quick
 expect 0 'control-same +-  passed' 'control-same' --quick
 expect 1 'control-deaf +-  failed' 'control-deaf' --quick
+expect 0 '1 control: 1 passed' --tests Raft2B.BasicAgree,Raft2C.Persist1 --seeds 2 same M1
+[[ $(grep -c '"test":' "$work/out/results/control-same.json") == 2 ]] || fail "--tests runs other tests, too"
 
 # Only built.
 expect 0 '/M1_no_votes[.][0-9a-f]+/libraft_server.so$' M1 --build-only
@@ -129,7 +131,9 @@ grep -q '"Raft2' "$work/out/results/control-service.json" && fail "a service ran
 
 # Wrong arguments.
 expect 2 'no mutant is called M9' M9
-expect 2 'no stage is called 2F' --stage 2F
+expect 2 'no stage is called 2Z' --stage 2Z
+expect 2 'no test .*Bakup' --tests Bakup
+expect 2 'none of these tests' M1 --tests 2B
 expect 2 'it is how many, from seed 1 on' --seeds 3..5
 expect 2 'give both' --sample monday
 
