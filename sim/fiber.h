@@ -65,7 +65,8 @@ struct Fiber {
   Nanos waits_since = 0;
   WaitQueue* queue = nullptr;
   std::vector<HeldLock> held;
-  int64_t turns = 0;  // locks, unlocks, waits and yields since turns_since
+  int64_t turns = 0;     // locks, unlocks, waits and yields since turns_since
+  int64_t timeouts = 0;  // sleeps and waits that a timer has ended since turns_since
   Nanos turns_since = 0;
   int native_locks = 0;  // number of pthread mutexes that the fiber holds
 

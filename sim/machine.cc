@@ -19,6 +19,9 @@
 namespace sim {
 namespace {
 
+// The place of a wait that the strategy has caused.
+constexpr char kInterrupted[] = "(interrupted)";
+
 Machine* g_current = nullptr;
 
 }  // namespace
@@ -176,8 +179,12 @@ void Machine::Go(std::string name, std::function<void()> body) {
   fiber->queue = nullptr;
   fiber->held.clear();
   fiber->native_locks = 0;
-  fiber->turns = 0;
-  fiber->turns_since = clock_;
+  // A loop may start a new fiber for each look, so a fiber continues the counts of its parent.
+  const Fiber* parent = CurrentFiber();
+  const bool has_parent = parent != nullptr && parent->machine == this;
+  fiber->turns = has_parent ? parent->turns : 0;
+  fiber->timeouts = has_parent ? parent->timeouts : 0;
+  fiber->turns_since = has_parent ? parent->turns_since : clock_;
   fiber->live_index = live_.size();
   live_.push_back(fiber);
   fiber->waits = WaitKind::kNone;
@@ -206,6 +213,7 @@ void Machine::CountTurn(Place place) {
   if (clock_ - self->turns_since >= kSecond) {
     self->turns_since = clock_;
     self->turns = 0;
+    self->timeouts = 0;
   }
   if (++self->turns <= kMostTurns || id_ == kJudge) return;
   Failure failure;
@@ -220,13 +228,22 @@ void Machine::CountTurn(Place place) {
   Fail(std::move(failure));
 }
 
+void Machine::CountTimeout(Fiber* fiber) {
+  if (id_ == kJudge || fiber->waits_at.file == kInterrupted) return;
+  if (++fiber->timeouts != kMostTimeouts + 1) return;
+  Warn(absl::StrFormat(
+      "\"%s\" polls at %s, more than %d times a second, and this makes every run slow. Let it wait "
+      "for the change, with a sim::CondVar",
+      fiber->name, fiber->waits_at.ToString(), kMostTimeouts));
+}
+
 void Machine::AtLock(Place place) {
   Fiber* self = CurrentFiber();
   clock_ += kTurnCost;
   CountTurn(place);
   const Strategy::Interruption interruption = strategy_.AtLock(*self, !ready_.empty());
   if (interruption.stall > 0) {
-    SleepUntil(clock_ + interruption.stall, WaitKind::kSleep, {"(interrupted)", 0});
+    SleepUntil(clock_ + interruption.stall, WaitKind::kSleep, {kInterrupted, 0});
   } else if (interruption.yield || clock_ >= step_end_) {
     Yield();
   }
@@ -291,6 +308,7 @@ void Machine::FireTimers() {
     timers_.pop();
     if (timer.fiber->epoch != timer.epoch) continue;  // already woken
     timer.fiber->timed_out = true;
+    CountTimeout(timer.fiber);
     if (timer.fiber->queue != nullptr) timer.fiber->queue->Remove(timer.fiber);
     MakeReady(timer.fiber);
   }

@@ -32,6 +32,8 @@ inline constexpr Nanos kTurnCost = 1'000;
 inline constexpr Nanos kLongestStep = 10'000'000;
 // A fiber with more locks, unlocks, waits and yields than this in a second polls without a pause.
 inline constexpr int64_t kMostTurns = 100'000;
+// A fiber with more timeouts than this in a second polls with tiny pauses, and gets a warning.
+inline constexpr int64_t kMostTimeouts = 2'000;
 // The maximum length of a fiber's name. Reports repeat these names.
 inline constexpr size_t kLongestName = 80;
 
@@ -124,6 +126,8 @@ class Machine {
   void CheckDeadlock();
   // Fails the run if the calling fiber polls without a pause, instead of waiting for a change.
   void CountTurn(Place place);
+  // Warns if the timers of this fiber expire so often that runs become slow.
+  void CountTimeout(Fiber* fiber);
 
   const NodeId id_;
   Strategy strategy_;

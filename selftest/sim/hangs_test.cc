@@ -112,6 +112,32 @@ TEST(Loops, AFiberThatLocksAgainAndAgain) {
                     HasSubstr("selftest/sim/hangs_test.cc:"), HasSubstr("CondVar")));
 }
 
+void LookOnNewFiber(Mutex* mutex) {
+  MutexLock lock(mutex);
+  Go("look", [mutex] { LookOnNewFiber(mutex); });
+}
+
+TEST(Loops, ANewFiberForEachLook) {
+  const RunResult result = RunStudent([] {
+    Mutex mutex;
+    LookOnNewFiber(&mutex);
+    sim::SleepFor(absl::Seconds(2));
+  });
+  EXPECT_THAT(result.message, HasSubstr("\"look\" on node 0 polls without a pause"));
+}
+
+TEST(Loops, TinyPausesGetAWarning) {
+  const auto warnings_for = [](absl::Duration pause) {
+    return RunStudent([pause] {
+             for (int look = 0; look < 5000; ++look) sim::SleepFor(pause);
+           })
+        .warnings;
+  };
+  EXPECT_THAT(warnings_for(absl::Microseconds(50)),
+              testing::ElementsAre(HasSubstr("polls at selftest/sim/hangs_test.cc:")));
+  EXPECT_THAT(warnings_for(absl::Milliseconds(1)), testing::IsEmpty());
+}
+
 TEST(Loops, AFiberThatYieldsOrSleepsForNoTime) {
   EXPECT_EQ(VerdictName(RunStudent([] {
                           while (true) Yield();
