@@ -56,10 +56,9 @@ TEST(Hold, RequestsCanBeSeenReleasedLostAndDuplicated) {
              Want(network.Lose(held[0].id), "Lose");
              SleepMillis(10);
              Want(stats["reply 1"] == -1 && stats["handled"] == 1, "the lost call");
-             Want(!network.Lose(held[0].id) && !network.Duplicate(held[0].id),
-                  "a lost message is gone");
+             Want(!network.Lose(held[0].id), "a lost message is gone");
 
-             Want(network.Duplicate(held[2].id), "Duplicate");
+             network.Repeat(held[2]);
              SleepMillis(10);
              Want(stats["handled"] == 2 && stats.count("reply 3") == 0,
                   "the copy is handled, without a reply");
@@ -84,7 +83,6 @@ TEST(Hold, AHeldReplyArrivesWhateverTheLinksAre) {
              Want(held.size() == 1 && world.stats()["handled"] == 1, "the reply is not held");
              Want(IsReply(held[0]) && *labgob::Decode<int64_t>(held[0].reply) == 2,
                   "the reply can be read");
-             Want(!network.Duplicate(held[0].id), "only requests are duplicated");
              network.SetLink(0, 1, false);
              network.SetLink(1, 0, false);
              SleepMillis(1000);

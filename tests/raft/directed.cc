@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "sim/sim.h"
 
 namespace tests {
@@ -32,10 +31,6 @@ bool IsOwnRpcOfRaft(std::string_view method, bool is_steady) {
   }
   return method.starts_with("Raft.") && method != kRequestVote && method != kAppendEntries &&
          method != kInstallSnapshot;
-}
-
-bool Contains(const std::vector<int>& servers, int server) {
-  return std::ranges::find(servers, server) != servers.end();
 }
 
 }  // namespace
@@ -83,7 +78,7 @@ void Director::Heal() {
   pre_vote_rule_ = {};
   early_request_.reset();
   signs_of_life_.clear();
-  for (const Call& call : cluster_.network().Held()) Lose(call);
+  LoseHeld();
   sim::SleepFor(kArrival);
 }
 
@@ -105,6 +100,10 @@ void Director::Deliver(const Call& held) {
 }
 
 void Director::Lose(const Call& held) { cluster_.network().Lose(held.id); }
+
+void Director::LoseHeld() {
+  for (const Call& call : cluster_.network().Held()) Lose(call);
+}
 
 std::optional<Call> Director::FindHeld(const Filter& filter) const {
   for (const Call& call : cluster_.network().Held()) {
@@ -200,287 +199,6 @@ std::optional<Director::Taken> Director::Give(int leader) {
   const auto started = cluster_.Start(leader, command);
   if (!started.has_value() || !started->is_leader) return std::nullopt;
   return Taken{.command = command, .index = started->index, .term = started->term};
-}
-
-// ---- Situations. ----
-
-void Director::LoseAll() {
-  SetRule([](const Call&) { return Fate::kLose; });
-}
-
-VoteRequest Director::AwaitVoteRequest(int candidate) {
-  LoseAll();
-  const size_t from = sent_.size();
-  std::optional<VoteRequest> request;
-  Await(
-      [&] {
-        for (size_t i = from; i < sent_.size(); ++i) {
-          const Call& call = sent_[i];
-          if (call.from != candidate || !IsRequest(call, kRequestVote)) continue;
-          request = ReadVoteRequest(call);
-        }
-        return request.has_value();
-      },
-      absl::StrFormat("n%d, which hears nothing, asked for votes", candidate));
-  return *request;
-}
-
-void Director::Follow(int leader, const std::vector<int>& followers, const Exception& except) {
-  SetRule([leader, followers, except](const Call& call) {
-    if (except) {
-      if (const std::optional<Fate> fate = except(call)) return *fate;
-    }
-    const bool down = call.from == leader && Contains(followers, call.to);
-    // The leader must hear of newer terms, or a candidate could stay behind forever.
-    const bool up = call.to == leader && Contains(followers, call.from) && IsRequest(call);
-    return down || up ? Fate::kDeliver : Fate::kLose;
-  });
-}
-
-int64_t Director::Elect(int leader, const std::vector<int>& voters, const Exception& except) {
-  const std::string what =
-      absl::StrFormat("n%d, which is heard by n%s alone, was elected by them and kept its term",
-                      leader, absl::StrJoin(voters, ", n"));
-  sim::Log(sim::Topic::kTest, "n%d is to be elected by n%s", leader, absl::StrJoin(voters, ", n"));
-  Follow(leader, voters, except);
-  const size_t from = sent_.size();
-  int64_t term = 0;
-  const auto leads = [&] {
-    const auto state = cluster_.GetState(leader);
-    term = state.has_value() ? state->term : 0;
-    return state.has_value() && state->is_leader;
-  };
-  // A voter that answered an AppendEntries of the term is in it, and waits for the next one.
-  const auto follows = [&](int voter) {
-    for (size_t i = from; i < sent_.size(); ++i) {
-      const Call& call = sent_[i];
-      if (call.from == leader && call.to == voter && IsReply(call, kAppendEntries) &&
-          ReadAppendRequest(call).term == term && ReadAppendReply(call).term == term) {
-        return true;
-      }
-    }
-    return false;
-  };
-  const auto is_elected = [&] {
-    if (leads() && std::ranges::all_of(voters, follows)) return true;
-    SleepMillis(9);
-    return false;
-  };
-  if (has_pre_votes() && TryAwait(is_elected, absl::Seconds(5))) return term;
-  // Rivals that get pre-votes may begin new terms so fast that the chosen server never stands.
-  const Rule before = pre_vote_rule_;
-  if (!before) LimitPreVotes([leader](const Call& call) { return call.from == leader; });
-  Await(is_elected, what);
-  pre_vote_rule_ = before;
-  return term;
-}
-
-void Director::Depose(int leader, int by) {
-  sim::Log(sim::Topic::kTest, "n%d is to depose n%d", by, leader);
-  int64_t term = 0;  // the newest term in which `by` was a candidate
-  if (early_request_.has_value() && early_request_->from == by) {
-    term = ReadVoteRequest(*early_request_).term;
-  }
-  SetRule([leader, by, term](const Call& call) mutable {
-    if (IsRequest(call, kRequestVote) && call.from == by) {
-      term = std::max(term, ReadVoteRequest(call).term);
-    }
-    // A leader may ignore a RequestVote, but not the refusal of its own entries or snapshot.
-    if (IsBetween(call, leader, by) && call.method == kAppendEntries) {
-      return ReadAppendRequest(call).term < term ? Fate::kDeliver : Fate::kLose;
-    }
-    if (IsBetween(call, leader, by) && call.method == kInstallSnapshot) {
-      return ReadInstallRequest(call).term < term ? Fate::kDeliver : Fate::kLose;
-    }
-    return call.from == by && call.to == leader && IsRequest(call) ? Fate::kDeliver : Fate::kLose;
-  });
-  Await(
-      [&] {
-        const auto state = cluster_.GetState(leader);
-        if (state.has_value() && !state->is_leader) return true;
-        SleepMillis(9);
-        return false;
-      },
-      absl::StrFormat("n%d, cut off from its leader n%d, asked it for its vote in a newer term", by,
-                      leader));
-}
-
-void Director::ShareTerms(int one, int other) {
-  SetRule([one, other](const Call& call) {
-    const bool tells = (IsBetween(call, one, other) || IsBetween(call, other, one)) &&
-                       IsRequest(call, kRequestVote);
-    return tells ? Fate::kDeliver : Fate::kLose;
-  });
-  Await(
-      [&] {
-        const auto state = cluster_.GetState(one);
-        const auto other_state = cluster_.GetState(other);
-        if (state.has_value() && other_state.has_value() && state->term == other_state->term) {
-          return true;
-        }
-        SleepMillis(9);
-        return false;
-      },
-      absl::StrFormat("n%d and n%d, which hear of each other's terms, were in the same", one,
-                      other));
-}
-
-Call Director::SplitVote() {
-  const auto last_request = [&](int from, int to) {
-    return LastSent([=](const Call& call) {
-      return IsBetween(call, from, to) && IsRequest(call, kRequestVote);
-    });
-  };
-  const Call* request = nullptr;
-  Retry([&] {
-    cluster_.HealAll();
-    const int leader = cluster_.AwaitOneLeader();
-    const int one = cluster_.After(leader);
-    const int other = cluster_.After(leader, 2);
-    cluster_.Disconnect(leader);
-    Forget();
-    LetStandTogether(one, other);
-    LoseAll();
-    const auto is_split = [&] {
-      request = last_request(one, other);
-      const Call* rival = last_request(other, one);
-      return request != nullptr && rival != nullptr &&
-             ReadVoteRequest(*request).term == ReadVoteRequest(*rival).term;
-    };
-    return TryAwait(is_split, absl::Seconds(5));
-  });
-  return *request;
-}
-
-Director::Ballot Director::AwaitBallot(int candidate, int voter) {
-  sim::Log(sim::Topic::kTest, "n%d is to ask n%d for its vote", candidate, voter);
-  Follow(candidate, {voter});
-  const size_t from = sent_.size();
-  if (early_request_.has_value()) {
-    LimitPreVotes([](const Call&) { return false; });
-    Await([&] { return HasCalled(voter, from); }, absl::StrFormat("n%d missed its leader", voter));
-    Deliver(*std::exchange(early_request_, std::nullopt));
-    pre_vote_rule_ = {};
-  }
-  size_t next = from;
-  std::optional<Ballot> ballot;
-  const auto has_answered = [&] {
-    for (; next < sent_.size() && !ballot.has_value(); ++next) {
-      const Call& call = sent_[next];
-      if (call.from != candidate || call.to != voter || !IsReply(call, kRequestVote)) continue;
-      const VoteRequest request = ReadVoteRequest(call);
-      const VoteReply reply = ReadVoteReply(call);
-      // A voter refuses regardless of the logs if its term is newer or it voted for itself.
-      const bool voted_for_itself = std::any_of(
-          sent_.begin(), sent_.begin() + static_cast<ptrdiff_t>(next), [&](const Call& other) {
-            return other.from == voter && IsRequest(other, kRequestVote) &&
-                   ReadVoteRequest(other).term >= request.term;
-          });
-      if (reply.vote_granted || (reply.term == request.term && !voted_for_itself)) {
-        ballot = Ballot{request, reply};
-      }
-    }
-    return ballot.has_value();
-  };
-  Await(has_answered,
-        absl::StrFormat("n%d asked n%d for its vote in a term in which that had not voted yet",
-                        candidate, voter));
-  return *ballot;
-}
-
-std::optional<Director::Overwritten> Director::OverwriteTail() {
-  cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = 3, .retry = true});
-  const int follower = cluster_.AwaitOneLeader();
-  const int leader = cluster_.After(follower);
-  const int other = cluster_.After(follower, 2);
-  LoseAll();
-  std::optional<Taken> own;
-  for (int i = 0; i < 8; ++i) own = Give(follower);
-  if (!own.has_value()) return std::nullopt;
-  Elect(leader, {other});
-  const std::optional<Taken> entry = Give(leader);
-  if (!entry.has_value() || entry->index >= own->index) return std::nullopt;
-  Follow(leader, {other, follower});
-  const auto acknowledged = [&] {
-    return HasAcknowledged(follower, leader, entry->term, entry->index);
-  };
-  if (!TryAwait(acknowledged, absl::Seconds(5))) return std::nullopt;
-  return Overwritten{leader, follower, own->index, *entry};
-}
-
-void Director::CheckOverwritten(const Overwritten& overwritten, std::string_view since) {
-  const auto& [leader, follower, end, entry] = overwritten;
-  const VoteRequest request = AwaitVoteRequest(follower);
-  if (request.last_log_index == entry.index && request.last_log_term == entry.term) return;
-  cluster_.Fail(
-      sim::Verdict::kSafety,
-      absl::StrFormat("n%d's log ended at index %d when it acknowledged the entry %d/%d "
-                      "(term/index) of n%d, which conflicts with its own%s. Now it asks for votes "
-                      "with a log that ends at %d/%d instead of %d/%d. Delete the conflicting "
-                      "entry and all that follow it (Figure 2, AppendEntries, rule 3)",
-                      follower, end, entry.term, entry.index, leader, since, request.last_log_term,
-                      request.last_log_index, entry.term, entry.index));
-}
-
-bool Director::HasAcknowledged(int follower, int leader, int64_t term, int64_t index) const {
-  for (size_t i = sent_.size(); i > 0; --i) {
-    const Call& call = sent_[i - 1];
-    if (call.from != leader || call.to != follower || !IsReply(call, kAppendEntries)) continue;
-    if (fates_[i - 1] != Fate::kDeliver || !ReadAppendReply(call).success) continue;
-    const AppendRequest request = ReadAppendRequest(call);
-    if (request.term == term && request.last_index() >= index) return true;
-  }
-  return false;
-}
-
-// ---- Rafts with pre-votes. ----
-
-void Director::LimitPreVotes(const Filter& travels) {
-  if (!has_pre_votes()) return;
-  pre_vote_rule_ = [travels](const Call& call) {
-    return travels(call) ? Fate::kDeliver : Fate::kLose;
-  };
-}
-
-void Director::LetStandTogether(int one, int other) {
-  if (!has_pre_votes()) return;
-  pre_vote_rule_ = [=, this, first = std::optional<Call>()](const Call& call) mutable {
-    if (!IsBetween(call, one, other) && !IsBetween(call, other, one)) return Fate::kLose;
-    if (IsRequest(call)) return Fate::kDeliver;
-    if (!first.has_value() || first->from == call.from) {
-      first = call;
-      return Fate::kHold;
-    }
-    sim::World& world = cluster_.world();
-    world.At(world.now(), [this, id = first->id] { cluster_.network().Release(id); });
-    first.reset();
-    return Fate::kDeliver;
-  };
-}
-
-bool Director::Leads(int server) {
-  const auto state = cluster_.GetState(server);
-  return state.has_value() && state->is_leader;
-}
-
-std::map<int64_t, Call> Director::LetStandEarly(int candidate, int leader, size_t terms) {
-  constexpr size_t kTermsForElection = 3;  // a leader that has stepped down needs a term in between
-  if (!has_pre_votes()) return {};
-  const int voter = 3 - candidate - leader;
-  if (Leads(candidate)) Depose(candidate, leader);
-  std::map<int64_t, Call> requests;
-  LimitPreVotes([=](const Call& call) { return call.from == candidate; });
-  SetRule([&](const Call& call) {
-    if (!IsBetween(call, candidate, voter) || !IsRequest(call, kRequestVote)) return Fate::kLose;
-    return requests.emplace(ReadVoteRequest(call).term, call).second ? Fate::kHold : Fate::kLose;
-  });
-  const std::string what = absl::StrFormat("n%d got pre-votes and stood for election", candidate);
-  Await([&] { return requests.size() >= terms; }, what);
-  if (!Leads(leader)) Await([&] { return requests.size() >= terms + kTermsForElection; }, what);
-  early_request_ = requests.rbegin()->second;
-  LimitPreVotes([=](const Call& call) { return IsBetween(call, leader, voter); });
-  Elect(leader, {voter});
-  return requests;
 }
 
 }  // namespace tests

@@ -74,6 +74,7 @@ class Director {
   // Delivers a held message and gives the receiver some time to handle it.
   void Deliver(const labrpc::Call& held);
   void Lose(const labrpc::Call& held);
+  void LoseHeld();
   // The first held message that matches.
   std::optional<labrpc::Call> FindHeld(const Filter& filter) const;
 
@@ -115,6 +116,12 @@ class Director {
   // Makes `leader` step down: it hears of a newer term from `by`, in a request or a refusal. `by`
   // does not become leader by that. Loses all other messages.
   void Depose(int leader, int by);
+  // Cuts `follower` off until it is in a newer term than `leader`, which keeps the third server.
+  // Returns false if that does not happen. REQUIRES: three servers.
+  bool LetOvertake(int follower, int leader);
+  // Lets `leader` hear of the newer term of `follower` only in refusals of `method`, and checks that
+  // it adopts the term. Returns false if no such refusal comes. REQUIRES: three servers.
+  bool CheckRefusalDeposes(int leader, int follower, const char* method);
   // Delivers requests for votes between the two until they are in the same term, and nothing else.
   void ShareTerms(int one, int other);
   // Disconnects the leader. The two others then stand for election in the same term, and all their
@@ -127,6 +134,9 @@ class Director {
     VoteReply reply;
   };
   Ballot AwaitBallot(int candidate, int voter);
+  // Loses every message, and delivers copies of `request` again and again. Returns false if its
+  // receiver does not stand for election in 5 s.
+  bool StandsDespite(const labrpc::Call& request);
   // Loses every message from now on.
   void LoseAll();
   // Loses every message, and waits for the next RequestVote of `candidate`. The request shows how

@@ -217,5 +217,64 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
                                behind, told, told_at, ahead, stands_in));
 }
 
+LAB_TEST(Raft2A, RefusalDeposesLeader, 2, "A leader adopts a newer term in a reply") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.Retry([&] {
+    const int leader = cluster.AwaitOneLeader();
+    const int follower = cluster.After(leader);
+    return director.LetOvertake(follower, leader) &&
+           director.CheckRefusalDeposes(leader, follower, kAppendEntries);
+  });
+}
+
+// Waits until `voter` grants its vote, and returns the held reply. Holds the requests to `rival`.
+Call HoldDecidingVote(Director& director, int candidate, int voter, int rival) {
+  const auto is_vote = [=](const Call& call) {
+    return IsBetween(call, candidate, voter) && IsReply(call, kRequestVote) &&
+           ReadVoteReply(call).vote_granted;
+  };
+  director.LoseHeld();
+  director.Follow(candidate, {voter}, [=](const Call& call) -> std::optional<Fate> {
+    if (is_vote(call)) return Fate::kHold;
+    if (IsBetween(call, candidate, rival) && IsReply(call)) return Fate::kDeliver;
+    return HoldVoteRequests(call, candidate, rival);
+  });
+  return director.AwaitHeld(is_vote, absl::StrFormat("n%d got the vote of n%d", candidate, voter));
+}
+
+bool IsBeyond(Cluster& cluster, int server, int64_t term) {
+  SleepMillis(9);
+  return cluster.GetState(server)->term > term;
+}
+
+// A paused candidate gets two replies at the same moment: the deciding vote, and a refusal with a
+// newer term. It may lead its own term for a moment, but never the newer one.
+LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote and a newer term come at once") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int candidate = cluster.AwaitOneLeader();
+  const int voter = cluster.After(candidate);
+  const int rival = cluster.After(candidate, 2);
+  for (int round = 0; round < 3 * kRounds && director.HasTimeForRound(); ++round) {
+    director.Depose(candidate, rival);
+    const Call vote = HoldDecidingVote(director, candidate, voter, rival);
+    const int64_t term = ReadVoteRequest(vote).term;
+    cluster.Pause(candidate);
+    // The voter's own elections would disturb the candidate, but the rival may need its pre-vote.
+    if (!director.has_pre_votes()) cluster.Pause(voter);
+    director.Await([&] { return IsBeyond(cluster, rival, term); },
+                   absl::StrFormat("n%d, which hears nothing, began a newer term", rival));
+    const std::optional<Call> request = director.FindHeld(
+        [&](const Call& call) { return call.to == rival && ReadVoteRequest(call).term == term; });
+    director.Deliver(vote);
+    if (request.has_value()) director.DeliverAndAwaitReply(*request);
+    cluster.Resume(candidate);
+    SleepMillis(20);
+    cluster.GetState(candidate);  // fails if the server leads a term without votes
+    if (cluster.paused(voter)) cluster.Resume(voter);
+  }
+}
+
 }  // namespace
 }  // namespace tests

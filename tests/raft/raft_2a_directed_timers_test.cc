@@ -100,26 +100,14 @@ LAB_TEST(Raft2A, RefusedVotesDelayNobody, 4, "A refused vote does not reset the 
   const int follower = cluster.After(leader);
   const int stale = cluster.After(leader, 2);
   const Call request = HoldOldRequest(director, leader, follower, stale);
-
-  // From now on the follower hears only copies of the old request.
-  director.LoseAll();
-  const size_t from = director.sent().size();
-  int copies = 0;
-  const auto stands = [&] {
-    if (director.HasCalled(follower, from)) return true;
-    cluster.network().Duplicate(request.id);
-    ++copies;
-    SleepMillis(30);
-    return false;
-  };
-  if (director.TryAwait(stands, absl::Seconds(5))) return;
+  if (director.StandsDespite(request)) return;
   cluster.Fail(
       Verdict::kLiveness,
       absl::StrFormat(
-          "n%d has heard of no leader for 5 s, but did not stand for election. It only refused %d "
+          "n%d has heard of no leader for 5 s, but did not stand for election. It only refused "
           "vote requests of n%d in the old term %d. A vote request resets the election timer only "
           "if the vote is granted (Figure 2, Rules for Followers, rule 2)",
-          follower, copies, stale, ReadVoteRequest(request).term));
+          follower, stale, ReadVoteRequest(request).term));
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2A, InitialElection, 12, "One leader is elected and stays") {
+LAB_TEST(Raft2A, InitialElection, 10, "One leader is elected and stays") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitOneLeader();
 
@@ -51,7 +51,7 @@ LAB_TEST(Raft2A, LeaderStays, 4, "A leader stays while nothing fails") {
   }
 }
 
-LAB_TEST(Raft2A, ReElection, 14, "A new leader after failures; none without a quorum") {
+LAB_TEST(Raft2A, ReElection, 12, "A new leader after failures; none without a quorum") {
   Cluster cluster(world, {.servers = 3});
   const int leader1 = cluster.AwaitOneLeader();
 

@@ -2,7 +2,9 @@
 //
 // Lab 2B: from the commit of an entry to its delivery. Figure 2, Rules for All Servers, rule 1.
 
+#include <algorithm>
 #include <map>
+#include <span>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
@@ -88,6 +90,66 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
                        "average over %d; wanted less than %d. Wake the fiber that applies entries "
                        "whenever the commit index moves (Figure 2, Rules for All Servers, rule 1)",
                        server, static_cast<double>(mean) / 1e6, kCommands, kLongest / 1'000'000));
+    }
+    return true;
+  });
+}
+
+// The largest index that `server` knows to be committed, from the replies since message number `from`.
+// REQUIRES: three servers, and all messages arrive.
+int64_t KnownCommit(const Director& director, size_t from, int leader, int server) {
+  int64_t known = 0;
+  for (const Call& call : std::span(director.sent()).subspan(from)) {
+    if (call.from != leader || !IsReply(call, kAppendEntries)) continue;
+    const AppendRequest request = ReadAppendRequest(call);
+    if (!ReadAppendReply(call).success || request.last_term() != request.term) continue;
+    if (server == leader) known = std::max(known, request.last_index());
+    if (server == call.to) {
+      known = std::max(known, std::min(request.leader_commit, request.last_index()));
+    }
+  }
+  return known;
+}
+
+// A paused server gets several messages at once, so its commit index moves while it applies.
+LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry") {
+  constexpr int kRounds = 40;
+  constexpr int kCommands = 3;
+  // For each entry. A Raft that polls, and passes AppliesSoon, needs less.
+  constexpr absl::Duration kLongest = absl::Milliseconds(80);
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.Retry([&] {
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    const int leader = cluster.AwaitOneLeader();
+    const int64_t term = cluster.GetState(leader)->term;
+    for (int round = 0; round < kRounds; ++round) {
+      const int server = cluster.After(leader, round);
+      const size_t from = director.sent().size();
+      if (server != leader) cluster.Pause(server);
+      for (int i = 0; i < kCommands; ++i) {
+        director.Give(leader);
+        if (server != leader) SleepMillis(2);
+      }
+      if (server == leader) cluster.Pause(server);
+      SleepMillis(2);
+      cluster.Resume(server);
+      SleepMillis(5);
+      const int64_t known = KnownCommit(director, from, leader, server);
+      const double known_at = Seconds(world.now());
+      for (int64_t index = 1; index <= known; ++index) {
+        if (director.TryAwait([&] { return cluster.HasApplied(server, index); }, kLongest))
+          continue;
+        const auto state = cluster.GetState(leader);
+        if (!state->is_leader || state->term != term) return false;
+        cluster.Fail(sim::Verdict::kBudget,
+                     absl::StrFormat(
+                         "n%d knew at %.3f s that index %d is committed, but has not applied it. "
+                         "Was a wake-up lost? Before each wait, the fiber that applies entries "
+                         "must look at the commit index again, under the same lock (Figure 2, "
+                         "Rules for All Servers, rule 1)",
+                         server, known_at, index));
+      }
     }
     return true;
   });

@@ -2,6 +2,8 @@
 //
 // Lab 2C: a vote lasts for the whole term, even across a crash. Figure 2, votedFor; section 5.2.
 
+#include <map>
+
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
@@ -128,6 +130,62 @@ LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next te
     cluster.network().RepeatAfterRestart(request);
     SleepMillis(30);  // the oracles check the reply
     director.Heal();
+  }
+}
+
+// Pauses `voter`, and loses all messages while the two others stand for election. Returns one request
+// for its vote from each term.
+std::map<int64_t, labrpc::Call> GatherRequests(Cluster& cluster, Director& director, int voter) {
+  constexpr size_t kTerms = 90;
+  std::map<int64_t, labrpc::Call> requests;
+  cluster.Pause(voter);
+  director.SetRule([&requests, voter](const labrpc::Call& call) {
+    if (call.to == voter && IsRequest(call, kRequestVote)) {
+      requests.emplace(ReadVoteRequest(call).term, call);
+    }
+    return Fate::kLose;
+  });
+  while (requests.size() < kTerms && director.HasTimeForRound()) SleepMillis(500);
+  director.LoseAll();
+  return requests;
+}
+
+// Returns the reply with the newest vote that `voter` has granted, or null.
+const labrpc::Call* NewestVote(const Director& director, int voter) {
+  const labrpc::Call* newest = nullptr;
+  for (const labrpc::Call& call : director.sent()) {
+    if (call.to != voter || !IsReply(call, kRequestVote)) continue;
+    if (!ReadVoteReply(call).vote_granted) continue;
+    if (newest == nullptr || ReadReplyTerm(call) > ReadReplyTerm(*newest)) newest = &call;
+  }
+  return newest;
+}
+
+// A voter gets the requests of three terms at the same moment, and then crashes. The last save must
+// have the newest state.
+LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int voter = cluster.AwaitOneLeader();
+  int delivered = 0;
+  for (const auto& [term, request] : GatherRequests(cluster, director, voter)) {
+    cluster.network().RepeatAfterRestart(request);
+    if (++delivered % 3 != 0) continue;
+    SleepMillis(1);  // the requests arrive
+    director.Forget();
+    cluster.Resume(voter);
+    SleepMillis(30);
+    const labrpc::Call* vote = NewestVote(director, voter);
+    cluster.RestartAndConnect(voter);
+    const int64_t saved = cluster.GetState(voter)->term;
+    cluster.Pause(voter);
+    if (vote == nullptr || saved >= ReadVoteRequest(*vote).term) continue;
+    cluster.Fail(sim::Verdict::kSafety,
+                 absl::StrFormat(
+                     "n%d voted for n%d in term %d, crashed, and is back in term %d. Has a save "
+                     "of older state come last? Encode and save under the same lock. currentTerm "
+                     "and votedFor are persistent state (Figure 2)",
+                     voter, vote->from, ReadVoteRequest(*vote).term, saved));
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
@@ -55,7 +56,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     });
     const auto refusal = [=](const Call& call) {
       return IsBetween(call, leader, follower) && IsReply(call, kInstallSnapshot) &&
-             ReadInstallReply(call).term > ReadInstallRequest(call).term;
+             ReadReplyTerm(call) > ReadInstallRequest(call).term;
     };
     if (!director.TryAwait([&] { return director.FindHeld(refusal).has_value(); },
                            absl::Seconds(5))) {
@@ -64,12 +65,61 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     const Call late = *director.FindHeld(refusal);
     director.Depose(leader, follower);
     const int64_t term = director.Elect(leader, {third});
-    if (term < ReadInstallReply(late).term) return false;
+    if (term < ReadReplyTerm(late)) return false;
     director.Deliver(late);
     const auto state = cluster.GetState(leader);
     if (!state.has_value() || !state->is_leader) return false;
     CheckCatchesUp(cluster, director);
     return true;
+  });
+}
+
+// Leaves the leader with a snapshot that the follower needs, while the follower is in a newer term.
+// Returns false if the leader has lost its term.
+bool CompactWithout(Cluster& cluster, Director& director, int leader, int follower) {
+  director.KeepSignsOfLife(leader, follower);
+  return director.LetOvertake(follower, leader) && CommitUpTo(cluster, director, leader, 12);
+}
+
+LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a reply to a snapshot") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Director director(cluster);
+  director.Retry([&] {
+    cluster.StartOver();
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    const int leader = cluster.AwaitOneLeader();
+    const int follower = cluster.After(leader);
+    return CompactWithout(cluster, director, leader, follower) &&
+           director.CheckRefusalDeposes(leader, follower, kInstallSnapshot);
+  });
+}
+
+LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not reset the timer") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Director director(cluster);
+  director.Retry([&] {
+    cluster.StartOver();
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    const int leader = cluster.AwaitOneLeader();
+    const int follower = cluster.After(leader);
+    if (!CompactWithout(cluster, director, leader, follower)) return false;
+    const auto installs = [=](const Call& call) {
+      return IsBetween(call, leader, follower) && IsRequest(call, kInstallSnapshot);
+    };
+    if (!director.TryAwait([&] { return director.LastSent(installs) != nullptr; },
+                           absl::Seconds(3))) {
+      return false;
+    }
+    const Call snapshot = *director.LastSent(installs);
+    const int64_t term = cluster.GetState(follower)->term;
+    if (ReadInstallRequest(snapshot).term >= term) return false;
+    if (director.StandsDespite(snapshot)) return true;
+    cluster.Fail(sim::Verdict::kLiveness,
+                 absl::StrFormat("n%d has heard of no leader of its term %d for 5 s, but did not "
+                                 "stand for election. It only got snapshots of n%d in the old term "
+                                 "%d. Refuse them, and do not reset the election timer (Figure 13, "
+                                 "rule 1)",
+                                 follower, term, leader, ReadInstallRequest(snapshot).term));
   });
 }
 

@@ -37,7 +37,7 @@ std::optional<InstallRequest> LastInstalled(const Director& director, size_t fro
   for (const Call& call : std::span(director.sent()).subspan(from)) {
     if (!IsBetween(call, leader, follower) || !IsReply(call, kInstallSnapshot)) continue;
     const InstallRequest request = ReadInstallRequest(call);
-    if (ReadInstallReply(call).term != request.term) continue;  // refused
+    if (ReadReplyTerm(call) != request.term) continue;  // refused
     const bool further =
         !last.has_value() || request.term > last->term ||
         (request.term == last->term && request.last_included_index > last->last_included_index);
@@ -115,6 +115,53 @@ LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that 
   });
 }
 
+// Waits until `follower` has a snapshot of `leader`. It gets no entries, because they would change
+// its log, too. Even a heartbeat may do that, so heartbeats arrive only if the leader needs them.
+bool DeliverOnlySnapshot(Director& director, size_t from, int leader, int follower) {
+  const int third = 3 - leader - follower;
+  const auto installed = [&] {
+    return LastInstalled(director, from, leader, follower).has_value();
+  };
+  // Some leaders send no snapshot to a silent follower.
+  for (const bool with_heartbeats : {false, true}) {
+    director.Follow(leader, {third, follower}, [=](const Call& call) -> std::optional<Fate> {
+      if (!IsBetween(call, leader, follower) || !IsRequest(call, kAppendEntries)) return {};
+      const bool is_heartbeat = ReadAppendRequest(call).entries.empty();
+      return with_heartbeats && is_heartbeat ? Fate::kDeliver : Fate::kLose;
+    });
+    if (director.TryAwait(installed, absl::Seconds(5))) return true;
+  }
+  return false;
+}
+
+LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later entries") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Director director(cluster);
+  director.Retry([&] {
+    cluster.StartOver();
+    const size_t from = director.sent().size();
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    const int leader = cluster.AwaitOneLeader();
+    const int follower = cluster.After(leader);
+    const int third = cluster.After(leader, 2);
+    director.Follow(leader, {third});
+    if (!GiveUpTo(director, leader, 12)) return false;
+    const auto compacted = [&] { return cluster.CountApplied(12) == 2; };
+    if (!director.TryAwait(compacted, absl::Seconds(5))) return false;
+    if (!DeliverOnlySnapshot(director, from, leader, follower)) return false;
+    director.LoseAll();
+    const int64_t index = LastInstalled(director, from, leader, follower)->last_included_index;
+    const auto applied = [&] { return cluster.HasApplied(follower, index); };
+    if (director.TryAwait(applied, absl::Seconds(2))) return true;
+    cluster.Fail(
+        sim::Verdict::kLiveness,
+        absl::StrFormat("n%d accepted a snapshot through index %d from n%d, but its service "
+                        "has not got it after 2 s. Does InstallSnapshot() wake the fiber "
+                        "that applies entries? No later entry may come (Figure 13, rule 8)",
+                        follower, index, leader));
+  });
+}
+
 LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contradicts it") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
@@ -133,15 +180,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     if (!GiveUpTo(director, leader, kThirdSnapshot)) return false;
     const auto compacted = [&] { return cluster.CountApplied(kThirdSnapshot) == 2; };
     if (!director.TryAwait(compacted, absl::Seconds(5))) return false;
-    // Deliver only the snapshot. Entries after it would remove the conflict, too.
-    director.Follow(leader, {third, follower}, [=](const Call& call) -> std::optional<Fate> {
-      if (IsBetween(call, leader, follower) && IsRequest(call, kAppendEntries)) return Fate::kLose;
-      return std::nullopt;
-    });
-    const auto installed = [&] {
-      return LastInstalled(director, from, leader, follower).has_value();
-    };
-    if (!director.TryAwait(installed, absl::Seconds(5))) return false;
+    if (!DeliverOnlySnapshot(director, from, leader, follower)) return false;
     const VoteRequest request = director.AwaitVoteRequest(follower);
     const InstallRequest snapshot = *LastInstalled(director, from, leader, follower);
     if (request.last_log_index != snapshot.last_included_index ||

@@ -1,0 +1,142 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Lab 2B: a new leader finds the end of a follower's matching entries in few steps. Section 5.3.
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "tests/harness/registry.h"
+#include "tests/raft/cluster.h"
+#include "tests/raft/directed.h"
+
+namespace tests {
+namespace {
+
+using labrpc::Call;
+
+constexpr int kManyEntries = 100;
+
+// Five servers, whose logs are the same at first. The test prepares the follower's log.
+class Backup {
+ public:
+  Backup(Cluster& cluster, Director& director) : cluster_(cluster), director_(director) {
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+    first_leader = cluster.AwaitOneLeader();
+    follower = cluster.After(first_leader);
+    leader = cluster.After(first_leader, 2);
+    voters = {cluster.After(first_leader, 3), cluster.After(first_leader, 4)};
+  }
+
+  // Gives many commands to a leader, and waits until `followers` have them. Returns false if it fails.
+  bool GiveMany(int to, const std::vector<int>& followers) {
+    std::optional<Director::Taken> last;
+    for (int i = 0; i < kManyEntries; ++i) last = director_.Give(to);
+    const auto has_them = [&](int server) {
+      return director_.HasAcknowledged(server, to, last->term, last->index);
+    };
+    return last.has_value() &&
+           director_.TryAwait([&] { return std::ranges::all_of(followers, has_them); },
+                              absl::Seconds(5));
+  }
+
+  // The leader gets many entries that the follower lacks, and must then repair the follower's log.
+  // `advice` goes into the failure. Returns false if a leader lost its term meanwhile.
+  bool CheckIsFast(const std::string& advice) {
+    constexpr int kMostRefusals = 25;  // reordered messages cause a few
+    director_.Elect(leader, voters);
+    if (!GiveMany(leader, voters)) return false;
+    // The leader is elected once more, so it begins at the end of its log again.
+    director_.Depose(leader, voters[0]);
+    director_.Elect(leader, voters);
+    const auto last = director_.Give(leader);
+    if (!last.has_value()) return false;
+
+    const size_t from = director_.sent().size();
+    director_.Follow(leader, {follower, voters[0], voters[1]});
+    const bool has_caught_up = director_.TryAwait(
+        [&] { return director_.HasAcknowledged(follower, leader, last->term, last->index); },
+        absl::Seconds(10));
+    const int refusals = CountRefusals(from, *last);
+    if (refusals <= kMostRefusals) return has_caught_up;
+    cluster_.Fail(sim::Verdict::kBudget,
+                  absl::StrFormat("n%d refused n%d %d times, each time with an earlier "
+                                  "prevLogIndex; wanted at most %d. %s (section 5.3)",
+                                  follower, leader, refusals, kMostRefusals, advice));
+  }
+
+  int first_leader = 0;
+  int follower = 0;
+  int leader = 0;
+  std::vector<int> voters;
+
+ private:
+  // Counts only refusals that move prevLogIndex back. Reordered entries are refused, too.
+  int CountRefusals(size_t from, const Director::Taken& last) const {
+    int refusals = 0;
+    int64_t earliest = last.index + 1;
+    for (const Call& call : std::span(director_.sent()).subspan(from)) {
+      if (!IsBetween(call, leader, follower) || !IsReply(call, kAppendEntries)) continue;
+      const int64_t previous = ReadAppendRequest(call).prev_log_index;
+      const AppendReply reply = ReadAppendReply(call);
+      if (reply.success || reply.term != last.term || previous >= earliest) continue;
+      earliest = previous;
+      ++refusals;
+    }
+    return refusals;
+  }
+
+  Cluster& cluster_;
+  Director& director_;
+};
+
+LAB_TEST(Raft2B, BackupOverShortLog, 1, "Fast backup to the end of a short log") {
+  Cluster cluster(world, {.servers = 5});
+  Director director(cluster);
+  director.Retry([&] {
+    return Backup(cluster, director)
+        .CheckIsFast(
+            "The follower's log is too short to have that index. A refusal can tell the leader "
+            "where the log ends");
+  });
+}
+
+LAB_TEST(Raft2B, BackupWithinTerm, 2, "Fast backup over a term that both logs have") {
+  Cluster cluster(world, {.servers = 5});
+  Director director(cluster);
+  director.Retry([&] {
+    Backup backup(cluster, director);
+    director.Follow(backup.first_leader, {backup.follower});
+    return backup.GiveMany(backup.first_leader, {backup.follower}) &&
+           backup.CheckIsFast(
+               "Both logs have entries of the conflicting term, but the follower has many more. "
+               "The leader can go back to the last entry of that term in its own log at once");
+  });
+}
+
+LAB_TEST(Raft2B, BackupOverLostTerm, 1, "Fast backup over a term that the leader lacks") {
+  Cluster cluster(world, {.servers = 5});
+  Director director(cluster);
+  director.Retry([&] {
+    Backup backup(cluster, director);
+    // The follower wins an election, but none of its entries arrives, not even a no-op.
+    director.Follow(backup.follower, backup.voters, [](const Call& call) {
+      return call.method == kAppendEntries ? std::optional(Fate::kLose) : std::nullopt;
+    });
+    const auto leads = [&] {
+      SleepMillis(9);
+      return cluster.GetState(backup.follower)->is_leader;
+    };
+    if (!director.TryAwait(leads, absl::Seconds(10))) return false;
+    return backup.GiveMany(backup.follower, {}) &&
+           backup.CheckIsFast(
+               "The follower has many entries of a term that the leader's log lacks. A refusal "
+               "can tell the leader where that term begins");
+  });
+}
+
+}  // namespace
+}  // namespace tests
