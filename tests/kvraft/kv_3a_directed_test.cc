@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
+#include "tests/kvraft/kv_workload.h"
 #include "tests/raft/directed.h"
 
 namespace tests {
@@ -73,25 +74,8 @@ LAB_TEST(Kv3A, LateDuplicates, 4, "A late copy of an older write") {
 
 // The service must remember each client's last write, however many others write after it.
 LAB_TEST(Kv3A, ManyClients, 3, "A late copy of a write among those of many clients") {
-  constexpr int kClients = 40;
-  KvCluster cluster(world, {.servers = 3, .clients = kClients});
-  std::string wanted;
-  for (int round = 0; round < 6; ++round) {
-    cluster.network().SetDuplication(1000);
-    const std::string text = cluster.NewText();
-    cluster.Append(round, "k", text);
-    wanted += text;
-    cluster.network().SetDuplication(0);
-    std::vector<std::shared_ptr<const KvCluster::Pending>> pending;
-    for (int client = 0; client < kClients; ++client) {
-      pending.push_back(cluster.Begin(client, OperationKind::kPut, "j", cluster.NewText()));
-    }
-    for (const auto& put : pending) {
-      cluster.AwaitDone(*put, absl::Seconds(10), "nothing failed");
-    }
-    SleepMillis(1100);  // until the copy has arrived
-    cluster.CheckValue(0, "k", wanted);
-  }
+  KvCluster cluster(world, {.servers = 3, .clients = kManyClients});
+  RunManyClients(cluster, cluster.network(), /*rounds=*/6);
 }
 
 LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {

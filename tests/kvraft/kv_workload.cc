@@ -3,7 +3,9 @@
 #include "tests/kvraft/kv_workload.h"
 
 #include <algorithm>
+#include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -163,6 +165,24 @@ void RunKvSwarm(sim::World& world, int64_t max_raft_state) {
   cluster.servers().HealAll();
   workers.AwaitEnd();
   cluster.CheckLogSizes();
+}
+
+void RunManyClients(KvClients& clients, labrpc::Network& network, int rounds) {
+  std::string wanted;
+  for (int round = 0; round < rounds; ++round) {
+    network.SetDuplication(1000);
+    const std::string text = clients.NewText();
+    clients.Append(round, "k", text);
+    wanted += text;
+    network.SetDuplication(0);
+    std::vector<std::shared_ptr<const KvClients::Pending>> pending;
+    for (int client = 0; client < clients.clients(); ++client) {
+      pending.push_back(clients.Begin(client, OperationKind::kPut, "k2", clients.NewText()));
+    }
+    for (const auto& put : pending) clients.AwaitDone(*put, absl::Seconds(10), "nothing failed");
+    SleepMillis(1100);  // until the copy has arrived
+    clients.CheckValue(0, "k", wanted);
+  }
 }
 
 void RunKvSpeed(sim::World& world, int64_t max_raft_state) {

@@ -9,6 +9,7 @@
 
 #include "absl/time/time.h"
 #include "sim/world/world.h"
+#include "tests/kvraft/kv_clients.h"
 
 namespace tests {
 
@@ -32,6 +33,12 @@ void RunKvSwarm(sim::World& world, int64_t max_raft_state);
 // Runs a thousand Appends of one client, one after the other. On average, each may take a third of
 // a heartbeat.
 void RunKvSpeed(sim::World& world, int64_t max_raft_state);
+
+// More clients than a table of a fixed, small size remembers.
+inline constexpr int kManyClients = 40;
+// In each round the network copies an Append. All clients write before the copy arrives. The keys
+// are in one shard.
+void RunManyClients(KvClients& clients, labrpc::Network& network, int rounds);
 
 }  // namespace tests
 

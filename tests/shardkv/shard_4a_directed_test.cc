@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/kv_workload.h"
 #include "tests/raft/directed.h"
 #include "tests/shardkv/shard_cluster.h"
 
@@ -92,11 +93,46 @@ LAB_TEST(Shard4A, LateDuplicates, 4, "Late copies of older calls") {
   for (int round = 0; round < 15; ++round) {
     owner = 3 - owner;
     cluster.Move(round % 3, owner);
-    ++calls;
+    round % 2 == 0 ? cluster.JoinGids({{3, {3}}}) : cluster.LeaveGids({3});
+    calls += 2;
     SleepMillis(static_cast<int64_t>(cluster.chance().Choose(200, "pause")));
   }
   SleepMillis(1500);  // until the last copies have arrived
   CheckNumber(cluster, calls, "on a network that delivers every request twice");
+}
+
+LAB_TEST(Shard4A, ManyClients, 2, "A late copy of a call among those of many clients") {
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = kManyClients});
+  cluster.JoinGids({{1, {1}}});
+  int64_t calls = 1;
+  for (int round = 0; round < 3; ++round) {
+    cluster.network().SetDuplication(1000);
+    cluster.JoinGids({{2 + round, {2 + round}}}, round);
+    cluster.network().SetDuplication(0);
+    for (int control = 0; control < kManyClients; ++control) {
+      if (control != round) cluster.Move(0, 1, control);
+    }
+    calls += kManyClients;
+    SleepMillis(1100);  // until the copy has arrived
+    CheckNumber(cluster, calls, "with a late copy of one call among the calls of many clients");
+  }
+}
+
+LAB_TEST(Shard4A, LongOutage, 2, "Half a minute without a majority") {
+  ShardCluster cluster(world, {.groups = 0, .clients = 0});
+  cluster.JoinGids({{1, {1}}});
+  cluster.controller().Crash(0);
+  cluster.controller().Crash(1);
+  const PendingJoin join(cluster, 0, 2);
+  SleepMillis(30'000);
+  if (join.done()) {
+    cluster.Fail(Verdict::kSafety,
+                 "a Join returned while two of three servers were down: a clerk retries until its "
+                 "call is done, however long that takes");
+  }
+  cluster.controller().HealAll();
+  join.AwaitDone(cluster);
+  CheckNumber(cluster, 2, "though a Join waited 30 s for a majority");
 }
 
 // The Students' Guide calls this "re-appearing indices". Another leader replaces the entry that a

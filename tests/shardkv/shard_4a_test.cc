@@ -150,7 +150,7 @@ void JoinAndLeaveAtOnce(ShardCluster& cluster, const std::function<void(int)>& c
   }
 }
 
-LAB_TEST(Shard4A, ConcurrentLeaveJoin, 8, "Ten clients join and leave at once") {
+LAB_TEST(Shard4A, ConcurrentLeaveJoin, 6, "Ten clients join and leave at once") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 10});
   Groups wanted;
   for (int i = 0; i < 10; ++i) wanted[100 + 10 * i] = {i};
@@ -195,7 +195,7 @@ LAB_TEST(Shard4A, Multi, 8, "Several groups at a time") {
   CheckGroups(cluster, {});
 }
 
-LAB_TEST(Shard4A, ConcurrentMulti, 8, "Ten clients and several groups at once") {
+LAB_TEST(Shard4A, ConcurrentMulti, 6, "Ten clients and several groups at once") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 10});
   Groups wanted;
   for (int i = 0; i < 10; ++i) wanted[1000 + i] = {i};

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/kv_workload.h"
 #include "tests/raft/wire.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
@@ -95,6 +96,12 @@ LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "A new shard does not erase newer reco
   }
 }
 
+LAB_TEST(Shard4B, ManyClients, 1, "A late copy of a write among those of many clients") {
+  ShardCluster cluster(world, {.groups = 1, .clients = kManyClients});
+  cluster.Join({0});
+  RunManyClients(cluster, cluster.network(), /*rounds=*/4);
+}
+
 // ---- The controller. ----
 
 // A group needs no controller to serve its shards. (Clients can reach the controller all the time.)
@@ -116,7 +123,7 @@ LAB_TEST(Shard4B, WithoutController, 1, "Groups without the controller") {
   cluster.Leave({1});
   for (int group = 0; group < 2; ++group) cluster.SetControllerLinks(group, true);
   keys.CheckAndAppend();
-  SleepMillis(10'000);  // far more than the moves take
+  SleepUntilMoved();
   cluster.CrashGroup(1);
   keys.Check();
 }

@@ -20,20 +20,19 @@ using sim::Verdict;
 // After a restart, a group has a leader but gets no requests from clients. The leader must still
 // continue the moves, with an entry of its own (section 8).
 LAB_TEST(Shard4B, IdleClients, 2, "Moves go on with no client at work") {
-  constexpr int kLong = 10'000;  // far more than a move takes
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
   cluster.Join({0});
   Keys keys(cluster, kKeys);
   cluster.CrashGroup(0);
   cluster.RestartGroup(0);
   cluster.Join({1});
-  SleepMillis(kLong);
+  SleepUntilMoved();
   for (int group = 0; group < 2; ++group) {
     cluster.CrashGroup(group);
     cluster.RestartGroup(group);
   }
   cluster.Leave({0});
-  SleepMillis(kLong);
+  SleepUntilMoved();
   cluster.CrashGroup(0);
   keys.CheckAndAppend();
   cluster.RestartGroup(0);

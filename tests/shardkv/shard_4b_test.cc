@@ -62,7 +62,7 @@ LAB_TEST(Shard4B, JoinLeave, 5, "Shards move with their keys") {
   keys.CheckAndAppend();
   cluster.Leave({0});
   keys.CheckAndAppend();
-  SleepMillis(1000);  // until the shards have moved
+  SleepUntilMoved();
   cluster.CheckLogSizes();
   cluster.CrashGroup(0);
   keys.Check();
@@ -287,7 +287,7 @@ LAB_TEST(Shard4B, Challenge2Unaffected, 4, "Shards that do not move are served a
   Keys keys(cluster, kKeys);
   cluster.Join({1});
   const Config config = cluster.Query();
-  SleepMillis(1000);
+  SleepUntilMoved();
   cluster.CrashGroup(0);
   cluster.Leave({0});
   SleepMillis(1000);

@@ -30,6 +30,9 @@ int OwnerOf(ShardCluster& cluster, const std::string& key);
 std::vector<std::string> KeysOf(ShardCluster& cluster, int group);
 // Moves the key's shard to that group.
 void MoveKey(ShardCluster& cluster, const std::string& key, int group);
+// Sleeps far longer than moves take, even with lost messages and elections. Call it before an old
+// owner goes away for ever.
+inline void SleepUntilMoved() { SleepMillis(10'000); }
 // Sleeps for a random time.
 void SleepUpTo(ShardCluster& cluster, uint64_t millis);
 // Draws a limit for the size of Raft's state; 0 means no limit.
