@@ -174,8 +174,11 @@ std::string ZooSummary(const MutantPlan& plan, const std::vector<ZooEntry>& zoo)
   for (const ZooEntry& entry : zoo) {
     if (IsBad(FateOf(entry.mutant, entry.result))) text += Details(entry);
   }
+  const bool has_mutants =
+      std::ranges::any_of(zoo, [](const ZooEntry& entry) { return !entry.mutant.control; });
   return absl::StrCat(text, UncertainLines(zoo), SkipLines(zoo), OtherMessages(zoo),
-                      plan.quick ? "" : WorthTable(plan.tests, zoo), "\n", ZooCounts(zoo));
+                      plan.quick || !has_mutants ? "" : WorthTable(plan.tests, zoo), "\n",
+                      ZooCounts(zoo));
 }
 
 }  // namespace grading
