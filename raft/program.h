@@ -24,9 +24,9 @@ struct ServerConfig {
   // If (index + 1) of an applied entry is a multiple of this number, the service waits for a
   // snapshot from the judge. It hands the snapshot to Raft. 0 means never.
   int64_t snapshot_interval = 0;
-  int64_t slowest_save_micros = 0;        // how long a save may take
-  bool asks = false;                      // the service calls GetState() after each entry
-  bool steady = false;                    // Options::steady
+  int64_t slowest_save_micros = 0;  // how long a save may take
+  bool asks = false;                // the service is slow, and calls GetState() after each entry
+  bool steady = false;              // Options::steady
   std::optional<std::set<int>> founders;  // Options::founders
 };
 BOOST_DESCRIBE_STRUCT(ServerConfig, (),

@@ -108,7 +108,10 @@ class Server {
   // Each receive reports a step to the judge. Snapshots are made in between, as in a real service.
   void ReceiveApplied() {
     while (std::optional<ApplyMsg> applied = apply_channel_.Receive()) {
-      if (config_.asks) raft_.GetState();
+      if (config_.asks) {
+        if (applied->index % 10 == 0) sim::SleepFor(absl::Milliseconds(200));
+        raft_.GetState();
+      }
       if (applied->kind == ApplyMsg::Kind::kRead) continue;
       const bool snapshot_due = config_.snapshot_interval > 0 &&
                                 applied->kind != ApplyMsg::Kind::kSnapshot &&

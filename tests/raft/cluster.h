@@ -66,7 +66,7 @@ class Cluster {
     labrpc::Network::Observer service_message = {};
     int clients = 0;                   // additional machines for clients
     bool pauses_at_snapshots = false;  // a server may pause when a snapshot is due
-    bool service_asks = false;         // lab 2's service calls GetState() after each entry
+    bool service_asks = false;         // lab 2's service is slow, and calls GetState() often
     bool steady = false;               // the rules of stage 2E are in force
     // Stage 2F: the first voters. The members may change, and all other servers wait to join.
     std::optional<std::set<int>> founders = {};

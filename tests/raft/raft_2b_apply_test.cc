@@ -155,12 +155,17 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
   });
 }
 
-// If a Raft holds a lock during ApplyChannel::Send, the Raft and the service wait forever.
+// If a Raft holds a lock during ApplyChannel::Send, the Raft and the service may wait forever. If
+// GetState() needs no lock, Start() still waits for the slow service.
 LAB_TEST(Raft2B, ServiceAsks, 3, "The service calls Raft between two entries") {
   Cluster cluster(world, {.servers = 3, .service_asks = true});
   for (int burst = 0; burst < 10; ++burst) {
     const int leader = cluster.AwaitOneLeader();
     for (int i = 0; i < 10; ++i) cluster.Start(leader, cluster.NewCommand());
+    for (int i = 0; i < 12; ++i) {
+      SleepMillis(25);
+      cluster.Start(cluster.After(leader, i), cluster.NewCommand());
+    }
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   }
 }
