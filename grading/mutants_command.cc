@@ -98,7 +98,9 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
   run->plan.quick = options.quick;
   run->labs = catalog->labs;
   run->site = site;
-  run->out = options.out.empty() ? site.build + "/mutant-report" : options.out;
+  // The results of a few tests must not replace those of a long run.
+  const char* folder = options.tests.empty() ? "/mutant-report" : "/mutant-report-some-tests";
+  run->out = options.out.empty() ? site.build + folder : options.out;
   run->jobs = *jobs;
   *zoo = *std::move(selected);
   return MakeFolder("--out", run->out + "/results");
