@@ -6,8 +6,7 @@
 //     seeds. Every seed passes: 1. From 99%: 0.9. From 95%: 0.75. From 80%: 0.5. From 50%: 0.25.
 //     Below: 0.
 //   - A wrong answer (verdict safety or linearizability) on any seed caps the factor at 0.5: a
-//   server
-//     that is rarely wrong is wrong.
+//     server that is rarely wrong is wrong.
 //   - A fault of the framework is never taken for a failure: the run is repeated, and reported if
 //     it stays. Such runs, and skipped ones, count neither for nor against.
 //   - If fewer than half of a test's runs count, its points stay open: it keeps its weight, earns
