@@ -75,7 +75,12 @@ LAB_TEST(Kv3A, LateDuplicates, 4, "A late copy of an older write") {
 // The service must remember each client's last write, however many others write after it.
 LAB_TEST(Kv3A, ManyClients, 3, "A late copy of a write among those of many clients") {
   KvCluster cluster(world, {.servers = 3, .clients = kManyClients});
-  RunManyClients(cluster, cluster.network(), /*rounds=*/6);
+  RunManyClients(cluster, cluster.network());
+}
+
+LAB_TEST(Kv3A, AnyValues, 2, "Empty values, equal values, and values with any bytes") {
+  KvCluster cluster(world, {.servers = 3, .clients = 2});
+  RunAnyValues(cluster);
 }
 
 LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {

@@ -157,7 +157,9 @@ void KvClients::CheckClerkCalls(size_t operation) {
 void KvClients::CheckReplicated(size_t operation) {
   const KvOperation& done = history_[operation];
   if (done.input.kind == KvInput::Kind::kGet) return;
-  claims_.Add(CarriedOutBy(static_cast<int>(done.client)), done.input.value,
+  // An entry may have another form for the unusual bytes of RunAnyValues, which begin with a zero.
+  const std::string text = done.input.value.substr(0, done.input.value.find('\0'));
+  claims_.Add(CarriedOutBy(static_cast<int>(done.client)), text,
               [this, operation] { FailForLostWrite(operation); });
 }
 

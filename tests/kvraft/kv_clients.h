@@ -4,8 +4,8 @@
 // operations, and the history of all operations. The history must be linearizable at the end of
 // every test.
 //
-// Tests write only texts of NewText, so that any value shows which writes made it. Such histories
-// are decided at once (linearizability/kv/kv_check.h).
+// Tests with concurrent operations write only texts of NewText, so that any value shows which writes
+// made it. Such histories are decided at once (linearizability/kv/kv_check.h).
 
 #ifndef RAFTLAB_TESTS_KVRAFT_KV_CLIENTS_H_
 #define RAFTLAB_TESTS_KVRAFT_KV_CLIENTS_H_

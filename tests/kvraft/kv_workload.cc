@@ -167,22 +167,39 @@ void RunKvSwarm(sim::World& world, int64_t max_raft_state) {
   cluster.CheckLogSizes();
 }
 
-void RunManyClients(KvClients& clients, labrpc::Network& network, int rounds) {
+void RunManyClients(KvClients& clients, labrpc::Network& network) {
+  for (int client = 0; client < kCopiedClients; ++client) clients.Get(client, "k");
+  network.SetDuplication(1000);
   std::string wanted;
-  for (int round = 0; round < rounds; ++round) {
-    network.SetDuplication(1000);
+  for (int client = 0; client < kCopiedClients; ++client) {
     const std::string text = clients.NewText();
-    clients.Append(round, "k", text);
+    clients.Append(client, "k", text);
     wanted += text;
-    network.SetDuplication(0);
+  }
+  network.SetDuplication(0);
+  for (int wave = 0; wave < kWavesOfClerks; ++wave) {
     std::vector<std::shared_ptr<const KvClients::Pending>> pending;
-    for (int client = 0; client < clients.clients(); ++client) {
+    for (int client = kCopiedClients; client < kManyClients; ++client) {
+      clients.NewClerk(client);
       pending.push_back(clients.Begin(client, OperationKind::kPut, "k2", clients.NewText()));
     }
     for (const auto& put : pending) clients.AwaitDone(*put, absl::Seconds(10), "nothing failed");
-    SleepMillis(1100);  // until the copy has arrived
-    clients.CheckValue(0, "k", wanted);
   }
+  SleepMillis(1100);  // until the copies have arrived
+  clients.CheckValue(0, "k", wanted);
+}
+
+void RunAnyValues(KvClients& clients) {
+  std::string text = clients.NewText();
+  for (const char byte : {'\0', ' ', '\n', '\xff'}) text += byte;
+  clients.Put(0, "a b", text);
+  clients.CheckValue(1, "a b", text);
+  clients.CheckValue(1, "a", "");
+  for (int i = 0; i < 2; ++i) clients.Append(0, "a b", text);
+  clients.Append(0, "a b", "");
+  clients.CheckValue(1, "a b", text + text + text);
+  clients.Put(0, "a b", "");
+  clients.CheckValue(1, "a b", "");
 }
 
 void RunKvSpeed(sim::World& world, int64_t max_raft_state) {

@@ -34,11 +34,16 @@ void RunKvSwarm(sim::World& world, int64_t max_raft_state);
 // a heartbeat.
 void RunKvSpeed(sim::World& world, int64_t max_raft_state);
 
-// More clients than a table of a fixed, small size remembers.
+// The network copies a write of each of the first clients. The other clients get new clerks in
+// waves, and each clerk writes once. So hundreds of clerks write before the copies arrive.
 inline constexpr int kManyClients = 40;
-// In each round the network copies an Append. All clients write before the copy arrives. The keys
-// are in one shard.
-void RunManyClients(KvClients& clients, labrpc::Network& network, int rounds);
+inline constexpr int kCopiedClients = 10;
+inline constexpr int kWavesOfClerks = 10;
+// The keys are in one shard.
+void RunManyClients(KvClients& clients, labrpc::Network& network);
+
+// Writes values that are empty, that repeat, and that contain any bytes. REQUIRES: two clients.
+void RunAnyValues(KvClients& clients);
 
 }  // namespace tests
 

@@ -104,18 +104,20 @@ LAB_TEST(Shard4A, LateDuplicates, 4, "Late copies of older calls") {
 LAB_TEST(Shard4A, ManyClients, 2, "A late copy of a call among those of many clients") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = kManyClients});
   cluster.JoinGids({{1, {1}}});
-  int64_t calls = 1;
-  for (int round = 0; round < 3; ++round) {
-    cluster.network().SetDuplication(1000);
-    cluster.JoinGids({{2 + round, {2 + round}}}, round);
-    cluster.network().SetDuplication(0);
-    for (int control = 0; control < kManyClients; ++control) {
-      if (control != round) cluster.Move(0, 1, control);
-    }
-    calls += kManyClients;
-    SleepMillis(1100);  // until the copy has arrived
-    CheckNumber(cluster, calls, "with a late copy of one call among the calls of many clients");
+  cluster.network().SetDuplication(1000);
+  for (int control = 0; control < kCopiedClients; ++control) {
+    cluster.JoinGids({{2 + control, {2 + control}}}, control);
   }
+  cluster.network().SetDuplication(0);
+  for (int wave = 0; wave < kWavesOfClerks; ++wave) {
+    for (int control = kCopiedClients; control < kManyClients; ++control) {
+      cluster.NewControl(control);
+      cluster.Move(0, 1, control);
+    }
+  }
+  SleepMillis(1100);  // until the copies have arrived
+  CheckNumber(cluster, 1 + kCopiedClients + kWavesOfClerks * (kManyClients - kCopiedClients),
+              "with late copies of some calls among the calls of many clients");
 }
 
 LAB_TEST(Shard4A, LongOutage, 2, "Half a minute without a majority") {

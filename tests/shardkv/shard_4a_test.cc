@@ -83,6 +83,10 @@ LAB_TEST(Shard4A, Basic, 7, "Groups join and leave") {
                         "makes one",
                         last.number));
   }
+  CheckSame(cluster, last, cluster.Query(last.number + 1), "the newest one");
+  const Groups back = {{1, {111, 112}}};  // a group comes back with other servers
+  cluster.JoinGids(back);
+  CheckGroups(cluster, back);
 }
 
 LAB_TEST(Shard4A, HistoricalQueries, 8, "Old configurations survive crashes") {
@@ -109,7 +113,7 @@ LAB_TEST(Shard4A, HistoricalQueries, 8, "Old configurations survive crashes") {
   }
 }
 
-LAB_TEST(Shard4A, Move, 8, "A Move gives a shard to the named group") {
+LAB_TEST(Shard4A, Move, 6, "A Move gives a shard to the named group") {
   ShardCluster cluster(world, kController);
   cluster.JoinGids({{503, {31, 32, 33}}});
   cluster.JoinGids({{504, {41, 42, 43}}});
@@ -131,6 +135,20 @@ LAB_TEST(Shard4A, Move, 8, "A Move gives a shard to the named group") {
   cluster.LeaveGids({503});
   cluster.LeaveGids({504});
   CheckGroups(cluster, {});
+}
+
+LAB_TEST(Shard4A, BalanceAfterMoves, 2, "The next Join or Leave balances moved shards") {
+  ShardCluster cluster(world, kController);
+  const auto move_all = [&] {
+    for (int64_t shard = 0; shard < 10; ++shard) cluster.Move(shard, 1);
+  };
+  cluster.JoinGids({{1, {1}}, {2, {2}}});
+  move_all();
+  cluster.JoinGids({{3, {3}}});
+  CheckBalance(cluster, cluster.Query());
+  move_all();
+  cluster.LeaveGids({3});  // a group without shards
+  CheckBalance(cluster, cluster.Query());
 }
 
 // Runs ten clients at once, each with its own groups, and checks every change.

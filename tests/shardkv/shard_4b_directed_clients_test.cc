@@ -99,7 +99,13 @@ LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "A new shard does not erase newer reco
 LAB_TEST(Shard4B, ManyClients, 1, "A late copy of a write among those of many clients") {
   ShardCluster cluster(world, {.groups = 1, .clients = kManyClients});
   cluster.Join({0});
-  RunManyClients(cluster, cluster.network(), /*rounds=*/4);
+  RunManyClients(cluster, cluster.network());
+}
+
+LAB_TEST(Shard4B, AnyValues, 1, "Empty values, equal values, and values with any bytes") {
+  ShardCluster cluster(world, {.groups = 2, .clients = 2});
+  cluster.Join({0, 1});
+  RunAnyValues(cluster);
 }
 
 // ---- The controller. ----

@@ -50,6 +50,40 @@ LAB_TEST(Shard4B, ComesBack, 2, "A shard that comes back") {
   keys.Check();
 }
 
+// A shard goes from group 0 to group 1, back again, and then to group 2. The first move is slow, so
+// group 2 is two configurations ahead. Meanwhile group 0 has only an old copy of the shard.
+LAB_TEST(Shard4B, AheadOfTheOwner, 1, "A group is ahead of the shard's old owner") {
+  ShardCluster cluster(world, {.clients = 2, .max_raft_state = SomeLimit(world)});
+  cluster.Join({0, 1, 2});
+  const std::string key = KeyOf(0);
+  const std::string other_key = KeyOf(1);
+  MoveKey(cluster, key, 0);
+  MoveKey(cluster, other_key, 2);
+  const std::string before = cluster.NewText();
+  cluster.Put(kMain, key, before);
+  SleepMillis(3000);
+
+  // Group 1 and client 1 learn only of the first move.
+  cluster.SetLinks(0, 1, false);
+  MoveKey(cluster, key, 1);
+  cluster.Get(1, other_key);
+  SleepMillis(1000);
+  cluster.SetControllerLinks(1, false);
+  MoveKey(cluster, key, 0);
+  MoveKey(cluster, key, 2);
+  SleepMillis(2000);
+
+  cluster.SetLinks(0, 1, true);
+  SleepMillis(1000);
+  const std::string text = cluster.NewText();
+  const auto append = cluster.Begin(1, OperationKind::kAppend, key, text);
+  SleepMillis(500);
+  cluster.SetControllerLinks(1, true);
+  cluster.AwaitDone(*append, absl::Seconds(20), "all groups are connected again");
+  SleepMillis(3000);
+  cluster.CheckValue(kMain, key, before + text);
+}
+
 // A leader calls the other group, is deposed while it waits, and leads again when the request or
 // the reply arrives. Meanwhile another leader has finished the move, and clients have written.
 LAB_TEST(Shard4B, LateAnswer, 2, "A leader that leads again") {
