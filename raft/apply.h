@@ -28,7 +28,7 @@ struct ApplyMsg {
   };
   Kind kind = Kind::kCommand;
   int64_t index = 0;
-  int64_t term = 0;
+  int64_t term = 0;  // of the entry at `index`, which may be older than the current term
   std::string data;
 };
 BOOST_DESCRIBE_STRUCT(ApplyMsg, (), (kind, index, term, data))

@@ -61,6 +61,30 @@ void ApplyOracle::Applied(NodeId node, const ApplyMsg& msg) {
                        msg.index, msg.term);
   }
   msg.kind == ApplyMsg::Kind::kSnapshot ? AppliedSnapshot(node, msg) : AppliedEntry(node, msg);
+  NoteTerm(node, msg);
+}
+
+void ApplyOracle::NoteTerm(NodeId node, const ApplyMsg& msg) {
+  const Committed& first = committed_[static_cast<size_t>(msg.index - 1)];
+  if (msg.term == first.msg.term || !other_term_.empty()) return;
+  other_term_ = absl::StrFormat(
+      "n%d applied %s %d with term %d, and n%d applied that index with term %d", node,
+      msg.kind == ApplyMsg::Kind::kSnapshot ? "a snapshot through index" : "index", msg.index,
+      msg.term, first.first_by, first.msg.term);
+}
+
+void ApplyOracle::CheckTerms(int64_t index, int64_t term) const {
+  const Committed& first = committed_[static_cast<size_t>(index - 1)];
+  const std::string seen =
+      first.msg.term == term
+          ? other_term_
+          : absl::StrFormat("n%d applied index %d with term %d, but Start() had returned term %d",
+                            first.first_by, index, first.msg.term, term);
+  if (seen.empty()) return;
+  Fail(Verdict::kContract,
+       seen +
+           ". ApplyMsg::term is the term of the entry at that index, not the current term "
+           "(raft/apply.h). Lab 3 needs it to recognize its entries");
 }
 
 void ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
@@ -125,11 +149,15 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
   if (msg.kind != ApplyMsg::Kind::kCommand || own_service_) return;
   const auto known = commands_.find(msg.data);
   if (known == commands_.end()) {
+    const bool is_cut = std::ranges::any_of(
+        commands_, [&msg](const auto& given) { return given.first.starts_with(msg.data + '\0'); });
     FailSafety({}, absl::StrFormat(
                        "n%d applied %s (term %d) at index %d as a command, but it was never "
-                       "given to Start(). Deliver an entry of Raft's own, such as a new leader's "
-                       "no-op, as ApplyMsg::Kind::kNoop",
-                       node, Shown(msg), msg.term, msg.index));
+                       "given to Start(). %s",
+                       node, Shown(msg), msg.term, msg.index,
+                       is_cut ? "The command went on after a zero byte. Is it used as a C string?"
+                              : "Deliver an entry of Raft's own, such as a new leader's no-op, as "
+                                "ApplyMsg::Kind::kNoop"));
   }
   Command& command = known->second;
   if (++command.committed <= command.given) return;

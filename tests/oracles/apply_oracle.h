@@ -38,6 +38,10 @@ class ApplyOracle {
   void Given(const std::string& command) { ++commands_[command].given; }
   // REQUIRES: called for every message of every apply channel, in order.
   void Applied(sim::NodeId node, const raft::ApplyMsg& msg);
+  // Fails the run if two servers have applied one index with different terms, or `index` with
+  // another term than `term`. A wrong term does no harm in lab 2, so only tests of its own ask.
+  // REQUIRES: 1 <= index <= last_committed().
+  void CheckTerms(int64_t index, int64_t term) const;
 
   // The message that the server has applied at `index` in this life, or null. Entries that a
   // snapshot covers count as applied.
@@ -76,6 +80,7 @@ class ApplyOracle {
 
   void AppliedSnapshot(sim::NodeId node, const raft::ApplyMsg& msg);
   void AppliedEntry(sim::NodeId node, const raft::ApplyMsg& msg);
+  void NoteTerm(sim::NodeId node, const raft::ApplyMsg& msg);
   void CheckGiven(sim::NodeId node, const raft::ApplyMsg& msg);
 
   sim::World& world_;
@@ -83,6 +88,7 @@ class ApplyOracle {
   PerServer<Server> servers_;
   std::vector<Committed> committed_;  // by index - 1
   std::unordered_map<std::string, Command> commands_;
+  std::string other_term_;  // describes the first index that was applied with two terms
 };
 
 }  // namespace tests

@@ -140,8 +140,8 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index,
       entry_term > 0 && entry_term < newest_leader_
           ? kOwnTermRule
           : "A leader commits an entry of its own term that a majority stores, and all entries "
-            "before it. A success counts only for the entries of its request, and a refusal never "
-            "counts (Figure 2, Rules for Leaders, rules 3 and 4)";
+            "before it. A success counts only for the entries and the term of its request, and a "
+            "refusal never counts (Figure 2, Rules for Leaders, rules 3 and 4)";
   FailForMessage(
       {}, absl::StrFormat("%s, but no leader can have committed it: %s. %s", claim, known, rule));
 }

@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -178,7 +179,7 @@ void Cluster::Boot(int server) {
 // ---- Queries. ----
 
 std::string Cluster::Shown(const std::string& command) {
-  if (command.size() <= 40) return "\"" + command + "\"";
+  if (command.size() <= 40) return "\"" + absl::CHexEscape(command) + "\"";
   return absl::StrFormat("\"%s...\" (%d bytes)", command.substr(0, 20), command.size());
 }
 

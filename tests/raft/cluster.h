@@ -145,6 +145,8 @@ class Cluster {
   // Restores the beginning of the test, except for the time. All servers boot with empty disks and
   // are connected. The oracles start anew.
   void StartOver();
+  // The same, and then waits until all servers have applied one command. Returns their leader.
+  int StartOverWithLeader();
 
   // --- Queries. A server that is down or paused gives no answer. ---
 
@@ -201,6 +203,11 @@ class Cluster {
   void CheckNoLeader();
   // Checks that no reply so far carried an older term than its request.
   void CheckReplyTerms();
+  // Checks that the entry at `index` was applied with `term`, and that all servers have applied each
+  // index with the same term. REQUIRES: index <= last_committed().
+  void CheckAppliedTerms(int64_t index, int64_t term) const { applies_.CheckTerms(index, term); }
+  // Waits one second, and checks that the servers make few RPCs. `advice` ends the failure.
+  void CheckIdle(std::string_view advice = "");
   // Checks that nothing is applied at `index` or later. `why` completes "nobody may, because ...".
   void CheckNothingAppliedFrom(int64_t index, std::string_view why);
 

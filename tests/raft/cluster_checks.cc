@@ -84,6 +84,16 @@ void Cluster::CheckReplyTerms() {
   if (!messages_.old_reply().empty()) Fail(Verdict::kSafety, messages_.old_reply());
 }
 
+void Cluster::CheckIdle(std::string_view advice) {
+  const int64_t most = 20 * size();
+  const int64_t before = TotalReceivedRpcs();
+  SleepMillis(1000);
+  const int64_t idle = TotalReceivedRpcs() - before;
+  if (idle <= most) return;
+  Fail(Verdict::kBudget, absl::StrFormat("%d RPCs in 1 s without a command; wanted at most %d%s%s",
+                                         idle, most, advice.empty() ? "" : ". ", advice));
+}
+
 void Cluster::CheckNothingAppliedFrom(int64_t index, std::string_view why) {
   if (last_committed() < index) return;
   std::string command;

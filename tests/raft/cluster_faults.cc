@@ -191,6 +191,12 @@ void Cluster::StartOver() {
   for (int server = 0; server < size(); ++server) Connect(server);
 }
 
+int Cluster::StartOverWithLeader() {
+  StartOver();
+  AwaitAgreement(NewCommand(), {.expected = size(), .retry = true});
+  return AwaitOneLeader();
+}
+
 int Cluster::HealMajority() {
   std::vector<int> servers(Index(size()));
   std::iota(servers.begin(), servers.end(), 0);

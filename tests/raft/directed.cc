@@ -3,6 +3,7 @@
 #include "tests/raft/directed.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -65,11 +66,20 @@ Fate Director::Decide(const Call& call) {
     has_pre_votes_ = own_reply_at_.has_value() && now - *own_reply_at_ < kPreVoteToVoteNanos;
   }
   const Rule& rule = is_own ? pre_vote_rule_ : rule_;
-  return rule ? rule(call) : Fate::kDeliver;
+  const Fate fate = rule ? rule(call) : Fate::kDeliver;
+  return IsVainRetry(call, fate) ? Fate::kLose : fate;
+}
+
+bool Director::IsVainRetry(const Call& call, Fate fate) {
+  if (call.method != kRequestVote || !rule_) return false;
+  const std::tuple ballot(call.from, call.to, ReadVoteRequest(call).term);
+  if (IsReply(call) && fate == Fate::kLose) lost_ballots_.insert(ballot);
+  return IsRequest(call) && fate == Fate::kDeliver && lost_ballots_.contains(ballot);
 }
 
 void Director::SetRule(Rule rule) {
   rule_ = std::move(rule);
+  lost_ballots_.clear();
   sim::SleepFor(kArrival);
 }
 
@@ -90,6 +100,14 @@ const Call* Director::LastSent(const Filter& filter) const {
 bool Director::HasCalled(int server, size_t from) const {
   return std::any_of(sent_.begin() + static_cast<ptrdiff_t>(from), sent_.end(),
                      [server](const Call& call) { return call.from == server && IsRequest(call); });
+}
+
+bool Director::StandsAfter(size_t from, int server, int64_t term) const {
+  return std::ranges::any_of(std::span(sent_).subspan(from), [=, this](const Call& call) {
+    if (call.from != server || !IsRequest(call)) return false;
+    if (call.method == kRequestVote) return ReadVoteRequest(call).term > term;
+    return has_pre_votes() && IsOwnRpcOfRaft(call.method, cluster_.is_steady());
+  });
 }
 
 // ---- Held messages. ----
@@ -133,6 +151,39 @@ bool Director::HasTimeForRound() const { return cluster_.world().now() < kLatest
 void Director::Await(const std::function<bool()>& happened, std::string_view what) {
   if (TryAwait(happened)) return;
   Skip(absl::StrFormat("in 30 s of virtual time it never happened that %s", what));
+}
+
+void Director::AwaitVotes(int candidate, const std::vector<int>& voters,
+                          const std::function<bool()>& happened, std::string_view what) {
+  constexpr int kHeadStarts = 8;
+  // With pre-votes, a candidate cannot begin a term while its voters are paused.
+  const bool can_help = !has_pre_votes() && !cluster_.is_steady();
+  for (int i = 0; can_help && i < kHeadStarts; ++i) {
+    if (TryAwait(happened, absl::Seconds(needs_head_starts_ ? 2 : 12))) return;
+    needs_head_starts_ = true;
+    GiveHeadStart(candidate, voters);
+  }
+  Await(happened, what);
+}
+
+void Director::GiveHeadStart(int candidate, const std::vector<int>& voters) {
+  int64_t newest = 0;
+  std::vector<int> paused;
+  for (const int voter : voters) {
+    const auto state = cluster_.GetState(voter);
+    if (!state.has_value()) continue;
+    newest = std::max(newest, state->term);
+    cluster_.Pause(voter);
+    paused.push_back(voter);
+  }
+  // A voter may begin one more term when it resumes.
+  const auto is_ahead = [&] {
+    SleepMillis(9);
+    const auto state = cluster_.GetState(candidate);
+    return !state.has_value() || state->is_leader || state->term > newest + 1;
+  };
+  TryAwait(is_ahead, absl::Seconds(6));
+  for (const int voter : paused) cluster_.Resume(voter);
 }
 
 Call Director::AwaitHeld(const Filter& filter, std::string_view what) {

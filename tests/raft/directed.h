@@ -23,8 +23,10 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "absl/time/time.h"
@@ -55,7 +57,8 @@ class Director {
   Director& operator=(const Director&) = delete;
 
   // Sets the rule for messages that leave from now on. Held messages stay held. Messages in flight
-  // have arrived when this returns.
+  // have arrived when this returns. If the rule loses the reply to a RequestVote, all retries of the
+  // request are lost, too. Each retry would reset the voter's timer, and the voter would never stand.
   void SetRule(Rule rule);
   // Removes the rule and loses all held messages. The cluster's links stay as they are.
   void Heal();
@@ -64,6 +67,8 @@ class Director {
   const std::vector<labrpc::Call>& sent() const { return sent_; }
   // True if `server` has sent a request of any kind, from sent()[from] on.
   bool HasCalled(int server, size_t from) const;
+  // True if `server` has begun an election after `term`, from sent()[from] on. A pre-vote counts.
+  bool StandsAfter(size_t from, int server, int64_t term) const;
   // Clears sent(). Earlier calls get no reply any more.
   void Forget();
   // The last message in sent() that matches, or null.
@@ -85,6 +90,10 @@ class Director {
   // Servers with slow timers need long for each round of a test, and so they play fewer rounds.
   bool HasTimeForRound() const;
   void Await(const std::function<bool()>& happened, std::string_view what);
+  // The same for an event that needs a vote of `voters` for `candidate`. Voters with shorter timeouts
+  // may always stand first. If the wait takes long, they are paused until the candidate is ahead.
+  void AwaitVotes(int candidate, const std::vector<int>& voters,
+                  const std::function<bool()>& happened, std::string_view what);
   labrpc::Call AwaitHeld(const Filter& filter, std::string_view what);
   // Delivers a held request and waits until the reply leaves, even if the reply is held.
   labrpc::Call DeliverAndAwaitReply(const labrpc::Call& held);
@@ -127,6 +136,9 @@ class Director {
   // Disconnects the leader. The two others then stand for election in the same term, and all their
   // messages are lost. Returns the request of one for the other's vote. REQUIRES: three servers.
   labrpc::Call SplitVote();
+  // Pauses `voter`, and loses all messages while the two others stand for election. Returns one
+  // request for its vote from each of many terms. REQUIRES: three servers.
+  std::map<int64_t, labrpc::Call> GatherRequests(int voter);
   // Waits until `voter` answers a RequestVote of `candidate`, under the rule of Follow. The voter
   // is in no newer term, and has not voted for itself in that term.
   struct Ballot {
@@ -154,6 +166,9 @@ class Director {
   std::optional<Overwritten> OverwriteTail();
   // Checks that the follower's log now ends with that entry. `since` goes into the failure.
   void CheckOverwritten(const Overwritten& overwritten, std::string_view since);
+  // A follower misses some entries, and gets them in a later term. Checks the terms that the services
+  // get with them. Returns false if the leader lost its term too early. REQUIRES: three servers.
+  bool CheckAppliedTerms(int entries);
   // True if `follower` has acknowledged entries of `leader` in `term` through `index` or later, and
   // the rule let the reply travel.
   bool HasAcknowledged(int follower, int leader, int64_t term, int64_t index) const;
@@ -177,6 +192,9 @@ class Director {
 
  private:
   Fate Decide(const labrpc::Call& call);
+  // True for the retry of a RequestVote whose reply the current rule has lost.
+  bool IsVainRetry(const labrpc::Call& call, Fate fate);
+  void GiveHeadStart(int candidate, const std::vector<int>& voters);
   bool Leads(int server);
 
   Cluster& cluster_;
@@ -186,11 +204,13 @@ class Director {
   std::optional<sim::Nanos> own_reply_at_;     // the last reply to an RPC that the Raft defines
   std::optional<labrpc::Call> early_request_;  // held by LetStandEarly()
   std::vector<labrpc::Call> sent_;
-  std::vector<Fate> fates_;              // by index in sent_
-  uint64_t last_of_before_ = 0;          // the last call of the previous schedule
-  std::map<uint64_t, bool> waiting_;     // by call: held for the test, and not about to be lost
-  int most_tries_ = 0;                   // of a schedule so far
-  std::vector<uint64_t> signs_of_life_;  // held replies
+  std::vector<Fate> fates_;           // by index in sent_
+  uint64_t last_of_before_ = 0;       // the last call of the previous schedule
+  std::map<uint64_t, bool> waiting_;  // by call: held for the test, and not about to be lost
+  int most_tries_ = 0;                // of a schedule so far
+  bool needs_head_starts_ = false;    // AwaitVotes() has had to help before
+  std::set<std::tuple<int, int, int64_t>> lost_ballots_;  // candidate, voter, term
+  std::vector<uint64_t> signs_of_life_;                   // held replies
 };
 
 }  // namespace tests

@@ -100,7 +100,7 @@ int64_t Director::Elect(int leader, const std::vector<int>& voters, const Except
   // Rivals that get pre-votes may begin new terms so fast that the chosen server never stands.
   const Rule before = pre_vote_rule_;
   if (!before) LimitPreVotes([leader](const Call& call) { return call.from == leader; });
-  Await(is_elected, what);
+  AwaitVotes(leader, voters, is_elected, what);
   pre_vote_rule_ = before;
   return term;
 }
@@ -222,6 +222,21 @@ Call Director::SplitVote() {
   return *request;
 }
 
+std::map<int64_t, Call> Director::GatherRequests(int voter) {
+  constexpr size_t kTerms = 90;
+  std::map<int64_t, Call> requests;
+  cluster_.Pause(voter);
+  SetRule([&requests, voter](const Call& call) {
+    if (call.to == voter && IsRequest(call, kRequestVote)) {
+      requests.emplace(ReadVoteRequest(call).term, call);
+    }
+    return Fate::kLose;
+  });
+  while (requests.size() < kTerms && HasTimeForRound()) SleepMillis(500);
+  LoseAll();
+  return requests;
+}
+
 Director::Ballot Director::AwaitBallot(int candidate, int voter) {
   sim::Log(sim::Topic::kTest, "n%d is to ask n%d for its vote", candidate, voter);
   Follow(candidate, {voter});
@@ -252,9 +267,9 @@ Director::Ballot Director::AwaitBallot(int candidate, int voter) {
     }
     return ballot.has_value();
   };
-  Await(has_answered,
-        absl::StrFormat("n%d asked n%d for its vote in a term in which that had not voted yet",
-                        candidate, voter));
+  AwaitVotes(candidate, {voter}, has_answered,
+             absl::StrFormat("n%d asked n%d for its vote in a term in which that had not voted yet",
+                             candidate, voter));
   return *ballot;
 }
 
@@ -290,6 +305,24 @@ void Director::CheckOverwritten(const Overwritten& overwritten, std::string_view
                       "entry and all that follow it (Figure 2, AppendEntries, rule 3)",
                       follower, end, entry.term, entry.index, leader, since, request.last_log_term,
                       request.last_log_index, entry.term, entry.index));
+}
+
+bool Director::CheckAppliedTerms(int entries) {
+  cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = 3, .retry = true});
+  const int leader = cluster_.AwaitOneLeader();
+  const int third = cluster_.After(leader);
+  Follow(leader, {third});
+  std::optional<Taken> last;
+  for (int i = 0; i < entries; ++i) last = Give(leader);
+  if (!last.has_value()) return false;
+  if (!TryAwait([&] { return cluster_.CountApplied(last->index) == 2; }, absl::Seconds(5))) {
+    return false;
+  }
+  Depose(leader, third);
+  Heal();
+  cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = 3, .retry = true});
+  cluster_.CheckAppliedTerms(last->index, last->term);
+  return true;
 }
 
 bool Director::HasAcknowledged(int follower, int leader, int64_t term, int64_t index) const {

@@ -240,7 +240,10 @@ Call HoldDecidingVote(Director& director, int candidate, int voter, int rival) {
     if (IsBetween(call, candidate, rival) && IsReply(call)) return Fate::kDeliver;
     return HoldVoteRequests(call, candidate, rival);
   });
-  return director.AwaitHeld(is_vote, absl::StrFormat("n%d got the vote of n%d", candidate, voter));
+  director.AwaitVotes(
+      candidate, {voter}, [&] { return director.FindHeld(is_vote).has_value(); },
+      absl::StrFormat("n%d got the vote of n%d", candidate, voter));
+  return *director.FindHeld(is_vote);
 }
 
 bool IsBeyond(Cluster& cluster, int server, int64_t term) {

@@ -4,6 +4,7 @@
 // Rules for Followers and Rules for Candidates, rule 3.
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include "absl/strings/str_format.h"
@@ -93,6 +94,19 @@ Call HoldOldRequest(Director& director, int leader, int follower, int stale) {
   return request;
 }
 
+// `about_term` tells why the receiver refuses the request.
+void CheckStandsDespite(Cluster& cluster, Director& director, const Call& request,
+                        const char* about_term) {
+  if (director.StandsDespite(request)) return;
+  cluster.Fail(
+      Verdict::kLiveness,
+      absl::StrFormat(
+          "n%d has heard of no leader for 5 s, but did not stand for election. It only refused "
+          "vote requests of n%d for term %d, %s. A vote request resets the election timer only "
+          "if the vote is granted (Figure 2, Rules for Followers, rule 2)",
+          request.to, request.from, ReadVoteRequest(request).term, about_term));
+}
+
 LAB_TEST(Raft2A, RefusedVotesDelayNobody, 4, "A refused vote does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
@@ -100,14 +114,43 @@ LAB_TEST(Raft2A, RefusedVotesDelayNobody, 4, "A refused vote does not reset the 
   const int follower = cluster.After(leader);
   const int stale = cluster.After(leader, 2);
   const Call request = HoldOldRequest(director, leader, follower, stale);
-  if (director.StandsDespite(request)) return;
-  cluster.Fail(
-      Verdict::kLiveness,
-      absl::StrFormat(
-          "n%d has heard of no leader for 5 s, but did not stand for election. It only refused "
-          "vote requests of n%d in the old term %d. A vote request resets the election timer only "
-          "if the vote is granted (Figure 2, Rules for Followers, rule 2)",
-          follower, stale, ReadVoteRequest(request).term));
+  CheckStandsDespite(cluster, director, request, "which is over");
+  director.Heal();
+  CheckStandsDespite(cluster, director, director.SplitVote(), "in which it voted for itself");
+}
+
+// The voter gets a request of a new term again and again, long before its timer expires.
+LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
+  constexpr int kMostElections = 1;  // the timer may expire in the moment of a vote
+  constexpr absl::Duration kGap = absl::Milliseconds(100);
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int voter = cluster.AwaitOneLeader();
+  const auto is_vote = [=](const Call& call) {
+    return call.to == voter && IsReply(call, kRequestVote) && ReadVoteReply(call).vote_granted;
+  };
+  director.Depose(voter, cluster.After(voter));  // a leader may disregard all requests (section 6)
+  const std::map<int64_t, Call> requests = director.GatherRequests(voter);
+  director.LimitPreVotes([](const Call&) { return false; });  // they would tell the newest term
+  cluster.Resume(voter);
+  int votes = 0;
+  int elections = 0;
+  for (const auto& [term, request] : requests) {
+    director.Forget();
+    cluster.network().Repeat(request);
+    if (!director.TryAwait([&] { return director.LastSent(is_vote) != nullptr; }, kGap)) continue;
+    ++votes;
+    const size_t from = director.sent().size();
+    sim::SleepFor(kGap);
+    if (!director.StandsAfter(from, voter, term) || ++elections <= kMostElections) continue;
+    cluster.Fail(Verdict::kLiveness,
+                 absl::StrFormat("n%d voted for n%d in term %d, and began its own election at most "
+                                 "%d ms later. A granted vote resets the election timer, so that "
+                                 "the candidate has time to win (Figure 2, Rules for Followers, "
+                                 "rule 2)",
+                                 voter, request.from, term, absl::ToInt64Milliseconds(kGap)));
+  }
+  if (votes == 0) Skip(absl::StrFormat("n%d granted none of %d votes", voter, requests.size()));
 }
 
 }  // namespace

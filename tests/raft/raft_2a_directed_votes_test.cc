@@ -161,9 +161,11 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
     granted = ReadVoteRequest(call).term;
     return Fate::kHold;
   });
-  const Call vote = director.AwaitHeld(
-      [](const Call& call) { return IsReply(call, kRequestVote); },
+  director.AwaitVotes(
+      candidate, {voter}, [&] { return granted > 0; },
       absl::StrFormat("n%d, which hears of no leader, got the vote of n%d", candidate, voter));
+  const Call vote =
+      *director.FindHeld([](const Call& call) { return IsReply(call, kRequestVote); });
   const auto asks_again = [&](const Call& call) {
     return call.from == candidate && IsRequest(call, kRequestVote) &&
            ReadVoteRequest(call).term > granted;
@@ -203,7 +205,8 @@ LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is no majority") {
     votes += IsReply(call) && ReadVoteReply(call).vote_granted ? 1 : 0;
     return Fate::kDeliver;
   });
-  director.Await(
+  director.AwaitVotes(
+      candidate, {voter},
       [&] {
         const auto state = cluster.GetState(candidate);
         if (state.has_value() && state->is_leader) {
@@ -218,6 +221,83 @@ LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is no majority") {
         return votes >= kVotes;
       },
       absl::StrFormat("n%d got %d votes of n%d", candidate, kVotes, voter));
+}
+
+// Lets `candidate` get the vote of `voter` in a term after `after`, and loses all other messages.
+// Returns that term, or 0 if no vote comes.
+int64_t FetchOneVote(Director& director, int candidate, int voter, int64_t after) {
+  int64_t granted = 0;
+  director.SetRule([&](const Call& call) {
+    if (!IsBetween(call, candidate, voter) || call.method != kRequestVote) return Fate::kLose;
+    if (ReadVoteRequest(call).term <= after || granted > 0) return Fate::kLose;
+    if (IsReply(call) && ReadVoteReply(call).vote_granted) granted = ReadVoteRequest(call).term;
+    return Fate::kDeliver;
+  });
+  director.TryAwait([&] { return granted > 0; }, absl::Seconds(10));
+  director.LoseAll();
+  return granted;
+}
+
+// A candidate among five servers gets one vote in each of two elections. It hears of no other term.
+LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the beginning") {
+  Cluster cluster(world, {.servers = 5});
+  Director director(cluster);
+  director.Retry([&] {
+    const int candidate = cluster.After(cluster.AwaitOneLeader());
+    const std::vector<int> voters = {cluster.After(candidate), cluster.After(candidate, 2)};
+    // The voters must stay behind the candidate's term.
+    director.LimitPreVotes([=](const Call& call) { return call.from == candidate; });
+    for (const int voter : voters) {
+      if (!director.has_pre_votes()) cluster.Pause(voter);
+    }
+    director.LoseAll();
+    SleepMillis(4000);
+    std::vector<int64_t> terms = {0};
+    for (const int voter : voters) {
+      if (cluster.paused(voter)) cluster.Resume(voter);
+      terms.push_back(FetchOneVote(director, candidate, voter, terms.back()));
+    }
+    SleepMillis(20);
+    cluster.GetState(candidate);  // fails if the server leads a term without a majority
+    return terms[1] > 0 && terms[2] > 0;
+  });
+}
+
+// A server hears of a new term only from its leader, so it has given no vote in that term. Then the
+// lost requests of earlier elections arrive.
+LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request of an older term gets no vote") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.Retry([&] {
+    const int leader = cluster.AwaitOneLeader();
+    const int voter = cluster.After(leader), third = cluster.After(leader, 2);
+    cluster.Pause(voter);
+    int64_t term = 0;
+    for (int round = 0; round < 3; ++round) {
+      director.Depose(leader, third);
+      term = director.Elect(leader, {third});
+    }
+    director.LimitPreVotes([](const Call&) { return false; });
+    cluster.Resume(voter);
+    if (director.Elect(leader, {third, voter}) != term) return false;
+    const Call* old = director.LastSent([=](const Call& call) {
+      return call.to == voter && IsRequest(call, kRequestVote) && ReadVoteRequest(call).term < term;
+    });
+    if (old == nullptr) return false;
+    const Call request = *old;
+    director.Forget();
+    director.StandsDespite(request);
+    const Call* vote = director.LastSent([=](const Call& call) {
+      return call.to == voter && IsReply(call, kRequestVote) && ReadVoteRequest(call).term < term &&
+             ReadVoteReply(call).vote_granted;
+    });
+    if (vote == nullptr) return true;
+    cluster.Fail(Verdict::kSafety,
+                 absl::StrFormat("n%d followed n%d in term %d, and then granted n%d its vote for "
+                                 "the older term %d. Refuse every request of an older term (Figure "
+                                 "2, RequestVote, rule 1)",
+                                 voter, leader, term, vote->from, ReadVoteRequest(*vote).term));
+  });
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2A, InitialElection, 10, "One leader is elected and stays") {
+LAB_TEST(Raft2A, InitialElection, 9, "One leader is elected and stays") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitOneLeader();
 
@@ -51,7 +51,7 @@ LAB_TEST(Raft2A, LeaderStays, 4, "A leader stays while nothing fails") {
   }
 }
 
-LAB_TEST(Raft2A, ReElection, 12, "A new leader after failures; none without a quorum") {
+LAB_TEST(Raft2A, ReElection, 10, "A new leader after failures; none without a quorum") {
   Cluster cluster(world, {.servers = 3});
   const int leader1 = cluster.AwaitOneLeader();
 
@@ -71,7 +71,7 @@ LAB_TEST(Raft2A, ReElection, 12, "A new leader after failures; none without a qu
   cluster.AwaitOneLeader();
 }
 
-LAB_TEST(Raft2A, ManyElections, 9, "Many elections among seven servers") {
+LAB_TEST(Raft2A, ManyElections, 8, "Many elections among seven servers") {
   Cluster cluster(world, {.servers = 7});
   cluster.AwaitOneLeader();
   for (int round = 0; round < 9; ++round) {

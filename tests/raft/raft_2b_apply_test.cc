@@ -170,5 +170,26 @@ LAB_TEST(Raft2B, ServiceAsks, 3, "The service calls Raft between two entries") {
   }
 }
 
+// A service may give the same command twice, and a command may contain any byte.
+LAB_TEST(Raft2B, AnyCommands, 2, "Equal commands, and commands with any bytes") {
+  Cluster cluster(world, {.servers = 3});
+  std::string command = cluster.NewCommand();
+  for (const char byte : {'\0', ' ', '\n', '\xff'}) command += byte;
+  const int64_t before = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
+  const int64_t again = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
+  if (again > before) return;
+  cluster.Fail(sim::Verdict::kContract,
+               absl::StrFormat("Start() got the same command twice, and returned the index %d "
+                               "after %d. Each call appends a new entry: Raft does not look "
+                               "inside a command (Figure 2, Rules for Leaders, rule 2)",
+                               again, before));
+}
+
+LAB_TEST(Raft2B, AppliedTerms, 1, "The service gets each entry with the entry's own term") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.Retry([&] { return director.CheckAppliedTerms(/*entries=*/2); });
+}
+
 }  // namespace
 }  // namespace tests

@@ -47,12 +47,9 @@ class Backup {
   // `advice` goes into the failure. Returns false if a leader lost its term meanwhile.
   bool CheckIsFast(const std::string& advice) {
     constexpr int kMostRefusals = 25;  // reordered messages cause a few
-    director_.Elect(leader, voters);
-    if (!GiveMany(leader, voters)) return false;
-    // The leader is elected once more, so it begins at the end of its log again.
-    director_.Depose(leader, voters[0]);
-    director_.Elect(leader, voters);
-    const auto last = director_.Give(leader);
+    cluster_.Pause(follower);          // its elections could overtake the leader's term
+    const auto last = LeadWithLongLog();
+    cluster_.Resume(follower);
     if (!last.has_value()) return false;
 
     const size_t from = director_.sent().size();
@@ -74,6 +71,16 @@ class Backup {
   std::vector<int> voters;
 
  private:
+  // Returns the leader's last entry, or nothing if it lost its term.
+  std::optional<Director::Taken> LeadWithLongLog() {
+    director_.Elect(leader, voters);
+    if (!GiveMany(leader, voters)) return std::nullopt;
+    // The leader is elected once more, so it begins at the end of its log again.
+    director_.Depose(leader, voters[0]);
+    director_.Elect(leader, voters);
+    return director_.Give(leader);
+  }
+
   // Counts only refusals that move prevLogIndex back. Reordered entries are refused, too.
   int CountRefusals(size_t from, const Director::Taken& last) const {
     int refusals = 0;

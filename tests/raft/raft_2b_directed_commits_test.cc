@@ -103,46 +103,73 @@ LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply counts for its request only") 
   });
 }
 
+// Five servers. A follower acknowledges many entries, which another leader then overwrites. The first
+// leader is elected again, and its new entry reaches only one server. If `is_late`, the follower's
+// reply arrives only then. `advice` goes into the failure. Returns false if a leader lost its term.
+bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
+                            const char* advice) {
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+  const int leader = cluster.AwaitOneLeader();
+  const int follower = cluster.After(leader), other = cluster.After(leader, 2),
+            third = cluster.After(leader, 3), fourth = cluster.After(leader, 4);
+  director.LoseAll();
+  std::optional<Director::Taken> last;
+  for (int i = 0; i < 10; ++i) last = director.Give(leader);
+  if (!last.has_value()) return false;
+  const auto has_all = [=](const Call& call) {
+    return IsBetween(call, leader, follower) && IsReply(call, kAppendEntries) &&
+           ReadAppendReply(call).success && ReadAppendRequest(call).last_index() >= last->index;
+  };
+  director.Follow(leader, {follower}, [=](const Call& call) {
+    return is_late && has_all(call) ? std::optional(Fate::kHold) : std::nullopt;
+  });
+  if (!director.TryAwait([&] { return director.LastSent(has_all) != nullptr; }, absl::Seconds(5))) {
+    return false;
+  }
+  const std::optional<Call> late = director.FindHeld(has_all);
+
+  director.Elect(other, {third, fourth});
+  const auto replaced = director.Give(other);
+  if (!replaced.has_value()) return false;
+  director.Follow(other, {leader, follower, third, fourth});
+  const auto everywhere = [&] { return cluster.CountApplied(replaced->index) == 5; };
+  if (!director.TryAwait(everywhere, absl::Seconds(5))) return false;
+
+  director.Elect(leader, {third, fourth});
+  director.Follow(leader, {third});
+  const auto entry = director.Give(leader);
+  if (!entry.has_value() || entry->index > last->index) return false;
+  const auto on_two = [&] {
+    return director.HasAcknowledged(third, leader, entry->term, entry->index);
+  };
+  if (!director.TryAwait(on_two, absl::Seconds(5))) return false;
+  if (late.has_value()) director.Deliver(*late);
+  SleepMillis(500);
+  cluster.CheckNothingAppliedFrom(
+      entry->index,
+      absl::StrFormat("only n%d and n%d have it. The entries that n%d acknowledged in "
+                      "an earlier term were overwritten. %s",
+                      leader, third, follower, advice));
+  return true;
+}
+
 LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas again") {
   Cluster cluster(world, {.servers = 5});
   Director director(cluster);
   director.Retry([&] {
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
-    const int follower = cluster.After(leader), other = cluster.After(leader, 2),
-              third = cluster.After(leader, 3), fourth = cluster.After(leader, 4);
-    // One follower acknowledges many entries, which are then overwritten.
-    director.Follow(leader, {follower});
-    std::optional<Director::Taken> last;
-    for (int i = 0; i < 10; ++i) last = director.Give(leader);
-    if (!last.has_value()) return false;
-    const auto acknowledged = [&] {
-      return director.HasAcknowledged(follower, leader, last->term, last->index);
-    };
-    if (!director.TryAwait(acknowledged, absl::Seconds(5))) return false;
-    director.Elect(other, {third, fourth});
-    const auto replaced = director.Give(other);
-    if (!replaced.has_value()) return false;
-    director.Follow(other, {leader, follower, third, fourth});
-    const auto everywhere = [&] { return cluster.CountApplied(replaced->index) == 5; };
-    if (!director.TryAwait(everywhere, absl::Seconds(5))) return false;
-    // The old leader is elected again. Its new entry reaches one server, so two of five have it.
-    director.Elect(leader, {third, fourth});
-    director.Follow(leader, {third});
-    const auto entry = director.Give(leader);
-    if (!entry.has_value() || entry->index > last->index) return false;
-    const auto on_two = [&] {
-      return director.HasAcknowledged(third, leader, entry->term, entry->index);
-    };
-    if (!director.TryAwait(on_two, absl::Seconds(5))) return false;
-    SleepMillis(500);
-    cluster.CheckNothingAppliedFrom(
-        entry->index,
-        absl::StrFormat("only n%d and n%d have it. The entries that n%d acknowledged in an earlier "
-                        "term were overwritten. A newly elected leader sets every matchIndex to 0 "
-                        "(Figure 2, volatile state on leaders)",
-                        leader, third, follower));
-    return true;
+    return OldReplicaDoesNotCount(cluster, director, /*is_late=*/false,
+                                  "A newly elected leader sets every matchIndex to 0 (Figure 2, "
+                                  "volatile state on leaders)");
+  });
+}
+
+LAB_TEST(Raft2B, ReplyOfEarlierTerm, 3, "A leader ignores replies from its earlier terms") {
+  Cluster cluster(world, {.servers = 5});
+  Director director(cluster);
+  director.Retry([&] {
+    return OldReplicaDoesNotCount(cluster, director, /*is_late=*/true,
+                                  "That reply has arrived only now. Compare the term of its "
+                                  "request with the current term (section 5.1)");
   });
 }
 

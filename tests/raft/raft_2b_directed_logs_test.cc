@@ -148,6 +148,66 @@ LAB_TEST(Raft2B, ConflictRemovesTheRest, 3, "A conflict removes later entries") 
   });
 }
 
+// The first leader shares an entry with the next leader, and does not know that. Its later entries
+// of the same term conflict with the next leader's log. Returns the shared entry.
+std::optional<Director::Taken> ShareOneEntry(Director& director, int first, int next) {
+  director.SetRule([=](const Call& call) {
+    return IsBetween(call, first, next) && IsRequest(call) ? Fate::kDeliver : Fate::kLose;
+  });
+  const auto shared = director.Give(first);
+  const auto has_it = [&](const Call& call) {
+    return IsBetween(call, first, next) && IsReply(call, kAppendEntries) &&
+           ReadAppendReply(call).success && ReadAppendRequest(call).last_index() >= shared->index;
+  };
+  const auto is_shared = [&] { return director.LastSent(has_it) != nullptr; };
+  if (!shared.has_value() || !director.TryAwait(is_shared, absl::Seconds(3))) return std::nullopt;
+  director.LoseAll();
+  for (int i = 0; i < 8; ++i) director.Give(first);
+  return shared;
+}
+
+LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier entries") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.Retry([&] {
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    const int follower = cluster.AwaitOneLeader();
+    const int leader = cluster.After(follower), other = cluster.After(follower, 2);
+    const auto shared = ShareOneEntry(director, follower, leader);
+    if (!shared.has_value()) return false;
+    // After its second election, the leader first asks about an entry that conflicts.
+    director.Elect(leader, {other});
+    if (!director.Give(leader).has_value()) return false;
+    director.Depose(leader, other);
+    const auto is_answer = [=](const Call& call) {
+      return IsBetween(call, leader, follower) && IsReply(call, kAppendEntries);
+    };
+    director.Elect(leader, {other, follower}, [=](const Call& call) {
+      return is_answer(call) ? std::optional(Fate::kLose) : std::nullopt;
+    });
+    // The follower shows its log in a request for votes. With pre-votes it never gets that far, and
+    // shows its log only in its answers to the leader.
+    bool has_lost = !director.has_pre_votes() &&
+                    director.AwaitVoteRequest(follower).last_log_index < shared->index;
+    director.Heal();
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    has_lost |= director.LastSent([&](const Call& call) {
+      if (!is_answer(call) || ReadAppendReply(call).success) return false;
+      const AppendRequest request = ReadAppendRequest(call);
+      return request.prev_log_index == shared->index && request.term == ReadReplyTerm(call) &&
+             request.prev_log_term == shared->term;
+    }) != nullptr;
+    if (!has_lost) return true;
+    cluster.Fail(
+        Verdict::kSafety,
+        absl::StrFormat("n%d has lost the entry %d/%d (term/index), which its leader n%d has, too. "
+                        "Only later entries of that term were in conflict. Delete nothing before "
+                        "the conflicting entry: it may be committed (Figure 2, AppendEntries, "
+                        "rule 3)",
+                        follower, shared->term, shared->index, leader));
+  });
+}
+
 LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked entries") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);

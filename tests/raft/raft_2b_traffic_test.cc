@@ -137,14 +137,7 @@ LAB_TEST(Raft2B, Count, 3, "RPC counts are not too high") {
                  "in none of 5 tries, on a good network, did one leader's term last "
                  "long enough to commit 10 commands");
   }
-  const int64_t before = cluster.TotalReceivedRpcs();
-  SleepMillis(1000);
-  const int64_t idle = cluster.TotalReceivedRpcs() - before;
-  if (idle > 3 * 20) {
-    cluster.Fail(
-        Verdict::kBudget,
-        absl::StrFormat("%d RPCs in 1 s without a command; wanted at most %d", idle, 3 * 20));
-  }
+  cluster.CheckIdle();
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 //
 // Lab 2C: a vote lasts for the whole term, even across a crash. Figure 2, votedFor; section 5.2.
 
-#include <map>
+#include <optional>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
@@ -112,6 +112,19 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
   Skip("the voter never crashed right after a vote in a term with a later candidate");
 }
 
+LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlasts a crash") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const labrpc::Call request = director.SplitVote();
+  director.LimitPreVotes([](const labrpc::Call&) { return false; });
+  cluster.RestartAndConnect(request.to);
+  // A server may refuse all candidates for some time after its boot. The oracles check the replies.
+  for (int copy = 0; copy < 40; ++copy) {
+    cluster.network().RepeatAfterRestart(request);
+    SleepMillis(30);
+  }
+}
+
 // A server has voted, and crashes at its first save for the next term. The disk must then have the
 // new term or the old vote.
 LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next term") {
@@ -133,23 +146,6 @@ LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next te
   }
 }
 
-// Pauses `voter`, and loses all messages while the two others stand for election. Returns one request
-// for its vote from each term.
-std::map<int64_t, labrpc::Call> GatherRequests(Cluster& cluster, Director& director, int voter) {
-  constexpr size_t kTerms = 90;
-  std::map<int64_t, labrpc::Call> requests;
-  cluster.Pause(voter);
-  director.SetRule([&requests, voter](const labrpc::Call& call) {
-    if (call.to == voter && IsRequest(call, kRequestVote)) {
-      requests.emplace(ReadVoteRequest(call).term, call);
-    }
-    return Fate::kLose;
-  });
-  while (requests.size() < kTerms && director.HasTimeForRound()) SleepMillis(500);
-  director.LoseAll();
-  return requests;
-}
-
 // Returns the reply with the newest vote that `voter` has granted, or null.
 const labrpc::Call* NewestVote(const Director& director, int voter) {
   const labrpc::Call* newest = nullptr;
@@ -168,7 +164,8 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
   Director director(cluster);
   const int voter = cluster.AwaitOneLeader();
   int delivered = 0;
-  for (const auto& [term, request] : GatherRequests(cluster, director, voter)) {
+  bool has_voted = false;
+  for (const auto& [term, request] : director.GatherRequests(voter)) {
     cluster.network().RepeatAfterRestart(request);
     if (++delivered % 3 != 0) continue;
     SleepMillis(1);  // the requests arrive
@@ -179,6 +176,8 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
     cluster.RestartAndConnect(voter);
     const int64_t saved = cluster.GetState(voter)->term;
     cluster.Pause(voter);
+    has_voted |= vote != nullptr;
+    if (vote == nullptr) SleepMillis(1000);  // a server may refuse all votes soon after its boot
     if (vote == nullptr || saved >= ReadVoteRequest(*vote).term) continue;
     cluster.Fail(sim::Verdict::kSafety,
                  absl::StrFormat(
@@ -187,6 +186,7 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
                      "and votedFor are persistent state (Figure 2)",
                      voter, vote->from, ReadVoteRequest(*vote).term, saved));
   }
+  if (!has_voted) Skip(absl::StrFormat("n%d granted none of %d votes", voter, delivered));
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 //
 // Lab 2D: a leader and a follower with different snapshots. Section 7, Figure 13.
 
+#include <map>
+#include <optional>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -38,9 +40,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
-    cluster.StartOver();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
+    const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     const int third = cluster.After(leader, 2);
     director.KeepSignsOfLife(leader, follower);
@@ -85,9 +85,7 @@ LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a rep
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
-    cluster.StartOver();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
+    const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     return CompactWithout(cluster, director, leader, follower) &&
            director.CheckRefusalDeposes(leader, follower, kInstallSnapshot);
@@ -98,9 +96,7 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
-    cluster.StartOver();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
+    const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     if (!CompactWithout(cluster, director, leader, follower)) return false;
     const auto installs = [=](const Call& call) {
@@ -113,7 +109,15 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
     const Call snapshot = *director.LastSent(installs);
     const int64_t term = cluster.GetState(follower)->term;
     if (ReadInstallRequest(snapshot).term >= term) return false;
-    if (director.StandsDespite(snapshot)) return true;
+    const bool stands = director.StandsDespite(snapshot);
+    if (cluster.HasApplied(follower, ReadInstallRequest(snapshot).last_included_index)) {
+      cluster.Fail(sim::Verdict::kSafety,
+                   absl::StrFormat("n%d was in term %d, but installed a snapshot that n%d sent in "
+                                   "the old term %d. Refuse every request of an older term (Figure "
+                                   "13, rule 1)",
+                                   follower, term, leader, ReadInstallRequest(snapshot).term));
+    }
+    if (stands) return true;
     cluster.Fail(sim::Verdict::kLiveness,
                  absl::StrFormat("n%d has heard of no leader of its term %d for 5 s, but did not "
                                  "stand for election. It only got snapshots of n%d in the old term "
@@ -123,14 +127,105 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
   });
 }
 
+// The leader gets no reply to its snapshot, so it sends the snapshot again and again. If it also sends
+// heartbeats, they arrive, too.
+LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the timer") {
+  constexpr sim::Nanos kRecently = 120'000'000;
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Director director(cluster);
+  director.Retry([&] {
+    const int leader = cluster.StartOverWithLeader();
+    const int follower = cluster.After(leader), third = cluster.After(leader, 2);
+    director.Follow(leader, {third});
+    if (!CommitUpTo(cluster, director, leader, 12)) return false;
+    std::vector<sim::Nanos> accepted;  // when the follower answered a snapshot of `term`
+    const int64_t term = cluster.GetState(leader)->term;
+    director.Follow(leader, {third, follower}, [&](const Call& call) -> std::optional<Fate> {
+      if (!IsBetween(call, leader, follower) || !IsReply(call, kInstallSnapshot)) return {};
+      if (ReadReplyTerm(call) > term) return {};
+      accepted.push_back(world.now());
+      return Fate::kLose;
+    });
+    const size_t from = director.sent().size();
+    const auto stands = [&] { return director.StandsAfter(from, follower, term); };
+    const bool has_stood = director.TryAwait(stands, absl::Seconds(3));
+    const sim::Nanos now = world.now();
+    director.LoseAll();
+    if (!has_stood) return !accepted.empty();
+    // The timer may expire in the moment of the first snapshot, or if the leader waits long.
+    if (accepted.empty() || now - accepted.front() < kRecently) return false;
+    if (now - accepted.back() > kRecently) return true;
+    cluster.Fail(sim::Verdict::kLiveness,
+                 absl::StrFormat("n%d got snapshots from n%d, the leader of term %d, all the time, "
+                                 "but stood for election. Every snapshot of the current leader "
+                                 "resets the election timer, even a duplicate (section 7)",
+                                 follower, leader, term));
+  });
+}
+
+// Lets `one` and `other` stand for election in a term after `after`, while `voter` is paused. Returns
+// their held requests for its vote in that term; nothing if they do not meet.
+std::vector<Call> HoldRivalRequests(Director& director, int one, int other, int voter,
+                                    int64_t after) {
+  director.Depose(one, other);
+  director.ShareTerms(one, other);
+  director.LetStandTogether(one, other);
+  std::map<int64_t, std::vector<Call>> by_term;
+  std::vector<Call> both;
+  director.SetRule([&](const Call& call) {
+    if (call.to != voter || !IsRequest(call, kRequestVote) || !both.empty()) return Fate::kLose;
+    if (ReadVoteRequest(call).term <= after) return Fate::kLose;
+    std::vector<Call>& requests = by_term[ReadVoteRequest(call).term];
+    requests.push_back(call);
+    if (requests[0].from != call.from) both = {call, requests[0]};
+    return Fate::kHold;
+  });
+  director.TryAwait([&] { return !both.empty(); }, absl::Seconds(10));
+  director.LoseAll();
+  return both;
+}
+
+// A server votes for one of two candidates, and gets a snapshot from the winner. Then the request of
+// the other candidate arrives. The oracles check the reply.
+LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Director director(cluster);
+  director.Retry([&] {
+    const int leader = cluster.StartOverWithLeader();
+    const int voter = cluster.After(leader), third = cluster.After(leader, 2);
+    const int64_t first_term = cluster.GetState(leader)->term;
+    cluster.Pause(voter);
+    director.Follow(leader, {third});
+    if (!CommitUpTo(cluster, director, leader, 12)) return false;
+    const std::vector<Call> requests =
+        HoldRivalRequests(director, leader, third, voter, first_term + 1);
+    if (requests.empty()) return false;
+    const int winner = requests[0].from;
+    const int64_t term = ReadVoteRequest(requests[0]).term;
+    // Entries of the new term would make the voter's log better than the other candidate's.
+    director.Follow(winner, {voter}, [=](const Call& call) {
+      const bool is_new = IsRequest(call, kAppendEntries) &&
+                          ReadAppendRequest(call).prev_log_index <= 9 &&
+                          ReadAppendRequest(call).last_term() == term;
+      return is_new ? std::optional(Fate::kLose) : std::nullopt;
+    });
+    cluster.Resume(voter);
+    director.Deliver(requests[0]);
+    if (!director.TryAwait([&] { return cluster.HasApplied(voter, 9); }, absl::Seconds(2)) ||
+        cluster.GetState(voter)->term != term) {
+      return false;
+    }
+    director.StandsDespite(requests[1]);
+    return true;
+  });
+}
+
 LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   for (int round = 0; round < 6; ++round) {
     director.Retry([&] {
-      cluster.StartOver();
-      cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-      const int leader = cluster.AwaitOneLeader();
+      const int leader = cluster.StartOverWithLeader();
       const int follower = cluster.After(leader);
       const int third = cluster.After(leader, 2);
       director.KeepSignsOfLife(leader, follower);
@@ -196,6 +291,34 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
       }
       director.Deliver(*director.FindHeld(installs));
       cluster.Resume(follower);
+      SleepMillis(20);
+      CheckCatchesUp(cluster, director);
+      return true;
+    });
+  }
+}
+
+// The leader's service has made a snapshot. Its Raft gets this snapshot at the moment when it sends
+// the older one to a follower. The oracles check the snapshot that the follower's service gets.
+LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it sends one") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Director director(cluster);
+  for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
+    director.Retry([&] {
+      cluster.StartOver();
+      const int leader = cluster.AwaitOneLeader();
+      const int follower = cluster.After(leader);
+      const int third = cluster.After(leader, 2);
+      director.Follow(leader, {third});
+      if (!CommitUpTo(cluster, director, leader, 18)) return false;
+      cluster.PauseAtSnapshot(leader);
+      director.Give(leader);
+      if (!director.TryAwait([&] { return cluster.paused(leader); }, absl::Seconds(1))) {
+        return false;
+      }
+      director.Follow(leader, {third, follower});
+      SleepMillis(150);  // the next heartbeat becomes due
+      cluster.Resume(leader);
       SleepMillis(20);
       CheckCatchesUp(cluster, director);
       return true;

@@ -72,46 +72,70 @@ void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t inde
                       follower, index, since, request.last_log_term, request.last_log_index));
 }
 
-LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that follow it") {
-  Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
-  director.Retry([&] {
-    cluster.StartOver();
-    const size_t from = director.sent().size();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
-    const int follower = cluster.After(leader);
-    const int third = cluster.After(leader, 2);
+// A follower gets entries, and then a snapshot that covers only some of them. With `in_new_term`, the
+// last entries have a newer term than the snapshot. Returns false if that does not happen.
+bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term) {
+  const size_t from = director.sent().size();
+  const int leader = cluster.StartOverWithLeader();
+  const int follower = cluster.After(leader);
+  const int third = cluster.After(leader, 2);
+  // The follower gets entries, but the leader hears of no success. So nothing is committed.
+  if (in_new_term) {
+    director.LoseAll();
+    if (!GiveUpTo(director, leader, 20)) return false;
+    director.Depose(leader, third);
+    director.Elect(leader, {follower, third}, [](const Call& call) {
+      const bool succeeds = IsReply(call, kAppendEntries) && ReadAppendReply(call).success;
+      return succeeds ? std::optional(Fate::kLose) : std::nullopt;
+    });
+  } else {
     director.KeepSignsOfLife(leader, follower);
-    // The follower gets entries, but the leader gets no replies. So nothing is committed.
     director.SetRule([=](const Call& call) {
       return IsBetween(call, leader, follower) && IsRequest(call, kAppendEntries) ? Fate::kDeliver
                                                                                   : Fate::kLose;
     });
-    if (!GiveUpTo(director, leader, kBeyondTwoSnapshots)) return false;
-    const int64_t term = cluster.GetState(leader)->term;
-    int64_t through = 0;
-    const auto acknowledged = [&] {
-      through = Acknowledged(director, from, leader, follower, term);
-      return through > 20;
-    };
-    if (!director.TryAwait(acknowledged, absl::Milliseconds(300))) return false;
-    // The third server helps to commit them. Then the leader has only a snapshot for the follower.
-    director.SetRule([=](const Call& call) {
-      const bool snapshot =
-          IsBetween(call, leader, follower) && !call.method.ends_with("AppendEntries");
-      return snapshot || IsBetween(call, leader, third) ? Fate::kDeliver : Fate::kLose;
-    });
-    const auto installed = [&] {
-      return LastInstalled(director, from, leader, follower).has_value();
-    };
-    if (!director.TryAwait(installed, absl::Seconds(1))) return false;
-    CheckKeeps(cluster, director, follower, through,
-               "an older snapshot came. It must keep the log entries after the snapshot's last "
-               "entry (Figure 13, rule 6): it has acknowledged them");
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    return true;
+  }
+  if (!GiveUpTo(director, leader, kBeyondTwoSnapshots)) return false;
+  const int64_t term = cluster.GetState(leader)->term;
+  int64_t through = 0;
+  const auto acknowledged = [&] {
+    through = Acknowledged(director, from, leader, follower, term);
+    return through > 20;
+  };
+  if (!director.TryAwait(acknowledged, absl::Milliseconds(300))) return false;
+  // The third server helps to commit them. Then the leader has only a snapshot for the follower.
+  director.SetRule([=](const Call& call) {
+    const bool snapshot =
+        IsBetween(call, leader, follower) && !call.method.ends_with("AppendEntries");
+    return snapshot || IsBetween(call, leader, third) ? Fate::kDeliver : Fate::kLose;
+  });
+  const auto installed = [&] {
+    return LastInstalled(director, from, leader, follower).has_value();
+  };
+  if (!director.TryAwait(installed, absl::Seconds(1))) return false;
+  CheckKeeps(cluster, director, follower, through,
+             "an older snapshot came. It must keep the log entries after the snapshot's last "
+             "entry (Figure 13, rule 6): it has acknowledged them");
+  director.Heal();
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  return true;
+}
+
+LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that follow it") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Director director(cluster);
+  director.Retry([&] { return KeepsWhatFollows(cluster, director, /*in_new_term=*/false); });
+  // Some correct leaders never send a snapshot in this situation, so one try is enough.
+  director.Forget();
+  KeepsWhatFollows(cluster, director, /*in_new_term=*/true);
+}
+
+LAB_TEST(Raft2D, AppliedTerms, 1, "The service gets a snapshot with the term of its last entry") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Director director(cluster);
+  director.Retry([&] {
+    cluster.StartOver();
+    return director.CheckAppliedTerms(/*entries=*/11);
   });
 }
 
@@ -138,10 +162,8 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
-    cluster.StartOver();
     const size_t from = director.sent().size();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
+    const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     const int third = cluster.After(leader, 2);
     director.Follow(leader, {third});
@@ -166,10 +188,8 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
-    cluster.StartOver();
     const size_t from = director.sent().size();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int follower = cluster.AwaitOneLeader();
+    const int follower = cluster.StartOverWithLeader();
     const int leader = cluster.After(follower);
     const int third = cluster.After(follower, 2);
     director.LoseAll();
@@ -204,9 +224,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
-    cluster.StartOver();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
+    const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     const int third = cluster.After(leader, 2);
     // The first entries for the follower and its first snapshot are held.
