@@ -25,8 +25,8 @@ class Clerk {
   Clerk(const Clerk&) = delete;
   Clerk& operator=(const Clerk&) = delete;
 
-  // Each method retries until the operation is done, however long that takes. A value is any
-  // string: it may be empty, and it may contain any byte.
+  // Each method retries until the operation is done, however long that takes. Keys and values may
+  // contain any byte, and a value may be empty.
 
   // Returns the value of the key, or an empty string if the key was never written.
   std::string Get(const std::string& key);

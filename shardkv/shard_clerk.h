@@ -30,7 +30,8 @@ class ShardClerk {
   ShardClerk(const ShardClerk&) = delete;
   ShardClerk& operator=(const ShardClerk&) = delete;
 
-  // Each method retries until the operation is done, however long that takes.
+  // Each method retries until the operation is done, however long that takes. Keys and values may
+  // contain any byte, and a value may be empty.
   std::string Get(const std::string& key);
   void Put(const std::string& key, const std::string& value);
   void Append(const std::string& key, const std::string& value);

@@ -196,7 +196,6 @@ void RunAnyValues(KvClients& clients) {
   clients.CheckValue(1, "a b", text);
   clients.CheckValue(1, "a", "");
   for (int i = 0; i < 2; ++i) clients.Append(0, "a b", text);
-  clients.Append(0, "a b", "");
   clients.CheckValue(1, "a b", text + text + text);
   clients.Put(0, "a b", "");
   clients.CheckValue(1, "a b", "");

@@ -155,7 +155,7 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
                        "n%d applied %s (term %d) at index %d as a command, but it was never "
                        "given to Start(). %s",
                        node, Shown(msg), msg.term, msg.index,
-                       is_cut ? "The command went on after a zero byte. Is it used as a C string?"
+                       is_cut ? "The command was cut at a zero byte. Is it used as a C string?"
                               : "Deliver an entry of Raft's own, such as a new leader's no-op, as "
                                 "ApplyMsg::Kind::kNoop"));
   }

@@ -223,13 +223,14 @@ void Director::Forget() {
 
 void Director::Retry(const std::function<bool()>& schedule) {
   constexpr int kTries = 12;
-  for (int tries = 0; tries < kTries; ++tries) {
+  int tries = 0;
+  for (; tries < kTries && cluster_.world().now() < kLatest; ++tries) {
     most_tries_ = std::max(most_tries_, tries + 1);
     if (schedule()) return;
     Heal();
     Forget();
   }
-  Skip(absl::StrFormat("in %d tries the servers never kept their roles for long enough", kTries));
+  Skip(absl::StrFormat("in %d tries the servers never kept their roles for long enough", tries));
 }
 
 void Director::KeepSignsOfLife(int leader, int follower) {

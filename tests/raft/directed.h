@@ -98,8 +98,8 @@ class Director {
   // Delivers a held request and waits until the reply leaves, even if the reply is held.
   labrpc::Call DeliverAndAwaitReply(const labrpc::Call& held);
 
-  // Runs a schedule until it returns true, twelve times at most, and then skips the run. A retry
-  // begins without a rule, without held messages, and with an empty sent().
+  // Runs a schedule until it returns true, twelve times at most or until the run gets too long, and
+  // then skips the run. A retry begins without a rule, without held messages, and with an empty sent().
   void Retry(const std::function<bool()>& schedule);
   // Some leaders send only heartbeats to a silent follower, as etcd does. If the schedule has failed
   // several times, this holds back some replies of the follower. They arrive one by one during later
@@ -177,12 +177,15 @@ class Director {
   //
   // Such a Raft begins a term only if it can win, so it needs help to lose an election. The test
   // cannot read its pre-votes, and steers them by sender and receiver, until Heal(). For all other
-  // Rafts, these functions do nothing. REQUIRES: three servers.
+  // Rafts, only HoldBack() does anything. REQUIRES: three servers.
 
   // True if the run's first candidate had just received a reply to an RPC of its own design.
   bool has_pre_votes() const { return has_pre_votes_.value_or(false); }
   // Loses the pre-votes that do not match.
   void LimitPreVotes(const Filter& travels);
+  // Keeps `server` in its term: loses its pre-votes, or pauses it if the Raft has none. Others may
+  // need its pre-vote. The caller resumes it.
+  void HoldBack(int server);
   // The two servers get their pre-votes at the same moment, so they stand in the same term.
   void LetStandTogether(int one, int other);
   // Lets `candidate` begin some terms while its log is still good enough. No server learns of them,

@@ -3,6 +3,7 @@
 // Director's situations: steps that several tests need, such as the election of a chosen server.
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -28,9 +29,14 @@ void Director::LoseAll() {
 
 bool Director::StandsDespite(const Call& request) {
   LoseAll();
+  const int64_t term = cluster_.GetState(request.to)->term;
   const size_t from = sent_.size();
+  const auto is_new = [&](const Call& call) {  // a candidate may retry the requests of its term
+    return call.from == request.to && IsRequest(call) &&
+           (call.method != kRequestVote || ReadVoteRequest(call).term > term);
+  };
   const auto stands = [&] {
-    if (HasCalled(request.to, from)) return true;
+    if (std::ranges::any_of(std::span(sent_).subspan(from), is_new)) return true;
     cluster_.network().Repeat(request);
     SleepMillis(30);
     return false;
@@ -111,7 +117,13 @@ void Director::Depose(int leader, int by) {
   if (early_request_.has_value() && early_request_->from == by) {
     term = ReadVoteRequest(*early_request_).term;
   }
-  SetRule([leader, by, term](const Call& call) mutable {
+  // A leader of an earlier term would refuse pre-votes forever, so `by` refuses its entries.
+  const auto state = has_pre_votes() ? cluster_.GetState(by) : std::nullopt;
+  const int64_t known = state.has_value() ? state->term : 0;
+  SetRule([leader, by, term, known](const Call& call) mutable {
+    if (call.from != leader && call.to == by && call.method == kAppendEntries) {
+      return ReadAppendRequest(call).term < known ? Fate::kDeliver : Fate::kLose;
+    }
     if (IsRequest(call, kRequestVote) && call.from == by) {
       term = std::max(term, ReadVoteRequest(call).term);
     }
@@ -343,6 +355,11 @@ void Director::LimitPreVotes(const Filter& travels) {
   pre_vote_rule_ = [travels](const Call& call) {
     return travels(call) ? Fate::kDeliver : Fate::kLose;
   };
+}
+
+void Director::HoldBack(int server) {
+  if (!has_pre_votes()) return cluster_.Pause(server);
+  LimitPreVotes([server](const Call& call) { return call.from != server; });
 }
 
 void Director::LetStandTogether(int one, int other) {

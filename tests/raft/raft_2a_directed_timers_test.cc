@@ -107,7 +107,7 @@ void CheckStandsDespite(Cluster& cluster, Director& director, const Call& reques
           request.to, request.from, ReadVoteRequest(request).term, about_term));
 }
 
-LAB_TEST(Raft2A, RefusedVotesDelayNobody, 4, "A refused vote does not reset the timer") {
+LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   const int leader = cluster.AwaitOneLeader();
@@ -115,7 +115,11 @@ LAB_TEST(Raft2A, RefusedVotesDelayNobody, 4, "A refused vote does not reset the 
   const int stale = cluster.After(leader, 2);
   const Call request = HoldOldRequest(director, leader, follower, stale);
   CheckStandsDespite(cluster, director, request, "which is over");
-  director.Heal();
+}
+
+LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival of the same term does not reset the timer") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
   CheckStandsDespite(cluster, director, director.SplitVote(), "in which it voted for itself");
 }
 
@@ -139,7 +143,11 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
     director.Forget();
     cluster.network().Repeat(request);
     if (!director.TryAwait([&] { return director.LastSent(is_vote) != nullptr; }, kGap)) continue;
-    ++votes;
+    // The voter lost its pre-votes when it resumed. It may retry them for some time.
+    if (++votes <= 20 && director.has_pre_votes()) {
+      sim::SleepFor(kGap);
+      continue;
+    }
     const size_t from = director.sent().size();
     sim::SleepFor(kGap);
     if (!director.StandsAfter(from, voter, term) || ++elections <= kMostElections) continue;

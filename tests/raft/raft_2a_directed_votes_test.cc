@@ -271,7 +271,7 @@ LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request of an older term gets no vote"
   director.Retry([&] {
     const int leader = cluster.AwaitOneLeader();
     const int voter = cluster.After(leader), third = cluster.After(leader, 2);
-    cluster.Pause(voter);
+    director.HoldBack(voter);
     int64_t term = 0;
     for (int round = 0; round < 3; ++round) {
       director.Depose(leader, third);

@@ -47,7 +47,8 @@ class Backup {
   // `advice` goes into the failure. Returns false if a leader lost its term meanwhile.
   bool CheckIsFast(const std::string& advice) {
     constexpr int kMostRefusals = 25;  // reordered messages cause a few
-    cluster_.Pause(follower);          // its elections could overtake the leader's term
+    // The follower's elections could overtake the leader's term. Pre-votes prevent that.
+    if (!director_.has_pre_votes()) cluster_.Pause(follower);
     const auto last = LeadWithLongLog();
     cluster_.Resume(follower);
     if (!last.has_value()) return false;

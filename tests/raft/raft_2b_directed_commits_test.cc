@@ -45,7 +45,7 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
                           rival->index, entry->index));
     }
     // (c) S1 is elected again and replicates its entry to S3, too. Now a majority stores the entry.
-    director.Depose(s1, s3);
+    director.Depose(s1, director.has_pre_votes() ? s2 : s3);  // pre-votes need a good log
     const int64_t term = director.Elect(s1, {s2, s3});
     const auto on_majority = [&] {
       return has(s2, term, entry->index) && has(s3, term, entry->index);
@@ -168,7 +168,7 @@ LAB_TEST(Raft2B, ReplyOfEarlierTerm, 3, "A leader ignores replies from its earli
   Director director(cluster);
   director.Retry([&] {
     return OldReplicaDoesNotCount(cluster, director, /*is_late=*/true,
-                                  "That reply has arrived only now. Compare the term of its "
+                                  "Its reply has arrived only now. Compare the term of its "
                                   "request with the current term (section 5.1)");
   });
 }

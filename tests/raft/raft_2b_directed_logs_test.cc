@@ -177,7 +177,9 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
     if (!shared.has_value()) return false;
     // After its second election, the leader first asks about an entry that conflicts.
     director.Elect(leader, {other});
-    if (!director.Give(leader).has_value()) return false;
+    const auto own = director.Give(leader);
+    const auto committed = [&] { return cluster.CountApplied(own->index) > 0; };
+    if (!own.has_value() || !director.TryAwait(committed, absl::Seconds(3))) return false;
     director.Depose(leader, other);
     const auto is_answer = [=](const Call& call) {
       return IsBetween(call, leader, follower) && IsReply(call, kAppendEntries);
@@ -274,7 +276,8 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
       return director.HasAcknowledged(leader, before, last->term, last->index);
     };
     if (!director.TryAwait(has_them, absl::Seconds(5))) return false;
-    director.Depose(before, follower);
+    // A server with a short log gets no pre-votes.
+    director.Depose(before, director.has_pre_votes() ? leader : follower);
     const int64_t term = director.Elect(leader, {before});
 
     int refusals = 0;

@@ -163,7 +163,7 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
   });
 }
 
-// Lets `one` and `other` stand for election in a term after `after`, while `voter` is paused. Returns
+// Lets `one` and `other` stand for election in a term after `after`, while `voter` is held back. Returns
 // their held requests for its vote in that term; nothing if they do not meet.
 std::vector<Call> HoldRivalRequests(Director& director, int one, int other, int voter,
                                     int64_t after) {
@@ -194,7 +194,7 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     const int leader = cluster.StartOverWithLeader();
     const int voter = cluster.After(leader), third = cluster.After(leader, 2);
     const int64_t first_term = cluster.GetState(leader)->term;
-    cluster.Pause(voter);
+    director.HoldBack(voter);
     director.Follow(leader, {third});
     if (!CommitUpTo(cluster, director, leader, 12)) return false;
     const std::vector<Call> requests =
@@ -317,7 +317,7 @@ LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it
         return false;
       }
       director.Follow(leader, {third, follower});
-      SleepMillis(150);  // the next heartbeat becomes due
+      SleepMillis(250);  // the next heartbeat becomes due
       cluster.Resume(leader);
       SleepMillis(20);
       CheckCatchesUp(cluster, director);

@@ -104,16 +104,22 @@ LAB_TEST(Shard4A, LateDuplicates, 4, "Late copies of older calls") {
 LAB_TEST(Shard4A, ManyClients, 2, "A late copy of a call among those of many clients") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = kManyClients});
   cluster.JoinGids({{1, {1}}});
+  for (int control = 0; control < kCopiedClients; ++control) cluster.Query(-1, control);
   cluster.network().SetDuplication(1000);
   for (int control = 0; control < kCopiedClients; ++control) {
     cluster.JoinGids({{2 + control, {2 + control}}}, control);
   }
   cluster.network().SetDuplication(0);
   for (int wave = 0; wave < kWavesOfClerks; ++wave) {
+    int working = kManyClients - kCopiedClients;
     for (int control = kCopiedClients; control < kManyClients; ++control) {
       cluster.NewControl(control);
-      cluster.Move(0, 1, control);
+      sim::Go("control", [&, control] {
+        cluster.Move(0, 1, control);
+        --working;
+      });
     }
+    while (working > 0) SleepMillis(5);
   }
   SleepMillis(1100);  // until the copies have arrived
   CheckNumber(cluster, 1 + kCopiedClients + kWavesOfClerks * (kManyClients - kCopiedClients),

@@ -56,6 +56,8 @@ void CheckSame(ShardCluster& cluster, const Config& wanted, const Config& got,
                                Shown(wanted), when));
 }
 
+constexpr char kNewest[] = "the newest one, and the Query asked for a larger number";
+
 const Groups kOne = {{1, {101, 102, 103}}};
 const Groups kTwo = {{2, {201, 202, 203}}};
 const Groups kBoth = {{1, {101, 102, 103}}, {2, {201, 202, 203}}};
@@ -83,7 +85,7 @@ LAB_TEST(Shard4A, Basic, 7, "Groups join and leave") {
                         "makes one",
                         last.number));
   }
-  CheckSame(cluster, last, cluster.Query(last.number + 1), "the newest one");
+  CheckSame(cluster, last, cluster.Query(last.number + 1), kNewest);
   const Groups back = {{1, {111, 112}}};  // a group comes back with other servers
   cluster.JoinGids(back);
   CheckGroups(cluster, back);
@@ -108,7 +110,7 @@ LAB_TEST(Shard4A, HistoricalQueries, 8, "Old configurations survive crashes") {
     for (const Config& config : configs) {
       CheckSame(cluster, config, cluster.Query(config.number), "before");
     }
-    CheckSame(cluster, configs.back(), cluster.Query(1000), "the newest one");
+    CheckSame(cluster, configs.back(), cluster.Query(1000), kNewest);
     cluster.controller().RestartAndConnect(server);
   }
 }
