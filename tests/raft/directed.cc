@@ -169,12 +169,12 @@ void Director::AwaitVotes(int candidate, const std::vector<int>& voters,
 void Director::GiveHeadStart(int candidate, const std::vector<int>& voters) {
   int64_t newest = 0;
   std::vector<int> paused;
-  for (const int voter : voters) {
-    const auto state = cluster_.GetState(voter);
+  for (const int server : voters) {
+    const auto state = cluster_.GetState(server);
     if (!state.has_value()) continue;
     newest = std::max(newest, state->term);
-    cluster_.Pause(voter);
-    paused.push_back(voter);
+    cluster_.Pause(server);
+    paused.push_back(server);
   }
   // A voter may begin one more term when it resumes.
   const auto is_ahead = [&] {
@@ -183,7 +183,7 @@ void Director::GiveHeadStart(int candidate, const std::vector<int>& voters) {
     return !state.has_value() || state->is_leader || state->term > newest + 1;
   };
   TryAwait(is_ahead, absl::Seconds(6));
-  for (const int voter : paused) cluster_.Resume(voter);
+  for (const int server : paused) cluster_.Resume(server);
 }
 
 Call Director::AwaitHeld(const Filter& filter, std::string_view what) {

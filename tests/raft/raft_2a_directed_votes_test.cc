@@ -247,15 +247,15 @@ LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the be
     const std::vector<int> voters = {cluster.After(candidate), cluster.After(candidate, 2)};
     // The voters must stay behind the candidate's term.
     director.LimitPreVotes([=](const Call& call) { return call.from == candidate; });
-    for (const int voter : voters) {
-      if (!director.has_pre_votes()) cluster.Pause(voter);
+    for (const int server : voters) {
+      if (!director.has_pre_votes()) cluster.Pause(server);
     }
     director.LoseAll();
     SleepMillis(4000);
     std::vector<int64_t> terms = {0};
-    for (const int voter : voters) {
-      if (cluster.paused(voter)) cluster.Resume(voter);
-      terms.push_back(FetchOneVote(director, candidate, voter, terms.back()));
+    for (const int server : voters) {
+      cluster.Resume(server);
+      terms.push_back(FetchOneVote(director, candidate, server, terms.back()));
     }
     SleepMillis(20);
     cluster.GetState(candidate);  // fails if the server leads a term without a majority
