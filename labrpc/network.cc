@@ -39,11 +39,6 @@ void CheckSize(NodeId from, const std::string& method, std::string_view bytes) {
                             bytes.size() >> 20, method, kMostMessageBytes >> 20));
 }
 
-// True for the patterns that sim/interpose.cc writes into new and freed memory.
-bool IsMemoryPattern(NodeId node) {
-  return node == 0x5a5a5a5a || node == static_cast<NodeId>(0xa5a5a5a5);
-}
-
 }  // namespace
 
 // A direct call from the judge that waits for its answer.
@@ -120,12 +115,8 @@ void Network::TakeSend(NodeId from, Output& output) {
   bytes_ += static_cast<int64_t>(call.args.size());
   if (call.to < 0 || call.to >= world_.node_count()) {
     sim::Fail(sim::Verdict::kContract,
-              absl::StrFormat("node %d called node %d; there are nodes 0 to %d%s", from, call.to,
-                              world_.node_count() - 1,
-                              IsMemoryPattern(call.to)
-                                  ? ". Uninitialized or freed memory holds that number. Does a "
-                                    "fiber capture a variable by reference and outlive it?"
-                                  : ""));
+              absl::StrFormat("node %d called node %d; there are nodes 0 to %d", from, call.to,
+                              world_.node_count() - 1));
   }
   call.to_incarnation = world_.incarnation(call.to);
   const std::string place = output.extra.empty() ? "" : "(" + output.extra + ")";

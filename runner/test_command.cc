@@ -2,22 +2,28 @@
 
 #include <fstream>
 
+#include "absl/strings/match.h"
 #include "runner/commands.h"
 #include "runner/isolation.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
+#include "sim/memory.h"
 
 namespace grading {
 namespace {
 
 constexpr char kDefaultSeeds[] = "10";
 
-// Writes the first run that changed when it was repeated into a file. ./lab looks for memory errors
-// in it.
+bool MayHaveMemoryError(const Run& run) {
+  return run.verdict == Verdict::kNondeterministic ||
+         absl::StrContains(run.message, sim::kMayBeMemoryError);
+}
+
+// Writes the first such run into a file. ./lab repeats it with AddressSanitizer.
 void NameSuspect(const Results& results, const Site& site) {
   for (const TestResult& test : results.tests) {
     for (const Run& run : test.runs) {
-      if (run.verdict != Verdict::kNondeterministic) continue;
+      if (!MayHaveMemoryError(run)) continue;
       std::ofstream(site.build + "/suspect")
           << test.test.program << " --replay " << run.test << " --seed " << run.seed
           << " --strategy " << results.strategy << "\n";

@@ -38,10 +38,6 @@ void __libc_free(void* block);
 namespace sim {
 namespace {
 
-// Freed memory is filled with this byte, fresh memory with its complement.
-constexpr int kFreed = 0xa5;
-constexpr int kFresh = 0x5a;
-
 constexpr size_t kUnit = 16;  // every block's size and address are multiples of this
 constexpr size_t kRunBytes = 2048;
 constexpr size_t kHeapBytes = size_t{128} << 20;  // beyond this, libc serves small blocks too
@@ -126,7 +122,7 @@ void Free(void* block) {
     std::abort();
   }
   const size_t size = SizeOf(block);
-  std::memset(block, kFreed, kSizes[size]);
+  std::memset(block, kFreedByte, kSizes[size]);
   g_free[size] = new (block) FreeBlock{g_free[size]};
 }
 
@@ -148,7 +144,7 @@ int64_t LargeBytesOf(const std::string& text) { return IfLarge(text.capacity());
 
 void GuardMemory() {
   g_guarded = true;
-  mallopt(M_PERTURB, kFreed);
+  mallopt(M_PERTURB, kFreedByte);
   if (g_heap != nullptr) return;
   void* heap = mmap(nullptr, kHeapBytes, PROT_READ | PROT_WRITE,
                     MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
@@ -163,7 +159,7 @@ void GuardMemory() {
 extern "C" {
 
 void* malloc(size_t bytes) noexcept {
-  void* block = sim::Allocate(bytes, sim::kFresh);
+  void* block = sim::Allocate(bytes, sim::kFreshByte);
   return block != nullptr ? block : sim::Count(+1, __libc_malloc(bytes));
 }
 

@@ -13,6 +13,13 @@ namespace sim {
 // Every process that runs a student's code calls this first.
 void GuardMemory();
 
+// Freed memory is filled with this byte, fresh memory with its complement.
+inline constexpr uint8_t kFreedByte = 0xa5;
+inline constexpr uint8_t kFreshByte = 0x5a;
+
+// If a failure's message has these words, ./lab test repeats the run with AddressSanitizer.
+inline constexpr char kMayBeMemoryError[] = "This may be a memory error";
+
 // The heap counts blocks of at least this size, so that a test can see whether they are freed. With
 // AddressSanitizer it counts nothing.
 inline constexpr size_t kLargeBlockBytes = 8 << 10;

@@ -162,6 +162,28 @@ TEST(Memory, AnEntryOfALogThatHasGrownIsGone) {
   }
 }
 
+TEST(Memory, AFailureNamesAnImpossibleValueOfTheLastEvents) {
+  const auto program = [](const BootImage&) {
+    std::vector<int64_t> terms(4, 3);
+    const volatile int64_t* entry = &terms[2];
+    terms.resize(12);
+    Log(Topic::kTerm, "term=%d", *entry + 1);
+    sim::SleepFor(absl::Milliseconds(1));
+    SIM_REQUIRE(false, "a rule is broken");
+  };
+  EXPECT_THAT(RunScenario({.options = {.verbose = true}, .program = program}).message,
+              HasSubstr("a rule is broken. This may be a memory error: -6510615555426900570 comes "
+                        "from freed memory"));
+}
+
+TEST(Memory, AnImpossibleSizeMayBeAMemoryError) {
+  const RunResult result = RunStudent([] {
+    const volatile size_t size = -1;
+    std::vector<int64_t>().reserve(size);
+  });
+  EXPECT_THAT(result.message, HasSubstr("This may be a memory error"));
+}
+
 TEST(Memory, FreeingTwiceIsFoundWhateverWasFreedBetween) {
   const RunResult result = RunStudent([] {
     int* volatile pointer = new int(1);

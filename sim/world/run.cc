@@ -21,9 +21,11 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/check.h"
 #include "sim/clock.h"
+#include "sim/world/impossible_values.h"
 #include "sim/world/processor.h"
 #include "sim/world/report.h"
 #include "sim/world/signals.h"
@@ -281,6 +283,15 @@ ToldEvent ReadEvent(const std::string& text) {
   return {};
 }
 
+// Extends the message of a failure if it, or one of the last events, has an impossible value.
+void PointToMemoryError(RunResult* result) {
+  if (result->verdict == Verdict::kPass || result->verdict == Verdict::kSkip) return;
+  const std::string hint = ExplainImpossibleValue(
+      absl::StrCat(result->message, " ", absl::StrJoin(result->last_lines, " ")));
+  if (hint.empty()) return;
+  absl::StrAppend(&result->message, result->message.ends_with('?') ? " " : ". ", hint);
+}
+
 void ReadResultInto(RunResult* result, std::string_view bytes) {
   std::vector<Frame> frames;
   for (auto& [name, value] : ReadRecords(bytes)) {
@@ -324,6 +335,7 @@ void ReadResultInto(RunResult* result, std::string_view bytes) {
     }
   }
   result->backtrace = Symbolize(frames, result->verdict == Verdict::kFrameworkFault);
+  PointToMemoryError(result);
 }
 
 // Derives the verdict of a child without a result from its exit status.

@@ -7,7 +7,9 @@
 #include <cxxabi.h>
 #include <exception>
 #include <iterator>
+#include <new>
 #include <signal.h>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <sys/resource.h>
@@ -19,6 +21,7 @@
 #include "sim/clock.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
+#include "sim/memory.h"
 #include "sim/scheduler.h"
 #include "sim/world/run.h"
 
@@ -111,7 +114,8 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   } else if (number == SIGSEGV && address < 4096) {
     what = "used a null pointer";
   } else if (number == SIGSEGV || number == SIGBUS) {
-    what = absl::StrFormat("used memory that it does not have, at address %#x", address);
+    what = absl::StrFormat("used memory that it does not have, at address %#x. %s", address,
+                           kMayBeMemoryError);
   } else if (number == SIGFPE) {
     what = "divided an integer by zero";
   } else if (number == SIGABRT) {
@@ -145,8 +149,10 @@ void OnCpuTick(int) {
 void OnCpuLimit(int) {
   Failure failure;
   failure.verdict = Verdict::kHang;
-  failure.message = absl::StrFormat("the run used %d s of real CPU time; now runs %s",
-                                    kCpuLimitSeconds, WhoRuns());
+  failure.message = absl::StrFormat(
+      "the run used %d s of real CPU time, and now runs %s. Do the last events show a request that "
+      "is refused and repeated without end? Each try makes the logs longer and the run slower",
+      kCpuLimitSeconds, WhoRuns());
   failure.backtrace = CaptureBacktrace();
   Fail(std::move(failure));
 }
@@ -173,6 +179,12 @@ void OnStillTick(int) {
                            WhoRuns()));
 }
 
+// A container throws these if it is to become impossibly large.
+bool IsAboutSize(const std::exception& exception) {
+  return dynamic_cast<const std::bad_alloc*>(&exception) != nullptr ||
+         dynamic_cast<const std::length_error*>(&exception) != nullptr;
+}
+
 [[noreturn]] void OnTerminate() {
   std::string what = "std::terminate was called";
   if (const std::type_info* type = abi::__cxa_current_exception_type()) {
@@ -185,6 +197,10 @@ void OnStillTick(int) {
       std::rethrow_exception(std::current_exception());
     } catch (const std::exception& exception) {
       absl::StrAppend(&what, ": ", exception.what());
+      if (IsAboutSize(exception)) {
+        absl::StrAppend(&what, ". ", kMayBeMemoryError,
+                        ": does the size come from a wrong index, or from an old iterator?");
+      }
     } catch (...) {
     }
   }

@@ -340,7 +340,8 @@ std::vector<std::string> World::DescribeFibers(NodeId node, Nanos at_least) {
 void World::FailForLength() {
   Fail(Verdict::kLiveness,
        absl::StrFormat("the test has not ended after %.0f s of virtual time: each of its waits "
-                       "ended, but together they took too long",
+                       "ended, but together they took too long. Are there elections without need, "
+                       "or does each command wait for a timeout?",
                        static_cast<double>(options_.limit) / 1e9));
 }
 
