@@ -157,7 +157,7 @@ void KvClients::CheckClerkCalls(size_t operation) {
 void KvClients::CheckReplicated(size_t operation) {
   const KvOperation& done = history_[operation];
   if (done.input.kind == KvInput::Kind::kGet) return;
-  // An entry may have another form for the unusual bytes of RunAnyValues, which begin with a zero.
+  // An entry may have another form for kUnusualBytes, which begin with a zero.
   const std::string text = done.input.value.substr(0, done.input.value.find('\0'));
   claims_.Add(CarriedOutBy(static_cast<int>(done.client)), text,
               [this, operation] { FailForLostWrite(operation); });
@@ -236,8 +236,9 @@ void KvClients::CheckValue(int client, const std::string& key, const std::string
   if (got == wanted) return;
   CheckHistory();  // explains an illegal history better
   Fail(Verdict::kLinearizability,
-       absl::StrFormat("client %d's Get(\"%s\") returned %s; wanted %s", client, key,
-                       linearizability::Quoted(got), linearizability::Quoted(wanted)));
+       absl::StrFormat("client %d's Get(%s) returned %s; wanted %s", client,
+                       linearizability::Quoted(key), linearizability::Quoted(got),
+                       linearizability::Quoted(wanted)));
 }
 
 std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {

@@ -190,15 +190,15 @@ void RunManyClients(KvClients& clients, labrpc::Network& network) {
 }
 
 void RunAnyValues(KvClients& clients) {
-  std::string text = clients.NewText();
-  for (const char byte : {'\0', ' ', '\n', '\xff'}) text += byte;
-  clients.Put(0, "a b", text);
-  clients.CheckValue(1, "a b", text);
+  const std::string key = std::string("a").append(kUnusualBytes);
+  const std::string text = clients.NewText().append(kUnusualBytes);
+  clients.Put(0, key, text);
+  clients.CheckValue(1, key, text);
   clients.CheckValue(1, "a", "");
-  for (int i = 0; i < 2; ++i) clients.Append(0, "a b", text);
-  clients.CheckValue(1, "a b", text + text + text);
-  clients.Put(0, "a b", "");
-  clients.CheckValue(1, "a b", "");
+  for (int i = 0; i < 2; ++i) clients.Append(0, key, text);
+  clients.CheckValue(1, key, text + text + text);
+  clients.Put(0, key, "");
+  clients.CheckValue(1, key, "");
 }
 
 void RunKvSpeed(sim::World& world, int64_t max_raft_state) {

@@ -42,7 +42,7 @@ inline constexpr int kWavesOfClerks = 10;
 // The keys are in one shard.
 void RunManyClients(KvClients& clients, labrpc::Network& network);
 
-// Writes values that are empty, that repeat, and that contain any bytes. REQUIRES: two clients.
+// Writes values that are empty or repeat. They and their key have kUnusualBytes. REQUIRES: two clients.
 void RunAnyValues(KvClients& clients);
 
 }  // namespace tests

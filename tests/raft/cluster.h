@@ -42,6 +42,8 @@ inline constexpr absl::Duration kElectionTimeout = absl::Seconds(1);
 // The timeout of operations that begin while no server can answer, and wait until the test heals
 // the servers.
 inline constexpr absl::Duration kLongerThanAnyRun = absl::Seconds(1000);
+// Bytes that a C string or a format with separators cannot carry. The first one is zero.
+inline constexpr std::string_view kUnusualBytes("\0 \n\xff", 4);
 
 class Cluster {
  public:

@@ -139,6 +139,9 @@ class Director {
   // Pauses `voter`, and loses all messages while the two others stand for election. Returns one
   // request for its vote from each of many terms. REQUIRES: three servers.
   std::map<int64_t, labrpc::Call> GatherRequests(int voter);
+  // Loses all messages while the two others stand for election. Returns their held requests to `voter`
+  // for one term after `after`, or nothing after `limit`. REQUIRES: three servers; `voter` is held back.
+  std::vector<labrpc::Call> HoldRivalRequests(int voter, int64_t after, absl::Duration limit);
   // Waits until `voter` answers a RequestVote of `candidate`, under the rule of Follow. The voter
   // is in no newer term, and has not voted for itself in that term.
   struct Ballot {

@@ -249,6 +249,22 @@ std::map<int64_t, Call> Director::GatherRequests(int voter) {
   return requests;
 }
 
+std::vector<Call> Director::HoldRivalRequests(int voter, int64_t after, absl::Duration limit) {
+  LetStandTogether(cluster_.After(voter), cluster_.After(voter, 2));
+  std::map<int64_t, Call> first_of_term;
+  std::vector<Call> both;
+  SetRule([&](const Call& call) {
+    if (call.to != voter || !IsRequest(call, kRequestVote) || !both.empty()) return Fate::kLose;
+    if (ReadVoteRequest(call).term <= after) return Fate::kLose;
+    const Call& first = first_of_term.emplace(ReadVoteRequest(call).term, call).first->second;
+    if (first.from != call.from) both = {call, first};
+    return Fate::kHold;
+  });
+  TryAwait([&] { return !both.empty(); }, limit);
+  LoseAll();
+  return both;
+}
+
 Director::Ballot Director::AwaitBallot(int candidate, int voter) {
   sim::Log(sim::Topic::kTest, "n%d is to ask n%d for its vote", candidate, voter);
   Follow(candidate, {voter});

@@ -94,17 +94,17 @@ Call HoldOldRequest(Director& director, int leader, int follower, int stale) {
   return request;
 }
 
-// `about_term` tells why the receiver refuses the request.
+// `about_term` tells why the receiver refuses the request. `advice` ends the failure.
 void CheckStandsDespite(Cluster& cluster, Director& director, const Call& request,
-                        const char* about_term) {
+                        const char* about_term, const char* advice = "") {
   if (director.StandsDespite(request)) return;
   cluster.Fail(
       Verdict::kLiveness,
       absl::StrFormat(
           "n%d has heard of no leader for 5 s, but did not stand for election. It only refused "
           "vote requests of n%d for term %d, %s. A vote request resets the election timer only "
-          "if the vote is granted (Figure 2, Rules for Followers, rule 2)",
-          request.to, request.from, ReadVoteRequest(request).term, about_term));
+          "if the vote is granted (Figure 2, Rules for Followers, rule 2)%s",
+          request.to, request.from, ReadVoteRequest(request).term, about_term, advice));
 }
 
 LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the timer") {
@@ -120,7 +120,8 @@ LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the 
 LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival of the same term does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
-  CheckStandsDespite(cluster, director, director.SplitVote(), "in which it voted for itself");
+  CheckStandsDespite(cluster, director, director.SplitVote(), "in which it voted for itself",
+                     ". A candidate tries again after each timeout (Rules for Candidates, rule 4)");
 }
 
 // The voter gets a request of a new term again and again, long before its timer expires.

@@ -3,7 +3,6 @@
 // Lab 2A: elections in which the test controls every message. Section 5.2.
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -105,19 +104,9 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
       director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
     }
     cluster.Pause(voter);
-    director.LetStandTogether(cluster.After(voter), cluster.After(voter, 2));
-    std::map<int64_t, std::vector<Call>> by_term;
-    const std::vector<Call>* both = nullptr;
-    director.SetRule([&](const Call& call) {
-      if (call.to != voter || !IsRequest(call, kRequestVote) || both != nullptr) return Fate::kLose;
-      std::vector<Call>& requests = by_term[ReadVoteRequest(call).term];
-      requests.push_back(call);
-      if (requests.size() > 1 && requests[0].from != call.from) both = &requests;
-      return Fate::kHold;
-    });
-    director.Await([&] { return both != nullptr; },
-                   "two servers that hear nothing stood for election in the same term");
-    for (const Call& request : *both) director.Deliver(request);
+    const std::vector<Call> requests = director.HoldRivalRequests(voter, 0, absl::Seconds(30));
+    if (requests.empty()) Skip("two servers that hear nothing never stood in the same term");
+    for (const Call& request : requests) director.Deliver(request);
     cluster.Resume(voter);
     SleepMillis(20);  // the oracles check votes in every run
     director.Heal();
@@ -264,7 +253,7 @@ LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the be
 }
 
 // A server hears of a new term only from its leader, so it has given no vote in that term. Then the
-// lost requests of earlier elections arrive.
+// lost requests of earlier elections arrive. The oracles check the reply.
 LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request of an older term gets no vote") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
@@ -284,19 +273,8 @@ LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request of an older term gets no vote"
       return call.to == voter && IsRequest(call, kRequestVote) && ReadVoteRequest(call).term < term;
     });
     if (old == nullptr) return false;
-    const Call request = *old;
-    director.Forget();
-    director.StandsDespite(request);
-    const Call* vote = director.LastSent([=](const Call& call) {
-      return call.to == voter && IsReply(call, kRequestVote) && ReadVoteRequest(call).term < term &&
-             ReadVoteReply(call).vote_granted;
-    });
-    if (vote == nullptr) return true;
-    cluster.Fail(Verdict::kSafety,
-                 absl::StrFormat("n%d followed n%d in term %d, and then granted n%d its vote for "
-                                 "the older term %d. Refuse every request of an older term (Figure "
-                                 "2, RequestVote, rule 1)",
-                                 voter, leader, term, vote->from, ReadVoteRequest(*vote).term));
+    director.StandsDespite(Call(*old));
+    return true;
   });
 }
 

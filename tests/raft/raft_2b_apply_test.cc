@@ -146,8 +146,8 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
                      absl::StrFormat(
                          "n%d knew at %.3f s that index %d is committed, but has not applied it. "
                          "Was a wake-up lost? Before each wait, the fiber that applies entries "
-                         "must look at the commit index again, under the same lock (Figure 2, "
-                         "Rules for All Servers, rule 1)",
+                         "must look at the commit index again, under the same lock. Or does "
+                         "lastApplied jump over entries? (Figure 2, Rules for All Servers, rule 1)",
                          server, known_at, index));
       }
     }
@@ -173,8 +173,7 @@ LAB_TEST(Raft2B, ServiceAsks, 3, "The service calls Raft between two entries") {
 // A service may give the same command twice, and a command may contain any byte.
 LAB_TEST(Raft2B, AnyCommands, 2, "Equal commands, and commands with any bytes") {
   Cluster cluster(world, {.servers = 3});
-  std::string command = cluster.NewCommand();
-  for (const char byte : {'\0', ' ', '\n', '\xff'}) command += byte;
+  const std::string command = cluster.NewCommand().append(kUnusualBytes);
   const int64_t before = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
   const int64_t again = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
   if (again > before) return;

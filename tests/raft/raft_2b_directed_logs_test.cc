@@ -175,31 +175,29 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
     const int leader = cluster.After(follower), other = cluster.After(follower, 2);
     const auto shared = ShareOneEntry(director, follower, leader);
     if (!shared.has_value()) return false;
-    // After its second election, the leader first asks about an entry that conflicts.
-    director.Elect(leader, {other});
-    const auto own = director.Give(leader);
-    const auto committed = [&] { return cluster.CountApplied(own->index) > 0; };
-    if (!own.has_value() || !director.TryAwait(committed, absl::Seconds(3))) return false;
-    director.Depose(leader, other);
-    const auto is_answer = [=](const Call& call) {
-      return IsBetween(call, leader, follower) && IsReply(call, kAppendEntries);
-    };
-    director.Elect(leader, {other, follower}, [=](const Call& call) {
-      return is_answer(call) ? std::optional(Fate::kLose) : std::nullopt;
-    });
-    // The follower shows its log in a request for votes. With pre-votes it never gets that far, and
-    // shows its log only in its answers to the leader.
-    bool has_lost = !director.has_pre_votes() &&
-                    director.AwaitVoteRequest(follower).last_log_index < shared->index;
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    has_lost |= director.LastSent([&](const Call& call) {
-      if (!is_answer(call) || ReadAppendReply(call).success) return false;
+    // The leader cannot repair the follower's log. With pre-votes the third log must stay short, too:
+    // otherwise the follower could never stand for election.
+    const auto no_repairs = [&](const Call& call) -> std::optional<Fate> {
+      if (call.from != leader || call.method != kAppendEntries) return std::nullopt;
       const AppendRequest request = ReadAppendRequest(call);
-      return request.prev_log_index == shared->index && request.term == ReadReplyTerm(call) &&
-             request.prev_log_term == shared->term;
-    }) != nullptr;
-    if (!has_lost) return true;
+      const bool repairs =
+          request.prev_log_index < shared->index && request.last_index() >= shared->index;
+      const bool is_lost =
+          call.to == follower ? IsReply(call) : repairs && director.has_pre_votes();
+      return is_lost ? std::optional(Fate::kLose) : std::nullopt;
+    };
+    director.Elect(leader, {other}, no_repairs);
+    if (!director.Give(leader).has_value()) return false;
+    // A refusal ends the first leader's term.
+    director.SetRule([=](const Call& call) {
+      const bool is_refused = IsBetween(call, follower, leader) && call.method == kAppendEntries;
+      return is_refused ? Fate::kDeliver : Fate::kLose;
+    });
+    director.TryAwait([&] { return !cluster.GetState(follower)->is_leader; }, absl::Seconds(1));
+    // After its second election, the leader first asks about an entry that conflicts.
+    director.Depose(leader, director.has_pre_votes() ? follower : other);
+    director.Elect(leader, {other, follower}, no_repairs);
+    if (director.AwaitVoteRequest(follower).last_log_index >= shared->index) return true;
     cluster.Fail(
         Verdict::kSafety,
         absl::StrFormat("n%d has lost the entry %d/%d (term/index), which its leader n%d has, too. "

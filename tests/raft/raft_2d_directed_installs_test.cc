@@ -2,8 +2,8 @@
 //
 // Lab 2D: a leader and a follower with different snapshots. Section 7, Figure 13.
 
-#include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -158,31 +158,33 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
     cluster.Fail(sim::Verdict::kLiveness,
                  absl::StrFormat("n%d got snapshots from n%d, the leader of term %d, all the time, "
                                  "but stood for election. Every snapshot of the current leader "
-                                 "resets the election timer, even a duplicate (section 7)",
+                                 "resets the election timer, even a duplicate (Figure 13, caption)",
                                  follower, leader, term));
   });
 }
 
-// Lets `one` and `other` stand for election in a term after `after`, while `voter` is held back. Returns
-// their held requests for its vote in that term; nothing if they do not meet.
-std::vector<Call> HoldRivalRequests(Director& director, int one, int other, int voter,
-                                    int64_t after) {
-  director.Depose(one, other);
-  director.ShareTerms(one, other);
-  director.LetStandTogether(one, other);
-  std::map<int64_t, std::vector<Call>> by_term;
-  std::vector<Call> both;
-  director.SetRule([&](const Call& call) {
-    if (call.to != voter || !IsRequest(call, kRequestVote) || !both.empty()) return Fate::kLose;
-    if (ReadVoteRequest(call).term <= after) return Fate::kLose;
-    std::vector<Call>& requests = by_term[ReadVoteRequest(call).term];
-    requests.push_back(call);
-    if (requests[0].from != call.from) both = {call, requests[0]};
-    return Fate::kHold;
-  });
-  director.TryAwait([&] { return !both.empty(); }, absl::Seconds(10));
-  director.LoseAll();
-  return both;
+// One follower is cut off and needs a snapshot. The other follower must still hear of the leader.
+LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,
+         "A leader stays while a follower needs a snapshot") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  for (const bool absent_is_first : {true, false}) {
+    cluster.StartOverWithLeader();
+    SleepMillis(1000);  // a late candidate may still disturb the first election
+    const int leader = cluster.AwaitOneLeader();
+    const int64_t term = cluster.GetState(leader)->term;
+    int absent = cluster.After(leader), present = cluster.After(leader, 2);
+    if ((absent < present) != absent_is_first) std::swap(absent, present);
+    cluster.Disconnect(absent);
+    for (int i = 0; i < 25; ++i) cluster.Start(leader, cluster.NewCommand());
+    SleepMillis(5000);
+    if (cluster.GetState(present)->term == term && cluster.GetState(leader)->is_leader) continue;
+    cluster.Fail(
+        sim::Verdict::kLiveness,
+        absl::StrFormat("n%d lost its lead of term %d, though it could always reach n%d. Only n%d "
+                        "was cut off, and needed a snapshot. Does that snapshot delay the "
+                        "heartbeats to other followers? (Figure 2, Rules for Leaders, rule 1)",
+                        leader, term, present, absent));
+  }
 }
 
 // A server votes for one of two candidates, and gets a snapshot from the winner. Then the request of
@@ -197,8 +199,10 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     director.HoldBack(voter);
     director.Follow(leader, {third});
     if (!CommitUpTo(cluster, director, leader, 12)) return false;
+    director.Depose(leader, third);
+    director.ShareTerms(leader, third);
     const std::vector<Call> requests =
-        HoldRivalRequests(director, leader, third, voter, first_term + 1);
+        director.HoldRivalRequests(voter, first_term + 1, absl::Seconds(10));
     if (requests.empty()) return false;
     const int winner = requests[0].from;
     const int64_t term = ReadVoteRequest(requests[0]).term;
