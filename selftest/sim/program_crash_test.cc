@@ -130,9 +130,21 @@ TEST(Crashes, AnExceptionThatIsCaughtIsFine) {
   EXPECT_EQ(result.stats.at("done"), 1);
 }
 
-// ---- Memory errors that are visible without a sanitizer. ----
+// ---- Memory errors, with and without a sanitizer. ----
 
-#if !defined(__SANITIZE_ADDRESS__)
+#if defined(__SANITIZE_ADDRESS__)
+TEST(Memory, AFindOfTheSanitizerIsACrashWithItsLine) {
+  const RunResult result = RunStudent([] {
+    std::vector<int64_t> terms(4, 3);
+    const volatile int64_t* entry = &terms[2];
+    terms.resize(12);
+    Report("term", *entry);
+  });
+  EXPECT_EQ(VerdictName(result.verdict), "crash");
+  EXPECT_THAT(result.message, HasSubstr("heap-use-after-free"));
+  EXPECT_THAT(BacktraceOf(result), HasSubstr("program_crash_test.cc:"));
+}
+#else
 // Small and large blocks come from different heaps.
 template <size_t entries>
 void UseAMemberWithoutAValue() {

@@ -44,9 +44,13 @@ mkdir -p "build/$2/runner" && touch "build/$2/build.ninja"
 cat >"build/$2/runner/raftlab" <<'TOOL'
 #!/bin/bash
 echo "the tool runs: $*"
-[[ $* != "test unstable" ]] || { echo "raft_tests --seed 7" >"$RAFTLAB_BUILD/suspect"; exit 1; }
+[[ $* != "test suspect"* ]] || { echo "raft_tests $2" >"$RAFTLAB_BUILD/suspect"; exit 1; }
 TOOL
-mkdir "build/$2/tests" && printf '#!/bin/bash\necho "the test runs: $*"\n' >"build/$2/tests/raft_tests"
+mkdir "build/$2/tests" && cat >"build/$2/tests/raft_tests" <<'TEST'
+#!/bin/bash
+printf '   0.000s a line of the log\ncrash: the test runs: %s\n' "$*"
+[[ $1 != suspect-guilty ]] || echo "ERROR: AddressSanitizer: heap-use-after-free" >&2
+TEST
 chmod +x "build/$2/runner/raftlab" "build/$2/tests/raft_tests"
 END
 # A build waits after its first step while its folder has a pipe "go".
@@ -153,10 +157,13 @@ builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
 builds 'raftlab_reference kvraft_tests raft_tests' grade --reference
 builds 'raftlab_staff raft_tests raft_judge raft_server node_host' replay Raft2B.Backup --submission ada
 
-# ---- A run that changed when it was repeated. ----
+# ---- A run with signs of a memory error. ----
 
-lab test unstable
-expect 1 $? 'the tool runs: test unstable' 'looks for a memory error' 'the test runs: --seed 7' 'has found no error'
+lab test suspect
+expect 1 $? 'the tool runs: test suspect' 'looks for a memory error' 'has found no error'
+lab test suspect-guilty
+expect 1 $? 'crash: the test runs: suspect-guilty' 'build/asan/details.txt'
+! grep -q 'a line of the log' "$work/said" || fail "the log hides the sanitizer's report"
 lab test 2A
 expect 0 $?
 ! grep -q 'memory error' "$work/said" || fail "an old run was looked at again"

@@ -25,6 +25,10 @@
 #include "sim/scheduler.h"
 #include "sim/world/run.h"
 
+#if defined(__SANITIZE_ADDRESS__)
+#include <sanitizer/asan_interface.h>
+#endif
+
 namespace sim {
 namespace {
 
@@ -179,6 +183,17 @@ void OnStillTick(int) {
                            WhoRuns()));
 }
 
+#if defined(__SANITIZE_ADDRESS__)
+// AddressSanitizer has printed its own report, and is about to end the process.
+void OnSanitizerEnd() {
+  if (__asan_report_present() == 0) return;
+  FailHere(
+      Verdict::kCrash,
+      absl::StrFormat("%s used memory that it does not have. AddressSanitizer calls this error %s",
+                      WhoRuns(), __asan_get_report_description()));
+}
+#endif
+
 // A container throws these if it is to become impossibly large.
 bool IsAboutSize(const std::exception& exception) {
   return dynamic_cast<const std::bad_alloc*>(&exception) != nullptr ||
@@ -260,6 +275,9 @@ void InstallSignalHandlers() {
   StartTimer(ITIMER_VIRTUAL, kTickMillis * 1000);
   StartTimer(ITIMER_REAL, kStillSeconds * int64_t{1'000'000});
   std::set_terminate(OnTerminate);
+#if defined(__SANITIZE_ADDRESS__)
+  __sanitizer_set_death_callback(OnSanitizerEnd);
+#endif
 }
 
 }  // namespace sim
