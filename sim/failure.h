@@ -30,6 +30,7 @@ struct Failure {
   bool by_real_clock = false;       // the real clock ended the run: a replay may end elsewhere
   int64_t index = 0;                // of the log entry that it is about, if any
   std::vector<int64_t> lines;  // recorded lines that contradict each other (viewer/recording.h)
+  bool is_about_operation = false;  // of a client; the last events of the run say little about it
 };
 
 // Ends the run: hands the failure to the handler, which does not return. Any code on the world's

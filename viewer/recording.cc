@@ -173,13 +173,14 @@ void Recording::Returned(int machine, const std::string& operation, const std::s
   Add("returned", machine, result);
 }
 
+void Recording::Suspect(int64_t number) {
+  const auto found = numbered_.find(number);
+  if (found != numbered_.end()) operations_[found->second].is_accused = true;
+}
+
 void Recording::Accuse(int64_t culprit, const std::vector<size_t>& witness) {
-  const auto accuse = [this](int64_t number) {
-    const auto found = numbered_.find(number);
-    if (found != numbered_.end()) operations_[found->second].is_accused = true;
-  };
-  for (const size_t number : witness) accuse(static_cast<int64_t>(number));
-  accuse(culprit);
+  for (const size_t number : witness) Suspect(static_cast<int64_t>(number));
+  Suspect(culprit);
   Add("break", culprit, witness);
 }
 

@@ -158,6 +158,8 @@ class Recording {
 
   void Began(int machine, const std::string& operation, int64_t number);
   void Returned(int machine, const std::string& operation, const std::string& result);
+  // The story must tell this operation.
+  void Suspect(int64_t number);
   // No legal order explains these operations.
   void Accuse(int64_t culprit, const std::vector<size_t>& witness);
 

@@ -3,6 +3,7 @@
 #include "viewer/story.h"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <utility>
 
@@ -47,11 +48,10 @@ class Teller {
     for (const int64_t line : chain_) AddOtherEnd(line, &story.lines);
     story.lines.insert(fail);
     story.told = Tell(chain_);
-    for (auto it = story.told.begin();
-         story.told.size() > kLongestStory && it != story.told.end();) {
-      const int64_t line = std::get<0>(*it);
-      it = line == also_ || marks_.contains(line) ? std::next(it) : story.told.erase(it);
-    }
+    Shorten([this](int64_t line) { return detours_.contains(line); }, &story.told);
+    Shorten([this](int64_t line) { return !recording_.line(line).Has(Change::kOperation); },
+            &story.told);
+    Shorten([](int64_t) { return true; }, &story.told);
     return story;
   }
 
@@ -85,6 +85,15 @@ class Teller {
   }
 
  private:
+  // Removes such lines from the beginning on, until the story is short enough.
+  void Shorten(const std::function<bool(int64_t)>& may_go, std::vector<Told>* told) const {
+    for (auto it = told->begin(); told->size() > kLongestStory && it != told->end();) {
+      const int64_t line = std::get<0>(*it);
+      const bool goes = may_go(line) && line != also_ && !marks_.contains(line);
+      it = goes ? told->erase(it) : std::next(it);
+    }
+  }
+
   const Recording::Message* MessageOf(int64_t i) const {
     const uint64_t id = recording_.line(i).message;
     return id == 0 ? nullptr : &recording_.message(id);
@@ -147,7 +156,9 @@ class Teller {
       const bool is_done_in_vain = message->answered >= 0 && message->lost >= 0;
       if (requests >= kMostRequests && !is_done_in_vain) continue;
       for (const int64_t part : {message->sent, message->answered, message->lost}) {
-        if (part >= 0 && part <= operation.returned) chain_.insert(part);
+        if (part < 0 || part > operation.returned) continue;
+        chain_.insert(part);
+        if (requests > 0 && !is_done_in_vain) detours_.insert(part);
       }
       ++requests;
     }
@@ -267,7 +278,8 @@ class Teller {
 
   const Recording& recording_;
   const std::set<int64_t> marks_;
-  std::set<int64_t> chain_;  // the lines that the story tells
+  std::set<int64_t> chain_;    // the lines that the story tells
+  std::set<int64_t> detours_;  // those of a client's requests that say least
   int64_t also_ = Recording::kNoLine;
 };
 

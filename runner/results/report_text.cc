@@ -15,6 +15,7 @@
 #include "runner/results/causes.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
@@ -25,21 +26,39 @@ constexpr size_t kMostWarnings = 10;
 
 std::string Whole(double number) { return WithCommas(std::llround(number)); }
 
+// Only a terminal gets wrapped lines: a file is easier to search without them. Ends with a newline.
+std::string Paragraph(const std::string& text) {
+  return sim::TerminalColumns().has_value() ? sim::Wrapped(text, "") : text + "\n";
+}
+
 std::string CountOf(Verdict verdict, const std::vector<uint64_t>& seeds) {
   return absl::StrCat(std::string(VerdictName(verdict)), " ", seeds.size(),
                       seeds.size() == 1 ? " (seed " : " (seeds ", SeedRanges(seeds), ")");
 }
 
+// One mistake causes warnings with many servers, terms and times. Line numbers stay: they follow a colon.
+std::string WithoutNumbers(const std::string& text) {
+  std::string rest;
+  bool is_line = false;
+  for (const char c : text) {
+    if (!absl::ascii_isdigit(c)) is_line = c == ':';
+    if (!absl::ascii_isdigit(c) || is_line) rest += c;
+  }
+  return rest;
+}
+
 struct Warning {
+  std::string key;
   std::string text;
   int runs = 0;
   const Run* first = nullptr;
 };
 
 void Add(const std::string& text, const Run& run, std::vector<Warning>* warnings) {
-  auto found = std::ranges::find(*warnings, text, &Warning::text);
+  const std::string key = text.starts_with("warning: ") ? WithoutNumbers(text) : text;
+  auto found = std::ranges::find(*warnings, key, &Warning::key);
   if (found == warnings->end()) {
-    warnings->push_back({.text = text, .first = &run});
+    warnings->push_back({.key = key, .text = text, .first = &run});
     found = warnings->end() - 1;
   }
   ++found->runs;
@@ -75,7 +94,9 @@ std::string CausesText(const Results& results, bool colour) {
   std::string text;
   for (size_t i = 0; i < causes.size(); ++i) {
     const Run& run = causes[i].first();
-    const std::string& shown = i < kReports && !run.report.empty() ? run.report : run.message;
+    const bool has_report = i < kReports && !run.report.empty();
+    const std::string shown =
+        has_report ? PlainText(run.report) : Paragraph(PlainText(run.message));
     std::vector<std::string> tests;
     for (const auto& [test, first, runs] : causes[i].tests) {
       if (tests.size() == kMostTests) {
@@ -84,10 +105,9 @@ std::string CausesText(const Results& results, bool colour) {
       }
       tests.push_back(absl::StrCat(test->test.name, " (", runs, " of ", test->runs.size(), ")"));
     }
-    absl::StrAppend(&text, "\n", TitleOf(run, colour), "\n",
-                    absl::StripSuffix(PlainText(shown), "\n"),
-                    "\n\nfailed so: ", absl::StrJoin(tests, ", "),
-                    "\nreplay it: ", ReplayLine(run, results.strategy), "\n");
+    absl::StrAppend(&text, "\n", TitleOf(run, colour), "\n", absl::StripSuffix(shown, "\n"), "\n\n",
+                    Paragraph("failed so: " + absl::StrJoin(tests, ", ")),
+                    "replay it: ", ReplayLine(run, results.strategy), "\n");
   }
   for (const TestResult& test : results.tests) {
     if (test.FirstFailure() == nullptr) {
@@ -100,8 +120,8 @@ std::string CausesText(const Results& results, bool colour) {
 }
 
 std::string FirstFailureText(const Run& run, const std::string& strategy, bool colour) {
-  return absl::StrCat(TitleOf(run, colour), "\n", PlainText(run.message),
-                      "\nreplay it: ", ReplayLine(run, strategy), "\n\n");
+  return absl::StrCat(TitleOf(run, colour), "\n", Paragraph(PlainText(run.message)),
+                      "replay it: ", ReplayLine(run, strategy), "\n\n");
 }
 
 TestTable::TestTable(const std::vector<Test>& tests, bool colour)
@@ -172,7 +192,8 @@ std::string WarningsText(const Results& results) {
   std::string text;
   for (size_t i = 0; i < std::min(warnings.size(), kMostWarnings); ++i) {
     const Warning& warning = warnings[i];
-    absl::StrAppend(&text, "\n", PlainText(warning.text), "\n  in ", Plural(warning.runs, "run"),
+    absl::StrAppend(&text, "\n", Paragraph(PlainText(warning.text)), "  in ",
+                    Plural(warning.runs, "run"),
                     ", first: ", ReplayLine(*warning.first, results.strategy), "\n");
   }
   if (warnings.size() > kMostWarnings) {

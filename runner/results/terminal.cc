@@ -11,7 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "runner/system/plain_text.h"
-#include "sim/world/run.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

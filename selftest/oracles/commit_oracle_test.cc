@@ -34,6 +34,41 @@ TEST(CommitOracle, OnlyAMajorityCommits) {
               IsEmpty());
 }
 
+TEST(CommitOracle, NamesTheRefusalThatWasCounted) {
+  EXPECT_THAT(Verdict([](OracleScript& run) {
+                run.Elect(2, 1, {0});
+                run.Accept(run.Append(2, 0, 1, {.terms = {1}}), 1);
+                run.Elect(0, 2, {1}, 1, 1);
+                const auto append =
+                    run.Append(0, 1, 2, {.prev_index = 1, .prev_term = 1, .terms = {2}});
+                run.Arrive(append);
+                run.Reply(append, 2, /*success=*/false);
+                run.Apply(0, 1);
+                run.Apply(0, 2);
+              }),
+              AllOf(HasSubstr("no server has acknowledged an entry of term 2"),
+                    HasSubstr("the reply of n1 to call #")));
+}
+
+TEST(CommitOracle, EndsARunInWhichALeaderLearnsNothingFromRefusals) {
+  const auto refuse_again_and_again = [](OracleScript& run, bool replies_arrive,
+                                         bool backs_up = false) {
+    run.Elect(0, 2, {1}, 1, 1);
+    for (int i = 0; i < 20'000; ++i) {
+      const auto append = run.Append(0, 1, 2, {.prev_index = 1, .prev_term = 1});
+      run.Arrive(append);
+      run.Reply(append, 2, /*success=*/false);
+      if (replies_arrive) run.Return(append);
+      if (backs_up) run.Append(0, 1, 2, {.terms = {1}});  // and the request is lost
+    }
+  };
+  EXPECT_THAT(Verdict([&](OracleScript& run) { refuse_again_and_again(run, true); }),
+              StartsWith("liveness: n1 refused AppendEntries of n0 with prevLogIndex 1"));
+  EXPECT_THAT(Verdict([&](OracleScript& run) { refuse_again_and_again(run, false); }), IsEmpty());
+  EXPECT_THAT(Verdict([&](OracleScript& run) { refuse_again_and_again(run, true, true); }),
+              IsEmpty());
+}
+
 TEST(CommitOracle, AMachineOfAnotherClusterRestarts) {
   constexpr Servers kSecondCluster = {.first = 3, .count = 3};
   const auto script = [](OracleScript& run, sim::NodeId restarted) {

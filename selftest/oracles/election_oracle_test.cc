@@ -97,15 +97,16 @@ TEST(ElectionOracle, TwoLeaders) {
 }
 
 TEST(ElectionOracle, ALeaderThatNeverStood) {
-  EXPECT_THAT(Verdict([](OracleScript& run) {
-                run.Elect(0, 1, {1});
-                run.Save(2);
-                run.Arrive(run.AskVote(2, 0, 2));
-                run.Save(0);
-                run.Append(0, 1, 2, {});  // the arguments were made too late, in the new term
-              }),
-              AllOf(StartsWith("safety: n0 acted as leader of term 2"),
-                    HasSubstr("learned of that term from n2's RequestVote")));
+  EXPECT_THAT(
+      Verdict([](OracleScript& run) {
+        run.Elect(0, 1, {1});
+        run.Save(2);
+        run.Arrive(run.AskVote(2, 0, 2));
+        run.Save(0);
+        run.Append(0, 1, 2, {});  // the arguments were made too late, in the new term
+      }),
+      AllOf(StartsWith("safety: n0 sent Raft.AppendEntries #"), HasSubstr("as leader of term 2"),
+            HasSubstr("learned of that term from n2's RequestVote")));
 }
 
 TEST(ElectionOracle, AVoteForAPastTerm) {

@@ -69,6 +69,12 @@ class OracleScript {
     oracles_.Moved(calls_.at(id));
   }
 
+  // The reply reaches the caller.
+  void Return(Message id) {
+    calls_.at(id).state = labrpc::Call::State::kReplied;
+    oracles_.Moved(calls_.at(id));
+  }
+
   // --- RequestVote. ---
 
   Message AskVote(int from, int to, int64_t term, int64_t last_index = 0, int64_t last_term = 0) {

@@ -132,6 +132,20 @@ TEST(ReportTextTest, SeedsInFewWords) {
             "1, 3, 5, 7, 9, 11, 13, 15 and 2 more");
 }
 
+TEST(ReportTextTest, WarningsDifferByLinesAndNotByTimes) {
+  Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
+  results.tests[0].runs[0].warnings = {"n0 polls at a.cc:10 since 0.3 s"};
+  results.tests[0].runs[1].warnings = {"n2 polls at a.cc:10 since 12.5 s",
+                                       "n2 polls at a.cc:20 since 1.0 s"};
+  EXPECT_EQ(WarningsText(results), R"(
+warning: n0 polls at a.cc:10 since 0.3 s
+  in 2 runs, first: ./lab replay Raft2A.X --seed 1
+
+warning: n2 polls at a.cc:20 since 1.0 s
+  in 1 run, first: ./lab replay Raft2A.X --seed 2
+)");
+}
+
 TEST(ReportTextTest, WarningsAreSaidOnce) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
   results.tests[0].runs[0].warnings = {"a mutex is held"};

@@ -44,5 +44,26 @@ TEST(Report, SaysWhatHappenedWhereAndHowToSeeItAgain) {
   EXPECT_THAT(report, Not(HasSubstr("warnings")));
 }
 
+TEST(Report, LeavesOutTheSetUpAndHeartbeatsThatSucceed) {
+  RunResult result;
+  result.verdict = Verdict::kLiveness;
+  result.message = "nothing happens";
+  result.last_lines = {"0.000s n0 NETW link to n1 mended",
+                       "0.000s -- TEST connect n0",
+                       "0.100s n0 SEND #1 Args{entries: [], commit: 0}",
+                       "0.100s n0 SEND #2 Args{entries: [], commit: 0}",
+                       "0.101s n0 RPLY #1 Reply{success: true}",
+                       "0.101s n0 RPLY #2 Reply{success: false}",
+                       "0.150s n0 NETW link to n1 cut",
+                       "0.150s -- TEST disconnect n0",
+                       "0.160s n1 ROLE candidate term=2"};
+  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), HasSubstr(R"(the events before it:
+    0.100s n0 SEND #2 Args{entries: [], commit: 0}
+    0.101s n0 RPLY #2 Reply{success: false}
+    0.150s -- TEST disconnect n0
+    0.160s n1 ROLE candidate term=2
+  replay)"));
+}
+
 }  // namespace
 }  // namespace sim

@@ -11,10 +11,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "sim/world/wrap.h"
 
 namespace sim {
 namespace {
@@ -23,41 +23,6 @@ constexpr size_t kEventColumns = 130;
 constexpr size_t kMostEvents = 24;
 constexpr double kGapSeconds = 0.1;
 
-// Returns the width of a report's text: the terminal's width, if ./lab has passed it on.
-size_t ReportColumns() {
-  const char* told = std::getenv(kColumnsVariable);
-  size_t columns = 0;
-  if (told == nullptr || !absl::SimpleAtoi(told, &columns)) return 80;
-  return std::clamp<size_t>(columns, 60, 140);
-}
-
-// Wraps a line into several of at most ReportColumns(), each indented by `indent`.
-std::string WrappedLine(std::string_view line, const std::string& indent) {
-  const size_t columns = ReportColumns();
-  std::string out;
-  size_t column = 0;
-  for (const std::string& word :
-       std::vector<std::string>(absl::StrSplit(std::string(line), ' ', absl::SkipEmpty()))) {
-    if (column > 0 && column + 1 + word.size() > columns) {
-      out += '\n';
-      column = 0;
-    }
-    const std::string& before = column == 0 ? indent : " ";
-    absl::StrAppend(&out, before, word);
-    column += before.size() + word.size();
-  }
-  return out + "\n";
-}
-
-// The same for each line of the text.
-std::string Wrapped(const std::string& text, const std::string& indent) {
-  std::string out;
-  for (const std::string& line : std::vector<std::string>(absl::StrSplit(text, '\n'))) {
-    out += WrappedLine(line, indent);
-  }
-  return out;
-}
-
 // Heartbeats, saves, refused commands and calls to absent servers: most events, but rarely
 // the cause.
 bool IsNoise(const std::string& line, bool tells_of_saves) {
@@ -65,6 +30,11 @@ bool IsNoise(const std::string& line, bool tells_of_saves) {
          absl::StrContains(line, " nobody there") ||
          absl::StrContains(line, "refused, not the leader") ||
          absl::StrContains(line, "entries: [], ");
+}
+
+// Returns the words of an event: its time, its node, its topic, and so on.
+std::vector<std::string> WordsOf(const std::string& line) {
+  return absl::StrSplit(line, ' ', absl::SkipEmpty());
 }
 
 // Returns the nodes that the text names: {"n0", "n3"}.
@@ -85,14 +55,25 @@ std::vector<std::string> EventsBefore(const RunResult& result) {
   constexpr size_t kKept = 2;  // the message may be about the last events
   const std::set<std::string> nodes = NodesIn(result.message);
   const bool tells_of_saves = absl::StrContains(result.message, "saved");
-  std::set<std::string> noisy_calls;  // such as "#113": the call's arrival is noise too
+  std::set<std::string> noisy_calls;    // such as "#113": the call's arrival is noise too
+  std::set<std::string> refused_calls;  // these matter, even if they are heartbeats
+  std::set<std::string> acts_of_test;   // their times
+  for (const std::string& line : result.last_lines) {
+    const std::vector<std::string> words = WordsOf(line);
+    if (words.size() < 4) continue;
+    if (absl::StrContains(line, "success: false")) refused_calls.insert(words[3]);
+    if (words[2] == "TEST") acts_of_test.insert(words[0]);
+  }
   std::vector<std::string> events;
   for (size_t i = 0; i < result.last_lines.size(); ++i) {
     const std::string& line = result.last_lines[i];
-    const std::vector<std::string> words = absl::StrSplit(line, ' ', absl::SkipEmpty());
-    if (words.size() < 4 || words[2] == "FAIL") continue;  // the failure itself
+    const std::vector<std::string> words = WordsOf(line);
+    if (words.size() < 4 || words[2] == "FAIL") continue;                 // the failure itself
+    if (words[2] == "TEST" && words[0] == "0.000s") continue;             // the set-up
+    if (words[2] == "NETW" && acts_of_test.contains(words[0])) continue;  // the test's line says it
     if (!nodes.empty() && words[1] != "--" && !nodes.contains(words[1])) continue;
-    const bool is_noise = IsNoise(line, tells_of_saves) || noisy_calls.contains(words[3]);
+    const bool is_noise = !refused_calls.contains(words[3]) &&
+                          (IsNoise(line, tells_of_saves) || noisy_calls.contains(words[3]));
     if (is_noise && words[3].starts_with('#')) noisy_calls.insert(words[3]);
     if (!is_noise || i + kKept >= result.last_lines.size()) events.push_back(line);
   }
@@ -160,7 +141,8 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   } else {
     section("how it came to this", LinesOf(result.story));
   }
-  section("warnings", result.warnings);
+  if (!result.warnings.empty()) out += "  warnings:\n";
+  for (const std::string& warning : result.warnings) out += Wrapped(warning, "    ");
   if (!result.output.empty()) {
     absl::StrAppend(&out, "  the program printed (beginning):\n",
                     absl::string_view(result.output).substr(0, 2000), "\n");

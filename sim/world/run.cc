@@ -216,6 +216,7 @@ class Child {
     }
     if (options_.record_tape) AddRecord(&out, "tape", recorded_.ToText());
     AddRecord(&out, "index", absl::StrCat(failure.index));
+    if (failure.is_about_operation) AddRecord(&out, "is_about_operation", "");
     if (!failure.lines.empty()) AddRecord(&out, "is_contradiction", "");
     if (world != nullptr && world->trace().whole_recording() != nullptr) {
       AddStory(*world, failure.lines, &out);
@@ -319,6 +320,7 @@ void ReadResultInto(RunResult* result, std::string_view bytes) {
     if (name == "tape") result->tape = value;
     if (name == "index") result->index = static_cast<int64_t>(number_and_rest().first);
     if (name == "is_contradiction") result->is_contradiction = true;
+    if (name == "is_about_operation") result->is_about_operation = true;
     if (name == "told") result->story.push_back(ReadEvent(value));
     if (name == "seen") result->seen.push_back(ReadEvent(value));
     if (name == "recording") result->recording = std::move(value);

@@ -70,8 +70,9 @@ struct RunResult {
   int64_t peak_kilobytes = 0;
   std::map<std::string, int64_t> stats;
   std::string tape;
-  int64_t index = 0;              // of the log entry that the failure is about, if any
-  bool is_contradiction = false;  // events contradict each other, whatever the test expects
+  int64_t index = 0;                // of the log entry that the failure is about, if any
+  bool is_contradiction = false;    // events contradict each other, whatever the test expects
+  bool is_about_operation = false;  // as in Failure
   std::string recording;
   std::vector<ToldEvent> story;
   std::vector<ToldEvent> seen;  // between look_from and look_until, the most telling first
@@ -106,9 +107,6 @@ RunResult RunInChild(const RunOptions& options, const RunBody& body);
 
 // Runs the body in this process, for a debugger. Prints the report and exits.
 [[noreturn]] void RunHere(const RunOptions& options, const RunBody& body);
-
-// The environment variable with the terminal's width.
-inline constexpr char kColumnsVariable[] = "RAFTLAB_COLUMNS";
 
 // Runs the body twice, verbosely, and compares all events. Returns nullopt if they agree.
 // Otherwise returns the last common event and the first two that differ.

@@ -119,7 +119,8 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   verbose.verbose = true;
   // The last events of a run say little about operations long before.
   verbose.record_run =
-      first.verdict == sim::Verdict::kLinearizability && first.events < kMostRecorded;
+      (first.verdict == sim::Verdict::kLinearizability || first.is_about_operation) &&
+      first.events < kMostRecorded;
   sim::RunResult second = sim::RunInChild(passed ? options : verbose, BodyOf(test));
   const bool same = second.verdict == first.verdict && second.hash == first.hash;
   if (passed && (same || MayBeAccident(second))) return {first, ""};

@@ -95,10 +95,9 @@ LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {
   SleepMillis(30'000);
   for (const auto& operation : {append, get}) {
     if (!operation->done) continue;
-    cluster.Fail(sim::Verdict::kSafety,
-                 absl::StrFormat("%s returned while two of three servers were down: a clerk "
-                                 "retries until its operation is done, however long that takes",
-                                 operation == append ? "an Append" : "a Get"));
+    cluster.FailForReturn(*operation,
+                          "two of three servers were down. A clerk retries until its operation is "
+                          "done, however long that takes");
   }
   cluster.servers().HealAll();
   cluster.AwaitDone(*append, absl::Seconds(20), "all servers are up and connected");
@@ -244,11 +243,9 @@ LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only"
     const auto other_put = cluster.Begin(1, OperationKind::kPut, "j", kept);
     if (!director.TryAwait([&] { return other_put->done; }, absl::Seconds(3))) return false;
     if (put->done) {
-      servers.Fail(
-          sim::Verdict::kSafety,
-          absl::StrFormat("client 0's Put(\"k\", \"%s\") returned, though only one server has its "
-                          "entry. A server replies only after the entry is committed (section 8)",
-                          lost));
+      cluster.FailForReturn(*put,
+                            "only one server has its entry. A server replies only after the entry "
+                            "is committed (section 8)");
     }
     // The old leader gets that entry. Client 0 can still reach only the old leader.
     director.Follow(leader, {other, old_leader}, clerks);

@@ -90,11 +90,9 @@ LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
   SleepMillis(1000);
   for (const auto& pending : {put, get}) {
     if (!pending->done) continue;
-    cluster.servers().Fail(
-        sim::Verdict::kSafety,
-        absl::StrFormat("a %s returned, though its servers are a minority: an operation ends only "
-                        "when its entry is committed, and a read must not be stale (section 8)",
-                        pending == put ? "Put" : "Get"));
+    cluster.FailForReturn(*pending,
+                          "its servers are a minority. An operation ends only when its entry is "
+                          "committed, and a read must not be stale (section 8)");
   }
   cluster.CheckValue(0, "1", b);
   cluster.Put(0, "1", d);

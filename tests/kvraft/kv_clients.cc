@@ -165,14 +165,31 @@ void KvClients::CheckReplicated(size_t operation) {
 
 void KvClients::FailForLostWrite(size_t operation) {
   const KvOperation& done = history_[operation];
-  Fail(Verdict::kSafety,
-       absl::StrFormat(
-           "client %d's %s returned at %.3f s, but no committed entry of the servers' log held its "
-           "text: a crash would lose it. Does the server give the text unchanged to Raft::Start(), "
-           "and reply only when the entry of that index and term is applied (%s)? Does the clerk "
-           "retry until a server says kOk?",
-           done.client, linearizability::KvModel().Call(done.input),
-           static_cast<double>(done.return_ns.value_or(0)) / 1e9, words_.server));
+  FailFor(
+      operation,
+      absl::StrFormat(
+          "client %d's %s returned at %.3f s, but no committed entry of the servers' log held its "
+          "text: a crash would lose it. Does the server give the text unchanged to Raft::Start(), "
+          "and reply only when the entry of that index and term is applied (%s)? Does the clerk "
+          "retry until a server says kOk?",
+          done.client, linearizability::KvModel().Call(done.input),
+          static_cast<double>(done.return_ns.value_or(0)) / 1e9, words_.server));
+}
+
+void KvClients::FailForReturn(const Pending& pending, std::string_view though) {
+  const KvOperation& done = history_[pending.operation];
+  const linearizability::KvModel model;
+  FailFor(pending.operation,
+          absl::StrFormat("client %d's %s %s at %.3f s, though %s", done.client,
+                          model.Call(done.input), model.Result(done.input, done.output),
+                          static_cast<double>(done.return_ns.value_or(0)) / 1e9, though));
+}
+
+void KvClients::FailFor(size_t operation, std::string message) {
+  if (viewer::Recording* recording = world().recording())
+    recording->Suspect(static_cast<int64_t>(operation));
+  sim::Fail(
+      {.verdict = Verdict::kSafety, .message = std::move(message), .is_about_operation = true});
 }
 
 void KvClients::FailForLateness(size_t operation, std::string_view because) {
@@ -251,9 +268,9 @@ std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {
     for (const Cluster* servers : CarriedOutBy(static_cast<int>(history_[operation].client))) {
       const std::vector<std::string> entries = servers->EntriesWith(input.value);
       if (entries.empty()) continue;
-      absl::StrAppendFormat(&text, " The group of n%d committed %s at %s (term/index).",
-                            servers->NodeOf(0), linearizability::Quoted(input.value),
-                            absl::StrJoin(entries, ", "));
+      absl::StrAppendFormat(&text, " The log%s%s has %s at %s (term/index).",
+                            servers->name().empty() ? "" : " of ", servers->name(),
+                            linearizability::Quoted(input.value), absl::StrJoin(entries, ", "));
     }
   }
   return text;
@@ -267,8 +284,8 @@ void KvClients::CheckHistory() {
       return;
     case linearizability::Verdict::kIllegal:
       Fail(Verdict::kLinearizability,
-           absl::StrFormat("the clients' history is not linearizable: one table that executes one "
-                           "operation at a time cannot explain it. %s%s",
+           absl::StrFormat("%s So the history is not linearizable: one table that executes one "
+                           "operation at a time cannot explain it.%s",
                            report.explanation, DescribeEntries(report.witness)));
     case linearizability::Verdict::kUnknown:
       Fail(Verdict::kFrameworkFault,

@@ -71,6 +71,8 @@ class KvClients {
   void AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because);
   // Fails the run for an operation that is still open. `because` says why it should not be.
   [[noreturn]] void FailForOpen(std::string_view because);
+  // Fails the run for an operation that has returned. `though` says why it must not have.
+  [[noreturn]] void FailForReturn(const Pending& pending, std::string_view though);
 
   // Checks that the history so far is linearizable, and that its writes were committed.
   void CheckHistory();
@@ -111,6 +113,8 @@ class KvClients {
   // entry.
   void CheckReplicated(size_t operation);
   [[noreturn]] void FailForLostWrite(size_t operation);
+  // The report shows the operation's requests and replies, and not the last events of the run.
+  [[noreturn]] void FailFor(size_t operation, std::string message);
   // Sentences that name the committed entries with the texts of these operations, if they are few.
   std::string DescribeEntries(const std::vector<size_t>& operations);
   [[noreturn]] void FailForLateness(size_t operation, std::string_view because);

@@ -40,10 +40,48 @@ void CommitOracle::Acknowledged(int64_t term, NodeId leader, NodeId follower, in
   led = std::max(led, majority.with_leader);
 }
 
-void CommitOracle::Refused(NodeId follower, const SeenAppend& append, Moment now) {
-  Refusal& last = refusals_[follower];
+void CommitOracle::Refused(const labrpc::Call& call, const SeenAppend& append, Moment now) {
+  Refusal& last = refusals_[call.to];
   const bool again = last.term == append.term && last.previous == append.prev_log_index;
-  last = {append.term, append.prev_log_index, append.through(), again ? last.times + 1 : 1, now};
+  last = {.call = call.id,
+          .leader = call.from,
+          .term = append.term,
+          .previous = append.prev_log_index,
+          .through = append.through(),
+          .times = again ? last.times + 1 : 1,
+          .heard = again ? last.heard : 0,
+          .at = now};
+}
+
+void CommitOracle::Tried(NodeId follower, int64_t term, std::optional<int64_t> previous) {
+  Refusal& last = refusals_[follower];
+  if (term == last.term && previous != last.previous) last.times = last.heard = 0;
+}
+
+void CommitOracle::ReplyArrived(NodeId follower, uint64_t call) {
+  constexpr int kWithoutEnd = 20'000;
+  constexpr int kLeastHeard = 100;  // a leader cannot learn from lost refusals
+  Refusal& last = refusals_[follower];
+  if (last.call != call) return;
+  if (++last.heard < kLeastHeard || last.times < kWithoutEnd) return;
+  sim::Fail(sim::Verdict::kLiveness, WhyStuck(follower, last.at.at));
+}
+
+std::string CommitOracle::WhyStuck(NodeId follower, sim::Nanos now) const {
+  constexpr int kManyTimes = 4;
+  constexpr sim::Nanos kRecently = 1'000'000'000;
+  const Refusal& last = refusals_[follower];
+  if (last.heard < kManyTimes || now - last.at.at > kRecently) return "";
+  return absl::StrFormat(
+      "n%d refused AppendEntries of n%d with prevLogIndex %d, %d times in a row. The leader's "
+      "nextIndex gets no further. Does each refusal move it back, and leave matchIndex as it is "
+      "(section 5.3)?",
+      follower, last.leader, last.previous, last.times);
+}
+
+int64_t CommitOracle::OnMajority(int64_t term) const {
+  const auto majority = majorities_.find(term);
+  return majority == majorities_.end() ? 0 : majority->second.with_leader;
 }
 
 void CommitOracle::TookCommand(NodeId leader, int64_t term, int64_t index, Moment asked) {
@@ -90,7 +128,7 @@ void CommitOracle::CheckLeaderCommit(NodeId leader, NodeId to, const SeenAppend&
     FailCommitted(absl::StrFormat("n%d told n%d at %.3f s, as leader of term %d, that its commit "
                                   "index is %d",
                                   leader, to, Seconds(now), append.term, index),
-                  index, 0);
+                  index, 0, append.term);
   }
   known_committed_ = index;
 }
@@ -101,14 +139,14 @@ int64_t CommitOracle::CheckCommitted(NodeId node, int64_t index, int64_t term, M
   if (by == 0 && index > known_committed_) {
     FailCommitted(absl::StrFormat("n%d applied index %d (term %d) at %.3f s", node, index, term,
                                   Seconds(now)),
-                  index, term);
+                  index, term, std::max(term, newest_leader_));
   }
   known_committed_ = std::max(known_committed_, index);
   return by;
 }
 
-void CommitOracle::FailCommitted(const std::string& claim, int64_t index,
-                                 int64_t entry_term) const {
+void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_t entry_term,
+                                 int64_t leader_term) const {
   for (auto it = majorities_.rbegin(); it != majorities_.rend(); ++it) {
     const auto& [term, majority] = *it;
     if (majority.with_leader < index) continue;
@@ -122,19 +160,20 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index,
             "before it counts itself (Figure 2; section 5.3)",
             claim, majority.leader, term, unsaved.index, Seconds(unsaved.given), servers_.count));
   }
-  std::string known = "no server has acknowledged an entry of a leader's own term yet";
-  if (!majorities_.empty()) {
-    const auto& [term, majority] = *majorities_.rbegin();
+  std::string known =
+      absl::StrFormat("no server has acknowledged an entry of term %d yet", leader_term);
+  if (const auto found = majorities_.find(leader_term); found != majorities_.end()) {
     known = absl::StrFormat(
-        "in term %d n%d got successes from %s", term, majority.leader,
-        absl::StrJoin(majority.followers, ", ", [](std::string* out, const auto& follower) {
+        "in term %d n%d got successes from %s", leader_term, found->second.leader,
+        absl::StrJoin(found->second.followers, ", ", [](std::string* out, const auto& follower) {
           *out += absl::StrFormat("n%d through index %d", follower.first, follower.second.through);
         }));
   }
   for (NodeId node = servers_.first; node < servers_.end(); ++node) {
     const Refusal& refusal = refusals_[node];
-    if (refusal.term < newest_leader_ || refusal.through < index) continue;
-    known += absl::StrFormat(", and a refusal from n%d at %.3f s", node, Seconds(refusal.at));
+    if (refusal.term != leader_term || refusal.through < index) continue;
+    known += absl::StrFormat(", and the reply of n%d to call #%d at %.3f s was a refusal", node,
+                             refusal.call, Seconds(refusal.at));
   }
   const char* const rule =
       entry_term > 0 && entry_term < newest_leader_

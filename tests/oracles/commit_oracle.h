@@ -12,6 +12,7 @@
 #include <string>
 #include <utility>
 
+#include "labrpc/network.h"
 #include "sim/world/world.h"
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/term_oracle.h"
@@ -34,7 +35,12 @@ class CommitOracle {
   void Acknowledged(int64_t term, sim::NodeId leader, sim::NodeId follower, int64_t through,
                     Moment now);
   // A follower refuses an AppendEntries of its leader.
-  void Refused(sim::NodeId follower, const SeenAppend& append, Moment now);
+  void Refused(const labrpc::Call& call, const SeenAppend& append, Moment now);
+  // A leader sends a request with this prevLogIndex, or else a snapshot. It may get lost, but the
+  // leader is not stuck if it tries something else.
+  void Tried(sim::NodeId follower, int64_t term, std::optional<int64_t> previous);
+  // Any reply reaches the caller. Fails the run if a leader gets the same refusal without end.
+  void ReplyArrived(sim::NodeId follower, uint64_t call);
   // Start() on this server, called at `asked`, answered that the command is at `index`.
   void TookCommand(sim::NodeId leader, int64_t term, int64_t index, Moment asked);
 
@@ -46,6 +52,8 @@ class CommitOracle {
 
   // No leader can have committed an entry after this index.
   int64_t MayBeCommittedThrough() const;
+  // A majority, with the leader of `term`, has acknowledged its log through this index.
+  int64_t OnMajority(int64_t term) const;
 
   // --- Followers. ---
 
@@ -56,17 +64,21 @@ class CommitOracle {
   void CheckMayApply(sim::NodeId node, int64_t index, Moment now) const;
   // The largest commit index that the server can have.
   int64_t MayHaveCommitted(sim::NodeId node) const;
+  // Describes it if the follower keeps refusing the same request. Otherwise returns an empty string.
+  std::string WhyStuck(sim::NodeId follower, sim::Nanos now) const;
 
+ private:
+  // A follower's last refusal.
   struct Refusal {
+    uint64_t call = 0;
+    sim::NodeId leader = 0;
     int64_t term = 0;
     int64_t previous = 0;  // the request's prevLogIndex
     int64_t through = 0;
     int times = 0;  // in a row, with this prevLogIndex
+    int heard = 0;  // at least so many of them have reached the leader
     Moment at;
   };
-  const Refusal& LastRefusal(sim::NodeId node) const { return refusals_[node]; }
-
- private:
   struct Acknowledgement {
     int64_t through = 0;
     Moment at;
@@ -107,8 +119,8 @@ class CommitOracle {
   int64_t CommittedBy(int64_t index) const;
   void Tell(sim::NodeId follower, int64_t term, int64_t commit, int64_t through);
   // `claim` is the beginning of a sentence; `entry_term` is 0 if unknown.
-  [[noreturn]] void FailCommitted(const std::string& claim, int64_t index,
-                                  int64_t entry_term) const;
+  [[noreturn]] void FailCommitted(const std::string& claim, int64_t index, int64_t entry_term,
+                                  int64_t leader_term) const;
 
   const Saves& saves_;
   const Servers servers_;

@@ -53,7 +53,8 @@ void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate
                     : "; votedFor is reset only in a new term"));
 }
 
-bool ElectionOracle::Led(NodeId leader, int64_t term, Moment now) {
+bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
+  const NodeId leader = call.from;
   const auto [it, inserted] = leaders_.try_emplace(term, leader, now);
   const auto& [first, since] = it->second;
   if (!IsCandidateOf(term, leader) && !members_.MayBeAlone(leader)) {
@@ -68,10 +69,11 @@ bool ElectionOracle::Led(NodeId leader, int64_t term, Moment now) {
     }
     FailForMessage(
         {news_[leader].term == term ? news_[leader].at : Moment()},
-        absl::StrFormat("n%d acted as leader of term %d at %.3f s, but never stood for election "
-                        "in it%s. Check that this server leads and build the request under the "
-                        "same lock, before the request's fiber starts (section 5.1)",
-                        leader, term, Seconds(now), HeardOf(leader, term)));
+        absl::StrFormat(
+            "n%d sent %s #%d as leader of term %d at %.3f s, but never stood for election "
+            "in it%s. Check that this server leads and build the request under the "
+            "same lock, before the request's fiber starts (section 5.1)",
+            leader, call.method, call.id, term, Seconds(now), HeardOf(leader, term)));
   }
   if (first != leader) {
     FailForMessage(
@@ -109,16 +111,16 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
                      node, what, term, share.present, share.all, share.noun, Seconds(now), others));
 }
 
-void ElectionOracle::Heard(NodeId node, NodeId from, int64_t term, const char* what, Moment now) {
-  News& news = news_[node];
-  if (term > news.term) news = {term, from, what, now};
+void ElectionOracle::Heard(const labrpc::Call& call, int64_t term, const char* what, Moment now) {
+  News& news = news_[call.to];
+  if (term > news.term) news = {term, call.from, what, call.id, now};
 }
 
 std::string ElectionOracle::HeardOf(NodeId node, int64_t term) const {
   const News& news = news_[node];
   if (news.term != term) return "";
-  return absl::StrFormat(": it learned of that term from n%d's %s at %.3f s", news.from, news.what,
-                         Seconds(news.at));
+  return absl::StrFormat(": it learned of that term from n%d's %s #%d at %.3f s", news.from,
+                         news.what, news.call, Seconds(news.at));
 }
 
 bool ElectionOracle::MayHaveWon(int64_t term, NodeId node) const {

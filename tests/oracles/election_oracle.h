@@ -11,6 +11,7 @@
 #include <tuple>
 #include <utility>
 
+#include "labrpc/network.h"
 #include "sim/world/world.h"
 #include "tests/oracles/members_oracle.h"
 #include "tests/oracles/seen_messages.h"
@@ -32,7 +33,7 @@ class ElectionOracle {
   // may have decided since then, and may repeat its vote for every later copy of the request.
   Moment Granted(sim::NodeId voter, sim::NodeId candidate, int64_t term, Moment now);
   // An AppendEntries or InstallSnapshot leaves. True if it is the leader's first in this term.
-  bool Led(sim::NodeId leader, int64_t term, Moment now);
+  bool Led(const labrpc::Call& call, int64_t term, Moment now);
 
   // Checks that a majority has voted for a leader in its term (Figure 2, Rules for Candidates).
   // `what` tells in the failure how the server shows that it leads.
@@ -49,8 +50,8 @@ class ElectionOracle {
   // True if the server has asked for votes in that term, in its current life.
   bool IsCandidateOf(int64_t term, sim::NodeId node) const;
 
-  // A message of that term reaches the server. `what` names the RPC.
-  void Heard(sim::NodeId node, sim::NodeId from, int64_t term, const char* what, Moment now);
+  // A request of that term arrives. `what` names the RPC.
+  void Heard(const labrpc::Call& call, int64_t term, const char* what, Moment now);
 
  private:
   struct Ballot {
@@ -74,6 +75,7 @@ class ElectionOracle {
     int64_t term = 0;
     sim::NodeId from = 0;
     const char* what = "";
+    uint64_t call = 0;
     Moment at;
   };
   // Tells how the server heard of the term, as the end of a sentence; empty if unknown.

@@ -48,7 +48,7 @@ MessageOracles::Server& MessageOracles::Of(NodeId node) {
   Server& server = servers_[node];
   const int life = world_.incarnation(node);
   if (server.life == life) return server;
-  server = {.life = life, .requests = {}, .leader_at = world_.now(), .heard = 0};
+  server = {.life = life, .requests = {}, .leader_at = world_.now()};
   promises_.Restarted(node);
   return server;
 }
@@ -100,12 +100,12 @@ void MessageOracles::RequestArrived(const Call& call, Moment now) {
   if (call.method == "Raft.AppendEntries") {
     request.append = AppendOf(call);
     server.leader_at = now.at;
-    elections_.Heard(call.to, call.from, request.append->term, "AppendEntries", now);
+    elections_.Heard(call, request.append->term, "AppendEntries", now);
     promises_.Arrived(call.to, *request.append, now);
     commits_.Arrived(call.to, call.from, *request.append, now);
   } else if (AsksForVote(call.method)) {
     request.vote = reader_.Vote(call.args);
-    elections_.Heard(call.to, call.from, request.vote->term, "RequestVote", now);
+    elections_.Heard(call, request.vote->term, "RequestVote", now);
     elections_.Asked(call.to, call.from, request.vote->term, now);
   } else if (call.method == "Raft.InstallSnapshot") {
     request.snapshot = reader_.Snapshot(call.args);
@@ -138,6 +138,7 @@ void MessageOracles::ReplyArrived(const Call& call, Moment now) {
     if (steady_->Moved(call, now)) return;
     steady_->Learned(call.from, reader_.TermOfReply(call.method, call.reply));
   }
+  commits_.ReplyArrived(call.to, call.id);
   const auto reply = replies_.extract(call.id);
   int64_t& heard = Of(call.from).heard;
   if (!reply.empty()) heard = std::max(heard, reply.mapped());
@@ -160,25 +161,35 @@ Standing MessageOracles::StandingOf(NodeId node, int64_t seen) const {
 }
 
 std::string MessageOracles::WhyBehind(NodeId node, int64_t applied) const {
-  constexpr int kManyTimes = 4;
-  const int64_t committed = commits_.MayHaveCommitted(node);
-  if (committed > applied) {
-    std::string why = absl::StrFormat(
-        "n%d can know that index %d is committed, but has applied only up to index %d. Wake the "
-        "fiber that applies entries whenever the commit index moves",
-        node, committed, applied);
-    for (const std::string& line : world_.DescribeFibers(node, 1'000'000'000)) {
-      if (line.find("condition variable") == line.npos) continue;
-      return why + "; " + line;
-    }
-    return why;
+  const Server& server = servers_[node];
+  if (server.life != world_.incarnation(node)) return "";
+  if (server.announced > applied) {
+    return absl::StrFormat(
+        "n%d told others that index %d is committed, but has applied only up to index %d. %s", node,
+        server.announced, applied, AdviseToWake(node));
   }
-  const CommitOracle::Refusal& refusal = commits_.LastRefusal(node);
-  if (refusal.times < kManyTimes) return "";
+  if (server.accepted > applied) {
+    return absl::StrFormat(
+        "n%d accepted an AppendEntries that commits index %d, but has applied only up to index %d. "
+        "Does its commit index follow (Figure 2, AppendEntries, rule 5)? %s",
+        node, server.accepted, applied, AdviseToWake(node));
+  }
+  const int64_t term = terms_.NewestOf(node);
+  const int64_t stored = elections_.LeaderOf(term) == node ? commits_.OnMajority(term) : 0;
+  if (stored <= applied) return "";
   return absl::StrFormat(
-      "n%d refused AppendEntries with prevLogIndex %d %d times in a row: a refusal moves nextIndex "
-      "back (section 5.3)",
-      node, refusal.previous, refusal.times);
+      "A majority has acknowledged index %d to its leader n%d, which has not committed it. Does "
+      "each success move matchIndex, and then the commit index (Figure 2, Rules for Leaders, rules "
+      "3 and 4)?",
+      stored, node);
+}
+
+std::string MessageOracles::AdviseToWake(NodeId node) const {
+  const std::string advice = "Wake the fiber that applies entries whenever the commit index moves";
+  for (const std::string& line : world_.DescribeFibers(node, 1'000'000'000)) {
+    if (line.find("condition variable") != line.npos) return advice + "; " + line;
+  }
+  return advice;
 }
 
 void MessageOracles::Answered(const Call& call, const Request& request, int64_t asked,
@@ -262,7 +273,10 @@ void MessageOracles::AppendRequestLeft(const Call& call, Moment now) {
   const std::shared_ptr<const SeenAppend> append = AppendOf(call);
   sent_.emplace_hint(sent_.end(), call.id, append);
   if (sent_.size() > kMostSent) sent_.erase(sent_.begin());
-  Led(call.from, append->term, now);
+  Led(call, append->term, now);
+  commits_.Tried(call.to, append->term, append->prev_log_index);
+  int64_t& announced = Of(call.from).announced;
+  announced = std::max(announced, append->leader_commit);
   logs_.Sent(call.from, append, now);
   promises_.Sent(call.from, call.to, *append, now);
   if (!members_.may_change()) return commits_.CheckLeaderCommit(call.from, call.to, *append, now);
@@ -270,10 +284,11 @@ void MessageOracles::AppendRequestLeft(const Call& call, Moment now) {
   members_.CheckLeaderCommit(call.from, *append, now);
 }
 
-void MessageOracles::Led(NodeId leader, int64_t term, Moment now) {
+void MessageOracles::Led(const Call& call, int64_t term, Moment now) {
+  const NodeId leader = call.from;
   Of(leader).leader_at = now.at;
   terms_.Spoke(leader, term, "acted as leader", now);
-  if (elections_.Led(leader, term, now)) logs_.Elected(leader, term, now);
+  if (elections_.Led(call, term, now)) logs_.Elected(leader, term, now);
 }
 
 void MessageOracles::AppendReplyLeft(const Call& call, const Request& request, Moment now) {
@@ -296,9 +311,11 @@ void MessageOracles::AppendReplyLeft(const Call& call, const Request& request, M
     steady_->HeardLeader(call.to, call.from, append.term, request.arrived, now);
   }
   if (reply.yes) {
+    int64_t& accepted = Of(call.to).accepted;
+    accepted = std::max(accepted, std::min(append.leader_commit, append.through()));
     Acknowledged(call, append, now);
   } else {
-    commits_.Refused(call.to, append, now);
+    commits_.Refused(call, append, now);
     if (members_.may_change()) return;  // nobody knows what this server may have committed
     promises_.Refused(call.to, call.from, append, commits_.MayHaveCommitted(call.to),
                       request.arrived, now);
@@ -324,7 +341,8 @@ void MessageOracles::Acknowledged(const Call& call, const SeenAppend& append, Mo
 
 void MessageOracles::SnapshotRequestLeft(const Call& call, Moment now) {
   const SeenSnapshot snapshot = reader_.Snapshot(call.args);
-  Led(call.from, snapshot.term, now);
+  Led(call, snapshot.term, now);
+  commits_.Tried(call.to, snapshot.term, std::nullopt);
   if (snapshot.last_included_index > last_applied_) {
     FailForMessage(
         {},
@@ -350,6 +368,11 @@ void MessageOracles::SnapshotReplyLeft(const Call& call, const Request& request,
 }
 
 // ---- Other events. ----
+
+void MessageOracles::Says(NodeId node, int64_t term, bool leads) {
+  servers_[node].heard = 0;  // its own word counts
+  recorder_.Says(node, term, leads);
+}
 
 void MessageOracles::Applied(NodeId node, const raft::ApplyMsg& msg) {
   recorder_.Applied(node, msg.index);

@@ -93,7 +93,7 @@ class MessageOracles {
     recorder_.Saved(node);
   }
   // The server has answered GetState().
-  void Says(sim::NodeId node, int64_t term, bool leads) { recorder_.Says(node, term, leads); }
+  void Says(sim::NodeId node, int64_t term, bool leads);
   // REQUIRES: called after each boot.
   void Booted(sim::NodeId node) { recorder_.Booted(node); }
   // REQUIRES: called for every entry and snapshot that a server applies.
@@ -117,6 +117,8 @@ class MessageOracles {
   // Explains why a server may be behind, or returns an empty string if the messages do not show it.
   // The server has applied entries through `applied`.
   std::string WhyBehind(sim::NodeId node, int64_t applied) const;
+  // The same for a server that keeps refusing its leader's entries.
+  std::string WhyStuck(sim::NodeId node) const { return commits_.WhyStuck(node, world_.now()); }
 
   // Numbers a new event. Callers of TookCommand need it.
   Moment Now() { return MomentNow(world_, events_++); }
@@ -160,7 +162,9 @@ class MessageOracles {
     std::map<uint64_t, Request> requests;  // by call id
     // When the server last heard from a leader, led itself, or booted.
     sim::Nanos leader_at = 0;
-    int64_t heard = 0;  // newest term of any reply that has arrived
+    int64_t heard = 0;      // newest term of any reply that has arrived since the last GetState()
+    int64_t announced = 0;  // largest commit index that it has sent as leader
+    int64_t accepted = 0;   // largest commit index that it must have after its successes
   };
 
   // Ends all checks after the first broken rule, if the run looks only for symptoms. An exception
@@ -180,9 +184,11 @@ class MessageOracles {
   void VoteGranted(const labrpc::Call& call, const Request& request, Moment now);
   void AppendReplyLeft(const labrpc::Call& call, const Request& request, Moment now);
   void SnapshotReplyLeft(const labrpc::Call& call, const Request& request, Moment now);
-  void Led(sim::NodeId leader, int64_t term, Moment now);
+  void Led(const labrpc::Call& call, int64_t term, Moment now);
   void Answered(const labrpc::Call& call, const Request& request, int64_t asked, int64_t answered,
                 bool may_disregard, Moment now);
+  // Names the fiber that waits, if there is one.
+  std::string AdviseToWake(sim::NodeId node) const;
   // A follower's successful reply leaves.
   void Acknowledged(const labrpc::Call& call, const SeenAppend& append, Moment now);
   // A server that believes in a current leader may ignore vote requests (section 6).

@@ -365,6 +365,8 @@ void Cluster::FailForBytes(int server, std::string_view what, const absl::Status
                        NodeOf(server), what, why.message()));
 }
 
+constexpr char kPartlyCut[] = "partly cut";
+
 const char* Cluster::DescribeLinks(int server) const {
   int working = 0;
   int cut = 0;
@@ -374,7 +376,7 @@ const char* Cluster::DescribeLinks(int server) const {
     ++(network_.LinkUp(NodeOf(other), NodeOf(server)) ? working : cut);
   }
   if (connected(server) && cut == 0) return "connected";
-  return working == 0 ? "cut off" : "partly cut";
+  return working == 0 ? "cut off" : kPartlyCut;
 }
 
 std::vector<std::string> Cluster::DescribeServers() const {
@@ -388,7 +390,7 @@ std::vector<std::string> Cluster::DescribeServers() const {
       lines.push_back(absl::StrFormat("%-6s down", name));
       continue;
     }
-    const char* const state = paused(server) ? "paused" : DescribeLinks(server);
+    const std::string state = paused(server) ? "paused" : DescribeLinks(server);
     const Standing standing = messages_.StandingOf(NodeOf(server), newest_term_[Index(server)]);
     const std::string vote = standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-";
     const std::string end = standing.log_end.index > 0
@@ -399,6 +401,13 @@ std::vector<std::string> Cluster::DescribeServers() const {
     const int64_t applied = applies_.last_applied(NodeOf(server));
     lines.push_back(absl::StrFormat("%-6s %-10s %-10s %5d %6s %9s %10s %8d", name, state,
                                     standing.role, standing.term, vote, end, commit, applied));
+    if (state != kPartlyCut) continue;
+    std::vector<int> reached;
+    for (int other = 0; other < size(); ++other) {
+      if (other != server && network_.LinkUp(NodeOf(server), NodeOf(other)))
+        reached.push_back(other);
+    }
+    lines.back() += "  reaches " + (reached.empty() ? "nobody" : NamesOf(reached));
   }
   return lines;
 }

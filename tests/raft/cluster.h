@@ -86,6 +86,8 @@ class Cluster {
   // Functions number the cluster's servers from 0.
   int size() const { return options_.servers; }
   bool is_steady() const { return options_.steady; }
+  // Such as "group 100". Empty if the test has only this cluster.
+  const std::string& name() const { return options_.name; }
   // The machine of a server. Log lines and failures name a server by this number: n3 to n5, say, for
   // the servers of a second cluster.
   sim::NodeId NodeOf(int server) const { return servers_.first + server; }

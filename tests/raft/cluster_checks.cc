@@ -165,6 +165,9 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
   }
   std::string hint;
   for (int server = 0; server < size() && hint.empty(); ++server) {
+    hint = messages_.WhyStuck(NodeOf(server));
+  }
+  for (int server = 0; server < size() && hint.empty(); ++server) {
     if (connected(server) && up(server)) {
       hint = messages_.WhyBehind(NodeOf(server), applies_.last_applied(NodeOf(server)));
     }

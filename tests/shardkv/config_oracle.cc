@@ -45,11 +45,14 @@ int FewestMoves(const Config& before, const shardkv::Groups& groups) {
 }  // namespace
 
 std::string Shown(const Config& config) {
-  return absl::StrFormat(
-      "configuration %d: groups %s, shards at %s", config.number,
-      absl::StrJoin(config.groups, " ",
-                    [](std::string* out, const auto& entry) { absl::StrAppend(out, entry.first); }),
-      absl::StrJoin(config.shards, " "));
+  return absl::StrFormat("configuration %d: groups %s, shards at %s", config.number,
+                         config.groups.empty()
+                             ? "none"
+                             : absl::StrJoin(config.groups, " ",
+                                             [](std::string* out, const auto& entry) {
+                                               absl::StrAppend(out, entry.first);
+                                             }),
+                         absl::StrJoin(config.shards, " "));
 }
 
 std::optional<std::string> FindImbalance(const Config& config) {

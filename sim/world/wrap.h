@@ -1,0 +1,52 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Wraps text at the width of the terminal. The tool and the test programs share this header.
+
+#ifndef RAFTLAB_SIM_WORLD_WRAP_H_
+#define RAFTLAB_SIM_WORLD_WRAP_H_
+
+#include <algorithm>
+#include <cstdlib>
+#include <optional>
+#include <string>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+
+namespace sim {
+
+// The environment variable with the terminal's width.
+inline constexpr char kColumnsVariable[] = "RAFTLAB_COLUMNS";
+
+// Returns nothing if the output goes to no terminal.
+inline std::optional<size_t> TerminalColumns() {
+  const char* told = std::getenv(kColumnsVariable);
+  size_t columns = 0;
+  if (told == nullptr || !absl::SimpleAtoi(told, &columns)) return std::nullopt;
+  return std::clamp<size_t>(columns, 60, 140);
+}
+
+// Wraps each line of the text into several, each indented by `indent`. Ends with a newline.
+inline std::string Wrapped(const std::string& text, const std::string& indent) {
+  const size_t columns = TerminalColumns().value_or(80);
+  std::string out;
+  for (const absl::string_view line : absl::StrSplit(text, '\n')) {
+    size_t column = 0;
+    for (const absl::string_view word : absl::StrSplit(line, ' ', absl::SkipEmpty())) {
+      if (column > 0 && column + 1 + word.size() > columns) {
+        out += '\n';
+        column = 0;
+      }
+      const std::string& before = column == 0 ? indent : " ";
+      absl::StrAppend(&out, before, word);
+      column += before.size() + word.size();
+    }
+    out += '\n';
+  }
+  return out;
+}
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_WRAP_H_
