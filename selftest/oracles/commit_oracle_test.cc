@@ -43,8 +43,7 @@ TEST(CommitOracle, NamesTheRefusalThatWasCounted) {
                     run.Append(0, 1, 2, {.prev_index = 1, .prev_term = 1, .terms = {2}});
                 run.Arrive(append);
                 run.Reply(append, 2, /*success=*/false);
-                run.Apply(0, 1);
-                run.Apply(0, 2);
+                run.Append(0, 2, 2, {.prev_index = 2, .prev_term = 2, .commit = 2});
               }),
               AllOf(HasSubstr("no server has acknowledged an entry of term 2"),
                     HasSubstr("the reply of n1 to call #")));
