@@ -97,6 +97,7 @@ TEST(Contract, AServerThatDoesNotExistIsNamed) {
     EXPECT_THAT(result.message,
                 EndsWith(absl::StrCat("node 0 called node ", server, "; there are nodes 0 to 1")));
   }
+  EXPECT_THAT(RunClient([] { Twice(0x5a5a5a5a, 1); }).message, HasSubstr("by reference"));
   EXPECT_THAT(RunClient([] { Twice(static_cast<int>(0xa5a5a5a5), 1); }).message,
               HasSubstr("by reference"));
 }

@@ -44,7 +44,7 @@ mkdir -p "build/$2/runner" && touch "build/$2/build.ninja"
 cat >"build/$2/runner/raftlab" <<'TOOL'
 #!/bin/bash
 echo "the tool runs: $*"
-[[ $* != "test suspect"* ]] || { echo "raft_tests $2" >"$RAFTLAB_BUILD/suspect"; exit 1; }
+[[ $* != "test suspect"* ]] || { echo "raft_tests $2 --seed 7" >"$RAFTLAB_BUILD/suspect"; exit 1; }
 TOOL
 mkdir "build/$2/tests" && cat >"build/$2/tests/raft_tests" <<'TEST'
 #!/bin/bash
@@ -162,7 +162,7 @@ builds 'raftlab_staff raft_tests raft_judge raft_server node_host' replay Raft2B
 lab test suspect
 expect 1 $? 'the tool runs: test suspect' 'looks for a memory error' 'has found no error'
 lab test suspect-guilty
-expect 1 $? 'crash: the test runs: suspect-guilty' 'build/asan/details.txt'
+expect 1 $? 'crash: the test runs: suspect-guilty --seed 7' 'build/asan/details.txt'
 ! grep -q 'a line of the log' "$work/said" || fail "the log hides the sanitizer's report"
 lab test 2A
 expect 0 $?

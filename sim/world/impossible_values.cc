@@ -40,7 +40,8 @@ bool IsTooLarge(absl::string_view name, absl::int128 value) {
 // `name` is the word before the number. Returns null for an ordinary number.
 const char* OriginOf(absl::string_view name, absl::int128 value) {
   if (IsNearPattern(value, kFreshByte)) {
-    return "comes from memory that was never set. Does each variable get a first value?";
+    return "comes from memory that was never set. Does each variable get a first value? Does a "
+           "fiber capture a variable by reference?";
   }
   if (IsNearPattern(value, kFreedByte)) {
     return "comes from freed memory. Is a reference or an iterator used after its container has "
