@@ -11,7 +11,6 @@
 
 namespace coord {
 
-#if LAB_SOLUTION
 namespace {
 
 // The pause after a round in which no server could answer.
@@ -26,14 +25,7 @@ Clerk::Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnE
       session_(sim::Random::Int(1, std::numeric_limits<int64_t>::max())) {
   sim::Go("keep session", [this] { KeepSession(); });
 }
-#else
-Clerk::Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnEvent on_event)
-    : servers_(std::move(servers)), timeout_(timeout), on_event_(std::move(on_event)) {
-  // Your code here (5A, 5B). Draw unique numbers with sim::Random.
-}
-#endif
 
-#if LAB_SOLUTION
 std::vector<Answer> Clerk::Do(const std::vector<Operation>& operations) {
   const Request request{.operations = operations, .session = session_};
   std::vector<Answer> answers = std::ranges::all_of(operations, &Operation::is_read)
@@ -103,30 +95,17 @@ void Clerk::Tell(const Fired& fired) {
   });
   on_event_(fired.event);
 }
-#else
-std::vector<Answer> Clerk::Do(const std::vector<Operation>&) {
-  // Your code here (5A). A call looks like this:
-  //   std::optional<Reply> reply = servers_[i].Call<Reply>("CoordServer.Do", request);
-  return {};
-}
-#endif
 
 void Clerk::Close() {
-#if LAB_SOLUTION
   is_closed_ = true;
   Write({.session = session_, .ends = true});
-#else
-  // Your code here (5B).
-#endif
 }
 
-#if LAB_SOLUTION
 void Clerk::KeepSession() {
   while (!is_closed_) {
     sim::SleepFor(timeout_ / 3);
     Write({.operations = {Sync()}, .session = session_});
   }
 }
-#endif
 
 }  // namespace coord

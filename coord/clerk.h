@@ -45,13 +45,10 @@ class Clerk {
   std::vector<Answer> Do(const std::vector<Operation>& operations);
   // Ends the session (5B).
   void Close();
-#if LAB_SOLUTION
   // The session certainly does not end before this time, unless the client closes it (5D).
   absl::Time lasts_until() const { return is_closed_ ? absl::InfinitePast() : lasts_until_; }
-#endif
 
  private:
-#if LAB_SOLUTION
   // Gives a request to the log, after all earlier ones.
   std::vector<Answer> Write(Request request);
   // Calls one server after the other until one of them has done it.
@@ -64,11 +61,9 @@ class Clerk {
   // Tells the client of an event, if it does not know it yet.
   void Tell(const Fired& fired);
 
-#endif
   const std::vector<labrpc::ClientEnd> servers_;
   const absl::Duration timeout_;
   const OnEvent on_event_;
-#if LAB_SOLUTION
   const int64_t session_;
   int64_t last_number_ = 0;  // of a request for the log
   int64_t seen_ = 0;         // the largest zxid in an answer
@@ -80,7 +75,6 @@ class Clerk {
   bool is_writing_ ABSL_GUARDED_BY(turn_mu_) = false;
   std::vector<Watch> watches_;  // those that had no event yet
   absl::Time lasts_until_ = absl::InfinitePast();
-#endif
 };
 
 }  // namespace coord

@@ -12,7 +12,6 @@
 
 namespace coord {
 
-#if LAB_SOLUTION
 namespace {
 
 // An entry may be lost, and a server may be cut off from the others. After this time the clerk tries
@@ -71,7 +70,6 @@ std::vector<Answer> State::AnswersTo(const Request& request) const {
   if (was_executed) return session.last_answers;
   return {request.operations.size(), Answer{.code = Code::kSessionEnded, .zxid = tree.zxid}};
 }
-#endif
 
 CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
                          raft::ApplyChannel* apply_channel, int64_t max_raft_state,
@@ -82,37 +80,26 @@ CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
       max_raft_state_(max_raft_state),
       servers_(std::move(servers)),
       self_(self) {
-#if LAB_SOLUTION
   {
     sim::MutexLock lock(&mu_);
     if (!persister_->snapshot().empty()) Restore(persister_->snapshot());
   }
-#else
-  // Your code here (5A): load the snapshot, if there is one.
-#endif
   labrpc::Service service("CoordServer");
   service.Handle("Do", this, &CoordServer::Do);
-#if LAB_SOLUTION
   service.Handle("Await", this, &CoordServer::Await);
   service.Handle("Accept", this, &CoordServer::Accept);
   service.Handle("Fetch", this, &CoordServer::Fetch);
-#endif
   labrpc::Serve(service);
-  // LAB_GUIDE begin
   sim::Go("apply", [this] { ApplyCommitted(); });
-  // LAB_GUIDE end
-#if LAB_SOLUTION
   if (raft_ == nullptr) {
     sim::Go("fetch", [this] { FetchSteps(); });
     return;
   }
   sim::Go("sessions", [this] { WatchSessions(); });
-#endif
 }
 
 // ---- The RPC for clerks. ----
 
-#if LAB_SOLUTION
 Reply CoordServer::Do(const ClerkArgs& args) {
   const Request& request = args.request;
   const bool only_reads = request.number == 0;
@@ -138,14 +125,7 @@ Reply CoordServer::Do(const ClerkArgs& args) {
   reply.events = EventsOf(args.watches);
   return reply;
 }
-#else
-Reply CoordServer::Do(const Request&) {
-  // Your code here (5A).
-  return {};
-}
-#endif
 
-#if LAB_SOLUTION
 Reply CoordServer::Await(const ClerkArgs& args) {
   sim::MutexLock lock(&mu_);
   const absl::Time end = sim::Now() + kPatience;
@@ -256,8 +236,6 @@ std::vector<Request> CoordServer::EndSilentSessions() {
   return ends;
 }
 
-#endif
-// LAB_GUIDE begin
 // ---- Committed entries. ----
 
 void CoordServer::ApplyCommitted() {
@@ -268,7 +246,6 @@ void CoordServer::ApplyCommitted() {
 }
 
 void CoordServer::Apply(const raft::ApplyMsg& msg) {
-#if LAB_SOLUTION
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) Restore(msg.data);
   if (msg.kind == raft::ApplyMsg::Kind::kCommand) {
     const absl::StatusOr<Request> request = labgob::Decode<Request>(msg.data);
@@ -282,20 +259,12 @@ void CoordServer::Apply(const raft::ApplyMsg& msg) {
   if (max_raft_state_ > 0 && static_cast<int64_t>(persister_->state_size()) >= max_raft_state_) {
     raft_->Snapshot(msg.index, labgob::Encode(state_));
   }
-#else
-  // Your code here (5A): commands and snapshots.
-#endif
 }
 
 void CoordServer::Restore(const std::string& snapshot) {
-#if LAB_SOLUTION
   absl::StatusOr<State> state = labgob::Decode<State>(snapshot);
   SIM_REQUIRE(state.ok(), "the snapshot is none of this service's");
   state_ = *std::move(state);
-#else
-  // Your code here (5A).
-#endif
 }
 
-// LAB_GUIDE end
 }  // namespace coord

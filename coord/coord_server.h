@@ -9,11 +9,9 @@
 //
 // An observer is a server without a Raft (5D). It makes reads cheaper: it has a copy of the tree and answers
 // clients, but no write waits for it. It asks the other servers for committed entries.
-// LAB_GUIDE begin
 //
 // Fibers: each request has its own fiber. One more fiber executes the entries that Raft has committed.
 // `mu_` guards the state that they share.
-// LAB_GUIDE end
 
 #ifndef RAFTLAB_COORD_COORD_SERVER_H_
 #define RAFTLAB_COORD_COORD_SERVER_H_
@@ -38,7 +36,6 @@
 
 namespace coord {
 
-#if LAB_SOLUTION
 // The last request of a clerk that went through the log. The clerk may ask for its answers again, and
 // also another server.
 struct Session {
@@ -64,7 +61,6 @@ struct State {
   std::vector<Answer> AnswersTo(const Request& request) const;
 };
 BOOST_DESCRIBE_STRUCT(State, (), (index, tree, sessions))
-#endif
 
 class CoordServer {
  public:
@@ -81,7 +77,6 @@ class CoordServer {
   CoordServer& operator=(const CoordServer&) = delete;
 
   // The RPC for clerks.
-#if LAB_SOLUTION
   Reply Do(const ClerkArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   // Waits for an event of the watches. After a while, returns without one (5C).
   Reply Await(const ClerkArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
@@ -89,12 +84,8 @@ class CoordServer {
   AcceptReply Accept(const Request& request);
   // The RPC for observers. Waits for the next step. After a while, returns without one (5D).
   FetchReply Fetch(const FetchArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
-#else
-  Reply Do(const Request& request) ABSL_LOCKS_EXCLUDED(mu_);
-#endif
 
  private:
-#if LAB_SOLUTION
   // Finds the leader and gives it the request. False if no server says for some time that it leads. The
   // entry may still be lost later.
   bool GiveToLeader(const Request& request) ABSL_LOCKS_EXCLUDED(mu_);
@@ -108,8 +99,6 @@ class CoordServer {
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Requests that end the sessions whose timeout has passed without news.
   std::vector<Request> EndSilentSessions() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-#endif
-  // LAB_GUIDE begin
   // The applier's fiber. Executes the entries that Raft has committed. Never returns.
   void ApplyCommitted() ABSL_LOCKS_EXCLUDED(mu_);
   // Handles one step from Raft.
@@ -117,7 +106,6 @@ class CoordServer {
   // Replaces the state with the state in a snapshot.
   void Restore(const std::string& snapshot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  // LAB_GUIDE end
   raft::Raft* const raft_;
   raft::Persister* const persister_;
   raft::ApplyChannel* const apply_channel_;
@@ -126,7 +114,6 @@ class CoordServer {
   const size_t self_;
 
   sim::Mutex mu_;
-#if LAB_SOLUTION
   State state_ ABSL_GUARDED_BY(mu_);
   sim::CondVar applied_;                    // the state has changed
   size_t leader_ ABSL_GUARDED_BY(mu_) = 0;  // the last leader that this server knows
@@ -138,7 +125,6 @@ class CoordServer {
   };
   std::map<int64_t, News> news_ ABSL_GUARDED_BY(mu_);
   std::deque<raft::ApplyMsg> steps_ ABSL_GUARDED_BY(mu_);  // the last ones, for observers
-#endif
 };
 
 }  // namespace coord

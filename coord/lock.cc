@@ -14,7 +14,6 @@ namespace coord {
 Lock::Lock(Clerk* clerk, std::string path, std::string name)
     : clerk_(clerk), path_(std::move(path)), name_(std::move(name)) {}
 
-#if LAB_SOLUTION
 bool Lock::Acquire() {
   // The first client makes the lock's own node. For the others, it exists.
   const std::vector<Answer> made = clerk_->Do(
@@ -56,37 +55,15 @@ void Lock::Hear(const Event& event) {
   awaited_.clear();
   changed_.WakeAll();
 }
-#else
-bool Lock::Acquire() {
-  // Your code here (5D).
-  return false;
-}
-
-void Lock::Hear(const Event&) {
-  // Your code here (5D).
-}
-#endif
 
 void Lock::Release() {
-#if LAB_SOLUTION
   is_held_ = false;
   clerk_->Do({Delete(node_)});
-#else
-  // Your code here (5D).
-#endif
 }
 
-bool Lock::Holds() const {
-#if LAB_SOLUTION
-  return is_held_ && sim::Now() < clerk_->lasts_until();
-#else
-  // Your code here (5D).
-  return false;
-#endif
-}
+bool Lock::Holds() const { return is_held_ && sim::Now() < clerk_->lasts_until(); }
 
 std::string Lock::Holder() {
-#if LAB_SOLUTION
   while (true) {
     const std::vector<std::string> names = clerk_->Do({Sync(), Children(path_)}).back().children;
     if (names.empty()) return "";
@@ -94,10 +71,6 @@ std::string Lock::Holder() {
     const Answer found = clerk_->Do({Get(first)}).front();
     if (found.code == Code::kOk) return found.data;
   }
-#else
-  // Your code here (5D).
-  return "";
-#endif
 }
 
 }  // namespace coord

@@ -50,7 +50,6 @@ class Lock {
   Clerk* const clerk_;
   const std::string path_;
   const std::string name_;
-#if LAB_SOLUTION
   // Returns the node that is next before this client's own; empty if there is none, and nothing if the
   // session has ended.
   std::optional<std::string> NodeBefore() const;
@@ -60,7 +59,6 @@ class Lock {
   sim::Mutex mu_;
   sim::CondVar changed_;
   std::string awaited_ ABSL_GUARDED_BY(mu_);  // the node before, until something happens to it
-#endif
 };
 
 }  // namespace coord

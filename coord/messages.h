@@ -19,15 +19,12 @@ namespace coord {
 
 struct Request {
   std::vector<Operation> operations;
-#if LAB_SOLUTION
   // Every retry has the same numbers, as in lab 3.
   int64_t session = 0;  // unique for each clerk
   int64_t number = 0;   // the session's requests for the log are 1, 2, 3, ...; 0: only reads
   int64_t timeout_millis = 0;
   bool ends = false;  // ends the session
-#endif
 };
-#if LAB_SOLUTION
 BOOST_DESCRIBE_STRUCT(Request, (), (operations, session, number, timeout_millis, ends))
 
 // A watch that has had no event yet.
@@ -53,18 +50,12 @@ struct ClerkArgs {
   std::vector<Watch> watches;  // all that the client has set
 };
 BOOST_DESCRIBE_STRUCT(ClerkArgs, (), (request, seen, watches))
-#else
-BOOST_DESCRIBE_STRUCT(Request, (), (operations))
-#endif
 
 struct Reply {
   bool done = false;  // if false, try another server
   std::vector<Answer> answers;
-#if LAB_SOLUTION
   std::vector<Fired> events;  // for the client, before the answers
-#endif
 };
-#if LAB_SOLUTION
 BOOST_DESCRIBE_STRUCT(Reply, (), (done, answers, events))
 
 // The answer of a server that was given a request for its log.
@@ -82,9 +73,6 @@ struct FetchReply {
   std::vector<raft::ApplyMsg> steps;  // none: try another server
 };
 BOOST_DESCRIBE_STRUCT(FetchReply, (), (steps))
-#else
-BOOST_DESCRIBE_STRUCT(Reply, (), (done, answers))
-#endif
 
 }  // namespace coord
 

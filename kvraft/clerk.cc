@@ -10,7 +10,6 @@
 
 namespace kvraft {
 
-#if LAB_SOLUTION
 namespace {
 
 // The pause after a round in which no server was the leader.
@@ -21,20 +20,9 @@ constexpr absl::Duration kElectionPause = absl::Milliseconds(50);
 Clerk::Clerk(std::vector<labrpc::ClientEnd> servers)
     : servers_(std::move(servers)),
       client_id_(sim::Random::Int(1, std::numeric_limits<int64_t>::max())) {}
-#else
-Clerk::Clerk(std::vector<labrpc::ClientEnd> servers) : servers_(std::move(servers)) {
-  // Your code here (3A). Draw unique numbers with sim::Random.
-}
-#endif
 
 std::string Clerk::Get(const std::string& key) {
-#if LAB_SOLUTION
   return CallLeader<GetReply>("KvServer.Get", GetArgs{.key = key}).value;
-#else
-  // Your code here (3A). Without a reply, or after kWrongLeader, try another server. Example call:
-  //   std::optional<GetReply> reply = servers_[i].Call<GetReply>("KvServer.Get", GetArgs{...});
-  return "";
-#endif
 }
 
 void Clerk::Put(const std::string& key, const std::string& value) {
@@ -46,7 +34,6 @@ void Clerk::Append(const std::string& key, const std::string& value) {
 }
 
 void Clerk::Write(WriteKind kind, const std::string& key, const std::string& value) {
-#if LAB_SOLUTION
   // All retries send the same arguments, so the servers can detect duplicates.
   const PutAppendArgs args{.kind = kind,
                            .key = key,
@@ -54,12 +41,8 @@ void Clerk::Write(WriteKind kind, const std::string& key, const std::string& val
                            .client_id = client_id_,
                            .sequence = ++last_sequence_};
   CallLeader<PutAppendReply>("KvServer.PutAppend", args);
-#else
-  // Your code here (3A).
-#endif
 }
 
-#if LAB_SOLUTION
 template <class Reply, class Args>
 Reply Clerk::CallLeader(std::string_view method, const Args& args) {
   for (size_t tries = 1;; ++tries) {
@@ -69,6 +52,5 @@ Reply Clerk::CallLeader(std::string_view method, const Args& args) {
     if (tries % servers_.size() == 0) sim::SleepFor(kElectionPause);
   }
 }
-#endif
 
 }  // namespace kvraft

@@ -37,18 +37,14 @@ class Clerk {
  private:
   // Sends a write until a server has executed it.
   void Write(WriteKind kind, const std::string& key, const std::string& value);
-#if LAB_SOLUTION
   // Calls one server after another until one of them reports success.
   template <class Reply, class Args>
   Reply CallLeader(std::string_view method, const Args& args);
-#endif
 
   const std::vector<labrpc::ClientEnd> servers_;
-#if LAB_SOLUTION
   const int64_t client_id_;    // unique for each clerk
   int64_t last_sequence_ = 0;  // number of the last write
   size_t leader_ = 0;          // the server to try first
-#endif
 };
 
 }  // namespace kvraft

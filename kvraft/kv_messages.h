@@ -41,18 +41,12 @@ struct PutAppendArgs {
   WriteKind kind = WriteKind::kPut;
   std::string key;
   std::string value;
-#if LAB_SOLUTION
   // The identity of the write, which stays the same in every retry. A clerk numbers its writes 1,
   // 2, 3, ... (dissertation, section 6.3).
   int64_t client_id = 0;
   int64_t sequence = 0;
-#endif
 };
-#if LAB_SOLUTION
 BOOST_DESCRIBE_STRUCT(PutAppendArgs, (), (kind, key, value, client_id, sequence))
-#else
-BOOST_DESCRIBE_STRUCT(PutAppendArgs, (), (kind, key, value))
-#endif
 
 struct PutAppendReply {
   Error error = Error::kWrongLeader;

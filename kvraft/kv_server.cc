@@ -12,7 +12,6 @@
 
 namespace kvraft {
 
-#if LAB_SOLUTION
 namespace {
 
 // A leader that is cut off from the majority commits nothing, and does not know that it is deposed.
@@ -34,7 +33,6 @@ std::string Table::Apply(const Command& command) {
   value += command.value;
   return "";
 }
-#endif
 
 KvServer::KvServer(raft::Raft* raft, raft::Persister* persister, raft::ApplyChannel* apply_channel,
                    int64_t max_raft_state)
@@ -42,38 +40,26 @@ KvServer::KvServer(raft::Raft* raft, raft::Persister* persister, raft::ApplyChan
       persister_(persister),
       apply_channel_(apply_channel),
       max_raft_state_(max_raft_state) {
-#if LAB_SOLUTION
   {
     sim::MutexLock lock(&mu_);
     if (!persister_->snapshot().empty()) Restore(persister_->snapshot());
   }
-#else
-  // Your code here (3B): load the snapshot, if there is one.
-#endif
   labrpc::Service service("KvServer");
   service.Handle("Get", this, &KvServer::Get);
   service.Handle("PutAppend", this, &KvServer::PutAppend);
   labrpc::Serve(service);
-  // LAB_GUIDE begin
   sim::Go("apply", [this] { ApplyCommitted(); });
-  // LAB_GUIDE end
 }
 
 // ---- The RPCs for clerks. ----
 
 GetReply KvServer::Get(const GetArgs& args) {
-#if LAB_SOLUTION
   std::optional<std::string> value = Execute({.kind = Command::Kind::kGet, .key = args.key});
   if (!value.has_value()) return {.error = Error::kWrongLeader};
   return {.error = Error::kOk, .value = *std::move(value)};
-#else
-  // Your code here (3A). Give the command to Raft, wait until it has been executed, then reply.
-  return {};
-#endif
 }
 
 PutAppendReply KvServer::PutAppend(const PutAppendArgs& args) {
-#if LAB_SOLUTION
   const bool is_put = args.kind == WriteKind::kPut;
   const bool done = Execute({.kind = is_put ? Command::Kind::kPut : Command::Kind::kAppend,
                              .key = args.key,
@@ -82,13 +68,8 @@ PutAppendReply KvServer::PutAppend(const PutAppendArgs& args) {
                              .sequence = args.sequence})
                         .has_value();
   return {.error = done ? Error::kOk : Error::kWrongLeader};
-#else
-  // Your code here (3A).
-  return {};
-#endif
 }
 
-#if LAB_SOLUTION
 std::optional<std::string> KvServer::Execute(const Command& command) {
   // Holds the lock from Start() on, so that the entry cannot be executed before the wait begins.
   // There is no deadlock: Raft never waits for the service while it holds its own lock.
@@ -115,9 +96,7 @@ void KvServer::GiveUpWaiting(int64_t term, int64_t index) {
     return true;
   });
 }
-#endif
 
-// LAB_GUIDE begin
 // ---- Committed entries. ----
 
 void KvServer::ApplyCommitted() {
@@ -128,7 +107,6 @@ void KvServer::ApplyCommitted() {
 }
 
 void KvServer::Apply(const raft::ApplyMsg& msg) {
-#if LAB_SOLUTION
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) {
     Restore(msg.data);
     return GiveUpWaiting(msg.term, msg.index);
@@ -145,31 +123,19 @@ void KvServer::Apply(const raft::ApplyMsg& msg) {
   // Terms never decrease along the log, so requests from older terms have lost their entries.
   GiveUpWaiting(msg.term, msg.index);
   MaybeSnapshot(msg.index);
-#else
-  // Your code here (3A: commands; 3B: snapshots).
-#endif
 }
 
 void KvServer::MaybeSnapshot(int64_t index) {
-#if LAB_SOLUTION
   if (max_raft_state_ == 0 || static_cast<int64_t>(persister_->state_size()) < max_raft_state_) {
     return;
   }
   raft_->Snapshot(index, labgob::Encode(table_));
-#else
-  // Your code here (3B).
-#endif
 }
 
 void KvServer::Restore(const std::string& snapshot) {
-#if LAB_SOLUTION
   absl::StatusOr<Table> table = labgob::Decode<Table>(snapshot);
   SIM_REQUIRE(table.ok(), "the snapshot is none of this service's");
   table_ = *std::move(table);
-#else
-  // Your code here (3B).
-#endif
 }
 
-// LAB_GUIDE end
 }  // namespace kvraft

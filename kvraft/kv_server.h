@@ -3,18 +3,14 @@
 // A replicated table of strings. Raft gives every server the same log of commands, and every server
 // executes them in the order of the log. See section 8 of the Raft paper, and chapter 6 of
 // "Consensus: Bridging Theory and Practice", Ongaro, 2014 (the dissertation).
-// LAB_GUIDE begin
 //
 // Fibers: each request has its own fiber, which waits until the command has been executed. One more
 // fiber executes the commands that Raft has committed. `mu_` guards the state that they share.
-// LAB_GUIDE end
-#if LAB_SOLUTION
 //
 // Reads go through the log, like writes. Each read costs a round of messages and a log entry, but
 // it needs no extra rule. All entries committed before the read began come first in the log.
 // Section 6.4 of the dissertation describes cheaper ways (ReadIndex, leases) and the waits that
 // they need.
-#endif
 
 #ifndef RAFTLAB_KVRAFT_KV_SERVER_H_
 #define RAFTLAB_KVRAFT_KV_SERVER_H_
@@ -35,7 +31,6 @@
 
 namespace kvraft {
 
-#if LAB_SOLUTION
 // The command in a log entry.
 struct Command {
   enum class Kind : uint8_t { kGet, kPut, kAppend };
@@ -58,7 +53,6 @@ struct Table {
   std::string Apply(const Command& command);
 };
 BOOST_DESCRIBE_STRUCT(Table, (), (values, last_sequence))
-#endif
 
 class KvServer {
  public:
@@ -76,12 +70,10 @@ class KvServer {
   PutAppendReply PutAppend(const PutAppendArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  // LAB_GUIDE begin
   // The applier's fiber. Executes the commands that Raft has committed. Never returns.
   void ApplyCommitted() ABSL_LOCKS_EXCLUDED(mu_);
   // Handles one step from Raft.
   void Apply(const raft::ApplyMsg& msg) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-#if LAB_SOLUTION
   // Gives the command to Raft, waits until it has been executed, and returns its result. Returns
   // nullopt if this server is not the leader, if the entry is lost, or after a timeout. Without a
   // result, the command may or may not be executed.
@@ -89,20 +81,17 @@ class KvServer {
   // Ends the wait of all requests for entries of terms before `term`, and for entries through
   // `index`. Requests that have no result by then fail.
   void GiveUpWaiting(int64_t term, int64_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-#endif
   // Makes a snapshot and compacts Raft's log through `index`, if the log is too large (3B).
   void MaybeSnapshot(int64_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Replaces the state with the state in a snapshot (3B).
   void Restore(const std::string& snapshot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  // LAB_GUIDE end
   raft::Raft* const raft_;
   raft::Persister* const persister_;
   raft::ApplyChannel* const apply_channel_;
   const int64_t max_raft_state_;
 
   sim::Mutex mu_;
-#if LAB_SOLUTION
   Table table_ ABSL_GUARDED_BY(mu_);
 
   // A request that waits for its log entry. The index and the term from Raft::Start() identify the
@@ -114,7 +103,6 @@ class KvServer {
     sim::CondVar changed = {};
   };
   std::map<int64_t, Waiting*> waiting_ ABSL_GUARDED_BY(mu_);  // by index; on their fibers' stacks
-#endif
 };
 
 }  // namespace kvraft

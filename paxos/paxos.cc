@@ -14,28 +14,20 @@
 
 namespace paxos {
 
-// LAB_GUIDE begin
 // A proposer waits at most this long for the answers to a request.
 constexpr absl::Duration kPatience = absl::Milliseconds(300);
-// LAB_GUIDE end
-#if LAB_SOLUTION
 // The longest pause after a failed proposal: at first, and after many of them.
 constexpr absl::Duration kFirstPause = absl::Milliseconds(5);
 constexpr absl::Duration kLongestPause = absl::Milliseconds(500);
-#endif
 
 Paxos::Paxos(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* persister,
              DecisionChannel* decisions)
     : peers_(std::move(peers)), me_(me), persister_(persister), decisions_(decisions) {
-#if LAB_SOLUTION
   {
     sim::MutexLock lock(&mu_);
     state_.done.resize(peers_.size());
     Restore();
   }
-#else
-  // Your code here (PA, PB).
-#endif
   labrpc::Service service("Paxos");
   service.Handle("Prepare", this, &Paxos::Prepare);
   service.Handle("Accept", this, &Paxos::Accept);
@@ -44,19 +36,12 @@ Paxos::Paxos(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* pers
 }
 
 void Paxos::Start(int64_t slot, std::string value) {
-#if LAB_SOLUTION
   sim::Go("proposer", [this, slot, value = std::move(value)] { Propose(slot, value); });
-#else
-  // Your code here (PA). Start must return at once, so the proposer needs a fiber of its own:
-  //   sim::Go("proposer", [this, slot, value] { Propose(slot, value); });
-#endif
 }
 
-// LAB_GUIDE begin
 // ---- PA: the proposer. ----
 
 void Paxos::Propose(int64_t slot, const std::string& value) {
-#if LAB_SOLUTION
   absl::Duration pause = kFirstPause;
   while (const std::optional<Ballot> ballot = NewBallot(slot)) {
     // Phase 1: a majority must promise to refuse all lower ballots.
@@ -74,16 +59,9 @@ void Paxos::Propose(int64_t slot, const std::string& value) {
     sim::SleepFor(sim::Random::Duration(absl::ZeroDuration(), pause));
     pause = std::min(2 * pause, kLongestPause);
   }
-#else
-  // Your code here (PA). The two phases of section 2.2 begin like this:
-  //   const std::optional<Ballot> ballot = NewBallot(slot);
-  //   const std::vector<PrepareReply> promises =
-  //       AskAcceptors("Paxos.Prepare", &Paxos::Prepare, PrepareArgs{...});
-#endif
 }
 
 std::optional<Ballot> Paxos::NewBallot(int64_t slot) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (slot < FirstKept() || decided_.contains(slot)) return std::nullopt;
   Acceptor& own = state_.acceptors[slot];
@@ -93,24 +71,15 @@ std::optional<Ballot> Paxos::NewBallot(int64_t slot) {
   own.promised = {.round = highest_round_, .server = me_};
   Save();
   return own.promised;
-#else
-  // Your code here (PA; after a restart in PB).
-  return std::nullopt;
-#endif
 }
 
 std::string Paxos::ValueToPropose(const std::vector<PrepareReply>& promises,
                                   const std::string& own) {
-#if LAB_SOLUTION
   Proposal highest;
   for (const PrepareReply& promise : promises) {
     if (promise.accepted.ballot > highest.ballot) highest = promise.accepted;
   }
   return highest.ballot == Ballot{} ? own : highest.value;
-#else
-  // Your code here (PA).
-  return own;
-#endif
 }
 
 template <class Reply, class Args>
@@ -137,19 +106,13 @@ std::vector<Reply> Paxos::AskAcceptors(std::string_view method, Reply (Paxos::*o
 }
 
 void Paxos::HearOf(const Ballot& ballot) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   highest_round_ = std::max(highest_round_, ballot.round);
-#else
-  // Your code here (PA).
-#endif
 }
 
-// LAB_GUIDE end
 // ---- PA: the acceptor. ----
 
 PrepareReply Paxos::Prepare(const PrepareArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (args.slot < FirstKept()) return {.ok = false};  // a forgotten slot is not an empty one
   Acceptor& acceptor = state_.acceptors[args.slot];
@@ -157,14 +120,9 @@ PrepareReply Paxos::Prepare(const PrepareArgs& args) {
   acceptor.promised = args.ballot;
   Save();
   return {.ok = true, .promised = acceptor.promised, .accepted = acceptor.accepted};
-#else
-  // Your code here (PA). See section 2.2, phase 1(b).
-  return {};
-#endif
 }
 
 AcceptReply Paxos::Accept(const AcceptArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (args.slot < FirstKept()) return {.ok = false};
   Acceptor& acceptor = state_.acceptors[args.slot];
@@ -173,52 +131,33 @@ AcceptReply Paxos::Accept(const AcceptArgs& args) {
   acceptor.accepted = args.proposal;
   Save();
   return {.ok = true, .promised = acceptor.promised};
-#else
-  // Your code here (PA). See section 2.2, phase 2(b).
-  return {};
-#endif
 }
 
 // ---- PA: the learner. ----
 
 LearnReply Paxos::Learn(const LearnArgs& args) {
-#if LAB_SOLUTION
   Decide(args.slot, args.value);
   sim::MutexLock lock(&mu_);
   HearDone(args.done);
   return {.done = state_.done};
-#else
-  // Your code here (PA).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 void Paxos::Announce(int64_t slot, const std::string& value) {
-#if LAB_SOLUTION
   for (int peer = 0; peer < static_cast<int>(peers_.size()); ++peer) {
     if (peer != me_) sim::Go("teacher", [this, peer, slot, value] { Teach(peer, slot, value); });
   }
   Decide(slot, value);
-#else
-  // Your code here (PA).
-#endif
 }
 
 void Paxos::Decide(int64_t slot, const std::string& value) {
-#if LAB_SOLUTION
   {
     sim::MutexLock lock(&mu_);
     if (slot < FirstKept() || !decided_.insert(slot).second) return;
   }
   decisions_->Send({.slot = slot, .value = value});
-#else
-  // Your code here (PA). Do not hold the mutex while the channel sends.
-#endif
 }
 
 void Paxos::Teach(int peer, int64_t slot, const std::string& value) {
-#if LAB_SOLUTION
   for (absl::Duration pause = kFirstPause;; pause = std::min(2 * pause, kLongestPause)) {
     LearnArgs args{.slot = slot, .value = value};
     {
@@ -233,35 +172,21 @@ void Paxos::Teach(int peer, int64_t slot, const std::string& value) {
     }
     sim::SleepFor(pause);
   }
-#else
-  // Your code here (PA).
-#endif
 }
 
 // ---- PB: saving and forgetting. ----
 
-void Paxos::Save() {
-#if LAB_SOLUTION
-  persister_->Save(labgob::Encode(state_));
-#else
-  // Your code here (PB).
-#endif
-}
+void Paxos::Save() { persister_->Save(labgob::Encode(state_)); }
 
 void Paxos::Restore() {
-#if LAB_SOLUTION
   if (persister_->booted_state().empty()) return;  // the first boot
   absl::StatusOr<PersistentState> saved =
       labgob::Decode<PersistentState>(persister_->booted_state());
   SIM_REQUIRE(saved.ok(), saved.status().ToString());
   state_ = *std::move(saved);
-#else
-  // Your code here (PB).
-#endif
 }
 
 void Paxos::HearDone(const std::vector<int64_t>& done) {
-#if LAB_SOLUTION
   const std::vector<int64_t> before = state_.done;
   for (size_t server = 0; server < done.size(); ++server) {
     state_.done[server] = std::max(state_.done[server], done[server]);
@@ -270,40 +195,20 @@ void Paxos::HearDone(const std::vector<int64_t>& done) {
   state_.acceptors.erase(state_.acceptors.begin(), state_.acceptors.lower_bound(FirstKept()));
   decided_.erase(decided_.begin(), decided_.lower_bound(FirstKept()));
   Save();
-#else
-  // Your code here (PB).
-#endif
 }
 
-int64_t Paxos::FirstKept() const {
-#if LAB_SOLUTION
-  return 1 + *std::ranges::min_element(state_.done);
-#else
-  // Your code here (PB).
-  return 1;
-#endif
-}
+int64_t Paxos::FirstKept() const { return 1 + *std::ranges::min_element(state_.done); }
 
-// LAB_GUIDE end
 void Paxos::Done(int64_t slot) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   std::vector<int64_t> done = state_.done;
   done[me_] = slot;
   HearDone(done);
-#else
-  // Your code here (PB).
-#endif
 }
 
 int64_t Paxos::Min() {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   return FirstKept();
-#else
-  // Your code here (PB).
-  return 1;
-#endif
 }
 
 }  // namespace paxos

@@ -27,7 +27,6 @@
 
 namespace paxos {
 
-#if LAB_SOLUTION
 // The memory of an acceptor for one slot.
 struct Acceptor {
   Ballot promised;    // it refuses all lower ballots
@@ -41,7 +40,6 @@ struct PersistentState {
   std::vector<int64_t> done;              // by server, as in LearnArgs
 };
 BOOST_DESCRIBE_STRUCT(PersistentState, (), (acceptors, done))
-#endif
 
 class Paxos {
  public:
@@ -74,7 +72,6 @@ class Paxos {
   LearnReply Learn(const LearnArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  // LAB_GUIDE begin
   // --- PA: the proposer. ---
 
   // Proposes `value` for the slot, in round after round, until a value is chosen. Runs on its own
@@ -118,20 +115,15 @@ class Paxos {
   // Min(), for callers that hold the mutex.
   int64_t FirstKept() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  // LAB_GUIDE end
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;
   raft::Persister* const persister_;
   DecisionChannel* const decisions_;
 
   sim::Mutex mu_;
-#if LAB_SOLUTION
   PersistentState state_ ABSL_GUARDED_BY(mu_);      // Save() after each change
   int64_t highest_round_ ABSL_GUARDED_BY(mu_) = 0;  // that this server has heard of
   std::set<int64_t> decided_ ABSL_GUARDED_BY(mu_);  // slots that the service knows
-#else
-  // Your fields here (PA), each with ABSL_GUARDED_BY(mu_).
-#endif
 };
 
 }  // namespace paxos

@@ -12,17 +12,14 @@
 
 namespace paxos {
 
-#if LAB_SOLUTION
 constexpr absl::Duration kHeartbeat = absl::Milliseconds(110);
 constexpr absl::Duration kShortestTimeout = absl::Milliseconds(350);
 constexpr absl::Duration kLongestTimeout = absl::Milliseconds(700);
 constexpr size_t kMostCommands = 128;  // in one message
-#endif
 
 PaxosLog::PaxosLog(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* persister,
                    raft::ApplyChannel* apply_channel)
     : peers_(std::move(peers)), me_(me), persister_(persister), apply_channel_(apply_channel) {
-#if LAB_SOLUTION
   {
     sim::MutexLock lock(&mu_);
     Restore();
@@ -30,9 +27,6 @@ PaxosLog::PaxosLog(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister
   }
   sim::Go("timer", [this] { RunTimer(); });
   sim::Go("applier", [this] { ApplyChosen(); });
-#else
-  // Your code here (PC). The timer and the applier need fibers of their own, as in your Raft.
-#endif
   labrpc::Service service("PaxosLog");
   service.Handle("Prepare", this, &PaxosLog::Prepare);
   service.Handle("Accept", this, &PaxosLog::Accept);
@@ -40,7 +34,6 @@ PaxosLog::PaxosLog(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister
 }
 
 PaxosLog::StartResult PaxosLog::Start(std::string command) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   const int64_t term = TermOf(log_.promised);
   if (role_ != Role::kLeader) return {.is_leader = false, .index = 0, .term = term};
@@ -52,39 +45,24 @@ PaxosLog::StartResult PaxosLog::Start(std::string command) {
     if (peer != me_) SendFrom(slot, peer);
   }
   return {.is_leader = true, .index = slot, .term = term};
-#else
-  // Your code here (PC).
-  return {};
-#endif
 }
 
 PaxosLog::State PaxosLog::GetState() {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   return {.term = TermOf(log_.promised), .is_leader = role_ == Role::kLeader};
-#else
-  // Your code here (PC).
-  return {};
-#endif
 }
 
 void PaxosLog::Snapshot(int64_t index, std::string snapshot) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (index <= log_.forgotten_through) return;
   log_.forgotten_through = index;
   log_.accepted.erase(log_.accepted.begin(), log_.accepted.upper_bound(index));
   persister_->Save(labgob::Encode(log_), std::move(snapshot));
-#else
-  // Your code here (PC).
-#endif
 }
 
-// LAB_GUIDE begin
 // ---- Phase 1, once for all slots. ----
 
 void PaxosLog::RunTimer() {
-#if LAB_SOLUTION
   while (true) {
     absl::Duration left;
     {
@@ -95,21 +73,13 @@ void PaxosLog::RunTimer() {
     }
     sim::SleepFor(left);
   }
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::ResetTimer() {
-#if LAB_SOLUTION
   deadline_ = sim::Now() + sim::Random::Duration(kShortestTimeout, kLongestTimeout);
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::StartPhase1() {
-#if LAB_SOLUTION
   role_ = Role::kPreparing;
   // This server's own acceptor is the first one to promise the new ballot.
   log_.promised = {.round = log_.promised.round + 1, .server = me_};
@@ -122,14 +92,9 @@ void PaxosLog::StartPhase1() {
   for (int peer = 0; peer < static_cast<int>(peers_.size()); ++peer) {
     if (peer != me_) sim::Go("proposer", [this, peer, args] { AskForPromise(peer, args); });
   }
-#else
-  // Your code here (PC).
-#endif
 }
 
-// LAB_GUIDE end
 PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (args.ballot < log_.promised) return {.ok = false, .promised = log_.promised};
   Follow(args.ballot);
@@ -139,15 +104,9 @@ PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
     reply.forgotten = {.through = log_.forgotten_through, .snapshot = persister_->snapshot()};
   }
   return reply;
-#else
-  // Your code here (PC).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 void PaxosLog::AskForPromise(int peer, const PrepareLogArgs& args) {
-#if LAB_SOLUTION
   const auto reply = peers_[peer].Call<PrepareLogReply>("PaxosLog.Prepare", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
@@ -156,25 +115,17 @@ void PaxosLog::AskForPromise(int peer, const PrepareLogArgs& args) {
   if (!reply->ok || role_ != Role::kPreparing || log_.promised != args.ballot) return;
   MergePromise(*reply);
   if (IsMajority(++promises_)) BecomeLeader();
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::MergePromise(const PrepareLogReply& promise) {
-#if LAB_SOLUTION
   Install(promise.forgotten);
   for (const auto& [slot, entry] : promise.accepted) {
     Entry& highest = found_[slot];
     if (entry.ballot > highest.ballot) highest = entry;
   }
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::BecomeLeader() {
-#if LAB_SOLUTION
   role_ = Role::kLeader;
   accepted_through_.assign(peers_.size(), chosen_through_);  // the first replies correct this
   const int64_t last = found_.empty() ? 0 : found_.rbegin()->first;
@@ -187,36 +138,24 @@ void PaxosLog::BecomeLeader() {
   CountAcceptors();
   sim::Log(sim::Topic::kRole, "leads with ballot %d/n%d", log_.promised.round, me_);
   sim::Go("leader", [this, ballot = log_.promised] { Lead(ballot); });
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::Follow(const Ballot& ballot) {
-#if LAB_SOLUTION
   role_ = Role::kFollower;
   ResetTimer();
   if (ballot == log_.promised) return;
   log_.promised = ballot;
   Save();
-#else
-  // Your code here (PC).
-#endif
 }
 
 // ---- Phase 2, for each command. ----
 
 void PaxosLog::Propose(int64_t slot, Command command) {
-#if LAB_SOLUTION
   log_.accepted[slot] = {.ballot = log_.promised, .command = std::move(command)};
   accepted_through_[me_] = slot;
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::Lead(Ballot ballot) {
-#if LAB_SOLUTION
   while (true) {
     {
       sim::MutexLock lock(&mu_);
@@ -227,13 +166,9 @@ void PaxosLog::Lead(Ballot ballot) {
     }
     sim::SleepFor(kHeartbeat);
   }
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::SendFrom(int64_t first, int peer) {
-#if LAB_SOLUTION
   AcceptLogArgs args{.ballot = log_.promised, .chosen_through = chosen_through_};
   if (first <= log_.forgotten_through) {
     args.forgotten = {.through = log_.forgotten_through, .snapshot = persister_->snapshot()};
@@ -243,14 +178,9 @@ void PaxosLog::SendFrom(int64_t first, int peer) {
     args.commands[entry->first] = entry->second.command;
   }
   sim::Go("leader", [this, peer, args = std::move(args)] { AskToAccept(peer, args); });
-#else
-  // Your code here (PC).
-#endif
 }
 
-// LAB_GUIDE end
 AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (args.ballot < log_.promised) return {.ok = false, .promised = log_.promised};
   Follow(args.ballot);  // to accept a proposal is a promise, too
@@ -264,29 +194,18 @@ AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
   const int64_t accepted_through = AcceptedThrough();
   Choose(std::min(args.chosen_through, accepted_through));
   return {.ok = true, .promised = log_.promised, .accepted_through = accepted_through};
-#else
-  // Your code here (PC).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 int64_t PaxosLog::AcceptedThrough() const {
-#if LAB_SOLUTION
   int64_t through = chosen_through_;
   for (auto next = log_.accepted.upper_bound(through); next != log_.accepted.end(); ++next) {
     if (next->first != through + 1 || next->second.ballot != log_.promised) break;
     ++through;
   }
   return through;
-#else
-  // Your code here (PC).
-  return 0;
-#endif
 }
 
 void PaxosLog::AskToAccept(int peer, const AcceptLogArgs& args) {
-#if LAB_SOLUTION
   const auto reply = peers_[peer].Call<AcceptLogReply>("PaxosLog.Accept", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
@@ -296,36 +215,24 @@ void PaxosLog::AskToAccept(int peer, const AcceptLogArgs& args) {
   CountAcceptors();
   // A server that lacks chosen slots gets them at once, and not with the next heartbeat.
   if (reply->accepted_through < args.chosen_through) SendFrom(reply->accepted_through + 1, peer);
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::CountAcceptors() {
-#if LAB_SOLUTION
   int64_t through = chosen_through_;
   const auto has_next = [&through](int64_t accepted_through) { return accepted_through > through; };
   while (IsMajority(std::ranges::count_if(accepted_through_, has_next))) ++through;
   Choose(through);
-#else
-  // Your code here (PC).
-#endif
 }
 
 // ---- The service above, and the disk. ----
 
 void PaxosLog::Choose(int64_t through) {
-#if LAB_SOLUTION
   if (through <= chosen_through_) return;
   chosen_through_ = through;
   chosen_grew_.WakeAll();
-#else
-  // Your code here (PC).
-#endif
 }
 
 void PaxosLog::ApplyChosen() {
-#if LAB_SOLUTION
   while (true) {
     raft::ApplyMsg msg;
     {
@@ -337,13 +244,9 @@ void PaxosLog::ApplyChosen() {
     }
     apply_channel_->Send(std::move(msg));
   }
-#else
-  // Your code here (PC). Do not hold the mutex while the channel sends.
-#endif
 }
 
 raft::ApplyMsg PaxosLog::TakeNextToApply() {
-#if LAB_SOLUTION
   using Kind = raft::ApplyMsg::Kind;
   if (applied_through_ < log_.forgotten_through) {
     applied_through_ = log_.forgotten_through;
@@ -354,43 +257,24 @@ raft::ApplyMsg PaxosLog::TakeNextToApply() {
           .index = applied_through_,
           .term = TermOf(entry.ballot),
           .data = entry.command.value_or("")};
-#else
-  // Your code here (PC).
-  return {};
-#endif
 }
 
 void PaxosLog::Install(const Forgotten& forgotten) {
-#if LAB_SOLUTION
   if (forgotten.through <= chosen_through_) return;
   log_.forgotten_through = forgotten.through;
   log_.accepted.erase(log_.accepted.begin(), log_.accepted.upper_bound(forgotten.through));
   persister_->Save(labgob::Encode(log_), forgotten.snapshot);
   Choose(forgotten.through);
-#else
-  // Your code here (PC).
-#endif
 }
 
-void PaxosLog::Save() {
-#if LAB_SOLUTION
-  persister_->Save(labgob::Encode(log_));
-#else
-  // Your code here (PC).
-#endif
-}
+void PaxosLog::Save() { persister_->Save(labgob::Encode(log_)); }
 
 void PaxosLog::Restore() {
-#if LAB_SOLUTION
   if (persister_->booted_state().empty()) return;  // the first boot
   absl::StatusOr<PersistentLog> saved = labgob::Decode<PersistentLog>(persister_->booted_state());
   SIM_REQUIRE(saved.ok(), saved.status().ToString());
   log_ = *std::move(saved);
   chosen_through_ = applied_through_ = log_.forgotten_through;
-#else
-  // Your code here (PC).
-#endif
 }
-// LAB_GUIDE end
 
 }  // namespace paxos

@@ -22,7 +22,6 @@
 
 namespace paxos {
 
-#if LAB_SOLUTION
 // The memory of an acceptor. A crash must not erase it.
 struct PersistentLog {
   Ballot promised;                    // it refuses all lower ballots, in all slots
@@ -32,7 +31,6 @@ struct PersistentLog {
   int64_t last() const { return accepted.empty() ? forgotten_through : accepted.rbegin()->first; }
 };
 BOOST_DESCRIBE_STRUCT(PersistentLog, (), (promised, accepted, forgotten_through))
-#endif
 
 class PaxosLog {
  public:
@@ -67,7 +65,6 @@ class PaxosLog {
     return ballot.round * static_cast<int64_t>(peers_.size()) + ballot.server + 1;
   }
   bool IsMajority(size_t servers) const { return 2 * servers > peers_.size(); }
-  // LAB_GUIDE begin
 
   // --- Phase 1, once for all slots. ---
 
@@ -114,7 +111,6 @@ class PaxosLog {
   void Save() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Restores the state that this server saved before a crash, if any.
   void Restore() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // LAB_GUIDE end
 
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;
@@ -122,7 +118,6 @@ class PaxosLog {
   raft::ApplyChannel* const apply_channel_;
 
   sim::Mutex mu_;
-#if LAB_SOLUTION
   enum class Role { kFollower, kPreparing, kLeader };
 
   PersistentLog log_ ABSL_GUARDED_BY(mu_);  // Save() after each change
@@ -139,9 +134,6 @@ class PaxosLog {
   // Phase 2, by server: the last slot before the first one that it lacks, as far as this leader
   // knows.
   std::vector<int64_t> accepted_through_ ABSL_GUARDED_BY(mu_);
-#else
-  // Your fields here (PC), each with ABSL_GUARDED_BY(mu_).
-#endif
 };
 
 }  // namespace paxos

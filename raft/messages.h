@@ -55,18 +55,12 @@ BOOST_DESCRIBE_STRUCT(AppendEntriesArgs, (),
 struct AppendEntriesReply {
   int64_t term = 0;  // the follower's current term, for the leader to update itself
   bool success = false;
-#if LAB_SOLUTION
   // Not in Figure 2: where the logs diverge, so that the leader can skip a whole term at a time.
   // Section 5.3 sketches this optimisation. The fields have a meaning only if `success` is false.
   int64_t conflict_term = 0;   // of the follower's entry at prev_log_index; 0 if its log is shorter
   int64_t conflict_index = 0;  // the first index of that term, or one past the end of the log
-#endif
 };
-#if LAB_SOLUTION
 BOOST_DESCRIBE_STRUCT(AppendEntriesReply, (), (term, success, conflict_term, conflict_index))
-#else
-BOOST_DESCRIBE_STRUCT(AppendEntriesReply, (), (term, success))
-#endif
 
 // Figure 13, InstallSnapshot RPC. Unlike in the paper, one message holds the whole snapshot, so
 // there is no offset and no done.

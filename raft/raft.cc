@@ -11,12 +11,9 @@
 
 namespace raft {
 
-// LAB_GUIDE begin
 // Time constants. Send fewer than ten heartbeats per second. An election timeout lasts several
 // heartbeats, so that one lost or late heartbeat does not depose the leader. See section 5.6:
 // broadcast time << election timeout.
-// LAB_GUIDE end
-#if LAB_SOLUTION
 constexpr absl::Duration kHeartbeatInterval = absl::Milliseconds(110);
 constexpr absl::Duration kShortestElectionTimeout = absl::Milliseconds(350);
 constexpr absl::Duration kLongestElectionTimeout = absl::Milliseconds(700);
@@ -24,7 +21,6 @@ constexpr absl::Duration kLongestElectionTimeout = absl::Milliseconds(700);
 // The maximum number of entries in one AppendEntries. Without a limit, a follower that is far
 // behind or unreachable would get the whole backlog again and again.
 constexpr int64_t kMostEntries = 128;
-#endif
 
 Raft::Raft(std::vector<labrpc::ClientEnd> peers, int me, Persister* persister,
            ApplyChannel* apply_channel, const Options& options)
@@ -33,15 +29,11 @@ Raft::Raft(std::vector<labrpc::ClientEnd> peers, int me, Persister* persister,
       persister_(persister),
       apply_channel_(apply_channel),
       options_(options) {
-#if LAB_SOLUTION
   {
     sim::MutexLock lock(&mu_);
     Restore();
     ResetElectionTimer();
   }
-#else
-  // Your code here (2A, 2C).
-#endif
   labrpc::Service service("Raft");
   service.Handle("RequestVote", this, &Raft::RequestVote);
   service.Handle("AppendEntries", this, &Raft::AppendEntries);
@@ -50,27 +42,18 @@ Raft::Raft(std::vector<labrpc::ClientEnd> peers, int me, Persister* persister,
   service.Handle("RequestVoteNow", this, &Raft::RequestVoteNow);
   service.Handle("TimeoutNow", this, &Raft::TimeoutNow);
   labrpc::Serve(service);
-  // LAB_GUIDE begin
   sim::Go("election timer", [this] { RunElectionTimer(); });
   sim::Go("applier", [this] { ApplyCommitted(); });
-  // LAB_GUIDE end
 }
 
 Raft::StartResult Raft::Start(std::string command) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (role_ != Role::kLeader || IsHandingOver())
     return {.is_leader = false, .index = 0, .term = persistent_.current_term};
   return Append(std::move(command));
-#else
-  // Your code here (2B).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 Raft::StartResult Raft::Append(std::string command) {
-#if LAB_SOLUTION
   persistent_.log.entries.push_back(
       {.term = persistent_.current_term, .command = std::move(command)});
   Persist();
@@ -80,41 +63,24 @@ Raft::StartResult Raft::Append(std::string command) {
   AdvanceCommitIndex();  // a cluster of one commits at once
   log_grew_.WakeAll();
   return {.is_leader = true, .index = index, .term = persistent_.current_term};
-#else
-  // Your code here (2B).
-  return {};
-#endif
 }
 
-// LAB_GUIDE end
 Raft::State Raft::GetState() {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   return {.term = persistent_.current_term, .is_leader = role_ == Role::kLeader};
-#else
-  // Your code here (2A).
-  return {};
-#endif
 }
 
 // ---- 2A: terms and elections. ----
 
-// LAB_GUIDE begin
 std::set<int> Raft::Others() const {
-#if LAB_SOLUTION
   std::set<int> others = LatestMembers().voters;
   others.merge(LatestMembers().learners);
   others.merge(LatestMembers().old_voters);
   others.erase(me_);
   return others;
-#else
-  // Your code here (2A): all numbers from 0 to peers_.size() - 1, without me_.
-  return {};
-#endif
 }
 
 bool Raft::HasMajority(const std::set<int>& servers) const {
-#if LAB_SOLUTION
   const auto is_majority_of = [&servers](const std::set<int>& voters) {
     const auto present =
         std::ranges::count_if(voters, [&servers](int voter) { return servers.contains(voter); });
@@ -123,14 +89,9 @@ bool Raft::HasMajority(const std::set<int>& servers) const {
   const Members members = LatestMembers();
   if (!members.old_voters.empty() && !is_majority_of(members.old_voters)) return false;
   return is_majority_of(members.voters);
-#else
-  // Your code here (2A). There are peers_.size() servers.
-  return false;
-#endif
 }
 
 void Raft::RunElectionTimer() {
-#if LAB_SOLUTION
   while (true) {
     absl::Duration left;
     {
@@ -144,22 +105,14 @@ void Raft::RunElectionTimer() {
     }
     sim::SleepFor(left);
   }
-#else
-  // Your code here (2A). Wait with sim::SleepFor; sim::Random draws the timeout.
-#endif
 }
 
 void Raft::ResetElectionTimer() {
-#if LAB_SOLUTION
   election_deadline_ =
       sim::Now() + sim::Random::Duration(kShortestElectionTimeout, kLongestElectionTimeout);
-#else
-  // Your code here (2A).
-#endif
 }
 
 void Raft::StartElection(bool leader_asked) {
-#if LAB_SOLUTION
   role_ = Role::kCandidate;
   ++persistent_.current_term;
   persistent_.voted_for = me_;
@@ -177,10 +130,6 @@ void Raft::StartElection(bool leader_asked) {
       leader_asked ? AskForVoteNow(peer, args) : AskForVote(peer, args);
     });
   }
-#else
-  // Your code here (2A). Make the arguments here, under the lock. Then start one fiber per server:
-  //   sim::Go("candidate", [this, peer, args] { AskForVote(peer, args); });
-#endif
 }
 
 void Raft::AskForVote(int peer, const RequestVoteArgs& args) {
@@ -191,7 +140,6 @@ void Raft::AskForVote(int peer, const RequestVoteArgs& args) {
 }
 
 void Raft::HandleVoteReply(int peer, const RequestVoteArgs& args, const RequestVoteReply& reply) {
-#if LAB_SOLUTION
   if (reply.term > persistent_.current_term) return StepDown(reply.term);
   // The state may have changed during the call. Votes for an earlier election do not count.
   if (role_ != Role::kCandidate || persistent_.current_term != args.term) return;
@@ -200,14 +148,9 @@ void Raft::HandleVoteReply(int peer, const RequestVoteArgs& args, const RequestV
   sim::Log(sim::Topic::kVote, "term=%d from n%d votes=%d/%d", args.term, peer, votes_.size(),
            peers_.size());
   if (HasMajority(votes_)) BecomeLeader();
-#else
-  // Your code here (2A). The state may have changed during the call. Is this server still a
-  // candidate, and is it still in the term of the request (args.term)?
-#endif
 }
 
 void Raft::BecomeLeader() {
-#if LAB_SOLUTION
   role_ = Role::kLeader;
   next_index_.assign(peers_.size(), persistent_.log.last_index() + 1);
   match_index_.assign(peers_.size(), 0);
@@ -219,14 +162,9 @@ void Raft::BecomeLeader() {
   sim::Go("leader", [this, term = persistent_.current_term] { Lead(term); });
   // An earlier leader may have begun a joint phase. Only an entry of this term can commit it.
   if (!LatestMembers().old_voters.empty()) Adopt(LatestMembers());
-#else
-  // Your code here (2A). A leader needs a fiber of its own:
-  //   sim::Go("leader", [this, term] { Lead(term); });
-#endif
 }
 
 void Raft::StepDown(int64_t term) {
-#if LAB_SOLUTION
   if (term > persistent_.current_term) {
     persistent_.current_term = term;
     persistent_.voted_for = -1;
@@ -238,25 +176,15 @@ void Raft::StepDown(int64_t term) {
   if (role_ == Role::kLeader) ResetElectionTimer();  // the leader's timer may be about to expire
   role_ = Role::kFollower;
   sim::Log(sim::Topic::kRole, "follower term=%d", term);
-#else
-  // Your code here (2A).
-#endif
 }
 
 bool Raft::IsUpToDate(int64_t last_log_index, int64_t last_log_term) const {
-#if LAB_SOLUTION
   const Log& log = persistent_.log;
   if (last_log_term != log.last_term()) return last_log_term > log.last_term();
   return last_log_index >= log.last_index();
-#else
-  // Your code here (2B).
-  return true;
-#endif
 }
 
-// LAB_GUIDE end
 RequestVoteReply Raft::RequestVote(const RequestVoteArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (options_.steady && HasLeader()) {  // the request changes nothing, not even the term
     sim::Log(sim::Topic::kVote, "term=%d ignored n%d: there is a leader", args.term,
@@ -277,30 +205,20 @@ RequestVoteReply Raft::RequestVote(const RequestVoteArgs& args) {
            granted ? "granted to" : "refused to", args.candidate_id, args.last_log_term,
            args.last_log_index, persistent_.log.last_term(), persistent_.log.last_index());
   return {.term = persistent_.current_term, .vote_granted = granted};
-#else
-  // Your code here (2A; the check of the candidate's log in 2B).
-  return {};
-#endif
 }
 
 // ---- 2B: replication and commitment. ----
 
-// LAB_GUIDE begin
 void Raft::Lead(int64_t term) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   while (role_ == Role::kLeader && persistent_.current_term == term) {
     if (options_.steady && !ReachesMajority()) return StepDown(term);
     for (const int peer : Others()) ReplicateTo(peer);
     log_grew_.WaitFor(&mu_, kHeartbeatInterval);
   }
-#else
-  // Your code here (2A: heartbeats; 2B: entries).
-#endif
 }
 
 void Raft::ReplicateTo(int peer) {
-#if LAB_SOLUTION
   const Log& log = persistent_.log;
   const int64_t previous = next_index_[peer] - 1;
   if (previous < log.snapshot_index) {
@@ -319,30 +237,20 @@ void Raft::ReplicateTo(int peer) {
                          .entries = log.From(previous + 1, kMostEntries),
                          .leader_commit = commit_index_};
   sim::Go("leader", [this, peer, args = std::move(args)] { CallAppendEntries(peer, args); });
-#else
-  // Your code here (2A: a heartbeat; 2B: entries; 2D: a snapshot). Make the arguments here, under
-  // the lock. Then start a fiber for the call, with its own copy of the arguments:
-  //   sim::Go("leader", [this, peer, args] { CallAppendEntries(peer, args); });
-#endif
 }
 
 void Raft::CallAppendEntries(int peer, const AppendEntriesArgs& args) {
-#if LAB_SOLUTION
   const absl::Time sent = sim::Now();
-#endif
   const auto reply = peers_[peer].Call<AppendEntriesReply>("Raft.AppendEntries", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
   HandleAppendReply(peer, args, *reply);
-#if LAB_SOLUTION
   confirmed_[peer] = std::max(confirmed_[peer], sent);
   answer_came_.WakeAll();
-#endif
 }
 
 void Raft::HandleAppendReply(int peer, const AppendEntriesArgs& args,
                              const AppendEntriesReply& reply) {
-#if LAB_SOLUTION
   if (reply.term > persistent_.current_term) return StepDown(reply.term);
   // The state may have changed during the call: ignore replies to the leader of an earlier term.
   if (role_ != Role::kLeader || persistent_.current_term != args.term) return;
@@ -361,26 +269,16 @@ void Raft::HandleAppendReply(int peer, const AppendEntriesArgs& args,
              args.prev_log_index, next_index_[peer]);
     ReplicateTo(peer);
   }
-#else
-  // Your code here (2A: a newer term; 2B: the rest). The state may have changed during the call. Is
-  // this server still the leader, and is it still in the term of the request (args.term)?
-#endif
 }
 
 int64_t Raft::NextIndexAfter(const AppendEntriesArgs& args, const AppendEntriesReply& reply) const {
-#if LAB_SOLUTION
   // If this log has entries of the conflicting term, both logs may agree up to the last of them.
   // Otherwise, skip the follower's whole term.
   const int64_t last = persistent_.log.LastOfTerm(reply.conflict_term, args.prev_log_index);
   return last > 0 ? last + 1 : reply.conflict_index;
-#else
-  // Your code here (2B). Go back by one entry at first; later go faster, or Backup takes too long.
-  return args.prev_log_index;
-#endif
 }
 
 void Raft::AdvanceCommitIndex() {
-#if LAB_SOLUTION
   int64_t majority = commit_index_;  // the largest index that a majority has
   for (const int64_t index : match_index_) {
     if (index <= majority) continue;
@@ -398,14 +296,9 @@ void Raft::AdvanceCommitIndex() {
   commit_advanced_.WakeAll();
   EndJointPhase();
   if (IsOut()) StepDown(persistent_.current_term);
-#else
-  // Your code here (2B).
-#endif
 }
 
-// LAB_GUIDE end
 AppendEntriesReply Raft::AppendEntries(const AppendEntriesArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (args.term < persistent_.current_term) {  // rule 1
     return {.term = persistent_.current_term,
@@ -438,28 +331,17 @@ AppendEntriesReply Raft::AppendEntries(const AppendEntriesArgs& args) {
     commit_advanced_.WakeAll();
   }
   return reply;
-#else
-  // Your code here (2A: heartbeats; 2B: entries).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 bool Raft::HoldsPrevious(const AppendEntriesArgs& args) const {
-#if LAB_SOLUTION
   const Log& log = persistent_.log;
   // The entries in a snapshot are committed, so the leader has the same entries.
   if (args.prev_log_index <= log.snapshot_index) return true;
   return args.prev_log_index <= log.last_index() &&
          log.TermAt(args.prev_log_index) == args.prev_log_term;
-#else
-  // Your code here (2B).
-  return true;
-#endif
 }
 
 bool Raft::MergeEntries(const AppendEntriesArgs& args) {
-#if LAB_SOLUTION
   Log& log = persistent_.log;
   bool changed = false;
   int64_t index = args.prev_log_index;
@@ -477,15 +359,9 @@ bool Raft::MergeEntries(const AppendEntriesArgs& args) {
     sim::Log(sim::Topic::kLogs, "log ends at %d/%d", log.last_term(), log.last_index());
   }
   return changed;
-#else
-  // Your code here (2B). Requests may arrive twice, late, and in any order. Keep the entries that
-  // the log already holds, and keep all entries after them, unless there is a conflict.
-  return false;
-#endif
 }
 
 void Raft::ApplyCommitted() {
-#if LAB_SOLUTION
   while (true) {
     ApplyMsg next;
     {
@@ -497,13 +373,9 @@ void Raft::ApplyCommitted() {
     }
     apply_channel_->Send(std::move(next));  // without the lock: the service may call Raft meanwhile
   }
-#else
-  // Your code here (2B). Never hold mu_ while you send.
-#endif
 }
 
 ApplyMsg Raft::TakeNextToApply() {
-#if LAB_SOLUTION
   const Log& log = persistent_.log;
   if (last_applied_ < log.snapshot_index) {  // a snapshot from a leader has arrived
     last_applied_ = log.snapshot_index;
@@ -519,24 +391,13 @@ ApplyMsg Raft::TakeNextToApply() {
           .index = last_applied_,
           .term = entry.term,
           .data = entry.command};
-#else
-  // Your code here (2B: commands; 2D: snapshots).
-  return {};
-#endif
 }
 
 // ---- 2C: persistence. ----
 
-void Raft::Persist() {
-#if LAB_SOLUTION
-  persister_->Save(labgob::Encode(persistent_));
-#else
-  // Your code here (2C): persister_->Save(labgob::Encode(...)) with Figure 2's persistent state.
-#endif
-}
+void Raft::Persist() { persister_->Save(labgob::Encode(persistent_)); }
 
 void Raft::Restore() {
-#if LAB_SOLUTION
   if (persister_->booted_state().empty()) return;  // the first boot
   absl::StatusOr<PersistentState> saved =
       labgob::Decode<PersistentState>(persister_->booted_state());
@@ -545,17 +406,11 @@ void Raft::Restore() {
   // The service loads the snapshot itself at boot. Raft sends it only the later entries.
   commit_index_ = persistent_.log.snapshot_index;
   last_applied_ = persistent_.log.snapshot_index;
-#else
-  // Your code here (2C). Use labgob::Decode<...>(persister_->booted_state()). The booted state is
-  // empty at the first boot.
-#endif
 }
 
-// LAB_GUIDE end
 // ---- 2D: snapshots. ----
 
 void Raft::Snapshot(int64_t index, std::string snapshot) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   Log& log = persistent_.log;
   if (index <= log.snapshot_index) return;  // a leader's snapshot already covers this index
@@ -564,14 +419,9 @@ void Raft::Snapshot(int64_t index, std::string snapshot) {
   log.CompactThrough(index, log.TermAt(index));
   persister_->Save(labgob::Encode(persistent_), std::move(snapshot));
   sim::Log(sim::Topic::kSnap, "compacted through %d/%d", log.snapshot_term, log.snapshot_index);
-#else
-  // Your code here (2D).
-#endif
 }
 
-// LAB_GUIDE begin
 void Raft::CallInstallSnapshot(int peer, const InstallSnapshotArgs& args) {
-#if LAB_SOLUTION
   const auto reply = peers_[peer].Call<InstallSnapshotReply>("Raft.InstallSnapshot", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
@@ -581,14 +431,9 @@ void Raft::CallInstallSnapshot(int peer, const InstallSnapshotArgs& args) {
   answered_[peer] = sim::Now();
   match_index_[peer] = std::max(match_index_[peer], args.last_included_index);
   next_index_[peer] = std::max(next_index_[peer], match_index_[peer] + 1);
-#else
-  // Your code here (2D).
-#endif
 }
 
-// LAB_GUIDE end
 InstallSnapshotReply Raft::InstallSnapshot(const InstallSnapshotArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (args.term < persistent_.current_term) return {.term = persistent_.current_term};
   StepDown(args.term);
@@ -607,26 +452,15 @@ InstallSnapshotReply Raft::InstallSnapshot(const InstallSnapshotArgs& args) {
   sim::Log(sim::Topic::kSnap, "installed %d/%d", args.last_included_term, args.last_included_index);
   commit_advanced_.WakeAll();
   return {.term = persistent_.current_term};
-#else
-  // Your code here (2D).
-  return {};
-#endif
 }
 
 // ---- 2E: steady leaders. ----
 
-// LAB_GUIDE begin
 bool Raft::HasLeader() const {
-#if LAB_SOLUTION
   return role_ == Role::kLeader || sim::Now() - leader_heard_ < kShortestElectionTimeout;
-#else
-  // Your code here (2E).
-  return false;
-#endif
 }
 
 void Raft::StartPreVote() {
-#if LAB_SOLUTION
   ResetElectionTimer();  // without a majority, this server asks again after a new timeout
   if (IsOut()) return;
   pre_votes_ = {me_};
@@ -639,10 +473,6 @@ void Raft::StartPreVote() {
   for (const int peer : Others()) {
     sim::Go("candidate", [this, peer, args] { AskForPreVote(peer, args); });
   }
-#else
-  // Your code here (2E). It looks much like StartElection(), but changes no persistent state:
-  //   sim::Go("candidate", [this, peer, args] { AskForPreVote(peer, args); });
-#endif
 }
 
 void Raft::AskForPreVote(int peer, const PreVoteArgs& args) {
@@ -655,51 +485,32 @@ void Raft::AskForPreVote(int peer, const PreVoteArgs& args) {
 
 void Raft::HandlePreVoteReply(int peer, const PreVoteArgs& args, const PreVoteReply& reply,
                               absl::Time asked) {
-#if LAB_SOLUTION
   if (reply.term > persistent_.current_term) return StepDown(reply.term);
   // The answer is out of date in another term, or if a leader was heard since the question.
   if (args.next_term != persistent_.current_term + 1 || role_ == Role::kLeader) return;
   if (!reply.would_vote || leader_heard_ >= asked) return;
   pre_votes_.insert(peer);
   if (HasMajority(pre_votes_)) StartElection();
-#else
-  // Your code here (2E). The state may have changed during the call. Has this server heard from a
-  // leader since it asked, or is it in another term?
-#endif
 }
 
-// LAB_GUIDE end
 PreVoteReply Raft::PreVote(const PreVoteArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   const bool would_vote = args.next_term > persistent_.current_term && !HasLeader() &&
                           IsUpToDate(args.last_log_index, args.last_log_term);
   sim::Log(sim::Topic::kVote, "term=%d %s n%d", args.next_term,
            would_vote ? "would vote for" : "would not vote for", args.candidate_id);
   return {.term = persistent_.current_term, .would_vote = would_vote};
-#else
-  // Your code here (2E).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 bool Raft::ReachesMajority() const {
-#if LAB_SOLUTION
   std::set<int> reached = {me_};
   for (const int peer : Others()) {
     if (sim::Now() - answered_[peer] < kLongestElectionTimeout) reached.insert(peer);
   }
   return HasMajority(reached);
-#else
-  // Your code here (2E).
-  return true;
-#endif
 }
 
-// LAB_GUIDE end
 bool Raft::TransferLeadership(int successor) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (role_ != Role::kLeader || successor == me_ || IsHandingOver()) return false;
   if (!LatestMembers().voters.contains(successor)) return false;
@@ -708,31 +519,14 @@ bool Raft::TransferLeadership(int successor) {
   sim::Log(sim::Topic::kRole, "hands over to n%d", successor);
   FinishTransfer();  // otherwise the successor's next reply does it
   return true;
-#else
-  // Your code here (2E).
-  return false;
-#endif
 }
 
-// LAB_GUIDE begin
-bool Raft::IsHandingOver() const {
-#if LAB_SOLUTION
-  return sim::Now() < transfer_ends_;
-#else
-  // Your code here (2E).
-  return false;
-#endif
-}
+bool Raft::IsHandingOver() const { return sim::Now() < transfer_ends_; }
 
 void Raft::FinishTransfer() {
-#if LAB_SOLUTION
   if (!IsHandingOver() || match_index_[successor_] < persistent_.log.last_index()) return;
   const TimeoutNowArgs args{.term = persistent_.current_term, .leader_id = me_};
   sim::Go("leader", [this, peer = successor_, args] { CallTimeoutNow(peer, args); });
-#else
-  // Your code here (2E).
-  //   sim::Go("leader", [this, peer, args] { CallTimeoutNow(peer, args); });
-#endif
 }
 
 void Raft::CallTimeoutNow(int peer, const TimeoutNowArgs& args) {
@@ -740,21 +534,14 @@ void Raft::CallTimeoutNow(int peer, const TimeoutNowArgs& args) {
   peers_[peer].Call<TimeoutNowReply>("Raft.TimeoutNow", args);
 }
 
-// LAB_GUIDE end
 TimeoutNowReply Raft::TimeoutNow(const TimeoutNowArgs& args) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (args.term < persistent_.current_term) return {.term = persistent_.current_term};
   StepDown(args.term);
   StartElection(/*leader_asked=*/true);
   return {.term = persistent_.current_term};
-#else
-  // Your code here (2E).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 void Raft::AskForVoteNow(int peer, const RequestVoteArgs& args) {
   const auto reply = peers_[peer].Call<RequestVoteReply>("Raft.RequestVoteNow", args);
   if (!reply.has_value()) return;
@@ -762,58 +549,36 @@ void Raft::AskForVoteNow(int peer, const RequestVoteArgs& args) {
   HandleVoteReply(peer, args, *reply);
 }
 
-// LAB_GUIDE end
 RequestVoteReply Raft::RequestVoteNow(const RequestVoteArgs& args) {
-#if LAB_SOLUTION
   {
     // The leader itself has asked for this election, so a loyal server enters the new term, too.
     sim::MutexLock lock(&mu_);
     if (args.term > persistent_.current_term) StepDown(args.term);
   }
   return RequestVote(args);
-#else
-  // Your code here (2E).
-  return {};
-#endif
 }
 
 // ---- 2F: changing members. ----
 
 Raft::StartResult Raft::ChangeMembers(Change change, int server) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   return Adopt(MayChangeMembers() ? MembersAfter(change, server) : std::nullopt);
-#else
-  // Your code here (2F).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 bool Raft::MayChangeMembers() const {
-#if LAB_SOLUTION
   if (role_ != Role::kLeader || IsHandingOver()) return false;
   // One change at a time. The leader must also have committed an entry of its own term: an earlier
   // leader may have begun another change, and the two majorities may have no server in common.
   const bool has_committed = persistent_.log.TermAt(commit_index_) == persistent_.current_term;
   return has_committed && MembersAreCommitted();
-#else
-  // Your code here (2F).
-  return false;
-#endif
 }
 
 Raft::StartResult Raft::Adopt(const std::optional<Members>& members) {
-#if LAB_SOLUTION
   if (!members.has_value()) {
     return {.is_leader = role_ == Role::kLeader, .index = 0, .term = persistent_.current_term};
   }
   sim::Log(sim::Topic::kRole, "the members are now %s", ToString(*members));
   return Append(ToBytes(*members));
-#else
-  // Your code here (2F).
-  return {};
-#endif
 }
 
 Members Raft::LatestMembers() const {
@@ -822,39 +587,23 @@ Members Raft::LatestMembers() const {
     for (int server = 0; server < std::ssize(peers_); ++server) all.voters.insert(server);
     return all;
   }
-#if LAB_SOLUTION
   return MembersAt(persistent_.log.last_index());
-#else
-  // Your code here (2F).
-  return {};
-#endif
 }
 
 Members Raft::MembersAt(int64_t index) const {
-#if LAB_SOLUTION
   for (; index > persistent_.log.snapshot_index; --index) {
     const std::optional<Members> members = MembersIn(persistent_.log.At(index).command);
     if (members.has_value()) return *members;
   }
   const std::optional<Members> in_snapshot = MembersIn(persister_->snapshot());
   return in_snapshot.value_or(Members{.voters = *options_.founders, .learners = {}});
-#else
-  // Your code here (2F).
-  return {};
-#endif
 }
 
 bool Raft::MembersAreCommitted() const {
-#if LAB_SOLUTION
   return MembersAt(commit_index_) == LatestMembers() && LatestMembers().old_voters.empty();
-#else
-  // Your code here (2F).
-  return true;
-#endif
 }
 
 std::optional<Members> Raft::MembersAfter(Change change, int server) const {
-#if LAB_SOLUTION
   Members members = LatestMembers();
   const bool was_learner = members.learners.erase(server) > 0;
   const bool was_voter = members.voters.erase(server) > 0;
@@ -873,47 +622,23 @@ std::optional<Members> Raft::MembersAfter(Change change, int server) const {
       return members;
   }
   return std::nullopt;
-#else
-  // Your code here (2F).
-  return std::nullopt;
-#endif
 }
 
 bool Raft::HasCaughtUp(int learner) const {
-#if LAB_SOLUTION
   return match_index_[learner] >= commit_index_ &&
          sim::Now() - answered_[learner] < kLongestElectionTimeout;
-#else
-  // Your code here (2F).
-  return false;
-#endif
 }
 
-bool Raft::IsOut() const {
-#if LAB_SOLUTION
-  return !LatestMembers().voters.contains(me_) && MembersAreCommitted();
-#else
-  // Your code here (2F).
-  return false;
-#endif
-}
+bool Raft::IsOut() const { return !LatestMembers().voters.contains(me_) && MembersAreCommitted(); }
 
-// LAB_GUIDE end
 // ---- 2G: the joint phase. ----
 
 Raft::StartResult Raft::ReplaceVoters(const std::set<int>& voters) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   return Adopt(MayChangeMembers() ? JointMembers(voters) : std::nullopt);
-#else
-  // Your code here (2G).
-  return {};
-#endif
 }
 
-// LAB_GUIDE begin
 std::optional<Members> Raft::JointMembers(const std::set<int>& voters) const {
-#if LAB_SOLUTION
   Members members = LatestMembers();
   for (const int voter : voters) {
     const bool was_learner = members.learners.erase(voter) > 0;
@@ -923,28 +648,18 @@ std::optional<Members> Raft::JointMembers(const std::set<int>& voters) const {
   if (voters.empty() || voters == members.voters) return std::nullopt;
   members.old_voters = std::exchange(members.voters, voters);
   return members;
-#else
-  // Your code here (2G).
-  return std::nullopt;
-#endif
 }
 
 void Raft::EndJointPhase() {
-#if LAB_SOLUTION
   Members members = LatestMembers();
   if (members.old_voters.empty() || MembersAt(commit_index_) != members) return;
   members.old_voters.clear();
   Adopt(members);
-#else
-  // Your code here (2G).
-#endif
 }
 
-// LAB_GUIDE end
 // ---- 2H: reads without log entries. ----
 
 bool Raft::StartRead(std::string id) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   if (role_ != Role::kLeader || IsHandingOver()) return false;
   // The read needs an entry of this term. An entry with the same members changes nothing.
@@ -955,15 +670,9 @@ bool Raft::StartRead(std::string id) {
     apply_channel_->Send({.kind = ApplyMsg::Kind::kRead, .index = *index, .data = id});
   });
   return true;
-#else
-  // Your code here (2H). Return at once, and let another fiber wait.
-  return false;
-#endif
 }
 
-// LAB_GUIDE begin
 std::optional<int64_t> Raft::AwaitReadIndex(int64_t term) {
-#if LAB_SOLUTION
   sim::MutexLock lock(&mu_);
   const absl::Time began = sim::Now();
   log_grew_.WakeAll();  // one round of heartbeats, now, serves all waiting reads
@@ -972,27 +681,17 @@ std::optional<int64_t> Raft::AwaitReadIndex(int64_t term) {
     if (knows_commits && IsConfirmedSince(began)) return commit_index_;
     answer_came_.WaitFor(&mu_, kHeartbeatInterval);
   }
-#else
-  // Your code here (2H).
-#endif
   return std::nullopt;
 }
 
 bool Raft::IsConfirmedSince(absl::Time moment) const {
-#if LAB_SOLUTION
   std::set<int> servers = {me_};
   for (const auto& [peer, sent] : confirmed_) {
     if (sent > moment) servers.insert(peer);
   }
   return HasMajority(servers);
-#else
-  // Your code here (2H).
-  return false;
-#endif
 }
 
-// LAB_GUIDE end
-#if LAB_SOLUTION
 // ---- The log. ----
 
 const LogEntry& Log::At(int64_t index) const {
@@ -1031,6 +730,5 @@ void Log::CompactThrough(int64_t index, int64_t term) {
   snapshot_index = index;
   snapshot_term = term;
 }
-#endif
 
 }  // namespace raft

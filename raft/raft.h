@@ -2,13 +2,11 @@
 //
 // One Raft server. Sections and figures refer to "In Search of an Understandable Consensus
 // Algorithm (Extended Version)", Ongaro and Ousterhout, 2014.
-// LAB_GUIDE begin
 //
 // Fibers: one fiber runs the election timer, and one applies committed entries. A leader has one
 // more fiber while it leads. Each outgoing call and each incoming request has its own fiber. `mu_`
 // guards the state that all fibers share. No fiber holds `mu_` while it waits, except during a save
 // to the disk. After every wait the state may have changed, so check it again.
-// LAB_GUIDE end
 
 #ifndef RAFTLAB_RAFT_RAFT_H_
 #define RAFTLAB_RAFT_RAFT_H_
@@ -33,7 +31,6 @@
 
 namespace raft {
 
-#if LAB_SOLUTION
 // The log of Figure 2. A snapshot may have replaced the first entries (section 7), through
 // `snapshot_index`. Indices count from the start of the whole log and begin with 1.
 struct Log {
@@ -67,7 +64,6 @@ struct PersistentState {
   Log log;
 };
 BOOST_DESCRIBE_STRUCT(PersistentState, (), (current_term, voted_for, log))
-#endif
 
 class Raft {
  public:
@@ -135,7 +131,6 @@ class Raft {
   TimeoutNowReply TimeoutNow(const TimeoutNowArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  // LAB_GUIDE begin
   enum class Role { kFollower, kCandidate, kLeader };
 
   // --- 2A: terms and elections (section 5.2). ---
@@ -263,7 +258,6 @@ class Raft {
   // True if a majority has answered requests that left after `moment`.
   bool IsConfirmedSince(absl::Time moment) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  // LAB_GUIDE end
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;
   Persister* const persister_;
@@ -271,7 +265,6 @@ class Raft {
   const Options options_;
 
   sim::Mutex mu_;
-#if LAB_SOLUTION
   // Figure 2, persistent state: Persist() after each change.
   PersistentState persistent_ ABSL_GUARDED_BY(mu_);
 
@@ -300,9 +293,6 @@ class Raft {
   // 2H. For each server, the time at which its newest answered AppendEntries left.
   std::map<int, absl::Time> confirmed_ ABSL_GUARDED_BY(mu_);
   sim::CondVar answer_came_;
-#else
-  // Your code here: the state of Figure 2, each field with ABSL_GUARDED_BY(mu_).
-#endif
 };
 
 }  // namespace raft

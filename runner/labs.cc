@@ -24,8 +24,17 @@ absl::StatusOr<LabManifest> ReadManifest(const fs::path& path) {
   absl::StatusOr<nlohmann::json> json =
       labgob::ParseJson(std::string(std::istreambuf_iterator<char>(file), {}));
   if (!json.ok()) return json.status();
-  if (json->is_object()) json->emplace("given_only", nlohmann::json::array());
-  return labgob::FromJson<LabManifest>(*std::move(json));
+  const bool lists_given = json->contains("given");
+  for (const char* list : {"given_only", "given"}) {
+    if (json->is_object()) json->emplace(list, nlohmann::json::array());
+  }
+  absl::StatusOr<LabManifest> manifest = labgob::FromJson<LabManifest>(*std::move(json));
+  if (!manifest.ok() || lists_given) return manifest;
+  manifest->given = CxxFilesIn(path.parent_path());
+  for (const LabStage& stage : manifest->stages) {
+    for (const std::string& file : stage.edited) std::erase(manifest->given, file);
+  }
+  return manifest;
 }
 
 // What no type can say; empty if nothing is wrong.
@@ -57,6 +66,32 @@ std::vector<std::string> Lab::EditedPaths() const {
     for (const std::string& file : stage.edited) paths.push_back(absl::StrCat(folder, "/", file));
   }
   return paths;
+}
+
+std::vector<std::string> Lab::SolutionPaths(const std::string& tree) const {
+  std::vector<std::string> paths;
+  for (const std::string& name : CxxFilesIn(absl::StrCat(tree, "/", folder))) {
+    if (std::ranges::count(manifest.given, name) > 0) continue;
+    paths.push_back(absl::StrCat(folder, "/", name));
+  }
+  return paths;
+}
+
+bool IsSource(std::string_view path) { return path.ends_with(".cc") || path.ends_with(".cpp"); }
+
+bool IsHeader(std::string_view path) {
+  return path.ends_with(".h") || path.ends_with(".hpp") || path.ends_with(".inc");
+}
+
+std::vector<std::string> CxxFilesIn(const std::string& folder) {
+  std::vector<std::string> names;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder, ignored)) {
+    const std::string name = entry.path().filename();
+    if (!name.starts_with('.') && (IsSource(name) || IsHeader(name))) names.push_back(name);
+  }
+  std::ranges::sort(names);
+  return names;
 }
 
 absl::StatusOr<std::vector<Lab>> LoadLabs(const std::string& root) {

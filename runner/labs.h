@@ -7,6 +7,7 @@
 #define RAFTLAB_RUNNER_LABS_H_
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <boost/describe.hpp>
@@ -30,11 +31,14 @@ struct LabManifest {
   std::vector<std::string> builds_on;  // folders of other labs whose code the servers use
   // Those of `builds_on` of which the servers use only given files. A manifest may leave it out.
   std::vector<std::string> given_only;
+  // The C++ files of the folder that students may not change. All others belong to the solution.
+  // Without this list, every file is given that no stage calls edited.
+  std::vector<std::string> given;
   std::vector<LabStage> stages;
   // Edited files that a submission may leave out: those of the handout take their place.
   std::vector<std::string> optional;
 };
-BOOST_DESCRIBE_STRUCT(LabManifest, (), (lab, title, builds_on, given_only, stages, optional))
+BOOST_DESCRIBE_STRUCT(LabManifest, (), (lab, title, builds_on, given_only, given, stages, optional))
 
 struct Lab {
   std::string folder;  // "raft"
@@ -42,7 +46,16 @@ struct Lab {
 
   // Edited files as "raft/raft.h", in the order of the manifest.
   std::vector<std::string> EditedPaths() const;
+  // The same for all C++ files that are not given, in the lab's folder below `tree`.
+  std::vector<std::string> SolutionPaths(const std::string& tree) const;
 };
+
+// By the suffix of the path: .cc and .cpp are compiled, and .h, .hpp and .inc are included.
+bool IsSource(std::string_view path);
+bool IsHeader(std::string_view path);
+
+// The names of the sources and headers in a folder, in order. A missing folder has none.
+std::vector<std::string> CxxFilesIn(const std::string& folder);
 
 // The labs in the tree `root`, by name. The error is a sentence that names the file and the place
 // in it.

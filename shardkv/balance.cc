@@ -6,7 +6,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 void Balance(Config* config) {
   std::map<Gid, std::vector<size_t>> owned;
   for (const auto& [gid, servers] : config->groups) owned[gid] = {};
@@ -40,6 +39,5 @@ void Balance(Config* config) {
     }
   }
 }
-#endif
 
 }  // namespace shardkv

@@ -9,12 +9,10 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 // Spreads the shards evenly: the shares of two groups differ by at most one shard. Moves as few
 // shards as possible. Without groups, every shard belongs to nobody. The result depends only on the
 // configuration, so all servers compute the same one.
 void Balance(Config* config);
-#endif
 
 }  // namespace shardkv
 

@@ -10,7 +10,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 namespace {
 
 constexpr absl::Duration kElectionPause = absl::Milliseconds(50);
@@ -20,11 +19,6 @@ constexpr absl::Duration kElectionPause = absl::Milliseconds(50);
 CtrlClerk::CtrlClerk(std::vector<labrpc::ClientEnd> servers)
     : servers_(std::move(servers)),
       client_id_(sim::Random::Int(1, std::numeric_limits<int64_t>::max())) {}
-#else
-CtrlClerk::CtrlClerk(std::vector<labrpc::ClientEnd> servers) : servers_(std::move(servers)) {
-  // Your code here (4A).
-}
-#endif
 
 void CtrlClerk::Join(const Groups& groups) {
   CtrlArgs args;
@@ -56,7 +50,6 @@ Config CtrlClerk::Query(int64_t number) {
 }
 
 Config CtrlClerk::Call(CtrlArgs args) {
-#if LAB_SOLUTION
   if (args.operation != CtrlOperation::kQuery) {
     args.client_id = client_id_;
     args.sequence = ++last_sequence_;
@@ -67,11 +60,6 @@ Config CtrlClerk::Call(CtrlArgs args) {
     leader_ = (leader_ + 1) % servers_.size();
     if (tries % servers_.size() == 0) sim::SleepFor(kElectionPause);
   }
-#else
-  // Your code here (4A). A call looks like this:
-  //   std::optional<CtrlReply> reply = servers_[i].Call<CtrlReply>("CtrlServer.Do", args);
-  return {};
-#endif
 }
 
 }  // namespace shardkv

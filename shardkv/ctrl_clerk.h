@@ -40,11 +40,9 @@ class CtrlClerk {
   Config Call(CtrlArgs args);
 
   const std::vector<labrpc::ClientEnd> servers_;
-#if LAB_SOLUTION
   const int64_t client_id_;
   int64_t last_sequence_ = 0;
   size_t leader_ = 0;  // the server to try first
-#endif
 };
 
 }  // namespace shardkv

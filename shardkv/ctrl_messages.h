@@ -29,17 +29,11 @@ struct CtrlArgs {
   int64_t shard = 0;
   Gid gid = kNobody;
   int64_t number = -1;
-#if LAB_SOLUTION
   int64_t client_id = 0;  // for all operations except kQuery
   int64_t sequence = 0;
-#endif
 };
-#if LAB_SOLUTION
 BOOST_DESCRIBE_STRUCT(CtrlArgs, (),
                       (operation, groups, gids, shard, gid, number, client_id, sequence))
-#else
-BOOST_DESCRIBE_STRUCT(CtrlArgs, (), (operation, groups, gids, shard, gid, number))
-#endif
 
 struct CtrlReply {
   bool done = false;  // if false, try another server

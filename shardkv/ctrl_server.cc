@@ -12,7 +12,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 Configs::Configs(size_t shards) {
   state_.configs = {{.number = 0, .shards = std::vector<Gid>(shards, kNobody), .groups = {}}};
 }
@@ -66,17 +65,12 @@ void Configs::Load(const std::string& snapshot) {
 CtrlServer::CtrlServer(raft::Raft* raft, raft::Persister* persister,
                        raft::ApplyChannel* apply_channel, size_t shards)
     : configs_(shards), replica_(raft, persister, apply_channel, /*max_raft_state=*/0, &configs_) {
-#else
-CtrlServer::CtrlServer(raft::Raft*, raft::Persister*, raft::ApplyChannel*, size_t) {
-  // Your code here (4A). It works like your KvServer of lab 3, with another state machine.
-#endif
   labrpc::Service service("CtrlServer");
   service.Handle("Do", this, &CtrlServer::Do);
   labrpc::Serve(service);
 }
 
 CtrlReply CtrlServer::Do(const CtrlArgs& args) {
-#if LAB_SOLUTION
   const std::optional<std::string> result = replica_.Execute(labgob::Encode(args));
   CtrlReply reply{.done = result.has_value(), .config = {}};
   if (reply.done && args.operation == CtrlOperation::kQuery) {
@@ -85,10 +79,6 @@ CtrlReply CtrlServer::Do(const CtrlArgs& args) {
     reply.config = *std::move(config);
   }
   return reply;
-#else
-  // Your code here (4A).
-  return {};
-#endif
 }
 
 }  // namespace shardkv

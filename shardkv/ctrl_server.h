@@ -21,7 +21,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 // The state machine: all configurations so far.
 class Configs : public StateMachine {
  public:
@@ -44,7 +43,6 @@ class Configs : public StateMachine {
 
   State state_;
 };
-#endif
 
 class CtrlServer {
  public:
@@ -59,10 +57,8 @@ class CtrlServer {
   CtrlReply Do(const CtrlArgs& args);
 
  private:
-#if LAB_SOLUTION
   Configs configs_;
   Replica replica_;
-#endif
 };
 
 }  // namespace shardkv

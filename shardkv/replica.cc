@@ -8,7 +8,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 namespace {
 
 // The timeout of a command, as in lab 3: a leader without a majority commits nothing.
@@ -87,6 +86,5 @@ void Replica::Apply(const raft::ApplyMsg& msg) {
     raft_->Snapshot(msg.index, machine_->Save());
   }
 }
-#endif
 
 }  // namespace shardkv

@@ -1,11 +1,9 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Replicates any state machine with Raft, as KvServer of lab 3 does for its table.
-// LAB_GUIDE begin
 //
 // Fibers: each caller of Execute() waits on its own fiber. One more fiber executes the commands
 // that Raft has committed. `mu` guards the state that they share, and also the state machine.
-// LAB_GUIDE end
 
 #ifndef RAFTLAB_SHARDKV_REPLICA_H_
 #define RAFTLAB_SHARDKV_REPLICA_H_
@@ -23,7 +21,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 // The state must depend only on the executed commands. Replica calls all methods with `mu` held.
 class StateMachine {
  public:
@@ -79,7 +76,6 @@ class Replica {
   int64_t applied_term_ ABSL_GUARDED_BY(mu) = 0;             // the term of the last executed entry
   std::map<int64_t, Waiting*> waiting_ ABSL_GUARDED_BY(mu);  // by index; on their fibers' stacks
 };
-#endif
 
 }  // namespace shardkv
 

@@ -6,14 +6,11 @@
 #include <limits>
 #include <utility>
 
-#include "sim/sim.h"
-#if LAB_SOLUTION
 #include "shardkv/transaction_server.h"
-#endif
+#include "sim/sim.h"
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 namespace {
 
 // The pause before the clerk asks the controller for the configuration again.
@@ -27,12 +24,6 @@ constexpr absl::Duration kLongestPause = absl::Milliseconds(100);
 ShardClerk::ShardClerk(std::vector<labrpc::ClientEnd> controllers)
     : controller_(std::move(controllers)),
       client_id_(sim::Random::Int(1, std::numeric_limits<int64_t>::max())) {}
-#else
-ShardClerk::ShardClerk(std::vector<labrpc::ClientEnd> controllers)
-    : controller_(std::move(controllers)) {
-  // Your code here (4B).
-}
-#endif
 
 std::string ShardClerk::Get(const std::string& key) {
   KeyArgs args;
@@ -58,7 +49,6 @@ void ShardClerk::Append(const std::string& key, const std::string& value) {
 }
 
 std::string ShardClerk::Call(KeyArgs args) {
-#if LAB_SOLUTION
   if (args.operation != KeyOperation::kGet) {
     args.client_id = client_id_;
     args.sequence = ++last_sequence_;
@@ -68,13 +58,8 @@ std::string ShardClerk::Call(KeyArgs args) {
     sim::SleepFor(kConfigPause);
     config_ = controller_.Query(-1);
   }
-#else
-  // Your code here (4B).
-  return "";
-#endif
 }
 
-#if LAB_SOLUTION
 std::optional<std::string> ShardClerk::AskGroup(const KeyArgs& args) {
   if (config_.shards.empty()) return std::nullopt;  // no configuration yet
   const Gid gid = config_.shards[ShardOf(args.key, config_.shards.size())];
@@ -91,18 +76,14 @@ std::optional<std::string> ShardClerk::AskGroup(const KeyArgs& args) {
   }
   return std::nullopt;
 }
-#endif
 
-#if LAB_SOLUTION
 std::vector<int> ShardClerk::ServersOf(const std::string& key) const {
   if (config_.shards.empty()) return {};  // no configuration yet
   const auto group = config_.groups.find(config_.shards[ShardOf(key, config_.shards.size())]);
   return group != config_.groups.end() ? group->second : std::vector<int>();
 }
-#endif
 
 Outcome ShardClerk::Transact(const std::vector<Step>& steps) {
-#if LAB_SOLUTION
   TransactArgs args{.attempt = {.client_id = client_id_, .sequence = ++last_sequence_},
                     .began = absl::ToUnixNanos(sim::Now()),
                     .steps = steps};
@@ -117,10 +98,6 @@ Outcome ShardClerk::Transact(const std::vector<Step>& steps) {
     sim::SleepFor(sim::Random::Duration(absl::ZeroDuration(), pause));
     config_ = controller_.Query(-1);
   }
-#else
-  // Your code here (4C).
-  return {};
-#endif
 }
 
 }  // namespace shardkv

@@ -42,21 +42,17 @@ class ShardClerk {
 
  private:
   std::string Call(KeyArgs args);
-#if LAB_SOLUTION
   // Asks the servers of the group that owns the shard in `config_`. Returns nullopt if none of them
   // can answer.
   std::optional<std::string> AskGroup(const KeyArgs& args);
   // 4C: the servers of the group that owns the key in `config_`; empty if there is none.
   std::vector<int> ServersOf(const std::string& key) const;
-#endif
 
   CtrlClerk controller_;
-#if LAB_SOLUTION
   const int64_t client_id_;
   int64_t last_sequence_ = 0;
   Config config_;
   std::map<Gid, size_t> leaders_;  // by group: the server to try first
-#endif
 };
 
 }  // namespace shardkv

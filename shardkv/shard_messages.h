@@ -29,24 +29,17 @@ struct KeyArgs {
   KeyOperation operation = KeyOperation::kGet;
   std::string key;
   std::string value;  // for kPut and kAppend
-#if LAB_SOLUTION
   // The identity of a write, which stays the same in every retry and for every group.
   int64_t client_id = 0;
   int64_t sequence = 0;
-#endif
 };
-#if LAB_SOLUTION
 BOOST_DESCRIBE_STRUCT(KeyArgs, (), (operation, key, value, client_id, sequence))
-#else
-BOOST_DESCRIBE_STRUCT(KeyArgs, (), (operation, key, value))
-#endif
 
 struct KeyReply {
   ShardError error = ShardError::kWrongLeader;
   std::string value;  // the result of kGet
 };
 BOOST_DESCRIBE_STRUCT(KeyReply, (), (error, value))
-#if LAB_SOLUTION
 
 // The keys of a shard, and the tables that detect duplicates. All of it moves together.
 struct ShardData {
@@ -75,7 +68,6 @@ struct DropReply {
   bool done = false;
 };
 BOOST_DESCRIBE_STRUCT(DropReply, (), (done))
-#endif
 
 }  // namespace shardkv
 

@@ -11,7 +11,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 namespace {
 
 constexpr absl::Duration kConfigInterval = absl::Milliseconds(80);
@@ -27,27 +26,17 @@ ShardServer::ShardServer(raft::Raft* raft, raft::Persister* persister,
       state_(gid, shards),
       replica_(raft, persister, apply_channel, max_raft_state, &state_),
       moving_(shards) {
-#else
-ShardServer::ShardServer(raft::Raft*, raft::Persister*, raft::ApplyChannel*, int64_t, Gid, size_t,
-                         std::vector<labrpc::ClientEnd>) {
-  // Your code here (4B).
-#endif
   labrpc::Service service("ShardServer");
   service.Handle("Do", this, &ShardServer::Do);
-#if LAB_SOLUTION
   service.Handle("Pull", this, &ShardServer::Pull);
   service.Handle("Drop", this, &ShardServer::Drop);
-#endif
   labrpc::Serve(service);
-#if LAB_SOLUTION
   sim::Go("configurations", [this] { FollowConfigs(); });
   sim::Go("moves", [this] { MoveShards(); });
   transactions_ = std::make_unique<TransactionServer>(raft, &replica_, &state_);
-#endif
 }
 
 KeyReply ShardServer::Do(const KeyArgs& args) {
-#if LAB_SOLUTION
   // The state machine checks whether this group serves the shard, because the group may lose the
   // shard before the command is executed.
   const std::optional<std::string> result =
@@ -56,13 +45,8 @@ KeyReply ShardServer::Do(const KeyArgs& args) {
   absl::StatusOr<KeyReply> reply = labgob::Decode<KeyReply>(*result);
   SIM_REQUIRE(reply.ok(), "an operation returned no reply");
   return *std::move(reply);
-#else
-  // Your code here (4B).
-  return {};
-#endif
 }
 
-#if LAB_SOLUTION
 // A leaving shard never changes, so followers that have adopted the configuration may reply too.
 PullReply ShardServer::Pull(const MoveArgs& args) {
   sim::MutexLock lock(&replica_.mu);
@@ -162,6 +146,5 @@ void ShardServer::HaveDeleted(const MoveArgs& move, const std::vector<int>& sour
     return;
   }
 }
-#endif
 
 }  // namespace shardkv

@@ -1,14 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // A server of a replica group, which serves some of the shards.
-// LAB_GUIDE begin
 //
 // shard_state.h holds the state that all servers of the group agree on. This class does the work of
 // the leader. It asks the controller for the next configuration, fetches shards from their old
 // owners, and tells the old owners when to delete them. All three tasks only propose commands. So a
 // new leader continues from the same state, and a command that is proposed twice has no effect the
 // second time.
-// LAB_GUIDE end
 
 #ifndef RAFTLAB_SHARDKV_SHARD_SERVER_H_
 #define RAFTLAB_SHARDKV_SHARD_SERVER_H_
@@ -29,9 +27,7 @@
 #include "shardkv/replica.h"
 #include "shardkv/shard_messages.h"
 #include "shardkv/shard_state.h"
-#if LAB_SOLUTION
 #include "shardkv/transaction_server.h"
-#endif
 
 namespace shardkv {
 
@@ -48,15 +44,12 @@ class ShardServer {
 
   // The RPC for clerks.
   KeyReply Do(const KeyArgs& args);
-#if LAB_SOLUTION
 
   // The RPCs for the new owner of a shard.
   PullReply Pull(const MoveArgs& args);
   DropReply Drop(const MoveArgs& args);
-#endif
 
  private:
-#if LAB_SOLUTION
   // Two fibers that look for work at regular intervals. Only a leader has work. They never return.
   void FollowConfigs();
   void MoveShards();
@@ -73,7 +66,6 @@ class ShardServer {
   Replica replica_;
   std::vector<bool> moving_;                         // by shard: true while a fiber moves it
   std::unique_ptr<TransactionServer> transactions_;  // 4C
-#endif
 };
 
 }  // namespace shardkv

@@ -10,7 +10,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 ShardState::ShardState(Gid gid, size_t shards) : gid_(gid) {
   state_.config.shards.assign(shards, kNobody);
   state_.shards.resize(shards);
@@ -151,6 +150,5 @@ void ShardState::Load(const std::string& snapshot) {
   SIM_REQUIRE(state.ok(), "the snapshot is none of this service's");
   state_ = *std::move(state);
 }
-#endif
 
 }  // namespace shardkv

@@ -1,10 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The state machine of a replica group.
-// LAB_GUIDE begin
 // It has the group's shards, and the phase of each shard between two configurations.
-// LAB_GUIDE end
-#if LAB_SOLUTION
 //
 //            the group gains it                           its data arrives
 //   kAbsent -------------------> kAwaited ------------------------------> kUnconfirmed
@@ -23,7 +20,6 @@
 // A group serves its shards in kServing and kUnconfirmed, even while other shards move. The old
 // owner deletes a shard (kLeaving) when the new owner has it in its log. A dead group delays only
 // the groups that exchange shards with it.
-#endif
 
 #ifndef RAFTLAB_SHARDKV_SHARD_STATE_H_
 #define RAFTLAB_SHARDKV_SHARD_STATE_H_
@@ -43,7 +39,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 enum class Phase : uint8_t {
   kAbsent,       // the data is not here
   kServing,      // owned by this group, or by nobody if this group was the last owner
@@ -123,7 +118,6 @@ class ShardState : public StateMachine {
   const Gid gid_;
   State state_;
 };
-#endif
 
 }  // namespace shardkv
 

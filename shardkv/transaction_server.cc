@@ -12,7 +12,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 namespace {
 
 // A coordinator gives up an attempt if a vote does not come within this time.
@@ -183,6 +182,5 @@ void TransactionServer::AskForDecision(const Attempt& attempt,
   const auto reply = AskGroup<SettleReply>(coordinator, "Transactions.Settle", attempt);
   if (reply.has_value()) Finish({.attempt = attempt, .is_committed = reply->is_committed});
 }
-#endif
 
 }  // namespace shardkv

@@ -1,12 +1,10 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // 4C: a server's part in transactions.
-#if LAB_SOLUTION
 // transaction_state.h has what all servers of the group agree on. This class does the work of the
 // leader: it coordinates the transactions whose first key belongs to the group, and it votes in
 // others. If a leader fails, its attempts stay undecided. Then the groups that wait for a decision
 // ask the next leader, which ends them.
-#endif
 
 #ifndef RAFTLAB_SHARDKV_TRANSACTION_SERVER_H_
 #define RAFTLAB_SHARDKV_TRANSACTION_SERVER_H_
@@ -29,7 +27,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 // ---- The messages. `ok` is false if another server must be asked, or the same one later. ----
 
 struct TransactArgs {
@@ -121,7 +118,6 @@ class TransactionServer {
   std::set<Attempt> under_way_;  // attempts that a fiber of this server coordinates
   std::set<Attempt> asked_;      // attempts for whose decision a fiber asks
 };
-#endif
 
 }  // namespace shardkv
 

@@ -7,7 +7,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 Vote TransactionState::Prepare(const Part& part,
                                const std::function<const std::string*(const std::string&)>& find) {
   if (const auto known = prepared.find(part.attempt); known != prepared.end()) {
@@ -103,6 +102,5 @@ void TransactionState::RememberElder(const Part& part) {
   elder = part;
   refusals = 0;
 }
-#endif
 
 }  // namespace shardkv

@@ -1,7 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // 4C: what a group's state machine knows about transactions.
-#if LAB_SOLUTION
 //
 // A transaction needs a yes from every group that has one of its keys. The group of its first key is
 // the coordinator. It decides, with one entry in its log:
@@ -15,7 +14,6 @@
 //
 // The client hears nothing before every group has finished. So the coordinator can forget a
 // transaction when the same client begins the next one.
-#endif
 
 #ifndef RAFTLAB_SHARDKV_TRANSACTION_STATE_H_
 #define RAFTLAB_SHARDKV_TRANSACTION_STATE_H_
@@ -36,7 +34,6 @@
 
 namespace shardkv {
 
-#if LAB_SOLUTION
 // A client tries a transaction until it is done. Each attempt has its own locks and its own decision.
 struct Attempt {
   int64_t client_id = 0;
@@ -152,7 +149,6 @@ struct TransactionState {
 };
 BOOST_DESCRIBE_STRUCT(TransactionState::Prepared, (), (coordinator, reads, writes, vote))
 BOOST_DESCRIBE_STRUCT(TransactionState, (), (prepared, finished, decided, elder, refusals))
-#endif
 
 }  // namespace shardkv
 

@@ -28,8 +28,6 @@ constexpr char kObjects[] = "/build/objects";
 constexpr char kLibrary[] = "libserver.so";
 constexpr int64_t kLargestSource = 16 << 20;
 
-bool IsSource(const std::string& path) { return absl::EndsWith(path, ".cc"); }
-
 class Builder {
  public:
   Builder(const StudentBuildRequest& request, const Sandbox& sandbox, const ScratchFolder& scratch)

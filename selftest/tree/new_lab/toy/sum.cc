@@ -5,14 +5,9 @@
 namespace toy {
 
 AddReply Add(const AddArgs& args) {
-#if LAB_SOLUTION
   AddReply answer;
   for (const int64_t number : args.numbers) answer.sum += number;
   return answer;
-#else
-  // Your code here (0A).
-  return {};
-#endif
 }
 
 }  // namespace toy

@@ -1,0 +1,118 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A replicated log on Multi-Paxos, with the interface of raft::Raft. One server leads. It runs
+// phase 1 once for all slots, and then only phase 2 for each command. The sections are those of
+// "Paxos Made Simple" (Lamport, 2001).
+
+#ifndef RAFTLAB_PAXOS_PAXOS_LOG_H_
+#define RAFTLAB_PAXOS_PAXOS_LOG_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/time/time.h"
+#include "labrpc/labrpc.h"
+#include "paxos/log_messages.h"
+#include "raft/apply.h"
+#include "raft/persister.h"
+#include "sim/mutex.h"
+
+namespace paxos {
+
+class PaxosLog {
+ public:
+  // --- The interface of Raft. raft/raft.h has the details. ---
+
+  // Raft's index is the number of a slot. Raft's term is a ballot as one number (TermOf() below).
+  struct StartResult {
+    bool is_leader = false;
+    int64_t index = 0;
+    int64_t term = 0;
+  };
+  struct State {
+    int64_t term = 0;
+    bool is_leader = false;
+  };
+  PaxosLog(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* persister,
+           raft::ApplyChannel* apply_channel);
+  PaxosLog(const PaxosLog&) = delete;
+  PaxosLog& operator=(const PaxosLog&) = delete;
+  StartResult Start(std::string command) ABSL_LOCKS_EXCLUDED(mu_);
+  State GetState() ABSL_LOCKS_EXCLUDED(mu_);
+  void Snapshot(int64_t index, std::string snapshot) ABSL_LOCKS_EXCLUDED(mu_);
+
+  // --- The messages, on the side of the acceptor. ---
+
+  PrepareLogReply Prepare(const PrepareLogArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
+  AcceptLogReply Accept(const AcceptLogArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
+
+ private:
+  // Two servers never have the same term, as they never have the same ballot.
+  int64_t TermOf(const Ballot& ballot) const {
+    return ballot.round * static_cast<int64_t>(peers_.size()) + ballot.server + 1;
+  }
+  bool IsMajority(size_t servers) const { return 2 * servers > peers_.size(); }
+  // LAB_GUIDE begin
+
+  // --- Phase 1, once for all slots. ---
+
+  // Begins phase 1 whenever this server has not heard from a leader for a while. Runs on its own
+  // fiber.
+  void RunTimer() ABSL_LOCKS_EXCLUDED(mu_);
+  void ResetTimer() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Takes a new ballot, and asks all other servers for their promises.
+  void StartPhase1() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void AskForPromise(int peer, const PrepareLogArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
+  // Section 2.2, phase 2(a): of all proposals for a slot, the one with the highest ballot counts.
+  void MergePromise(const PrepareLogReply& promise) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // A majority has promised. Proposes a value for each slot that earlier leaders have not finished.
+  void BecomeLeader() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Somebody has this ballot, and this server has none above it. Promises the ballot, and follows.
+  void Follow(const Ballot& ballot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+
+  // --- Phase 2, for each command. ---
+
+  // Proposes a command for a slot. This server's own acceptor is the first one to accept it.
+  void Propose(int64_t slot, Command command) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Sends heartbeats while this server leads with this ballot. They also repeat lost proposals.
+  // Runs on its own fiber.
+  void Lead(Ballot ballot) ABSL_LOCKS_EXCLUDED(mu_);
+  // Sends the proposals for all slots from `first` on.
+  void SendFrom(int64_t first, int peer) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void AskToAccept(int peer, const AcceptLogArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
+  // A slot is chosen when a majority has accepted it with this leader's ballot.
+  void CountAcceptors() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // The last slot before the first one that this server lacks. A slot is there if it is known to be
+  // chosen, or accepted with the promised ballot.
+  int64_t AcceptedThrough() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+
+  // --- The service above, and the disk. ---
+
+  // All slots up to this one are chosen.
+  void Choose(int64_t through) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Sends the chosen commands to the service, in order. Runs on its own fiber.
+  void ApplyChosen() ABSL_LOCKS_EXCLUDED(mu_);
+  raft::ApplyMsg TakeNextToApply() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Another server has forgotten slots. Takes its snapshot if this server lacks one of them.
+  void Install(const Forgotten& forgotten) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Saves the persistent state. Call it after each change, and keep the mutex until it returns.
+  void Save() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Restores the state that this server saved before a crash, if any.
+  void Restore() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // LAB_GUIDE end
+
+  const std::vector<labrpc::ClientEnd> peers_;
+  const int me_;
+  raft::Persister* const persister_;
+  raft::ApplyChannel* const apply_channel_;
+
+  sim::Mutex mu_;
+  // Your fields here (PC), each with ABSL_GUARDED_BY(mu_).
+};
+
+}  // namespace paxos
+
+#endif  // RAFTLAB_PAXOS_PAXOS_LOG_H_

@@ -1,0 +1,8 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "shardkv/transaction_state.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace shardkv {}  // namespace shardkv
