@@ -16,7 +16,7 @@ _TOKEN = re.compile(r"""
   | \d[\w.']* | \w+
   | <=> | :: | -> | \+\+ | -- | && | \|\| | [-+*/%&|^!=<>]= | \S
 """, re.VERBOSE | re.DOTALL)
-_OPENERS, _CLOSERS = ("(", "[", "{"), (")", "]", "}")
+OPENERS, CLOSERS = ("(", "[", "{"), (")", "]", "}")
 _MACRO = re.compile(r"[A-Z]+(_[A-Z]+)+")
 _NOT_NAMES = ("__attribute__", "alignas", "decltype")
 
@@ -72,7 +72,7 @@ def closer_of(tokens: list[Token], opener: int) -> int:
     """Returns the position of the bracket that closes the bracket at `opener`, or the last position."""
     depth = 0
     for at in range(opener, len(tokens)):
-        depth += (tokens[at].text in _OPENERS) - (tokens[at].text in _CLOSERS)
+        depth += (tokens[at].text in OPENERS) - (tokens[at].text in CLOSERS)
         if depth == 0:
             return at
     return len(tokens) - 1
@@ -115,8 +115,8 @@ def _read_declaration(tokens: list[Token], prefix: str) -> Declaration:
     in_initialisers = False
     while words[at] != ";":
         in_initialisers |= words[at] == ":"
-        end = closer_of(tokens, at) if words[at] in _OPENERS else at
-        if words[at] == "{" and found.is_function and not (in_initialisers and words[at - 1] not in _CLOSERS):
+        end = closer_of(tokens, at) if words[at] in OPENERS else at
+        if words[at] == "{" and found.is_function and not (in_initialisers and words[at - 1] not in CLOSERS):
             found.body, at = tokens[at], end
             break
         if words[at] == "{" and keyword and not found.is_function and not found.body:
@@ -139,7 +139,7 @@ def _read_name(tokens: list[Token], words: list[str]) -> tuple[str, int]:
             return (name if name.endswith("::") else "") + "".join(words[at:end]), end
         if (word in _NOT_NAMES or _MACRO.fullmatch(word)) and words[at + 1] == "(":
             at = closer_of(tokens, at + 1)
-        elif word in _OPENERS:
+        elif word in OPENERS:
             at = closer_of(tokens, at)
         elif word in ("<", ">"):
             angles += 1 if word == "<" else -1

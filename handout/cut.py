@@ -1,0 +1,124 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A lab's skeleton and solution, as they are in one stage."""
+
+import re
+import textwrap
+from pathlib import PurePosixPath
+
+from handout import cxx
+from handout.labs import Files, Lab
+from handout.marks import with_marked, without_marked
+from handout.problem import Problem
+from handout.stages import has_tags, is_mark, stages_by_line
+
+_DESCRIPTION = re.compile(r"^( *)(BOOST_DESCRIBE_[A-Z_]+)\(([\w:]+),([^;{}]*?)\);?\n(?! *[(,])", re.MULTILINE)
+_HINT = re.compile(r"^( *// Your code here(?: \([^)]*\))?).*(?:\n *//.*)*", re.MULTILINE)
+
+
+def skeleton_of(lab: Lab, stage: str, bare: bool = False) -> Files:
+    """Returns the files that students begin with. The bare skeleton leaves the design to them."""
+    skeleton = lab.skeleton()
+    firsts = {path: lab.edited.get(path, lab.stages[0]) for path in skeleton}
+    files = _cut(lab, skeleton, firsts, stage, "handout/skeletons/")
+    files = {path: without_marked("LAB_STAFF", path, text) for path, text in files.items()}
+    if bare and lab.has_guide():
+        return {path: _HINT.sub(r"\1.", without_marked("LAB_GUIDE", path, text)) for path, text in files.items()}
+    return {path: with_marked("LAB_GUIDE", path, text) for path, text in files.items()}
+
+
+def solution_of(lab: Lab, stage: str) -> Files:
+    """Returns the reference without later stages. A function that is still declared has the skeleton's stub."""
+    reference = lab.reference()
+    files = _cut(lab, reference, first_stages_of(lab), stage)
+    files = {path: without_marked("LAB_STAFF", path, text) for path, text in files.items()}
+    stubs = _definitions_in(skeleton_of(lab, lab.stages[-1])) | _definitions_in(skeleton_of(lab, stage))
+    complete, defined = _definitions_in(reference), _definitions_in(files)
+    for header, text in list(files.items()):
+        for name in [found.name for found in cxx.declarations_of(text) if found.is_function]:
+            if name in complete and name not in defined:
+                if name not in stubs:
+                    raise Problem(f"{header} declares {name} in {stage}, but its definition belongs to a later stage. "
+                                  "Tag the declaration, or give the skeleton a stub.")
+                homes = [complete[name][0], stubs[name][0], str(PurePosixPath(header).with_suffix(".cc"))]
+                home = next((path for path in homes if path in files), homes[-1])
+                files[home] = _with_stub(files.get(home) or _empty_source(header, text), stubs[name][1])
+    return files
+
+
+def first_stages_of(lab: Lab) -> dict[str, str]:
+    """Maps each file of the reference to the stage of its untagged lines."""
+    return {path: lab.stages[0] if has_tags(text) else lab.edited.get(path, lab.stages[0])
+            for path, text in lab.reference().items()}
+
+
+def given_of(lab: Lab, stage: str) -> Files:
+    given = lab.given_files()
+    return _cut(lab, given, dict.fromkeys(given, lab.stages[0]), stage)
+
+
+def _cut(lab: Lab, files: Files, firsts: dict[str, str], stage: str, place: str = "") -> Files:
+    shown = lab.stages[:lab.stages.index(stage) + 1]
+    kept = {}
+    for path, text in files.items():
+        stages = stages_by_line(place + path, text, lab.stages, firsts[path])
+        if stages[0] in shown:
+            kept[path] = "\n".join(line for line, of in zip(text.split("\n"), stages) if of in shown or is_mark(line))
+    for path, text in kept.items():
+        for gone in files.keys() - kept.keys():
+            names = f"{re.escape(gone)}|{re.escape(PurePosixPath(gone).name)}"
+            text = re.sub(rf'^#include "({names})".*\n', "", text, flags=re.MULTILINE)
+        kept[path] = text if text == files[path] else _tidy(_with_true_descriptions(text, files[path]))
+    return kept
+
+
+def _with_true_descriptions(text: str, whole: str) -> str:
+    """Removes the types and fields that were cut from BOOST_DESCRIBE_STRUCT and its relatives."""
+    before, after = _words_by_type(whole), _words_by_type(text)
+
+    def mend(match: re.Match[str]) -> str:
+        indent, macro, name, rest = match.groups()
+        short = name.split("::")[-1]
+        if short in before and short not in after:
+            return ""
+        gone = (before.get(short, set()) - after.get(short, set())) & set(cxx.words_of(rest))
+        if not gone:
+            return match[0]
+        rest = " ".join(rest.split())
+        for word in gone:
+            rest = re.sub(rf", {word}\b|\b{word}\b(, )?", "", rest)
+        lines = textwrap.wrap(f"{indent}{macro}({name}, {rest})", 100, subsequent_indent=f"{indent} {' ' * len(macro)}")
+        return "\n".join(lines) + (";\n" if match[0].endswith(";\n") else "\n")
+
+    return _DESCRIPTION.sub(mend, text)
+
+
+def _words_by_type(text: str) -> dict[str, set[str]]:
+    """Maps each struct to the names of its members, and each enum to its words."""
+    return {found.name.split("::")[-1]: {member.name.split("::")[-1] for member in found.members}
+            if found.tokens[0].text != "enum" else {token.text for token in found.tokens}
+            for found in cxx.declarations_of(text) if found.body and not found.is_function}
+
+
+def _tidy(text: str) -> str:
+    """Removes the empty lines and empty namespaces that a cut leaves."""
+    text = re.sub(r"^namespace \{\s*\}.*\n", "", text, flags=re.MULTILINE)
+    text = re.sub(r"\n{3,}", "\n\n", text)
+    text = re.sub(r"^((?!namespace| *//).*[{:])\n\n", r"\1\n", text, flags=re.MULTILINE)
+    return re.sub(r"\n\n( *\}(?! +// namespace))", r"\n\1", text).rstrip("\n") + "\n"
+
+
+def _definitions_in(files: Files) -> dict[str, tuple[str, str]]:
+    """Maps each function to the file and the text of its definition."""
+    return {found.name: (path, text[found.begin:found.end]) for path, text in files.items()
+            for found in cxx.declarations_of(text) if found.is_function and found.body}
+
+
+def _empty_source(header: str, text: str) -> str:
+    namespace = re.search(r"^namespace ([\w:]+) \{", text, re.MULTILINE)
+    body = f"\n{namespace[0]}\n\n}}  // namespace {namespace[1]}\n" if namespace else ""
+    return f'#include "{header}"\n{body}'
+
+
+def _with_stub(text: str, stub: str) -> str:
+    end = text.rfind("\n}  // namespace ")
+    return f"{text}\n{stub}\n" if end < 0 else f"{text[:end]}\n{stub}\n{text[end:]}"
