@@ -1,5 +1,5 @@
-# The graded tests: one program for each lab, from the folder of its name, on the harness and the oracles that the labs
-# share. A test file has the name of its stage in its own, as in raft_2a_test.cc.
+# The graded tests: one program for each lab, from the folder of its name, on the harness, the cluster and the oracles
+# that the labs share. A test file has the name of its stage in its own, as in raft_2a_test.cc.
 
 file(GLOB harness CONFIGURE_DEPENDS harness/*.cc)
 list(FILTER harness EXCLUDE REGEX "_host[.]cc$")
@@ -8,6 +8,8 @@ raftlab_library(test_harness SOURCES ${harness} DEPS viewer labgob_json labrpc s
 set_source_files_properties(harness/main.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 raftlab_objects(local_host SOURCES harness/local_host.cc DEPS sim)
 raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim_isolation)
+file(GLOB cluster CONFIGURE_DEPENDS cluster/*.cc)
+raftlab_library(test_cluster SOURCES ${cluster} DEPS test_harness)
 if(TARGET raft)  # a handout of an earlier lab has none
   file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc)
   raftlab_library(test_oracles SOURCES ${oracles} DEPS labrpc labgob sim)
@@ -38,7 +40,7 @@ function(raftlab_included_by result lab)
     list(APPEND libraries ${lines})
   endforeach()
   list(TRANSFORM libraries REPLACE "^#include \"linearizability/.*" linearizability)
-  list(TRANSFORM libraries REPLACE "^#include \"tests/(harness|oracles)/.*" "test_\\1")
+  list(TRANSFORM libraries REPLACE "^#include \"tests/(harness|cluster|oracles)/.*" "test_\\1")
   list(TRANSFORM libraries REPLACE "^#include \"tests/([^/]*)/.*" "\\1_test_support")
   list(REMOVE_DUPLICATES libraries)
   list(REMOVE_ITEM libraries ${lab}_test_support)

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
-#include "tests/raft/weather.h"
 
 namespace tests {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/raft/weather.h"
+#include "tests/cluster/weather.h"
 
 namespace tests {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "tests/cluster/weather.h"
 #include "tests/kvraft/kv_cluster.h"
-#include "tests/raft/weather.h"
 
 namespace tests {
 namespace {

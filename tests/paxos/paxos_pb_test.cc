@@ -8,10 +8,10 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
 #include "tests/paxos/paxos_cluster.h"
 #include "tests/paxos/slots.h"
-#include "tests/raft/wire.h"
 
 namespace tests {
 namespace {

@@ -7,8 +7,8 @@
 
 #include <cstdint>
 
+#include "tests/cluster/weather.h"
 #include "tests/paxos/paxos_cluster.h"
-#include "tests/raft/weather.h"
 
 namespace tests {
 

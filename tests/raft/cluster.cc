@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -22,75 +21,80 @@ using sim::Verdict;
 
 // MIT's snapshot interval in 2D: a snapshot after indices 9, 19, 29, ...
 constexpr int64_t kSnapshotInterval = 10;
-// The time limit of Start and GetState. A longer call waits for a reply, a commit, or a lock that
-// is held over a remote call. Interruptions by the scheduler are far shorter.
-constexpr absl::Duration kAtOnce = absl::Milliseconds(100);
-// Both may also wait for a mutex that is held over saves: on a slow disk, for up to this many.
-constexpr int kSavesAhead = 100;
 
-// The words before the cluster's failure messages.
-std::string ContextOf(const Cluster::Options& options) {
-  return options.name.empty() ? "" : options.name + ": ";
+// Constructs the object anew in place, since some of these objects cannot be assigned.
+template <class T, class... Args>
+void MakeAnew(T& object, Args&&... args) {
+  std::destroy_at(&object);
+  std::construct_at(&object, std::forward<Args>(args)...);
 }
 
 }  // namespace
 
-Cluster::Cluster(sim::World& world, const Options& options)
-    : Cluster(std::make_unique<Machines>(world, options.servers + options.clients), options) {}
+BasicCluster::Setup Cluster::SetupOf(const Options& options) {
+  return {.name = options.name,
+          .servers = options.servers,
+          .reliable = options.reliable,
+          .slowest_save = options.slowest_save};
+}
 
-Cluster::Cluster(std::unique_ptr<Machines> own, const Options& options)
-    : Cluster(*own, 0, options) {
-  own_machines_ = std::move(own);
+Cluster::Cluster(sim::World& world, const Options& options)
+    : BasicCluster(world, SetupOf(options), options.clients), options_(options) {
+  Begin();
 }
 
 Cluster::Cluster(Machines& machines, int first_node, const Options& options)
-    : world_(machines.world()),
-      options_(options),
-      context_(ContextOf(options)),
-      chance_(world_.choices("test")),
-      network_(machines.network()),
-      servers_{.first = first_node, .count = options.servers},
-      messages_(world_, servers_, options.steady, options.founders),
-      applies_(world_, servers_, options.service_config.has_value()),
-      connected_(Index(options.servers), false),
-      paused_(Index(options.servers), false),
-      pauses_(Index(options.servers), 0),
-      newest_term_(Index(options.servers), 0) {
-  world_.stats()["servers"] += options.servers;
-  world_.AddStates(
-      this,
-      options_.service_states ? options_.service_states : [this] { return DescribeServers(); });
-  if (viewer::Recording* recording = world_.recording()) {
-    recording->Add("group", options_.name, first_node, options_.servers);
-  }
-  machines.Add(
-      {.first = first_node,
-       .count = options.servers,
-       .output = [this](NodeId node,
-                        sim::Output& output) { HandleOutput(node - servers_.first, output); },
-       .sent =
-           [this](NodeId node) { CountTowardsCrash(node - servers_.first, CrashPoint::kMessage); },
-       .message = [this](const labrpc::Call& call) { HandleMessage(call); }});
-  network_.SetReliable(options.reliable);
-  network_.SetLongDelays(!options.service_config.has_value());  // clerks try all servers in turn
-  for (int server = 0; server < size(); ++server) Boot(server);
-  for (int server = 0; server < size(); ++server) Connect(server);
+    : BasicCluster(machines, first_node, SetupOf(options)), options_(options) {
+  Begin();
+}
+
+void Cluster::Begin() {
+  network().SetLongDelays(!options_.service_config.has_value());  // clerks try all servers in turn
+  SwitchOn();
 }
 
 Cluster::~Cluster() {
-  world_.stats()["commits"] += last_committed();
+  world().stats()["commits"] += last_committed();
   CheckRpcBudget();
-  world_.RemoveStates(this);
 }
 
 std::string Cluster::NewCommand() {
-  return absl::StrCat(++commands_made_, "-", chance_.Choose(1'000'000, "command"));
+  return absl::StrCat(++commands_made_, "-", chance().Choose(1'000'000, "command"));
+}
+
+// ---- Faults. ----
+
+std::vector<int> Cluster::CutOffLeader(std::vector<int>* majority) {
+  const int leader = AwaitOneLeader();
+  std::vector<int> minority;
+  majority->clear();
+  for (int step = 0; step < size(); ++step) {
+    const bool with_leader = step < (size() - 1) / 2;
+    (with_leader ? minority : *majority).push_back(After(leader, step));
+  }
+  Partition(minority);
+  return minority;
+}
+
+int Cluster::StartOverWithLeader() {
+  StartOver();
+  AwaitAgreement(NewCommand(), {.expected = size(), .retry = true});
+  return AwaitOneLeader();
+}
+
+void Cluster::AwaitProgressOfMajority() {
+  const int majority = HealMajority();
+  AwaitAgreement(NewCommand(), {.expected = majority, .retry = true});
+}
+
+void Cluster::ResetOracles() {
+  MakeAnew(messages_, world(), servers_, options_.steady, options_.founders);
+  MakeAnew(applies_, world(), servers_, options_.service_config.has_value());
 }
 
 // ---- Output of the servers. ----
 
 void Cluster::HandleOutput(int server, sim::Output& output) {
-  const sim::FailureContext context(context_);
   if (output.kind == sim::Output::Kind::kEvent) {
     if (output.method == "apply") HandleApplied(server, output.bytes);
     if (options_.service_event) options_.service_event(server, output.method, output.bytes);
@@ -98,12 +102,10 @@ void Cluster::HandleOutput(int server, sim::Output& output) {
   if (output.kind == sim::Output::Kind::kPersist) {
     messages_.Persisted(NodeOf(server));
     if (options_.service_event) options_.service_event(server, "save", "");
-    CountTowardsCrash(server, CrashPoint::kSave);
   }
 }
 
 void Cluster::HandleMessage(const labrpc::Call& call) {
-  const sim::FailureContext context(context_);
   installs_ += IsRequest(call, kInstallSnapshot);
   messages_.Moved(call);
   if (options_.service_message) options_.service_message(call);
@@ -129,21 +131,21 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
     pauses_at_snapshot_ = -1;
     Pause(server);
   }
-  if (options_.pauses_at_snapshots && chance_.Chance(1, 3, "pause-at-snapshot")) {
+  if (options_.pauses_at_snapshots && chance().Chance(1, 3, "pause-at-snapshot")) {
     Pause(server);
-    world_.At(world_.now() + static_cast<sim::Nanos>(chance_.Choose(800, "still")) * 1'000'000,
-              [this, server] { Resume(server); });
+    world().At(world().now() + static_cast<sim::Nanos>(chance().Choose(800, "still")) * 1'000'000,
+               [this, server] { Resume(server); });
   }
   messages_.Compacted(node, msg->index, msg->term);
-  network_.Tell(node, "Judge.Snapshot",
-                labgob::Encode(raft::SnapshotArgs{.index = msg->index,
-                                                  .snapshot = applies_.SnapshotAt(msg->index)}));
+  network().Tell(node, "Judge.Snapshot",
+                 labgob::Encode(raft::SnapshotArgs{.index = msg->index,
+                                                   .snapshot = applies_.SnapshotAt(msg->index)}));
 }
 
 // ---- Boots. ----
 
 int64_t Cluster::CheckSnapshotOnDisk(int server) {
-  const std::string& snapshot = world_.disk(NodeOf(server)).snapshot;
+  const std::string& snapshot = world().disk(NodeOf(server)).snapshot;
   if (snapshot.empty()) return 0;
   const std::optional<int64_t> index = applies_.SnapshotIndex(raft::WithoutMembers(snapshot));
   if (index.has_value()) return *index;
@@ -157,10 +159,10 @@ void Cluster::Boot(int server) {
   newest_term_[Index(server)] = 0;
   const NodeId node = NodeOf(server);
   if (options_.service_config.has_value()) {
-    const bool has_snapshot = !world_.disk(node).snapshot.empty();
+    const bool has_snapshot = !world().disk(node).snapshot.empty();
     has_snapshot ? applies_.BootedFromOwnSnapshot(node) : applies_.Booted(node, 0);
     if (options_.service_event) options_.service_event(server, "boot", "");
-    world_.Boot(node, size(), *options_.service_config);
+    world().Boot(node, size(), *options_.service_config);
     return messages_.Booted(node);
   }
   applies_.Booted(node, CheckSnapshotOnDisk(server));
@@ -172,7 +174,7 @@ void Cluster::Boot(int server) {
       .founders = options_.founders,
   };
   if (config.founders.has_value() && !config.founders->contains(server)) config.founders->clear();
-  world_.Boot(node, size(), labgob::Encode(config));
+  world().Boot(node, size(), labgob::Encode(config));
   messages_.Booted(node);
 }
 
@@ -183,38 +185,13 @@ std::string Cluster::Shown(const std::string& command) {
   return absl::StrFormat("\"%s...\" (%d bytes)", command.substr(0, 20), command.size());
 }
 
-std::optional<std::string> Cluster::AskAtOnce(int server, const std::string& method,
-                                              std::string args) {
-  if (!up(server) || paused(server)) return std::nullopt;
-  const int incarnation = world_.incarnation(NodeOf(server));
-  const int pauses = pauses_[Index(server)];
-  const absl::Duration limit = kAtOnce + kSavesAhead * options_.slowest_save;
-  std::optional<std::string> answer =
-      network_.Ask(NodeOf(server), "Judge." + method, std::move(args), limit);
-  if (!answer.has_value() && up(server) && world_.incarnation(NodeOf(server)) == incarnation &&
-      pauses_[Index(server)] == pauses) {
-    sim::Failure failure;
-    failure.verdict = Verdict::kContract;
-    failure.message = absl::StrFormat(
-        "%s() on n%d has not returned after %s of virtual time; it must return at once. It must "
-        "not wait for a reply, a commit, or a mutex that another fiber holds while it waits",
-        method, NodeOf(server), absl::FormatDuration(limit));
-    failure.detail = world_.DescribeFibers(NodeOf(server));
-    for (const std::string& line : failure.detail) {
-      if (absl::StartsWith(line, "\"Judge." + method + "\"")) failure.message += ": " + line;
-    }
-    Fail(std::move(failure));
-  }
-  return answer;
-}
-
 std::optional<raft::StartReply> Cluster::Start(int server, const std::string& command) {
   const Moment asked = messages_.Now();
   applies_.Given(command);
   const auto reply = Ask<raft::StartReply>(server, "Start", raft::StartArgs{.command = command});
   if (!reply.has_value()) return std::nullopt;
-  world_.trace().Record(
-      world_.now(), NodeOf(server), sim::Topic::kCmnd,
+  world().trace().Record(
+      world().now(), NodeOf(server), sim::Topic::kCmnd,
       {reply->is_leader, reply->index, reply->term}, command, [&] {
         return reply->is_leader ? absl::StrFormat("%s accepted at %d/%d", Shown(command),
                                                   reply->term, reply->index)
@@ -222,7 +199,7 @@ std::optional<raft::StartReply> Cluster::Start(int server, const std::string& co
       });
   if (reply->is_leader) {
     ++starts_;
-    const sim::FailureContext context(context_);
+    const sim::FailureContext context(Context());
     messages_.TookCommand(NodeOf(server), reply->term, reply->index, asked, Shown(command));
   }
   return *reply;
@@ -267,7 +244,7 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
   const auto reply = labgob::Decode<raft::StartReply>(*answer);
   if (!reply.ok())
     FailForBytes(server, absl::StrCat("its answer to ", method, "()"), reply.status());
-  const sim::FailureContext context(context_);
+  const sim::FailureContext context(Context());
   messages_.AnsweredChange(NodeOf(server), *reply, asked);
   return *reply;
 }
@@ -278,17 +255,17 @@ raft::Members Cluster::CommittedMembers() const {
 }
 
 void Cluster::CheckElected(int server, int64_t term) {
-  const sim::FailureContext context(context_);
+  const sim::FailureContext context(Context());
   messages_.CheckElected(term, NodeOf(server));
 }
 
 std::optional<raft::GetStateReply> Cluster::AskState(int server) {
   // Answers may overtake each other. Compare this one only with terms known before the question.
   const int64_t newest_before = newest_term_[Index(server)];
-  const int incarnation = world_.incarnation(NodeOf(server));
+  const int incarnation = world().incarnation(NodeOf(server));
   const auto reply = Ask<raft::GetStateReply>(server, "GetState", raft::GetStateArgs{});
   if (!reply.has_value()) return std::nullopt;
-  if (world_.incarnation(NodeOf(server)) != incarnation) return std::nullopt;
+  if (world().incarnation(NodeOf(server)) != incarnation) return std::nullopt;
   if (reply->term < newest_before) {
     Fail(Verdict::kSafety,
          absl::StrFormat(
@@ -316,70 +293,25 @@ int Cluster::CountApplied(int64_t index, std::string* command) const {
 int64_t Cluster::LogSize() {
   int64_t largest = 0;
   for (int server = 0; server < size(); ++server) {
-    largest = std::max(largest, static_cast<int64_t>(world_.disk(NodeOf(server)).state.size()));
+    largest = std::max(largest, static_cast<int64_t>(world().disk(NodeOf(server)).state.size()));
   }
   return largest;
 }
 
-int64_t Cluster::TotalReceivedRpcs() const {
-  int64_t total = 0;
-  for (int server = 0; server < size(); ++server) total += network_.received(NodeOf(server));
-  return total;
-}
-
 // ---- Failures. ----
-
-void Cluster::Fail(sim::Failure failure) {
-  const sim::FailureContext context(context_);
-  sim::Fail(std::move(failure));
-}
-
-void Cluster::Fail(Verdict verdict, std::string message) {
-  sim::Failure failure;
-  failure.verdict = verdict;
-  failure.message = std::move(message);
-  Fail(std::move(failure));
-}
 
 void Cluster::FailForLeaders(const std::vector<int>& leaders, std::string message) {
   sim::Failure failure{.verdict = Verdict::kSafety, .message = std::move(message)};
   for (const int leader : leaders) {
-    if (world_.recording() == nullptr) break;
-    const int64_t line = world_.recording()->LastChange(NodeOf(leader), viewer::Change::kLeads);
+    if (world().recording() == nullptr) break;
+    const int64_t line = world().recording()->LastChange(NodeOf(leader), viewer::Change::kLeads);
     if (line != viewer::Recording::kNoLine) failure.lines.push_back(line);
   }
   Fail(std::move(failure));
 }
 
-std::string Cluster::NameOf(int server) const { return absl::StrCat("n", NodeOf(server)); }
-
-std::string Cluster::NamesOf(const std::vector<int>& servers) const {
-  return absl::StrJoin(
-      servers, " ", [this](std::string* out, int server) { absl::StrAppend(out, NameOf(server)); });
-}
-
-void Cluster::FailForBytes(int server, std::string_view what, const absl::Status& why) {
-  Fail(Verdict::kContract,
-       absl::StrFormat("n%d sent a report of %s that cannot be decoded (%s); only the given "
-                       "raft/program.cc may send reports to the tests",
-                       NodeOf(server), what, why.message()));
-}
-
-constexpr char kPartlyCut[] = "partly cut";
-
-const char* Cluster::DescribeLinks(int server) const {
-  int working = 0;
-  int cut = 0;
-  for (int other = 0; other < size(); ++other) {
-    if (other == server || !connected(other)) continue;
-    ++(network_.LinkUp(NodeOf(server), NodeOf(other)) ? working : cut);
-    ++(network_.LinkUp(NodeOf(other), NodeOf(server)) ? working : cut);
-  }
-  if (connected(server) && cut == 0) return "connected";
-  return working == 0 ? "cut off" : kPartlyCut;
-}
-
 std::vector<std::string> Cluster::DescribeServers() const {
+  if (options_.service_states) return options_.service_states();
   std::vector<std::string> lines = {absl::StrFormat(
       "%-6s %-10s %-10s %5s %6s %9s %10s %8s", options_.name.empty() ? "server" : "", "", "role",
       "term", "vote", "log ends", "may commit", "applied")};
@@ -390,7 +322,6 @@ std::vector<std::string> Cluster::DescribeServers() const {
       lines.push_back(absl::StrFormat("%-6s down", name));
       continue;
     }
-    const std::string state = paused(server) ? "paused" : DescribeLinks(server);
     const Standing standing = messages_.StandingOf(NodeOf(server), newest_term_[Index(server)]);
     const std::string vote = standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-";
     const std::string end = standing.log_end.index > 0
@@ -399,15 +330,10 @@ std::vector<std::string> Cluster::DescribeServers() const {
     const bool knows_commit = standing.most_commit.has_value() && size() > 1;
     const std::string commit = knows_commit ? absl::StrCat(*standing.most_commit) : "-";
     const int64_t applied = applies_.last_applied(NodeOf(server));
-    lines.push_back(absl::StrFormat("%-6s %-10s %-10s %5d %6s %9s %10s %8d", name, state,
-                                    standing.role, standing.term, vote, end, commit, applied));
-    if (state != kPartlyCut) continue;
-    std::vector<int> reached;
-    for (int other = 0; other < size(); ++other) {
-      if (other != server && network_.LinkUp(NodeOf(server), NodeOf(other)))
-        reached.push_back(other);
-    }
-    lines.back() += "  reaches " + (reached.empty() ? "nobody" : NamesOf(reached));
+    lines.push_back(absl::StrFormat("%-6s %-10s %-10s %5d %6s %9s %10s %8d", name,
+                                    DescribeLinks(server), standing.role, standing.term, vote, end,
+                                    commit, applied));
+    lines.back() += DescribeReach(server);
   }
   return lines;
 }

@@ -1,8 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A Raft cluster as a test sees it. A test connects, cuts off, crashes and restarts servers, gives
-// them commands, and checks the entries that they apply. All of this crosses the border of
-// sim/border.h; a test never touches a server's memory.
+// A Raft cluster as a test sees it. A test gives commands to the servers, and checks the entries that
+// they apply. The oracles see every message. The faults are in tests/cluster/basic_cluster.h.
 //
 // Names: Await... waits in virtual time and fails the run at a deadline. Check... fails it at once.
 // Both report the expected and the actual state. Every query to a server may let some virtual time
@@ -30,6 +29,7 @@
 #include "sim/failure.h"
 #include "sim/sim.h"
 #include "sim/world/world.h"
+#include "tests/cluster/basic_cluster.h"
 #include "tests/harness/machines.h"
 #include "tests/oracles/apply_oracle.h"
 #include "tests/oracles/message_oracles.h"
@@ -39,13 +39,8 @@ namespace tests {
 
 // The time that tests allow for an election (MIT's RaftElectionTimeout).
 inline constexpr absl::Duration kElectionTimeout = absl::Seconds(1);
-// The timeout of operations that begin while no server can answer, and wait until the test heals
-// the servers.
-inline constexpr absl::Duration kLongerThanAnyRun = absl::Seconds(1000);
-// Bytes that a C string or a format with separators cannot carry. The first one is zero.
-inline constexpr std::string_view kUnusualBytes("\0 \n\xff", 4);
 
-class Cluster {
+class Cluster : public BasicCluster {
  public:
   struct Options {
     // Set if a run has several clusters. Failures begin with it.
@@ -78,93 +73,27 @@ class Cluster {
   // servers. In lab 2, calls to unreachable servers take up to 7 s to fail.
   Cluster(sim::World& world, const Options& options);
   Cluster(Machines& machines, int first_node, const Options& options);
-  Cluster(const Cluster&) = delete;
-  Cluster& operator=(const Cluster&) = delete;
   // Checks the RPC budget of the whole run and fills in the run's statistics.
-  ~Cluster();
+  ~Cluster() override;
 
-  // Functions number the cluster's servers from 0.
-  int size() const { return options_.servers; }
   bool is_steady() const { return options_.steady; }
-  // Such as "group 100". Empty if the test has only this cluster.
-  const std::string& name() const { return options_.name; }
-  // The machine of a server. Log lines and failures name a server by this number: n3 to n5, say, for
-  // the servers of a second cluster.
-  sim::NodeId NodeOf(int server) const { return servers_.first + server; }
-  sim::World& world() const { return world_; }
-  labrpc::Network& network() { return network_; }
-  // The source of the test's random choices.
-  sim::Choices& chance() { return chance_; }
-  // The server that is `steps` places after `server` in a ring, like MIT's (leader + 1) % n.
-  int After(int server, int steps = 1) const { return (server + steps) % size(); }
   // Returns a new command at each call.
   std::string NewCommand();
   // The number of InstallSnapshot requests so far.
   int64_t installs() const { return installs_; }
 
-  // --- Faults. ---
+  // --- Faults, besides those of BasicCluster. ---
 
-  // Cuts a server off from all others, or links it to all connected servers.
-  void Disconnect(int server);
-  void Connect(int server);
-  bool connected(int server) const { return connected_[Index(server)]; }
-  bool up(int server) const { return world_.up(NodeOf(server)); }
-  // Cuts the server's power and disconnects it.
-  void Crash(int server);
-  // Boots a server from its disk. A running server crashes first. Call Connect afterwards.
-  void Restart(int server);
-  void RestartAndConnect(int server);
-
-  // Cuts one direction between two servers, whatever else connects them, or mends it.
-  void CutOneWay(int from, int to);
-  void MendOneWay(int from, int to);
-  // The same for both directions.
-  void CutPair(int one, int other);
-  void MendPair(int one, int other);
-  // Stops a server and continues it later, like a long pause of its process. If the server had not
-  // run yet, it receives the messages of the pause as soon as it runs.
-  void Pause(int server);
-  void Resume(int server);
-  bool paused(int server) const { return paused_[Index(server)]; }
-  // Crashes the server right after its k-th message (request or reply) or its k-th save from now
-  // on. No later output leaves the server. A new plan replaces the old one.
-  enum class CrashPoint { kMessage, kSave };
-  void CrashAfter(int server, CrashPoint point, int k);
-  void CancelCrash() { planned_crash_ = {}; }
   // Pauses the server, until Resume, when its service is about to make the next snapshot.
   void PauseAtSnapshot(int server) { pauses_at_snapshot_ = server; }
-  // Splits the servers into `side` and the rest. No message crosses the split until HealAll or the
-  // next partition. Disconnected servers stay disconnected.
-  void Partition(const std::vector<int>& side);
-  // Puts each server on a random side of a partition.
-  void PartitionAtRandom();
   // Cuts off the leader with as many others as fit into a minority. Returns that minority, and
   // stores the other servers in `*majority`.
   std::vector<int> CutOffLeader(std::vector<int>* majority);
-  // All servers, in a random order.
-  std::vector<int> Shuffled();
-  // From now on, this machine of a client reaches only these servers, in both directions.
-  void ConnectClient(sim::NodeId client, const std::vector<int>& servers);
-  void ConnectClientToAll(sim::NodeId client);
-  // Restores the beginning of the test, except for the time. All servers boot with empty disks and
-  // are connected. The oracles start anew.
-  void StartOver();
-  // The same, and then waits until all servers have applied one command. Returns their leader.
+  // Calls StartOver, and waits until all servers have applied one command. Returns their leader.
   int StartOverWithLeader();
 
   // --- Queries. A server that is down or paused gives no answer. ---
 
-  // Calls "Judge.METHOD" of a server. Fails the run if the method does not return at once.
-  std::optional<std::string> AskAtOnce(int server, const std::string& method, std::string args);
-  // The same with encoding and decoding.
-  template <class Reply, class Args>
-  std::optional<Reply> Ask(int server, const std::string& method, const Args& args) {
-    const std::optional<std::string> answer = AskAtOnce(server, method, labgob::Encode(args));
-    if (!answer.has_value()) return std::nullopt;
-    absl::StatusOr<Reply> reply = labgob::Decode<Reply>(*answer);
-    if (!reply.ok()) FailForBytes(server, "its answer to " + method + "()", reply.status());
-    return *std::move(reply);
-  }
   // Gives a command to one server. Fails the run if Start does not return at once.
   std::optional<raft::StartReply> Start(int server, const std::string& command);
   std::optional<raft::GetStateReply> GetState(int server);
@@ -194,7 +123,6 @@ class Cluster {
   }
   // The size in bytes of the largest Raft state on a server's disk.
   int64_t LogSize();
-  int64_t TotalReceivedRpcs() const;
 
   // --- Checks. ---
 
@@ -226,28 +154,22 @@ class Cluster {
   // Waits until `servers` servers have applied `index`, and returns the command. Returns nothing if
   // a server is in a newer term than `start_term` (unless that is -1). Fails after about 30 s.
   std::optional<std::string> AwaitApplied(int64_t index, int servers, int64_t start_term = -1);
-  // Ends all faults, then disconnects all servers except a random majority. Returns the size of
-  // that majority.
-  int HealMajority();
-  // Ends all faults.
-  void HealAll();
   // Fails the run if a server's Raft has saved eight times `max_raft_state`, the limit of its service.
   void CheckCompacts(int64_t max_raft_state);
   // Ends a test with faults. Calls HealMajority, and the majority must agree on a new command. The
   // other servers stay disconnected.
   void AwaitProgressOfMajority();
 
-  // Fails the run.
-  [[noreturn]] void Fail(sim::Failure failure);
-  [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
-
  private:
-  static size_t Index(int server) { return static_cast<size_t>(server); }
   // The command in quotes, or the beginning of a long one.
   static std::string Shown(const std::string& command);
-  Cluster(std::unique_ptr<Machines> own, const Options& options);
-  void HandleOutput(int server, sim::Output& output);
-  void HandleMessage(const labrpc::Call& call);
+  static Setup SetupOf(const Options& options);
+  void Begin();
+  void Boot(int server) override;
+  void HandleOutput(int server, sim::Output& output) override;
+  void HandleMessage(const labrpc::Call& call) override;
+  void ResetOracles() override;
+  std::vector<std::string> DescribeServers() const override;
   // The snapshot interval of lab 2's service on this server; 0 if it makes no snapshots.
   int64_t SnapshotInterval(int server) const;
   // Checks the snapshot on the server's disk, and returns its index; 0 if there is none.
@@ -255,18 +177,8 @@ class Cluster {
   // Checks that a majority has voted for the server, which says that it leads `term`.
   void CheckElected(int server, int64_t term);
   void HandleApplied(int server, const std::string& bytes);
-  // Crashes the server if this was the output that CrashAfter counts to.
-  void CountTowardsCrash(int server, CrashPoint point);
-  void Boot(int server);
-  void UpdateLinks();
-  // Disconnect and Crash, which no variation of the run leaves out.
-  void CutOff(int server);
-  void CutPower(int server);
   // Fails the run because these servers lead. Its picture marks where they began to.
   [[noreturn]] void FailForLeaders(const std::vector<int>& leaders, std::string message);
-  // "n3", or "n3 n4".
-  std::string NameOf(int server) const;
-  std::string NamesOf(const std::vector<int>& servers) const;
   // Calls "Judge.METHOD" of a server, which may change the members by `step`.
   std::optional<raft::StartReply> AskForChange(int server, const std::string& method,
                                                std::string args, ChangeOfMembers step);
@@ -278,44 +190,20 @@ class Cluster {
   bool TermHasPassed(int64_t term);
   [[noreturn]] void FailAgreement(const std::string& command, const Agreement& agreement,
                                   absl::Duration waited, const std::vector<int64_t>& indices);
-  // Fails the run for unreadable bytes, which the given framework never writes.
-  [[noreturn]] void FailForBytes(int server, std::string_view what, const absl::Status& why);
   void CheckRpcBudget();
-  // "connected", "cut off", ...: the links of a running server, for reports.
-  const char* DescribeLinks(int server) const;
-  // A table of all servers, for reports.
-  std::vector<std::string> DescribeServers() const;
 
-  sim::World& world_;
   const Options options_;
-  const std::string context_;
-  sim::Choices& chance_;
-  std::unique_ptr<Machines> own_machines_;  // null if the machines are shared
-  labrpc::Network& network_;
-  const Servers servers_;
-  MessageOracles messages_;
-  ApplyOracle applies_;
-  std::vector<bool> connected_;
-  std::vector<bool> paused_;
-  std::vector<int> pauses_;  // number of pauses, by server
-  std::set<std::pair<int, int>> cut_one_way_;
-  std::set<int> side_;  // one side of a partition
-  struct PlannedCrash {
-    int server = -1;  // none
-    CrashPoint point = CrashPoint::kMessage;
-    int left = 0;
-  };
-  PlannedCrash planned_crash_;
+  const Servers servers_{.first = NodeOf(0), .count = size()};
+  MessageOracles messages_{world(), servers_, options_.steady, options_.founders};
+  ApplyOracle applies_{world(), servers_, options_.service_config.has_value()};
   int pauses_at_snapshot_ = -1;  // no server
   int64_t installs_ = 0;
-  std::vector<int64_t> newest_term_;  // from GetState, in the server's current life
+  // From GetState, in the server's current life.
+  std::vector<int64_t> newest_term_ = std::vector<int64_t>(Index(size()), 0);
   int64_t starts_ = 0;
   int64_t commands_made_ = 0;
   int next_to_ask_ = 0;
 };
-
-// Calls sim::SleepFor with milliseconds.
-inline void SleepMillis(int64_t millis) { sim::SleepFor(absl::Milliseconds(millis)); }
 
 }  // namespace tests
 

@@ -20,7 +20,7 @@ using sim::Verdict;
 
 int Cluster::AwaitOneLeader() {
   for (int look = 0; look < 10; ++look) {
-    SleepMillis(450 + static_cast<int64_t>(chance_.Choose(100, "look-for-leader")));
+    SleepMillis(450 + static_cast<int64_t>(chance().Choose(100, "look-for-leader")));
     std::map<int64_t, std::vector<int>> leaders;
     for (int server = 0; server < size(); ++server) {
       if (!connected(server)) continue;
@@ -124,7 +124,7 @@ int64_t Cluster::AwaitAgreement(const std::string& command, const Agreement& agr
       constexpr absl::Duration kPause = absl::Milliseconds(50);
       sim::SleepFor(kPause);
       // Lost messages can spoil many elections in a row. That is not the fault of the servers.
-      if (!network_.reliable() && limit < absl::Seconds(30)) limit += kPause;
+      if (!network().reliable() && limit < absl::Seconds(30)) limit += kPause;
       continue;
     }
     indices.push_back(accepted->index);
@@ -227,14 +227,14 @@ void Cluster::CheckRpcBudget() {
   if (options_.service_config.has_value()) return;  // clients call as fast as they can
   const int64_t pairs = static_cast<int64_t>(size()) * (size() - 1);
   const auto allowed =
-      static_cast<int64_t>(Seconds(world_.now()) * 60.0 * static_cast<double>(pairs)) +
+      static_cast<int64_t>(Seconds(world().now()) * 60.0 * static_cast<double>(pairs)) +
       20 * size() * starts_ + 1000;
-  if (network_.rpcs() <= allowed) return;
+  if (network().rpcs() <= allowed) return;
   Fail(Verdict::kBudget,
        absl::StrFormat(
            "%d RPCs in %.1f s of virtual time for %d commands; more than %d means that "
            "something calls in a loop without a pause (the lab asks for tens of RPCs a second)",
-           network_.rpcs(), Seconds(world_.now()), starts_, allowed));
+           network().rpcs(), Seconds(world().now()), starts_, allowed));
 }
 
 void Cluster::CheckCompacts(int64_t max_raft_state) {

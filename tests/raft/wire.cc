@@ -7,7 +7,6 @@
 #include "absl/status/statusor.h"
 #include "labgob/labgob.h"
 #include "sim/check.h"
-#include "sim/failure.h"
 
 namespace tests {
 namespace {
@@ -24,16 +23,6 @@ T Read(const std::string& bytes) {
 
 }  // namespace
 
-bool IsRequest(const Call& call, std::string_view method) {
-  return call.state == Call::State::kRequestSent && (method.empty() || call.method == method);
-}
-
-bool IsReply(const Call& call, std::string_view method) {
-  return call.state == Call::State::kReplySent && (method.empty() || call.method == method);
-}
-
-bool IsBetween(const Call& call, int from, int to) { return call.from == from && call.to == to; }
-
 VoteRequest ReadVoteRequest(const Call& call) { return Read<VoteRequest>(call.args); }
 
 VoteReply ReadVoteReply(const Call& call) { return Read<VoteReply>(call.reply); }
@@ -47,7 +36,5 @@ InstallRequest ReadInstallRequest(const Call& call) { return Read<InstallRequest
 TermOnly ReadInstallReply(const Call& call) { return Read<TermOnly>(call.reply); }
 
 int64_t ReadReplyTerm(const Call& call) { return Read<TermOnly>(call.reply).term; }
-
-void Skip(std::string why) { sim::Fail(sim::Verdict::kSkip, std::move(why)); }
 
 }  // namespace tests

@@ -14,6 +14,7 @@
 #include <boost/describe.hpp>
 
 #include "labrpc/network.h"
+#include "tests/cluster/calls.h"
 
 namespace tests {
 
@@ -69,12 +70,6 @@ struct InstallRequest {
 };
 BOOST_DESCRIBE_STRUCT(InstallRequest, (), (term, last_included_index, last_included_term))
 
-// An empty `method` matches any method.
-bool IsRequest(const labrpc::Call& call, std::string_view method = "");
-bool IsReply(const labrpc::Call& call, std::string_view method = "");
-// Matches requests and replies of calls from server `from` to server `to`.
-bool IsBetween(const labrpc::Call& call, int from, int to);
-
 VoteRequest ReadVoteRequest(const labrpc::Call& call);
 VoteReply ReadVoteReply(const labrpc::Call& call);
 AppendRequest ReadAppendRequest(const labrpc::Call& call);
@@ -82,9 +77,6 @@ AppendReply ReadAppendReply(const labrpc::Call& call);
 InstallRequest ReadInstallRequest(const labrpc::Call& call);
 TermOnly ReadInstallReply(const labrpc::Call& call);
 int64_t ReadReplyTerm(const labrpc::Call& call);  // of any of the three RPCs
-
-// Ends the run without a verdict on the Raft, because the test's situation cannot arise.
-[[noreturn]] void Skip(std::string why);
 
 }  // namespace tests
 

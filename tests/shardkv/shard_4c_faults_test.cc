@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/cluster/weather.h"
 #include "tests/harness/registry.h"
-#include "tests/raft/weather.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/cluster/weather.h"
 #include "tests/harness/registry.h"
-#include "tests/raft/weather.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"

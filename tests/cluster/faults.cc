@@ -1,29 +1,17 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Cluster's faults, and the functions that end them.
+// BasicCluster's faults, and the functions that end them.
 
 #include <algorithm>
-#include <memory>
 #include <numeric>
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
-#include "tests/raft/cluster.h"
+#include "tests/cluster/basic_cluster.h"
 
 namespace tests {
-namespace {
 
-// Constructs the object anew in place, since some of these objects cannot be assigned.
-template <class T, class... Args>
-void MakeAnew(T& object, Args&&... args) {
-  std::destroy_at(&object);
-  std::construct_at(&object, std::forward<Args>(args)...);
-}
-
-}  // namespace
-
-void Cluster::UpdateLinks() {
+void BasicCluster::UpdateLinks() {
   for (int from = 0; from < size(); ++from) {
     for (int to = 0; to < size(); ++to) {
       if (from == to) continue;
@@ -34,27 +22,27 @@ void Cluster::UpdateLinks() {
   }
 }
 
-void Cluster::Disconnect(int server) {
+void BasicCluster::Disconnect(int server) {
   if (!connected(server) || world_.FaultHappens()) CutOff(server);
 }
 
-void Cluster::CutOff(int server) {
+void BasicCluster::CutOff(int server) {
   sim::Log(sim::Topic::kTest, "disconnect %s", NameOf(server));
   connected_[Index(server)] = false;
   UpdateLinks();
 }
 
-void Cluster::Connect(int server) {
+void BasicCluster::Connect(int server) {
   sim::Log(sim::Topic::kTest, "connect %s", NameOf(server));
   connected_[Index(server)] = true;
   UpdateLinks();
 }
 
-void Cluster::Crash(int server) {
+void BasicCluster::Crash(int server) {
   if (!up(server) || world_.FaultHappens()) CutPower(server);
 }
 
-void Cluster::CutPower(int server) {
+void BasicCluster::CutPower(int server) {
   CutOff(server);
   if (!up(server)) return;
   paused_[Index(server)] = false;
@@ -62,41 +50,41 @@ void Cluster::CutPower(int server) {
   network_.NodeCrashed(NodeOf(server));
 }
 
-void Cluster::Restart(int server) {
+void BasicCluster::Restart(int server) {
   Crash(server);
   if (!up(server)) Boot(server);
 }
 
-void Cluster::RestartAndConnect(int server) {
+void BasicCluster::RestartAndConnect(int server) {
   Restart(server);
   Connect(server);
 }
 
-void Cluster::CutOneWay(int from, int to) {
+void BasicCluster::CutOneWay(int from, int to) {
   if (!world_.FaultHappens()) return;
   sim::Log(sim::Topic::kTest, "cut the way from %s to %s", NameOf(from), NameOf(to));
   cut_one_way_.insert({from, to});
   UpdateLinks();
 }
 
-void Cluster::MendOneWay(int from, int to) {
+void BasicCluster::MendOneWay(int from, int to) {
   cut_one_way_.erase({from, to});
   UpdateLinks();
 }
 
-void Cluster::CutPair(int one, int other) {
+void BasicCluster::CutPair(int one, int other) {
   if (!world_.FaultHappens()) return;
   sim::Log(sim::Topic::kTest, "%s and %s do not reach each other", NameOf(one), NameOf(other));
   cut_one_way_.insert({{one, other}, {other, one}});
   UpdateLinks();
 }
 
-void Cluster::MendPair(int one, int other) {
+void BasicCluster::MendPair(int one, int other) {
   MendOneWay(one, other);
   MendOneWay(other, one);
 }
 
-void Cluster::Partition(const std::vector<int>& side) {
+void BasicCluster::Partition(const std::vector<int>& side) {
   if (!side.empty() && !world_.FaultHappens()) return;
   if (!side.empty()) {
     sim::Log(sim::Topic::kTest, "partition: %s on one side", NamesOf(side));
@@ -107,7 +95,7 @@ void Cluster::Partition(const std::vector<int>& side) {
   UpdateLinks();
 }
 
-void Cluster::PartitionAtRandom() {
+void BasicCluster::PartitionAtRandom() {
   std::vector<int> side;
   for (int server = 0; server < size(); ++server) {
     if (chance_.Chance(1, 2, "side")) side.push_back(server);
@@ -115,19 +103,7 @@ void Cluster::PartitionAtRandom() {
   Partition(side);
 }
 
-std::vector<int> Cluster::CutOffLeader(std::vector<int>* majority) {
-  const int leader = AwaitOneLeader();
-  std::vector<int> minority;
-  majority->clear();
-  for (int step = 0; step < size(); ++step) {
-    const bool with_leader = step < (size() - 1) / 2;
-    (with_leader ? minority : *majority).push_back(After(leader, step));
-  }
-  Partition(minority);
-  return minority;
-}
-
-void Cluster::ConnectClient(sim::NodeId client, const std::vector<int>& servers) {
+void BasicCluster::ConnectClient(sim::NodeId client, const std::vector<int>& servers) {
   for (int server = 0; server < size(); ++server) {
     const bool up = std::ranges::find(servers, server) != servers.end();
     network_.SetLink(client, NodeOf(server), up);
@@ -135,13 +111,13 @@ void Cluster::ConnectClient(sim::NodeId client, const std::vector<int>& servers)
   }
 }
 
-void Cluster::ConnectClientToAll(sim::NodeId client) {
+void BasicCluster::ConnectClientToAll(sim::NodeId client) {
   std::vector<int> all(static_cast<size_t>(size()));
   std::iota(all.begin(), all.end(), 0);
   ConnectClient(client, all);
 }
 
-std::vector<int> Cluster::Shuffled() {
+std::vector<int> BasicCluster::Shuffled() {
   std::vector<int> order(static_cast<size_t>(size()));
   std::iota(order.begin(), order.end(), 0);
   for (size_t i = order.size(); i > 1; --i) {
@@ -150,38 +126,37 @@ std::vector<int> Cluster::Shuffled() {
   return order;
 }
 
-void Cluster::Pause(int server) {
+void BasicCluster::Pause(int server) {
   if (!up(server) || paused(server) || !world_.FaultHappens()) return;
   paused_[Index(server)] = true;
   ++pauses_[Index(server)];
   world_.Pause(NodeOf(server));
 }
 
-void Cluster::Resume(int server) {
+void BasicCluster::Resume(int server) {
   if (!paused(server)) return;
   paused_[Index(server)] = false;
   world_.Resume(NodeOf(server));
 }
 
-void Cluster::CrashAfter(int server, CrashPoint point, int k) {
+void BasicCluster::CrashAfter(int server, CrashPoint point, int k) {
   if (world_.FaultHappens()) planned_crash_ = {.server = server, .point = point, .left = k};
 }
 
-void Cluster::CountTowardsCrash(int server, CrashPoint point) {
+void BasicCluster::CountTowardsCrash(int server, CrashPoint point) {
   if (planned_crash_.server != server || planned_crash_.point != point) return;
   if (--planned_crash_.left > 0) return;
   CancelCrash();
   CutPower(server);
 }
 
-void Cluster::StartOver() {
+void BasicCluster::StartOver() {
   sim::Log(sim::Topic::kTest, "all start over, with empty disks");
   CancelCrash();
   for (int server = 0; server < size(); ++server) CutPower(server);
   // The network drops the old servers' messages, except for held ones.
   for (const labrpc::Call& call : network_.Held()) network_.Lose(call.id);
-  MakeAnew(messages_, world_, servers_, options_.steady, options_.founders);
-  MakeAnew(applies_, world_, servers_, options_.service_config.has_value());
+  ResetOracles();
   cut_one_way_.clear();
   side_.clear();
   for (int server = 0; server < size(); ++server) {
@@ -191,13 +166,7 @@ void Cluster::StartOver() {
   for (int server = 0; server < size(); ++server) Connect(server);
 }
 
-int Cluster::StartOverWithLeader() {
-  StartOver();
-  AwaitAgreement(NewCommand(), {.expected = size(), .retry = true});
-  return AwaitOneLeader();
-}
-
-int Cluster::HealMajority() {
+int BasicCluster::HealMajority() {
   std::vector<int> servers(Index(size()));
   std::iota(servers.begin(), servers.end(), 0);
   for (size_t i = servers.size(); i > 1; --i) {
@@ -211,7 +180,7 @@ int Cluster::HealMajority() {
   return static_cast<int>(majority);
 }
 
-void Cluster::HealAll() {
+void BasicCluster::HealAll() {
   CancelCrash();
   network_.SetReliable(true);
   network_.SetLongReordering(false);
@@ -223,11 +192,6 @@ void Cluster::HealAll() {
     Resume(server);
     Connect(server);
   }
-}
-
-void Cluster::AwaitProgressOfMajority() {
-  const int majority = HealMajority();
-  AwaitAgreement(NewCommand(), {.expected = majority, .retry = true});
 }
 
 }  // namespace tests

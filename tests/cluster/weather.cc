@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/raft/weather.h"
+#include "tests/cluster/weather.h"
 
 #include <vector>
 
@@ -85,7 +85,7 @@ Forecast DrawForecast(sim::World& world, const Climate& climate) {
   return forecast;
 }
 
-Weather::Weather(Cluster& cluster, const Forecast& forecast) : cluster_(cluster) {
+Weather::Weather(BasicCluster& cluster, const Forecast& forecast) : cluster_(cluster) {
   labrpc::Network& network = cluster.network();
   labrpc::NetworkModel& model = network.model();
   network.SetReliable(false);  // faults outside the forecast are 0 in the model
@@ -167,8 +167,8 @@ void Weather::Crash() {
     victims.clear();
     for (int server = 0; server < cluster_.size(); ++server) victims.push_back(server);
   } else if (chance.Chance(2, 3, "crash-at-output")) {
-    const auto point =
-        chance.Chance(1, 2, "at-save") ? Cluster::CrashPoint::kSave : Cluster::CrashPoint::kMessage;
+    const auto point = chance.Chance(1, 2, "at-save") ? BasicCluster::CrashPoint::kSave
+                                                      : BasicCluster::CrashPoint::kMessage;
     cluster_.CrashAfter(victims[0], point, static_cast<int>(Between(chance, 1, 6, "k")));
     for (int look = 0; look < 50 && cluster_.up(victims[0]); ++look) SleepMillis(10);
     if (ended_) return;
