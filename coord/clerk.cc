@@ -70,42 +70,4 @@ std::vector<Answer> Clerk::Call(std::string_view method, const Request& request,
   }
 }
 
-void Clerk::SetWatch(const Operation& read, const Answer& answer) {
-  const bool waits_for_node = read.kind == Operation::Kind::kExists && answer.code == Code::kNoNode;
-  if (answer.code != Code::kOk && !waits_for_node) return;
-  const Watch watch{.path = read.path,
-                    .of_children = read.kind == Operation::Kind::kChildren,
-                    .existed = !waits_for_node,
-                    .zxid = answer.zxid};
-  watches_.push_back(watch);
-  sim::Go("watch", [this, watch] {
-    while (std::ranges::count(watches_, watch) > 0) {
-      Call("CoordServer.Await", {.session = session_}, {watch});
-    }
-  });
-}
-
-void Clerk::Tell(const Fired& fired) {
-  if (std::ranges::count(watches_, fired.watch) == 0) return;
-  // A change causes one event for each path, however many watches it ends.
-  const bool is_deleted = fired.event.kind == Event::Kind::kDeleted;
-  std::erase_if(watches_, [&fired, is_deleted](const Watch& watch) {
-    return watch.path == fired.watch.path &&
-           (is_deleted || watch.of_children == fired.watch.of_children);
-  });
-  on_event_(fired.event);
-}
-
-void Clerk::Close() {
-  is_closed_ = true;
-  Write({.session = session_, .ends = true});
-}
-
-void Clerk::KeepSession() {
-  while (!is_closed_) {
-    sim::SleepFor(timeout_ / 3);
-    Write({.operations = {Sync()}, .session = session_});
-  }
-}
-
 }  // namespace coord

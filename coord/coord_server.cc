@@ -14,62 +14,9 @@ namespace coord {
 
 namespace {
 
-// An entry may be lost, and a server may be cut off from the others. After this time the clerk tries
-// another server.
-constexpr absl::Duration kPatience = absl::Milliseconds(500);
-constexpr absl::Duration kRoundPause = absl::Milliseconds(50);     // after a round without a leader
-constexpr absl::Duration kLookInterval = absl::Milliseconds(100);  // at the times of all sessions
 constexpr size_t kMostSteps = 100;  // kept for observers; an older one gets a snapshot
 
-// The event of the watch, if its node has changed. The tree is as new as the watch, or newer (5C).
-std::optional<Event> EventOf(const Tree& tree, const Watch& watch) {
-  using Kind = Event::Kind;
-  const auto node = tree.nodes.find(watch.path);
-  const bool exists = node != tree.nodes.end();
-  if (!watch.existed)
-    return exists ? std::optional(Event{Kind::kCreated, watch.path}) : std::nullopt;
-  // If the node was made later, the one with the watch is gone.
-  if (!exists || node->second.stat.czxid > watch.zxid) return Event{Kind::kDeleted, watch.path};
-  const Stat& stat = node->second.stat;
-  if (watch.of_children && stat.pzxid > watch.zxid)
-    return Event{Kind::kChildrenChanged, watch.path};
-  if (!watch.of_children && stat.mzxid > watch.zxid) return Event{Kind::kDataChanged, watch.path};
-  return std::nullopt;
-}
-
 }  // namespace
-
-void State::Execute(const Request& request) {
-  if (HasExecuted(request)) return;  // a duplicate: the clerk got no reply and has retried
-  Session& session = sessions[request.session];
-  if (request.ends) {
-    session.has_ended = true;
-    return tree.EndSession(request.session);
-  }
-  session = {.last_number = request.number, .timeout_millis = request.timeout_millis};
-  for (const Operation& operation : request.operations) {
-    session.last_answers.push_back(tree.Do(operation, request.session));
-  }
-}
-
-bool State::HasExecuted(const Request& request) const {
-  if (request.session == 0) return true;  // an empty request of a server: there is nothing to do
-  const auto session = sessions.find(request.session);
-  return session != sessions.end() &&
-         (session->second.has_ended || session->second.last_number >= request.number);
-}
-
-bool State::HasEnded(int64_t session) const {
-  const auto found = sessions.find(session);
-  return found != sessions.end() && found->second.has_ended;
-}
-
-std::vector<Answer> State::AnswersTo(const Request& request) const {
-  const Session& session = sessions.at(request.session);
-  const bool was_executed = request.number > 0 && request.number == session.last_number;
-  if (was_executed) return session.last_answers;
-  return {request.operations.size(), Answer{.code = Code::kSessionEnded, .zxid = tree.zxid}};
-}
 
 CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
                          raft::ApplyChannel* apply_channel, int64_t max_raft_state,
@@ -126,26 +73,6 @@ Reply CoordServer::Do(const ClerkArgs& args) {
   return reply;
 }
 
-Reply CoordServer::Await(const ClerkArgs& args) {
-  sim::MutexLock lock(&mu_);
-  const absl::Time end = sim::Now() + kPatience;
-  Reply reply{.done = true};
-  while (true) {
-    // An older copy knows less than the client, so it cannot say what has changed.
-    if (state_.tree.zxid >= args.seen) reply.events = EventsOf(args.watches);
-    if (!reply.events.empty() || !applied_.WaitFor(&mu_, end - sim::Now())) return reply;
-  }
-}
-
-std::vector<Fired> CoordServer::EventsOf(const std::vector<Watch>& watches) const {
-  std::vector<Fired> events;
-  for (const Watch& watch : watches) {
-    const std::optional<Event> event = EventOf(state_.tree, watch);
-    if (event.has_value()) events.push_back({watch, *event});
-  }
-  return events;
-}
-
 bool CoordServer::GiveToLeader(const Request& request) {
   size_t server = 0;
   {
@@ -170,70 +97,6 @@ bool CoordServer::GiveToLeader(const Request& request) {
 
 AcceptReply CoordServer::Accept(const Request& request) {
   return {.is_leader = raft_->Start(labgob::Encode(request)).is_leader};
-}
-
-// ---- Observers. ----
-
-FetchReply CoordServer::Fetch(const FetchArgs& args) {
-  sim::MutexLock lock(&mu_);
-  const absl::Time end = sim::Now() + kPatience;
-  while (state_.index <= args.after) {
-    if (!applied_.WaitFor(&mu_, end - sim::Now())) return {};
-  }
-  if (steps_.empty() || steps_.front().index > args.after + 1) {
-    return {.steps = {{.kind = raft::ApplyMsg::Kind::kSnapshot,
-                       .index = state_.index,
-                       .data = labgob::Encode(state_)}}};
-  }
-  FetchReply reply;
-  for (const raft::ApplyMsg& step : steps_) {
-    if (step.index > args.after) reply.steps.push_back(step);
-  }
-  return reply;
-}
-
-void CoordServer::FetchSteps() {
-  int64_t last = 0;
-  for (size_t server = 0;; server = (server + 1) % servers_.size()) {
-    while (true) {
-      std::optional<FetchReply> reply =
-          servers_[server].Call<FetchReply>("CoordServer.Fetch", FetchArgs{.after = last});
-      if (!reply.has_value() || reply->steps.empty()) break;
-      last = reply->steps.back().index;
-      for (raft::ApplyMsg& step : reply->steps) apply_channel_->Send(std::move(step));
-    }
-    sim::SleepFor(kRoundPause);
-  }
-}
-
-// ---- Sessions. ----
-
-void CoordServer::WatchSessions() {
-  while (true) {
-    sim::SleepFor(kLookInterval);
-    const bool is_leader = raft_->GetState().is_leader;
-    std::vector<Request> ends;
-    {
-      sim::MutexLock lock(&mu_);
-      if (is_leader) ends = EndSilentSessions();
-      if (!is_leader) news_.clear();
-    }
-    for (const Request& end : ends) raft_->Start(labgob::Encode(end));
-  }
-}
-
-std::vector<Request> CoordServer::EndSilentSessions() {
-  std::vector<Request> ends;
-  for (const auto& [id, session] : state_.sessions) {
-    if (session.has_ended) continue;
-    News& news = news_[id];
-    if (news.number != session.last_number) news = {session.last_number, sim::Now()};
-    if (sim::Now() - news.seen <= absl::Milliseconds(session.timeout_millis)) continue;
-    // The end has the number of the client's next request. If that reaches the log first, the session
-    // goes on.
-    ends.push_back({.session = id, .number = session.last_number + 1, .ends = true});
-  }
-  return ends;
 }
 
 // ---- Committed entries. ----

@@ -23,11 +23,10 @@
 #include <string>
 #include <vector>
 
-#include <boost/describe.hpp>
-
 #include "absl/base/thread_annotations.h"
+#include "absl/time/time.h"
 #include "coord/messages.h"
-#include "coord/tree.h"
+#include "coord/state.h"
 #include "labrpc/labrpc.h"
 #include "raft/apply.h"
 #include "raft/persister.h"
@@ -35,32 +34,6 @@
 #include "sim/mutex.h"
 
 namespace coord {
-
-// The last request of a clerk that went through the log. The clerk may ask for its answers again, and
-// also another server.
-struct Session {
-  int64_t last_number = 0;
-  std::vector<Answer> last_answers;
-  int64_t timeout_millis = 0;
-  // An ended session is kept: a late copy of its first request must not begin it again.
-  bool has_ended = false;
-};
-BOOST_DESCRIBE_STRUCT(Session, (), (last_number, last_answers, timeout_millis, has_ended))
-
-// The state machine, equal on all servers after the same entries. A snapshot contains all of it.
-struct State {
-  int64_t index = 0;  // of the last step from Raft
-  Tree tree;
-  std::map<int64_t, Session> sessions;
-
-  // Carries out the request of an entry, unless that was done before.
-  void Execute(const Request& request);
-  bool HasExecuted(const Request& request) const;
-  bool HasEnded(int64_t session) const;
-  // The answers to a request that has been executed, or that came after the end of its session.
-  std::vector<Answer> AnswersTo(const Request& request) const;
-};
-BOOST_DESCRIBE_STRUCT(State, (), (index, tree, sessions))
 
 class CoordServer {
  public:
@@ -86,6 +59,12 @@ class CoordServer {
   FetchReply Fetch(const FetchArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
+  // An entry may be lost, and a server may be cut off from the others. After this time the clerk tries
+  // another server.
+  static constexpr absl::Duration kPatience = absl::Milliseconds(500);
+  static constexpr absl::Duration kRoundPause =
+      absl::Milliseconds(50);  // after a round without a leader
+
   // Finds the leader and gives it the request. False if no server says for some time that it leads. The
   // entry may still be lost later.
   bool GiveToLeader(const Request& request) ABSL_LOCKS_EXCLUDED(mu_);

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
+#include "absl/time/time.h"
 #include "labrpc/labrpc.h"
 #include "paxos/decisions.h"
 #include "paxos/messages.h"
@@ -72,6 +73,10 @@ class Paxos {
   LearnReply Learn(const LearnArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
+  // The longest pause after a failed proposal: at first, and after many of them.
+  static constexpr absl::Duration kFirstPause = absl::Milliseconds(5);
+  static constexpr absl::Duration kLongestPause = absl::Milliseconds(500);
+
   // --- PA: the proposer. ---
 
   // Proposes `value` for the slot, in round after round, until a value is chosen. Runs on its own
