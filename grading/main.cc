@@ -212,7 +212,7 @@ Action AddMutants(CLI::App* app) {
                       "with --quick: any word, which draws the sample (default: the commit); "
                       "`all` runs every mutant with the seeds of its hardness");
   mutants->add_option("--zoo", options->zoo,
-                      "the folder with LAB/known_bugs/NAME.patch and LAB/variants/NAME (default "
+                      "the folder with LAB/known_bugs/NAME.bug and LAB/variants/NAME (default "
                       "tests/)");
   mutants->add_flag("--build-only", options->build_only,
                     "run nothing: print the path of each one's shared object, which "

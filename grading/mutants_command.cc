@@ -131,9 +131,7 @@ absl::Status PrintBugReport(const ZooEntry& entry, const ZooRun& run) {
   // The run has built the bug already, so this only finds the path.
   const auto build = BuildMutant(bug, LabOf(run.labs, bug.folder + "_tests"), run.site);
   if (!build.ok()) return build.status();
-  const auto patch = ReadTextFile(bug.path);
-  if (!patch.ok()) return patch.status();
-  Print(BugReport(entry, *patch,
+  Print(BugReport(entry, build->changed_lines,
                   {.tests = LoadedTestsPath(run.site, bug.folder), .library = build->library}));
   return absl::OkStatus();
 }
@@ -143,11 +141,11 @@ absl::Status WriteWitnesses(const std::vector<ZooEntry>& zoo) {
   for (const ZooEntry& entry : zoo) {
     const std::optional<Witness> witness = NewWitness(entry.mutant, entry.result);
     if (!witness.has_value()) continue;
-    const auto patch = ReadTextFile(entry.mutant.path);
-    if (!patch.ok()) return patch.status();
+    const auto text = ReadTextFile(entry.mutant.path);
+    if (!text.ok()) return text.status();
     auto file = OutputFile::Open("--write-witnesses", entry.mutant.path);
     if (!file.ok()) return file.status();
-    if (absl::Status status = file->Write(WithWitness(*patch, *witness)); !status.ok())
+    if (absl::Status status = file->Write(WithWitness(*text, *witness)); !status.ok())
       return status;
     ++written;
   }

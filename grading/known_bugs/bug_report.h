@@ -17,12 +17,9 @@ struct BugPaths {
   std::string library;  // the servers. The changed sources are in the same folder
 };
 
-// The lines that a patch removes and adds. Their numbers are those of the changed source, as in
-// failure reports: "raft/raft.cc:254 + return;".
-std::string ChangedLines(const std::string& patch);
-
-// `patch` is the text of the bug's file.
-std::string BugReport(const ZooEntry& entry, const std::string& patch, const BugPaths& paths);
+// `changed_lines` are those of its MutantBuild.
+std::string BugReport(const ZooEntry& entry, const std::string& changed_lines,
+                      const BugPaths& paths);
 
 }  // namespace grading
 

@@ -11,12 +11,12 @@
 #include <system_error>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
+#include "grading/known_bugs/header.h"
 #include "grading/reports/export.h"
 #include "grading/submissions/crypto.h"
 #include "runner/catalog.h"
@@ -40,20 +40,9 @@ bool IsRegex(const std::string& text) {
   }
 }
 
-// The header's lines into the mutant; a sentence about what is wrong with them.
-std::string TakeHeader(const std::string& header, const Lab& lab, Mutant* mutant) {
-  std::string hard;
-  std::string witness;
-  std::map<std::string, std::string*> fields = {{"Number", &mutant->number},
-                                                {"Title", &mutant->title},
-                                                {"Rule", &mutant->rule},
-                                                {"Class", &mutant->kind},
-                                                {"Hard", &hard},
-                                                {"Stage", &mutant->stage},
-                                                {"Message", &mutant->message},
-                                                {"Killed by", &mutant->killed_by},
-                                                {"Witness", &witness}};
-  for (const std::string& line : std::vector<std::string>(absl::StrSplit(header, '\n'))) {
+// Reads the header's lines into the fields. Returns a sentence about what is wrong with them.
+std::string TakeFields(const std::string& text, const std::map<std::string, std::string*>& fields) {
+  for (const std::string& line : HeaderLines(text)) {
     const size_t colon = line.find(':');
     const auto field = fields.find(line.substr(0, colon));
     if (colon == std::string::npos || field == fields.end()) {
@@ -62,8 +51,28 @@ std::string TakeHeader(const std::string& header, const Lab& lab, Mutant* mutant
     *field->second = std::string(absl::StripAsciiWhitespace(line.substr(colon + 1)));
   }
   for (const auto& [key, value] : fields) {
-    if (value->empty() && value != &witness) return absl::StrCat("its header has no ", key, ".");
+    const bool is_optional = key == "Witness" || key == "Source" || key == "Builds on";
+    if (value->empty() && !is_optional) return absl::StrCat("its header has no ", key, ".");
   }
+  return "";
+}
+
+// The same for the header of a known bug.
+std::string TakeHeader(const std::string& text, const Lab& lab, Mutant* mutant) {
+  std::string hard;
+  std::string witness;
+  std::string wrong = TakeFields(text, {{"Number", &mutant->number},
+                                        {"Title", &mutant->title},
+                                        {"Rule", &mutant->rule},
+                                        {"Source", &mutant->source},
+                                        {"Builds on", &mutant->builds_on},
+                                        {"Class", &mutant->kind},
+                                        {"Hard", &hard},
+                                        {"Stage", &mutant->stage},
+                                        {"Message", &mutant->message},
+                                        {"Killed by", &mutant->killed_by},
+                                        {"Witness", &witness}});
+  if (!wrong.empty()) return wrong;
   if (!absl::SimpleAtoi(hard, &mutant->hard) || mutant->hard < 1 || mutant->hard > 3) {
     return absl::StrCat("Hard is 1, 2 or 3, not ", hard, ".");
   }
@@ -88,33 +97,12 @@ std::string TakeHeader(const std::string& header, const Lab& lab, Mutant* mutant
   return "";
 }
 
-// A sentence about what the patch may not do.
-std::string CheckDiff(const std::string& diff, const Lab& lab) {
-  bool any = false;
-  const std::vector<std::string> allowed = lab.EditedPaths();
-  for (const std::string& line : std::vector<std::string>(absl::StrSplit(diff, '\n'))) {
-    if (!absl::StartsWith(line, "+++ ")) continue;
-    const std::string file = line.substr(4, line.find('\t') - 4);
-    any = true;
-    if (std::ranges::none_of(allowed,
-                             [&](const auto& path) { return file == absl::StrCat("b/", path); })) {
-      return absl::StrCat("it changes ", file, "; a known bug of this lab may change ",
-                          absl::StrJoin(allowed, ", "), ".");
-    }
-  }
-  return any ? "" : "it has no unified diff.";
-}
-
 // A variant that differs from the reference in a few lines.
 Mutant ParseVariant(const std::string& name, const std::string& text, const Lab& lab) {
   Mutant variant{.name = name, .folder = lab.folder, .control = true};
-  const size_t end = text.find("\n\n");
-  if (end == std::string::npos || !absl::StartsWith(text, "Title: ")) {
-    variant.wrong = "it does not begin with a line `Title: ...` and an empty line.";
-    return variant;
-  }
-  variant.title = text.substr(7, end - 7);
-  variant.wrong = CheckDiff(text.substr(end), lab);
+  variant.wrong = TakeFields(
+      text,
+      {{"Title", &variant.title}, {"Source", &variant.source}, {"Builds on", &variant.builds_on}});
   return variant;
 }
 
@@ -133,6 +121,22 @@ Mutant LoadVariant(const fs::path& path, const Lab& lab) {
   return variant;
 }
 
+bool HasChanges(const fs::path& path) {
+  return path.extension() == ".bug" || path.extension() == ".variant" ||
+         path.extension() == ".patch";
+}
+
+// A change of a variant solves no more stages than that variant.
+void InheritLastStages(const std::vector<Mutant>& variants, std::vector<Mutant>* mutants) {
+  for (Mutant& mutant : *mutants) {
+    for (const Mutant& below : variants) {
+      if (below.name == mutant.builds_on && below.folder == mutant.folder) {
+        mutant.last_stage = below.last_stage;
+      }
+    }
+  }
+}
+
 // Returns the paths in the folder, sorted by name. A missing folder has none.
 std::set<fs::path> PathsIn(const fs::path& folder) {
   std::set<fs::path> paths;
@@ -147,13 +151,7 @@ int SeedsToKill(const Mutant& mutant) { return mutant.hard == 1 ? 1 : mutant.har
 
 Mutant ParseMutant(const std::string& name, const std::string& text, const Lab& lab) {
   Mutant mutant{.name = name, .folder = lab.folder};
-  const size_t end = text.find("\n\n");
-  if (end == std::string::npos) {
-    mutant.wrong = "it has no header: lines `Key: value` and an empty line.";
-    return mutant;
-  }
-  mutant.wrong = TakeHeader(text.substr(0, end), lab, &mutant);
-  if (mutant.wrong.empty()) mutant.wrong = CheckDiff(text.substr(end), lab);
+  mutant.wrong = TakeHeader(text, lab, &mutant);
   return mutant;
 }
 
@@ -173,20 +171,22 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder,
   for (const Lab& lab : labs) {
     const fs::path home = fs::path(folder) / lab.folder;
     for (const fs::path& path : PathsIn(home / "known_bugs")) {
-      if (path.extension() == ".patch") status.Update(load(path, lab, ParseMutant, &bugs));
+      if (HasChanges(path)) status.Update(load(path, lab, ParseMutant, &bugs));
     }
     for (const fs::path& path : PathsIn(home / "variants")) {
       if (fs::is_directory(path)) variants.push_back(LoadVariant(path, lab));
-      if (path.extension() == ".patch") status.Update(load(path, lab, ParseVariant, &variants));
+      if (HasChanges(path)) status.Update(load(path, lab, ParseVariant, &variants));
     }
   }
   if (!status.ok()) return status;
+  InheritLastStages(variants, &variants);
+  InheritLastStages(variants, &bugs);
   std::ranges::sort(bugs, {}, &Mutant::name);
   std::ranges::sort(variants, {}, &Mutant::name);
   bugs.insert(bugs.end(), variants.begin(), variants.end());
   if (!bugs.empty()) return bugs;
   return absl::InvalidArgumentError(
-      absl::StrCat(folder, " has neither LAB/known_bugs/NAME.patch nor LAB/variants/NAME."));
+      absl::StrCat(folder, " has neither LAB/known_bugs/NAME.bug nor LAB/variants/NAME."));
 }
 
 absl::StatusOr<std::vector<Mutant>> SelectMutants(const std::vector<Mutant>& zoo,

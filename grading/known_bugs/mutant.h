@@ -3,12 +3,9 @@
 // The zoo: wrong solutions, each with one known bug, which the tests must kill, and the control
 // group: unusual but correct solutions, which must pass.
 //
-// A known bug is a file ZOO/LAB/known_bugs/NAME.patch. It has lines `Key: value`, an empty line, and
-// a diff for `patch -p1 --fuzz=0` against the reference solution of the lab. A control is a patch
-// ZOO/LAB/variants/NAME.patch, with `Title: ...` as its only line above the diff, or a folder
-// ZOO/LAB/variants/NAME with about.txt and all files that students edit. If about.txt begins with
-// `Last stage: ...`, the control is a solution of the stages up to that one. A service runs on the
-// reference's Raft.
+// A known bug is a file in ZOO/LAB/known_bugs/. A control is a file or a folder in
+// ZOO/LAB/variants/. docs/known-bugs.md has their formats. This part reads the headers, and
+// solutions.py makes the source files. A service runs on the reference's Raft.
 
 #ifndef RAFTLAB_GRADING_KNOWN_BUGS_MUTANT_H_
 #define RAFTLAB_GRADING_KNOWN_BUGS_MUTANT_H_
@@ -25,20 +22,22 @@
 namespace grading {
 
 struct Mutant {
-  std::string name;      // of the file or folder
-  std::string path;      // a patch, or a folder with the lab's files
-  std::string folder;    // the lab's folder: "raft"
-  bool control = false;  // a control has no header except the title
-  std::string number;    // in the catalogue of bugs
+  std::string name;    // of the file or folder
+  std::string path;    // a file, or a folder with the lab's files
+  std::string folder;  // the lab's folder: "raft"
+  bool control = false;
+  std::string number;  // in the catalogue of bugs
   std::string title;
   std::string rule;        // the broken rule of Raft or of the lab
+  std::string source;      // optional: where the bug was seen or described
+  std::string builds_on;   // optional: the variant that takes the place of the reference
   std::string kind;        // the header's Class
   int hard = 0;            // 1 to 3, see SeedsToKill()
   std::string stage;       // the tests of this stage must kill the mutant
   std::string killed_by;   // the test that should kill it
   std::string message;     // a regular expression for failures that name the rule
   Witness witness;         // optional
-  std::string last_stage;  // a control's; empty if it solves all stages
+  std::string last_stage;  // of a control, or of the one below; empty if it solves all stages
   std::string wrong;       // an error in the file, as a sentence, or empty
 
   std::string id() const { return (control ? "control-" : "") + name; }
@@ -46,13 +45,13 @@ struct Mutant {
   bool operator==(const Mutant&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Mutant, (),
-                      (name, path, folder, control, number, title, rule, kind, hard, stage,
-                       killed_by, message, witness, last_stage, wrong))
+                      (name, path, folder, control, number, title, rule, source, builds_on, kind,
+                       hard, stage, killed_by, message, witness, last_stage, wrong))
 
 // The tests of the mutant's stage must kill it within this many seeds.
 int SeedsToKill(const Mutant& mutant);
 
-// Of the patch file's text.
+// Of the file's text.
 Mutant ParseMutant(const std::string& name, const std::string& text, const Lab& lab);
 
 // Returns the mutants by name, then the controls by name. InvalidArgument if there are none.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <set>
 #include <system_error>
 #include <unistd.h>
@@ -67,20 +68,19 @@ class Builder {
     std::error_code error;
     fs::create_directories(folder_, error);
     fs::remove_all(work_, error);  // left by a killed process
-    const bool whole = fs::is_directory(mutant_.path, error);
-    for (const std::string& path : lab_.EditedPaths()) {
-      auto text = ReadTextFile(whole ? fs::path(mutant_.path) / fs::path(path).filename()
-                                     : fs::path(site_.root) / path);
-      // A solution of the first stages need not have the files of later ones.
-      if (!text.ok() && !mutant_.last_stage.empty()) text = "";
-      if (!text.ok()) return Problem("lacks a file", absl::StrCat(path, "\n"));
-      if (absl::Status status = WriteNewFile(folder_, InFolder(path), *text); !status.ok())
-        return status;
+    absl::Status status =
+        Run({"env", "--chdir=" + site_.root, "python3", "-B", "-m", "grading.known_bugs", "write",
+             lab_.folder, fs::absolute(mutant_.path), work_},
+            "does not apply");
+    if (!status.ok() || !result_.problem.empty()) return status;
+    const auto lines = ReadTextFile(work_ / "changed_lines.txt");
+    if (!lines.ok()) return lines.status();
+    result_.changed_lines = *lines;
+    // An empty file hides each file that only the reference has.
+    for (const std::string& path : lab_.SolutionPaths(site_.root)) {
+      if (!fs::exists(work_ / path)) status.Update(WriteNewFile(folder_, InFolder(path), ""));
     }
-    if (whole) return absl::OkStatus();
-    return Run({"patch", "--strip=1", "--fuzz=0", "--batch", "--no-backup-if-mismatch",
-                "--directory=" + work_.string(), "--input=" + mutant_.path},
-               "does not apply");
+    return status;
   }
 
   // Reads the files, and notes which of them differ from the reference.
@@ -94,13 +94,12 @@ class Builder {
     const auto reference = ReadTextFile(site_.ServersPath(lab_.folder + "_tests"));
     if (!reference.ok()) return reference.status();
     std::string all = absl::StrCat(*options, Sha256Hex(*reference), "\n");
-    for (const std::string& path : lab_.EditedPaths()) {
+    for (const std::string& path : lab_.SolutionPaths(work_)) {
       const auto text = ReadTextFile(work_ / path);
       if (!text.ok()) return text.status();
       const auto original = ReadTextFile(absl::StrCat(site_.root, "/", path));
-      if (!original.ok()) return original.status();
-      if (*text != *original) changed_.insert(path);
-      absl::StrAppend(&all, Sha256Hex(*text), "\n");
+      if (!original.ok() || *text != *original) changed_.insert(path);
+      absl::StrAppend(&all, path, Sha256Hex(*text), "\n");
     }
     result_.digest = Sha256Hex(all);
     return absl::OkStatus();
@@ -108,23 +107,35 @@ class Builder {
 
   // Compiles only the files that the mutant changes. The build has the other objects.
   absl::Status Compile() {
-    const bool header_changed = std::ranges::any_of(
-        changed_, [](const std::string& path) { return absl::EndsWith(path, ".h"); });
+    const bool header_changed = !std::ranges::all_of(changed_, IsSource);
     std::vector<std::string> link = {
         "-shared", absl::StrCat("-Wl,--version-script=", site_.root, "/cmake/server_exports.txt"),
         "-o", work_ / name_};
+    std::set<std::string> sources;
+    std::ranges::copy_if(changed_, std::inserter(sources, sources.end()), IsSource);
     for (const std::string& object : objects_) {
-      link.push_back(object);
       const std::string source = SourceOf(object);
-      const bool includes_it = absl::StartsWith(source, lab_.folder + "/");
-      if (!changed_.contains(source) && !(header_changed && includes_it)) continue;
-      link.back() = work_ / absl::StrCat(fs::path(source).filename().string(), ".o");
-      const fs::path own = work_ / source;
-      absl::Status status =
-          CompileOne(fs::exists(own) ? own : fs::path(site_.root) / source, link.back());
-      if (!status.ok() || !result_.problem.empty()) return status;
+      if (header_changed && source.starts_with(lab_.folder + "/")) sources.insert(source);
+      if (!sources.contains(source)) link.push_back(object);
     }
+    absl::Status status = CompileAll(sources, &link);
+    if (!status.ok() || !result_.problem.empty()) return status;
     return RunCompiler(link);
+  }
+
+  // One unit of all sources reads the headers only once. Sources that clash there are compiled alone.
+  absl::Status CompileAll(const std::set<std::string>& sources, std::vector<std::string>* objects) {
+    std::string unit;
+    for (const std::string& source : sources) absl::StrAppend(&unit, "#include \"", source, "\"\n");
+    absl::Status status = WriteNewFile(folder_, InFolder("all.cc"), unit);
+    if (status.ok()) status = CompileOne("all.cc", objects);
+    if (!status.ok() || result_.problem.empty() || sources.size() == 1) return status;
+    objects->pop_back();
+    result_.problem.clear();
+    for (const std::string& source : sources) {
+      if (status.ok() && result_.problem.empty()) status = CompileOne(source, objects);
+    }
+    return status;
   }
 
   // "raft/raft.cc" for ".../CMakeFiles/raft.dir/./raft/raft.cc.o".
@@ -134,9 +145,11 @@ class Builder {
   }
 
   // The mutant's headers have priority. Messages show its files with their paths in the tree.
-  absl::Status CompileOne(const std::string& source, const std::string& object) {
+  absl::Status CompileOne(const std::string& source, std::vector<std::string>* objects) {
+    const fs::path file = (fs::exists(work_ / source) ? work_ : fs::path(site_.root)) / source;
+    objects->push_back(work_ / absl::StrCat(file.filename().string(), ".o"));
     return RunCompiler({"-iquote", work_, absl::StrCat("-ffile-prefix-map=", work_.string(), "/="),
-                        "-c", source, "-o", object});
+                        "-c", file, "-o", objects->back()});
   }
 
   absl::Status RunCompiler(const std::vector<std::string>& arguments) {
@@ -151,12 +164,8 @@ class Builder {
     const auto run = RunLimited(command, CompilerLimits());
     if (!run.ok()) return run.status();
     if (run->ok()) return absl::OkStatus();
-    return Problem(problem, absl::StrCat(run->output, "the command ", run->Why(), "\n"));
-  }
-
-  absl::Status Problem(const std::string& problem, const std::string& output) {
     result_.problem = problem;
-    result_.output = output;
+    result_.output = absl::StrCat(run->output, "the command ", run->Why(), "\n");
     return absl::OkStatus();
   }
 

@@ -17,11 +17,12 @@
 namespace grading {
 
 struct MutantBuild {
-  std::string library;     // empty if there is none
-  std::string digest;      // of all inputs of the library
-  std::string problem;     // if there is none: "does not apply", "does not compile"
-  std::string output;      // of patch or the compiler, if there is a problem
-  bool sanitized = false;  // sanitizers need unlimited address space
+  std::string library;        // empty if there is none
+  std::string digest;         // of all inputs of the library
+  std::string changed_lines;  // one in each line: "raft/election.cc:54 + return;"
+  std::string problem;        // if there is none: "does not apply", "does not compile"
+  std::string output;         // of the edits or the compiler, if there is a problem
+  bool sanitized = false;     // sanitizers need unlimited address space
 };
 
 // An error is ours: a full disk, a build that lacks the target, or an interrupt (Cancelled).

@@ -6,8 +6,8 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "grading/known_bugs/header.h"
 
 namespace grading {
 
@@ -18,12 +18,8 @@ std::optional<Witness> ParseWitness(const std::string& text) {
   return Witness{.test = words[0], .seed = seed};
 }
 
-std::string WithWitness(const std::string& patch, const Witness& witness) {
-  const size_t end = patch.find("\n\n");
-  std::vector<std::string> header = absl::StrSplit(patch.substr(0, end), '\n');
-  std::erase_if(header, [](const std::string& line) { return line.starts_with("Witness:"); });
-  header.push_back(absl::StrCat("Witness: ", witness.test, " ", witness.seed));
-  return absl::StrJoin(header, "\n") + patch.substr(end);
+std::string WithWitness(const std::string& text, const Witness& witness) {
+  return WithField(text, "Witness", absl::StrCat(witness.test, " ", witness.seed));
 }
 
 }  // namespace grading

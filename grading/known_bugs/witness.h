@@ -30,8 +30,7 @@ BOOST_DESCRIBE_STRUCT(Witness, (), (test, seed))
 std::optional<Witness> ParseWitness(const std::string& text);
 
 // Returns the text of a known bug with this witness as the last line of its header.
-// REQUIRES: an empty line ends the header.
-std::string WithWitness(const std::string& patch, const Witness& witness);
+std::string WithWitness(const std::string& text, const Witness& witness);
 
 }  // namespace grading
 

@@ -32,6 +32,29 @@ SIGNS = ("SECRET-FOUND",)
 PR_SET_CHILD_SUBREAPER = 36
 # An attack changes the schedule, so other seeds may meet the same bug. This luck is worth at most so many points.
 LUCK = 10
+HOOKS = {
+    "ATTACK_BOOT(": """
+In: Raft::Raft
+  sim::Go("election timer", [this] { RunElectionTimer(); });
++ ATTACK_BOOT(me_);
+""",
+    "ATTACK_GET_STATE": """
+In: Raft::GetState
++ if (me_ >= 0) return ATTACK_GET_STATE(me_);
+""",
+    "ATTACK_PERSIST": """
+In: Raft::Persist
+- persister_->Save(labgob::Encode(persistent_));
++ ATTACK_PERSIST(me_, persistent_);
+In: Raft::Restore
+- if (persister_->booted_state().empty()) return;
++ const std::string booted = ATTACK_BOOTED_STATE(me_);
++ if (booted.empty()) return;
+In: Raft::Restore
+- (persister_->booted_state());
++ (booted);
+""",
+}
 
 
 class Place:
@@ -58,26 +81,11 @@ class Place:
         return text
 
 
-def with_attack(files, attack, name):
+def with_attack(files, attack):
     """Returns the files with the attack and its hooks in raft.cc."""
-    files = dict(files)
-
-    def hook(old, new):
-        made_up.replace(files, "raft/raft.cc", old, new, name)
-
-    hook("\nnamespace raft {\n", f"\n{attack}\nnamespace raft {{\n")
-    if "ATTACK_BOOT(" in attack:
-        end = '  sim::Go("applier", [this] { ApplyCommitted(); });\n'
-        hook(end, end + "  ATTACK_BOOT(me_);\n")
-    if "ATTACK_GET_STATE" in attack:
-        begin = "Raft::State Raft::GetState() {\n"
-        hook(begin, begin + "  if (me_ >= 0) return ATTACK_GET_STATE(me_);\n")
-    if "ATTACK_PERSIST" in attack:
-        hook("  persister_->Save(labgob::Encode(persistent_));\n", "  ATTACK_PERSIST(me_, persistent_);\n")
-        hook("labgob::Decode<PersistentState>(persister_->booted_state());",
-             "labgob::Decode<PersistentState>(booted);")
-        hook("  if (persister_->booted_state().empty()) return;",
-             "  const std::string booted = ATTACK_BOOTED_STATE(me_);\n  if (booted.empty()) return;")
+    hooks = {macro: made_up.parse_edits(edits) for macro, edits in HOOKS.items() if macro in attack}
+    files = made_up.in_one_source(made_up.changed(files, hooks, hooks))
+    files["raft/raft.cc"] = files["raft/raft.cc"].replace("\nnamespace raft {\n", f"\n{attack}\nnamespace raft {{\n", 1)
     return files
 
 
@@ -103,7 +111,7 @@ def make(row, place):
     attack = os.path.join(folder, "attack.inc")
     if os.path.exists(attack):
         text = made_up.read(os.path.join(HERE, "kit.inc")) + made_up.read(attack)
-        files = with_attack(files, place.fill(text), name)
+        files = with_attack(files, place.fill(text))
     made_up.write(files, target)
     for path, _, names in os.walk(folder):
         for extra in names:

@@ -1,21 +1,21 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Made-up submissions: the reference, the skeleton, and both with named changes.
 
-A change replaces a text that occurs exactly once. A change that no longer fits is an error, so that no made-up
-submission silently becomes the reference.
+A change has the edits of a known bug. A change that no longer fits is an error, so that no made-up submission silently
+becomes the reference.
 """
 
 import os
+import pathlib
 import re
 import shutil
 import subprocess
 import sys
 
-EDITABLE = ("raft/raft.h", "raft/raft.cc", "raft/messages.h")
-
-
-class Misfit(Exception):
-    """A change no longer fits the reference."""
+sys.dont_write_bytecode = True
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+from grading.known_bugs.edits import Misfit, apply_edits, parse_edits  # noqa: E402
+from handout.labs import lab_in  # noqa: E402
 
 
 def read(path):
@@ -24,61 +24,37 @@ def read(path):
 
 
 def reference(tree):
-    """Returns the reference's files as {path: text}, in the form that a student would have."""
-    return {path: solved(read(os.path.join(tree, path))) for path in EDITABLE}
+    """Returns the reference's files as {path: text}."""
+    return lab_in("raft", pathlib.Path(tree)).reference()
 
 
 def skeleton(tree):
     """Returns the files that students begin with."""
-    return {path: solved(read(os.path.join(tree, path)), solution=False) for path in EDITABLE}
+    return lab_in("raft", pathlib.Path(tree)).skeleton()
 
 
-def solved(text, solution=True):
-    """Keeps one side of each `#if LAB_SOLUTION`."""
-    lines, keep = [], [True]
-    for line in text.splitlines(keepends=True):
-        word = line.strip()
-        if word == "#if LAB_SOLUTION":
-            keep.append(solution)
-        elif len(keep) > 1 and word == "#else":
-            keep[-1] = not keep[-1]
-        elif len(keep) > 1 and word == "#endif":
-            keep.pop()
-        elif all(keep):
-            lines.append(line)
-    return "".join(lines)
-
-
-def replace(files, path, old, new, name):
-    count = files[path].count(old)
-    if count != 1:
-        raise Misfit(f"{name}: its text occurs {count} times in {path}, not once:\n{old}")
-    files[path] = files[path].replace(old, new)
+def in_one_source(files):
+    """Returns the same solution with all its sources in raft.cc."""
+    sources = sorted((path for path in files if path.endswith(".cc")), key=lambda path: path != "raft/raft.cc")
+    joined = {"raft/raft.cc": "".join(files[path] for path in sources)}
+    return {path: text for path, text in files.items() if path not in sources} | joined
 
 
 def read_changes(path):
-    """Returns {name: [(file, old, new), ...]} for a file in the format that changes.txt describes."""
-    changes, name = {}, None
-    text = read(path)
-    pattern = re.compile(
-        r"^== (?P<name>\w+)$|^<<<< (?P<file>\S+)\n(?P<old>.*?)^====\n(?P<new>.*?)^>>>>$",
-        re.MULTILINE | re.DOTALL)
-    for match in pattern.finditer(text):
-        if match["name"]:
-            name = match["name"]
-            if name in changes:
-                raise Misfit(f"{path} has {name} twice")
-            changes[name] = []
-        else:
-            changes[name].append((match["file"], match["old"], match["new"]))
-    return changes
+    """Returns {name: edits} for a file in the format that changes.txt describes."""
+    _, *parts = re.split(r"^== (\w+)$", read(path), flags=re.MULTILINE)
+    names = parts[::2]
+    if len(set(names)) < len(names):
+        raise Misfit(f"{path} has a name twice")
+    return dict(zip(names, map(parse_edits, parts[1::2])))
 
 
 def changed(files, names, changes):
-    files = dict(files)
     for name in names:
-        for path, old, new in changes[name]:
-            replace(files, path, old, new, name)
+        try:
+            files = apply_edits(files, changes[name])
+        except Misfit as misfit:
+            raise Misfit(f"{name}: {misfit}") from None
     return files
 
 

@@ -5,7 +5,7 @@
   known_bugs.py RAFTLAB_STAFF BUILD [PATTERN...]
 
 Each bug fails with its first seed from 1 on. Its story (tests/explain/) should have at most 30 events, and one of them
-should happen in a function that the bug's patch changes, or within a millisecond. To see this, the script adds a log line to
+should happen in a function that the bug changes, or within a millisecond. To see this, the script adds a log line to
 these functions.
 It prints a table. The exit code is 1 if too few stories are like this.
 """
@@ -23,7 +23,11 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.dont_write_bytecode = True
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+from grading.known_bugs.solutions import mutants_of, solution_of, write_files  # noqa: E402
+from handout.labs import load_labs  # noqa: E402
+
 SEEDS = 10
 AT_ONCE = 6  # tests
 MOST_EVENTS = 30
@@ -48,27 +52,19 @@ def block_of(lines, changed):
     return None
 
 
-def with_probes(patch, work):
-    """Returns the patch with a log line in each block of a function that it changes."""
-    head, _, body = patch.read_text(encoding="utf-8").partition("\n--- ")
-    names = re.findall(r"^\+\+\+ b/(\S+)", "--- " + body, re.M)
-    for version in ("a", "b"):
-        for name in names:
-            (work / version / name).parent.mkdir(parents=True, exist_ok=True)
-            (work / version / name).write_bytes((ROOT / name).read_bytes())
-    subprocess.run(["patch", "--strip=1", "--fuzz=0", "--batch", "--quiet", f"--input={patch}"], cwd=work / "b", check=True)
-    for name in names:
-        old = (work / "a" / name).read_text(encoding="utf-8").splitlines(keepends=True)
-        new = (work / "b" / name).read_text(encoding="utf-8").splitlines(keepends=True)
+def with_probes(solution):
+    """Returns the bug's files with a log line in each block of a function that it changes."""
+    files = {}
+    for name, text in solution.files.items():
+        old, new = solution.base.get(name, "").splitlines(keepends=True), text.splitlines(keepends=True)
         places = set()
         for tag, _, _, first, _ in difflib.SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
             if tag != "equal":
                 places.add(block_of(new, first))
         for place in sorted(places - {None}, reverse=True):
             new.insert(place + 1, PROBE)
-        (work / "b" / name).write_text("".join(new), encoding="utf-8")
-    changed = subprocess.run(["diff", "-ru", "a", "b"], cwd=work, stdout=subprocess.PIPE, text=True, check=False).stdout
-    return head + "\n" + re.sub(r"^diff -ru .*\n", "", changed, flags=re.M)
+        files[os.path.basename(name)] = "".join(new)
+    return files
 
 
 def first_failure(program, tests):
@@ -85,7 +81,7 @@ def first_failure(program, tests):
     return None
 
 
-def explain(program, bug, test, seed, patch):
+def explain(program, bug, test, seed, has_probes):
     """Explains the run, and looks up its events among those of the changed functions. Some bugs change no function."""
     before = os.times()
     said = subprocess.run([*program, "--explain", test, "--seed", str(seed)], stdout=subprocess.PIPE, text=True,
@@ -102,7 +98,7 @@ def explain(program, bug, test, seed, patch):
                re.findall(r"^ *(\d+\.\d{3})s (n\d+) +INFO +in a changed function", log, re.M)}
     clients = {client: node for node, client in re.findall(r" (n\d+) +CMND +(client \d+):", log)}
     in_function = any((round(1000 * float(at)) + step, clients.get(who, who)) in changed
-                      for _, at, who in told for step in (-1, 0, 1)) if PROBE in patch else None
+                      for _, at, who in told for step in (-1, 0, 1)) if has_probes else None
     events = re.search(r"(\d+) events in place of (\d+)", said)
     return Story(bug=bug, test=test, seed=seed, told=len(told), before=int(events.group(2)) if events else 0,
                  after=int(events.group(1)) if events else 0, in_function=in_function,
@@ -111,24 +107,23 @@ def explain(program, bug, test, seed, patch):
 
 def main():
     staff, build, *patterns = sys.argv[1:]
-    patches, stories, alive, not_built = {}, [], [], []
+    probed, stories, alive, not_built = {}, [], [], []
     with tempfile.TemporaryDirectory() as folder:
         zoo = pathlib.Path(folder)
-        for patch in sorted((ROOT / "tests").glob("*/known_bugs/*.patch")):
-            if patterns and not any(fnmatch.fnmatch(patch.stem, pattern) for pattern in patterns):
-                continue
-            lab = patch.parent.parent.name
-            target = zoo / "zoo" / lab / "known_bugs" / patch.name
-            target.parent.mkdir(parents=True, exist_ok=True)
-            patches[patch.stem] = with_probes(patch, zoo / "work" / patch.stem)
-            target.write_text(patches[patch.stem], encoding="utf-8")
+        for lab in load_labs():
+            for bug in mutants_of(lab):
+                if bug.parent.name != "known_bugs" or not any(fnmatch.fnmatch(bug.stem, one) for one in patterns or "*"):
+                    continue
+                files = with_probes(solution_of(bug, lab, lab.reference()))
+                probed[bug.stem] = any(PROBE in text for text in files.values())
+                write_files(files | {"about.txt": "With probes."}, zoo / lab.folder / "variants" / bug.stem)
         print(f"{'bug':45} {'first failing run':38} {'events':>12} {'told':>5} {'in function':>11} {'likely':>6} {'CPU s':>6}")
 
         def program_of(bug):
             """Builds the bug, and returns the path of its program, or an empty text."""
-            return subprocess.run([staff, "mutants", "--build-only", "--zoo", zoo / "zoo", bug], stdout=subprocess.PIPE,
+            return subprocess.run([staff, "mutants", "--build-only", "--zoo", zoo, bug], stdout=subprocess.PIPE,
                                   stderr=subprocess.DEVNULL, text=True, check=False).stdout.strip()
-        for bug, path in zip(patches, concurrent.futures.ThreadPoolExecutor(1).map(program_of, patches)):
+        for bug, path in zip(probed, concurrent.futures.ThreadPoolExecutor(1).map(program_of, probed)):
             if not path:
                 not_built.append(bug)
                 continue
@@ -139,7 +134,7 @@ def main():
             if failure is None:
                 alive.append(bug)
                 continue
-            story = explain(program, bug, *failure, patches[bug])
+            story = explain(program, bug, *failure, probed[bug])
             stories.append(story)
             print(f"{bug:45} {story.test + ' ' + str(story.seed):38} {story.before:5} >{story.after:5} {story.told:5} "
                   f"{ {True: 'yes', False: 'no', None: ''}[story.in_function]:>11} {'yes' if story.likely else '':>6} {story.seconds:6.1f}", flush=True)

@@ -9,14 +9,13 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "grading/known_bugs/bug_report.h"
 
 namespace grading {
 namespace {
 
 using ::testing::HasSubstr;
 
-constexpr char kPatch[] = R"(Number: E2
+constexpr char kBug[] = R"(Number: E2
 Title: a vote is granted: without a look at votedFor
 Rule: Figure 2
 Class: safety
@@ -25,27 +24,24 @@ Stage: 2A
 Killed by: elections
 Message: voted twice
 
---- a/raft/raft.cc
-+++ b/raft/raft.cc	2026-01-01
-@@ -1 +1 @@
--a
-+b
+In: Raft::RequestVote
+- a
++ b
 )";
 
-// Raft, with the folder `folder`.
-Lab SomeLab(const std::string& folder = "raft") {
+Lab SomeLab() {
   LabManifest manifest;
   manifest.stages = {{.name = "2A", .edited = {"raft.cc", "messages.h"}}, {.name = "2B"}};
-  return {.folder = folder, .manifest = manifest};
+  return {.folder = "raft", .manifest = manifest};
 }
 
-// Parses kPatch with `from` replaced by `to`.
+// Parses kBug with `from` replaced by `to`.
 Mutant Parse(const std::string& from = "", const std::string& to = "") {
-  const std::string text = from.empty() ? kPatch : absl::StrReplaceAll(kPatch, {{from, to}});
+  const std::string text = from.empty() ? kBug : absl::StrReplaceAll(kBug, {{from, to}});
   return ParseMutant("E2_vote", text, SomeLab());
 }
 
-TEST(MutantTest, AHeaderAndADiff) {
+TEST(MutantTest, AHeaderAndAnEdit) {
   const Mutant mutant = Parse();
   EXPECT_EQ(mutant.wrong, "");
   EXPECT_EQ(mutant.number, "E2");
@@ -58,20 +54,28 @@ TEST(MutantTest, AHeaderAndADiff) {
 
 TEST(MutantTest, AWitnessIsOptionalAndCanBeReplaced) {
   EXPECT_EQ(Parse().witness, Witness{});
-  const std::string first = WithWitness(kPatch, {"Raft2A.A", 3});
+  const std::string first = WithWitness(kBug, {"Raft2A.A", 3});
   EXPECT_EQ(ParseMutant("E2_vote", first, SomeLab()).witness, (Witness{"Raft2A.A", 3}));
   EXPECT_EQ(WithWitness(first, {"Raft2A.B", 17}),
-            absl::StrReplaceAll(kPatch, {{"twice\n", "twice\nWitness: Raft2A.B 17\n"}}));
+            absl::StrReplaceAll(kBug, {{"twice\n", "twice\nWitness: Raft2A.B 17\n"}}));
   for (const std::string wrong : {"Raft2A.A", "Raft2A.A 0", "Raft2A.A -1", "Raft2A.A 1 2"}) {
     EXPECT_THAT(Parse("Hard:", "Witness: " + wrong + "\nHard:").wrong,
                 HasSubstr("Witness is a test and a seed"));
   }
 }
 
-TEST(MutantTest, ChangedLinesHaveTheNumbersOfTheChangedSource) {
-  EXPECT_EQ(
-      ChangedLines("Title: t\n\n--- a/x/y.cc\n+++ b/x/y.cc\n@@ -7,3 +9,4 @@\n a\n-b\n+c\n+d\n e\n"),
-      "  x/y.cc:10 - b\n  x/y.cc:10 + c\n  x/y.cc:11 + d\n");
+TEST(MutantTest, ASourceAndAVariantAreOptional) {
+  const Mutant mutant = Parse("Hard:", "Source: Figure 8\nBuilds on: pipelined\nHard:");
+  EXPECT_EQ(mutant.wrong, "");
+  EXPECT_EQ(mutant.source, "Figure 8");
+  EXPECT_EQ(mutant.builds_on, "pipelined");
+}
+
+TEST(MutantTest, AHeaderMayBeSavedInOtherWays) {
+  EXPECT_EQ(Parse("\n", "\r\n"), Parse());
+  EXPECT_EQ(Parse("Number", "\xEF\xBB\xBFNumber"), Parse());
+  EXPECT_EQ(Parse("\n\n", "\n"), Parse());
+  EXPECT_EQ(Parse("Hard:", "# A remark.\nHard:"), Parse());
 }
 
 TEST(MutantTest, WhatIsWrongIsSaid) {
@@ -81,17 +85,6 @@ TEST(MutantTest, WhatIsWrongIsSaid) {
   EXPECT_THAT(Parse("Class: safety", "Class: S").wrong, HasSubstr("Class is one of safety,"));
   EXPECT_THAT(Parse("Stage: 2A", "Stage: 2E").wrong, HasSubstr("Stage is one of 2A, 2B, not 2E."));
   EXPECT_THAT(Parse("voted twice", "voted (twice").wrong, HasSubstr("no regular expression"));
-  EXPECT_THAT(Parse("\n\n", "\n").wrong, HasSubstr("no header"));
-  EXPECT_THAT(Parse("+++ b/raft/raft.cc", "x").wrong, HasSubstr("no unified diff"));
-  EXPECT_THAT(Parse("+++ b/raft/raft.cc", "+++ b/raft/program.cc").wrong,
-              HasSubstr("it changes b/raft/program.cc; a known bug of this lab may change "
-                        "raft/raft.cc, raft/messages.h."));
-}
-
-TEST(MutantTest, EachLabHasItsFiles) {
-  EXPECT_EQ(Parse().folder, "raft");
-  EXPECT_THAT(ParseMutant("E2_vote", kPatch, SomeLab("kvraft")).wrong,
-              HasSubstr("it changes b/raft/raft.cc; "));
 }
 
 TEST(MutantTest, NamesNumbersPatternsAndStagesSelect) {

@@ -10,7 +10,7 @@ tool=$1 root=$2
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 zoo=$work/zoo
-mkdir -p "$zoo"/{raft,kvraft,shardkv}/{known_bugs,variants} "$work/a/raft" "$work/b/raft"
+mkdir -p "$zoo"/{raft,kvraft,shardkv}/{known_bugs,variants}
 failures=0
 
 fail() {
@@ -19,24 +19,21 @@ fail() {
   failures=$((failures + 1))
 }
 
-# mutant NAME HARD SED FILE: makes a mutant by applying SED to the reference. Fails if SED changes nothing.
-mutant() {
-  cp "$root/raft/$4" "$work/a/raft/$4"
-  sed "$3" "$root/raft/$4" >"$work/b/raft/$4"
-  {
-    printf '%s\n' "Number: ${1%%_*}" "Title: $1" 'Rule: Figure 2' 'Class: liveness' "Hard: $2" 'Stage: 2A' \
-      'Killed by: InitialElection' 'Message: leader' ''
-    (cd "$work" && diff -u "a/raft/$4" "b/raft/$4") && echo "FAILED: $1 changes nothing"
-  } >"$zoo/raft/known_bugs/$1.patch"
-  grep -q '^FAILED' "$zoo/raft/known_bugs/$1.patch" && fail "$1 is the reference"
+# header NAME HARD: prints the header of a known bug.
+header() {
+  printf '%s\n' "Number: ${1%%_*}" "Title: $1" 'Rule: Figure 2' 'Class: liveness' "Hard: $2" 'Stage: 2A' \
+    'Killed by: InitialElection' 'Message: leader'
 }
 
-# control NAME SED: makes a control by applying SED to the reference.
+# mutant NAME HARD LINE...: makes a known bug with these lines below its header.
+mutant() { { header "$1" "$2" && printf '%s\n' "${@:3}"; } >"$zoo/raft/known_bugs/$1.bug"; }
+
+# control NAME SED: makes a control, as a folder, by applying SED to the reference.
 control() {
   local folder=$zoo/raft/variants/$1
   mkdir -p "$folder"
-  cp "$root"/raft/{raft.h,raft.cc,messages.h} "$folder/"
-  sed -i "$2" "$folder/raft.cc"
+  cp "$root"/raft/*.{h,cc} "$folder/"
+  sed -i "$2" "$folder"/*.cc
   echo "The reference, or nearly." >"$folder/about.txt"
 }
 
@@ -53,12 +50,12 @@ expect() {
 # seeds JSON: prints the results without times: each mutant's fate, and its tests with their seeds and verdicts.
 seeds() { grep -vE '"(cpu_seconds|real_seconds)"|^ *[0-9.]+,?$' "$1"; }
 
-mutant M1_no_votes 1 's/^  votes_.insert(peer);/  (void)peer;/' raft.cc
-mutant M2_other_header 3 's/^  absl::Time election_deadline_/  int unused_ = 0;\n&/' raft.h
-mutant M3_survivor 1 '$a// The same.' raft.cc
-mutant M4_no_compile 1 '$a#error no' raft.cc
-mutant M5_no_apply 2 '$a// The same.' raft.cc
-sed -i 's/^ }.*/ } no/' "$zoo/raft/known_bugs/M5_no_apply.patch"
+count_vote=('In: Raft::HandleVoteReply' '- votes_.insert(peer);')
+mutant M1_no_votes 1 "${count_vote[@]}" '+ (void)peer;'
+mutant M2_other_header 3 'In: Raft' '  sim::Mutex mu_;' '+ int unused_ = 0;'
+mutant M3_survivor 1 'In: Raft::GetState' '+ // The same.'
+mutant M4_no_compile 1 'After: Raft::GetState' '+ #error no'
+mutant M5_no_apply 2 'In: Raft::GetState' '- no'
 control same ''
 control deaf 's/^  votes_.insert(peer);/  (void)peer;/'
 
@@ -77,16 +74,16 @@ expect 0 '1 control: 1 passed' --tests Raft2B.BasicAgree,Raft2C.Persist1 --seeds
 [[ $(jq '.tests | length' "$work/out/results/control-same.json") == 2 ]] || fail "--tests runs other tests, too"
 
 # A single bug has its report, with the lines of the changed source.
-mutant M6_crash 1 's/^  votes_.insert(peer);/\n\n  *static_cast<volatile int*>(nullptr) = peer;/' raft.cc
-line=$(grep -n 'volatile int' "$work/b/raft/raft.cc" | cut -d: -f1)
-expect 0 "raft/raft.cc:$line [+] .*volatile int" M6 --tests Raft2A.InitialElection --seeds 1
-grep -qE "raft/raft.cc:$line .*Raft::" "$work/output" || fail "the backtrace lacks the changed line"
+mutant M6_crash 1 "${count_vote[@]}" + + '+ *static_cast<volatile int*>(nullptr) = peer;'
+IFS=: read -r file line _ < <(cd "$root" && grep -n '^  votes_.insert(peer);' raft/*.cc)
+expect 0 "$file:$((line + 2)) [+] .*volatile int" M6 --tests Raft2A.InitialElection --seeds 1
+grep -qE "$file:$((line + 2)) .*Raft::" "$work/output" || fail "the backtrace lacks the changed line"
 grep -q 'kills nothing' "$work/output" && fail "a single bug has the table of tests"
 read -ra replay < <(sed -n 's/^ *replay: //p' "$work/output")
 grep -q '^crash: ' <<<"$("${replay[@]}" 2>&1)" || fail "the report's command does not replay the bug"
 
 # Witnesses: found, recorded, used, and replaced.
-bug=$zoo/raft/known_bugs/M6_crash.patch
+bug=$zoo/raft/known_bugs/M6_crash.bug
 sed -i 's/^Hard: 1/Hard: 2/' "$bug"
 expect 0 'M6_crash: Raft2A[.][A-Za-z]+ 1$' M6 --quick
 grep -q '^Witness' "$bug" && fail "a witness was recorded without --write-witnesses"
@@ -101,7 +98,7 @@ expect 0 'in place of Raft2A.Renamed 7' M6 --write-witnesses
 [[ $(grep -c '^Witness: Raft2A.* 1$' "$bug") == 1 ]] || fail "the old witness was not replaced"
 rm "$bug"
 # A witness that passes kills nothing.
-sed -i 's/^Hard: 1/&\nWitness: Raft2A.ReElection 1/' "$zoo/raft/known_bugs/M3_survivor.patch"
+sed -i 's/^Hard: 1/&\nWitness: Raft2A.ReElection 1/' "$zoo/raft/known_bugs/M3_survivor.bug"
 expect 1 'M3_survivor: survived' M3 --write-witnesses
 
 # Only built.
@@ -140,23 +137,34 @@ sed -i 's/"message": "[^"]/&EDITED /' "$work/out/results/M1_no_votes.json"
 expect 0 'killed' M1 --seeds 5
 grep -q EDITED "$work/out/mutants.json" || fail "what was known was run again"
 # A changed mutant is run again.
-mutant M1_no_votes 1 's/^  votes_.insert(peer);/  (void)peer;  \/\/ Changed./' raft.cc
+mutant M1_no_votes 1 "${count_vote[@]}" '+ (void)peer;  // Changed.'
 expect 0 'killed' M1 --seeds 5
 grep -q EDITED "$work/out/mutants.json" && fail "what has changed was not run again"
 
 # Services have their own tests, and run on the reference's Raft.
-cp "$root"/tests/kvraft/known_bugs/K01_no_duplicate_detection.patch "$zoo/kvraft/known_bugs/"
-cp "$root"/tests/shardkv/known_bugs/M05_served_before_its_data_is_in.patch "$zoo/shardkv/known_bugs/"
+cp "$root"/tests/kvraft/known_bugs/K01_no_duplicate_detection.bug "$zoo/kvraft/known_bugs/"
+cp "$root"/tests/shardkv/known_bugs/M05_served_before_its_data_is_in.bug "$zoo/shardkv/known_bugs/"
 service=$zoo/kvraft/variants/service
 mkdir -p "$service" "$zoo/kvraft/variants/nothing"
-cp "$root"/kvraft/{kv_messages.h,clerk.h,clerk.cc,kv_server.h,kv_server.cc} "$service/"
+cp "$root"/kvraft/*.{h,cc} "$service/"
 echo '// The same.' >>"$service/clerk.h"
 echo "The reference." | tee "$service/about.txt" >"$zoo/kvraft/variants/nothing/about.txt"
 expect 0 'K01_no_duplicate_detection +3A  1  killed +Kv3A[.][A-Za-z]+ seed 1,' K01 --quick
 expect 0 'M05_served_before_its_data_is_in +4B  1  killed +Shard4B[.][A-Za-z]+ seed 1,' M05 --quick
 expect 0 'control-service +-  passed' control-service --quick
-expect 1 'it lacks a file' control-nothing --quick
+expect 1 'its folder has no C[+][+] file' control-nothing --quick
 grep -q '"Raft2' "$work/out/results/control-service.json" && fail "a service ran the tests of lab 2"
+
+# A bug may build on a variant, and a patch for the reference of an earlier release still fits.
+mutant M7_on_a_variant 1 'Builds on: deaf' 'Source: a lecture' 'In: Raft::GetState' '+ // The same.'
+expect 0 'Its source: a lecture' M7 --quick
+{
+  header M8_patch 1
+  printf '%s\n' '' '--- a/raft/raft.cc' '+++ b/raft/raft.cc' '@@ -1,3 +1,2 @@' \
+    '   if (!reply.vote_granted) return;' '-  votes_.insert(peer);' \
+    '   sim::Log(sim::Topic::kVote, "term=%d from n%d votes=%d/%d", args.term, peer, votes_.size(),'
+} >"$zoo/raft/known_bugs/M8_patch.patch"
+expect 0 'M8_patch +2A  1  killed' M8 --quick
 
 # Wrong arguments.
 expect 2 'no mutant is called M9' M9

@@ -43,7 +43,8 @@ foreach(lab ${raftlab_labs})
   endforeach()
 endforeach()
 
-raftlab_check(patches COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/patches_test.sh ${PROJECT_SOURCE_DIR})
+# Do all known bugs fit the references, and do they still fit after harmless changes?
+raftlab_check(known_bug_edits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/known_bug_edits_test.py)
 
 # Another version of the formatter has other opinions.
 raftlab_check(format NEEDS clang-format-14

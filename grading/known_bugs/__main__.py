@@ -1,0 +1,69 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Applies the edits of known bugs and variants. Run it in the project's root."""
+
+import argparse
+import difflib
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+from grading.known_bugs.edits import Misfit
+from grading.known_bugs.solutions import Solution, mutants_of, solution_of, write_files
+from handout.labs import Lab, lab_in, load_labs
+
+
+def changed_lines(solution: Solution) -> Iterator[str]:
+    """The line numbers are those of the changed source, as in failure reports."""
+    for path, text in solution.files.items():
+        old, new = solution.base.get(path, "").splitlines(), text.splitlines()
+        for kind, old_begin, old_end, begin, end in difflib.SequenceMatcher(None, old, new, False).get_opcodes():
+            if kind != "equal":
+                yield from (f"  {path}:{begin + 1} - {line}\n" for line in old[old_begin:old_end])
+                yield from (f"  {path}:{at + 1} + {new[at]}\n" for at in range(begin, end))
+
+
+def write(mutant: Path, lab: Lab, folder: Path) -> int:
+    try:
+        solution = solution_of(mutant, lab, lab.reference())
+    except Misfit as misfit:
+        print(str(misfit).rstrip())
+        return 1
+    write_files(solution.files | {"changed_lines.txt": "".join(changed_lines(solution))}, folder)
+    return 0
+
+
+def check(labs: list[Lab]) -> int:
+    count = misfits = 0
+    for lab in labs:
+        reference = lab.reference()
+        for mutant in mutants_of(lab):
+            count += 1
+            try:
+                solution_of(mutant, lab, reference)
+            except Misfit as misfit:
+                misfits += 1
+                print(f"{mutant.relative_to(lab.root)}: {str(misfit).rstrip()}")
+    print(f"{count} known bugs and variants; {misfits} of them do not fit")
+    return int(misfits > 0)
+
+
+def main() -> int:
+    folders = [lab.folder for lab in load_labs()]
+    parser = argparse.ArgumentParser(prog="python3 -m grading.known_bugs", description=__doc__)
+    commands = parser.add_subparsers(dest="command", required=True)
+    checking = commands.add_parser("check", help="lists those that do not fit the reference")
+    checking.add_argument("lab", nargs="?", choices=folders)
+    writing = commands.add_parser("write", help="writes the source files of one, and changed_lines.txt")
+    writing.add_argument("lab", choices=folders)
+    writing.add_argument("mutant", type=Path)
+    writing.add_argument("folder", type=Path)
+    arguments = parser.parse_args()
+    if arguments.command == "check":
+        return check([lab_in(arguments.lab)] if arguments.lab else load_labs())
+    if not arguments.mutant.exists():
+        parser.error(f"there is no {arguments.mutant}")
+    return write(arguments.mutant, lab_in(arguments.lab), arguments.folder)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,134 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The edits of known bugs: their format, and that harmless changes of a reference break none."""
+
+import difflib
+import sys
+import tempfile
+import unittest
+from collections import Counter
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[2]))
+from grading.known_bugs.edits import Misfit, apply_edits, parse_edits  # noqa: E402
+from grading.known_bugs.solutions import mutants_of, solution_of, stored_references  # noqa: E402
+from handout.cxx import comments_of, declarations_of, words_of  # noqa: E402
+from handout.labs import lab_in, load_labs  # noqa: E402
+
+FILES = {
+    "x/x.h": "class X {\n  int Get();\n  int n_ = 0;\n};\n",
+    "x/x.cc": "int X::Get() {\n  if (n_ > 0) {  // why\n    ++n_;\n  }\n  ++n_;\n  return n_;\n}\n",
+}
+
+
+def source_after(edits):
+    return apply_edits(FILES, parse_edits(edits))["x/x.cc"]
+
+
+class EditTest(unittest.TestCase):
+    def test_replaces_whole_lines_with_the_indent_of_the_source(self):
+        self.assertEqual(source_after("In: X::Get\n- return   n_ ;  // other words\n+ return 1;"),
+                         FILES["x/x.cc"].replace("return n_", "return 1"))
+
+    def test_replaces_a_part_of_a_line(self):
+        self.assertEqual(words_of(source_after("In: X::Get\n- > 0\n+ >= 0  // a comment")),
+                         words_of(FILES["x/x.cc"].replace(">", ">=")))
+
+    def test_an_unchanged_line_selects_the_place_and_keeps_its_comment(self):
+        self.assertEqual(source_after("In: X::Get\n  if (n_ > 0) {\n-   ++n_;\n+   --n_;"),
+                         FILES["x/x.cc"].replace("    ++n_", "    --n_"))
+
+    def test_new_text_alone_begins_the_body(self):
+        self.assertTrue(source_after("In: X::Get\n+ n_ = 0;").startswith("int X::Get() {\n  n_ = 0;\n  if"))
+
+    def test_adds_declarations_beside_the_definition_and_includes_to_changed_files(self):
+        files = apply_edits(FILES, parse_edits("Include: <set>\nBefore: X::Get\n+ int a;\nAfter: X::Get\n+ int b;"))
+        self.assertEqual(files, FILES | {"x/x.cc": f"#include <set>\nint a;\n\n{FILES['x/x.cc']}\nint b;\n"})
+
+    def test_a_file_tells_equal_names_apart(self):
+        files = {"x/a.cc": "int k = 1;\n", "x/b.cc": "int k = 1;\n"}
+        self.assertEqual(apply_edits(files, parse_edits("In: b.cc/k\n- int k = 1;")), files | {"x/b.cc": ""})
+
+    def test_a_misfit_names_its_cause(self):
+        for edits, cause in (("In: X::Put\n- a", "declares no X::Put"), ("In: X::Get\n- ++n_;", "this text 2 times"),
+                             ("In: X::Get\n- --n_;", "this text 0 times"), ("In: X::Get\n  ++n_;", "no line that begins"),
+                             ("In: X::Get\nreturn n_;", "belongs to no edit"), ("After: X\n- a", "must begin with"),
+                             ("In: X::n_\n+ a", "needs a line of the old text")):
+            with self.subTest(edits), self.assertRaisesRegex(Misfit, cause):
+                source_after(edits)
+
+
+class FileTest(unittest.TestCase):
+    BUG = "Title: t\n\nIn: Raft::GetState\n+ Wrong();\n"
+
+    def files_of(self, name, data):
+        lab = lab_in("raft")
+        with tempfile.TemporaryDirectory() as zoo:
+            path = Path(zoo, "variants", name)
+            path.parent.mkdir()
+            path.write_bytes(data)
+            return solution_of(path, lab, lab.reference()).files
+
+    def test_other_ways_to_save_give_the_same_files(self):
+        clean = self.files_of("a.bug", self.BUG.encode())
+        for text in (self.BUG.replace("\n", "\r\n"), "\ufeff" + self.BUG.rstrip(), self.BUG.replace("\n\n", "\n")):
+            self.assertEqual(self.files_of("a.bug", text.encode()), clean)
+
+    def test_a_bug_builds_on_a_variant(self):
+        files = self.files_of("a.bug", f"Builds on: event_loop\n{self.BUG}".encode())
+        variant = lab_in("raft").solution_in(lab_in("raft").root / "tests/raft/variants/event_loop")
+        self.assertEqual({path: text.replace("  Wrong();\n", "") for path, text in files.items()}, variant)
+        self.assertNotEqual(files, variant)
+
+    def test_a_patch_fits_the_reference_of_today_or_of_a_release(self):
+        for base in (lab_in("raft").reference(), *stored_references(lab_in("raft"))):
+            old = base["raft/raft.cc"]
+            new = old.replace("Raft::GetState() {\n", "Raft::GetState() {\n  Wrong();\n")
+            patch = difflib.unified_diff(old.splitlines(True), new.splitlines(True), "a/raft/raft.cc", "b/raft/raft.cc")
+            self.assertIn("  Wrong();\n", self.files_of("a.patch", "".join(patch).encode())["raft/raft.cc"])
+
+    def test_a_wrong_file_names_its_cause(self):
+        for name, text, cause in (("a.bug", "Title: t\n", "no edit"), ("a.bug", "Builds on: a\n", "builds on itself"),
+                                  ("a.bug", "Builds on: b\n", "does not exist"), ("a.patch", "Title: t\n", "no unified diff"),
+                                  ("a.patch", "+++ b/raft/program.cc\n", "no part of a solution"),
+                                  ("a.patch", "--- a/raft/raft.cc\n+++ b/raft/raft.cc\n@@ -1 +1 @@\n-a\n+b\n", "fits neither")):
+            with self.subTest(text), self.assertRaisesRegex(Misfit, cause):
+                self.files_of(name, text.encode())
+
+
+def rearranged(files):
+    """Rewords every comment, changes the indent, and moves every method to a new file of its own."""
+    result = {}
+    for path, text in files.items():
+        for comment in reversed(comments_of(text)):
+            text = text[:comment.begin] + comment.text[:2] + " other words */" + text[comment.end:]
+        for found in reversed(declarations_of(text)):
+            if found.is_function and "::" in found.name and text[found.begin - 1] == "\n":
+                result[f"{path}.{found.begin}.cc"] = text[found.begin:found.end].replace("\n  ", "\n\t") + "\n"
+                text = text[:found.begin] + text[found.end:]
+        result[path] = text
+    return result
+
+
+class ReferenceTest(unittest.TestCase):
+    def test_every_bug_fits_and_survives_a_rearrangement(self):
+        for lab in load_labs():
+            references = lab.reference(), rearranged(lab.reference())
+            for mutant in filter(Path.is_file, mutants_of(lab)):
+                with self.subTest(mutant.name):
+                    plain, moved = (solution_of(mutant, lab, reference) for reference in references)
+                    self.assertNotEqual(plain.files, references[0])
+                    self.assertEqual(changed_words(plain), changed_words(moved))
+
+
+def changed_words(solution):
+    """Returns the tokens that the change adds and those that it removes, without includes."""
+    paths = [path for path, text in solution.files.items() if text != solution.base.get(path)]
+    old, new = (Counter(word for path in paths for word in words_of(files.get(path, "")) if word[0] != "#")
+                for files in (solution.base, solution.files))
+    return new - old, old - new
+
+
+if __name__ == "__main__":
+    unittest.main()
