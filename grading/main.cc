@@ -57,16 +57,13 @@ Action AddGrade(CLI::App* app) {
 
 constexpr char kReleaseNotes[] = R"(
 It is made from the commit that is checked out, and refused while a tracked file differs from it;
-untracked files stay out. handout/make_tree.sh says which files are in it.
+untracked files stay out. docs/handouts.md explains skeletons, tags and updates.
 
 With the bare skeleton, students design their solution on their own. Tests and grading are the same.
 Give each update the same --skeleton. With --previous, it has the skeleton of that handout. Lab 1 is a
 warm-up and has no bare skeleton.
 
-A solution has the files that students edit, as we have them after this stage. It fits both skeletons.
-Functions of later stages are empty, and additions of later stages are cut. Types and fields of later
-stages remain: the solution of 2A, for example, shows how we store the log of 2B. If that tells too
-much, wait with it until the deadline of the next stage.)";
+A solution has our files after this stage, without the code of later stages. It fits both skeletons.)";
 
 Action AddRelease(CLI::App* app) {
   const auto options = std::make_shared<ReleaseOptions>();
@@ -77,11 +74,10 @@ Action AddRelease(CLI::App* app) {
                       "the archive to write (default handout-STAGE.tar.gz, update-STAGE.tar.gz or "
                       "solution-STAGE.tar.gz)");
   release->add_flag("--update", options->update,
-                    "make an update for students with the previous stage: all files except those "
-                    "that students edit");
+                    "make an update for students with an earlier stage; it keeps their edits");
   release->add_option("--previous", options->previous,
-                      "with --update: the handout that students have; a file that students edit "
-                      "comes as FILE.new-STAGE if it differs from that");
+                      "with --update: the handout that students have, if it is of an earlier "
+                      "release of Raftlab");
   release->add_option("--skeleton", options->skeleton,
                       "guided (default): functions, hints and a plan for the whole solution; bare: "
                       "only the interface that the tests need, and pages without steps and hints");

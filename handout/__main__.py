@@ -1,31 +1,92 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""python3 -m handout solution|skeleton STAGE FOLDER"""
+"""Makes what students receive. docs/handouts.md explains it. Exit codes are those of ./lab."""
 
 import argparse
+import signal
 import sys
 from pathlib import Path
 
+from handout.agreement import interface_differences, traces_of_later_stages
+from handout.autograder import make_autograder
+from handout.commit import Commit
 from handout.cut import skeleton_of, solution_of
-from handout.labs import lab_of, load_labs
-from handout.problem import Problem
+from handout.files import write_files
+from handout.labs import ROOT, lab_of, load_labs, stages_of
+from handout.problem import Problem, say
+from handout.release import Order, release, solution_with_readme
+from handout.tree import Edition, tree_of
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="python3 -m handout")
-    parser.add_argument("kind", choices=["solution", "skeleton"])
-    parser.add_argument("--bare", action="store_true")
-    parser.add_argument("stage")
-    parser.add_argument("folder", type=Path)
-    args = parser.parse_args()
-    lab = lab_of(args.stage, load_labs())
-    files = solution_of(lab, args.stage) if args.kind == "solution" else skeleton_of(lab, args.stage, args.bare)
-    for path, text in files.items():
-        (args.folder / path).parent.mkdir(parents=True, exist_ok=True)
-        (args.folder / path).write_text(text, encoding="utf-8")
+def write_skeleton(stage: str, folder: Path, bare: bool) -> None:
+    write_files(folder, skeleton_of(lab_of(stage, load_labs()), stage, bare))
+
+
+def write_solution(stage: str, folder: Path, as_released: bool) -> None:
+    labs = load_labs()
+    write_files(folder, solution_with_readme(labs, stage) if as_released else solution_of(lab_of(stage, labs), stage))
+
+
+def write_tree(root: Path, stage: str, folder: Path, skeleton: str | None, without_explain: bool) -> None:
+    commit = Commit(root.resolve())
+    commit.write(folder, tree_of(commit, Edition(stage, skeleton or "guided", not without_explain)))
+
+
+def check(stages: list[str]) -> None:
+    labs = load_labs()
+    problems: list[str] = []
+    for stage in stages or stages_of(labs):
+        lab = lab_of(stage, labs)
+        if not lab.is_one_source():
+            problems += [*interface_differences(lab, stage), *traces_of_later_stages(lab, stage)]
+    if problems:
+        raise Problem(*problems)
+
+
+def make_parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(prog="python3 -m handout", description=__doc__)
+    commands = parser.add_subparsers(required=True, metavar="COMMAND")
+    table = [
+        ("skeleton", write_skeleton, "--bare stage folder", "write the skeleton of a stage"),
+        ("solution", write_solution, "--as-released stage folder", "write the solution of a stage"),
+        ("check", check, "stages...", "compare skeleton and solution, and look for traces of later stages"),
+        ("tree", write_tree, "--skeleton --without-explain root stage folder", "write the students' tree, unchecked"),
+        ("release", lambda **order: release(ROOT, Order(**order)),
+         "--update --previous --skeleton --solution --no-verify --without-explain stage out", "see ./lab release"),
+        ("autograder", lambda **order: make_autograder(ROOT, **order),
+         "stages seeds minutes visibility key out", "see ./lab gradescope"),
+    ]
+    for name, action, words, about in table:
+        command = commands.add_parser(name, help=about)
+        command.set_defaults(action=action)
+        for word in words.split():
+            if word in ("root", "folder", "key", "out", "--previous"):
+                command.add_argument(word, type=Path)
+            elif word == "--skeleton":
+                command.add_argument(word, choices=["guided", "bare"])
+            elif word.startswith("--"):
+                command.add_argument(word, action="store_true")
+            elif word.endswith("..."):
+                command.add_argument(word.rstrip("."), nargs="*")
+            else:
+                command.add_argument(word)
+    return parser
+
+
+def main() -> int:
+    arguments = vars(make_parser().parse_args())
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        arguments.pop("action")(**arguments)
+    except Problem as problem:
+        print(problem, file=sys.stderr)
+        return 1
+    except OSError as error:
+        say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
+        return 3
+    except KeyboardInterrupt:
+        return 130
+    return 0
 
 
 if __name__ == "__main__":
-    try:
-        main()
-    except Problem as problem:
-        sys.exit(str(problem))
+    sys.exit(main())

@@ -3,10 +3,12 @@
 
 import re
 import textwrap
+from collections import Counter
 from pathlib import PurePosixPath
 
 from handout import cxx
-from handout.labs import Files, Lab
+from handout.files import Files
+from handout.labs import Lab
 from handout.marks import with_marked, without_marked
 from handout.problem import Problem
 from handout.stages import has_tags, is_mark, stages_by_line
@@ -18,8 +20,9 @@ _HINT = re.compile(r"^( *// Your code here(?: \([^)]*\))?).*(?:\n *//.*)*", re.M
 def skeleton_of(lab: Lab, stage: str, bare: bool = False) -> Files:
     """Returns the files that students begin with. The bare skeleton leaves the design to them."""
     skeleton = lab.skeleton()
-    firsts = {path: lab.edited.get(path, lab.stages[0]) for path in skeleton}
-    files = _cut(lab, skeleton, firsts, stage, "handout/skeletons/")
+    # The given files of a lab in one source may include the files of any stage.
+    firsts = {path: lab.stages[0] if lab.is_one_source() else lab.edited.get(path, lab.stages[0]) for path in skeleton}
+    files = _cut(lab, skeleton, firsts, stage, "" if lab.is_one_source() else "handout/skeletons/")
     files = {path: without_marked("LAB_STAFF", path, text) for path, text in files.items()}
     if bare and lab.has_guide():
         return {path: _HINT.sub(r"\1.", without_marked("LAB_GUIDE", path, text)) for path, text in files.items()}
@@ -28,9 +31,10 @@ def skeleton_of(lab: Lab, stage: str, bare: bool = False) -> Files:
 
 def solution_of(lab: Lab, stage: str) -> Files:
     """Returns the reference without later stages. A function that is still declared has the skeleton's stub."""
-    reference = lab.reference()
-    files = _cut(lab, reference, first_stages_of(lab), stage)
-    files = {path: without_marked("LAB_STAFF", path, text) for path, text in files.items()}
+    reference = lab.reference(stage)
+    files = skeleton_of(lab, stage) if lab.is_one_source() else {}
+    for path, text in _cut(lab, reference, _first_stages_of(lab), stage).items():
+        files[path] = with_marked("LAB_GUIDE", path, without_marked("LAB_STAFF", path, text))
     stubs = _definitions_in(skeleton_of(lab, lab.stages[-1])) | _definitions_in(skeleton_of(lab, stage))
     complete, defined = _definitions_in(reference), _definitions_in(files)
     for header, text in list(files.items()):
@@ -45,15 +49,26 @@ def solution_of(lab: Lab, stage: str) -> Files:
     return files
 
 
-def first_stages_of(lab: Lab) -> dict[str, str]:
-    """Maps each file of the reference to the stage of its untagged lines."""
-    return {path: lab.stages[0] if has_tags(text) else lab.edited.get(path, lab.stages[0])
-            for path, text in lab.reference().items()}
-
-
 def given_of(lab: Lab, stage: str) -> Files:
     given = lab.given_files()
     return _cut(lab, given, dict.fromkeys(given, lab.stages[0]), stage)
+
+
+def lines_to_write(lab: Lab, stage: str) -> int:
+    """Counts the lines of code that the stage adds to the solution, and that its skeleton does not bring."""
+    def count(files: Files) -> Counter[str]:
+        lines = (line.split("//")[0].strip() for text in files.values() for line in text.split("\n"))
+        return Counter(line for line in lines if line and not line.startswith(("#", "namespace")))
+
+    totals = [(count(solution_of(lab, name)) - count(skeleton_of(lab, name))).total()
+              for name in lab.stages[:lab.stages.index(stage) + 1][-2:]]
+    return totals[-1] - sum(totals[:-1])
+
+
+def _first_stages_of(lab: Lab) -> dict[str, str]:
+    """Maps each file of the reference to the stage of its untagged lines."""
+    return {path: lab.stages[0] if has_tags(text) else lab.edited.get(path, lab.stages[0])
+            for path, text in lab.reference().items()}
 
 
 def _cut(lab: Lab, files: Files, firsts: dict[str, str], stage: str, place: str = "") -> Files:

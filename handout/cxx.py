@@ -7,10 +7,11 @@ This is no compiler. It knows enough for code in the style of the labs, and expa
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from functools import lru_cache
 
 _TOKEN = re.compile(r"""
     (?P<comment> //[^\n]* | /\*.*?\*/ )
-  | (?P<directive> \#(?:\\\n|[^\n/]|/(?![/*]))* )
+  | (?P<directive> \#(?:\\\r?\n|[^\n/]|/(?![/*]))* )
   | R"(?P<fence>[^(\s"]*)\(.*?\)(?P=fence)"
   | "(?:\\.|[^"\\\n])*" | '(?:\\.|[^'\\\n])*'
   | \d[\w.']* | \w+
@@ -18,6 +19,7 @@ _TOKEN = re.compile(r"""
 """, re.VERBOSE | re.DOTALL)
 OPENERS, CLOSERS = ("(", "[", "{"), (")", "]", "}")
 _MACRO = re.compile(r"[A-Z]+(_[A-Z]+)+")
+_TYPE_WORDS = ("int", "long", "short", "char", "double", "const")
 _NOT_NAMES = ("__attribute__", "alignas", "decltype")
 
 
@@ -38,6 +40,8 @@ class Declaration:
     body: Token | None = None  # the opening brace of a function or a type
     access: str = "public"  # of a member
     members: list["Declaration"] = field(default_factory=list)
+    is_member: bool = False  # stands inside the braces of its class
+    namespaces: tuple[str, ...] = ()  # around a declaration that is no member; "" is an unnamed one
 
     @property
     def begin(self) -> int:
@@ -46,6 +50,38 @@ class Declaration:
     @property
     def end(self) -> int:
         return self.tokens[-1].end
+
+    @property
+    def short_name(self) -> str:
+        return self.name.split("::")[-1]
+
+    @property
+    def is_macro(self) -> bool:
+        return bool(_MACRO.fullmatch(self.tokens[0].text))
+
+    def head(self) -> list[str]:
+        """Returns the words before the body, without annotations and the semicolon."""
+        words, at = [], 0
+        while at < len(self.tokens) and self.tokens[at] != self.body and self.tokens[at].text != ";":
+            if self.tokens[at].text.startswith("ABSL_") and self.tokens[at + 1:] and self.tokens[at + 1].text == "(":
+                at = closer_of(self.tokens, at + 1)
+            else:
+                words.append(self.tokens[at].text)
+            at += 1
+        return words
+
+    def parameter_types(self) -> list[str]:
+        """Returns the parameters of a function, without their names and defaults."""
+        opener = next(at for at, token in enumerate(self.tokens) if token.text == "(")
+        parameters: list[list[str]] = [[]]
+        depth = 0
+        for token in self.tokens[opener + 1:closer_of(self.tokens, opener)]:
+            depth += (token.text in ("<", *OPENERS)) - (token.text in (">", *CLOSERS))
+            if token.text == "," and depth == 0:
+                parameters.append([])
+            else:
+                parameters[-1].append(token.text)
+        return [_type_of(words) for words in parameters if words]
 
 
 def tokens_of(text: str) -> list[Token]:
@@ -65,7 +101,7 @@ def comments_of(text: str) -> list[Token]:
 
 def declarations_of(text: str) -> list[Declaration]:
     """Returns the declarations of all namespaces in their order. Each class is followed by its members."""
-    return list(_with_members(_read_scope(tokens_of(text), "", "public")))
+    return list(_with_members(_outline_of(text)))
 
 
 def closer_of(tokens: list[Token], opener: int) -> int:
@@ -78,6 +114,22 @@ def closer_of(tokens: list[Token], opener: int) -> int:
     return len(tokens) - 1
 
 
+def is_balanced(text: str) -> bool:
+    words = words_of(text)
+    return all(words.count(opener) == words.count(closer) for opener, closer in zip(OPENERS, CLOSERS))
+
+
+@lru_cache(maxsize=512)
+def _outline_of(text: str) -> list[Declaration]:
+    return _read_scope(tokens_of(text), "", "public")
+
+
+def _type_of(parameter: list[str]) -> str:
+    words = parameter[:parameter.index("=")] if "=" in parameter else parameter
+    has_name = len(words) > 1 and words[-1].isidentifier() and words[-1] not in _TYPE_WORDS
+    return " ".join(words[:-1] if has_name and words[-2] not in ("::", "const") else words)
+
+
 def _with_members(declarations: list[Declaration]) -> Iterator[Declaration]:
     for declaration in declarations:
         yield declaration
@@ -86,18 +138,25 @@ def _with_members(declarations: list[Declaration]) -> Iterator[Declaration]:
 
 def _read_scope(tokens: list[Token], prefix: str, access: str) -> list[Declaration]:
     declarations = []
+    namespaces: list[str] = []
     at = 0
     while at < len(tokens):
         word = tokens[at].text
         if word in ("public", "protected", "private"):
             access, at = word, at + 2
         elif word == "namespace":  # the braces of a namespace are skipped, and so its contents join this scope
-            at = next((i for i in range(at, len(tokens)) if tokens[i].text in ("{", ";")), at) + 1
-        elif word in ("}", ";") or word.startswith("#"):
+            end = next((i for i in range(at, len(tokens)) if tokens[i].text in ("{", ";")), at)
+            if tokens[end].text == "{":
+                namespaces.append("".join(token.text for token in tokens[at + 1:end]))
+            at = end + 1
+        elif word == "}":
+            namespaces, at = namespaces[:-1], at + 1
+        elif word == ";" or word.startswith("#"):
             at += 1
         else:
             declarations.append(_read_declaration(tokens[at:], prefix))
-            declarations[-1].access = access
+            declarations[-1].access, declarations[-1].is_member = access, bool(prefix)
+            declarations[-1].namespaces = tuple(namespaces)
             at += len(declarations[-1].tokens)
     return declarations
 

@@ -2,16 +2,17 @@
 """The labs of a tree, from their manifests. runner/labs.h explains the fields."""
 
 import json
+from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 
+from handout.files import CXX_SUFFIXES as CXX_SUFFIXES
+from handout.files import Files as Files
+from handout.files import read_text
+from handout.marks import has_sides, one_side
 from handout.problem import Problem
 
 ROOT = Path(__file__).resolve().parents[1]
-CXX_SUFFIXES = (".h", ".hpp", ".inc", ".cc", ".cpp")
-
-# The texts of source files, by their paths in the tree: {"raft/raft.h": ...}.
-Files = dict[str, str]
 
 
 @dataclass(frozen=True)
@@ -23,54 +24,95 @@ class Lab:
     builds_on: list[str]
     given: list[str]  # the names of the C++ files in the folder that are no part of a solution
     edited: dict[str, str]  # maps each file of the skeleton to the stage that brings it
+    tracked: Collection[str] | None = None  # if set, all other files of the tree are ignored
 
-    def reference(self) -> Files:
-        return self.solution_in(self.root / self.folder)
+    def is_one_source(self) -> bool:
+        """True if the lab has no folder for its skeleton, but both sides of `#if LAB_SOLUTION` in its own files."""
+        return not self._skeleton_folder().is_dir()
+
+    def reference(self, stage: str = "") -> Files:
+        """With a stage, each `#if LAB_SOLUTION` whose skeleton begins in a later stage gives its skeleton."""
+        later = self.stages[self.stages.index(stage) + 1:] if stage else []
+
+        def is_solved(skeleton: str) -> bool:
+            return next((name for name in self.stages if name in skeleton), "") not in later
+
+        return {path: one_side(path, text, is_solved)
+                for path, text in self.solution_in(self.root / self.folder).items()}
 
     def skeleton(self) -> Files:
         """Returns the guided skeleton of all stages, with its tags and marks."""
-        return self.solution_in(self.root / "handout" / "skeletons" / self.folder)
+        if not self.is_one_source():
+            return self.solution_in(self._skeleton_folder())
+        files = {path: text for path, text in self.solution_in(self.root / self.folder).items() if path in self.edited}
+        if not any(map(has_sides, files.values())):
+            raise Problem(f"{self.folder}/ has no skeleton: write it into handout/skeletons/{self.folder}/.")
+        return {path: one_side(path, text, lambda _: False) for path, text in files.items()}
 
     def has_guide(self) -> bool:
         """True if a bare skeleton leaves something out."""
-        return any("LAB_GUIDE" in text for text in self.skeleton().values())
+        return any("LAB_GUIDE" in text for text in (self.skeleton() | self.given_files()).values())
 
     def given_files(self) -> Files:
-        return {f"{self.folder}/{path.name}": path.read_text(encoding="utf-8")
-                for path in _cxx_files(self.root / self.folder) if path.name in self.given}
+        return {f"{self.folder}/{path.name}": _read_source(path)
+                for path in self._files_in(self.root / self.folder) if path.name in self.given}
 
     def solution_in(self, folder: Path) -> Files:
-        """Returns the C++ files in the folder, except the given ones."""
-        return {f"{self.folder}/{path.name}": path.read_text(encoding="utf-8")
-                for path in _cxx_files(folder) if path.name not in self.given}
+        """Returns the files in the folder that belong to a solution."""
+        return {f"{self.folder}/{path.name}": _read_source(path)
+                for path in self._files_in(folder) if self.is_solution(f"{self.folder}/{path.name}")}
+
+    def is_solution(self, path: str) -> bool:
+        folder, _, name = path.rpartition("/")
+        return path in self.edited or (folder == self.folder and name.endswith(CXX_SUFFIXES) and name not in self.given)
+
+    def _skeleton_folder(self) -> Path:
+        return self.root / "handout" / "skeletons" / self.folder
+
+    def _files_in(self, folder: Path) -> list[Path]:
+        return sorted(path for path in folder.glob("[!.]*")
+                      if self.tracked is None or str(path.relative_to(self.root)) in self.tracked)
 
 
-def load_labs(root: Path = ROOT) -> list[Lab]:
+def load_labs(root: Path = ROOT, tracked: Collection[str] | None = None) -> list[Lab]:
     """Returns the labs in their order."""
-    return sorted((_load_lab(path.parent) for path in root.glob("*/lab.json")), key=lambda lab: lab.name)
+    folders = [path.parent.name for path in root.glob("*/lab.json")]
+    labs = [lab_in(folder, root, tracked) for folder in folders if tracked is None or f"{folder}/lab.json" in tracked]
+    return sorted(labs, key=lambda lab: lab.name)
 
 
-def lab_in(folder: str, root: Path = ROOT) -> Lab:
-    return _load_lab(root / folder)
+def lab_in(folder: str, root: Path = ROOT, tracked: Collection[str] | None = None) -> Lab:
+    try:
+        manifest = json.loads(_read_source(root / folder / "lab.json"))
+        edited = {f"{folder}/{name}": stage["name"] for stage in manifest["stages"] for name in stage["edited"]}
+        others = [path.name for path in sorted((root / folder).glob("[!.]*"))
+                  if path.suffix in CXX_SUFFIXES and f"{folder}/{path.name}" not in edited
+                  and (tracked is None or f"{folder}/{path.name}" in tracked)]
+        return Lab(root=root, folder=folder, name=manifest["lab"], edited=edited, tracked=tracked,
+                   stages=[stage["name"] for stage in manifest["stages"]], builds_on=manifest["builds_on"],
+                   given=manifest.get("given", others))
+    except KeyError as error:
+        raise Problem(f"{folder}/lab.json lacks the field {error}.") from error
+    except (ValueError, TypeError) as error:
+        raise Problem(f"{folder}/lab.json is no manifest of a lab: {error}.") from error
 
 
 def lab_of(stage: str, labs: list[Lab]) -> Lab:
     for lab in labs:
         if stage in lab.stages:
             return lab
-    raise Problem(f"no stage is called {stage}; there are {' '.join(name for lab in labs for name in lab.stages)}.")
+    raise Problem(f"no stage is called {stage}; there are {' '.join(stages_of(labs))}.")
 
 
-def _cxx_files(folder: Path) -> list[Path]:
-    return sorted(path for path in folder.glob("[!.]*") if path.suffix in CXX_SUFFIXES)
+def stages_of(labs: list[Lab]) -> list[str]:
+    return [stage for lab in labs for stage in lab.stages]
 
 
-def _load_lab(folder: Path) -> Lab:
-    manifest = json.loads((folder / "lab.json").read_text(encoding="utf-8"))
-    edited = [name for stage in manifest["stages"] for name in stage["edited"]]
-    others = [path.name for path in _cxx_files(folder) if path.name not in edited]
-    return Lab(root=folder.parent, folder=folder.name, name=manifest["lab"],
-               stages=[stage["name"] for stage in manifest["stages"]], builds_on=manifest["builds_on"],
-               given=manifest.get("given", others),
-               edited={f"{folder.name}/{name}": stage["name"]
-                       for stage in manifest["stages"] for name in stage["edited"]})
+def labs_until(stage: str, labs: list[Lab]) -> list[tuple[Lab, str]]:
+    """Returns the labs in the handout of the stage, each with its last stage there."""
+    last = lab_of(stage, labs)
+    return [(lab, lab.stages[-1]) for lab in labs[:labs.index(last)]] + [(last, stage)]
+
+
+def _read_source(path: Path) -> str:
+    return read_text(path).removeprefix("\ufeff").replace("\r\n", "\n")

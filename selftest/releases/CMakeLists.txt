@@ -17,15 +17,15 @@ raftlab_program(stored_hidden_tests ${unpacked}/hidden-test-0218729/tests/raft/r
 raftlab_add_old_tests(stored_hidden_tests raft ${unpacked}/hidden-test-62a7c7d)
 
 set(python ${CMAKE_COMMAND} -E env RAFTLAB_ROOT=${PROJECT_SOURCE_DIR} RAFTLAB_BUILD=${PROJECT_BINARY_DIR}
-    CXX=${CMAKE_CXX_COMPILER} python3 -B)
+    CXX=${CMAKE_CXX_COMPILER} PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(needs python3 xz)
 foreach(name grades histories results known_bug hidden_tests)
   raftlab_check(stored_${name} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py)
 endforeach()
 raftlab_check(stored_disks NEEDS ${needs} redis-cli COMMAND ${python} ${here}/disks_test.py)
-raftlab_check(stored_trees NEEDS ${needs} jq COMMAND ${python} ${here}/trees_test.py)
+raftlab_check(stored_trees NEEDS ${needs} COMMAND ${python} ${here}/trees_test.py)
 raftlab_check(released_options NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py OptionsTest)
-raftlab_check(released_commands LONG NEEDS ${needs} jq zip COMMAND ${python} ${here}/command_lines_test.py RunsTest)
+raftlab_check(released_commands LONG NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py RunsTest)
 raftlab_check(released_solutions LONG NEEDS ${needs} COMMAND ${python} ${here}/solutions_test.py)
 raftlab_check(released_tests LONG NEEDS ${needs} COMMAND ${python} ${here}/graded_tests_test.py)

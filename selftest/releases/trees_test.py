@@ -7,6 +7,8 @@ import lzma
 import os
 import unittest
 
+from handout.labs import lab_in
+from handout.update import RECEIPT
 from sample_case import RELEASES, SAMPLES, SampleCase, files_of
 from tree_copy import copy_tree
 
@@ -45,11 +47,15 @@ class TreesTest(SampleCase):
                 (self.work / "previous.tar.gz").write_bytes(gzip.compress(handout))
                 self.release(today, "--update", "--previous", "previous.tar.gz")
                 self.expect(0, "tar", "-xzf", "made.tar.gz", "-C", tree)
-                self.expect(0, tree / "lab", "build")  # removes the old files
-                now = {path: text for path, text in sources_of(tree).items() if not path.endswith(".new-2B")}
-                wanted = fresh | owned | edits
-                self.assertEqual([path for path in sorted(now | wanted) if now.get(path) != wanted.get(path)], [])
+                self.expect(0, tree / "lab", "build")  # completes the update
+                now = sources_of(tree)
+                self.assertEqual({path: now[path] for path in owned}, owned)
+                labs = [lab_in(folder, tree) for folder in ("kvserver", "raft")]
+                others = [path for path in sorted((now | fresh).keys() - edits.keys() - {RECEIPT, "update-2B.txt"})
+                          if not any(lab.is_solution(path) for lab in labs)]
+                self.assertEqual([path for path in others if now.get(path) != fresh.get(path)], [])
                 # The rest is a fresh handout, which other tests build.
+                self.assertEqual([path for path in now if labs[1].is_solution(path) and path not in owned], [])
                 self.expect(0, os.environ["CXX"], "-std=c++20", "-fsyntax-only", "-I", tree, "-include",
                             tree / "raft/raft.cc", tree / "raft/program.cc")
 

@@ -16,33 +16,6 @@ raftlab_check(handout_container SOAK COMMAND ${PROJECT_SOURCE_DIR}/.ci/in-contai
 
 raftlab_check(headers LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.sh ${PROJECT_SOURCE_DIR} ${CMAKE_CXX_COMPILER})
 
-# What students receive: made, built, and tried as they will. Both checks use one folder, and so one compiler cache.
-set(release_test ${PROJECT_SOURCE_DIR}/handout/release_test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/handout)
-raftlab_check(handout RANK 1 COMMAND ${release_test} --quick)
-raftlab_check(handouts LONG RANK 7 COMMAND ${release_test})
-set_tests_properties(handout handouts PROPERTIES RESOURCE_LOCK release_test)
-# The long run releases the last stage of each lab. Its tests then stay in the compiler's cache for the next lab.
-set(release ${PROJECT_SOURCE_DIR}/handout/release.sh)
-foreach(lab ${raftlab_labs})
-  execute_process(COMMAND grep -rqF LAB_GUIDE ${PROJECT_SOURCE_DIR}/${lab} RESULT_VARIABLE no_guide)
-  list(GET ${lab}_stages -1 last_stage)
-  foreach(stage ${${lab}_stages})
-    set(kind SOAK)
-    if(stage STREQUAL last_stage)
-      set(kind LONG RANK 2)
-    endif()
-    raftlab_check(handout_${stage} ${kind} COMMAND ${release} ${stage} ${PROJECT_BINARY_DIR}/handout-${stage}.tar.gz)
-    # Releases of one tree wait for each other, and a waiting step would leave a core idle.
-    set_tests_properties(handout_${stage} PROPERTIES RESOURCE_LOCK release)
-    raftlab_check(solution_${stage} SOAK COMMAND ${release} --solution ${stage}
-                  ${PROJECT_BINARY_DIR}/solution-${stage}.tar.gz)
-    if(NOT no_guide)
-      raftlab_check(handout_bare_${stage} SOAK COMMAND ${release} --skeleton bare ${stage}
-                    ${PROJECT_BINARY_DIR}/handout-bare-${stage}.tar.gz)
-    endif()
-  endforeach()
-endforeach()
-
 # Do all known bugs fit the references, and do they still fit after harmless changes?
 raftlab_check(known_bug_edits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/known_bug_edits_test.py)
 

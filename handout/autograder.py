@@ -1,0 +1,43 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""`./lab gradescope`: makes the archive of an autograder.
+
+Its root has setup.sh, run_autograder, settings.sh and course.key. The folder raftlab/ has the tree with skeletons in
+place of the references, because the autograder never builds a reference.
+"""
+
+import re
+from pathlib import Path
+
+from handout.commit import Commit, zip_of
+from handout.files import read_text, write_whole
+from handout.problem import Problem, say
+from handout.release import size_and_sum
+
+_WITH_SOLUTIONS = re.compile(r"(tests/[^/]*/(known_bugs|variants)|selftest/releases/samples)/")
+
+
+def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibility: str, key: Path, out: Path) -> None:
+    commit = Commit(root, "an autograder")
+    tree = commit.read([path for path in commit.paths if not _WITH_SOLUTIONS.match(path) and (root / path).is_file()
+                        and not (root / path).is_symlink() and not any(lab.is_solution(path) for lab in commit.labs)])
+    for lab in commit.labs:
+        tree |= lab.skeleton()
+    tree["CMakeLists.txt"], count = re.subn(r"^(option\(LAB_SOLUTION .*) (ON|OFF)\)", r"\1 OFF)", tree["CMakeLists.txt"],
+                                            flags=re.MULTILINE)
+    if count != 1:
+        raise Problem("CMakeLists.txt has no option LAB_SOLUTION to switch off.")
+    scripts = {name: tree[f"grading/gradescope/{name}"] for name in ("setup.sh", "run_autograder")}
+    settings = (f"# Raftlab, commit {commit.name}. For setup.sh and run_autograder.\n"
+                f"stages={stages}\n"
+                f"seeds={seeds}      # of each test\n"
+                f"minutes={minutes}  # the time limit of the assignment at Gradescope\n"
+                f"visibility={visibility}  # of the score in the hidden tests\n")
+    files = {f"raftlab/{path}": text for path, text in tree.items()}
+    files |= scripts | {"settings.sh": settings, "course.key": read_text(key)}
+    programs = [*scripts, *(f"raftlab/{path}" for path in commit.programs)]
+    archive = zip_of(files, dict.fromkeys(programs, 0o755) | {"course.key": 0o600})
+    write_whole(out, archive)
+    say(f"wrote {out}: stages {stages}, {seeds} seeds, a limit of {minutes} minutes; {size_and_sum(archive)}")
+    say(f"at Gradescope, choose the base image Ubuntu 24.04 or Debian 12, {minutes} minutes, "
+        f"and {len(stages.split(','))}00 points.")
+    say(f"the course key {key} is in it: anyone with the zip can compute the seeds.")

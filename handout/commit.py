@@ -1,0 +1,80 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The commit that is checked out. All archives are made from it, so the same commit gives the same bytes."""
+
+import gzip
+import io
+import os
+import subprocess
+import tarfile
+import zipfile
+from collections.abc import Collection
+from pathlib import Path
+
+from handout.files import Files, bytes_of, read_text, text_of
+from handout.labs import load_labs
+from handout.problem import Problem
+
+LONG_AGO = 946684800  # the year 2000
+
+
+class Commit:
+    def __init__(self, root: Path, product: str = "a release") -> None:
+        self.root = root
+        try:
+            self._git("ls-files", "--error-unmatch", "lab")
+            self.name, time = self._git("log", "-1", "--no-show-signature", "--abbrev=12", "--format=%h %ct").split()
+        except subprocess.CalledProcessError as error:
+            raise Problem(f"{root} is not committed to a git repository of yours; "
+                          f"{product} is made from a commit.") from error
+        changed = self._git("diff", "--name-only", "--relative", "-z", "HEAD", "--").split("\0")[:-1]
+        if changed:
+            more = f" and {len(changed) - 1} more" if changed[1:] else ""
+            raise Problem(f"{product} is made from a commit, and tracked files differ from it ({changed[0]}{more}): "
+                          "commit them, or put them aside with git stash.")
+        rows = [row.split("\t", 1) for row in self._git("ls-files", "--stage", "-z").split("\0")[:-1]]
+        self.time = int(time)
+        self.paths = [path for _, path in rows]
+        self.programs = {path for about, path in rows if about.startswith("100755")}
+        self.labs = load_labs(root, set(self.paths))
+
+    def read(self, paths: Collection[str]) -> Files:
+        for path in paths:
+            if (self.root / path).is_symlink() or not (self.root / path).is_file():
+                raise Problem(f"{path} is not a plain file; a handout has no others.")
+        return {path: read_text(self.root / path) for path in paths}
+
+    def write(self, folder: Path, files: Files) -> None:
+        for path, text in files.items():
+            (folder / path).parent.mkdir(parents=True, exist_ok=True)
+            (folder / path).write_bytes(bytes_of(text))
+            if path in self.programs:
+                os.chmod(folder / path, 0o755)
+
+    def tar_gz(self, files: Files, time: int) -> bytes:
+        packed = io.BytesIO()
+        with tarfile.open(fileobj=packed, mode="w", format=tarfile.GNU_FORMAT) as archive:
+            for path, text in sorted(files.items()):
+                entry = tarfile.TarInfo(path)
+                entry.size, entry.mtime, entry.mode = len(bytes_of(text)), time, 0o755 if path in self.programs else 0o644
+                archive.addfile(entry, io.BytesIO(bytes_of(text)))
+        return gzip.compress(packed.getvalue(), mtime=0)
+
+    def _git(self, *words: str) -> str:
+        return text_of(subprocess.run(["git", "-C", self.root, *words], capture_output=True, check=True).stdout)
+
+
+def zip_of(files: Files, modes: dict[str, int]) -> bytes:
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as archive:
+        for path, text in sorted(files.items()):
+            entry = zipfile.ZipInfo(path, (2000, 1, 1, 0, 0, 0))
+            entry.external_attr = (0o100000 | modes.get(path, 0o644)) << 16
+            archive.writestr(entry, bytes_of(text), zipfile.ZIP_DEFLATED)
+    return packed.getvalue()
+
+
+def files_in(archive: Path) -> Files:
+    """Reads a tar file without unpacking it."""
+    with tarfile.open(archive) as entries:
+        readers = ((entry.name, entries.extractfile(entry)) for entry in entries if entry.isfile())
+        return {name.removeprefix("./"): text_of(reader.read()) for name, reader in readers if reader}

@@ -1,0 +1,55 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Files as texts. Reading and writing keeps every byte, in any encoding and with any line ends."""
+
+import hashlib
+import os
+import shutil
+from pathlib import Path
+
+HEADER_SUFFIXES = (".h", ".hpp", ".inc")
+SOURCE_SUFFIXES = (".cc", ".cpp")
+CXX_SUFFIXES = HEADER_SUFFIXES + SOURCE_SUFFIXES
+MANIFEST = "MANIFEST.sha256"  # of a handout: the files that students do not edit
+
+# The texts of files, by their paths in the tree: {"raft/raft.h": ...}.
+Files = dict[str, str]
+
+
+def text_of(data: bytes) -> str:
+    return data.decode("utf-8", "surrogateescape")
+
+
+def bytes_of(text: str) -> bytes:
+    return text.encode("utf-8", "surrogateescape")
+
+
+def read_text(path: Path) -> str:
+    return text_of(path.read_bytes())
+
+
+def write_whole(path: Path, data: bytes) -> None:
+    """An interruption leaves the old file or the new one."""
+    path = path.resolve()
+    path.parent.mkdir(parents=True, exist_ok=True)
+    part = path.with_name(f".{path.name}.part")
+    try:
+        part.write_bytes(data)
+        if path.exists():
+            shutil.copymode(path, part)
+        os.replace(part, path)
+    finally:
+        part.unlink(missing_ok=True)
+
+
+def write_files(folder: Path, files: Files) -> None:
+    for path, text in files.items():
+        write_whole(folder / path, bytes_of(text))
+
+
+def sha256_of(text: str) -> str:
+    return hashlib.sha256(bytes_of(text)).hexdigest()
+
+
+def sums_in(manifest: str) -> dict[str, str]:
+    """Maps each path of a manifest to its SHA-256."""
+    return {line[66:]: line[:64] for line in manifest.splitlines() if not line.startswith("#")}

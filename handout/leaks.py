@@ -1,0 +1,86 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Finds things in a students' tree that do not belong there. Each function yields one sentence for each finding."""
+
+import posixpath
+import re
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+from handout.commit import Commit
+from handout.files import CXX_SUFFIXES, Files
+from handout.tree import tests_in
+
+_SHORTEST_LINE = 16  # shorter lines, such as "while (true) {", are too common to count
+
+
+def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
+    for path, text in tree.items():
+        if "\0" in text and not path.endswith(".png"):
+            yield f"{path} is not plain text, so it cannot be checked; leave it out of the handout."
+        if re.fullmatch(r"[^/]*/[^/]*\.(c|cxx|hh|hxx|inl|ipp|tcc)", path) and any(
+                path.startswith(f"{lab.folder}/") and path not in {*lab.given_files(), *lab.edited} and not lab.is_one_source()
+                for lab in commit.labs):
+            yield f"{path} may be a part of the solution. Give it the suffix .h or .cc, or list it as given in lab.json."
+    yield from _problems_of_pages(tree)
+    yield from _lines_with(tree, "LAB_(SOLUTION|STAFF|GUIDE)", "has a mark of text that is not for students")
+    # A path of one word, such as /raftlab in the container, tells nothing about a machine.
+    for folder in (str(commit.root), f"{Path.home()}/"):
+        if re.match("/.+/.", folder):
+            yield from _lines_with(tree, re.escape(folder), "has a path of this machine")
+    for test in hidden_tests_of(commit):
+        yield from _lines_with(tree, test.replace(".", r"(\.|_|, *)"), "names a hidden test")
+    yield from _lines_of_the_solution(commit, tree)
+
+
+def hidden_tests_of(commit: Commit) -> list[str]:
+    return [test for path in sorted(commit.root.glob("tests/**/*_hidden_test.cc"))
+            for test in tests_in(path.read_text(encoding="utf-8", errors="replace"))]
+
+
+def solution_lines(commit: Commit) -> dict[str, str]:
+    """Maps each line that only a reference has to its place. No skeleton contains it, even within a longer line."""
+    skeletons = _squeezed("\n".join(text for lab in commit.labs for text in lab.skeleton().values()))
+    return {line: f"{path}:{number}" for lab in commit.labs for path, text in lab.reference().items()
+            for number, line in enumerate(map(str.strip, _squeezed(text).split("\n")), 1)
+            if len(line) >= _SHORTEST_LINE and not line.startswith("#") and line not in skeletons}
+
+
+def _lines_of_the_solution(commit: Commit, tree: Files) -> Iterator[str]:
+    """A line does not count if students also find it in the code of another folder. LAB/ and tests/LAB/ are one."""
+    tree = {path: _squeezed(text) for path, text in tree.items()}
+    everything = "\n".join(tree.values())
+    given = commit.read([path for path in commit.paths if path.endswith(CXX_SUFFIXES)
+                         and not re.match("(bench|grading|selftest|handout|tests/[^/]*/[^/]*)/", path)
+                         and not any(lab.is_solution(path) for lab in commit.labs)])
+    for line, place in solution_lines(commit).items():
+        if line in everything and not any(line in text and _folder_of(path) != _folder_of(place)
+                                          for path, text in given.items()):
+            yield from _lines_with(tree, re.escape(line), "has a line of the solution", lambda _: f"{line} ({place})")
+
+
+def _problems_of_pages(tree: Files) -> Iterator[str]:
+    words = {word for path, text in tree.items() if path.endswith(CXX_SUFFIXES) for word in re.findall(r"\w+", text)}
+    for path in sorted(path for path in tree if path.endswith(".md")):
+        for number, line in enumerate(tree[path].split("\n"), 1):
+            for link in re.findall(r"\]\(([^#):][^):]*)\)", line):
+                target = posixpath.normpath(posixpath.join(posixpath.dirname(path), link.split("#")[0]))
+                if target not in tree and not any(other.startswith(target + "/") for other in tree):
+                    yield f"{path}:{number} links to {link}, which is not in this handout."
+            for name in re.findall(r"`([A-Za-z_:]+)\(\)`", line):
+                if name.split(":")[-1] not in words:
+                    yield f"{path}:{number} names a function that is not in this handout: `{name}()`"
+
+
+def _lines_with(tree: Files, pattern: str, why: str, show: Callable[[str], str] = str.strip) -> Iterator[str]:
+    for path in sorted(path for path, text in tree.items() if re.search(pattern, text)):
+        for number, line in enumerate(tree[path].split("\n"), 1):
+            if re.search(pattern, line):
+                yield f"{path}:{number} {why}: {show(line)[:160]}"
+
+
+def _squeezed(text: str) -> str:
+    return re.sub(r"[ \t]{2,}|\t", " ", text)
+
+
+def _folder_of(path: str) -> str:
+    return path.removeprefix("tests/").split("/")[0]

@@ -1,0 +1,150 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""`./lab release`: makes a handout, an update or a solution, checks it, and writes its archive."""
+
+import fcntl
+import hashlib
+import json
+import re
+import shutil
+import tarfile
+import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+from handout.agreement import traces_of_later_stages
+from handout.commit import LONG_AGO, Commit, files_in
+from handout.cut import solution_of
+from handout.files import MANIFEST, Files, read_text, sums_in, write_whole
+from handout.labs import Lab, lab_of, labs_until, stages_of
+from handout.leaks import problems_in
+from handout.pieces import digests_of
+from handout.problem import Problem, say
+from handout.tree import Edition, skeletons_of, tree_of
+from handout.trial import Trial
+from handout.update import MODULES, RECEIPT, STAGING, Plan
+
+
+@dataclass(frozen=True)
+class Order:
+    """The command line. `./lab release --help` explains it."""
+
+    stage: str
+    out: Path
+    update: bool
+    previous: Path | None
+    skeleton: str | None
+    solution: bool
+    no_verify: bool
+    without_explain: bool
+
+
+def release(root: Path, order: Order) -> None:
+    commit = Commit(root)
+    lab = lab_of(order.stage, commit.labs)
+    previous = _read_previous(order.previous) if order.previous else {}
+    if order.skeleton == "bare" and not lab.has_guide():
+        raise Problem(f"{order.stage} has no bare skeleton: the usual skeleton of {lab.folder}/ is already the "
+                      "interface alone. Leave out --skeleton bare.")
+    kind = order.skeleton or ("bare" if re.search("^# .* bare skeleton", previous.get(MANIFEST, "")) else "guided")
+    edition = Edition(order.stage, kind, not order.without_explain)
+    say(f"making the {'solution and the ' if order.solution else ''}students' tree of {order.stage} ({kind} skeleton) "
+        f"from commit {commit.name}")
+    tree = tree_of(commit, edition)
+    try:
+        _check(commit, order, tree)
+    except Problem as problem:
+        raise Problem(*problem.args, "nothing was released: repair the problems above.") from problem
+    if order.solution:
+        tree = {f"solution-{order.stage}/{path}": text
+                for path, text in solution_with_readme(commit.labs, order.stage).items()}
+    elif order.update:
+        tree = update_of(commit, edition, tree, previous)
+    # With an old date, the files that an update does not change cause no new build. ./lab touches the others.
+    archive = commit.tar_gz(tree, LONG_AGO if order.update else commit.time)
+    write_whole(order.out, archive)
+    say(f"wrote {order.out}: {len(tree)} files, {size_and_sum(archive)}")
+
+
+def size_and_sum(archive: bytes) -> str:
+    return f"{len(archive) // 1024} KiB, SHA-256 {hashlib.sha256(archive).hexdigest()[:16]}..."
+
+
+def solution_with_readme(labs: list[Lab], stage: str) -> Files:
+    solved = _labs_of_solution(labs, stage)
+    folders = [lab.folder for lab, _ in solved]
+    readme = read_text(labs[0].root / "handout/solution_README.md").format(
+        stage=stage, lab=folders[-1], folders=" ".join(folders),
+        copies=" ".join(f"solution-{stage}/{folder}" for folder in folders))
+    return {path: text for lab, last in solved for path, text in solution_of(lab, last).items()} | {"README.md": readme}
+
+
+def update_of(commit: Commit, edition: Edition, tree: Files, previous: Files) -> Files:
+    """An update has no path that students edit. Their skeleton is in its plan, beside the program that merges it."""
+    stages = stages_of(commit.labs)
+    stages = stages[:stages.index(edition.stage) + 1]
+    labs = [lab for lab, _ in labs_until(edition.stage, commit.labs)]
+    skeleton = skeletons_of(labs, edition.stage, edition.kind)
+    sums = sums_in(previous.get(MANIFEST, ""))
+    earlier = {path: text for path, text in previous.items()
+               if path not in sums and any(lab.is_solution(path) for lab in labs)}
+    plan = Plan(stages, edition.kind, {lab.folder: lab.given for lab in labs}, skeleton,
+                interface=skeletons_of(labs, edition.stage, "bare"),
+                edited=[path for lab in labs for path in lab.edited], sums=sums,
+                digests=digests_of(earlier or skeletons_of(labs, stages[-2:][0], "bare")))
+    program = commit.read([f"handout/{name}.py" for name in MODULES])
+    return ({path: text for path, text in tree.items() if path not in skeleton and path != RECEIPT}
+            | {f"{STAGING}/{path}": text for path, text in program.items()}
+            | {f"{STAGING}/{edition.stage}.json": json.dumps(asdict(plan), indent=1)})
+
+
+def _labs_of_solution(labs: list[Lab], stage: str) -> list[tuple[Lab, str]]:
+    *earlier, (lab, _) = labs_until(stage, labs)
+    return [(below, last) for below, last in earlier if below.folder in lab.builds_on] + [(lab, stage)]
+
+
+def _read_previous(archive: Path) -> Files:
+    try:
+        files = files_in(archive)
+    except (tarfile.TarError, EOFError, zlib.error, OSError):
+        files = {}
+    if MANIFEST not in files:
+        raise Problem(f"--previous {archive} is not a handout (a .tar.gz file with {MANIFEST}).")
+    return files
+
+
+def _check(commit: Commit, order: Order, tree: Files) -> None:
+    problems = list(problems_in(commit, tree))
+    lab = lab_of(order.stage, commit.labs)
+    if order.solution and not lab.is_one_source():
+        problems += traces_of_later_stages(lab, order.stage)
+    if problems:
+        raise Problem(*problems)
+    if order.no_verify:
+        say("NOT VERIFIED: nobody has built this tree or run its tests. Release it only for a try.")
+        return
+    with _folder_for_trial(commit.root) as folder:
+        trial = Trial(commit, order.stage, tree, folder)
+        if order.solution:
+            trial.try_solution(_labs_of_solution(commit.labs, order.stage))
+        else:
+            trial.try_handout()
+
+
+@contextmanager
+def _folder_for_trial(root: Path) -> Iterator[Path]:
+    """The path is always the same, so that the compiler's cache finds earlier results."""
+    folder = root / "build/handout/tried"
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with open(root / "build/.handout-lock", "wb") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            say("waiting for another release that is under way in this tree.")
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        try:
+            shutil.rmtree(folder, ignore_errors=True)
+            yield folder
+        finally:
+            shutil.rmtree(folder, ignore_errors=True)

@@ -1,0 +1,108 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The students' tree of a stage: the framework, and the labs up to this stage with their tests and pages."""
+
+import json
+import re
+from dataclasses import dataclass
+
+from handout.commit import Commit
+from handout.cut import given_of, skeleton_of
+from handout.files import MANIFEST, Files, sha256_of, sums_in
+from handout.labs import Lab, labs_until, stages_of
+from handout.marks import has_sides, with_marked, without_marked
+from handout.pieces import digests_of
+from handout.problem import Problem
+from handout.update import RECEIPT, Receipt
+
+# Regular expressions for paths.
+_EVERYWHERE = [r"CMakeLists\.txt|CMakePresets\.json|LICENSE|lab|\.clang-format|\.gitignore|tests/CMakeLists\.txt",
+               r"(\.devcontainer|\.vscode|cmake|sim|labgob|labrpc|viewer|linearizability|runner)/.*",
+               r"tests/(harness|cluster)/.*", r"handout/pages/(when-a-test-fails\.md|figures/failing-.*)"]
+_WITH_LAB = {"raft": r"tests/oracles/.*", "kvraft": r"serve/[^/]*|serve/labs/raft\.cc|handout/pages/serve\.md"}
+
+
+@dataclass(frozen=True)
+class Edition:
+    stage: str
+    kind: str = "guided"  # or bare
+    has_explain: bool = True
+
+
+def skeletons_of(labs: list[Lab], stage: str, kind: str) -> Files:
+    return {path: text for lab, last in labs_until(stage, labs)
+            for path, text in skeleton_of(lab, last, kind == "bare").items()}
+
+
+def tree_of(commit: Commit, edition: Edition) -> Files:
+    labs = labs_until(edition.stage, commit.labs)
+    stages = stages_of(commit.labs)
+    stages = stages[:stages.index(edition.stage) + 1]
+    files = commit.read(_paths_of(commit, edition, stages))
+    files["README.md"] = commit.read(["handout/student_README.md"])["handout/student_README.md"]
+    for lab, last in labs:
+        for path in lab.given_files():
+            del files[path]
+        files |= given_of(lab, last)
+        files[f"{lab.folder}/lab.json"] = _manifest_of(lab, files[f"{lab.folder}/lab.json"], stages)
+    files = {path: _for_students(path, text, edition, stages) for path, text in files.items()}
+    pages = "".join(text for path, text in files.items() if path.endswith(".md"))
+    files = {path: text for path, text in files.items()
+             if not path.startswith("handout/pages/figures/") or path.removeprefix("handout/pages/") in pages}
+    _name_stage_in_examples(files, edition.stage)
+    version = "Raftlab " + "".join(re.findall(r"^project\(raftlab VERSION ([0-9.]+)", files["CMakeLists.txt"], re.M))
+    files["README.md"] += f"\nThis handout is part of {version}.\n"
+    manifest = (f"# {version}, handout {edition.stage}, {edition.kind} skeleton, made from commit {commit.name}.\n"
+                f"# The files that are not yours to edit; sha256sum -c --quiet {MANIFEST} shows those that were changed.\n"
+                + "".join(f"{sha256_of(text)}  {path}\n" for path, text in sorted(files.items())))
+    skeleton = skeletons_of(commit.labs, edition.stage, edition.kind)
+    receipt = Receipt(edition.stage, {lab.folder: edition.kind for lab, _ in labs}, digests_of(skeleton), sums_in(manifest))
+    return files | skeleton | {MANIFEST: manifest, RECEIPT: receipt.text()}
+
+
+def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
+    """Subfolders of a lab and of its tests stay out. So do hidden tests, and tests with a later stage in their name."""
+    labs = [lab for lab, _ in labs_until(edition.stage, commit.labs)]
+    wanted = _EVERYWHERE + [rf"handout/pages/({stage}\.md|figures/{stage}-.*)" for stage in stages]
+    wanted += ["tests/explain/.*"] if edition.has_explain else []
+    for lab in labs:
+        wanted += [rf"(tests/)?{re.escape(lab.folder)}/[^/]*|serve/labs/{re.escape(lab.folder)}\.cc"]
+        wanted += [_WITH_LAB.get(lab.folder, "")]
+    later = [re.escape(stage.lower()) + "(_.*)?" for stage in stages_of(commit.labs) if stage not in stages]
+    unwanted = rf".*_({'|'.join(['hidden', *later])})_test\.cc"
+    return [path for path in commit.paths if re.fullmatch("|".join(wanted), path) and not re.fullmatch(unwanted, path)
+            and not any(lab.is_solution(path) for lab in labs)]
+
+
+def _manifest_of(lab: Lab, text: str, stages: list[str]) -> str:
+    manifest = json.loads(text.removeprefix("\ufeff"))
+    manifest |= {"given": lab.given, "optional": [],
+                 "stages": [stage for stage in manifest["stages"] if stage["name"] in stages]}
+    return json.dumps(manifest, indent=2, ensure_ascii=False) + "\n"
+
+
+def _for_students(path: str, text: str, edition: Edition, stages: list[str]) -> str:
+    text = without_marked("LAB_STAFF", path, text)
+    text = (with_marked if edition.kind == "guided" else without_marked)("LAB_GUIDE", path, text)
+    if has_sides(text):
+        raise Problem(f"{path} holds a part of the solution, and no lab.json lets students edit it.")
+    if re.fullmatch(r"handout/pages/.*\.md", path):  # the markers of make_figures name known bugs
+        return re.sub(r"^<!-- .* -->\r?\n|<!-- [^>\n]* -->", "", text, flags=re.MULTILINE)
+    if re.fullmatch(r"tests/.*/costs\.csv", path):
+        return "".join(re.findall(rf"^(?:test,|[A-Za-z]+(?:{'|'.join(stages)})\.).*\n", text, re.MULTILINE))
+    if not edition.has_explain and path in ("README.md", "runner/help.txt"):
+        return re.sub(r".*lab explain.*\n( {20}.*\n)?", "", text)
+    return text
+
+
+def _name_stage_in_examples(files: Files, stage: str) -> None:
+    """Examples and defaults name 2A and its first test. In a handout, they name its stage and its first test."""
+    tests = [test for path in sorted(files) if re.fullmatch(rf"tests/.*_{stage.lower()}_test\.cc", path)
+             for test in tests_in(files[path])]
+    if not tests:
+        raise Problem(f"there is no tests/LAB/..._{stage.lower()}_test.cc with a test.")
+    for path in files.keys() & {"README.md", ".vscode/tasks.json", ".vscode/launch.json"}:
+        files[path] = re.sub(r"\b2A\b", stage, files[path].replace("Raft2A.InitialElection", tests[0]))
+
+
+def tests_in(text: str) -> list[str]:
+    return [".".join(test) for test in re.findall(r"^LAB_TEST\(\s*(\w+),\s*(\w+)", text, re.MULTILINE)]

@@ -1,0 +1,158 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Completes an update in a student's tree. The update brings this program in .update/, and ./lab starts it.
+
+Each step may be repeated, and the plan is removed last. So the next ./lab resumes an interrupted update.
+"""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from handout import cxx
+from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_text, sha256_of, sums_in,
+                           write_files)
+from handout.merge import Merge
+from handout.pieces import digests_of
+from handout.problem import Problem, say
+
+STAGING = ".update"
+RECEIPT = "handout/received.json"
+MODULES = ("__init__", "cxx", "files", "merge", "pieces", "problem", "update")
+
+
+@dataclass
+class Receipt:
+    """All that a tree has received. It is in every handout, and no update overwrites it."""
+
+    stage: str = ""
+    kinds: dict[str, str] = field(default_factory=dict)  # by lab: guided or bare; none for a skeleton of all stages
+    digests: dict[str, str] = field(default_factory=dict)  # of the skeleton's files and pieces
+    sums: dict[str, str] = field(default_factory=dict)  # of the other files
+
+    def text(self) -> str:
+        return json.dumps(asdict(self), indent=1, sort_keys=True) + "\n"
+
+
+@dataclass
+class Plan:
+    stages: list[str]  # all up to the stage of the update
+    kind: str
+    given: dict[str, list[str]]  # by lab
+    skeleton: Files
+    interface: Files  # the bare skeleton
+    edited: list[str]  # the paths in the skeletons of all stages
+    # For a tree without a receipt: the fields of its receipt, as far as the instructor knows them.
+    digests: dict[str, str]
+    sums: dict[str, str]
+
+
+def complete_updates(root: Path) -> None:
+    plans = {path: Plan(**json.loads(read_text(path))) for path in (root / STAGING).glob("*.json")}
+    for path, plan in sorted(plans.items(), key=lambda item: len(item[1].stages)):
+        _complete(root, plan)
+        path.unlink()
+    shutil.rmtree(root / STAGING)
+
+
+def _complete(root: Path, plan: Plan) -> None:
+    stage, receipt = plan.stages[-1], _receipt_in(root, plan)
+    if receipt.stage and receipt.stage not in plan.stages:
+        say(f"the update to {stage} is older than your tree. Unpack the update to {receipt.stage} again.")
+        return
+    sums = sums_in(read_text(root / MANIFEST))
+    _remove_old(root, {path: old for path, old in receipt.sums.items() if path not in sums and path not in plan.edited})
+    changed: Files = {}
+    notes = []
+    for lab, given in plan.given.items():
+        mine = {f"{lab}/{path.name}": read_text(path) for path in sorted((root / lab).glob("[!.]*")) if path.is_file()
+                and path.name not in given and (path.suffix in CXX_SUFFIXES or f"{lab}/{path.name}" in plan.edited)}
+        files, lab_notes = _merge_lab(root, lab, mine, plan, receipt)
+        changed |= {path: text for path, text in files.items() if text != mine.get(path)}
+        notes += lab_notes
+    if notes:
+        text = "\n".join(f"---- {note}" for note in notes)
+        write_files(root, {f"update-{stage}.txt": text})
+        say(f"the update to {stage} leaves the following to you; update-{stage}.txt has a copy.\n\n{text}")
+    write_files(root, dict(sorted(changed.items(), key=lambda item: item[0].endswith(SOURCE_SUFFIXES))))  # headers first
+    write_files(root, {RECEIPT: Receipt(stage, receipt.kinds, receipt.digests, sums).text()})
+    say(f"the update to {stage} has " + (f"added code to {', '.join(sorted(changed))}." if changed else
+                                         "changed none of your files."))
+
+
+def _receipt_in(root: Path, plan: Plan) -> Receipt:
+    if not (root / RECEIPT).exists():
+        built = [sums_in(read_text(path)) for path in root.glob(f"build/*/{MANIFEST}")]
+        return Receipt(digests=plan.digests, sums=plan.sums | {path: old for sums in built for path, old in sums.items()})
+    try:
+        return Receipt(**json.loads(read_text(root / RECEIPT).removeprefix("\ufeff")))
+    except (ValueError, TypeError) as error:
+        raise Problem(f"the update waits, because {RECEIPT} is damaged. Restore it with git, or delete it.") from error
+
+
+def _remove_old(root: Path, sums: dict[str, str]) -> None:
+    """Removes files of an earlier handout, unless the student has changed them."""
+    for name, old in sums.items():
+        path = root / name
+        if path.is_file() and sha256_of(read_text(path)) == old:
+            path.unlink()
+            while not any(path.parent.iterdir()):
+                path = path.parent
+                path.rmdir()
+
+
+def _merge_lab(root: Path, lab: str, mine: Files, plan: Plan, receipt: Receipt) -> tuple[Files, list[str]]:
+    """Returns the lab's files and the notes, and records the skeleton in the receipt."""
+    whole, interface = ({path: text for path, text in files.items() if path.startswith(f"{lab}/")}
+                        for files in (plan.skeleton, plan.interface))
+    if all(whole.get(path) == text for path, text in mine.items()) and (not mine or lab not in receipt.kinds):
+        receipt.kinds[lab] = plan.kind
+        receipt.digests |= digests_of(whole)
+        return whole, []
+    kind = receipt.kinds.get(lab)
+    skeleton = whole if kind == "guided" else interface
+    received, may_replace = dict(receipt.digests), kind in ("bare", plan.kind)
+    receipt.digests |= digests_of(skeleton)
+    if receipt.digests == received:
+        return mine, []
+    for path, text in mine.items():
+        if path.endswith(CXX_SUFFIXES) and not cxx.is_balanced(text) and not _compiles(root, lab, mine):
+            raise Problem(f"the update to {plan.stages[-1]} waits until the brackets in {path} match.")
+    first = Merge(mine, skeleton, received, may_replace)
+    if first.files == mine or _compiles(root, lab, first.files) or not _compiles(root, lab, mine):
+        return first.files, first.notes
+    # The guide does not fit the student's design. Perhaps the interface does.
+    second = Merge(mine, skeleton, received, may_replace, only=digests_of(interface))
+    if second.files == first.files or not _compiles(root, lab, second.files):
+        second = Merge(mine, skeleton, received, may_replace, only=())
+    return second.files, [f"Some new code does not compile with your files in {lab}/. Adapt it when you paste it.\n",
+                          *second.notes]
+
+
+def _compiles(root: Path, lab: str, files: Files) -> bool:
+    compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-I.", f"-I{root}", f"-iquote{root / lab}"]
+    with tempfile.TemporaryDirectory() as folder:
+        def passes(*words: str) -> bool:
+            return subprocess.run([*compiler, *words], cwd=folder, capture_output=True, check=False).returncode == 0
+
+        write_files(Path(folder), files | {"common.h": '#include "cmake/precompiled.h"\n'})
+        passes("-x", "c++-header", "common.h")  # only saves time
+        sources = [path for path in files if path.endswith(SOURCE_SUFFIXES)]
+        with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as pool:
+            return all(pool.map(lambda path: passes("-fsyntax-only", "-include", "common.h", path), sources))
+
+
+if __name__ == "__main__":
+    try:
+        complete_updates(Path(sys.argv[1]))
+    except Problem as problem:
+        sys.exit(str(problem))
+    except OSError as failure:
+        sys.exit(f"lab: the update waits: {failure}.")
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,0 +1,39 @@
+# What students receive: made, built, and tried as they will.
+set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} CXX=${CMAKE_CXX_COMPILER}
+    HANDOUT_WORK=${PROJECT_BINARY_DIR}/handout-test python3 -B)
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+foreach(name stages merge update)
+  raftlab_check(handout_${name} COMMAND ${python} ${here}/${name}_test.py)
+endforeach()
+if(LAB_SOLUTION)
+  raftlab_check(skeletons COMMAND ${python} -m handout check)
+endif()
+
+# These checks use one folder, and so one compiler cache.
+raftlab_check(handout RANK 1 COMMAND ${python} ${here}/release_test.py)
+raftlab_check(handouts LONG RANK 7 COMMAND ${python} ${here}/trial_test.py)
+raftlab_check(course LONG RANK 7 COMMAND ${python} ${here}/course_test.py)
+set_tests_properties(handout handouts course PROPERTIES RESOURCE_LOCK release_test)
+
+# The long run releases the last stage of each lab. Its tests then stay in the compiler's cache for the next lab.
+set(release ${PROJECT_SOURCE_DIR}/handout/release.sh)
+foreach(lab ${raftlab_labs})
+  execute_process(COMMAND grep -rqF LAB_GUIDE ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab}
+                  ERROR_QUIET RESULT_VARIABLE no_guide)
+  list(GET ${lab}_stages -1 last_stage)
+  foreach(stage ${${lab}_stages})
+    set(kind SOAK)
+    if(stage STREQUAL last_stage)
+      set(kind LONG RANK 2)
+    endif()
+    raftlab_check(handout_${stage} ${kind} COMMAND ${release} ${stage} ${PROJECT_BINARY_DIR}/handout-${stage}.tar.gz)
+    # Releases of one tree wait for each other, and a waiting step would leave a core idle.
+    set_tests_properties(handout_${stage} PROPERTIES RESOURCE_LOCK release)
+    raftlab_check(solution_${stage} SOAK COMMAND ${release} --solution ${stage}
+                  ${PROJECT_BINARY_DIR}/solution-${stage}.tar.gz)
+    if(NOT no_guide)
+      raftlab_check(handout_bare_${stage} SOAK COMMAND ${release} --skeleton bare ${stage}
+                    ${PROJECT_BINARY_DIR}/handout-bare-${stage}.tar.gz)
+    endif()
+  endforeach()
+endforeach()
