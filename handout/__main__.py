@@ -36,10 +36,13 @@ def check(stages: list[str]) -> None:
     problems: list[str] = []
     for stage in stages or stages_of(labs):
         lab = lab_of(stage, labs)
-        if not lab.is_one_source():
-            problems += [*interface_differences(lab, stage), *traces_of_later_stages(lab, stage)]
+        try:
+            if not lab.is_one_source():
+                problems += [*interface_differences(lab, stage), *traces_of_later_stages(lab, stage)]
+        except Problem as problem:
+            problems += problem.args
     if problems:
-        raise Problem(*problems)
+        raise Problem(*dict.fromkeys(problems))
 
 
 def make_parser() -> argparse.ArgumentParser:

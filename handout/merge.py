@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Adds the new pieces of a lab's skeleton to a student's files, wherever their neighbours are."""
 
+import itertools
 import re
 from collections.abc import Collection
 
@@ -31,6 +32,10 @@ class Merge:
                 self._add_statement(piece)
             elif piece.kind != "statement" and piece.key in received and received[piece.key] != piece.digest():
                 self._change(piece)
+        # A header of the skeleton is missing if the student has its contents elsewhere.
+        for header, path in itertools.product(skeleton.keys() - self.files.keys(), self.files):
+            if f'#include "{header}"' not in mine.get(path, ""):
+                self.files[path] = re.sub(f'#include "{re.escape(header)}".*\n', "", self.files[path])
 
     # ---- The student's side. ----
 
@@ -103,7 +108,7 @@ class Merge:
         if not kept and any(piece.kind != "include" for piece in pieces):
             return
         for piece in sorted(pieces, key=lambda piece: -piece.begin):
-            if not self._can_include(piece) if piece.kind == "include" else piece not in kept:
+            if piece.kind != "include" and piece not in kept:
                 text = text[:piece.begin] + text[piece.end:]
         self.files[path] = re.sub(r"\n{3,}", "\n\n", text)
 
@@ -180,20 +185,11 @@ class Merge:
                 text = f", {name}" if last else name + ("" if tokens[-3] == opener else ", ")
                 self._replace(description.path, (last or opener).end, (last or opener).end, text)
 
-    def _can_include(self, include: Piece) -> bool:
-        """A header of the skeleton may be missing, because the student has its contents elsewhere."""
-        path = include.name.split(maxsplit=1)[-1].strip('"')
-        if path in self.files or path not in self._skeleton:
-            return True
-        new = [piece for piece in pieces_of(path, self._skeleton[path]) if piece.kind != "include"]
-        return path not in self._received and any(
-            piece.parent is None and self._is_missing(piece) and self._is_possible(piece) for piece in new)
-
     def _add_include(self, include: Piece, path: str) -> None:
         pieces = pieces_of(path, self.files[path])
         first = min((piece.begin for piece in pieces if piece.found), default=len(self.files[path]))
         includes = [piece for piece in pieces if piece.kind == "include" and piece.begin <= first]
-        if include.name in [piece.name for piece in includes] or not self._can_include(include):
+        if include.name in [piece.name for piece in includes]:
             return
         alike = [piece for piece in includes if piece.name[-1] == include.name[-1]] or includes
         later = next((piece for piece in alike[_is_header(path) ^ 1:] if piece.name > include.name), None)
