@@ -23,51 +23,55 @@ Clerk::Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnE
       timeout_(timeout),
       on_event_(std::move(on_event)),
       session_(sim::Random::Int(1, std::numeric_limits<int64_t>::max())) {
-  sim::Go("keep session", [this] { KeepSession(); });
+  sim::Go("keep session", [this] { KeepSession(); });  // [5B]
 }
 
 std::vector<Answer> Clerk::Do(const std::vector<Operation>& operations) {
   const Request request{.operations = operations, .session = session_};
-  std::vector<Answer> answers = std::ranges::all_of(operations, &Operation::is_read)
-                                    ? Call("CoordServer.Do", request, watches_)
-                                    : Write(request);
-  for (size_t i = 0; i < answers.size(); ++i) {
+  const bool only_reads = std::ranges::all_of(operations, &Operation::is_read);
+  std::vector<Answer> answers = only_reads ? Call(request) : Write(request);
+  for (size_t i = 0; i < answers.size(); ++i) {  // [5C]
     if (operations[i].watch) SetWatch(operations[i], answers[i]);
   }
   return answers;
 }
 
 std::vector<Answer> Clerk::Write(Request request) {
-  {
-    sim::MutexLock lock(&turn_mu_);
-    while (is_writing_) turn_ended_.Wait(&turn_mu_);
-    is_writing_ = true;
-  }
+  BeginTurn();  // [5B]
   request.number = ++last_number_;
-  request.timeout_millis = absl::ToInt64Milliseconds(timeout_);
+  request.timeout_millis = absl::ToInt64Milliseconds(timeout_);  // [5B]
+  // [5D] The leader's timeout starts again when it sees the request, which is after this moment.
   const absl::Time sent = sim::Now();
-  std::vector<Answer> answers = Call("CoordServer.Do", request, watches_);
-  // The servers have counted anew when they executed the request, and that was later.
-  if (!answers.empty() && answers[0].code != Code::kSessionEnded) lasts_until_ = sent + timeout_;
-  sim::MutexLock lock(&turn_mu_);
-  is_writing_ = false;
-  turn_ended_.WakeOne();
+  std::vector<Answer> answers = Call(request);
+  if (!answers.empty() && answers[0].code != Code::kSessionEnded) {  // [5D]
+    lasts_until_ = sent + timeout_;
+  }
+  EndTurn();  // [5B]
   return answers;
 }
 
-std::vector<Answer> Clerk::Call(std::string_view method, const Request& request,
-                                const std::vector<Watch>& watches) {
+std::vector<Answer> Clerk::Call(const Request& request) {
   for (size_t tries = 1;; ++tries) {
-    const ClerkArgs args{.request = request, .seen = seen_, .watches = watches};
-    std::optional<Reply> reply = servers_[server_].Call<Reply>(method, args);
-    if (reply.has_value() && reply->done) {
-      for (const Fired& fired : reply->events) Tell(fired);
-      for (const Answer& answer : reply->answers) seen_ = std::max(seen_, answer.zxid);
-      return std::move(reply->answers);
-    }
-    server_ = (server_ + 1) % servers_.size();
-    if (tries % servers_.size() == 0) sim::SleepFor(kElectionPause);
+    ClerkArgs args{.request = request, .seen = seen_};
+    args.watches = watches_;  // [5C]
+    std::optional<Reply> reply = Ask("CoordServer.Do", args);
+    if (reply.has_value()) return std::move(reply->answers);
+    ChangeServer(tries);
   }
+}
+
+std::optional<Reply> Clerk::Ask(std::string_view method, const ClerkArgs& args) {
+  std::optional<Reply> reply = servers_[server_].Call<Reply>(method, args);
+  if (!reply.has_value() || !reply->done) return std::nullopt;
+  for (const Fired& fired : reply->events) Tell(fired);  // [5C]
+  // Reads count, too: the next server must not show an older tree than any answer has shown.
+  for (const Answer& answer : reply->answers) seen_ = std::max(seen_, answer.zxid);
+  return reply;
+}
+
+void Clerk::ChangeServer(size_t tries) {
+  server_ = (server_ + 1) % servers_.size();
+  if (tries % servers_.size() == 0) sim::SleepFor(kElectionPause);
 }
 
 }  // namespace coord

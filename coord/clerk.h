@@ -3,13 +3,13 @@
 // The client library of the service. A clerk stays with one server while that answers, and goes to
 // the next one if it does not.
 //
-// Writes are linearizable, as in lab 3: each takes effect exactly once, at one moment between call and
-// return. Reads are weaker. Any server may answer them from its own copy, so they may miss the newest
-// changes of other clients. But a client never goes back in time: an answer shows at least the changes
-// that an earlier answer has shown. A Sync is a write that changes nothing.
-//
-// Each clerk has a session. It ends when the servers have heard nothing of the clerk for some time, or by
-// Close(). The client's ephemeral nodes end with it, and all further answers are kSessionEnded (5B).
+// Writes are linearizable, as in lab 3: each takes effect exactly once, at one moment between call
+// and return. Reads are weaker. Any server may answer them from its own copy, so they may miss the
+// newest changes of other clients. But a client never goes back in time: an answer shows at least
+// the changes that an earlier answer has shown. A Sync is a write that changes nothing.
+// [5B] Each clerk has a session. It ends when the servers have heard nothing of the clerk for some
+// time, or by Close(). The client's ephemeral nodes end with it, and all further answers are
+// kSessionEnded.
 
 #ifndef RAFTLAB_COORD_CLERK_H_
 #define RAFTLAB_COORD_CLERK_H_
@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -34,8 +35,9 @@ class Clerk {
  public:
   using OnEvent = std::function<void(const Event&)>;
 
-  // Each clerk gets the servers in a different order. `timeout` is the time after which the session of a
-  // silent clerk ends (5B). `on_event` is called for each event of a watch, and never waits (5C).
+  // Each clerk gets the servers in a different order. `timeout` is the time after which the session
+  // of a silent clerk ends (5B). `on_event` is called for each event of a watch, and never waits
+  // (5C).
   Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnEvent on_event);
   Clerk(const Clerk&) = delete;
   Clerk& operator=(const Clerk&) = delete;
@@ -45,36 +47,52 @@ class Clerk {
   std::vector<Answer> Do(const std::vector<Operation>& operations);
   // Ends the session (5B).
   void Close();
-  // The session certainly does not end before this time, unless the client closes it (5D).
+  // [5D] The session certainly does not end before this time, unless the client closes it.
   absl::Time lasts_until() const { return is_closed_ ? absl::InfinitePast() : lasts_until_; }
 
  private:
   // Gives a request to the log, after all earlier ones.
   std::vector<Answer> Write(Request request);
-  // Calls one server after the other until one of them has done it.
-  std::vector<Answer> Call(std::string_view method, const Request& request,
-                           const std::vector<Watch>& watches);
-  // Writes a sign of life into the log, again and again.
-  void KeepSession();
-  // Sets the watch of a read that has returned this.
-  void SetWatch(const Operation& read, const Answer& answer);
-  // Tells the client of an event, if it does not know it yet.
-  void Tell(const Fired& fired);
+  // Calls one server after the other until one of them has done the request.
+  std::vector<Answer> Call(const Request& request);
+  // Calls the present server once. Returns nothing if the server has not done the request.
+  std::optional<Reply> Ask(std::string_view method, const ClerkArgs& args);
+  // Goes to the next server after this number of failed tries.
+  void ChangeServer(size_t tries);
 
   const std::vector<labrpc::ClientEnd> servers_;
   const absl::Duration timeout_;
   const OnEvent on_event_;
   const int64_t session_;
-  int64_t last_number_ = 0;  // of a request for the log
-  int64_t seen_ = 0;         // the largest zxid in an answer
-  size_t server_ = 0;        // the server to ask
+  int64_t last_number_ = 0;                        // of a request for the log
+  int64_t seen_ = 0;                               // the largest zxid in an answer
+  size_t server_ = 0;                              // the server to ask
+  absl::Time lasts_until_ = absl::InfinitePast();  // [5D]
+
+  // ---- [5B] Sessions: sessions.cc. ----
+
+  // Writes a sign of life into the log, again and again. Runs on its own fiber.
+  void KeepSession();
+  // The client's writes and the signs of life take turns, because the servers remember only the
+  // last request of a session. A mutex cannot do this alone: it must be free during a call.
+  void BeginTurn() ABSL_LOCKS_EXCLUDED(turn_mu_);
+  void EndTurn() ABSL_LOCKS_EXCLUDED(turn_mu_);
+
   bool is_closed_ = false;
-  // The client's writes and the signs of life take turns.
   sim::Mutex turn_mu_;
   sim::CondVar turn_ended_;
   bool is_writing_ ABSL_GUARDED_BY(turn_mu_) = false;
-  std::vector<Watch> watches_;  // those that had no event yet
-  absl::Time lasts_until_ = absl::InfinitePast();
+
+  // ---- [5C] Watches: watches.cc. ----
+
+  // Sets the watch of a read that has returned this answer.
+  void SetWatch(const Operation& read, const Answer& answer);
+  // Keeps a call open at a server until the watch has ended. Runs on its own fiber.
+  void AwaitEvent(const Watch& watch);
+  // Tells the client of an event, if it does not know it yet.
+  void Tell(const Fired& fired);
+
+  std::vector<Watch> watches_;  // the watches that have had no event yet
 };
 
 }  // namespace coord

@@ -2,7 +2,6 @@
 
 #include "coord/coord_server.h"
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -11,12 +10,6 @@
 #include "sim/sim.h"
 
 namespace coord {
-
-namespace {
-
-constexpr size_t kMostSteps = 100;  // kept for observers; an older one gets a snapshot
-
-}  // namespace
 
 CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
                          raft::ApplyChannel* apply_channel, int64_t max_raft_state,
@@ -33,42 +26,38 @@ CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
   }
   labrpc::Service service("CoordServer");
   service.Handle("Do", this, &CoordServer::Do);
-  service.Handle("Await", this, &CoordServer::Await);
   service.Handle("Accept", this, &CoordServer::Accept);
-  service.Handle("Fetch", this, &CoordServer::Fetch);
+  service.Handle("Await", this, &CoordServer::Await);  // [5C]
+  service.Handle("Fetch", this, &CoordServer::Fetch);  // [5D]
   labrpc::Serve(service);
   sim::Go("apply", [this] { ApplyCommitted(); });
-  if (raft_ == nullptr) {
+  if (raft_ == nullptr) {  // [5D] an observer
     sim::Go("fetch", [this] { FetchSteps(); });
     return;
   }
-  sim::Go("sessions", [this] { WatchSessions(); });
+  sim::Go("sessions", [this] { WatchSessions(); });  // [5B]
 }
 
-// ---- The RPC for clerks. ----
+// ---- Requests of clerks. ----
 
 Reply CoordServer::Do(const ClerkArgs& args) {
   const Request& request = args.request;
   const bool only_reads = request.number == 0;
   if (!only_reads && !GiveToLeader(request)) return {.done = false};
 
-  // This copy must have executed the write, or must be as new as what the client has seen.
+  // A read waits until this copy has every change that the client has seen, so the client never
+  // goes back in time. A write waits for its own entry, which comes after all those changes.
   sim::MutexLock lock(&mu_);
   const absl::Time end = sim::Now() + kPatience;
   while (only_reads ? state_.tree.zxid < args.seen : !state_.HasExecuted(request)) {
     if (applied_.WaitFor(&mu_, end - sim::Now())) continue;
     // A new leader commits old entries only with one of its own, and perhaps nobody writes.
-    if (only_reads && raft_ != nullptr) Accept(Request{});
+    if (only_reads) Accept(Request{});
     return {.done = false};
   }
   Reply reply{.done = true};
-  if (!only_reads || state_.HasEnded(request.session)) {
-    reply.answers = state_.AnswersTo(request);
-  } else {
-    for (const Operation& read : request.operations) {
-      reply.answers.push_back(state_.tree.Do(read, request.session));
-    }
-  }
+  reply.answers = only_reads ? state_.Read(request) : state_.AnswersTo(request);
+  // [5C] Both come from the same tree, so no answer shows a change before its event.
   reply.events = EventsOf(args.watches);
   return reply;
 }
@@ -96,6 +85,7 @@ bool CoordServer::GiveToLeader(const Request& request) {
 }
 
 AcceptReply CoordServer::Accept(const Request& request) {
+  if (raft_ == nullptr) return {.is_leader = false};  // [5D] an observer
   return {.is_leader = raft_->Start(labgob::Encode(request)).is_leader};
 }
 
@@ -115,9 +105,7 @@ void CoordServer::Apply(const raft::ApplyMsg& msg) {
     SIM_REQUIRE(request.ok(), "an entry of the log is no request");
     state_.Execute(*request);
   }
-  state_.index = msg.index;
-  steps_.push_back(msg);
-  if (steps_.size() > kMostSteps) steps_.pop_front();
+  KeepForObservers(msg);  // [5D]
   applied_.WakeAll();
   if (max_raft_state_ > 0 && static_cast<int64_t>(persister_->state_size()) >= max_raft_state_) {
     raft_->Snapshot(msg.index, labgob::Encode(state_));

@@ -1,4 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// [5D] The lock is a queue of ephemeral nodes with numbers, and the first node holds it (section
+// 2.4 of the ZooKeeper paper). Each client watches only the node before its own, so a release wakes
+// one client.
 
 #include "coord/lock.h"
 
@@ -27,6 +31,7 @@ bool Lock::Acquire() {
       is_held_ = true;
       return true;
     }
+    // The event may come as soon as the watch is set, so Hear() must know the node before that.
     {
       sim::MutexLock lock(&mu_);
       awaited_ = *before;
@@ -65,11 +70,12 @@ bool Lock::Holds() const { return is_held_ && sim::Now() < clerk_->lasts_until()
 
 std::string Lock::Holder() {
   while (true) {
+    // Without the Sync, an old copy of the tree could name an earlier holder.
     const std::vector<std::string> names = clerk_->Do({Sync(), Children(path_)}).back().children;
     if (names.empty()) return "";
     const std::string first = absl::StrCat(path_, "/", *std::ranges::min_element(names));
     const Answer found = clerk_->Do({Get(first)}).front();
-    if (found.code == Code::kOk) return found.data;
+    if (found.code == Code::kOk) return found.data;  // otherwise the holder has just gone
   }
 }
 

@@ -1,6 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Observers.
+// [5D] Observers. An observer is a server without a Raft. It has a copy of the tree and answers
+// clients, but it has no vote, so no write waits for it. It asks the other servers for the steps
+// that they have executed. Those steps are committed, so any server may hand them out.
 
 #include <optional>
 #include <utility>
@@ -10,6 +12,21 @@
 #include "sim/sim.h"
 
 namespace coord {
+
+namespace {
+
+// A server keeps this many steps. An observer that is further behind gets a snapshot.
+constexpr size_t kMostSteps = 100;
+
+}  // namespace
+
+// ---- A server with a Raft. ----
+
+void CoordServer::KeepForObservers(const raft::ApplyMsg& msg) {
+  state_.index = msg.index;
+  steps_.push_back(msg);
+  if (steps_.size() > kMostSteps) steps_.pop_front();
+}
 
 FetchReply CoordServer::Fetch(const FetchArgs& args) {
   sim::MutexLock lock(&mu_);
@@ -29,9 +46,12 @@ FetchReply CoordServer::Fetch(const FetchArgs& args) {
   return reply;
 }
 
+// ---- The observer. ----
+
 void CoordServer::FetchSteps() {
   int64_t last = 0;
   for (size_t server = 0;; server = (server + 1) % servers_.size()) {
+    // A server without news may be cut off from the others, so the observer goes to the next one.
     while (true) {
       std::optional<FetchReply> reply =
           servers_[server].Call<FetchReply>("CoordServer.Fetch", FetchArgs{.after = last});

@@ -3,12 +3,13 @@
 #include "coord/program.h"
 
 #include <cstddef>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "coord/clerk.h"
 #include "coord/coord_server.h"
-#include "coord/lock.h"
+#include "coord/lock.h"  // [5D]
 #include "labgob/labgob.h"
 #include "labrpc/ends.h"
 #include "labrpc/labrpc.h"
@@ -31,7 +32,7 @@ struct Server {
   CoordServer coord_server;
 };
 
-struct Observer {
+struct Observer {  // [5D]
   explicit Observer(const sim::BootImage& image)
       : persister(image.state, image.snapshot, absl::ZeroDuration()),
         coord_server(nullptr, &persister, &apply_channel, 0, labrpc::FirstEnds(image.servers),
@@ -45,8 +46,8 @@ class Client {
  public:
   Client(const sim::BootImage& image, const ProgramConfig& config)
       : clerk_(labrpc::EndsOf(config.servers), absl::Milliseconds(config.session_timeout_millis),
-               [this](const Event& event) { Hear(event); }),
-        lock_(&clerk_, "/lock", absl::StrCat("n", image.node)) {
+               [this](const Event& event) { Hear(event); }) {
+    lock_.emplace(&clerk_, "/lock", absl::StrCat("n", image.node));  // [5D]
     labrpc::Service judge("Judge");
     judge.Handle<OperateArgs>("Operate", [this](const OperateArgs& args) {
       OperateReply reply;
@@ -69,20 +70,20 @@ class Client {
     sim::Log(sim::Topic::kCmnd, "the client hears %s",
              labgob::Describe(labgob::Encode(event)).value_or(""));
     events_.push_back(event);
-    lock_.Hear(event);
+    lock_->Hear(event);  // [5D]
   }
 
   LockReply UseLock(const LockArgs& args) {
-    switch (args.function) {
+    switch (args.function) {  // [5D]
       case LockArgs::Function::kAcquire:
-        return {.is_true = lock_.Holds() || lock_.Acquire()};  // a user may ask twice
+        return {.is_true = lock_->Holds() || lock_->Acquire()};  // a user may ask twice
       case LockArgs::Function::kRelease:
-        lock_.Release();
+        lock_->Release();
         break;
       case LockArgs::Function::kHolds:
-        return {.is_true = lock_.Holds()};
+        return {.is_true = lock_->Holds()};
       case LockArgs::Function::kHolder:
-        return {.holder = lock_.Holder()};
+        return {.holder = lock_->Holder()};
     }
     return {};
   }
@@ -100,7 +101,7 @@ class Client {
 
   std::vector<Event> events_;
   Clerk clerk_;
-  Lock lock_;
+  std::optional<Lock> lock_;  // [5D]
 };
 
 }  // namespace
@@ -110,7 +111,7 @@ void RunProgram(const sim::BootImage& image) {
   SIM_CHECK(config.ok(), "the boot image has no configuration");
   if (image.node < image.servers) {
     new Server(image, *config);
-  } else if (config->observes) {
+  } else if (config->observes) {  // [5D]
     new Observer(image);
   } else {
     new Client(image, *config);

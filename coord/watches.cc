@@ -1,6 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Watches.
+// [5C] Watches. The clerk keeps them and sends them with its calls, and the servers keep nothing. A
+// watch has the zxid of its read, and a node has the zxids of its last changes. So any server can
+// tell whether the watch has ended, and a watch survives the crash of a server.
 
 #include <algorithm>
 #include <optional>
@@ -13,23 +15,28 @@ namespace coord {
 
 namespace {
 
-// The event of the watch, if its node has changed. The tree is as new as the watch, or newer (5C).
+// The event of the watch, if its node has changed. The tree is as new as the watch, or newer.
 std::optional<Event> EventOf(const Tree& tree, const Watch& watch) {
   using Kind = Event::Kind;
   const auto node = tree.nodes.find(watch.path);
   const bool exists = node != tree.nodes.end();
-  if (!watch.existed)
-    return exists ? std::optional(Event{Kind::kCreated, watch.path}) : std::nullopt;
+  if (!watch.existed) {
+    if (exists) return Event{Kind::kCreated, watch.path};
+    return std::nullopt;
+  }
   // If the node was made later, the one with the watch is gone.
   if (!exists || node->second.stat.czxid > watch.zxid) return Event{Kind::kDeleted, watch.path};
   const Stat& stat = node->second.stat;
-  if (watch.of_children && stat.pzxid > watch.zxid)
+  if (watch.of_children && stat.pzxid > watch.zxid) {
     return Event{Kind::kChildrenChanged, watch.path};
+  }
   if (!watch.of_children && stat.mzxid > watch.zxid) return Event{Kind::kDataChanged, watch.path};
   return std::nullopt;
 }
 
 }  // namespace
+
+// ---- The server. ----
 
 Reply CoordServer::Await(const ClerkArgs& args) {
   sim::MutexLock lock(&mu_);
@@ -51,6 +58,8 @@ std::vector<Fired> CoordServer::EventsOf(const std::vector<Watch>& watches) cons
   return events;
 }
 
+// ---- The clerk. ----
+
 void Clerk::SetWatch(const Operation& read, const Answer& answer) {
   const bool waits_for_node = read.kind == Operation::Kind::kExists && answer.code == Code::kNoNode;
   if (answer.code != Code::kOk && !waits_for_node) return;
@@ -59,15 +68,22 @@ void Clerk::SetWatch(const Operation& read, const Answer& answer) {
                     .existed = !waits_for_node,
                     .zxid = answer.zxid};
   watches_.push_back(watch);
-  sim::Go("watch", [this, watch] {
-    while (std::ranges::count(watches_, watch) > 0) {
-      Call("CoordServer.Await", {.session = session_}, {watch});
+  // A client may call nobody for a long time, and no server can call a client.
+  sim::Go("watch", [this, watch] { AwaitEvent(watch); });
+}
+
+void Clerk::AwaitEvent(const Watch& watch) {
+  while (std::ranges::count(watches_, watch) > 0) {
+    for (size_t tries = 1;; ++tries) {
+      const ClerkArgs args{.request = {.session = session_}, .seen = seen_, .watches = {watch}};
+      if (Ask("CoordServer.Await", args).has_value()) break;
+      ChangeServer(tries);
     }
-  });
+  }
 }
 
 void Clerk::Tell(const Fired& fired) {
-  if (std::ranges::count(watches_, fired.watch) == 0) return;
+  if (std::ranges::count(watches_, fired.watch) == 0) return;  // another call was faster
   // A change causes one event for each path, however many watches it ends.
   const bool is_deleted = fired.event.kind == Event::Kind::kDeleted;
   std::erase_if(watches_, [&fired, is_deleted](const Watch& watch) {

@@ -40,6 +40,7 @@ KvServer::KvServer(raft::Raft* raft, raft::Persister* persister, raft::ApplyChan
       persister_(persister),
       apply_channel_(apply_channel),
       max_raft_state_(max_raft_state) {
+  // [3B] Raft sends only the entries behind the snapshot.
   {
     sim::MutexLock lock(&mu_);
     if (!persister_->snapshot().empty()) Restore(persister_->snapshot());
@@ -61,12 +62,12 @@ GetReply KvServer::Get(const GetArgs& args) {
 
 PutAppendReply KvServer::PutAppend(const PutAppendArgs& args) {
   const bool is_put = args.kind == WriteKind::kPut;
-  const bool done = Execute({.kind = is_put ? Command::Kind::kPut : Command::Kind::kAppend,
-                             .key = args.key,
-                             .value = args.value,
-                             .client_id = args.client_id,
-                             .sequence = args.sequence})
-                        .has_value();
+  const Command command{.kind = is_put ? Command::Kind::kPut : Command::Kind::kAppend,
+                        .key = args.key,
+                        .value = args.value,
+                        .client_id = args.client_id,
+                        .sequence = args.sequence};
+  const bool done = Execute(command).has_value();
   return {.error = done ? Error::kOk : Error::kWrongLeader};
 }
 
@@ -107,6 +108,7 @@ void KvServer::ApplyCommitted() {
 }
 
 void KvServer::Apply(const raft::ApplyMsg& msg) {
+  // [3B] A snapshot has no results, so the requests that wait for its entries fail.
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) {
     Restore(msg.data);
     return GiveUpWaiting(msg.term, msg.index);
@@ -115,6 +117,7 @@ void KvServer::Apply(const raft::ApplyMsg& msg) {
     const absl::StatusOr<Command> command = labgob::Decode<Command>(msg.data);
     SIM_REQUIRE(command.ok(), "an entry of the log is no command");
     std::string result = table_.Apply(*command);
+    // With another term, the index has the command of another leader.
     const auto it = waiting_.find(msg.index);
     if (it != waiting_.end() && it->second->term == msg.term) {
       it->second->result = std::move(result);
@@ -122,8 +125,10 @@ void KvServer::Apply(const raft::ApplyMsg& msg) {
   }
   // Terms never decrease along the log, so requests from older terms have lost their entries.
   GiveUpWaiting(msg.term, msg.index);
-  MaybeSnapshot(msg.index);
+  MaybeSnapshot(msg.index);  // [3B]
 }
+
+// ---- [3B] Snapshots. ----
 
 void KvServer::MaybeSnapshot(int64_t index) {
   if (max_raft_state_ == 0 || static_cast<int64_t>(persister_->state_size()) < max_raft_state_) {

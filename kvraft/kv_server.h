@@ -42,7 +42,8 @@ struct Command {
 };
 BOOST_DESCRIBE_STRUCT(Command, (), (kind, key, value, client_id, sequence))
 
-// The state machine, equal on all servers after the same entries. A snapshot contains all of it.
+// The state machine, equal on all servers after the same entries.
+// [3B] A snapshot contains all of it: a duplicate may come after the snapshot.
 struct Table {
   std::map<std::string, std::string> values;
   // The number of each client's last executed write. A clerk sends one write at a time, so all
@@ -64,36 +65,12 @@ class KvServer {
   KvServer(const KvServer&) = delete;
   KvServer& operator=(const KvServer&) = delete;
 
-  // --- The RPCs for clerks. ---
+  // ---- The RPCs for clerks. ----
 
   GetReply Get(const GetArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   PutAppendReply PutAppend(const PutAppendArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  // The applier's fiber. Executes the commands that Raft has committed. Never returns.
-  void ApplyCommitted() ABSL_LOCKS_EXCLUDED(mu_);
-  // Handles one step from Raft.
-  void Apply(const raft::ApplyMsg& msg) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Gives the command to Raft, waits until it has been executed, and returns its result. Returns
-  // nullopt if this server is not the leader, if the entry is lost, or after a timeout. Without a
-  // result, the command may or may not be executed.
-  std::optional<std::string> Execute(const Command& command) ABSL_LOCKS_EXCLUDED(mu_);
-  // Ends the wait of all requests for entries of terms before `term`, and for entries through
-  // `index`. Requests that have no result by then fail.
-  void GiveUpWaiting(int64_t term, int64_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Makes a snapshot and compacts Raft's log through `index`, if the log is too large (3B).
-  void MaybeSnapshot(int64_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Replaces the state with the state in a snapshot (3B).
-  void Restore(const std::string& snapshot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-
-  raft::Raft* const raft_;
-  raft::Persister* const persister_;
-  raft::ApplyChannel* const apply_channel_;
-  const int64_t max_raft_state_;
-
-  sim::Mutex mu_;
-  Table table_ ABSL_GUARDED_BY(mu_);
-
   // A request that waits for its log entry. The index and the term from Raft::Start() identify the
   // entry: no other entry has both (Log Matching).
   struct Waiting {
@@ -102,7 +79,34 @@ class KvServer {
     std::optional<std::string> result;  // empty if the command fails
     sim::CondVar changed = {};
   };
+
+  // Gives the command to Raft, waits until it has been executed, and returns its result. Returns
+  // nullopt if this server is not the leader, if the entry is lost, or after a timeout. Without a
+  // result, the command may or may not be executed.
+  std::optional<std::string> Execute(const Command& command) ABSL_LOCKS_EXCLUDED(mu_);
+  // Ends the wait of all requests for entries of terms before `term`, and for entries through
+  // `index`. Requests that have no result by then fail.
+  void GiveUpWaiting(int64_t term, int64_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // The applier's fiber. Executes the commands that Raft has committed. Never returns.
+  void ApplyCommitted() ABSL_LOCKS_EXCLUDED(mu_);
+  // Handles one step from Raft.
+  void Apply(const raft::ApplyMsg& msg) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+
+  raft::Raft* const raft_;
+  raft::Persister* const persister_;
+  raft::ApplyChannel* const apply_channel_;
+  const int64_t max_raft_state_;
+
+  sim::Mutex mu_;
+  Table table_ ABSL_GUARDED_BY(mu_);
   std::map<int64_t, Waiting*> waiting_ ABSL_GUARDED_BY(mu_);  // by index; on their fibers' stacks
+
+  // ---- [3B] Snapshots. ----
+
+  // Makes a snapshot and compacts Raft's log through `index`, if the log is too large.
+  void MaybeSnapshot(int64_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Replaces the state with the state in a snapshot.
+  void Restore(const std::string& snapshot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 };
 
 }  // namespace kvraft

@@ -2,10 +2,10 @@
 
 #include "kvserver/program.h"
 
-#include <map>
+#include <map>  // [1C]
 
 #include "kvserver/clerk.h"
-#include "kvserver/lock.h"
+#include "kvserver/lock.h"  // [1C]
 #include "kvserver/server.h"
 #include "labrpc/labrpc.h"
 
@@ -31,22 +31,22 @@ class Client {
       case OperationKind::kPut:
         return {.error = clerk_.Put(args.key, args.value, args.version)};
       case OperationKind::kAcquire:
-        LockOf(args.key).Acquire();
+        LockOf(args.key).Acquire();  // [1C]
         return {};
       case OperationKind::kRelease:
-        LockOf(args.key).Release();
+        LockOf(args.key).Release();  // [1C]
         return {};
     }
     return {};
   }
 
  private:
-  Lock& LockOf(const std::string& name) {
+  Lock& LockOf(const std::string& name) {  // [1C]
     return locks_.try_emplace(name, &clerk_, name).first->second;
   }
 
   Clerk clerk_;
-  std::map<std::string, Lock> locks_;
+  std::map<std::string, Lock> locks_;  // [1C]
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Phase 1, once for all slots.
+// [PC] Phase 1, once for all slots (section 3). It is the election of Multi-Paxos. Unlike in Raft,
+// any server may win, however short its log is: the promises bring the proposals that it lacks.
 
 #include <optional>
 
@@ -9,8 +10,15 @@
 
 namespace paxos {
 
+namespace {
+
+// Timeouts are random, so that two servers seldom overtake each other (section 2.4).
 constexpr absl::Duration kShortestTimeout = absl::Milliseconds(350);
 constexpr absl::Duration kLongestTimeout = absl::Milliseconds(700);
+
+}  // namespace
+
+// ---- The server that wants to lead. ----
 
 void PaxosLog::RunTimer() {
   while (true) {
@@ -44,18 +52,6 @@ void PaxosLog::StartPhase1() {
   }
 }
 
-PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
-  sim::MutexLock lock(&mu_);
-  if (args.ballot < log_.promised) return {.ok = false, .promised = log_.promised};
-  Follow(args.ballot);
-  PrepareLogReply reply{.ok = true, .promised = log_.promised};
-  reply.accepted.insert(log_.accepted.lower_bound(args.first), log_.accepted.end());
-  if (args.first <= log_.forgotten_through) {  // a forgotten slot is no hole
-    reply.forgotten = {.through = log_.forgotten_through, .snapshot = persister_->snapshot()};
-  }
-  return reply;
-}
-
 void PaxosLog::AskForPromise(int peer, const PrepareLogArgs& args) {
   const auto reply = peers_[peer].Call<PrepareLogReply>("PaxosLog.Prepare", args);
   if (!reply.has_value()) return;
@@ -64,7 +60,8 @@ void PaxosLog::AskForPromise(int peer, const PrepareLogArgs& args) {
   // A promise counts for its own ballot only.
   if (!reply->ok || role_ != Role::kPreparing || log_.promised != args.ballot) return;
   MergePromise(*reply);
-  if (IsMajority(++promises_)) BecomeLeader();
+  ++promises_;
+  if (IsMajority(promises_)) BecomeLeader();
 }
 
 void PaxosLog::MergePromise(const PrepareLogReply& promise) {
@@ -88,6 +85,21 @@ void PaxosLog::BecomeLeader() {
   CountAcceptors();
   sim::Log(sim::Topic::kRole, "leads with ballot %d/n%d", log_.promised.round, me_);
   sim::Go("leader", [this, ballot = log_.promised] { Lead(ballot); });
+}
+
+// ---- The acceptor. ----
+
+PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
+  sim::MutexLock lock(&mu_);
+  if (args.ballot < log_.promised) return {.ok = false, .promised = log_.promised};
+  Follow(args.ballot);
+  PrepareLogReply reply{.ok = true, .promised = log_.promised};
+  reply.accepted.insert(log_.accepted.lower_bound(args.first), log_.accepted.end());
+  // Without the snapshot, the new leader would take a forgotten slot for a hole.
+  if (args.first <= log_.forgotten_through) {
+    reply.forgotten = {.through = log_.forgotten_through, .snapshot = persister_->snapshot()};
+  }
+  return reply;
 }
 
 void PaxosLog::Follow(const Ballot& ballot) {

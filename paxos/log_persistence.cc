@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The disk and the snapshots.
+// [PC] The disk, and snapshots. A snapshot replaces the chosen slots at the beginning of the log.
+// Both are saved in one step, so a crash cannot leave a gap between them.
 
 #include <utility>
 
@@ -17,7 +18,9 @@ void PaxosLog::Restore() {
   absl::StatusOr<PersistentLog> saved = labgob::Decode<PersistentLog>(persister_->booted_state());
   SIM_REQUIRE(saved.ok(), saved.status().ToString());
   log_ = *std::move(saved);
-  chosen_through_ = applied_through_ = log_.forgotten_through;
+  // The service loads the snapshot itself. A leader will tell which later slots are chosen.
+  chosen_through_ = log_.forgotten_through;
+  applied_through_ = log_.forgotten_through;
 }
 
 void PaxosLog::Snapshot(int64_t index, std::string snapshot) {

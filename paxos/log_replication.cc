@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Phase 2, for each command.
+// [PC] Phase 2, for each command (section 3). Unlike in Raft, an acceptor takes proposals in any
+// order, so its log may have holes. It reports the last slot before its first hole.
 
 #include <algorithm>
 #include <optional>
@@ -11,8 +12,14 @@
 
 namespace paxos {
 
+namespace {
+
 constexpr absl::Duration kHeartbeat = absl::Milliseconds(110);
 constexpr size_t kMostCommands = 128;  // in one message
+
+}  // namespace
+
+// ---- The leader. ----
 
 void PaxosLog::Propose(int64_t slot, Command command) {
   log_.accepted[slot] = {.ballot = log_.promised, .command = std::move(command)};
@@ -44,6 +51,27 @@ void PaxosLog::SendFrom(int64_t first, int peer) {
   sim::Go("leader", [this, peer, args = std::move(args)] { AskToAccept(peer, args); });
 }
 
+void PaxosLog::AskToAccept(int peer, const AcceptLogArgs& args) {
+  const auto reply = peers_[peer].Call<AcceptLogReply>("PaxosLog.Accept", args);
+  if (!reply.has_value()) return;
+  sim::MutexLock lock(&mu_);
+  if (reply->promised > log_.promised) return Follow(reply->promised);
+  if (!reply->ok || role_ != Role::kLeader || log_.promised != args.ballot) return;
+  accepted_through_[peer] = reply->accepted_through;
+  CountAcceptors();
+  // A server that lacks chosen slots gets them at once, and not with the next heartbeat.
+  if (reply->accepted_through < args.chosen_through) SendFrom(reply->accepted_through + 1, peer);
+}
+
+void PaxosLog::CountAcceptors() {
+  int64_t through = chosen_through_;
+  const auto has_next = [&through](int64_t accepted_through) { return accepted_through > through; };
+  while (IsMajority(std::ranges::count_if(accepted_through_, has_next))) ++through;
+  Choose(through);
+}
+
+// ---- The acceptor. ----
+
 AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
   sim::MutexLock lock(&mu_);
   if (args.ballot < log_.promised) return {.ok = false, .promised = log_.promised};
@@ -67,25 +95,6 @@ int64_t PaxosLog::AcceptedThrough() const {
     ++through;
   }
   return through;
-}
-
-void PaxosLog::AskToAccept(int peer, const AcceptLogArgs& args) {
-  const auto reply = peers_[peer].Call<AcceptLogReply>("PaxosLog.Accept", args);
-  if (!reply.has_value()) return;
-  sim::MutexLock lock(&mu_);
-  if (reply->promised > log_.promised) return Follow(reply->promised);
-  if (!reply->ok || role_ != Role::kLeader || log_.promised != args.ballot) return;
-  accepted_through_[peer] = reply->accepted_through;
-  CountAcceptors();
-  // A server that lacks chosen slots gets them at once, and not with the next heartbeat.
-  if (reply->accepted_through < args.chosen_through) SendFrom(reply->accepted_through + 1, peer);
-}
-
-void PaxosLog::CountAcceptors() {
-  int64_t through = chosen_through_;
-  const auto has_next = [&through](int64_t accepted_through) { return accepted_through > through; };
-  while (IsMajority(std::ranges::count_if(accepted_through_, has_next))) ++through;
-  Choose(through);
 }
 
 }  // namespace paxos

@@ -11,6 +11,7 @@ namespace paxos {
 Paxos::Paxos(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* persister,
              DecisionChannel* decisions)
     : peers_(std::move(peers)), me_(me), persister_(persister), decisions_(decisions) {
+  // [PB] The server must know its old promises before it answers the first message.
   {
     sim::MutexLock lock(&mu_);
     state_.done.resize(peers_.size());

@@ -3,9 +3,13 @@
 // One Paxos server. It decides a value for each slot, and each slot is independent. The sections
 // are those of "Paxos Made Simple" (Lamport, 2001).
 //
-// Every server plays all three roles of the paper. As a proposer, it tries to get its value chosen.
-// As an acceptor, it makes promises and accepts proposals. As a learner, it hears which value is
-// chosen.
+// Every server plays all three roles of the paper:
+//
+//   proposer.cc   tries to get a value chosen
+//   acceptor.cc   makes promises and accepts proposals
+//   learner.cc    tells all servers and their services the chosen value
+//
+// Fibers: each call of Start() and each message has its own fiber. `mu_` guards the shared state.
 
 #ifndef RAFTLAB_PAXOS_PAXOS_H_
 #define RAFTLAB_PAXOS_PAXOS_H_
@@ -31,14 +35,15 @@ namespace paxos {
 // The memory of an acceptor for one slot.
 struct Acceptor {
   Ballot promised;    // it refuses all lower ballots
-  Proposal accepted;  // of all that it has accepted, the one with the highest ballot
+  Proposal accepted;  // the accepted proposal with the highest ballot
 };
 BOOST_DESCRIBE_STRUCT(Acceptor, (), (promised, accepted))
 
-// The data that a crash must not erase.
+// Other servers rely on this state, because this server has told them about it.
+// [PB] So it must survive a crash. Call Save() after each change.
 struct PersistentState {
   std::map<int64_t, Acceptor> acceptors;  // by slot
-  std::vector<int64_t> done;              // by server, as in LearnArgs
+  std::vector<int64_t> done;              // [PB] by server, as in LearnArgs
 };
 BOOST_DESCRIBE_STRUCT(PersistentState, (), (acceptors, done))
 
@@ -52,7 +57,7 @@ class Paxos {
   Paxos(const Paxos&) = delete;
   Paxos& operator=(const Paxos&) = delete;
 
-  // --- For the service above. Each method may be called at any time and returns at once. ---
+  // ---- For the service above. Each method may be called at any time and returns at once. ----
 
   // Proposes a value for a slot. The first slot is 1. The server goes on until a value is chosen,
   // which may be the value of another server. Each server that is up learns the chosen value and
@@ -66,18 +71,18 @@ class Paxos {
   // as this server has heard. The server then keeps nothing about it, and proposes nothing for it.
   int64_t Min() ABSL_LOCKS_EXCLUDED(mu_);
 
-  // --- The messages of the paper, on the side of the receiver. ---
+  // ---- The messages of the paper, on the side of the receiver. ----
 
   PrepareReply Prepare(const PrepareArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   AcceptReply Accept(const AcceptArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   LearnReply Learn(const LearnArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  // The longest pause after a failed proposal: at first, and after many of them.
+  // The pause before a retry doubles with each failure, between these limits.
   static constexpr absl::Duration kFirstPause = absl::Milliseconds(5);
   static constexpr absl::Duration kLongestPause = absl::Milliseconds(500);
 
-  // --- PA: the proposer. ---
+  // ---- The proposer. ----
 
   // Proposes `value` for the slot, in round after round, until a value is chosen. Runs on its own
   // fiber.
@@ -95,30 +100,31 @@ class Paxos {
   template <class Reply, class Args>
   std::vector<Reply> AskAcceptors(std::string_view method, Reply (Paxos::*own)(const Args&),
                                   const Args& args) ABSL_LOCKS_EXCLUDED(mu_);
-  // Remembers that there is such a ballot. Called for each reply of an acceptor.
+  // Remembers the ballot, so that the next ballot of this server is higher.
   void HearOf(const Ballot& ballot) ABSL_LOCKS_EXCLUDED(mu_);
   bool IsMajority(size_t servers) const { return 2 * servers > peers_.size(); }
 
-  // --- PA: the learner. ---
+  // ---- The learner. ----
 
-  // The value is chosen, because a majority has accepted this proposal of ours. Tells all servers.
+  // Tells all servers that the value is chosen.
   void Announce(int64_t slot, const std::string& value) ABSL_LOCKS_EXCLUDED(mu_);
   // Sends the chosen value to the service, unless the service has it.
   void Decide(int64_t slot, const std::string& value) ABSL_LOCKS_EXCLUDED(mu_);
   // Tells another server the chosen value, again and again until it answers. Runs on its own fiber.
   void Teach(int peer, int64_t slot, const std::string& value) ABSL_LOCKS_EXCLUDED(mu_);
 
-  // --- PB: saving and forgetting. ---
+  // ---- [PB] Saving and forgetting: persistence.cc. ----
 
   // Saves the persistent state. Call it after each change, and keep the mutex until it returns.
   void Save() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Restores the state that this server saved before a crash, if any.
   void Restore() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Another server has heard of these calls of Done(). Forgets the slots that nobody needs any
-  // more.
+  // Merges news about calls of Done(), and forgets the slots that no service needs any more.
   void HearDone(const std::vector<int64_t>& done) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Min(), for callers that hold the mutex.
   int64_t FirstKept() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+
+  // ---- The state. ----
 
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;
@@ -126,9 +132,9 @@ class Paxos {
   DecisionChannel* const decisions_;
 
   sim::Mutex mu_;
-  PersistentState state_ ABSL_GUARDED_BY(mu_);      // Save() after each change
-  int64_t highest_round_ ABSL_GUARDED_BY(mu_) = 0;  // that this server has heard of
-  std::set<int64_t> decided_ ABSL_GUARDED_BY(mu_);  // slots that the service knows
+  PersistentState state_ ABSL_GUARDED_BY(mu_);
+  int64_t highest_round_ ABSL_GUARDED_BY(mu_) = 0;  // of all ballots that this server has heard of
+  std::set<int64_t> decided_ ABSL_GUARDED_BY(mu_);  // the slots that the service knows
 };
 
 }  // namespace paxos

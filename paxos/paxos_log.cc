@@ -1,4 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// [PC] The service's side of the log: Start() takes commands, and a fiber returns the chosen ones.
 
 #include "paxos/paxos_log.h"
 
@@ -43,6 +45,8 @@ PaxosLog::State PaxosLog::GetState() {
   return {.term = TermOf(log_.promised), .is_leader = role_ == Role::kLeader};
 }
 
+// ---- Chosen commands. ----
+
 void PaxosLog::Choose(int64_t through) {
   if (through <= chosen_through_) return;
   chosen_through_ = through;
@@ -59,6 +63,7 @@ void PaxosLog::ApplyChosen() {
       });
       msg = TakeNextToApply();
     }
+    // Send() waits for the service, and the service may call Snapshot(). So the mutex is free.
     apply_channel_->Send(std::move(msg));
   }
 }

@@ -1,8 +1,13 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A replicated log on Multi-Paxos, with the interface of raft::Raft. One server leads. It runs
+// [PC] A replicated log on Multi-Paxos, with the interface of raft::Raft. One server leads. It runs
 // phase 1 once for all slots, and then only phase 2 for each command. The sections are those of
 // "Paxos Made Simple" (Lamport, 2001).
+//
+//   paxos_log.cc         the service's side: commands come in, and chosen commands go out
+//   log_election.cc      phase 1
+//   log_replication.cc   phase 2
+//   log_persistence.cc   the disk, and snapshots
 
 #ifndef RAFTLAB_PAXOS_PAXOS_LOG_H_
 #define RAFTLAB_PAXOS_PAXOS_LOG_H_
@@ -34,7 +39,7 @@ BOOST_DESCRIBE_STRUCT(PersistentLog, (), (promised, accepted, forgotten_through)
 
 class PaxosLog {
  public:
-  // --- The interface of Raft. raft/raft.h has the details. ---
+  // ---- The interface of Raft. raft/raft.h has the details. ----
 
   // Raft's index is the number of a slot. Raft's term is a ballot as one number (TermOf() below).
   struct StartResult {
@@ -54,7 +59,7 @@ class PaxosLog {
   State GetState() ABSL_LOCKS_EXCLUDED(mu_);
   void Snapshot(int64_t index, std::string snapshot) ABSL_LOCKS_EXCLUDED(mu_);
 
-  // --- The messages, on the side of the acceptor. ---
+  // ---- The messages, on the side of the acceptor. ----
 
   PrepareLogReply Prepare(const PrepareLogArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   AcceptLogReply Accept(const AcceptLogArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
@@ -66,7 +71,7 @@ class PaxosLog {
   }
   bool IsMajority(size_t servers) const { return 2 * servers > peers_.size(); }
 
-  // --- Phase 1, once for all slots. ---
+  // ---- Phase 1, once for all slots. ----
 
   // Begins phase 1 whenever this server has not heard from a leader for a while. Runs on its own
   // fiber.
@@ -79,10 +84,10 @@ class PaxosLog {
   void MergePromise(const PrepareLogReply& promise) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // A majority has promised. Proposes a value for each slot that earlier leaders have not finished.
   void BecomeLeader() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Somebody has this ballot, and this server has none above it. Promises the ballot, and follows.
+  // Promises the ballot, and follows its server. REQUIRES: this server has promised no higher one.
   void Follow(const Ballot& ballot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  // --- Phase 2, for each command. ---
+  // ---- Phase 2, for each command. ----
 
   // Proposes a command for a slot. This server's own acceptor is the first one to accept it.
   void Propose(int64_t slot, Command command) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -98,13 +103,16 @@ class PaxosLog {
   // chosen, or accepted with the promised ballot.
   int64_t AcceptedThrough() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  // --- The service above, and the disk. ---
+  // ---- The service above. ----
 
   // All slots up to this one are chosen.
   void Choose(int64_t through) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Sends the chosen commands to the service, in order. Runs on its own fiber.
   void ApplyChosen() ABSL_LOCKS_EXCLUDED(mu_);
   raft::ApplyMsg TakeNextToApply() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+
+  // ---- The disk, and snapshots. ----
+
   // Another server has forgotten slots. Takes its snapshot if this server lacks one of them.
   void Install(const Forgotten& forgotten) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Saves the persistent state. Call it after each change, and keep the mutex until it returns.
@@ -112,14 +120,16 @@ class PaxosLog {
   // Restores the state that this server saved before a crash, if any.
   void Restore() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
+  // ---- The state. ----
+
+  enum class Role { kFollower, kPreparing, kLeader };
+
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;
   raft::Persister* const persister_;
   raft::ApplyChannel* const apply_channel_;
 
   sim::Mutex mu_;
-  enum class Role { kFollower, kPreparing, kLeader };
-
   PersistentLog log_ ABSL_GUARDED_BY(mu_);  // Save() after each change
   Role role_ ABSL_GUARDED_BY(mu_) = Role::kFollower;
   absl::Time deadline_ ABSL_GUARDED_BY(mu_);  // phase 1 begins then
@@ -127,7 +137,7 @@ class PaxosLog {
   int64_t applied_through_ ABSL_GUARDED_BY(mu_) = 0;
   sim::CondVar chosen_grew_;
 
-  // Phase 1: the number of promises, and what they name.
+  // Phase 1: the number of promises, and the highest proposal that they name for each slot.
   size_t promises_ ABSL_GUARDED_BY(mu_) = 0;
   std::map<int64_t, Entry> found_ ABSL_GUARDED_BY(mu_);
 

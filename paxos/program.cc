@@ -7,7 +7,7 @@
 #include "labrpc/labrpc.h"
 #include "paxos/decisions.h"
 #include "paxos/paxos.h"
-#include "paxos/paxos_log.h"
+#include "paxos/paxos_log.h"  // [PC]
 #include "raft/persister.h"
 #include "raft/program.h"
 #include "raft/server.h"
@@ -51,9 +51,11 @@ class Server {
 }  // namespace
 
 void RunServer(const sim::BootImage& image) {
-  // The tests of PC are those of lab 2, and boot servers with its configuration.
-  const auto fields = labgob::CompareFields<raft::ServerConfig>(image.config);
-  if (fields.ok() && fields->missing.empty()) return raft::RunServerOn<PaxosLog>(image);
+  // [PC] The log has the tests of lab 2, which boot servers with the configuration of that lab.
+  if (const auto fields = labgob::CompareFields<raft::ServerConfig>(image.config);
+      fields.ok() && fields->missing.empty()) {
+    return raft::RunServerOn<PaxosLog>(image);
+  }
   absl::StatusOr<ServerConfig> config = labgob::Decode<ServerConfig>(image.config);
   SIM_CHECK(config.ok(), "the boot image has no configuration");
   auto* server = new Server(image, *config);

@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The proposer.
+// The proposer (section 2.2). Phase 1 finds a value that may be chosen already, and stops all lower
+// ballots. Phase 2 then proposes that value, or any value if there is none.
 
 #include <algorithm>
 #include <memory>
@@ -12,8 +13,12 @@
 
 namespace paxos {
 
+namespace {
+
 // A proposer waits at most this long for the answers to a request.
 constexpr absl::Duration kPatience = absl::Milliseconds(300);
+
+}  // namespace
 
 void Paxos::Propose(int64_t slot, const std::string& value) {
   absl::Duration pause = kFirstPause;
@@ -37,18 +42,22 @@ void Paxos::Propose(int64_t slot, const std::string& value) {
 
 std::optional<Ballot> Paxos::NewBallot(int64_t slot) {
   sim::MutexLock lock(&mu_);
-  if (slot < FirstKept() || decided_.contains(slot)) return std::nullopt;
+  if (decided_.contains(slot)) return std::nullopt;
+  if (slot < FirstKept()) return std::nullopt;  // [PB]
   Acceptor& own = state_.acceptors[slot];
   highest_round_ = std::max(highest_round_, own.promised.round) + 1;
-  // This server's own acceptor is the first one to promise the ballot. The promise is saved before
-  // any message leaves, so the server cannot use the same ballot again after a crash.
+  // This server's own acceptor is the first one to promise the ballot.
   own.promised = {.round = highest_round_, .server = me_};
+  // [PB] The promise is saved before any message leaves. So the server cannot use the same ballot
+  // again after a crash.
   Save();
   return own.promised;
 }
 
 std::string Paxos::ValueToPropose(const std::vector<PrepareReply>& promises,
                                   const std::string& own) {
+  // If a value is chosen, each proposal with a higher ballot has this value (P2b). And two
+  // majorities share an acceptor. So the highest ballot in the promises has the chosen value.
   Proposal highest;
   for (const PrepareReply& promise : promises) {
     if (promise.accepted.ballot > highest.ballot) highest = promise.accepted;

@@ -12,6 +12,7 @@ namespace shardkv {
 
 namespace {
 
+// The pause after a round in which no server was the leader.
 constexpr absl::Duration kElectionPause = absl::Milliseconds(50);
 
 }  // namespace
@@ -21,35 +22,23 @@ CtrlClerk::CtrlClerk(std::vector<labrpc::ClientEnd> servers)
       client_id_(sim::Random::Int(1, std::numeric_limits<int64_t>::max())) {}
 
 void CtrlClerk::Join(const Groups& groups) {
-  CtrlArgs args;
-  args.operation = CtrlOperation::kJoin;
-  args.groups = groups;
-  Call(std::move(args));
+  Call({.operation = CtrlOperation::kJoin, .groups = groups});
 }
 
 void CtrlClerk::Leave(const std::vector<Gid>& gids) {
-  CtrlArgs args;
-  args.operation = CtrlOperation::kLeave;
-  args.gids = gids;
-  Call(std::move(args));
+  Call({.operation = CtrlOperation::kLeave, .gids = gids});
 }
 
 void CtrlClerk::Move(int64_t shard, Gid gid) {
-  CtrlArgs args;
-  args.operation = CtrlOperation::kMove;
-  args.shard = shard;
-  args.gid = gid;
-  Call(std::move(args));
+  Call({.operation = CtrlOperation::kMove, .shard = shard, .gid = gid});
 }
 
 Config CtrlClerk::Query(int64_t number) {
-  CtrlArgs args;
-  args.operation = CtrlOperation::kQuery;
-  args.number = number;
-  return Call(std::move(args));
+  return Call({.operation = CtrlOperation::kQuery, .number = number});
 }
 
 Config CtrlClerk::Call(CtrlArgs args) {
+  // All retries of a change have the same numbers. A Query needs none: it may be executed twice.
   if (args.operation != CtrlOperation::kQuery) {
     args.client_id = client_id_;
     args.sequence = ++last_sequence_;

@@ -37,6 +37,7 @@ class CtrlClerk {
   Config Query(int64_t number);
 
  private:
+  // Calls one server after another until one of them has executed the operation.
   Config Call(CtrlArgs args);
 
   const std::vector<labrpc::ClientEnd> servers_;

@@ -12,6 +12,8 @@
 
 namespace shardkv {
 
+// ---- The state machine. ----
+
 Configs::Configs(size_t shards) {
   state_.configs = {{.number = 0, .shards = std::vector<Gid>(shards, kNobody), .groups = {}}};
 }
@@ -61,6 +63,8 @@ void Configs::Load(const std::string& snapshot) {
   SIM_REQUIRE(state.ok(), "the snapshot is none of this service's");
   state_ = *std::move(state);
 }
+
+// ---- The server. ----
 
 CtrlServer::CtrlServer(raft::Raft* raft, raft::Persister* persister,
                        raft::ApplyChannel* apply_channel, size_t shards)

@@ -3,6 +3,7 @@
 #include "shardkv/program.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "kvraft/program.h"
@@ -12,8 +13,8 @@
 #include "raft/replicated.h"
 #include "shardkv/ctrl_clerk.h"
 #include "shardkv/ctrl_server.h"
-#include "shardkv/shard_clerk.h"
-#include "shardkv/shard_server.h"
+#include "shardkv/shard_clerk.h"   // [4B]
+#include "shardkv/shard_server.h"  // [4B]
 #include "sim/check.h"
 
 namespace shardkv {
@@ -42,12 +43,14 @@ struct Controller {
 
 struct GroupServer {
   GroupServer(const sim::BootImage& image, const ProgramConfig& config)
-      : replicated(image, config),
-        server(&replicated.raft, &replicated.persister, &replicated.apply_channel,
-               config.max_raft_state, config.gid, static_cast<size_t>(config.shards),
-               labrpc::EndsOf(config.controllers)) {}
+      : replicated(image, config) {
+    // [4B] The service above the group's Raft.
+    server.emplace(&replicated.raft, &replicated.persister, &replicated.apply_channel,
+                   config.max_raft_state, config.gid, static_cast<size_t>(config.shards),
+                   labrpc::EndsOf(config.controllers));
+  }
   Replicated replicated;
-  ShardServer server;
+  std::optional<ShardServer> server;  // [4B]
 };
 
 class CtrlClient {
@@ -79,7 +82,7 @@ class CtrlClient {
   CtrlClerk clerk_;
 };
 
-// A clerk from before stage 4C has no transactions.
+// [4C] A clerk from before stage 4C has no transactions.
 template <class Clerk>
 Outcome Transact(Clerk& clerk, const TransactionArgs& args) {
   if constexpr (requires { clerk.Transact(args.steps); }) return clerk.Transact(args.steps);
@@ -88,31 +91,32 @@ Outcome Transact(Clerk& clerk, const TransactionArgs& args) {
 
 class ShardClient {
  public:
-  explicit ShardClient(const ProgramConfig& config) : clerk_(labrpc::EndsOf(config.controllers)) {
+  explicit ShardClient(const ProgramConfig& config) {
+    clerk_.emplace(labrpc::EndsOf(config.controllers));  // [4B]
     labrpc::Service judge("Judge");
     judge.Handle<kvraft::OperateArgs>(
         "Operate", [this](const kvraft::OperateArgs& args) { return Operate(args); });
-    judge.Handle<TransactionArgs>(
-        "Transact", [this](const TransactionArgs& args) { return Transact(clerk_, args); });
+    judge.Handle<TransactionArgs>(  // [4C]
+        "Transact", [this](const TransactionArgs& args) { return Transact(*clerk_, args); });
     labrpc::Serve(judge);
   }
 
  private:
   kvraft::OperateReply Operate(const kvraft::OperateArgs& args) {
-    switch (args.kind) {
+    switch (args.kind) {  // [4B]
       case kvraft::OperationKind::kGet:
-        return {.value = clerk_.Get(args.key)};
+        return {.value = clerk_->Get(args.key)};
       case kvraft::OperationKind::kPut:
-        clerk_.Put(args.key, args.value);
+        clerk_->Put(args.key, args.value);
         break;
       case kvraft::OperationKind::kAppend:
-        clerk_.Append(args.key, args.value);
+        clerk_->Append(args.key, args.value);
         break;
     }
     return {};
   }
 
-  ShardClerk clerk_;
+  std::optional<ShardClerk> clerk_;  // [4B]
 };
 
 }  // namespace

@@ -34,6 +34,7 @@ std::optional<std::string> Replica::Execute(const std::string& command) {
   sim::MutexLock lock(&mu);
   const raft::Raft::StartResult started = raft_->Start(command);
   if (!started.is_leader) return std::nullopt;
+  // Entries of earlier terms may be lost by now, so end their waits. The clerks retry.
   GiveUpWaiting(started.term, 0);
 
   Waiting waiting{.term = started.term};
@@ -42,12 +43,6 @@ std::optional<std::string> Replica::Execute(const std::string& command) {
   }
   if (!waiting.done) waiting_.erase(started.index);
   return std::move(waiting.result);
-}
-
-bool Replica::LeadsUpToDate() {
-  const raft::Raft::State state = raft_->GetState();
-  sim::MutexLock lock(&mu);
-  return state.is_leader && applied_term_ == state.term;
 }
 
 void Replica::GiveUpWaiting(int64_t term, int64_t index) {
@@ -68,13 +63,14 @@ void Replica::ApplyCommitted() {
 }
 
 void Replica::Apply(const raft::ApplyMsg& msg) {
-  applied_term_ = msg.term;
+  applied_term_ = msg.term;  // [4B]
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) {
     machine_->Load(msg.data);
     return GiveUpWaiting(msg.term, msg.index);
   }
   if (msg.kind == raft::ApplyMsg::Kind::kCommand) {
     std::string result = machine_->Apply(msg.data);
+    // With another term, the index has the command of another leader.
     const auto it = waiting_.find(msg.index);
     if (it != waiting_.end() && it->second->term == msg.term) {
       it->second->result = std::move(result);
@@ -85,6 +81,12 @@ void Replica::Apply(const raft::ApplyMsg& msg) {
   if (max_raft_state_ > 0 && static_cast<int64_t>(persister_->state_size()) >= max_raft_state_) {
     raft_->Snapshot(msg.index, machine_->Save());
   }
+}
+
+bool Replica::LeadsUpToDate() {  // [4B]
+  const raft::Raft::State state = raft_->GetState();
+  sim::MutexLock lock(&mu);
+  return state.is_leader && applied_term_ == state.term;
 }
 
 }  // namespace shardkv

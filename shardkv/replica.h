@@ -45,7 +45,7 @@ class Replica {
   // result, the command may or may not be executed.
   std::optional<std::string> Execute(const std::string& command) ABSL_LOCKS_EXCLUDED(mu);
 
-  // True if this server believes that it is the leader, and has executed an entry of its own term.
+  // [4B] True if this server believes that it leads, and has executed an entry of its own term.
   // Then it has also executed all entries that were committed before (section 8).
   bool LeadsUpToDate() ABSL_LOCKS_EXCLUDED(mu);
 
@@ -73,7 +73,7 @@ class Replica {
   const int64_t max_raft_state_;  // bytes; 0: no snapshots
   StateMachine* const machine_;
 
-  int64_t applied_term_ ABSL_GUARDED_BY(mu) = 0;             // the term of the last executed entry
+  int64_t applied_term_ ABSL_GUARDED_BY(mu) = 0;             // [4B] of the last executed entry
   std::map<int64_t, Waiting*> waiting_ ABSL_GUARDED_BY(mu);  // by index; on their fibers' stacks
 };
 

@@ -1,12 +1,14 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// [4B] A clerk trusts its configuration until an operation fails. Then it asks the controller.
 
 #include "shardkv/shard_clerk.h"
 
-#include <algorithm>
+#include <algorithm>  // [4C]
 #include <limits>
 #include <utility>
 
-#include "shardkv/transaction_server.h"
+#include "shardkv/transaction_messages.h"
 #include "sim/sim.h"
 
 namespace shardkv {
@@ -15,9 +17,6 @@ namespace {
 
 // The pause before the clerk asks the controller for the configuration again.
 constexpr absl::Duration kConfigPause = absl::Milliseconds(50);
-// The longest pause after a failed transaction: at first, and after many attempts.
-constexpr absl::Duration kFirstPause = absl::Milliseconds(10);
-constexpr absl::Duration kLongestPause = absl::Milliseconds(100);
 
 }  // namespace
 
@@ -26,29 +25,19 @@ ShardClerk::ShardClerk(std::vector<labrpc::ClientEnd> controllers)
       client_id_(sim::Random::Int(1, std::numeric_limits<int64_t>::max())) {}
 
 std::string ShardClerk::Get(const std::string& key) {
-  KeyArgs args;
-  args.operation = KeyOperation::kGet;
-  args.key = key;
-  return Call(std::move(args));
+  return Call({.operation = KeyOperation::kGet, .key = key});
 }
 
 void ShardClerk::Put(const std::string& key, const std::string& value) {
-  KeyArgs args;
-  args.operation = KeyOperation::kPut;
-  args.key = key;
-  args.value = value;
-  Call(std::move(args));
+  Call({.operation = KeyOperation::kPut, .key = key, .value = value});
 }
 
 void ShardClerk::Append(const std::string& key, const std::string& value) {
-  KeyArgs args;
-  args.operation = KeyOperation::kAppend;
-  args.key = key;
-  args.value = value;
-  Call(std::move(args));
+  Call({.operation = KeyOperation::kAppend, .key = key, .value = value});
 }
 
 std::string ShardClerk::Call(KeyArgs args) {
+  // A write keeps its numbers at every group, because the table of duplicates moves with the shard.
   if (args.operation != KeyOperation::kGet) {
     args.client_id = client_id_;
     args.sequence = ++last_sequence_;
@@ -77,6 +66,8 @@ std::optional<std::string> ShardClerk::AskGroup(const KeyArgs& args) {
   return std::nullopt;
 }
 
+// ---- [4C] Transactions. ----
+
 std::vector<int> ShardClerk::ServersOf(const std::string& key) const {
   if (config_.shards.empty()) return {};  // no configuration yet
   const auto group = config_.groups.find(config_.shards[ShardOf(key, config_.shards.size())]);
@@ -84,17 +75,22 @@ std::vector<int> ShardClerk::ServersOf(const std::string& key) const {
 }
 
 Outcome ShardClerk::Transact(const std::vector<Step>& steps) {
+  // The longest pause after a failed transaction: at first, and after many attempts.
+  constexpr absl::Duration kFirstPause = absl::Milliseconds(10);
+  constexpr absl::Duration kLongestPause = absl::Milliseconds(100);
+
   TransactArgs args{.attempt = {.client_id = client_id_, .sequence = ++last_sequence_},
-                    .began = absl::ToUnixNanos(sim::Now()),
                     .steps = steps};
+  // [4D] All attempts have the age of the first one, so the transaction becomes the oldest at last.
+  args.began = absl::ToUnixNanos(sim::Now());
   for (absl::Duration pause = kFirstPause;; pause = std::min(2 * pause, kLongestPause)) {
     ++args.attempt.number;
     // The group of the first key is the coordinator.
     const auto reply =
         shardkv::AskGroup<TransactReply>(ServersOf(steps.at(0).key), "Transactions.Transact", args);
     if (reply.has_value() && reply->is_done) return reply->outcome;
-    // Another transaction has one of the keys, or a group is not there. Two clients that disturb each
-    // other need different pauses.
+    // Another transaction has one of the keys, or a group is not there. Two clients that disturb
+    // each other need different pauses.
     sim::SleepFor(sim::Random::Duration(absl::ZeroDuration(), pause));
     config_ = controller_.Query(-1);
   }

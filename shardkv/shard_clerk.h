@@ -1,8 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The client library of the sharded key/value service. A clerk asks the controller which group has
-// a key, and retries until it gets a reply. Each operation takes effect exactly once, at one moment
-// between call and return, even if the shard moves meanwhile.
+// [4B] The client library of the sharded key/value service. A clerk asks the controller which group
+// has a key, and retries until it gets a reply. Each operation takes effect exactly once, at one
+// moment between call and return, even if the shard moves meanwhile.
 
 #ifndef RAFTLAB_SHARDKV_SHARD_CLERK_H_
 #define RAFTLAB_SHARDKV_SHARD_CLERK_H_
@@ -18,7 +18,7 @@
 #include "shardkv/config.h"
 #include "shardkv/ctrl_clerk.h"
 #include "shardkv/shard_messages.h"
-#include "shardkv/transaction.h"
+#include "shardkv/transaction.h"  // [4C]
 
 namespace shardkv {
 
@@ -36,16 +36,17 @@ class ShardClerk {
   void Put(const std::string& key, const std::string& value);
   void Append(const std::string& key, const std::string& value);
 
-  // 4C: executes all steps at one moment. Returns when it is certain what became of them. If a check
-  // does not hold, no step has an effect.
+  // [4C] Executes all steps at one moment, and returns when the outcome is certain. If a check does
+  // not hold, no step has an effect.
   Outcome Transact(const std::vector<Step>& steps);
 
  private:
+  // Asks the owner of the key until it has executed the operation.
   std::string Call(KeyArgs args);
   // Asks the servers of the group that owns the shard in `config_`. Returns nullopt if none of them
   // can answer.
   std::optional<std::string> AskGroup(const KeyArgs& args);
-  // 4C: the servers of the group that owns the key in `config_`; empty if there is none.
+  // [4C] The servers of the group that owns the key in `config_`; empty if there is none.
   std::vector<int> ServersOf(const std::string& key) const;
 
   CtrlClerk controller_;

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The messages between clerks, servers and groups of the sharded key/value service. You may change
-// all of them: the tests read only the results that the clerk returns.
+// [4B] The messages between clerks, servers and groups of the sharded key/value service. You may
+// change all of them: the tests read only the results that the clerk returns.
 
 #ifndef RAFTLAB_SHARDKV_SHARD_MESSAGES_H_
 #define RAFTLAB_SHARDKV_SHARD_MESSAGES_H_
@@ -12,7 +12,7 @@
 
 #include <boost/describe.hpp>
 
-#include "shardkv/transaction_state.h"
+#include "shardkv/transaction_state.h"  // [4D]
 
 namespace shardkv {
 
@@ -20,7 +20,7 @@ enum class ShardError : uint8_t {
   kOk,
   kWrongLeader,  // try another server of the group
   kWrongGroup,   // this group does not serve the key's shard, or not yet
-  kLocked,       // 4C: a transaction has the key; try again soon
+  kLocked,       // [4C] a transaction has the key; try again soon
 };
 
 enum class KeyOperation : uint8_t { kGet, kPut, kAppend };
@@ -45,7 +45,7 @@ BOOST_DESCRIBE_STRUCT(KeyReply, (), (error, value))
 struct ShardData {
   std::map<std::string, std::string> values;
   std::map<int64_t, int64_t> last_sequence;  // by client: its last write to this shard
-  std::map<int64_t, Record> transactions;    // 4D: by client; only while the shard moves
+  std::map<int64_t, Record> transactions;    // [4D] by client; only while the shard moves
 };
 BOOST_DESCRIBE_STRUCT(ShardData, (), (values, last_sequence, transactions))
 

@@ -1,4 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// [4B] The new owner drives the move of a shard. It pulls the data from the old owner, puts it
+// into its own log, and only then lets the old owner drop it. So one group always has the data.
 
 #include "shardkv/shard_server.h"
 
@@ -13,6 +16,7 @@ namespace shardkv {
 
 namespace {
 
+// A leader looks this often for the next configuration, and for shards to move.
 constexpr absl::Duration kConfigInterval = absl::Milliseconds(80);
 constexpr absl::Duration kMoveInterval = absl::Milliseconds(40);
 
@@ -33,7 +37,7 @@ ShardServer::ShardServer(raft::Raft* raft, raft::Persister* persister,
   labrpc::Serve(service);
   sim::Go("configurations", [this] { FollowConfigs(); });
   sim::Go("moves", [this] { MoveShards(); });
-  transactions_ = std::make_unique<TransactionServer>(raft, &replica_, &state_);
+  transactions_ = std::make_unique<TransactionServer>(raft, &replica_, &state_);  // [4C]
 }
 
 KeyReply ShardServer::Do(const KeyArgs& args) {
@@ -47,29 +51,11 @@ KeyReply ShardServer::Do(const KeyArgs& args) {
   return *std::move(reply);
 }
 
-// A leaving shard never changes, so followers that have adopted the configuration may reply too.
-PullReply ShardServer::Pull(const MoveArgs& args) {
-  sim::MutexLock lock(&replica_.mu);
-  const bool ready =
-      state_.number() == args.number && state_.shard(args.shard).phase == Phase::kLeaving;
-  if (!ready) return {};
-  return {.ready = true, .data = state_.shard(args.shard).data};
-}
-
-DropReply ShardServer::Drop(const MoveArgs& args) {
-  {
-    sim::MutexLock lock(&replica_.mu);
-    const int64_t number = state_.number();
-    if (number < args.number) return {};
-    const bool is_gone = number > args.number || state_.shard(args.shard).phase != Phase::kLeaving;
-    if (is_gone) return {.done = true};
-  }
-  return {.done = Propose({.kind = ShardCommand::Kind::kDrop, .move = args})};
-}
-
 bool ShardServer::Propose(const ShardCommand& command) {
   return replica_.Execute(labgob::Encode(command)).has_value();
 }
+
+// ---- The next configuration. ----
 
 void ShardServer::FollowConfigs() {
   for (;; sim::SleepFor(kConfigInterval)) {
@@ -91,6 +77,8 @@ void ShardServer::FollowConfigs() {
     Propose({.kind = ShardCommand::Kind::kAdopt, .config = config});
   }
 }
+
+// ---- The new owner of a shard. ----
 
 void ShardServer::MoveShards() {
   for (;; sim::SleepFor(kMoveInterval)) {
@@ -117,16 +105,16 @@ void ShardServer::MoveShards() {
 
 void ShardServer::MoveOne(int64_t shard) {
   MoveArgs move{.number = 0, .shard = shard};
-  Phase phase;
-  std::vector<int> from;
+  Phase phase = Phase::kAbsent;
+  std::vector<int> source;
   {
     sim::MutexLock lock(&replica_.mu);
     move.number = state_.number();
     phase = state_.shard(shard).phase;
-    from = state_.shard(shard).source;
+    source = state_.shard(shard).source;
   }
-  if (phase == Phase::kAwaited) Fetch(move, from);
-  if (phase == Phase::kUnconfirmed) HaveDeleted(move, from);
+  if (phase == Phase::kAwaited) Fetch(move, source);
+  if (phase == Phase::kUnconfirmed) HaveDeleted(move, source);
 }
 
 void ShardServer::Fetch(const MoveArgs& move, const std::vector<int>& source) {
@@ -145,6 +133,29 @@ void ShardServer::HaveDeleted(const MoveArgs& move, const std::vector<int>& sour
     Propose({.kind = ShardCommand::Kind::kConfirm, .move = move});
     return;
   }
+}
+
+// ---- The old owner of a shard. ----
+
+// A leaving shard never changes, so followers that have adopted the configuration may reply too.
+PullReply ShardServer::Pull(const MoveArgs& args) {
+  sim::MutexLock lock(&replica_.mu);
+  const bool ready =
+      state_.number() == args.number && state_.shard(args.shard).phase == Phase::kLeaving;
+  if (!ready) return {};
+  return {.ready = true, .data = state_.shard(args.shard).data};
+}
+
+DropReply ShardServer::Drop(const MoveArgs& args) {
+  {
+    sim::MutexLock lock(&replica_.mu);
+    const int64_t number = state_.number();
+    if (number < args.number) return {};  // this server has not seen the move yet
+    // A later configuration is adopted only after all moves of this one.
+    const bool is_gone = number > args.number || state_.shard(args.shard).phase != Phase::kLeaving;
+    if (is_gone) return {.done = true};
+  }
+  return {.done = Propose({.kind = ShardCommand::Kind::kDrop, .move = args})};
 }
 
 }  // namespace shardkv

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A server of a replica group, which serves some of the shards.
+// [4B] A server of a replica group, which serves some of the shards.
 //
 // shard_state.h holds the state that all servers of the group agree on. This class does the work of
 // the leader. It asks the controller for the next configuration, fetches shards from their old
@@ -13,8 +13,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <memory>
-#include <string_view>
+#include <memory>  // [4C]
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -58,6 +57,7 @@ class ShardServer {
   void MoveOne(int64_t shard);
   void Fetch(const MoveArgs& move, const std::vector<int>& source);
   void HaveDeleted(const MoveArgs& move, const std::vector<int>& source);
+  // Gives the command to the log, and waits. True if it has been executed.
   bool Propose(const ShardCommand& command);
 
   raft::Raft* const raft_;
@@ -65,7 +65,7 @@ class ShardServer {
   ShardState state_ ABSL_GUARDED_BY(replica_.mu);
   Replica replica_;
   std::vector<bool> moving_;                         // by shard: true while a fiber moves it
-  std::unique_ptr<TransactionServer> transactions_;  // 4C
+  std::unique_ptr<TransactionServer> transactions_;  // [4C]
 };
 
 }  // namespace shardkv

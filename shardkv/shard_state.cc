@@ -1,4 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// [4B] A command may be in the log twice, or late. So each command first checks that it still fits
+// the state.
 
 #include "shardkv/shard_state.h"
 
@@ -31,7 +34,7 @@ std::string ShardState::Apply(const std::string& bytes) {
       if (Shard* shard = Find(move, Phase::kAwaited)) {
         shard->phase = Phase::kUnconfirmed;
         shard->data = std::move(command->data);
-        state_.transactions.Learn(std::exchange(shard->data.transactions, {}));
+        state_.transactions.Learn(std::exchange(shard->data.transactions, {}));  // [4D]
       }
       break;
     case ShardCommand::Kind::kDrop:
@@ -43,11 +46,8 @@ std::string ShardState::Apply(const std::string& bytes) {
     case ShardCommand::Kind::kConfirm:
       if (Shard* shard = Find(move, Phase::kUnconfirmed)) shard->phase = Phase::kServing;
       break;
-    case ShardCommand::Kind::kTransaction: {
-      const auto transaction = labgob::Decode<TransactionCommand>(command->transaction);
-      SIM_REQUIRE(transaction.ok(), "an entry of the log is no command");
-      return ApplyTransaction(*transaction);
-    }
+    case ShardCommand::Kind::kTransaction:  // [4C]
+      return ApplyTransaction(command->transaction);
   }
   return "";
 }
@@ -55,6 +55,7 @@ std::string ShardState::Apply(const std::string& bytes) {
 KeyReply ShardState::ApplyKey(const KeyArgs& args) {
   const size_t shard = ShardOf(args.key, state_.shards.size());
   if (!IsServed(shard)) return {.error = ShardError::kWrongGroup};
+  // [4C] A transaction may be committed already, although this group has not heard it yet.
   if (state_.transactions.IsLocked(args.key, args.operation != KeyOperation::kGet)) {
     return {.error = ShardError::kLocked};
   }
@@ -73,45 +74,13 @@ KeyReply ShardState::ApplyKey(const KeyArgs& args) {
   return {.error = ShardError::kOk};
 }
 
-std::string ShardState::ApplyTransaction(const TransactionCommand& command) {
-  using Kind = TransactionCommand::Kind;
-  TransactionState& transactions = state_.transactions;
-  const auto values = [this](const std::string& key) -> std::map<std::string, std::string>& {
-    return state_.shards[ShardOf(key, state_.shards.size())].data.values;
-  };
-  switch (command.kind) {
-    case Kind::kOpen:
-      // 4D: only the owner of the first key, so it knows all earlier attempts.
-      if (!IsServed(ShardOf(command.key, state_.shards.size()))) return labgob::Encode(Record());
-      return labgob::Encode(transactions.Open(command.attempt));
-    case Kind::kDecide:
-      return labgob::Encode(transactions.Decide(command.record));
-    case Kind::kPrepare: {
-      if (state_.next.has_value()) return labgob::Encode(Vote{.answer = Vote::Answer::kNotHere});
-      const auto find = [&](const std::string& key) {
-        return IsServed(ShardOf(key, state_.shards.size())) ? &values(key)[key] : nullptr;
-      };
-      const Vote vote = transactions.Prepare(command.part, find);
-      if (vote.answer == Vote::Answer::kLocked) transactions.RememberElder(command.part);
-      return labgob::Encode(vote);
-    }
-    case Kind::kFinish:
-      for (auto& [key, text] : transactions.Finish(command.attempt, command.commit)) {
-        values(key)[key] = text;
-      }
-      if (state_.next.has_value()) Adopt(Config(*state_.next));
-      return labgob::Encode(true);
-  }
-  return "";
-}
-
 void ShardState::Adopt(const Config& config) {
   if (config.number != state_.config.number + 1 || !IsSettled()) return;
-  if (!state_.transactions.prepared.empty()) {
+  if (!state_.transactions.prepared.empty()) {  // [4D]
     state_.next = config;
     return;
   }
-  state_.next.reset();
+  state_.next.reset();  // [4D]
   state_.config = config;
   ReportAdopted(config);
   for (size_t i = 0; i < state_.shards.size(); ++i) {
@@ -119,9 +88,11 @@ void ShardState::Adopt(const Config& config) {
     const Gid before = shard.owner;
     const Gid now = config.shards[i];
     const auto group = config.groups.find(now);
-    if (now == before || group == config.groups.end()) continue;  // kNobody is no group
+    // A shard that belongs to nobody stays with its last owner.
+    if (now == before || group == config.groups.end()) continue;
     if (now == gid_) shard.phase = before == kNobody ? Phase::kServing : Phase::kAwaited;
     if (before == gid_) shard.phase = Phase::kLeaving;
+    // [4D] A client may ask the new owner for a transaction that this group has decided.
     if (before == gid_) shard.data.transactions = state_.transactions.decided;
     shard.owner = now;
     shard.source = std::exchange(shard.servers, group->second);
@@ -149,6 +120,54 @@ void ShardState::Load(const std::string& snapshot) {
   absl::StatusOr<State> state = labgob::Decode<State>(snapshot);
   SIM_REQUIRE(state.ok(), "the snapshot is none of this service's");
   state_ = *std::move(state);
+}
+
+// ---- [4C] Transactions. ----
+
+std::string ShardState::ApplyTransaction(const std::string& bytes) {
+  const absl::StatusOr<TransactionCommand> command = labgob::Decode<TransactionCommand>(bytes);
+  SIM_REQUIRE(command.ok(), "an entry of the log is no command");
+  switch (command->kind) {
+    case TransactionCommand::Kind::kOpen:
+      return labgob::Encode(Open(*command));
+    case TransactionCommand::Kind::kDecide:
+      return labgob::Encode(state_.transactions.Decide(command->record));
+    case TransactionCommand::Kind::kPrepare:
+      return labgob::Encode(Prepare(command->part));
+    case TransactionCommand::Kind::kFinish:
+      Finish(command->attempt, command->commit);
+      return labgob::Encode(true);
+  }
+  return "";
+}
+
+Record ShardState::Open(const TransactionCommand& command) {
+  // [4D] Only the owner of the first key knows all earlier attempts.
+  if (!IsServed(ShardOf(command.key, state_.shards.size()))) return {};
+  return state_.transactions.Open(command.attempt);
+}
+
+Vote ShardState::Prepare(const Part& part) {
+  // [4D] New locks could delay the next configuration for ever.
+  if (state_.next.has_value()) return {.answer = Vote::Answer::kNotHere};
+  const auto find = [this](const std::string& key) {
+    return IsServed(ShardOf(key, state_.shards.size())) ? &ValueOf(key) : nullptr;
+  };
+  Vote vote = state_.transactions.Prepare(part, find);
+  if (vote.answer == Vote::Answer::kLocked) state_.transactions.RememberElder(part);  // [4D]
+  return vote;
+}
+
+void ShardState::Finish(const Attempt& attempt, bool is_committed) {
+  for (const auto& [key, text] : state_.transactions.Finish(attempt, is_committed)) {
+    ValueOf(key) = text;
+  }
+  // [4D] Perhaps these were the last locks. The argument is a copy, because Adopt() resets `next`.
+  if (state_.next.has_value()) Adopt(Config(*state_.next));
+}
+
+std::string& ShardState::ValueOf(const std::string& key) {
+  return state_.shards[ShardOf(key, state_.shards.size())].data.values[key];
 }
 
 }  // namespace shardkv

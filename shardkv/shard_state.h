@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The state machine of a replica group.
-// It has the group's shards, and the phase of each shard between two configurations.
+// [4B] The state machine of a replica group. It has the group's shards, and the phase of each shard
+// between two configurations.
 //
 //            the group gains it                           its data arrives
 //   kAbsent -------------------> kAwaited ------------------------------> kUnconfirmed
@@ -26,7 +26,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
+#include <optional>  // [4D]
 #include <string>
 #include <vector>
 
@@ -60,7 +60,7 @@ struct Shard {
 };
 BOOST_DESCRIBE_STRUCT(Shard, (), (phase, data, owner, servers, source))
 
-// A log entry. Only kKey has a result.
+// A log entry.
 struct ShardCommand {
   enum class Kind : uint8_t {
     kNothing,      // gives a new leader an entry of its own term
@@ -69,14 +69,14 @@ struct ShardCommand {
     kInstall,      // stores `data`, the data of the awaited shard in `move`
     kDrop,         // deletes the shard in `move`, because the new owner has it
     kConfirm,      // ends `move`, because the old owner has deleted the shard
-    kTransaction,  // 4C: `transaction` is a TransactionCommand
+    kTransaction,  // [4C] executes `transaction`, an encoded TransactionCommand
   };
   Kind kind = Kind::kNothing;
   KeyArgs key = {};
   Config config = {};
   MoveArgs move = {};
   ShardData data = {};
-  std::string transaction = {};
+  std::string transaction = {};  // [4C]
 };
 BOOST_DESCRIBE_STRUCT(ShardCommand, (), (kind, key, config, move, data, transaction))
 
@@ -90,33 +90,46 @@ class ShardState : public StateMachine {
 
   // The number of the current configuration.
   int64_t number() const { return state_.config.number; }
-  const Config& config() const { return state_.config; }
-  const TransactionState& transactions() const { return state_.transactions; }
   const Shard& shard(int64_t shard) const { return state_.shards.at(static_cast<size_t>(shard)); }
   // True if no shard is moving.
   bool IsSettled() const;
   // True if this group owns the shard and has its data.
   bool IsServed(size_t shard) const;
 
+  // ---- [4C] For the coordinator of transactions. ----
+
+  const Config& config() const { return state_.config; }
+  const TransactionState& transactions() const { return state_.transactions; }
+
  private:
   struct State {
     Config config;
     std::vector<Shard> shards;
-    TransactionState transactions = {};
-    // 4D: locks do not move. The group adopts this configuration when all its attempts have ended,
+    TransactionState transactions = {};  // [4C]
+    // [4D] Locks do not move. The group adopts this configuration when all its attempts have ended,
     // and takes no new ones until then.
     std::optional<Config> next = {};
     BOOST_DESCRIBE_CLASS(State, (), (config, shards, transactions, next), (), ())
   };
 
   KeyReply ApplyKey(const KeyArgs& args);
-  std::string ApplyTransaction(const TransactionCommand& command);
+  // Begins the moves of the next configuration. Any other configuration has no effect.
   void Adopt(const Config& config);
   // The shard in `move`. Null if the move is out of date or the shard is not in this phase.
   Shard* Find(const MoveArgs& move, Phase phase);
 
   const Gid gid_;
   State state_;
+
+  // ---- [4C] Transactions. ----
+
+  // Executes an encoded TransactionCommand, and returns its encoded result.
+  std::string ApplyTransaction(const std::string& bytes);
+  Record Open(const TransactionCommand& command);
+  Vote Prepare(const Part& part);
+  void Finish(const Attempt& attempt, bool is_committed);
+  // The value of a key, which is empty at first. REQUIRES: the key's shard is here.
+  std::string& ValueOf(const std::string& key);
 };
 
 }  // namespace shardkv

@@ -1,4 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// [4C] Each vote and each decision is in a log before another group hears it. So a new leader keeps
+// the promises of the old leader.
 
 #include "shardkv/transaction_server.h"
 
@@ -6,6 +9,7 @@
 #include <utility>
 
 #include "labgob/labgob.h"
+#include "labrpc/labrpc.h"
 #include "sim/channel.h"
 #include "sim/check.h"
 #include "sim/sim.h"
@@ -46,9 +50,9 @@ std::optional<Result> TransactionServer::Execute(const TransactionCommand& comma
 // ---- The coordinator. ----
 
 TransactReply TransactionServer::Transact(const TransactArgs& args) {
-  std::optional<Record> record = Execute<Record>({.kind = TransactionCommand::Kind::kOpen,
-                                                  .attempt = args.attempt,
-                                                  .key = args.steps.at(0).key});
+  TransactionCommand open{.kind = TransactionCommand::Kind::kOpen, .attempt = args.attempt};
+  open.key = args.steps.at(0).key;  // [4D]
+  std::optional<Record> record = Execute<Record>(open);
   if (record.has_value() && record->fate == Fate::kOpen) record = Try(*record, args);
   if (!record.has_value()) return {};  // the next leader may find the decision in its log
   FinishAll(*record);
@@ -86,7 +90,7 @@ std::map<Gid, TransactionServer::Group> TransactionServer::GroupsOf(const Transa
     Group& group = groups[owner->first];
     group.servers = owner->second;
     group.part.attempt = args.attempt;
-    group.part.began = args.began;
+    group.part.began = args.began;  // [4D]
     group.part.steps[static_cast<int64_t>(place)] = steps[place];
     group.part.coordinator = coordinator;
   }
@@ -136,6 +140,7 @@ void TransactionServer::FinishAll(const Record& record) {
 
 SettleReply TransactionServer::Settle(const Attempt& attempt) {
   if (under_way_.contains(attempt)) return {};
+  // Proposes to abort. If the log has an earlier decision, that decision counts.
   const auto record =
       Execute<Record>({.kind = TransactionCommand::Kind::kDecide, .record = {.attempt = attempt}});
   if (!record.has_value()) return {};
@@ -151,10 +156,10 @@ PrepareReply TransactionServer::Prepare(const Part& part) {
 }
 
 FinishReply TransactionServer::Finish(const FinishArgs& args) {
-  return {.ok = Execute<bool>({.kind = TransactionCommand::Kind::kFinish,
-                               .attempt = args.attempt,
-                               .commit = args.is_committed})
-                    .has_value()};
+  const TransactionCommand finish{.kind = TransactionCommand::Kind::kFinish,
+                                  .attempt = args.attempt,
+                                  .commit = args.is_committed};
+  return {.ok = Execute<bool>(finish).has_value()};
 }
 
 void TransactionServer::AskForDecisions() {

@@ -1,4 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// [4C] Messages may come late or twice. So a group remembers the last attempt of each client, and
+// answers a repeated question in the same way.
 
 #include "shardkv/transaction_state.h"
 
@@ -7,14 +10,17 @@
 
 namespace shardkv {
 
+// ---- In every group that takes part. ----
+
 Vote TransactionState::Prepare(const Part& part,
                                const std::function<const std::string*(const std::string&)>& find) {
   if (const auto known = prepared.find(part.attempt); known != prepared.end()) {
     return known->second.vote;  // the coordinator has asked again
   }
+  // The decision has overtaken this request. Its locks would hold up other clients for nothing.
   if (finished[part.attempt.client_id] >= part.attempt) return {.answer = Vote::Answer::kTooLate};
-  if (MustYield(part)) return {.answer = Vote::Answer::kLocked};
-  Prepared promise{.coordinator = part.coordinator, .reads = {}, .writes = {}, .vote = {}};
+  if (MustYield(part)) return {.answer = Vote::Answer::kLocked};  // [4D]
+  Prepared promise{.coordinator = part.coordinator};
   for (const auto& [place, step] : part.steps) {
     const std::string* stored = find(step.key);
     if (stored == nullptr) return {.answer = Vote::Answer::kNotHere};
@@ -37,6 +43,7 @@ Vote TransactionState::Prepare(const Part& part,
 TransactionState::Texts TransactionState::Finish(const Attempt& attempt, bool is_committed) {
   Attempt& last = finished[attempt.client_id];
   last = std::max(last, attempt);
+  // [4D] The elder has had its turn.
   if (is_committed && elder.has_value() && elder->attempt.client_id == attempt.client_id) {
     elder.reset();
   }
@@ -58,6 +65,8 @@ std::map<Attempt, std::vector<int>> TransactionState::Waiting() const {
   return waiting;
 }
 
+// ---- In the coordinator. ----
+
 Record TransactionState::Open(const Attempt& attempt) {
   Record& record = decided[attempt.client_id];
   if (record.attempt.sequence == attempt.sequence && record.fate == Fate::kDone) return record;
@@ -75,7 +84,7 @@ Record TransactionState::Decide(const Record& decision) {
   return found->second;
 }
 
-void TransactionState::Learn(const std::map<int64_t, Record>& records) {
+void TransactionState::Learn(const std::map<int64_t, Record>& records) {  // [4D]
   for (const auto& [client_id, record] : records) {
     Record& known = decided[client_id];
     // Both groups may know the same attempt, and only one of them its decision.
@@ -83,6 +92,8 @@ void TransactionState::Learn(const std::map<int64_t, Record>& records) {
     if (record.attempt > known.attempt || is_decided) known = record;
   }
 }
+
+// ---- [4D] The oldest transaction gets its keys. ----
 
 bool TransactionState::MustYield(const Part& part) const {
   if (!elder.has_value() || elder->birth() >= part.birth()) return false;
