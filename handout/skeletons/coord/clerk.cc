@@ -13,10 +13,10 @@ namespace coord {
 
 Clerk::Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnEvent on_event)
     : servers_(std::move(servers)), timeout_(timeout), on_event_(std::move(on_event)) {
-  // Your code here (5A, 5B). Draw unique numbers with sim::Random.
+  // Your code here (5A). Draw unique numbers with sim::Random.
 }
 
-std::vector<Answer> Clerk::Do(const std::vector<Operation>&) {
+std::vector<Answer> Clerk::Do(const std::vector<Operation>& operations) {
   // Your code here (5A). A call looks like this:
   //   std::optional<Reply> reply = servers_[i].Call<Reply>("CoordServer.Do", request);
   return {};

@@ -21,7 +21,7 @@ CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
       max_raft_state_(max_raft_state),
       servers_(std::move(servers)),
       self_(self) {
-  // Your code here (5A): load the snapshot, if there is one.
+  // Your code here (5A). Load the snapshot, if there is one.
   labrpc::Service service("CoordServer");
   service.Handle("Do", this, &CoordServer::Do);
   labrpc::Serve(service);
@@ -32,8 +32,8 @@ CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
 
 // ---- The RPC for clerks. ----
 
-Reply CoordServer::Do(const Request&) {
-  // Your code here (5A).
+Reply CoordServer::Do(const Request& request) {
+  // Your code here (5A). Answer reads from this copy, and give writes to the leader.
   return {};
 }
 
@@ -48,12 +48,12 @@ void CoordServer::ApplyCommitted() {
 }
 
 void CoordServer::Apply(const raft::ApplyMsg& msg) {
-  // Your code here (5A): commands and snapshots.
+  // Your code here (5A). A step is a command, a no-op or a snapshot.
 }
 
 void CoordServer::Restore(const std::string& snapshot) {
   // Your code here (5A).
 }
-
 // LAB_GUIDE end
+
 }  // namespace coord

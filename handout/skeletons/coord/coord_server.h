@@ -1,18 +1,15 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A server of the service. Raft gives every server the same log, and each server has a copy of the tree.
-// In lab 3, only the leader answers. Here every server answers its clients from its own copy:
+// A server of the service. Raft gives every server the same log, and each server has a copy of the
+// tree (tree.h). In lab 3, only the leader answers. Here every server answers from its own copy:
 //
 //   - reads at once, without the log
-//   - writes as soon as their entry has been executed here. A server that does not lead gives them to
-//     the leader first.
-//
-// An observer is a server without a Raft (5D). It makes reads cheaper: it has a copy of the tree and answers
-// clients, but no write waits for it. It asks the other servers for committed entries.
+//   - writes as soon as their entry has been executed here. A server that does not lead gives them
+//     to the leader first.
 // LAB_GUIDE begin
 //
-// Fibers: each request has its own fiber. One more fiber executes the entries that Raft has committed.
-// `mu_` guards the state that they share.
+// Fibers: each request has its own fiber. One more fiber executes the entries that Raft has
+// committed. `mu_` guards the state that they share.
 // LAB_GUIDE end
 
 #ifndef RAFTLAB_COORD_COORD_SERVER_H_
@@ -40,13 +37,12 @@ namespace coord {
 
 class CoordServer {
  public:
-  // Creates the service above this server's Raft and loads the persister's snapshot, if any. Compacts
-  // Raft's log when the state that Raft saves reaches `max_raft_state` bytes; 0 means never.
-  // `servers` are all servers, and this one is servers[self]. The constructor must return at once. All
-  // pointers outlive the server.
-  //
-  // For an observer, `raft` is null, `self` is the number of `servers`, and nobody else sends anything on
-  // the channel.
+  // Creates the service above this server's Raft and loads the persister's snapshot, if any.
+  // Compacts Raft's log when the state that Raft saves reaches `max_raft_state` bytes; 0 means
+  // never. `servers` are all servers, and this one is servers[self]. The constructor must return at
+  // once. All pointers outlive the server.
+  // [5D] For an observer, `raft` is null, `self` is the number of `servers`, and nobody else sends
+  // anything on the channel.
   CoordServer(raft::Raft* raft, raft::Persister* persister, raft::ApplyChannel* apply_channel,
               int64_t max_raft_state, std::vector<labrpc::ClientEnd> servers, size_t self);
   CoordServer(const CoordServer&) = delete;
@@ -63,8 +59,8 @@ class CoordServer {
   void Apply(const raft::ApplyMsg& msg) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Replaces the state with the state in a snapshot.
   void Restore(const std::string& snapshot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-
   // LAB_GUIDE end
+
   raft::Raft* const raft_;
   raft::Persister* const persister_;
   raft::ApplyChannel* const apply_channel_;
@@ -73,6 +69,7 @@ class CoordServer {
   const size_t self_;
 
   sim::Mutex mu_;
+  // Your fields here (5A), each with ABSL_GUARDED_BY(mu_).
 };
 
 }  // namespace coord

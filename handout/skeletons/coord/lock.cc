@@ -19,10 +19,6 @@ bool Lock::Acquire() {
   return false;
 }
 
-void Lock::Hear(const Event&) {
-  // Your code here (5D).
-}
-
 void Lock::Release() {
   // Your code here (5D).
 }
@@ -35,6 +31,10 @@ bool Lock::Holds() const {
 std::string Lock::Holder() {
   // Your code here (5D).
   return "";
+}
+
+void Lock::Hear(const Event& event) {
+  // Your code here (5D).
 }
 
 }  // namespace coord

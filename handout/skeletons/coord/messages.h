@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The messages between clerks and servers. You may change all of them and add your own: the tests read
-// only the answers that the clerk returns.
+// The messages between clerks and servers. You may change all of them and add your own: the tests
+// read only the answers that the clerk returns.
 
 #ifndef RAFTLAB_COORD_MESSAGES_H_
 #define RAFTLAB_COORD_MESSAGES_H_

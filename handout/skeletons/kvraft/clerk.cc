@@ -29,7 +29,7 @@ void Clerk::Append(const std::string& key, const std::string& value) {
 }
 
 void Clerk::Write(WriteKind kind, const std::string& key, const std::string& value) {
-  // Your code here (3A).
+  // Your code here (3A). The server's method is "KvServer.PutAppend".
 }
 
 }  // namespace kvraft

@@ -39,6 +39,7 @@ class Clerk {
   void Write(WriteKind kind, const std::string& key, const std::string& value);
 
   const std::vector<labrpc::ClientEnd> servers_;
+  // Your fields here (3A).
 };
 
 }  // namespace kvraft

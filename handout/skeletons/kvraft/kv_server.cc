@@ -18,7 +18,6 @@ KvServer::KvServer(raft::Raft* raft, raft::Persister* persister, raft::ApplyChan
       persister_(persister),
       apply_channel_(apply_channel),
       max_raft_state_(max_raft_state) {
-  // Your code here (3B): load the snapshot, if there is one.
   labrpc::Service service("KvServer");
   service.Handle("Get", this, &KvServer::Get);
   service.Handle("PutAppend", this, &KvServer::PutAppend);
@@ -51,16 +50,18 @@ void KvServer::ApplyCommitted() {
 }
 
 void KvServer::Apply(const raft::ApplyMsg& msg) {
-  // Your code here (3A: commands; 3B: snapshots).
+  // Your code here (3A). Execute the command, and wake the request that waits for it.
 }
 
+// ---- [3B] Snapshots. ----
+
 void KvServer::MaybeSnapshot(int64_t index) {
-  // Your code here (3B).
+  // Your code here (3B). Call it from Apply().
 }
 
 void KvServer::Restore(const std::string& snapshot) {
-  // Your code here (3B).
+  // Your code here (3B). Call it from the constructor and from Apply().
 }
-
 // LAB_GUIDE end
+
 }  // namespace kvraft

@@ -38,7 +38,7 @@ class KvServer {
   KvServer(const KvServer&) = delete;
   KvServer& operator=(const KvServer&) = delete;
 
-  // --- The RPCs for clerks. ---
+  // ---- The RPCs for clerks. ----
 
   GetReply Get(const GetArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   PutAppendReply PutAppend(const PutAppendArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
@@ -49,18 +49,19 @@ class KvServer {
   void ApplyCommitted() ABSL_LOCKS_EXCLUDED(mu_);
   // Handles one step from Raft.
   void Apply(const raft::ApplyMsg& msg) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Makes a snapshot and compacts Raft's log through `index`, if the log is too large (3B).
+  // [3B] Makes a snapshot and compacts Raft's log through `index`, if the log is too large.
   void MaybeSnapshot(int64_t index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Replaces the state with the state in a snapshot (3B).
+  // [3B] Replaces the state with the state in a snapshot.
   void Restore(const std::string& snapshot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-
   // LAB_GUIDE end
+
   raft::Raft* const raft_;
   raft::Persister* const persister_;
   raft::ApplyChannel* const apply_channel_;
   const int64_t max_raft_state_;
 
   sim::Mutex mu_;
+  // Your fields here (3A), each with ABSL_GUARDED_BY(mu_).
 };
 
 }  // namespace kvraft

@@ -10,12 +10,12 @@ namespace kvserver {
 GetReply Clerk::Get(const std::string& key) {
   // Your code here (1A). A call looks like this:
   //   std::optional<GetReply> reply = server_.Call<GetReply>("KvServer.Get", GetArgs{...});
-  // In 1A there is always a reply. In 1B there may be none.
+  // In this stage, every call has a reply.
   return {};
 }
 
 Error Clerk::Put(const std::string& key, const std::string& value, int64_t version) {
-  // Your code here (1A, 1B).
+  // Your code here (1A). The server's method is "KvServer.Put".
   return {};
 }
 

@@ -29,6 +29,7 @@ class Lock {
  private:
   Clerk* const clerk_;
   const std::string name_;
+  // Your fields here (1C).
 };
 
 }  // namespace kvserver

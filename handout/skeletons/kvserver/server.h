@@ -32,7 +32,7 @@ class Server {
 
  private:
   sim::Mutex mu_;
-  // Your fields here (1A).
+  // Your fields here (1A), each with ABSL_GUARDED_BY(mu_).
 };
 
 }  // namespace kvserver

@@ -22,7 +22,6 @@ constexpr absl::Duration kPatience = absl::Milliseconds(300);
 Paxos::Paxos(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* persister,
              DecisionChannel* decisions)
     : peers_(std::move(peers)), me_(me), persister_(persister), decisions_(decisions) {
-  // Your code here (PA, PB).
   labrpc::Service service("Paxos");
   service.Handle("Prepare", this, &Paxos::Prepare);
   service.Handle("Accept", this, &Paxos::Accept);
@@ -30,13 +29,24 @@ Paxos::Paxos(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* pers
   labrpc::Serve(service);
 }
 
+// ---- For the service above. ----
+
 void Paxos::Start(int64_t slot, std::string value) {
   // Your code here (PA). Start must return at once, so the proposer needs a fiber of its own:
   //   sim::Go("proposer", [this, slot, value] { Propose(slot, value); });
 }
 
+void Paxos::Done(int64_t slot) {
+  // Your code here (PB).
+}
+
+int64_t Paxos::Min() {
+  // Your code here (PB).
+  return 1;
+}
+
 // LAB_GUIDE begin
-// ---- PA: the proposer. ----
+// ---- The proposer. ----
 
 void Paxos::Propose(int64_t slot, const std::string& value) {
   // Your code here (PA). The two phases of section 2.2 begin like this:
@@ -46,7 +56,7 @@ void Paxos::Propose(int64_t slot, const std::string& value) {
 }
 
 std::optional<Ballot> Paxos::NewBallot(int64_t slot) {
-  // Your code here (PA; after a restart in PB).
+  // Your code here (PA).
   return std::nullopt;
 }
 
@@ -82,9 +92,9 @@ std::vector<Reply> Paxos::AskAcceptors(std::string_view method, Reply (Paxos::*o
 void Paxos::HearOf(const Ballot& ballot) {
   // Your code here (PA).
 }
-
 // LAB_GUIDE end
-// ---- PA: the acceptor. ----
+
+// ---- The acceptor. ----
 
 PrepareReply Paxos::Prepare(const PrepareArgs& args) {
   // Your code here (PA). See section 2.2, phase 1(b).
@@ -96,7 +106,7 @@ AcceptReply Paxos::Accept(const AcceptArgs& args) {
   return {};
 }
 
-// ---- PA: the learner. ----
+// ---- The learner. ----
 
 LearnReply Paxos::Learn(const LearnArgs& args) {
   // Your code here (PA).
@@ -116,14 +126,14 @@ void Paxos::Teach(int peer, int64_t slot, const std::string& value) {
   // Your code here (PA).
 }
 
-// ---- PB: saving and forgetting. ----
+// ---- [PB] Saving and forgetting. ----
 
 void Paxos::Save() {
   // Your code here (PB).
 }
 
 void Paxos::Restore() {
-  // Your code here (PB).
+  // Your code here (PB). Call it from the constructor.
 }
 
 void Paxos::HearDone(const std::vector<int64_t>& done) {
@@ -134,15 +144,6 @@ int64_t Paxos::FirstKept() const {
   // Your code here (PB).
   return 1;
 }
-
 // LAB_GUIDE end
-void Paxos::Done(int64_t slot) {
-  // Your code here (PB).
-}
-
-int64_t Paxos::Min() {
-  // Your code here (PB).
-  return 1;
-}
 
 }  // namespace paxos

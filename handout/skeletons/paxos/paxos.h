@@ -37,7 +37,7 @@ class Paxos {
   Paxos(const Paxos&) = delete;
   Paxos& operator=(const Paxos&) = delete;
 
-  // --- For the service above. Each method may be called at any time and returns at once. ---
+  // ---- For the service above. Each method may be called at any time and returns at once. ----
 
   // Proposes a value for a slot. The first slot is 1. The server goes on until a value is chosen,
   // which may be the value of another server. Each server that is up learns the chosen value and
@@ -51,7 +51,7 @@ class Paxos {
   // as this server has heard. The server then keeps nothing about it, and proposes nothing for it.
   int64_t Min() ABSL_LOCKS_EXCLUDED(mu_);
 
-  // --- The messages of the paper, on the side of the receiver. ---
+  // ---- The messages of the paper, on the side of the receiver. ----
 
   PrepareReply Prepare(const PrepareArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   AcceptReply Accept(const AcceptArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
@@ -59,7 +59,7 @@ class Paxos {
 
  private:
   // LAB_GUIDE begin
-  // --- PA: the proposer. ---
+  // ---- The proposer. ----
 
   // Proposes `value` for the slot, in round after round, until a value is chosen. Runs on its own
   // fiber.
@@ -81,28 +81,29 @@ class Paxos {
   void HearOf(const Ballot& ballot) ABSL_LOCKS_EXCLUDED(mu_);
   bool IsMajority(size_t servers) const { return 2 * servers > peers_.size(); }
 
-  // --- PA: the learner. ---
+  // ---- The learner. ----
 
-  // The value is chosen, because a majority has accepted this proposal of ours. Tells all servers.
+  // Tells all servers that the value is chosen.
   void Announce(int64_t slot, const std::string& value) ABSL_LOCKS_EXCLUDED(mu_);
   // Sends the chosen value to the service, unless the service has it.
   void Decide(int64_t slot, const std::string& value) ABSL_LOCKS_EXCLUDED(mu_);
   // Tells another server the chosen value, again and again until it answers. Runs on its own fiber.
   void Teach(int peer, int64_t slot, const std::string& value) ABSL_LOCKS_EXCLUDED(mu_);
 
-  // --- PB: saving and forgetting. ---
+  // ---- [PB] Saving and forgetting. ----
 
   // Saves the persistent state. Call it after each change, and keep the mutex until it returns.
   void Save() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Restores the state that this server saved before a crash, if any.
   void Restore() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Another server has heard of these calls of Done(). Forgets the slots that nobody needs any
-  // more.
+  // Merges news about calls of Done(), and forgets the slots that no service needs any more.
   void HearDone(const std::vector<int64_t>& done) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Min(), for callers that hold the mutex.
   int64_t FirstKept() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-
   // LAB_GUIDE end
+
+  // ---- The state. ----
+
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;
   raft::Persister* const persister_;

@@ -36,6 +36,18 @@ void PaxosLog::Snapshot(int64_t index, std::string snapshot) {
   // Your code here (PC).
 }
 
+// ---- The messages, on the side of the acceptor. ----
+
+PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
+  // Your code here (PC).
+  return {};
+}
+
+AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
+  // Your code here (PC).
+  return {};
+}
+
 // LAB_GUIDE begin
 // ---- Phase 1, once for all slots. ----
 
@@ -51,13 +63,6 @@ void PaxosLog::StartPhase1() {
   // Your code here (PC).
 }
 
-// LAB_GUIDE end
-PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
-  // Your code here (PC).
-  return {};
-}
-
-// LAB_GUIDE begin
 void PaxosLog::AskForPromise(int peer, const PrepareLogArgs& args) {
   // Your code here (PC).
 }
@@ -88,18 +93,6 @@ void PaxosLog::SendFrom(int64_t first, int peer) {
   // Your code here (PC).
 }
 
-// LAB_GUIDE end
-AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
-  // Your code here (PC).
-  return {};
-}
-
-// LAB_GUIDE begin
-int64_t PaxosLog::AcceptedThrough() const {
-  // Your code here (PC).
-  return 0;
-}
-
 void PaxosLog::AskToAccept(int peer, const AcceptLogArgs& args) {
   // Your code here (PC).
 }
@@ -108,7 +101,12 @@ void PaxosLog::CountAcceptors() {
   // Your code here (PC).
 }
 
-// ---- The service above, and the disk. ----
+int64_t PaxosLog::AcceptedThrough() const {
+  // Your code here (PC).
+  return 0;
+}
+
+// ---- The service above. ----
 
 void PaxosLog::Choose(int64_t through) {
   // Your code here (PC).
@@ -122,6 +120,8 @@ raft::ApplyMsg PaxosLog::TakeNextToApply() {
   // Your code here (PC).
   return {};
 }
+
+// ---- The disk, and snapshots. ----
 
 void PaxosLog::Install(const Forgotten& forgotten) {
   // Your code here (PC).

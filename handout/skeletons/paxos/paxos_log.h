@@ -24,7 +24,7 @@ namespace paxos {
 
 class PaxosLog {
  public:
-  // --- The interface of Raft. raft/raft.h has the details. ---
+  // ---- The interface of Raft. raft/raft.h has the details. ----
 
   // Raft's index is the number of a slot. Raft's term is a ballot as one number (TermOf() below).
   struct StartResult {
@@ -44,7 +44,7 @@ class PaxosLog {
   State GetState() ABSL_LOCKS_EXCLUDED(mu_);
   void Snapshot(int64_t index, std::string snapshot) ABSL_LOCKS_EXCLUDED(mu_);
 
-  // --- The messages, on the side of the acceptor. ---
+  // ---- The messages, on the side of the acceptor. ----
 
   PrepareLogReply Prepare(const PrepareLogArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   AcceptLogReply Accept(const AcceptLogArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
@@ -57,7 +57,7 @@ class PaxosLog {
   bool IsMajority(size_t servers) const { return 2 * servers > peers_.size(); }
   // LAB_GUIDE begin
 
-  // --- Phase 1, once for all slots. ---
+  // ---- Phase 1, once for all slots. ----
 
   // Begins phase 1 whenever this server has not heard from a leader for a while. Runs on its own
   // fiber.
@@ -70,10 +70,10 @@ class PaxosLog {
   void MergePromise(const PrepareLogReply& promise) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // A majority has promised. Proposes a value for each slot that earlier leaders have not finished.
   void BecomeLeader() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Somebody has this ballot, and this server has none above it. Promises the ballot, and follows.
+  // Promises the ballot, and follows its server. REQUIRES: this server has promised no higher one.
   void Follow(const Ballot& ballot) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  // --- Phase 2, for each command. ---
+  // ---- Phase 2, for each command. ----
 
   // Proposes a command for a slot. This server's own acceptor is the first one to accept it.
   void Propose(int64_t slot, Command command) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -89,13 +89,16 @@ class PaxosLog {
   // chosen, or accepted with the promised ballot.
   int64_t AcceptedThrough() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  // --- The service above, and the disk. ---
+  // ---- The service above. ----
 
   // All slots up to this one are chosen.
   void Choose(int64_t through) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Sends the chosen commands to the service, in order. Runs on its own fiber.
   void ApplyChosen() ABSL_LOCKS_EXCLUDED(mu_);
   raft::ApplyMsg TakeNextToApply() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+
+  // ---- The disk, and snapshots. ----
+
   // Another server has forgotten slots. Takes its snapshot if this server lacks one of them.
   void Install(const Forgotten& forgotten) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Saves the persistent state. Call it after each change, and keep the mutex until it returns.
@@ -103,6 +106,8 @@ class PaxosLog {
   // Restores the state that this server saved before a crash, if any.
   void Restore() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // LAB_GUIDE end
+
+  // ---- The state. ----
 
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;

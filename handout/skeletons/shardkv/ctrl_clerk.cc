@@ -11,36 +11,23 @@
 namespace shardkv {
 
 CtrlClerk::CtrlClerk(std::vector<labrpc::ClientEnd> servers) : servers_(std::move(servers)) {
-  // Your code here (4A).
+  // Your code here (4A). Draw unique numbers with sim::Random.
 }
 
 void CtrlClerk::Join(const Groups& groups) {
-  CtrlArgs args;
-  args.operation = CtrlOperation::kJoin;
-  args.groups = groups;
-  Call(std::move(args));
+  Call({.operation = CtrlOperation::kJoin, .groups = groups});
 }
 
 void CtrlClerk::Leave(const std::vector<Gid>& gids) {
-  CtrlArgs args;
-  args.operation = CtrlOperation::kLeave;
-  args.gids = gids;
-  Call(std::move(args));
+  Call({.operation = CtrlOperation::kLeave, .gids = gids});
 }
 
 void CtrlClerk::Move(int64_t shard, Gid gid) {
-  CtrlArgs args;
-  args.operation = CtrlOperation::kMove;
-  args.shard = shard;
-  args.gid = gid;
-  Call(std::move(args));
+  Call({.operation = CtrlOperation::kMove, .shard = shard, .gid = gid});
 }
 
 Config CtrlClerk::Query(int64_t number) {
-  CtrlArgs args;
-  args.operation = CtrlOperation::kQuery;
-  args.number = number;
-  return Call(std::move(args));
+  return Call({.operation = CtrlOperation::kQuery, .number = number});
 }
 
 Config CtrlClerk::Call(CtrlArgs args) {

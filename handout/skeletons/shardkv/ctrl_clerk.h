@@ -37,9 +37,11 @@ class CtrlClerk {
   Config Query(int64_t number);
 
  private:
+  // Calls one server after another until one of them has executed the operation.
   Config Call(CtrlArgs args);
 
   const std::vector<labrpc::ClientEnd> servers_;
+  // Your fields here (4A).
 };
 
 }  // namespace shardkv

@@ -12,7 +12,8 @@
 
 namespace shardkv {
 
-CtrlServer::CtrlServer(raft::Raft*, raft::Persister*, raft::ApplyChannel*, size_t) {
+CtrlServer::CtrlServer(raft::Raft* raft, raft::Persister* persister,
+                       raft::ApplyChannel* apply_channel, size_t shards) {
   // Your code here (4A). It works like your KvServer of lab 3, with another state machine.
   labrpc::Service service("CtrlServer");
   service.Handle("Do", this, &CtrlServer::Do);
@@ -20,7 +21,7 @@ CtrlServer::CtrlServer(raft::Raft*, raft::Persister*, raft::ApplyChannel*, size_
 }
 
 CtrlReply CtrlServer::Do(const CtrlArgs& args) {
-  // Your code here (4A).
+  // Your code here (4A). Give the command to Raft, wait until it has been executed, then reply.
   return {};
 }
 

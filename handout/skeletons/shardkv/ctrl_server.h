@@ -34,6 +34,7 @@ class CtrlServer {
   CtrlReply Do(const CtrlArgs& args);
 
  private:
+  // Your fields here (4A).
 };
 
 }  // namespace shardkv

@@ -6,4 +6,8 @@
 
 #include "sim/sim.h"
 
-namespace shardkv {}  // namespace shardkv
+namespace shardkv {
+
+// Your code here (4A).
+
+}  // namespace shardkv

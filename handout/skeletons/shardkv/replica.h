@@ -3,8 +3,8 @@
 // Replicates any state machine with Raft, as KvServer of lab 3 does for its table.
 // LAB_GUIDE begin
 //
-// Fibers: each caller of Execute() waits on its own fiber. One more fiber executes the commands
-// that Raft has committed. `mu` guards the state that they share, and also the state machine.
+// Fibers: each request waits on its own fiber. One more fiber executes the commands that Raft has
+// committed. One mutex guards the state that they share, and also the state machine.
 // LAB_GUIDE end
 
 #ifndef RAFTLAB_SHARDKV_REPLICA_H_
@@ -21,6 +21,10 @@
 #include "raft/raft.h"
 #include "sim/mutex.h"
 
-namespace shardkv {}  // namespace shardkv
+namespace shardkv {
+
+// Your code here (4A). Begin with a copy of your KvServer, and remove the table.
+
+}  // namespace shardkv
 
 #endif  // RAFTLAB_SHARDKV_REPLICA_H_

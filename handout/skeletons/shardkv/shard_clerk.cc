@@ -12,36 +12,28 @@ namespace shardkv {
 
 ShardClerk::ShardClerk(std::vector<labrpc::ClientEnd> controllers)
     : controller_(std::move(controllers)) {
-  // Your code here (4B).
+  // Your code here (4B). Draw unique numbers with sim::Random.
 }
 
 std::string ShardClerk::Get(const std::string& key) {
-  KeyArgs args;
-  args.operation = KeyOperation::kGet;
-  args.key = key;
-  return Call(std::move(args));
+  return Call({.operation = KeyOperation::kGet, .key = key});
 }
 
 void ShardClerk::Put(const std::string& key, const std::string& value) {
-  KeyArgs args;
-  args.operation = KeyOperation::kPut;
-  args.key = key;
-  args.value = value;
-  Call(std::move(args));
+  Call({.operation = KeyOperation::kPut, .key = key, .value = value});
 }
 
 void ShardClerk::Append(const std::string& key, const std::string& value) {
-  KeyArgs args;
-  args.operation = KeyOperation::kAppend;
-  args.key = key;
-  args.value = value;
-  Call(std::move(args));
+  Call({.operation = KeyOperation::kAppend, .key = key, .value = value});
 }
 
 std::string ShardClerk::Call(KeyArgs args) {
-  // Your code here (4B).
+  // Your code here (4B). A call to the machine `server` of a configuration looks like this:
+  //   auto reply = labrpc::ClientEnd(server).Call<KeyReply>("ShardServer.Do", args);
   return "";
 }
+
+// ---- [4C] Transactions. ----
 
 Outcome ShardClerk::Transact(const std::vector<Step>& steps) {
   // Your code here (4C).

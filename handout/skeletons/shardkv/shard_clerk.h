@@ -18,7 +18,7 @@
 #include "shardkv/config.h"
 #include "shardkv/ctrl_clerk.h"
 #include "shardkv/shard_messages.h"
-#include "shardkv/transaction.h"
+#include "shardkv/transaction.h"  // [4C]
 
 namespace shardkv {
 
@@ -36,14 +36,16 @@ class ShardClerk {
   void Put(const std::string& key, const std::string& value);
   void Append(const std::string& key, const std::string& value);
 
-  // 4C: executes all steps at one moment. Returns when it is certain what became of them. If a check
-  // does not hold, no step has an effect.
+  // [4C] Executes all steps at one moment, and returns when the outcome is certain. If a check does
+  // not hold, no step has an effect.
   Outcome Transact(const std::vector<Step>& steps);
 
  private:
+  // Asks the owner of the key until it has executed the operation.
   std::string Call(KeyArgs args);
 
   CtrlClerk controller_;
+  // Your fields here (4B).
 };
 
 }  // namespace shardkv

@@ -20,7 +20,7 @@ enum class ShardError : uint8_t {
   kOk,
   kWrongLeader,  // try another server of the group
   kWrongGroup,   // this group does not serve the key's shard, or not yet
-  kLocked,       // 4C: a transaction has the key; try again soon
+  kLocked,       // [4C] a transaction has the key; try again soon
 };
 
 enum class KeyOperation : uint8_t { kGet, kPut, kAppend };
@@ -37,6 +37,8 @@ struct KeyReply {
   std::string value;  // the result of kGet
 };
 BOOST_DESCRIBE_STRUCT(KeyReply, (), (error, value))
+
+// Your code here (4B). Add the messages with which groups move a shard.
 
 }  // namespace shardkv
 

@@ -26,7 +26,6 @@
 #include "raft/raft.h"
 #include "shardkv/config.h"
 #include "shardkv/ctrl_clerk.h"
-#include "shardkv/replica.h"
 #include "shardkv/shard_messages.h"
 #include "shardkv/shard_state.h"
 
@@ -47,6 +46,7 @@ class ShardServer {
   KeyReply Do(const KeyArgs& args);
 
  private:
+  // Your fields here (4B).
 };
 
 }  // namespace shardkv

@@ -8,4 +8,8 @@
 #include "labgob/labgob.h"
 #include "sim/check.h"
 
-namespace shardkv {}  // namespace shardkv
+namespace shardkv {
+
+// Your code here (4B).
+
+}  // namespace shardkv

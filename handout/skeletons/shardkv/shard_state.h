@@ -1,9 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The state machine of a replica group.
-// LAB_GUIDE begin
-// It has the group's shards, and the phase of each shard between two configurations.
-// LAB_GUIDE end
 
 #ifndef RAFTLAB_SHARDKV_SHARD_STATE_H_
 #define RAFTLAB_SHARDKV_SHARD_STATE_H_
@@ -17,10 +14,14 @@
 #include <boost/describe.hpp>
 
 #include "shardkv/config.h"
-#include "shardkv/replica.h"
 #include "shardkv/shard_messages.h"
 #include "shardkv/transaction_state.h"
 
-namespace shardkv {}  // namespace shardkv
+namespace shardkv {
+
+// Your code here (4B). The state has the configuration, the group's shards, and the phase of each
+// shard between two configurations. It changes only by commands from the log.
+
+}  // namespace shardkv
 
 #endif  // RAFTLAB_SHARDKV_SHARD_STATE_H_

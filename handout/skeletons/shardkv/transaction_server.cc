@@ -10,4 +10,8 @@
 #include "sim/check.h"
 #include "sim/sim.h"
 
-namespace shardkv {}  // namespace shardkv
+namespace shardkv {
+
+// Your code here (4C).
+
+}  // namespace shardkv

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// 4C: a server's part in transactions.
+// A server's part in transactions.
 
 #ifndef RAFTLAB_SHARDKV_TRANSACTION_SERVER_H_
 #define RAFTLAB_SHARDKV_TRANSACTION_SERVER_H_
@@ -16,11 +16,14 @@
 #include "labrpc/labrpc.h"
 #include "raft/raft.h"
 #include "shardkv/config.h"
-#include "shardkv/replica.h"
-#include "shardkv/shard_state.h"
 #include "shardkv/transaction.h"
 #include "shardkv/transaction_state.h"
 
-namespace shardkv {}  // namespace shardkv
+namespace shardkv {
+
+// Your code here (4C). A leader coordinates the transactions whose first key belongs to its group,
+// and it votes in others.
+
+}  // namespace shardkv
 
 #endif  // RAFTLAB_SHARDKV_TRANSACTION_SERVER_H_

@@ -5,4 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-namespace shardkv {}  // namespace shardkv
+namespace shardkv {
+
+// Your code here (4C).
+
+}  // namespace shardkv

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// 4C: what a group's state machine knows about transactions.
+// Transactions in the state machine of a group.
 
 #ifndef RAFTLAB_SHARDKV_TRANSACTION_STATE_H_
 #define RAFTLAB_SHARDKV_TRANSACTION_STATE_H_
@@ -19,6 +19,10 @@
 
 #include "shardkv/transaction.h"
 
-namespace shardkv {}  // namespace shardkv
+namespace shardkv {
+
+// Your code here (4C). Votes, locks and decisions must survive their leader, so they belong here.
+
+}  // namespace shardkv
 
 #endif  // RAFTLAB_SHARDKV_TRANSACTION_STATE_H_
