@@ -45,8 +45,8 @@ hand_in() {
   case ${kinds[$kind]} in
     'does not compile') echo 'no C++' >>"$files/kvserver/server.cc" ;;
     'sends each request once'*)
-      sed -i 's/if (!reply.has_value()) continue;/if (!reply.has_value()) return Error::kMaybe;/
-              s/if (reply.has_value()) return \*std::move(reply);/return reply.value_or(GetReply());/' "$files/kvserver/clerk.cc" ;;
+      sed -i 's/return RetryPut(args);/return Error::kMaybe;/
+              s/while (!reply.has_value()) reply = .*GetReply.*/if (!reply.has_value()) return {};/' "$files/kvserver/clerk.cc" ;;
     'has changed nothing') sed -i 's/^#if LAB_SOLUTION/#if 0/' "$files"/kvserver/*.{h,cc} ;;
   esac
   echo "// $(name "$1")" >>"$files/kvserver/server.cc"  # no two are equal
