@@ -1,23 +1,33 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
-
-#include <algorithm>
-#include <iterator>
-#include <optional>
-#include <utility>
+//
+// [2E] Steady leaders. A leader that works keeps its office, and a leader that does not work gives
+// it up. The sections are those of Ongaro's dissertation.
 
 #include "raft/constants.h"
 #include "raft/raft.h"
-#include "sim/check.h"
 
 namespace raft {
 
+// ---- Loyalty (section 4.2.3): a server that hears its leader helps no candidate. ----
+
+// True if this server leads, or has heard from its leader within the shortest election timeout.
 bool Raft::HasLeader() const {
   return role_ == Role::kLeader || sim::Now() - leader_heard_ < kShortestElectionTimeout;
 }
 
+// The reply of a server that has a leader. The request changes nothing, not even the term.
+RequestVoteReply Raft::IgnoreCandidate(const RequestVoteArgs& args) const {
+  sim::Log(sim::Topic::kVote, "term=%d ignored n%d: there is a leader", args.term,
+           args.candidate_id);
+  return {.term = persistent_.current_term, .vote_granted = false};
+}
+
+// ---- Pre-vote (section 9.6): a server that cannot win does not raise its term. ----
+
+// Asks all others whether they would vote for this server. Only a majority starts an election.
 void Raft::StartPreVote() {
   ResetElectionTimer();  // without a majority, this server asks again after a new timeout
-  if (IsOut()) return;
+  if (IsOut()) return;   // [2F]
   pre_votes_ = {me_};
   if (HasMajority(pre_votes_)) return StartElection();  // a cluster of one
   const PreVoteArgs args{.next_term = persistent_.current_term + 1,
@@ -38,6 +48,7 @@ void Raft::AskForPreVote(int peer, const PreVoteArgs& args) {
   HandlePreVoteReply(peer, args, *reply, asked);
 }
 
+// The question left at `asked`.
 void Raft::HandlePreVoteReply(int peer, const PreVoteArgs& args, const PreVoteReply& reply,
                               absl::Time asked) {
   if (reply.term > persistent_.current_term) return StepDown(reply.term);
@@ -57,6 +68,9 @@ PreVoteReply Raft::PreVote(const PreVoteArgs& args) {
   return {.term = persistent_.current_term, .would_vote = would_vote};
 }
 
+// ---- Check-quorum (section 6.2): a leader without a majority steps down. ----
+
+// True if a majority has answered this leader within the longest election timeout.
 bool Raft::ReachesMajority() const {
   std::set<int> reached = {me_};
   for (const int peer : Others()) {
@@ -65,10 +79,12 @@ bool Raft::ReachesMajority() const {
   return HasMajority(reached);
 }
 
+// ---- Transfer (section 3.10): the leader completes a successor's log, and lets it stand. ----
+
 bool Raft::TransferLeadership(int successor) {
   sim::MutexLock lock(&mu_);
-  if (role_ != Role::kLeader || successor == me_ || IsHandingOver()) return false;
-  if (!LatestMembers().voters.contains(successor)) return false;
+  if (role_ != Role::kLeader || !Others().contains(successor) || IsHandingOver()) return false;
+  if (!LatestMembers().voters.contains(successor)) return false;  // [2F]
   successor_ = successor;
   transfer_ends_ = sim::Now() + kLongestElectionTimeout;
   sim::Log(sim::Topic::kRole, "hands over to n%d", successor);
@@ -78,6 +94,7 @@ bool Raft::TransferLeadership(int successor) {
 
 bool Raft::IsHandingOver() const { return sim::Now() < transfer_ends_; }
 
+// Sends TimeoutNow to the successor if its log has all entries of this leader.
 void Raft::FinishTransfer() {
   if (!IsHandingOver() || match_index_[successor_] < persistent_.log.last_index()) return;
   const TimeoutNowArgs args{.term = persistent_.current_term, .leader_id = me_};
@@ -93,8 +110,18 @@ TimeoutNowReply Raft::TimeoutNow(const TimeoutNowArgs& args) {
   sim::MutexLock lock(&mu_);
   if (args.term < persistent_.current_term) return {.term = persistent_.current_term};
   StepDown(args.term);
-  StartElection(/*leader_asked=*/true);
+  StartElectionNow();
   return {.term = persistent_.current_term};
+}
+
+// Like StartElection(), but loyal servers answer, too.
+void Raft::StartElectionNow() {
+  BecomeCandidate();
+  if (HasMajority(votes_)) return BecomeLeader();  // [2F] this server is the only voter
+  const RequestVoteArgs args = VoteRequest();
+  for (const int peer : Others()) {
+    sim::Go("candidate", [this, peer, args] { AskForVoteNow(peer, args); });
+  }
 }
 
 void Raft::AskForVoteNow(int peer, const RequestVoteArgs& args) {

@@ -1,14 +1,10 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The start of a server, and the rules that all roles share: terms and majorities (section 5.1).
 
 #include "raft/raft.h"
 
-#include <algorithm>
-#include <iterator>
-#include <optional>
 #include <utility>
-
-#include "raft/constants.h"
-#include "sim/check.h"
 
 namespace raft {
 
@@ -21,43 +17,54 @@ Raft::Raft(std::vector<labrpc::ClientEnd> peers, int me, Persister* persister,
       options_(options) {
   {
     sim::MutexLock lock(&mu_);
-    Restore();
+    Restore();  // [2C]
     ResetElectionTimer();
   }
   labrpc::Service service("Raft");
   service.Handle("RequestVote", this, &Raft::RequestVote);
   service.Handle("AppendEntries", this, &Raft::AppendEntries);
-  service.Handle("InstallSnapshot", this, &Raft::InstallSnapshot);
-  service.Handle("PreVote", this, &Raft::PreVote);
-  service.Handle("RequestVoteNow", this, &Raft::RequestVoteNow);
-  service.Handle("TimeoutNow", this, &Raft::TimeoutNow);
+  service.Handle("InstallSnapshot", this, &Raft::InstallSnapshot);  // [2D]
+  service.Handle("PreVote", this, &Raft::PreVote);                  // [2E]
+  service.Handle("RequestVoteNow", this, &Raft::RequestVoteNow);    // [2E]
+  service.Handle("TimeoutNow", this, &Raft::TimeoutNow);            // [2E]
   labrpc::Serve(service);
   sim::Go("election timer", [this] { RunElectionTimer(); });
-  sim::Go("applier", [this] { ApplyCommitted(); });
-}
-
-Raft::StartResult Raft::Start(std::string command) {
-  sim::MutexLock lock(&mu_);
-  if (role_ != Role::kLeader || IsHandingOver())
-    return {.is_leader = false, .index = 0, .term = persistent_.current_term};
-  return Append(std::move(command));
-}
-
-Raft::StartResult Raft::Append(std::string command) {
-  persistent_.log.entries.push_back(
-      {.term = persistent_.current_term, .command = std::move(command)});
-  Persist();
-  const int64_t index = persistent_.log.last_index();
-  sim::Log(sim::Topic::kLogs, "append %d/%d", persistent_.current_term, index);
-  match_index_[me_] = index;
-  AdvanceCommitIndex();  // a cluster of one commits at once
-  log_grew_.WakeAll();
-  return {.is_leader = true, .index = index, .term = persistent_.current_term};
+  sim::Go("applier", [this] { ApplyCommitted(); });  // [2B]
 }
 
 Raft::State Raft::GetState() {
   sim::MutexLock lock(&mu_);
   return {.term = persistent_.current_term, .is_leader = role_ == Role::kLeader};
+}
+
+// Becomes a follower in `term`. If the term is new: Figure 2, Rules for All Servers, rule 2.
+void Raft::StepDown(int64_t term) {
+  if (term > persistent_.current_term) {
+    persistent_.current_term = term;
+    persistent_.voted_for = -1;
+    leader_heard_ = absl::InfinitePast();  // [2E] nobody leads the new term yet
+    Persist();                             // [2C]
+    sim::Log(sim::Topic::kTerm, "term=%d", term);
+  }
+  if (role_ == Role::kFollower) return;
+  if (role_ == Role::kLeader) ResetElectionTimer();  // the leader's timer may be about to expire
+  role_ = Role::kFollower;
+  sim::Log(sim::Topic::kRole, "follower term=%d", term);
+}
+
+// All servers of the cluster but this one.
+std::set<int> Raft::Others() const {
+  if (options_.founders.has_value()) return OtherMembers();  // [2F]
+  std::set<int> others;
+  for (int server = 0; server < std::ssize(peers_); ++server) others.insert(server);
+  others.erase(me_);
+  return others;
+}
+
+// True if more than half of the cluster's servers are among these.
+bool Raft::HasMajority(const std::set<int>& servers) const {
+  if (options_.founders.has_value()) return HasMajorityOfVoters(servers);  // [2F]
+  return 2 * servers.size() > peers_.size();
 }
 
 }  // namespace raft

@@ -1,21 +1,20 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
+//
+// [2H] Reads without log entries (section 6.4 of Ongaro's dissertation). The commit index is right
+// for a read if this server has committed an entry of its term, and still leads after the read began.
 
 #include <algorithm>
-#include <iterator>
-#include <optional>
 #include <utility>
 
 #include "raft/constants.h"
 #include "raft/raft.h"
-#include "sim/check.h"
 
 namespace raft {
 
 bool Raft::StartRead(std::string id) {
   sim::MutexLock lock(&mu_);
   if (role_ != Role::kLeader || IsHandingOver()) return false;
-  // The read needs an entry of this term. An entry with the same members changes nothing.
-  if (persistent_.log.last_term() != persistent_.current_term) Adopt(LatestMembers());
+  if (persistent_.log.last_term() != persistent_.current_term) AppendNoop();
   sim::Go("reader", [this, id = std::move(id), term = persistent_.current_term] {
     const std::optional<int64_t> index = AwaitReadIndex(term);
     if (!index.has_value()) return;
@@ -24,10 +23,12 @@ bool Raft::StartRead(std::string id) {
   return true;
 }
 
+// Waits until this leader's commit index covers all entries that were committed before the call.
+// Returns that index, or nothing if the server no longer leads `term`.
 std::optional<int64_t> Raft::AwaitReadIndex(int64_t term) {
   sim::MutexLock lock(&mu_);
   const absl::Time began = sim::Now();
-  log_grew_.WakeAll();  // one round of heartbeats, now, serves all waiting reads
+  send_now_.WakeAll();  // one round of heartbeats serves all waiting reads
   while (persistent_.current_term == term && role_ == Role::kLeader) {
     const bool knows_commits = persistent_.log.TermAt(commit_index_) == term;
     if (knows_commits && IsConfirmedSince(began)) return commit_index_;
@@ -36,6 +37,13 @@ std::optional<int64_t> Raft::AwaitReadIndex(int64_t term) {
   return std::nullopt;
 }
 
+// The time of the request counts, because its reply may have travelled for seconds.
+void Raft::NoteConfirmation(int peer, absl::Time sent) {
+  confirmed_[peer] = std::max(confirmed_[peer], sent);
+  answer_came_.WakeAll();
+}
+
+// True if a majority has answered requests that left after `moment`.
 bool Raft::IsConfirmedSince(absl::Time moment) const {
   std::set<int> servers = {me_};
   for (const auto& [peer, sent] : confirmed_) {

@@ -43,7 +43,7 @@ int Cluster::AwaitOneLeader() {
   Fail(Verdict::kLiveness,
        "no leader in 5 s, though a majority of the servers is up and connected: a follower that "
        "hears from no leader starts an election (section 5.2). If you have written nothing yet, "
-       "begin with an election timer, RequestVote() and GetState() in raft/raft.cc");
+       "begin with an election timer, RequestVote() and GetState()");
 }
 
 int64_t Cluster::CheckTerms() {

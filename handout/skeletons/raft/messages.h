@@ -1,12 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The RPCs between servers, from Figure 2 and Figure 13. Figures, sections and names are those of
+// The RPCs between servers, from Figure 2. Figures, sections and names are those of
 // "In Search of an Understandable Consensus Algorithm (Extended Version)" by Ongaro and Ousterhout.
 //
 // The tests read these messages, so keep the name and the type of every field below. If one of them
-// is missing, no test passes. Fast backup (2B) needs your own fields in AppendEntriesReply. You may
-// add other fields and RPCs too. They change no rule, and the grading report lists them. A struct's
-// description must list every field, or the code does not compile.
+// is missing, no test passes. You may add other fields and RPCs. They change no rule, and the
+// grading report lists them. A struct's description must list every field, or the code does not
+// compile.
 
 #ifndef RAFTLAB_RAFT_MESSAGES_H_
 #define RAFTLAB_RAFT_MESSAGES_H_
@@ -58,6 +58,8 @@ struct AppendEntriesReply {
 };
 BOOST_DESCRIBE_STRUCT(AppendEntriesReply, (), (term, success))
 
+// ---- [2D] Snapshots. ----
+
 // Figure 13, InstallSnapshot RPC. Unlike in the paper, one message holds the whole snapshot, so
 // there is no offset and no done.
 struct InstallSnapshotArgs {
@@ -75,7 +77,7 @@ struct InstallSnapshotReply {
 };
 BOOST_DESCRIBE_STRUCT(InstallSnapshotReply, (), (term))
 
-// ---- 2E. The sections are those of Ongaro's dissertation. ----
+// ---- [2E] Steady leaders. The sections are those of Ongaro's dissertation. ----
 
 // PreVote RPC (section 9.6): "Would you vote for me in the next term?" Neither the question nor the
 // answer changes a server's state.
