@@ -95,7 +95,7 @@ class Merge:
                     self._add_include(include, home)
         for piece in new:
             twin = self._twin(piece)
-            if twin and piece.parent and piece.place()[0] == "public" and twin.types() != piece.types():
+            if twin and piece.place()[0] == "public" and piece.kind != "definition" and not _has_all(twin, piece):
                 self._note(piece, f"{twin.path} has your own {piece.name}. The skeleton declares it like this:")
 
     def _create(self, path: str, new: list[Piece]) -> None:
@@ -237,6 +237,12 @@ class Merge:
             self._replace(twin.path, twin.begin, twin.end, piece.text)
         elif new_code not in (old_code, twin.digest().split()[1]):
             self._note(piece, f"The skeleton has changed {piece.name}. Compare yours in {twin.path} with this:")
+
+
+def _has_all(twin: Piece, piece: Piece) -> bool:
+    members = {child.name for child in twin.children}
+    return twin.types() == piece.types() and all(child.name in members for child in piece.children
+                                                 if child.place()[0] == "public")
 
 
 def _is_header(path: str) -> bool:

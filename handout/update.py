@@ -18,7 +18,7 @@ from handout import cxx
 from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_text, sha256_of, sums_in,
                            write_files)
 from handout.merge import Merge
-from handout.pieces import digests_of
+from handout.pieces import digests_of, pieces_of
 from handout.problem import Problem, say
 
 STAGING = ".update"
@@ -65,6 +65,7 @@ def _complete(root: Path, plan: Plan) -> None:
     if receipt.stage and receipt.stage not in plan.stages:
         say(f"the update to {stage} is older than your tree. Unpack the update to {receipt.stage} again.")
         return
+    say(f"completing the update to {stage}")
     sums = sums_in(read_text(root / MANIFEST))
     _remove_old(root, {path: old for path, old in receipt.sums.items() if path not in sums and path not in plan.edited})
     changed: Files = {}
@@ -126,12 +127,23 @@ def _merge_lab(root: Path, lab: str, mine: Files, plan: Plan, receipt: Receipt) 
     first = Merge(mine, skeleton, received, may_replace)
     if first.files == mine or _compiles(root, lab, first.files) or not _compiles(root, lab, mine):
         return first.files, first.notes
-    # The guide does not fit the student's design. Perhaps the interface does.
-    second = Merge(mine, skeleton, received, may_replace, only=digests_of(interface))
-    if second.files == first.files or not _compiles(root, lab, second.files):
-        second = Merge(mine, skeleton, received, may_replace, only=())
-    return second.files, [f"Some new code does not compile with your files in {lab}/. Adapt it when you paste it.\n",
-                          *second.notes]
+    # Some code does not fit the student's design. Perhaps the empty stubs do, or at least the interface.
+    required = set(digests_of(interface))
+    failed = first
+    for only in (required | _keys_without_code(skeleton), required, set()):
+        smaller = Merge(mine, skeleton, received, may_replace, only)
+        if smaller.files == mine or (smaller.files != failed.files and _compiles(root, lab, smaller.files)):
+            break
+        failed = smaller
+    return smaller.files, [f"Some new code does not compile with your files in {lab}/. Adapt it when you paste it.\n",
+                           *smaller.notes]
+
+
+def _keys_without_code(skeleton: Files) -> set[str]:
+    """Leaves out the functions that do more than return."""
+    pieces = [piece for path, text in skeleton.items() for piece in pieces_of(path, text)]
+    busy = {piece.parent.name for piece in pieces if piece.parent and piece.kind == "statement" and piece.words[0] != "return"}
+    return {piece.key for piece in pieces if piece.name not in busy}
 
 
 def _compiles(root: Path, lab: str, files: Files) -> bool:

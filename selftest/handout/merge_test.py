@@ -134,6 +134,13 @@ class MergeTest(unittest.TestCase):
         self.assertIn("toy/toy.h has your own Toy::Save", merge.notes[0])
         self.assertNotIn("Save", merge.files["toy/toy.cc"])
 
+    def test_a_type_with_other_fields_is_reported(self):
+        def with_reply(field):
+            return edited(OLD, "class Toy {", f"struct Reply {{\n  int {field};\n}};\nclass Toy {{")
+        merge = self.merge(with_reply("mine"), with_reply("term"))
+        self.assertEqual(merge.notes, ["toy/toy.h has your own Reply. The skeleton declares it like this:\n\n"
+                                       "struct Reply {\n  int term;\n};\n"])
+
     def test_a_field_comes_after_own_fields(self):
         files = self.merge(edited(OLD, "term = 0;\n", "term = 0;\n  int own;\n", "(term)", "(term, own)")).files
         self.assertIn("  int own;\n  int index = 0;\n};\nBOOST_DESCRIBE_STRUCT(Args, (), (term, own, index))", files["toy/toy.h"])

@@ -91,6 +91,14 @@ class UpdateTest(unittest.TestCase):
         self.assertEqual([path for path, text in files.items() if "Guide" in text], ["update-9B.txt"])
         self.assertIn(files["update-9B.txt"], self.said.getvalue())
 
+    def test_empty_stubs_come_without_the_code_that_does_not_compile(self):
+        header = NEW["toy/toy.h"].replace("  int Guide();\n", "  int Guide();\n  void Busy();\n")
+        self.begin(edited(OLD, "Helper", "Renamed"))
+        files = self.update(("9A", "9B"), NEW | {
+            "toy/toy.h": header, "toy/guide.cc": NEW["toy/guide.cc"] + "void toy::Toy::Busy() { Helper(); }\n"})
+        self.assertIn("Toy::Guide()", files["toy/guide.cc"])
+        self.assertEqual([path for path, text in files.items() if "Busy" in text], ["update-9B.txt"])
+
     def test_a_tree_that_built_still_builds(self):
         mine = edited(OLD, "Args", "Request")
         self.begin(mine)
