@@ -13,7 +13,9 @@ from handout.marks import with_marked, without_marked
 from handout.problem import Problem
 from handout.stages import has_tags, is_mark, stages_by_line
 
+_COLUMNS = 100
 _DESCRIPTION = re.compile(r"^( *)(BOOST_DESCRIBE_[A-Z_]+)\(([\w:]+),([^;{}]*?)\);?\n(?! *[(,])", re.MULTILINE)
+_COMMENTED_LINES = re.compile(r'(^ *[^ /\n].*  //[^"\n]*\n)+(?! *//)', re.MULTILINE)
 _HINT = re.compile(r"^( *// Your code here(?: \([^)]*\))?).*(?:\n *//.*)*", re.MULTILINE)
 
 
@@ -101,7 +103,8 @@ def _with_true_descriptions(text: str, whole: str) -> str:
         rest = " ".join(rest.split())
         for word in gone:
             rest = re.sub(rf", {word}\b|\b{word}\b(, )?", "", rest)
-        lines = textwrap.wrap(f"{indent}{macro}({name}, {rest})", 100, subsequent_indent=f"{indent} {' ' * len(macro)}")
+        lines = textwrap.wrap(f"{indent}{macro}({name}, {rest})", _COLUMNS,
+                              subsequent_indent=f"{indent} {' ' * len(macro)}")
         return "\n".join(lines) + (";\n" if match[0].endswith(";\n") else "\n")
 
     return _DESCRIPTION.sub(mend, text)
@@ -115,11 +118,20 @@ def _words_by_type(text: str) -> dict[str, set[str]]:
 
 
 def _tidy(text: str) -> str:
-    """Removes the empty lines and empty namespaces that a cut leaves."""
+    """Removes the gaps, empty lines and empty namespaces that a cut leaves."""
+    text = _COMMENTED_LINES.sub(_realigned, text)
     text = re.sub(r"^namespace \{\s*\}.*\n", "", text, flags=re.MULTILINE)
     text = re.sub(r"\n{3,}", "\n\n", text)
     text = re.sub(r"^((?!namespace| *//).*[{:])\n\n", r"\1\n", text, flags=re.MULTILINE)
     return re.sub(r"\n\n( *\}(?! +// namespace))", r"\n\1", text).rstrip("\n") + "\n"
+
+
+def _realigned(lines: re.Match[str]) -> str:
+    """Moves the comments after these lines to one column, if they fit."""
+    rows = [(code.rstrip(), comment) for code, _, comment in (line.partition("  //") for line in lines[0].splitlines())]
+    width = max(len(code) for code, _ in rows)
+    aligned = [f"{code:{width}}  //{comment}\n" for code, comment in rows]
+    return "".join(aligned) if max(map(len, aligned)) <= _COLUMNS + 1 else lines[0]
 
 
 def _definitions_in(files: Files) -> dict[str, tuple[str, str]]:

@@ -126,6 +126,10 @@ class CutTest(unittest.TestCase):
                          {"toy/t.h": "struct A {\n  int x;\n  int z;\n};\nBOOST_DESCRIBE_STRUCT(A, (), (x, z))\n"})
         self.assertEqual(solution_of(lab, "9B"), lab.reference())
 
+    def test_comments_move_closer(self):
+        lab = self.lab({"t.h": "int x;       // one\nint longer;  // [9B]\nint yy;      // two\n"}, {})
+        self.assertEqual(solution_of(lab, "9A"), {"toy/t.h": "int x;   // one\nint yy;  // two\n"})
+
     def test_a_declared_function_gets_the_stub(self):
         reference = {"t.h": "int F();\n", "t.cc": "int x;\n", "u.cc": "// [9B] Later.\n\nint F() { return 7; }\n"}
         lab = self.lab(reference, {"t.cc": "int F() { return 0; }\n", "late.cc": "int y;\n"})
