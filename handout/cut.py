@@ -7,7 +7,7 @@ from collections import Counter
 from pathlib import PurePosixPath
 
 from handout import cxx
-from handout.files import Files
+from handout.files import SOURCE_SUFFIXES, Files
 from handout.labs import Lab
 from handout.marks import with_marked, without_marked
 from handout.problem import Problem
@@ -15,7 +15,7 @@ from handout.stages import has_tags, is_mark, stages_by_line
 
 _COLUMNS = 100
 _DESCRIPTION = re.compile(r"^( *)(BOOST_DESCRIBE_[A-Z_]+)\(([\w:]+),([^;{}]*?)\);?\n(?! *[(,])", re.MULTILINE)
-_COMMENTED_LINES = re.compile(r'(^ *[^ /\n].*  //[^"\n]*\n)+(?! *//)', re.MULTILINE)
+_COMMENTED_LINES = re.compile(r'(^ *[^ /\n].*  //[^"\n]*\n)+(?! {20,}//)', re.MULTILINE)
 _HINT = re.compile(r"^( *// Your code here(?: \([^)]*\))?).*(?:\n *//.*)*", re.MULTILINE)
 
 
@@ -27,7 +27,9 @@ def skeleton_of(lab: Lab, stage: str, bare: bool = False) -> Files:
     files = _cut(lab, skeleton, firsts, stage, "" if lab.is_one_source() else "handout/skeletons/")
     files = {path: without_marked("LAB_STAFF", path, text) for path, text in files.items()}
     if bare and lab.has_guide():
-        return {path: _HINT.sub(r"\1.", without_marked("LAB_GUIDE", path, text)) for path, text in files.items()}
+        rest = {path: _tidy(_HINT.sub(r"\1.", without_marked("LAB_GUIDE", path, text))) for path, text in files.items()}
+        return {path: text for path, text in rest.items()  # a source with nothing but the guide goes
+                if cxx.declarations_of(text) or not (path.endswith(SOURCE_SUFFIXES) and cxx.declarations_of(files[path]))}
     return {path: with_marked("LAB_GUIDE", path, text) for path, text in files.items()}
 
 
@@ -77,7 +79,7 @@ def _cut(lab: Lab, files: Files, firsts: dict[str, str], stage: str, place: str 
     shown = lab.stages[:lab.stages.index(stage) + 1]
     kept = {}
     for path, text in files.items():
-        stages = stages_by_line(place + path, text, lab.stages, firsts[path])
+        stages = stages_by_line(place + path, text, tuple(lab.stages), firsts[path])
         if stages[0] in shown:
             kept[path] = "\n".join(line for line, of in zip(text.split("\n"), stages) if of in shown or is_mark(line))
     for path, text in kept.items():

@@ -21,7 +21,7 @@ def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
                 path.startswith(f"{lab.folder}/") and path not in {*lab.given_files(), *lab.edited} and not lab.is_one_source()
                 for lab in commit.labs):
             yield f"{path} may be a part of the solution. Give it the suffix .h or .cc, or list it as given in lab.json."
-    yield from _problems_of_pages(tree)
+    yield from problems_of_pages(tree)
     yield from _lines_with(tree, "LAB_(SOLUTION|STAFF|GUIDE)", "has a mark of text that is not for students")
     # A path of one word, such as /raftlab in the container, tells nothing about a machine.
     for folder in (str(commit.root), f"{Path.home()}/"):
@@ -58,7 +58,7 @@ def _lines_of_the_solution(commit: Commit, tree: Files) -> Iterator[str]:
             yield from _lines_with(tree, re.escape(line), "has a line of the solution", lambda _: f"{line} ({place})")
 
 
-def _problems_of_pages(tree: Files) -> Iterator[str]:
+def problems_of_pages(tree: Files) -> Iterator[str]:
     words = {word for path, text in tree.items() if path.endswith(CXX_SUFFIXES) for word in re.findall(r"\w+", text)}
     for path in sorted(path for path in tree if path.endswith(".md")):
         for number, line in enumerate(tree[path].split("\n"), 1):

@@ -3,6 +3,7 @@
 
 import re
 from bisect import bisect_left
+from functools import lru_cache
 
 from handout import cxx
 from handout.problem import Problem
@@ -12,7 +13,8 @@ _HEADING = re.compile(r"\s*// (-{3,}) ")
 _MARK = re.compile(r"\s*// LAB_[A-Z]+ (begin|end)")
 
 
-def stages_by_line(path: str, text: str, stages: list[str], first: str) -> list[str]:
+@lru_cache(maxsize=512)
+def stages_by_line(path: str, text: str, stages: tuple[str, ...], first: str) -> list[str]:
     """Returns a stage for each line of text.split("\\n"). Untagged lines belong to `first`."""
     source = _Source(path, text)
     found = [first] * len(source.lines)
@@ -50,7 +52,7 @@ class _Source:
     def problem(self, line: int, what: str) -> Problem:
         return Problem(f"{self.path}:{line + 1}: {what}.")
 
-    def tags(self, stages: list[str]) -> dict[int, str]:
+    def tags(self, stages: tuple[str, ...]) -> dict[int, str]:
         names = "|".join(map(re.escape, stages))
         resembles_tag = re.compile(rf"^/[/*][-\s]*\[\s*\w+\s*\]|(?<!\w)\[\s*({names})\b|\s({names})\s*\]", re.I)
         found = {}

@@ -9,8 +9,9 @@ import unittest
 
 from handout.commit import Commit
 from handout.cut import solution_of
-from handout.labs import lab_in
-from handout.leaks import solution_lines
+from handout.labs import lab_in, load_labs, stages_of
+from handout.leaks import problems_of_pages, solution_lines
+from handout.tree import Edition, tree_of
 from repository import (HIDDEN_TEST, REPOSITORY, STUDENT, WORK, RepositoryCase, append, commit, git,
                         write_toy_in_one_source)
 
@@ -23,9 +24,8 @@ class ReleaseTest(RepositoryCase):
     def assert_formatted(self):
         if shutil.which("clang-format-14"):
             self.unpack(fresh=True)
-            labs = [path.parent for path in STUDENT.glob("*/lab.json")]
-            self.expect(0, "clang-format-14", "--dry-run", "-Werror", *(
-                path for lab in labs for path in lab.iterdir() if path.suffix in (".h", ".cc")))
+            skeleton = [path for lab in load_labs(STUDENT) for path in lab.solution_in(STUDENT / lab.folder)]
+            self.expect(0, "clang-format-14", "--dry-run", "-Werror", *skeleton, cwd=STUDENT)
 
     def test_a_new_lab_consists_of_new_files(self):
         said = self.release("--without-explain", "0A")
@@ -48,7 +48,8 @@ class ReleaseTest(RepositoryCase):
             "handout/skeletons handout/release handout/pages/2B ARCHITECTURE.md notes raft/notes kvraft/ tests/kvraft/")
         self.assertNotRegex("".join(files.values()), r"(?i)LAB_SOLUTION|SecretBallot|selftest|clang-tidy|persistent_\.")
         self.assertNotIn("2B", files["raft/lab.json"] + files["tests/raft/costs.csv"] + files[".vscode/tasks.json"])
-        self.assertNotIn("Your code here (2B", "".join(text for path, text in files.items() if path.startswith("raft/")))
+        skeleton = "".join(text for path, text in files.items() if path.startswith("raft/") and path not in files["MANIFEST.sha256"])
+        self.assertNotRegex(skeleton + files["handout/received.json"], "MergeEntries|Persist\\b|InstallSnapshot|PreVote")
         self.assertNotIn("raft/raft.cc", files["MANIFEST.sha256"])
         self.assertIn("raft/program.cc", files["MANIFEST.sha256"])
         self.unpack(fresh=True)
@@ -65,6 +66,12 @@ class ReleaseTest(RepositoryCase):
                           "tests/shardkv/shard_4a_test.cc shardkv/config.cc shardkv/ctrl_server.cc serve/labs/raft.cc",
                           "tests/shardkv/shard_4b shardkv/shard_server selftest/ coord/ serve/labs/coord")
         self.assert_formatted()
+
+    def test_each_page_fits_the_handout_of_its_stage(self):
+        today = Commit(REPOSITORY)
+        editions = [Edition(stage, kind) for stage in stages_of(today.labs) for kind in ("guided", "bare")]
+        self.assertEqual({problem: edition for edition in editions[::-1]
+                          for problem in problems_of_pages(tree_of(today, edition))}, {})
 
     def test_the_same_commit_gives_the_same_bytes(self):
         self.release("--no-verify", "--update", "2B")

@@ -12,7 +12,7 @@ from handout.labs import lab_in
 from handout.problem import Problem
 from handout.stages import stages_by_line
 
-STAGES = ["9A", "9B", "9C"]
+STAGES = ("9A", "9B", "9C")
 OPENING = "// Licence.\n\n#include <set>\n"
 
 
