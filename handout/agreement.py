@@ -20,11 +20,12 @@ def interface_differences(lab: Lab, stage: str) -> Iterator[str]:
     for path, found in _public_in(skeleton_of(lab, stage)):
         if (found.name, _signature(found)) not in solution:
             other = next((f"has `{signature}`" for name, signature in solution if name == found.name), "lacks it")
-            yield f"in {stage}, the skeleton's {path} has {found.name} as `{_signature(found)}`, but the solution {other}."
+            yield (f"in {stage}, the skeleton's {path} has {found.name} as `{_signature(found)}`, "
+                   f"but the solution {other}.")
 
 
 def traces_of_later_stages(lab: Lab, stage: str) -> Iterator[str]:
-    """A solution must neither mention a name that only later code declares, nor declare one that only later code uses."""
+    """A solution must not mention a name that only later code declares, or declare one that only later code uses."""
     solution, whole = solution_of(lab, stage), solution_of(lab, lab.stages[-1])
     known = Counter(re.findall(r"\w+", "\n".join((skeleton_of(lab, stage) | given_of(lab, stage)).values())))
     declared, uses, later_uses = _declared_in(solution), _uses_in(solution), _uses_in(whole)

@@ -55,7 +55,8 @@ class Commit:
         with tarfile.open(fileobj=packed, mode="w", format=tarfile.GNU_FORMAT) as archive:
             for path, text in sorted(files.items()):
                 entry = tarfile.TarInfo(path)
-                entry.size, entry.mtime, entry.mode = len(bytes_of(text)), time, 0o755 if path in self.programs else 0o644
+                entry.size, entry.mtime = len(bytes_of(text)), time
+                entry.mode = 0o755 if path in self.programs else 0o644
                 archive.addfile(entry, io.BytesIO(bytes_of(text)))
         return gzip.compress(packed.getvalue(), mtime=0)
 

@@ -28,8 +28,8 @@ def skeleton_of(lab: Lab, stage: str, bare: bool = False) -> Files:
     files = {path: without_marked("LAB_STAFF", path, text) for path, text in files.items()}
     if bare and lab.has_guide():
         rest = {path: _tidy(_HINT.sub(r"\1.", without_marked("LAB_GUIDE", path, text))) for path, text in files.items()}
-        return {path: text for path, text in rest.items()  # a source with nothing but the guide goes
-                if cxx.declarations_of(text) or not (path.endswith(SOURCE_SUFFIXES) and cxx.declarations_of(files[path]))}
+        emptied = [path for path in rest if cxx.declarations_of(files[path]) and not cxx.declarations_of(rest[path])]
+        return {path: text for path, text in rest.items() if path not in emptied or not path.endswith(SOURCE_SUFFIXES)}
     return {path: with_marked("LAB_GUIDE", path, text) for path, text in files.items()}
 
 

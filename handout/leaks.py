@@ -10,6 +10,7 @@ from handout.commit import Commit
 from handout.files import CXX_SUFFIXES, Files
 from handout.tree import tests_in
 
+_OTHER_CXX_SUFFIXES = (".c", ".cxx", ".hh", ".hxx", ".inl", ".ipp", ".tcc")
 _SHORTEST_LINE = 16  # shorter lines, such as "while (true) {", are too common to count
 
 
@@ -17,10 +18,10 @@ def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
     for path, text in tree.items():
         if "\0" in text and not path.endswith(".png"):
             yield f"{path} is not plain text, so it cannot be checked; leave it out of the handout."
-        if re.fullmatch(r"[^/]*/[^/]*\.(c|cxx|hh|hxx|inl|ipp|tcc)", path) and any(
-                path.startswith(f"{lab.folder}/") and path not in {*lab.given_files(), *lab.edited} and not lab.is_one_source()
-                for lab in commit.labs):
-            yield f"{path} may be a part of the solution. Give it the suffix .h or .cc, or list it as given in lab.json."
+    for lab in (lab for lab in commit.labs if not lab.is_one_source()):
+        for path in tree.keys() - lab.given_files().keys() - lab.edited.keys():
+            if path.startswith(f"{lab.folder}/") and path.endswith(_OTHER_CXX_SUFFIXES):
+                yield f"{path} may be a part of the solution. Name it .h or .cc, or list it as given in lab.json."
     yield from problems_of_pages(tree)
     yield from _lines_with(tree, "LAB_(SOLUTION|STAFF|GUIDE)", "has a mark of text that is not for students")
     # A path of one word, such as /raftlab in the container, tells nothing about a machine.

@@ -28,7 +28,7 @@ class Merge:
         for path in sorted(skeleton, key=lambda path: not _is_header(path)):
             self._merge_file(path)
         for piece in self._pieces:
-            if piece.kind == "statement" and self._is_new(piece):
+            if piece.kind == "statement" and self._is_new(piece) and piece.words[0] != "return":  # as a stub does
                 self._add_statement(piece)
             elif piece.kind != "statement" and piece.key in received and received[piece.key] != piece.digest():
                 self._change(piece)
@@ -44,7 +44,8 @@ class Merge:
 
     def _namesakes(self, piece: Piece) -> list[Piece]:
         """Returns the student's pieces with this name, except those that are another overload of the skeleton."""
-        overloads = [other.types() for other in self._pieces if other.name == piece.name and other.types() != piece.types()]
+        overloads = [other.types() for other in self._pieces
+                     if other.name == piece.name and other.types() != piece.types()]
         return [mine for mine in self._mine() if mine.name == piece.name and mine.types() not in overloads
                 and (mine.kind == "description") == (piece.kind == "description")]
 
@@ -164,7 +165,8 @@ class Merge:
         access, namespaces = piece.place()
         if piece.parent:
             home = self._twin(piece.parent)
-            return (home.path, home.found.tokens[-2].begin, f"\n {access}:\n{piece.text}") if home and home.found else None
+            text = f"\n {access}:\n{piece.text}"
+            return (home.path, home.found.tokens[-2].begin, text) if home and home.found else None
         if piece.path not in self.files:
             return None
         guard = re.search(r"^#endif.*\s*\Z", self.files[piece.path], re.MULTILINE)
@@ -192,12 +194,13 @@ class Merge:
         if include.name in [piece.name for piece in includes]:
             return
         alike = [piece for piece in includes if piece.name[-1] == include.name[-1]] or includes
-        later = next((piece for piece in alike[_is_header(path) ^ 1:] if piece.name > include.name), None)
+        # A source's own header stays first.
+        later = next((piece for piece in alike[0 if _is_header(path) else 1:] if piece.name > include.name), None)
         offset = later.begin if later else alike[-1].end if alike else int(self.files[path].startswith("\ufeff"))
         self._replace(path, offset, offset, include.text)
 
     def _add_statement(self, piece: Piece) -> None:
-        """Adds a statement that only uses new stubs, as the registration of a handler does. It cannot do harm."""
+        """Adds a statement that only uses new stubs, as the registration of a handler does."""
         assert piece.parent
         stubs = [other for other in self._pieces if other.kind == "definition" and self._is_new(other)
                  and other.name.split("::")[-1] in piece.words]

@@ -52,10 +52,11 @@ def tree_of(commit: Commit, edition: Edition) -> Files:
     version = "Raftlab " + "".join(re.findall(r"^project\(raftlab VERSION ([0-9.]+)", files["CMakeLists.txt"], re.M))
     files["README.md"] += f"\nThis handout is part of {version}.\n"
     manifest = (f"# {version}, handout {edition.stage}, {edition.kind} skeleton, made from commit {commit.name}.\n"
-                f"# The files that are not yours to edit; sha256sum -c --quiet {MANIFEST} shows those that were changed.\n"
+                f"# The files that are not yours to edit; sha256sum -c --quiet {MANIFEST} shows the changed ones.\n"
                 + "".join(f"{sha256_of(text)}  {path}\n" for path, text in sorted(files.items())))
     skeleton = skeletons_of(commit.labs, edition.stage, edition.kind)
-    receipt = Receipt(edition.stage, {lab.folder: edition.kind for lab, _ in labs}, digests_of(skeleton), sums_in(manifest))
+    kinds = {lab.folder: edition.kind for lab, _ in labs}
+    receipt = Receipt(edition.stage, kinds, digests_of(skeleton), sums_in(manifest))
     return files | skeleton | {MANIFEST: manifest, RECEIPT: receipt.text()}
 
 

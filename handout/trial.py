@@ -71,7 +71,8 @@ class Trial:
 
     def _expect_passes(self, what: str, *words: str) -> int:
         runs = self._test(what, *words)
-        _refuse(f"{what} must pass every run; these failed:", [_line_of(run) for run in runs if run["verdict"] != "pass"])
+        _refuse(f"{what} must pass every run; these failed:",
+                [_line_of(run) for run in runs if run["verdict"] != "pass"])
         return len(runs)
 
     def _test(self, what: str, *words: str) -> list[Run]:

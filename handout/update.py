@@ -71,8 +71,9 @@ def _complete(root: Path, plan: Plan) -> None:
     changed: Files = {}
     notes = []
     for lab, given in plan.given.items():
-        mine = {f"{lab}/{path.name}": read_text(path) for path in sorted((root / lab).glob("[!.]*")) if path.is_file()
-                and path.name not in given and (path.suffix in CXX_SUFFIXES or f"{lab}/{path.name}" in plan.edited)}
+        paths = [f"{lab}/{path.name}" for path in sorted((root / lab).glob("[!.]*"))
+                 if path.is_file() and path.name not in given]
+        mine = {path: read_text(root / path) for path in paths if path.endswith(CXX_SUFFIXES) or path in plan.edited}
         files, lab_notes = _merge_lab(root, lab, mine, plan, receipt)
         changed |= {path: text for path, text in files.items() if text != mine.get(path)}
         notes += lab_notes
@@ -80,7 +81,8 @@ def _complete(root: Path, plan: Plan) -> None:
         text = "\n".join(f"---- {note}" for note in notes)
         write_files(root, {f"update-{stage}.txt": text})
         say(f"the update to {stage} leaves the following to you; update-{stage}.txt has a copy.\n\n{text}")
-    write_files(root, dict(sorted(changed.items(), key=lambda item: item[0].endswith(SOURCE_SUFFIXES))))  # headers first
+    # With the headers first, the tree also builds after an interruption.
+    write_files(root, dict(sorted(changed.items(), key=lambda item: item[0].endswith(SOURCE_SUFFIXES))))
     write_files(root, {RECEIPT: Receipt(stage, receipt.kinds, receipt.digests, sums).text()})
     say(f"the update to {stage} has " + (f"added code to {', '.join(sorted(changed))}." if changed else
                                          "changed none of your files."))
@@ -88,8 +90,8 @@ def _complete(root: Path, plan: Plan) -> None:
 
 def _receipt_in(root: Path, plan: Plan) -> Receipt:
     if not (root / RECEIPT).exists():
-        built = [sums_in(read_text(path)) for path in root.glob(f"build/*/{MANIFEST}")]
-        return Receipt(digests=plan.digests, sums=plan.sums | {path: old for sums in built for path, old in sums.items()})
+        built = sums_in("".join(map(read_text, root.glob(f"build/*/{MANIFEST}"))))  # earlier releases keep a copy there
+        return Receipt(digests=plan.digests, sums=plan.sums | built)
     try:
         return Receipt(**json.loads(read_text(root / RECEIPT).removeprefix("\ufeff")))
     except (ValueError, TypeError) as error:
@@ -142,7 +144,8 @@ def _merge_lab(root: Path, lab: str, mine: Files, plan: Plan, receipt: Receipt) 
 def _keys_without_code(skeleton: Files) -> set[str]:
     """Leaves out the functions that do more than return."""
     pieces = [piece for path, text in skeleton.items() for piece in pieces_of(path, text)]
-    busy = {piece.parent.name for piece in pieces if piece.parent and piece.kind == "statement" and piece.words[0] != "return"}
+    busy = {piece.parent.name for piece in pieces
+            if piece.parent and piece.kind == "statement" and piece.words[0] != "return"}
     return {piece.key for piece in pieces if piece.name not in busy}
 
 

@@ -42,7 +42,8 @@ class CourseTest(RepositoryCase):
         self.assertNotIn("sim/CMakeFiles", said, "unchanged files were compiled again")
         for path, text in before.items():
             code = iter(re.sub("//.*", "", read_text(STUDENT / path)).split())
-            lost = [word for word in re.sub(r"(?s)//[^\n]*|BOOST_DESCRIBE.*?\)\)", "", text).split() if word not in code]
+            words = re.sub(r"(?s)//[^\n]*|BOOST_DESCRIBE.*?\)\)", "", text).split()
+            lost = [word for word in words if word not in code]
             self.assertEqual(lost[:9], [], f"the update has changed the code in {path}")
         self.expect(0, "sha256sum", "--check", "--quiet", "MANIFEST.sha256", cwd=STUDENT)
         self.assertFalse((STUDENT / ".update").exists())

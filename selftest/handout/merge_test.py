@@ -98,7 +98,8 @@ class MergeTest(unittest.TestCase):
         self.assertEqual(self.merge(OLD).files, NEW)
 
     def test_edits_stay(self):
-        self.assert_commutes("Vote(const Args& args) { return 0; }", 'Vote(const Args& a) { return Log("}{ // Save"); }')
+        self.assert_commutes("Vote(const Args& args) { return 0; }",
+                             'Vote(const Args& a) { return Log("}{ // Save"); }')
 
     def test_deleted_code_stays_deleted(self):
         self.assert_commutes("int Toy::Helper() { return 0; }\n", "", "  int Helper();\n", "")
@@ -118,10 +119,12 @@ class MergeTest(unittest.TestCase):
         self.assertEqual(self.merge(save(OLD)).files, save(NEW))
 
     def test_written_code_is_not_added(self):
-        mine = edited(OLD, "  int Helper();\n", "  int Helper();\n  int Guide() { return 1; }\n  int Save(const Args& a);\n")
+        mine = edited(OLD, "  int Helper();\n",
+                      "  int Helper();\n  int Guide() { return 1; }\n  int Save(const Args& a);\n")
         mine["toy/own.cc"] = 'int toy::Toy::Save(const Args& a) { return 1; }\nvoid F() { Handle("Save", Other); }\n'
         merge = self.merge(mine)
-        self.assertEqual((merge.files.keys(), merge.files["toy/toy.cc"], merge.notes), (mine.keys(), mine["toy/toy.cc"], []))
+        self.assertEqual((merge.files.keys(), merge.files["toy/toy.cc"], merge.notes),
+                         (mine.keys(), mine["toy/toy.cc"], []))
         self.assertEqual([merge.files["toy/toy.h"].count(name) for name in ("Save", "Guide")], [1, 1])
 
     def test_a_statement_that_would_run_written_code_is_left_to_the_student(self):
@@ -143,7 +146,8 @@ class MergeTest(unittest.TestCase):
 
     def test_a_field_comes_after_own_fields(self):
         files = self.merge(edited(OLD, "term = 0;\n", "term = 0;\n  int own;\n", "(term)", "(term, own)")).files
-        self.assertIn("  int own;\n  int index = 0;\n};\nBOOST_DESCRIBE_STRUCT(Args, (), (term, own, index))", files["toy/toy.h"])
+        self.assertIn("  int own;\n  int index = 0;\n};\nBOOST_DESCRIBE_STRUCT(Args, (), (term, own, index))",
+                      files["toy/toy.h"])
 
     def test_an_annotation_needs_its_mutex(self):
         self.assertIn("  int Save(const Args& args);\n", self.merge(edited(OLD, "mu_", "lock_")).files["toy/toy.h"])
@@ -157,7 +161,8 @@ class MergeTest(unittest.TestCase):
         merge = self.merge(edited(OLD, "Toy", "Node"))
         self.assertNotIn("Save", "".join(merge.files.values()))
         self.assertEqual([note.split("\n")[0] for note in merge.notes][:4], [
-            "Paste this into the public part of Toy in toy/toy.h:", "Paste this into the private part of Toy in toy/toy.h:",
+            "Paste this into the public part of Toy in toy/toy.h:",
+            "Paste this into the private part of Toy in toy/toy.h:",
             "Paste this into toy/toy.cc:", "Paste this into toy/guide.cc:"])
 
     def test_a_changed_signature_is_reported(self):
@@ -167,7 +172,7 @@ class MergeTest(unittest.TestCase):
 
     def test_an_overload_is_added(self):
         new = {"toy/toy.h": OLD["toy/toy.h"].replace("  int Helper();\n", "  int Helper();\n  int Helper(int x);\n"),
-               "toy/toy.cc": OLD["toy/toy.cc"].replace("\n\n}  //", "\n\nint Toy::Helper(int x) { return x; }\n\n}  //")}
+               "toy/toy.cc": OLD["toy/toy.cc"].replace("\n}  //", "\nint Toy::Helper(int x) { return x; }\n\n}  //")}
         self.assertEqual(self.merge(edited(OLD), new).files, edited(new))
 
 

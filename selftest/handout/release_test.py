@@ -48,8 +48,9 @@ class ReleaseTest(RepositoryCase):
             "handout/skeletons handout/release handout/pages/2B ARCHITECTURE.md notes raft/notes kvraft/ tests/kvraft/")
         self.assertNotRegex("".join(files.values()), r"(?i)LAB_SOLUTION|SecretBallot|selftest|clang-tidy|persistent_\.")
         self.assertNotIn("2B", files["raft/lab.json"] + files["tests/raft/costs.csv"] + files[".vscode/tasks.json"])
-        skeleton = "".join(text for path, text in files.items() if path.startswith("raft/") and path not in files["MANIFEST.sha256"])
-        self.assertNotRegex(skeleton + files["handout/received.json"], "MergeEntries|Persist\\b|InstallSnapshot|PreVote")
+        skeleton = "".join(text for path, text in files.items()
+                           if path.startswith("raft/") and path not in files["MANIFEST.sha256"])
+        self.assertNotRegex(skeleton + files["handout/received.json"], r"MergeEntries|Persist\b|InstallSnapshot|PreVote")
         self.assertNotIn("raft/raft.cc", files["MANIFEST.sha256"])
         self.assertIn("raft/program.cc", files["MANIFEST.sha256"])
         self.unpack(fresh=True)
@@ -62,7 +63,8 @@ class ReleaseTest(RepositoryCase):
         self.assert_formatted()
 
     def test_a_later_handout_has_the_earlier_labs(self):
-        self.assert_paths(self.released("4A"), "tests/raft/raft_2d_test.cc tests/kvraft/kv_3b_test.cc kvraft/kv_server.cc "
+        self.assert_paths(self.released("4A"),
+                          "tests/raft/raft_2d_test.cc tests/kvraft/kv_3b_test.cc kvraft/kv_server.cc "
                           "tests/shardkv/shard_4a_test.cc shardkv/config.cc shardkv/ctrl_server.cc serve/labs/raft.cc",
                           "tests/shardkv/shard_4b shardkv/shard_server selftest/ coord/ serve/labs/coord")
         self.assert_formatted()

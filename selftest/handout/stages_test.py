@@ -133,7 +133,8 @@ class CutTest(unittest.TestCase):
     def test_a_declared_function_gets_the_stub(self):
         reference = {"t.h": "int F();\n", "t.cc": "int x;\n", "u.cc": "// [9B] Later.\n\nint F() { return 7; }\n"}
         lab = self.lab(reference, {"t.cc": "int F() { return 0; }\n", "late.cc": "int y;\n"})
-        self.assertEqual(solution_of(lab, "9A"), {"toy/t.h": "int F();\n", "toy/t.cc": "int x;\n\nint F() { return 0; }\n"})
+        self.assertEqual(solution_of(lab, "9A"),
+                         {"toy/t.h": "int F();\n", "toy/t.cc": "int x;\n\nint F() { return 0; }\n"})
         self.assertEqual(list(skeleton_of(lab, "9A")), ["toy/t.cc"])
         with self.assertRaisesRegex(Problem, "toy/t.h declares F in 9A"):
             solution_of(self.lab(reference, {}), "9A")

@@ -39,7 +39,8 @@ class UpdateTest(unittest.TestCase):
         write_files(self.root, GIVEN | mine | ({RECEIPT: receipt.text()} if kind else {}))
 
     def unpack(self, stages=("9A", "9B"), skeleton=NEW):
-        plan = Plan(list(stages), "guided", {"toy": ["program.cc"]}, skeleton, INTERFACE, list(NEW), digests_of(OLD), {})
+        plan = Plan(list(stages), "guided", {"toy": ["program.cc"]}, skeleton, INTERFACE, list(NEW),
+                    digests_of(OLD), {})
         write_files(self.root, {f".update/{stages[-1]}.json": json.dumps(asdict(plan))})
 
     def files(self):

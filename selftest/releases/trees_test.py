@@ -2,6 +2,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Today's update fits the tree of a student who began with an earlier release."""
 
+import difflib
 import gzip
 import lzma
 import os
@@ -11,6 +12,8 @@ from handout.labs import lab_in
 from handout.update import RECEIPT
 from sample_case import RELEASES, SAMPLES, SampleCase, files_of
 from tree_copy import copy_tree
+
+NEW_LINES = {"62a7c7d": ['+ #include "raft/options.h"', "+   const Options options_;"], "0218729": []}
 
 
 def sources_of(tree):
@@ -47,9 +50,11 @@ class TreesTest(SampleCase):
                 (self.work / "previous.tar.gz").write_bytes(gzip.compress(handout))
                 self.release(today, "--update", "--previous", "previous.tar.gz")
                 self.expect(0, "tar", "-xzf", "made.tar.gz", "-C", tree)
-                self.expect(0, tree / "lab", "build")  # completes the update
+                self.assertNotIn("Paste this", self.expect(0, tree / "lab", "build"))  # completes the update
                 now = sources_of(tree)
-                self.assertEqual({path: now[path] for path in owned}, owned)
+                added = [line for path, text in owned.items() for line in difflib.ndiff(
+                    text.decode().splitlines(), now[path].decode().splitlines()) if not line.startswith(" ")]
+                self.assertEqual(added, NEW_LINES[release])
                 labs = [lab_in(folder, tree) for folder in ("kvserver", "raft")]
                 others = [path for path in sorted((now | fresh).keys() - edits.keys() - {RECEIPT, "update-2B.txt"})
                           if not any(lab.is_solution(path) for lab in labs)]
