@@ -132,7 +132,7 @@ def _merge_lab(root: Path, lab: str, mine: Files, plan: Plan, receipt: Receipt) 
     # Some code does not fit the student's design. Perhaps the empty stubs do, or at least the interface.
     required = set(digests_of(interface))
     failed = first
-    for only in (required | _keys_without_code(skeleton), required, set()):
+    for only in (required | _keys_without_code(skeleton), required, set[str]()):
         smaller = Merge(mine, skeleton, received, may_replace, only)
         if smaller.files == mine or (smaller.files != failed.files and _compiles(root, lab, smaller.files)):
             break
