@@ -48,10 +48,10 @@ class CoordServer {
   CoordServer(const CoordServer&) = delete;
   CoordServer& operator=(const CoordServer&) = delete;
 
-  // The RPC for clerks.
+ private:
+  // The RPC for clerks. Only your own clerk calls it, so you may change its argument.
   Reply Do(const Request& request) ABSL_LOCKS_EXCLUDED(mu_);
 
- private:
   // LAB_GUIDE begin
   // The applier's fiber. Executes the entries that Raft has committed. Never returns.
   void ApplyCommitted() ABSL_LOCKS_EXCLUDED(mu_);
