@@ -14,7 +14,6 @@ from handout.problem import Problem
 from handout.stages import has_tags, is_mark, stages_by_line
 
 _COLUMNS = 100
-_DESCRIPTION = re.compile(r"^( *)(BOOST_DESCRIBE_[A-Z_]+)\(([\w:]+),([^;{}]*?)\);?\n(?! *[(,])", re.MULTILINE)
 _COMMENTED_LINES = re.compile(r'(^ *[^ /\n].*  //[^"\n]*\n)+(?! {20,}//)', re.MULTILINE)
 _HINT = re.compile(r"^( *// Your code here(?: \([^)]*\))?).*(?:\n *//.*)*", re.MULTILINE)
 
@@ -93,28 +92,25 @@ def _cut(lab: Lab, files: Files, firsts: dict[str, str], stage: str, place: str 
 def _with_true_descriptions(text: str, whole: str) -> str:
     """Removes the types and fields that were cut from BOOST_DESCRIBE_STRUCT and its relatives."""
     before, after = _words_by_type(whole), _words_by_type(text)
-
-    def mend(match: re.Match[str]) -> str:
-        indent, macro, name, rest = match.groups()
-        short = name.split("::")[-1]
-        if short in before and short not in after:
-            return ""
-        gone = (before.get(short, set()) - after.get(short, set())) & set(cxx.words_of(rest))
-        if not gone:
-            return match[0]
-        rest = " ".join(rest.split())
-        for word in gone:
-            rest = re.sub(rf", {word}\b|\b{word}\b(, )?", "", rest)
-        lines = textwrap.wrap(f"{indent}{macro}({name}, {rest})", _COLUMNS,
-                              subsequent_indent=f"{indent} {' ' * len(macro)}")
-        return "\n".join(lines) + (";\n" if match[0].endswith(";\n") else "\n")
-
-    return _DESCRIPTION.sub(mend, text)
+    for macro in reversed([found for found in cxx.declarations_of(text) if found.is_macro]):
+        words = [token.text for token in macro.tokens]
+        name = words[words.index(",") - 1] if words[0].startswith("BOOST_DESCRIBE") and "," in words else ""
+        line = text.rfind("\n", 0, macro.begin) + 1
+        if name in before and name not in after:
+            text = text[:line] + text[macro.end:].partition("\n")[2]
+        elif gone := (before.get(name, set()) - after.get(name, set())) & set(words):
+            code = " ".join(text[macro.begin:macro.end].split())
+            for word in gone:
+                code = re.sub(rf", {word}\b|\b{word}\b(, )?", "", code)
+            indent = text[line:macro.begin]
+            lines = textwrap.wrap(indent + code, _COLUMNS, subsequent_indent=" " * len(f"{indent}{words[0]}("))
+            text = text[:line] + "\n".join(lines) + text[macro.end:]
+    return text
 
 
 def _words_by_type(text: str) -> dict[str, set[str]]:
     """Maps each struct to the names of its members, and each enum to its words."""
-    return {found.name.split("::")[-1]: {member.name.split("::")[-1] for member in found.members}
+    return {found.short_name: {member.short_name for member in found.members}
             if found.tokens[0].text != "enum" else {token.text for token in found.tokens}
             for found in cxx.declarations_of(text) if found.body and not found.is_function}
 

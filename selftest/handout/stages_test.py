@@ -119,11 +119,11 @@ class CutTest(unittest.TestCase):
 
     def test_descriptions_and_includes_follow(self):
         header = ('#include "toy/u.h"\nstruct A {\n  int x;\n  int y;  // [9B]\n  int z;\n};\n'
-                  "BOOST_DESCRIBE_STRUCT(A, (),\n    (x, y, z))\n\n"
+                  "BOOST_DESCRIBE_STRUCT(A, (), (x, y, z))  // [9A]\n\n"
                   "struct B {};  // [9B]\nBOOST_DESCRIBE_STRUCT(B, (), ())\n")
         lab = self.lab({"t.h": header, "u.h": "// [9B] Later.\n", "late.cc": "int x;\n"}, {})
-        self.assertEqual(solution_of(lab, "9A"),
-                         {"toy/t.h": "struct A {\n  int x;\n  int z;\n};\nBOOST_DESCRIBE_STRUCT(A, (), (x, z))\n"})
+        self.assertEqual(solution_of(lab, "9A"), {
+            "toy/t.h": "struct A {\n  int x;\n  int z;\n};\nBOOST_DESCRIBE_STRUCT(A, (), (x, z))  // [9A]\n"})
         self.assertEqual(solution_of(lab, "9B"), lab.reference())
 
     def test_comments_move_closer(self):
