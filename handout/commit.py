@@ -34,7 +34,7 @@ class Commit:
         rows = [row.split("\t", 1) for row in self._git("ls-files", "--stage", "-z").split("\0")[:-1]]
         self.time = int(time)
         self.paths = [path for _, path in rows]
-        self.programs = {path for about, path in rows if about.startswith("100755")}
+        self.programs = {path for about, path in rows if about.startswith("100755") or path == "lab"}
         self.labs = load_labs(root, set(self.paths))
 
     def read(self, paths: Collection[str]) -> Files:

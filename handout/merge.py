@@ -20,7 +20,8 @@ class Merge:
     def __init__(self, mine: Files, skeleton: Files, received: dict[str, str], may_replace: bool,
                  only: Collection[str] | None = None) -> None:
         """`received` has the digests of the earlier skeletons. A piece whose key is not in `only` becomes a note."""
-        self.files = dict(mine)
+        # The skeleton's names come first, so a backup such as raft_old.cc receives nothing.
+        self.files = dict(sorted(mine.items(), key=lambda item: item[0] not in skeleton))
         self.notes: list[str] = []
         self._skeleton, self._received, self._only = skeleton, received, only
         self._may_replace = may_replace and only is None
@@ -178,7 +179,7 @@ class Merge:
         mine = self._twin(field)
         if not (mine and mine.found and mine.parent) or mine.found.is_function or mine.kind != "declaration":
             return
-        for description in self._mine():
+        for description in pieces_of(mine.path, self.files[mine.path]):
             if description.kind == "description" and description.name == mine.parent.name and description.found:
                 tokens, name = description.found.tokens, mine.found.short_name
                 before = [other.name.split("::")[-1] for other in mine.parent.children if other.begin < mine.begin]
@@ -217,6 +218,7 @@ class Merge:
                                                               for twin, stub in zip(twins, stubs)):
             for sibling in [*reversed(siblings[:at]), *siblings[at + 1:]]:
                 found = [mine for mine in statements if mine.name == sibling.name]
+                found = [mine for mine in found if mine.path in self._skeleton] or found
                 if len(found) == 1 and sibling.words[0] not in _NOT_PLAIN:
                     offset = found[0].end if siblings.index(sibling) < at else found[0].begin
                     self._replace(found[0].path, offset, offset, piece.text)

@@ -53,7 +53,10 @@ class Plan:
 
 
 def complete_updates(root: Path) -> None:
-    plans = {path: Plan(**json.loads(read_text(path))) for path in (root / STAGING).glob("*.json")}
+    try:
+        plans = {path: Plan(**json.loads(read_text(path))) for path in (root / STAGING).glob("[!.]*.json")}
+    except (ValueError, TypeError) as error:
+        raise Problem(f"the update is damaged. Delete the folder {STAGING}, and unpack the update again.") from error
     for path, plan in sorted(plans.items(), key=lambda item: len(item[1].stages)):
         _complete(root, plan)
         path.unlink()

@@ -112,6 +112,10 @@ class MergeTest(unittest.TestCase):
             return files
         self.assertEqual(self.merge(move(OLD)).files, move(NEW))
 
+    def test_a_backup_receives_nothing(self):
+        backup = {"toy/old.h": OLD["toy/toy.h"], "toy/old.cc": OLD["toy/toy.cc"]}
+        self.assertEqual(self.merge(backup | edited(OLD)).files, backup | edited(NEW))
+
     def test_bytes_stay_as_they_were_saved(self):
         def save(files):
             return {path: "\ufeff" + text.replace("\n", "\r\n") + "// \udce9" if path in OLD else text

@@ -107,11 +107,11 @@ class TagTest(unittest.TestCase):
 
 
 class CutTest(unittest.TestCase):
-    def lab(self, reference, skeleton):
+    def lab(self, reference, skeleton={"t.cc": ""}):
         root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for folder, files in (("toy", reference), ("handout/skeletons/toy", skeleton)):
-            (root / folder).mkdir(parents=True)
             for name, text in files.items():
+                (root / folder).mkdir(parents=True, exist_ok=True)
                 (root / folder / name).write_text(text)
         stages = [{"name": "9A", "edited": ["t.h", "t.cc"]}, {"name": "9B", "edited": ["late.cc"]}]
         (root / "toy/lab.json").write_text(json.dumps({"lab": "9", "builds_on": [], "given": [], "stages": stages}))
@@ -121,13 +121,23 @@ class CutTest(unittest.TestCase):
         header = ('#include "toy/u.h"\nstruct A {\n  int x;\n  int y;  // [9B]\n  int z;\n};\n'
                   "BOOST_DESCRIBE_STRUCT(A, (), (x, y, z))  // [9A]\n\n"
                   "struct B {};  // [9B]\nBOOST_DESCRIBE_STRUCT(B, (), ())\n")
-        lab = self.lab({"t.h": header, "u.h": "// [9B] Later.\n", "late.cc": "int x;\n"}, {})
+        lab = self.lab({"t.h": header, "u.h": "// [9B] Later.\n", "late.cc": "int x;\n"})
         self.assertEqual(solution_of(lab, "9A"), {
             "toy/t.h": "struct A {\n  int x;\n  int z;\n};\nBOOST_DESCRIBE_STRUCT(A, (), (x, z))  // [9A]\n"})
         self.assertEqual(solution_of(lab, "9B"), lab.reference())
 
+    def test_a_lab_in_one_source(self):
+        source = ("#if LAB_SOLUTION\r\n#ifdef X\r\nint a;\r\n#else\r\n#endif\r\n#endif  // LAB_SOLUTION\r\n"
+                  "#if !LAB_SOLUTION\r\n// Your code here (9B).\r\n#else\r\nint b;\r\n#endif\r\n")
+        lab = self.lab({"t.cc": source, "late.cc": "int late;\n"}, {})
+        self.assertEqual(skeleton_of(lab, "9A"), {"toy/t.cc": "// Your code here (9B).\n", "toy/late.cc": "int late;\n"})
+        self.assertEqual(solution_of(lab, "9A")["toy/t.cc"], "#ifdef X\nint a;\n#else\n#endif\n// Your code here (9B).\n")
+        self.assertEqual(solution_of(lab, "9B")["toy/t.cc"], "#ifdef X\nint a;\n#else\n#endif\nint b;\n")
+        with self.assertRaisesRegex(Problem, "toy/t.cc:2: write a plain #if"):
+            skeleton_of(self.lab({"t.cc": "\n#if LAB_SOLUTION || X\n#endif\n"}, {}), "9A")
+
     def test_comments_move_closer(self):
-        lab = self.lab({"t.h": "int x;       // one\nint longer;  // [9B]\nint yy;      // two\n"}, {})
+        lab = self.lab({"t.h": "int x;       // one\nint longer;  // [9B]\nint yy;      // two\n"})
         self.assertEqual(solution_of(lab, "9A"), {"toy/t.h": "int x;   // one\nint yy;  // two\n"})
 
     def test_a_declared_function_gets_the_stub(self):
@@ -137,7 +147,7 @@ class CutTest(unittest.TestCase):
                          {"toy/t.h": "int F();\n", "toy/t.cc": "int x;\n\nint F() { return 0; }\n"})
         self.assertEqual(list(skeleton_of(lab, "9A")), ["toy/t.cc"])
         with self.assertRaisesRegex(Problem, "toy/t.h declares F in 9A"):
-            solution_of(self.lab(reference, {}), "9A")
+            solution_of(self.lab(reference), "9A")
 
 
 if __name__ == "__main__":

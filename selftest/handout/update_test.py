@@ -131,6 +131,10 @@ class UpdateTest(unittest.TestCase):
         self.assertEqual(self.update(), NEW | others)
         self.assertFalse((self.root / "old").exists())
 
+    def test_a_damaged_plan_stops_the_update(self):
+        write_files(self.root, {".update/9B.json": '{"stages": ['})
+        self.assertRaisesRegex(Problem, "unpack the update again", complete_updates, self.root)
+
     def test_a_damaged_receipt_stops_the_update(self):
         self.begin(OLD | {"notes.txt": ""})
         write_files(self.root, {RECEIPT: "<<<<<<< HEAD\n"})
