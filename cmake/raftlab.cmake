@@ -153,7 +153,7 @@ function(raftlab_read_list result json)
 endfunction()
 
 # raftlab_find_labs(RESULT): the folders with a manifest, lab.json, by the lab's name. For each LAB, also sets
-# LAB_builds_on and LAB_stages.
+# LAB_builds_on, LAB_stages, LAB_given and LAB_edited.
 function(raftlab_find_labs result)
   file(GLOB manifests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/*/lab.json)
   set(named)
@@ -171,19 +171,53 @@ function(raftlab_find_labs result)
     if(LAB_ON_PAXOS AND "raft" IN_LIST builds_on AND NOT lab STREQUAL "paxos")
       list(APPEND builds_on paxos)
     endif()
+    set(given)
+    string(JSON type ERROR_VARIABLE absent TYPE "${json}" given)
+    if(NOT absent)
+      raftlab_read_list(given "${json}" given)
+    endif()
     set(stages)
+    set(edited)
     string(JSON length LENGTH "${json}" stages)
     math(EXPR last "${length} - 1")
     foreach(i RANGE ${last})
       string(JSON stage GET "${json}" stages ${i} name)
       list(APPEND stages ${stage})
+      raftlab_read_list(files "${json}" stages ${i} edited)
+      list(APPEND edited ${files})
     endforeach()
     set(${lab}_builds_on "${builds_on}" PARENT_SCOPE)
     set(${lab}_stages "${stages}" PARENT_SCOPE)
+    set(${lab}_given "${given}" PARENT_SCOPE)
+    set(${lab}_edited "${edited}" PARENT_SCOPE)
   endforeach()
   list(SORT named COMPARE NATURAL)
   list(TRANSFORM named REPLACE "^.*/" "")
   set(${result} "${named}" PARENT_SCOPE)
+endfunction()
+
+# raftlab_lab_sources(RESULT LAB): the sources of the lab without program.cc. Those that the manifest names come first, so
+# the linker prefers raft.cc to a copy of it.
+function(raftlab_lab_sources result lab)
+  set(folder ${PROJECT_SOURCE_DIR}/${lab})
+  set(own ${folder})
+  # LAB_STAFF begin
+  if(NOT LAB_SOLUTION AND EXISTS ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
+    set(own ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
+  endif()
+  # LAB_STAFF end
+  file(GLOB added CONFIGURE_DEPENDS LIST_DIRECTORIES false "${own}/[!.]*.cc" "${own}/[!.]*.cpp")
+  list(TRANSFORM ${lab}_given PREPEND ${folder}/ OUTPUT_VARIABLE given)
+  list(TRANSFORM ${lab}_edited PREPEND ${own}/ OUTPUT_VARIABLE edited)
+  set(sources)
+  foreach(file IN LISTS given edited added)
+    if(EXISTS "${file}" AND file MATCHES "[.](cc|cpp)$")
+      list(APPEND sources "${file}")
+    endif()
+  endforeach()
+  list(REMOVE_DUPLICATES sources)
+  list(REMOVE_ITEM sources ${folder}/program.cc)
+  set(${result} "${sources}" PARENT_SCOPE)
 endfunction()
 
 # raftlab_lab(LAB): the servers of one lab, from its folder. program.cc boots them on a machine. Each file is compiled
@@ -192,9 +226,11 @@ endfunction()
 #   LAB, LAB_program   for servers in the run's own process
 #   LAB_server         the same objects for isolated runs: the node host (tests/) loads it, and has the rest
 function(raftlab_lab lab)
-  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${lab}/*.cc)
+  raftlab_lab_sources(sources ${lab})
   set(program ${PROJECT_SOURCE_DIR}/${lab}/program.cc)
-  list(REMOVE_ITEM sources ${program})
+  if(NOT sources)
+    message(FATAL_ERROR "${lab}/ has no source besides program.cc.")
+  endif()
   raftlab_library(${lab} SOURCES ${sources} DEPS ${${lab}_builds_on} labrpc labgob sim)
   raftlab_library(${lab}_program SOURCES ${program} DEPS ${lab})
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
@@ -208,21 +244,29 @@ using Raft = paxos::PaxosLog;
 ")
     target_compile_options(${lab} PUBLIC "SHELL:-iquote ${PROJECT_BINARY_DIR}/on_paxos")
   endif()
+  # LAB_STAFF begin
+  if(NOT LAB_SOLUTION)
+    target_compile_options(${lab} PUBLIC "-iquote${PROJECT_SOURCE_DIR}/handout/skeletons")
+  endif()
+  # LAB_STAFF end
   set_target_properties(${lab} ${lab}_program PROPERTIES UNITY_BUILD OFF)
   target_compile_options(${lab} PUBLIC ${raftlab_unfinished_flags})
 
-  set(objects $<TARGET_OBJECTS:${lab}> $<TARGET_OBJECTS:${lab}_program>)
-  foreach(below ${${lab}_builds_on})
-    list(APPEND objects $<TARGET_OBJECTS:${below}>)
-  endforeach()
-  add_library(${lab}_server MODULE ${objects})
-  target_link_libraries(${lab}_server PRIVATE raftlab_flags)
+  # From the libraries, the linker takes only the needed objects, as it does for the test program. Their files are named,
+  # because the targets would also bring the framework.
+  add_library(${lab}_server MODULE $<TARGET_OBJECTS:${lab}_program>)
+  set(libraries ${lab} ${${lab}_builds_on})
+  list(TRANSFORM libraries REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE archives)
+  target_link_libraries(${lab}_server PRIVATE raftlab_flags -Wl,--start-group ${archives} -Wl,--end-group)
+  add_dependencies(${lab}_server ${libraries})
   set(exports ${PROJECT_SOURCE_DIR}/cmake/server_exports.txt)
   target_link_options(${lab}_server PRIVATE -Wl,--version-script=${exports})
   set_target_properties(${lab}_server PROPERTIES LINKER_LANGUAGE CXX LINK_DEPENDS ${exports}
                                                  LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
   # LAB_STAFF begin
   # For ./lab mutants, which compiles some of the objects anew and links them with the others.
+  list(INSERT libraries 1 ${lab}_program)
+  list(TRANSFORM libraries REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE objects)
   file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/server_objects.txt
        CONTENT "$<JOIN:${objects},\n>\n" TARGET ${lab})
   set(options "$<TARGET_PROPERTY:${lab},COMPILE_OPTIONS>")

@@ -213,28 +213,46 @@ void AddRuns(const Results& all, const Rounds& rounds, Grade* result) {
   BoundTexts(&results);
 }
 
-absl::Status BuildAndRun(const GradingPlan& plan, const Submission& submission,
-                         const std::string& folder, const Site& site, const Sandbox& sandbox,
-                         const std::function<void(int, int)>& on_run, OpenResults* open) {
+// The submission without files that have no effect. So a stray file does not make it another one.
+Submission Without(Submission submission, const std::set<std::string>& unused) {
+  std::erase_if(submission.files, [&](const TakenFile& it) { return unused.contains(it.path); });
+  submission.digest = DigestOf(submission.files);
+  return submission;
+}
+
+// The builds for the open results, by test program.
+using LabBuilds = std::map<std::string, LabBuild>;
+
+absl::StatusOr<LabBuilds> BuildLabs(const GradingPlan& plan, const Submission& submission,
+                                    const std::string& folder, const Site& site,
+                                    const Sandbox& sandbox, const OpenResults& open) {
   std::map<std::string, std::vector<Stage>> by_program;
   for (const Stage& stage : plan.catalog.stages) {
-    if (open->contains(stage.name)) by_program[stage.program].push_back(stage);
+    if (open.contains(stage.name)) by_program[stage.program].push_back(stage);
   }
-  std::vector<Isolation> isolations;  // must live as long as the runs
-  Campaign campaign;
+  LabBuilds builds;
   for (const auto& [program, stages] : by_program) {
     auto built = BuildLab(plan, stages, submission, folder, site, sandbox);
     if (!built.ok()) return built.status();
-    for (const auto& [stage, build] : built->stages) {
+    builds.emplace(program, *std::move(built));
+  }
+  return builds;
+}
+
+absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
+                      const std::function<void(int, int)>& on_run, OpenResults* open) {
+  Campaign campaign;
+  for (const auto& [program, built] : builds) {
+    for (const auto& [stage, build] : built.stages) {
+      if (!open->contains(stage)) continue;
       Grade& result = open->at(stage);
       result.build = build.outcome;
       result.findings.insert(result.findings.end(), build.findings.begin(), build.findings.end());
+      if (!build.outcome.ok || !built.isolation.has_value()) continue;
+      campaign.launches[program] = JudgeOf(site, program, *built.isolation);
     }
-    if (!built->isolation.has_value()) continue;
-    campaign.launches[program] = JudgeOf(site, program, *built->isolation);
-    isolations.push_back(*std::move(built->isolation));
   }
-  if (isolations.empty()) return absl::OkStatus();
+  if (campaign.launches.empty()) return absl::OkStatus();
   campaign.command = "grade";
   std::ranges::copy_if(plan.catalog.tests, std::back_inserter(campaign.tests), [&](const Test& it) {
     return open->contains(it.stage) && open->at(it.stage).build.ok;
@@ -280,17 +298,27 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
   }
   absl::Status status;
   OpenResults open;
-  for (const Stage& stage : plan.catalog.stages) {
+  const auto reuse_or_open = [&](const Stage& stage, const Submission& files) {
     Grade result = PlannedResult(plan, from, stage);
     result.results.seeds = *seeds;
-    AddIntake(plan, stage, *submission, site, &result);
+    AddIntake(plan, stage, files, site, &result);
+    open.erase(stage.name);
     if (!Reuse(*stored, from, &result)) {
       open[stage.name] = std::move(result);
     } else if (std::ranges::count(*stored, result) == 0) {
       status.Update(WriteResult(out_dir, result, ""));
     }
+  };
+  for (const Stage& stage : plan.catalog.stages) reuse_or_open(stage, *submission);
+  auto builds = BuildLabs(plan, *submission, scratch->path(), site, sandbox, open);
+  if (!builds.ok()) return builds.status();
+  for (const Stage& stage : plan.catalog.stages) {
+    const std::map<std::string, StudentBuild>& built = (*builds)[stage.program].stages;
+    const auto build = built.find(stage.name);
+    if (build == built.end() || build->second.unused.empty()) continue;
+    reuse_or_open(stage, Without(*submission, build->second.unused));
   }
-  status.Update(BuildAndRun(plan, *submission, scratch->path(), site, sandbox, on_run, &open));
+  status.Update(RunTests(plan, *builds, site, on_run, &open));
   for (auto& [stage, result] : open) {
     if (!status.ok()) break;
     result.sheet = SheetOf(plan, result.results.tests);

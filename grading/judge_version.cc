@@ -62,7 +62,17 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
     }
     parts += judges;
   }
-  for (const std::string& path : GivenFiles(sdk, site.root)) {
+  std::vector<std::string> paths = GivenFiles(sdk, site.root);
+  paths.insert(paths.end(), sdk.unseen.begin(), sdk.unseen.end());
+  for (const std::string& path : OpaqueFiles(sdk, site.root)) {
+    paths.push_back(absl::StrCat(kOpaqueFolder, "/", path));
+  }
+  for (const std::string& path : sdk.replaceable) {
+    const absl::StatusOr<std::string> text = ReadSkeleton(site.root, path);
+    if (!text.ok()) return text.status();
+    absl::StrAppend(&parts, path, " ", Sha256Hex(*text), "\n");
+  }
+  for (const std::string& path : paths) {
     const auto text = ReadTextFile(absl::StrCat(site.root, "/", path));
     if (!text.ok()) return text.status();
     absl::StrAppend(&parts, path, " ", Sha256Hex(*text), "\n");

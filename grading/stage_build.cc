@@ -7,9 +7,11 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/export.h"
+#include "grading/submissions/file_names.h"
 #include "grading/submissions/source_text.h"
 #include "runner/system/files.h"
 
@@ -18,21 +20,87 @@ namespace {
 
 using FilePaths = std::vector<std::string>;
 
-bool HasFilesOf(const GradingPlan& plan, const Stage& stage, const Submission& submission) {
-  std::vector<EditableFile> needed = plan.editable;
-  std::erase_if(needed, [&](const EditableFile& file) {
-    return std::ranges::count(file.stages, stage.name) == 0;
+// Does a given file include the header of this file? Then its lab cannot be built without it.
+bool IsUsedByGivenFiles(const std::string& path, const Sdk& sdk, const Site& site) {
+  const std::string header = absl::StrCat("\"", path.substr(0, path.rfind('.')), ".h\"");
+  return std::ranges::any_of(sdk.files, [&](const std::string& given) {
+    return absl::StrContains(ReadTextFile(site.root + "/" + given).value_or(""), header);
   });
-  return IsComplete(submission.files, needed);
 }
 
-// The given skeleton stands in for each file that is not in `taken`.
-absl::StatusOr<StudentBuild> BuildFiles(const GradingPlan& plan, const FilePaths& taken,
-                                        StudentBuildRequest request, const Sandbox& sandbox) {
-  request.taken = taken;
-  request.sdk.replaceable = StudentsFiles(plan.catalog.labs, request.sdk);
-  return BuildStudent(request, sandbox);
+absl::StatusOr<EditableFile> DescribeFile(const std::string& path, const std::vector<Lab>& labs,
+                                          const Sdk& sdk, const Site& site) {
+  absl::StatusOr<std::string> skeleton = ReadSkeleton(site.root, path);
+  if (!skeleton.ok()) return skeleton.status();
+  const bool is_optional = std::ranges::count(sdk.replaceable, path) > 0;
+  return EditableFile{.path = path,
+                      .required = !is_optional && IsUsedByGivenFiles(path, sdk, site),
+                      .is_needed = false,
+                      .skeletons = ReleasedSkeletonsOf(path),
+                      .skeleton = *std::move(skeleton),
+                      .given = LabOf(labs, ParentOf(path) + "_tests").manifest.given,
+                      .is_optional = is_optional};
 }
+
+// Builds a lab again and again, with the files of fewer stages each time.
+class StageBuilder {
+ public:
+  StageBuilder(const Lab& lab, FilePaths listed, StudentBuildRequest request)
+      : lab_(lab), listed_(std::move(listed)), request_(std::move(request)) {}
+
+  // The skeleton stands in for optional files, and for files of the stages after `last`.
+  absl::StatusOr<StudentBuild> Build(int last, const Sandbox& sandbox) {
+    StudentBuildRequest request = request_;
+    for (const std::string& path : listed_) {
+      const bool is_known = std::ranges::count(request.sdk.replaceable, path) > 0;
+      const bool is_taken = std::ranges::count(request.taken, path) > 0;
+      if (!is_known && !is_taken && Need(path) > last) request.sdk.replaceable.push_back(path);
+    }
+    // A broken source stays broken as long as its headers stay.
+    const bool is_same =
+        request.taken == tried_.taken && request.sdk.replaceable == tried_.sdk.replaceable;
+    if (has_tried_ && (is_same || (!failed_.broken.empty() && !headers_changed_))) return failed_;
+    tried_ = request;
+    has_tried_ = true;
+    absl::StatusOr<StudentBuild> build = BuildStudent(request, sandbox);
+    if (!build.ok()) return build;
+    failed_ = *build;
+    headers_changed_ = false;
+    if (!build->outcome.ok || left_out_.empty()) return build;
+    build->findings.push_back(
+        {.kind = "later-stage",
+         .text = absl::StrCat("The submission builds only without the files of later stages, so "
+                              "the given ones are used: ",
+                              absl::StrJoin(left_out_, ", "), ".")});
+    return build;
+  }
+
+  // Drops the files of the last stage that has any, or of the stage `last`. Returns that stage.
+  int DropLastStage(int last) {
+    for (const std::string& path : request_.taken) last = std::max(last, Need(path));
+    for (const std::string& path : listed_)
+      headers_changed_ |= IsHeader(path) && Need(path) == last;
+    std::erase_if(request_.taken, [&](const std::string& path) {
+      if (Need(path) != last) return false;
+      if (path == failed_.broken) failed_.broken.clear();
+      left_out_.push_back(path);
+      return true;
+    });
+    return last;
+  }
+
+ private:
+  int Need(const std::string& path) const { return FirstNeed(lab_, path); }
+
+  const Lab& lab_;
+  const FilePaths listed_;
+  StudentBuildRequest request_;
+  FilePaths left_out_;
+  bool has_tried_ = false;
+  StudentBuildRequest tried_;  // the last request, and its result
+  StudentBuild failed_;
+  bool headers_changed_ = false;
+};
 
 // The folder with the files of the test's stage. For a folder of grades, also sets the Raft.
 absl::StatusOr<std::string> FolderToReplay(const std::string& path, const Test& test,
@@ -65,12 +133,9 @@ absl::StatusOr<std::vector<EditableFile>> SelectEditable(const GradingPlan& plan
     for (const std::string& path : StudentsFiles(plan.catalog.labs, sdk)) {
       auto file = std::ranges::find(editable, path, &EditableFile::path);
       if (file == editable.end()) {
-        const auto skeletons = SkeletonsOf(absl::StrCat(site.root, "/", path));
-        if (!skeletons.ok()) return skeletons.status();
-        file = editable.insert(file, {.path = path,
-                                      .required = std::ranges::count(sdk.replaceable, path) == 0,
-                                      .is_needed = false,
-                                      .skeletons = *skeletons});
+        absl::StatusOr<EditableFile> described = DescribeFile(path, plan.catalog.labs, sdk, site);
+        if (!described.ok()) return described.status();
+        file = editable.insert(file, *std::move(described));
       }
       if (FirstNeed(lab, path) > StageNumber(lab, stage.name)) continue;
       file->is_needed = true;
@@ -84,29 +149,26 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, std::vector<Stage> st
                                   const Submission& submission, const std::string& folder,
                                   const Site& site, const Sandbox& sandbox) {
   LabBuild built;
-  std::erase_if(stages, [&](const Stage& stage) { return !HasFilesOf(plan, stage, submission); });
+  std::erase_if(stages, [&](const Stage& stage) {
+    return !IsComplete(submission.files, plan.editable, stage.name);
+  });
   if (stages.empty()) return built;
   const Lab& lab = LabOf(plan.catalog.labs, stages[0].program);
-  const StudentBuildRequest request = {.files = folder,
-                                       .tree = site.root,
-                                       .sdk = SdkOfStage(plan, stages[0], site),
-                                       .library = absl::StrCat(folder, "/", lab.folder, ".so")};
-  FilePaths taken, left_out;
+  StudentBuildRequest request = {.files = folder,
+                                 .added = submission.added,
+                                 .untouched = submission.untouched,
+                                 .tree = site.root,
+                                 .sdk = SdkOfStage(plan, stages[0], site),
+                                 .library = absl::StrCat(folder, "/", lab.folder, ".so")};
   for (const TakenFile& file : submission.files) {
-    if (IsStudents(request.sdk, file.path)) taken.push_back(file.path);
+    if (IsStudents(request.sdk, file.path)) request.taken.push_back(file.path);
   }
-  const auto need = [&](const std::string& path) { return FirstNeed(lab, path); };
+  StageBuilder builder(lab, StudentsFiles(plan.catalog.labs, request.sdk), request);
   // After each failure, the files of the last stage go, and with them the stages that need them.
   while (!stages.empty()) {
-    absl::StatusOr<StudentBuild> build = BuildFiles(plan, taken, request, sandbox);
+    const int last = StageNumber(lab, stages.back().name);
+    const absl::StatusOr<StudentBuild> build = builder.Build(last, sandbox);
     if (!build.ok()) return build.status();
-    if (build->outcome.ok && !left_out.empty()) {
-      build->findings.push_back(
-          {.kind = "later-stage",
-           .text = absl::StrCat("The submission builds only without the files of later stages, so "
-                                "the given ones are used: ",
-                                absl::StrJoin(left_out, ", "), ".")});
-    }
     for (const Stage& stage : stages) built.stages[stage.name] = *build;
     if (build->outcome.ok) {
       auto isolation = Isolation::Make(site, sandbox, request.library);
@@ -114,11 +176,8 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, std::vector<Stage> st
       built.isolation.emplace(*std::move(isolation));
       break;
     }
-    const int last = taken.empty() ? 0 : need(std::ranges::max(taken, {}, need));
-    std::erase_if(stages, [&](const Stage& it) { return StageNumber(lab, it.name) >= last; });
-    std::ranges::copy_if(taken, std::back_inserter(left_out),
-                         [&](const std::string& path) { return need(path) == last; });
-    std::erase_if(taken, [&](const std::string& path) { return need(path) == last; });
+    const int dropped = builder.DropLastStage(last);
+    std::erase_if(stages, [&](const Stage& it) { return StageNumber(lab, it.name) >= dropped; });
   }
   return built;
 }

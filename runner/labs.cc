@@ -9,6 +9,7 @@
 #include <set>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
 
@@ -48,7 +49,11 @@ std::string FindMistake(const Lab& lab, const fs::path& folder) {
       return absl::StrCat("the stage ", stage.name, " does not begin with the lab's name");
     }
   }
+  // In a handout, students may have removed a file.
+  const fs::path root = folder.parent_path();
+  const fs::path skeleton = SkeletonFolder(root, lab.folder);
   for (const std::string& file : edited) {
+    if (fs::exists(root / "MANIFEST.sha256") || fs::is_regular_file(skeleton / file)) continue;
     if (!fs::is_regular_file(folder / file)) return absl::StrCat("there is no file ", file);
   }
   for (const std::string& file : lab.manifest.optional) {
@@ -83,12 +88,34 @@ bool IsHeader(std::string_view path) {
   return path.ends_with(".h") || path.ends_with(".hpp") || path.ends_with(".inc");
 }
 
+bool IsNameAmong(std::string_view name, const std::vector<std::string>& names) {
+  return std::ranges::any_of(names, [&](const std::string& other) {
+    return absl::EqualsIgnoreCase(other, std::string(name));
+  });
+}
+
+std::string ExceededLimit(const std::string& folder, int64_t files, int64_t bytes) {
+  if (files > kMostSolutionFiles) {
+    return absl::StrCat(folder, "/ has ", files, " C++ files that are not given, and the limit is ",
+                        kMostSolutionFiles);
+  }
+  if (bytes <= kMostSolutionBytes) return "";
+  return absl::StrCat(folder, "/ has ", (bytes + 1023) >> 10,
+                      " KiB of C++ files that are not given, and the limit is ",
+                      kMostSolutionBytes >> 10, " KiB");
+}
+
+std::string SkeletonFolder(const std::string& tree, const std::string& folder) {
+  return absl::StrCat(tree, "/handout/skeletons/", folder);
+}
+
 std::vector<std::string> CxxFilesIn(const std::string& folder) {
   std::vector<std::string> names;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(folder, ignored)) {
     const std::string name = entry.path().filename();
-    if (!name.starts_with('.') && (IsSource(name) || IsHeader(name))) names.push_back(name);
+    if (name.starts_with('.') || entry.is_directory(ignored)) continue;
+    if (IsSource(name) || IsHeader(name)) names.push_back(name);
   }
   std::ranges::sort(names);
   return names;

@@ -1,11 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Each lab is a folder with a manifest, lab.json. It is the only place that lists the lab's stages
-// and the files that students edit. CMake and the handout's scripts read it as well.
+// Each lab is a folder with a manifest, lab.json. It is the only place that lists the lab's stages,
+// its given files and the files of its skeleton. CMake and handout/labs.py read it as well.
 
 #ifndef RAFTLAB_RUNNER_LABS_H_
 #define RAFTLAB_RUNNER_LABS_H_
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,7 +22,7 @@ struct LabStage {
   std::string name;  // "2A"
   std::string title;
   double share = 0;                 // of the lab, in proportion to its other stages
-  std::vector<std::string> edited;  // files in the lab's folder that students edit from here on
+  std::vector<std::string> edited;  // the files of the skeleton that this stage brings
 };
 BOOST_DESCRIBE_STRUCT(LabStage, (), (name, title, share, edited))
 
@@ -53,6 +54,18 @@ struct Lab {
 // By the suffix of the path: .cc and .cpp are compiled, and .h, .hpp and .inc are included.
 bool IsSource(std::string_view path);
 bool IsHeader(std::string_view path);
+
+// Is the name one of `names`, on a disk that ignores letter case?
+bool IsNameAmong(std::string_view name, const std::vector<std::string>& names);
+
+// The limits of a solution in one lab's folder.
+inline constexpr int64_t kMostSolutionFiles = 64;
+inline constexpr int64_t kMostSolutionBytes = 1 << 20;
+// Says which limit these files exceed: "raft/ has 70 C++ files, and ...". Empty if there is none.
+std::string ExceededLimit(const std::string& folder, int64_t files, int64_t bytes);
+
+// The folder with the skeleton of a lab, in a tree of the staff.
+std::string SkeletonFolder(const std::string& tree, const std::string& folder);
 
 // The names of the sources and headers in a folder, in order. A missing folder has none.
 std::vector<std::string> CxxFilesIn(const std::string& folder);

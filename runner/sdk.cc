@@ -5,7 +5,11 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {
@@ -14,19 +18,28 @@ bool IsIn(const std::vector<std::string>& words, const std::string& word) {
   return std::ranges::find(words, word) != words.end();
 }
 
-// The C++ files of a folder, as "raft/raft.h", by name.
-std::vector<std::string> SourcesIn(const std::string& tree, const std::string& folder) {
-  std::vector<std::string> paths;
-  std::error_code ignored;
-  for (const auto& entry :
-       std::filesystem::directory_iterator(absl::StrCat(tree, "/", folder), ignored)) {
-    const std::string name = entry.path().filename();
-    if (name.ends_with(".h") || name.ends_with(".cc")) {
-      paths.push_back(absl::StrCat(folder, "/", name));
+// Keeps the lines that the preprocessor keeps if LAB_SOLUTION is 0.
+std::string WithoutSolution(const std::string& text) {
+  enum class Branch { kOther, kSolution, kSkeleton };
+  std::vector<Branch> open;
+  std::vector<absl::string_view> kept;
+  for (const absl::string_view line : absl::StrSplit(text, '\n')) {
+    std::string code(line.substr(0, std::min(line.find("//"), line.find("/*"))));
+    std::erase_if(code, absl::ascii_isspace);
+    if (code.starts_with("#if")) {
+      open.push_back(code == "#ifLAB_SOLUTION"    ? Branch::kSolution
+                     : code == "#if!LAB_SOLUTION" ? Branch::kSkeleton
+                                                  : Branch::kOther);
     }
+    const bool is_mark = !open.empty() && open.back() != Branch::kOther &&
+                         (code.starts_with("#if") || code == "#else" || code == "#endif");
+    if (is_mark && code == "#else") {
+      open.back() = open.back() == Branch::kSolution ? Branch::kSkeleton : Branch::kSolution;
+    }
+    if (code == "#endif" && !open.empty()) open.pop_back();
+    if (!is_mark && std::ranges::count(open, Branch::kSolution) == 0) kept.push_back(line);
   }
-  std::ranges::sort(paths);
-  return paths;
+  return absl::StrJoin(kept, "\n");
 }
 
 }  // namespace
@@ -41,17 +54,22 @@ Sdk SdkOf(const std::vector<Lab>& labs, const Lab& lab, bool reference_below,
     const bool is_built = is_below || other.folder == lab.folder;
     const bool is_reference = is_below && reference_below;
     if (is_below && !is_reference) sdk.folders.push_back(other.folder);
-    for (const std::string& path : SourcesIn(tree, other.folder)) {
-      const bool is_edited = IsIn(other.EditedPaths(), path);
-      const bool is_header = path.ends_with(".h");
-      if (is_edited ? !is_reference : !is_built && !is_header) continue;
-      if (is_below && path == other.folder + "/program.cc") continue;
-      sdk.files.push_back(path);
-      if (is_header) continue;
-      (is_edited ? sdk.unseen : sdk.sources).push_back(path);
+    for (const std::string& name : CxxFilesIn(absl::StrCat(tree, "/", other.folder))) {
+      const std::string path = absl::StrCat(other.folder, "/", name);
+      if (!IsIn(other.manifest.given, name)) {
+        if (is_reference) sdk.unseen.push_back(path);
+      } else if (IsHeader(name)) {
+        sdk.files.push_back(path);
+      } else if (is_built && !(is_below && name == "program.cc")) {
+        sdk.files.push_back(path);
+        sdk.sources.push_back(path);
+      }
     }
-    if (!is_built || is_reference) continue;
+    if (!is_built) continue;
+    const bool is_opaque =
+        std::filesystem::exists(absl::StrCat(tree, "/", kOpaqueFolder, "/", other.folder));
     for (const std::string& file : other.manifest.optional) {
+      if (is_reference && !(is_opaque && IsHeader(file))) continue;
       sdk.replaceable.push_back(absl::StrCat(other.folder, "/", file));
     }
   }
@@ -61,8 +79,8 @@ Sdk SdkOf(const std::vector<Lab>& labs, const Lab& lab, bool reference_below,
 std::vector<std::string> GivenHeaders(const Sdk& sdk, const std::string& tree) {
   std::vector<std::string> headers;
   for (const std::string& folder : sdk.header_folders) {
-    for (const std::string& path : SourcesIn(tree, folder)) {
-      if (path.ends_with(".h")) headers.push_back(path);
+    for (const std::string& name : CxxFilesIn(absl::StrCat(tree, "/", folder))) {
+      if (IsHeader(name)) headers.push_back(absl::StrCat(folder, "/", name));
     }
   }
   return headers;
@@ -71,7 +89,6 @@ std::vector<std::string> GivenHeaders(const Sdk& sdk, const std::string& tree) {
 std::vector<std::string> GivenFiles(const Sdk& sdk, const std::string& tree) {
   std::vector<std::string> paths = GivenHeaders(sdk, tree);
   paths.insert(paths.end(), sdk.files.begin(), sdk.files.end());
-  paths.insert(paths.end(), sdk.replaceable.begin(), sdk.replaceable.end());
   return paths;
 }
 
@@ -89,6 +106,16 @@ std::vector<std::string> StudentsFiles(const std::vector<Lab>& labs, const Sdk& 
   return paths;
 }
 
+absl::StatusOr<std::string> ReadSkeleton(const std::string& tree, const std::string& path) {
+  constexpr int64_t kLargestSkeleton = 16 << 20;
+  const size_t slash = path.find('/');
+  std::string folder = SkeletonFolder(tree, path.substr(0, slash));
+  if (!std::filesystem::exists(folder)) folder = absl::StrCat(tree, "/", path.substr(0, slash));
+  const auto text = ReadFileBelow(folder, path.substr(slash + 1), kLargestSkeleton);
+  if (text.has_value()) return WithoutSolution(*text);
+  return absl::InternalError(absl::StrCat("cannot read ", folder, path.substr(slash), "."));
+}
+
 int StageNumber(const Lab& lab, const std::string& stage) {
   const std::vector<LabStage>& stages = lab.manifest.stages;
   return static_cast<int>(std::ranges::find(stages, stage, &LabStage::name) - stages.begin());
@@ -97,7 +124,7 @@ int StageNumber(const Lab& lab, const std::string& stage) {
 int FirstNeed(const Lab& lab, const std::string& path) {
   const size_t slash = path.find('/');
   const std::string folder = path.substr(0, slash);
-  if (folder != lab.folder && !IsIn(lab.manifest.given_only, folder)) return 0;
+  if (!IsIn(lab.manifest.given_only, folder) && !IsIn(lab.EditedPaths(), path)) return 0;
   const std::vector<LabStage>& stages = lab.manifest.stages;
   const auto first = std::ranges::find_if(stages, [&](const LabStage& stage) {
     return folder == lab.folder && IsIn(stage.edited, path.substr(slash + 1));

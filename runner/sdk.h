@@ -16,21 +16,23 @@ namespace grading {
 // Students' own builds include this header before each file.
 inline constexpr char kPrecompiled[] = "cmake/precompiled.h";
 inline constexpr char kExports[] = "cmake/server_exports.txt";
+// For each lab below another one, a folder with the headers that hide its reference.
+inline constexpr char kOpaqueFolder[] = "grading/submissions/opaque";
 
 // The given files around the student's files in one lab.
 struct Sdk {
-  std::vector<std::string> folders;         // their editable files are the student's
+  std::vector<std::string> folders;         // their solutions are the student's
   std::vector<std::string> header_folders;  // their headers are given, without subfolders
   std::vector<std::string> files;
   std::vector<std::string> sources;  // those of `files` that are compiled
-  // Taken from the students' version of the tree if the submission does not have them.
+  // The skeleton stands in for these files if the submission does not have them.
   std::vector<std::string> replaceable;
-  // The reference's sources. They are compiled and removed before any student file is compiled.
+  // The reference's files. They are compiled and removed before any student file is there.
   std::vector<std::string> unseen;
 };
 
 // The servers of `lab` consist of its own files and of those of the labs that it builds on. The
-// files that students edit there are the submission's or, with `reference_below`, the reference's.
+// solutions of those are the submission's or, with `reference_below`, the reference's.
 // `tree` has the project's sources.
 Sdk SdkOf(const std::vector<Lab>& labs, const Lab& lab, bool reference_below,
           const std::string& tree);
@@ -42,14 +44,18 @@ std::vector<std::string> GivenFiles(const Sdk& sdk, const std::string& tree);
 // Is the file one of the student's in that lab?
 bool IsStudents(const Sdk& sdk, const std::string& path);
 
-// The student's files of the servers, with those of later stages.
+// The student's files that the manifests list, with those of later stages.
 std::vector<std::string> StudentsFiles(const std::vector<Lab>& labs, const Sdk& sdk);
+
+// The guided skeleton of a listed file, with all stages. A lab without a folder of skeletons has
+// them in its sources, beside the code of `#if LAB_SOLUTION`.
+absl::StatusOr<std::string> ReadSkeleton(const std::string& tree, const std::string& path);
 
 // The position of the stage in its lab, from 0.
 int StageNumber(const Lab& lab, const std::string& stage);
 
 // The number of the first stage of `lab` that needs this file of the student. It is larger than the
-// number of every stage if no stage needs the file.
+// number of every stage if no stage needs the file. Every stage needs an added file.
 int FirstNeed(const Lab& lab, const std::string& path);
 
 // The compiler of students' files, and its options for each file.

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <set>
 
 #include "absl/status/status.h"
@@ -15,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "runner/commands.h"
+#include "runner/linking.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
@@ -71,39 +73,112 @@ absl::Status CopyFiles(const std::string& root, const Paths& paths, const std::s
   return absl::OkStatus();
 }
 
-// The servers may leave only the framework's functions undefined. `symbols` is the output of nm.
-std::string FindUndefined(const std::string& symbols, const Sdk& sdk) {
-  for (const absl::string_view line : absl::StrSplit(symbols, '\n')) {
-    for (const std::string& folder : sdk.folders) {
-      const size_t at = line.find(absl::StrCat(" U ", folder, "::"));
-      if (at != line.npos) return std::string(line.substr(at + 3));
+// The student's files in the labs' folders. Names the subfolders that have C++ files.
+absl::StatusOr<Paths> FindOwnFiles(const std::vector<Lab>& labs, const Sdk& sdk,
+                                   const std::string& root) {
+  Paths own;
+  for (const Lab& lab : labs) {
+    if (std::ranges::count(sdk.folders, lab.folder) == 0) continue;
+    const Paths paths = lab.SolutionPaths(root);
+    int64_t bytes = 0;
+    for (const std::string& path : paths) {
+      std::error_code error;
+      bytes +=
+          static_cast<int64_t>(std::filesystem::file_size(absl::StrCat(root, "/", path), error));
+      if (error) return NotPacked(absl::StrCat("cannot read ", path, ": ", error.message(), "."));
+      if (!IsNameAmong(path.substr(lab.folder.size() + 1), lab.manifest.given)) continue;
+      return NotPacked(path + " differs from a given file only by letter case, so rename it.");
+    }
+    const std::string exceeded = ExceededLimit(lab.folder, std::ssize(paths), bytes);
+    if (!exceeded.empty()) return NotPacked(exceeded + ".");
+    own.insert(own.end(), paths.begin(), paths.end());
+    for (const auto& entry : std::filesystem::directory_iterator(root + "/" + lab.folder)) {
+      if (CxxFilesIn(entry.path()).empty()) continue;
+      Print(absl::StrCat("Left out, because a grader takes no subfolders: ", lab.folder, "/",
+                         entry.path().filename().string(), "/\n"));
     }
   }
-  return "";
+  return own;
 }
 
-absl::Status BuildCopy(const std::string& copy, const Paths& files, const Sdk& sdk) {
-  Paths command = absl::StrSplit(CompilerOptions(), ' ');
-  command.insert(command.begin(), CompilerPath());
-  command.insert(command.end(), {"-I.", "-include", kPrecompiled, "-shared", "-o", "servers.so"});
-  // LAB_STAFF begin
-  command.emplace_back("-DLAB_SOLUTION=1");
-  // LAB_STAFF end
-  std::ranges::copy_if(files, std::back_inserter(command),
-                       [&](const std::string& path) { return path.ends_with(".cc"); });
-  const auto build = RunIn(copy, command);
-  if (!build.ok()) return build.status();
-  const std::string hint =
-      "A grader takes only the files that lab.json lists, so all your code must be in them.";
-  if (!build->ok()) {
-    return NotPacked(absl::StrCat("your files do not build in a fresh copy. ", hint, "\n",
-                                  build->output.substr(0, 4000)));
+// Compiles sources in the fresh copy, each one alone.
+class CopyCompiler {
+ public:
+  CopyCompiler(std::string copy, const Sdk& sdk, const Site& site)
+      : copy_(std::move(copy)), sdk_(sdk) {
+    // The student's own build has precompiled the common headers.
+    const std::string built = site.build + "/CMakeFiles/raftlab_precompiled.dir/cmake_pch.hxx.gch";
+    std::error_code ignored;
+    std::filesystem::create_symlink(built, absl::StrCat(copy_, "/", kPrecompiled, ".gch"), ignored);
   }
-  const auto symbols = RunIn(copy, {"nm", "--demangle", "--undefined-only", "servers.so"});
-  if (!symbols.ok()) return symbols.status();
-  const std::string undefined = FindUndefined(symbols->output, sdk);
-  if (undefined.empty()) return absl::OkStatus();
-  return NotPacked(absl::StrCat("none of your files defines ", undefined, ". ", hint));
+
+  absl::StatusOr<std::optional<Symbols>> Compile(const std::string& source) {
+    Paths command = absl::StrSplit(CompilerOptions(), ' ');
+    command.insert(command.begin(), CompilerPath());
+    command.insert(command.end(),
+                   {"-I.", "-include", kPrecompiled, "-MMD", "-c", source, "-o", "last.o"});
+    // LAB_STAFF begin
+    command.emplace_back("-DLAB_SOLUTION=1");
+    // LAB_STAFF end
+    const auto build = RunIn(copy_, command);
+    if (!build.ok()) return build.status();
+    outputs_[source] = build->output.substr(0, 4000);
+    if (!build->ok()) return std::nullopt;
+    read_[source] = ParseDependencies(TextOfFile(copy_ + "/last.d"));
+    const auto listing = RunIn(copy_, {"nm", "--format=posix", "last.o"});
+    if (!listing.ok()) return listing.status();
+    return ParseSymbols(listing->output, sdk_.folders);
+  }
+
+  std::string Demangle(const std::string& symbol) const {
+    const auto run = RunIn(copy_, {"c++filt", "--", symbol});
+    return run.ok() && run->ok() ? run->output.substr(0, run->output.find('\n')) : symbol;
+  }
+
+  const std::string& OutputOf(const std::string& source) { return outputs_[source]; }
+  const std::set<std::string>& FilesReadBy(const std::string& source) { return read_[source]; }
+
+ private:
+  const std::string copy_;
+  const Sdk& sdk_;
+  std::map<std::string, std::string> outputs_;
+  std::map<std::string, std::set<std::string>> read_;
+};
+
+// Builds the copy, and returns the files of `own` that are listed or needed.
+absl::StatusOr<Paths> BuildCopy(CopyCompiler* compiler, const Sdk& sdk, const Paths& listed,
+                                Paths own) {
+  using Role = LinkSource::Role;
+  std::vector<LinkSource> sources;
+  for (const std::string& path : sdk.sources) sources.push_back({path, Role::kGiven});
+  for (const std::string& path : own) {
+    const bool is_listed = std::ranges::count(listed, path) > 0;
+    if (IsSource(path)) sources.push_back({path, is_listed ? Role::kListed : Role::kAdded});
+  }
+  const auto linking =
+      ChooseSources(sources, [&](const std::string& path) { return compiler->Compile(path); });
+  if (!linking.ok()) return linking.status();
+  if (!linking->broken.empty() && (!linking->ok || linking->broken[0].role == Role::kListed)) {
+    return NotPacked("your files do not build in a fresh copy.\n" +
+                     compiler->OutputOf(linking->broken[0].path));
+  }
+  if (!linking->ok || std::ranges::any_of(linking->clashes, &Clash::is_doubtful)) {
+    const auto demangle = [&](const std::string& symbol) { return compiler->Demangle(symbol); };
+    return NotPacked(WhyNotLinked(*linking, demangle) + ".");
+  }
+  std::set<std::string> used(listed.begin(), listed.end());
+  for (const LinkSource& source : linking->linked) {
+    used.insert(compiler->FilesReadBy(source.path).begin(),
+                compiler->FilesReadBy(source.path).end());
+  }
+  const auto unused = std::ranges::stable_partition(
+      own, [&](const std::string& path) { return used.contains(path); });
+  if (!unused.empty()) {
+    Print(absl::StrCat("Left out, because no other file needs them: ",
+                       absl::StrJoin(unused.begin(), unused.end(), ", "), "\n"));
+  }
+  own.erase(unused.begin(), unused.end());
+  return own;
 }
 
 absl::Status PackCopy(const std::string& copy, const Paths& own, OutputFile* archive) {
@@ -129,19 +204,20 @@ absl::Status Submit(const std::string& stage, const std::string& out, const Site
   auto archive = OutputFile::Open("--out", out);
   if (!archive.ok()) return archive.status();
   const Sdk sdk = SdkOf(*labs, LabOf(*labs, found->program), /*reference_below=*/false, site.root);
-  const Paths own = StudentsFiles(*labs, sdk);
+  const absl::StatusOr<Paths> own = FindOwnFiles(*labs, sdk, site.root);
+  if (!own.ok()) return own.status();
   Paths files = GivenFiles(sdk, site.root);
-  std::erase_if(files, [&](const std::string& path) { return std::ranges::count(own, path) > 0; });
   absl::Status status = KeepOriginals(site.root, &files);
   if (!status.ok()) return status;
-  files.insert(files.end(), own.begin(), own.end());
+  files.insert(files.end(), own->begin(), own->end());
   const auto copy = ScratchFolder::Make();
   if (!copy.ok()) return copy.status();
-  Print(absl::StrCat("Building a fresh copy with ", absl::StrJoin(own, ", "), "\n"));
-  status = CopyFiles(site.root, files, copy->path());
-  if (status.ok()) status = BuildCopy(copy->path(), files, sdk);
-  if (status.ok()) status = PackCopy(copy->path(), own, &*archive);
-  if (!status.ok()) return status;
+  Print(absl::StrCat("Building a fresh copy with ", absl::StrJoin(*own, ", "), "\n"));
+  if (status = CopyFiles(site.root, files, copy->path()); !status.ok()) return status;
+  CopyCompiler compiler(copy->path(), sdk, site);
+  const absl::StatusOr<Paths> needed = BuildCopy(&compiler, sdk, StudentsFiles(*labs, sdk), *own);
+  if (!needed.ok()) return needed.status();
+  if (status = PackCopy(copy->path(), *needed, &*archive); !status.ok()) return status;
   Print(absl::StrCat("They build. Hand in ", out, ". No test has run: `./lab test ", stage,
                      "` runs them.\n"));
   return absl::OkStatus();

@@ -9,7 +9,7 @@
 set -uo pipefail
 
 (($# == 3 || $# == 4)) || { echo "usage: $0 TOOL SOURCE FOLDER [BUILD]" >&2; exit 2; }
-for program in git unifdef zip unzip python3 setpriv; do
+for program in git zip unzip python3 setpriv; do
   command -v "$program" >/dev/null || { echo "skipped: $program is not installed"; exit 77; }
 done
 ((EUID == 0)) || { echo "skipped: Gradescope runs an autograder as root, and this is not root"; exit 77; }
@@ -120,8 +120,11 @@ done
 cmp -s "$key" "$autograder/source/course.key" || fail "the zip has no key"
 [[ -f $autograder/source/raftlab/tests/raft/raft_2a_test.cc ]] || fail "the zip has no tests"
 unzip -p "$out/other.zip" course.key | cmp -s - "$out/course.key" || fail "a key was not made, or not kept"
-for name in raft.h raft.cc messages.h; do
-  grep -q LAB_SOLUTION "$autograder/source/raftlab/raft/$name" && fail "the zip has the solution's raft/$name"
+mkdir "$out/reference"
+for path in $(cd "$repository" && python3 -B -c 'from handout.labs import lab_in; print(*lab_in("raft").reference())'); do
+  cp "$repository/$path" "$out/reference"
+  cmp -s "$repository/$path" "$repository/handout/skeletons/$path" && continue
+  cmp -s "$repository/$path" "$autograder/source/raftlab/$path" && fail "the zip has the solution's $path"
 done
 
 # ---- The image. ----
@@ -138,9 +141,7 @@ echo '{"users": []}' >"$autograder/submission_metadata.json"
 
 # ---- Submissions. ----
 
-mkdir "$out/reference"
-for name in raft.h raft.cc messages.h; do unifdef -DLAB_SOLUTION=1 "$repository/raft/$name" >"$out/reference/$name"; done
-skeleton=("$autograder/source/raftlab/raft/"{raft.h,raft.cc,messages.h})
+skeleton=("$repository/handout/skeletons/raft/"*)
 # A PATH with all programs except bubblewrap.
 mkdir "$out/bin" && ln -s /usr/bin/* /usr/sbin/* "$out/bin/" 2>/dev/null
 rm -f "$out/bin/bwrap"

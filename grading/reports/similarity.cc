@@ -12,8 +12,8 @@
 #include "absl/strings/str_cat.h"
 #include "grading/reports/csv_row.h"
 #include "grading/reports/export.h"
+#include "runner/sdk.h"
 #include "runner/system/output_file.h"
-#include "runner/system/process.h"
 
 namespace grading {
 namespace {
@@ -32,14 +32,21 @@ std::vector<std::string> FilesBelow(const fs::path& folder) {
   return files;
 }
 
-// Writes a file of the tree as students get it.
-absl::Status WriteSkeleton(const std::string& from, const std::string& to) {
-  absl::Status status = MakeFolder("--out", fs::path(to).parent_path());
-  if (!status.ok()) return status;
-  const auto code = RunInForeground({"unifdef", "-B", "-DLAB_SOLUTION=0", "-o", to, from});
-  if (!code.ok()) return code.status();
-  if (*code <= 1) return absl::OkStatus();
-  return absl::InternalError(absl::StrCat("unifdef could not read ", from, "."));
+// Writes the whole skeleton of each lab in `folders`, because students may move its code to any file.
+absl::Status WriteSkeletons(const std::set<std::string>& folders, const std::string& tree,
+                            const fs::path& to) {
+  const absl::StatusOr<std::vector<Lab>> labs = LoadLabs(tree);
+  if (!labs.ok()) return labs.status();
+  for (const Lab& lab : *labs) {
+    if (!folders.contains(lab.folder)) continue;
+    absl::Status status = MakeFolder("--out", to / lab.folder);
+    for (const std::string& path : lab.EditedPaths()) {
+      const absl::StatusOr<std::string> text = ReadSkeleton(tree, path);
+      status.Update(text.ok() ? WriteReport(to / path, *text) : text.status());
+    }
+    if (!status.ok()) return status;
+  }
+  return absl::OkStatus();
 }
 
 // Writes submissions/NAME/ for each submission with files of the stage, and skeleton/.
@@ -51,7 +58,7 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
     return absl::InvalidArgumentError(
         absl::StrCat("--out ", request.to, ": the folder has files; name a new one."));
   }
-  std::set<std::string> paths;
+  std::set<std::string> folders;  // of labs
   std::set<std::string> written;  // the members of a team have one submission
   for (const Grade& grade : grades.grades) {
     const auto origin = std::ranges::find(grade.origins, request.stage, &Origin::stage);
@@ -70,17 +77,13 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
       return absl::UnavailableError(
           absl::StrCat("cannot write ", copy.string(), ": ", error.message(), "."));
     }
-    for (const std::string& path : FilesBelow(files)) paths.insert(path);
+    for (const std::string& path : FilesBelow(files)) folders.insert(fs::path(path).parent_path());
   }
-  if (paths.empty()) {
+  if (folders.empty()) {
     return absl::InvalidArgumentError(
         absl::StrCat(request.out_dir, " has no submission with files of ", request.stage, "."));
   }
-  for (const std::string& path : paths) {
-    status = WriteSkeleton(absl::StrCat(request.tree, "/", path), to / kSkeletonFolder / path);
-    if (!status.ok()) return status;
-  }
-  return absl::OkStatus();
+  return WriteSkeletons(folders, request.tree, to / kSkeletonFolder);
 }
 
 // Joins the files below the folder, and removes it.

@@ -11,6 +11,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
 #include "grading/tables/text.h"
+#include "runner/labs.h"
 
 namespace grading {
 namespace {
@@ -68,7 +69,7 @@ std::optional<SourceName> ParseSourceName(const std::string& name) {
 // The words of `name` around the stem of `wanted`. Nothing if the name does not have that stem.
 // The stem may be written without its underscores: "KvServer".
 std::optional<Words> WordsAround(const SourceName& name, const std::string& wanted) {
-  if (name.is_header != wanted.ends_with(".h")) return std::nullopt;
+  if (name.is_header != IsHeader(wanted)) return std::nullopt;
   std::string stem = LastPart(wanted.substr(0, wanted.rfind('.')));
   std::erase(stem, '_');
   for (auto begin = name.words.begin(); begin != name.words.end(); ++begin) {
@@ -186,11 +187,16 @@ std::vector<std::string> SeveralAuthors(const std::vector<std::string>& paths,
     return LastPart(path) == "lab.json" && labs.contains(ParentOf(path));
   };
   if (std::ranges::any_of(paths, is_manifest)) return {};  // a student's whole tree
+  // Beside a plain raft.h, the files raft_log.cc and raft_vote.cc are parts of one solution.
+  const bool has_plain_name = std::ranges::any_of(editable, [&](const std::string& wanted) {
+    return std::ranges::count(paths, LastPart(wanted)) > 0;
+  });
   // The parts of one student's work have different files, and the works of a class have the same.
   std::map<std::string, std::string> entries;               // by author
   std::map<std::string, std::set<std::string>> authors_of;  // by editable file
   bool has_rivals = false;
   for (const std::string& path : paths) {
+    if (has_plain_name && !absl::StrContains(path, '/') && !HasArchiveSuffix(path)) continue;
     const std::string author = AuthorIn(AuthorsWords(path, editable), labs);
     if (author.empty()) continue;
     entries.emplace(author, path.substr(0, path.find('/')));

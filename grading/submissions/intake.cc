@@ -13,6 +13,8 @@
 #include "absl/strings/str_join.h"
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/entries.h"
+#include "grading/submissions/file_names.h"
+#include "grading/submissions/plain_files.h"
 #include "grading/submissions/selection.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
@@ -29,9 +31,31 @@ class Taker {
   Taker(const std::vector<EditableFile>& editable, const Sandbox& sandbox, Submission* submission)
       : editable_(editable), sandbox_(sandbox), submission_(submission) {}
 
+  // A whole tree has too many C++ files to read all. So the first pass finds the listed files, and a
+  // second pass also reads the files beside them.
   absl::StatusOr<Selection> Take(const SubmissionPath& from) {
+    absl::StatusOr<Selection> selection = TakeOnce(from);
+    if (!selection.ok() || unread_.empty()) return selection;
+    also_wanted_ = unread_;
+    submission_->findings.clear();
+    return TakeOnce(from);
+  }
+
+ private:
+  bool IsWanted(std::string_view path) const {
+    if (MayBeEditable(path, editable_)) return true;
+    return also_wanted_.contains(LastPart(NormalPath(std::string(path)).value_or("")));
+  }
+
+  Selection Choose(const Entries& entries) {
+    Selection selection = Select(entries, editable_);
+    unread_.insert(selection.unread.begin(), selection.unread.end());
+    return selection;
+  }
+
+  absl::StatusOr<Selection> TakeOnce(const SubmissionPath& from) {
     const std::string& path = from.path;
-    const auto wanted = [this](std::string_view file) { return MayBeEditable(file, editable_); };
+    const auto wanted = [this](std::string_view file) { return IsWanted(file); };
     if (!from.loose.empty()) {
       return SelectFromAny(ReadLoose(from.loose, wanted), [&](const Entry& archive) {
         return std::ranges::find(from.loose, archive.path, &LooseFile::name)->path;
@@ -59,7 +83,6 @@ class Taker {
         *folder, [&](const Entry& archive) { return absl::StrCat(path, "/", archive.path); });
   }
 
- private:
   static fs::file_status StatusOf(const fs::path& path) {
     std::error_code error;
     return fs::symlink_status(path, error);
@@ -81,13 +104,13 @@ class Taker {
     if (!entries.ok()) return entries.status();
     Add(entries->findings);
     if (entries->broken) return Selection();
-    Selection selection = Select(*entries, editable_);
+    Selection selection = Choose(*entries);
     Add(selection.findings);
     return selection;
   }
 
   absl::StatusOr<Entries> ReadPacked(const std::string& path) {
-    const auto wanted = [this](std::string_view file) { return MayBeEditable(file, editable_); };
+    const auto wanted = [this](std::string_view file) { return IsWanted(file); };
     const bool is_bundle = absl::EndsWithIgnoreCase(path, ".bundle");
     return is_bundle ? ReadBundle(path, sandbox_, wanted) : ReadArchive(path, wanted);
   }
@@ -117,9 +140,9 @@ class Taker {
     if (!committed.ok()) return committed.status();
     const absl::StatusOr<Entries> folder = ReadFolder(path, wanted);
     if (!folder.ok()) return folder.status();
-    const Selection uncommitted = Select(*folder, editable_);
+    const Selection uncommitted = Choose(*folder);
     Selection selection;
-    if (!committed->broken) selection = Select(*committed, editable_);
+    if (!committed->broken) selection = Choose(*committed);
     if (!selection.has_work() && uncommitted.has_work()) {
       Add(committed->findings);
       Add(Severity::kWarning, "git",
@@ -141,6 +164,8 @@ class Taker {
   const std::vector<EditableFile>& editable_;
   const Sandbox& sandbox_;
   Submission* submission_;
+  std::set<std::string> unread_;  // names
+  std::set<std::string> also_wanted_;
 };
 
 }  // namespace
@@ -155,6 +180,7 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
   if (!selection.ok()) return selection.status();
   submission.committed = selection->committed;
   submission.untouched = selection->untouched;
+  submission.added = selection->added;
   for (const auto& [path, content] : selection->contents) {
     if (absl::Status status = WriteNewFile(destination, path, content); !status.ok()) return status;
     submission.files.push_back({.path = path,
@@ -172,10 +198,14 @@ std::string DigestOf(const std::vector<TakenFile>& files) {
   return lines.empty() ? "" : Sha256Hex(lines);
 }
 
-bool IsComplete(const std::vector<TakenFile>& files, const std::vector<EditableFile>& editable) {
-  return std::ranges::all_of(editable, [&](const EditableFile& file) {
-    return !file.required || !file.is_needed ||
-           std::ranges::find(files, file.path, &TakenFile::path) != files.end();
+bool IsComplete(const std::vector<TakenFile>& files, const std::vector<EditableFile>& editable,
+                const std::string& stage) {
+  std::set<std::string> paths;
+  for (const TakenFile& file : files) paths.insert(file.path);
+  return std::ranges::none_of(editable, [&](const EditableFile& file) {
+    const bool is_needed =
+        stage.empty() ? file.is_needed : std::ranges::count(file.stages, stage) > 0;
+    return is_needed && IsLacking(file, paths, editable);
   });
 }
 

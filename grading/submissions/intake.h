@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Takes only the editable files of a submission. The submission's problems become findings.
+// Takes only the solution's files of a submission. The submission's problems become findings.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_INTAKE_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_INTAKE_H_
@@ -17,12 +17,16 @@
 
 namespace grading {
 
+// A file that a manifest lists.
 struct EditableFile {
   std::string path;      // in the tree: "raft/raft.cc"
-  bool required = true;  // no grading without this file; if false, the given file is the default
+  bool required = true;  // no grading without it, unless it is a source whose code has moved
   std::vector<std::string> stages = {};     // that need it; empty means all
   bool is_needed = true;                    // false for a file of a later stage
-  std::vector<std::string> skeletons = {};  // CodeOf() each form that students receive
+  std::vector<std::string> skeletons = {};  // CodeOf() each form in earlier releases
+  std::string skeleton = {};                // today's, with all stages
+  std::vector<std::string> given = {};      // the names of the given files in its folder
+  bool is_optional = false;                 // the skeleton is the default
 };
 
 struct Submission {
@@ -32,6 +36,7 @@ struct Submission {
   std::vector<Finding> findings;             // in the order of their detection
   std::vector<TakenFile> files;              // by path
   std::set<std::string> untouched;           // the paths of files that equal their skeleton
+  std::set<std::string> added;               // the paths of files that no manifest lists
   std::string digest;                        // DigestOf(files)
   bool complete = false;                     // all required files were taken
 };
@@ -40,8 +45,9 @@ struct Submission {
 // files.
 std::string DigestOf(const std::vector<TakenFile>& files);
 
-// Were all required files of `editable` taken?
-bool IsComplete(const std::vector<TakenFile>& files, const std::vector<EditableFile>& editable);
+// Were all required files of the stage taken? An empty stage stands for all.
+bool IsComplete(const std::vector<TakenFile>& files, const std::vector<EditableFile>& editable,
+                const std::string& stage = "");
 
 // Reads `from`: a folder, an archive, a git repository (its last commit) or a bundle. selection.h
 // says which files are taken. They are written below `destination`, an empty folder.

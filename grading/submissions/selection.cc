@@ -9,10 +9,13 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "grading/submissions/added_files.h"
 #include "grading/submissions/file_names.h"
+#include "grading/submissions/outline.h"
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/source_text.h"
 #include "grading/tables/text.h"
+#include "runner/labs.h"
 
 namespace grading {
 namespace {
@@ -27,10 +30,28 @@ struct Candidate {
   Likeness likeness = Likeness::kSame;
   std::optional<std::string> text;  // in UTF-8 if it was in UTF-16
   std::string code;                 // CodeOf(text)
+  Outline outline;
   bool is_skeleton = false;
 
   std::string folder() const { return ParentOf(path); }
 };
+
+Candidate ReadCandidate(const std::string& path, const std::vector<const Entry*>& same) {
+  Candidate candidate = {.path = path, .entry = same.back(), .copies = same.size()};
+  if (const std::optional<std::string>& content = candidate.entry->content) {
+    candidate.text = FromWideText(*content).value_or(*content);
+    candidate.code = CodeOf(*candidate.text);
+    candidate.outline = OutlineOf(*candidate.text);
+  }
+  return candidate;
+}
+
+// Are these two parts of a solution, as raft.cc and raft_log.cc are, and not versions of one file?
+bool AreParts(const Candidate& one, const Candidate& other) {
+  const std::set<std::string>&first = one.outline.definitions, &second = other.outline.definitions;
+  return one.folder() == other.folder() && !first.empty() && !second.empty() &&
+         !HaveCommonWord(first, second);
+}
 
 std::vector<std::string> PathsOf(const std::vector<EditableFile>& editable) {
   std::vector<std::string> paths;
@@ -56,7 +77,14 @@ class Selector {
       if (ResemblesAny(path, paths_)) AddCandidates(path, same);
     }
     DropPackedCopies();
-    for (const EditableFile& file : editable_) Choose(file);
+    // Headers come first, because a source may depend on the choice of its header.
+    for (const bool is_header : {true, false}) {
+      for (const EditableFile& file : editable_) {
+        if (IsHeader(file.path) == is_header) Choose(file);
+      }
+    }
+    TakeAddedFiles();
+    ReportMissing();
     for (auto& [path, text] : selection_.contents) MendIncludes(path, &text);
     ReportPlaces();
     ReportTheRest();
@@ -74,11 +102,7 @@ class Selector {
   }
 
   void AddCandidates(const std::string& path, const std::vector<const Entry*>& same) {
-    Candidate candidate = {.path = path, .entry = same.back(), .copies = same.size()};
-    if (const std::optional<std::string>& content = candidate.entry->content) {
-      candidate.text = FromWideText(*content).value_or(*content);
-      candidate.code = CodeOf(*candidate.text);
-    }
+    Candidate candidate = ReadCandidate(path, same);
     for (const EditableFile& file : editable_) {
       const std::optional<Likeness> likeness = LikenessOf(path, file.path, paths_);
       if (!likeness) continue;
@@ -88,7 +112,8 @@ class Selector {
         continue;
       }
       candidate.likeness = *likeness;
-      candidate.is_skeleton = std::ranges::count(file.skeletons, candidate.code) > 0;
+      candidate.is_skeleton = std::ranges::count(file.skeletons, candidate.code) > 0 ||
+                              IsPartOf(candidate.text.value_or(""), file.skeleton);
       candidates_[file.path].push_back(candidate);
     }
   }
@@ -98,14 +123,46 @@ class Selector {
     const auto is_packed = [](const Candidate& it) {
       return LastPart(it.entry->archive).starts_with("handin-");
     };
-    for (auto& [wanted, candidates] : candidates_) {
-      const std::string& path = wanted;
-      const auto is_in_tree = [&](const Candidate& it) {
-        return !is_packed(it) && IsInItsLab(it.path, path);
-      };
-      const auto tree = std::ranges::find_if(candidates, is_in_tree);
-      if (tree != candidates.end() && !tree->is_skeleton) std::erase_if(candidates, is_packed);
+    std::set<std::string> labs;  // with work in the tree
+    for (const auto& [wanted, candidates] : candidates_) {
+      for (const Candidate& it : candidates) {
+        if (is_packed(it) || it.is_skeleton || !IsInItsLab(it.path, wanted)) continue;
+        labs.insert(ParentOf(wanted));
+      }
     }
+    for (auto& [wanted, candidates] : candidates_) {
+      if (labs.contains(ParentOf(wanted))) std::erase_if(candidates, is_packed);
+    }
+  }
+
+  // Does a file of the submission include the header by its present name?
+  bool IsIncluded(const Candidate& header) {
+    if (included_.empty()) {
+      for (const auto& [path, same] : files_) {
+        for (const std::string& it : OutlineOf(same.back()->content.value_or("")).includes) {
+          included_.insert(LastPart(it));
+        }
+      }
+    }
+    return included_.contains(LastPart(header.path));
+  }
+
+  // Is this an added file whose name only happens to resemble that of `file`?
+  bool HasOwnPurpose(const Candidate& it, const EditableFile& file,
+                     const std::vector<Candidate>& all) {
+    if (it.likeness == Likeness::kSame || it.likeness == Likeness::kBackup) return false;
+    const bool is_loose = it.likeness == Likeness::kLoose;
+    const auto is_beside = [&](const Candidate& other) {
+      if (&other == &it || other.folder() != it.folder() || other.likeness > it.likeness)
+        return false;
+      if (IsHeader(file.path)) return other.likeness < it.likeness && IsIncluded(it);
+      return AreParts(it, other) ||
+             (is_loose && it.outline.definitions.empty() && !other.outline.definitions.empty());
+    };
+    if (std::ranges::any_of(all, is_beside)) return true;
+    if (IsHeader(file.path)) return is_loose && !file.required && IsIncluded(it);
+    const std::string header = file.path.substr(0, file.path.rfind('.')) + ".h";
+    return is_loose && !file.required && !taken_.contains(header);
   }
 
   // The folder with most of the student's work on the lab.
@@ -130,7 +187,11 @@ class Selector {
 
   void Choose(const EditableFile& file) {
     std::vector<Candidate>& candidates = candidates_[file.path];
-    if (candidates.empty()) return ReportMissing(file);
+    const std::vector<Candidate> all = std::exchange(candidates, {});
+    for (const Candidate& it : all) {
+      if (!HasOwnPurpose(it, file, all)) candidates.push_back(it);
+    }
+    if (candidates.empty()) return;
     const std::string home = HomeOf(ParentOf(file.path));
     std::ranges::stable_sort(candidates, {}, [&](const Candidate& it) {
       return std::tuple(it.likeness == Likeness::kBackup, it.is_skeleton, it.folder() != home,
@@ -139,6 +200,7 @@ class Selector {
     const Candidate& chosen = candidates.front();
     std::vector<std::string> rivals;
     for (const Candidate& other : candidates) {
+      listed_.insert(other.path);
       if (other.code == chosen.code) continue;
       // The skeleton is a rival only in the place of the file, and for a doubtful candidate.
       const bool is_doubtful = chosen.likeness == Likeness::kLoose || chosen.folder() != home;
@@ -146,15 +208,13 @@ class Selector {
         skeletons_.Add(ShowPath(other.path));
         reported_.insert(other.path);
       } else if (other.likeness != Likeness::kBackup || chosen.is_skeleton) {
-        rivals.push_back(ShowPath(other.path));
+        rivals.push_back(other.path);
         reported_.insert(other.path);
       }
     }
     if (!rivals.empty()) {
-      Add(Severity::kWarning, "ambiguous",
-          absl::StrCat("Several files could be ", file.path, ", and they differ. ",
-                       ShowPath(chosen.path), " was taken, and not ", SomeOf(rivals, 3), "."),
-          &file);
+      const Finding finding = RivalsFinding(file.path, chosen.path, rivals);
+      Add(finding.severity, finding.kind, finding.text, &file);
     }
     Take(file, chosen);
   }
@@ -190,11 +250,52 @@ class Selector {
     taken_[file.path] = &chosen;
   }
 
-  void ReportMissing(const EditableFile& file) {
-    if (!file.is_needed) return;
-    const std::string text =
-        absl::StrCat(file.path, " is missing", file.required ? "." : "; the given one is used.");
-    Add(file.required ? Severity::kError : Severity::kNote, "missing-file", text, &file);
+  std::vector<LabPlace> Places() const {
+    std::vector<LabPlace> labs;
+    for (const EditableFile& file : editable_) {
+      const std::string name = ParentOf(file.path);
+      auto lab = std::ranges::find(labs, name, &LabPlace::lab);
+      if (lab == labs.end()) lab = labs.insert(lab, {.lab = name, .given = file.given});
+      lab->names.insert(LastPart(file.path));
+      if (!taken_.contains(file.path)) continue;
+      const Candidate& taken = *taken_.at(file.path);
+      lab->folders.insert(taken.folder());
+      ++lab->files;
+      lab->bytes += taken.entry->bytes;
+    }
+    return labs;
+  }
+
+  void TakeAddedFiles() {
+    PlainFiles others = files_;
+    std::erase_if(others, [&](const auto& file) { return listed_.contains(file.first); });
+    std::set<std::string> included;
+    for (const auto& [path, candidate] : taken_) {
+      for (const std::string& it : candidate->outline.includes) included.insert(LastPart(it));
+    }
+    const AddedFiles found = FindAddedFiles(others, Places(), included);
+    selection_.unread = found.unread;
+    reported_.insert(found.reported.begin(), found.reported.end());
+    for (const Finding& finding : found.findings) selection_.findings.push_back(finding);
+    for (const auto& [wanted, path] : found.paths) {
+      Candidate& added = candidates_[wanted].emplace_back(ReadCandidate(path, files_.at(path)));
+      if (LastPart(path) != LastPart(wanted)) added.likeness = Likeness::kCopy;
+      Take({.path = wanted}, added);
+      selection_.added.insert(wanted);
+    }
+  }
+
+  void ReportMissing() {
+    std::set<std::string> taken;
+    for (const auto& [path, candidate] : taken_) taken.insert(path);
+    for (const EditableFile& file : editable_) {
+      if (!file.is_needed || !candidates_[file.path].empty()) continue;
+      if (IsLacking(file, taken, editable_)) {
+        Add(Severity::kError, "missing-file", file.path + " is missing.", &file);
+      } else if (file.is_optional) {
+        Add(Severity::kNote, "missing-file", file.path + " is missing; the given one is used.");
+      }
+    }
   }
 
   // The path in the tree for an #include of `source` that names a header by its old name or place.
@@ -249,8 +350,8 @@ class Selector {
     for (const auto& [path, same] : files_) {
       if (!reported_.contains(path)) left.Add(ShowPath(path));
     }
-    left.Report(Severity::kNote, "left-out", "was left out: it is not to be edited",
-                "were left out, because they are not to be edited", &selection_.findings);
+    left.Report(Severity::kNote, "left-out", "was left out: it is no part of a solution",
+                "were left out, because they are no part of a solution", &selection_.findings);
     std::vector<std::string> folders;
     for (const std::string& folder : entries_.build_folders) folders.push_back(ShowPath(folder));
     if (folders.empty()) return;
@@ -267,6 +368,8 @@ class Selector {
   std::map<std::string, std::vector<Candidate>> candidates_;
   std::map<std::string, const Candidate*> taken_;
   std::set<std::string> reported_;  // the files that are taken, or have a finding of their own
+  std::set<std::string> listed_;    // the files that are a version of a listed one
+  std::set<std::string> included_;  // the names in all #include lines
   Examples skeletons_;
 };
 
@@ -275,6 +378,16 @@ class Selector {
 bool MayBeEditable(std::string_view path, const std::vector<EditableFile>& editable) {
   const std::optional<std::string> normal = NormalPath(std::string(path));
   return normal.has_value() && !IsJunk(*normal) && ResemblesAny(*normal, PathsOf(editable));
+}
+
+bool IsLacking(const EditableFile& file, const std::set<std::string>& taken,
+               const std::vector<EditableFile>& editable) {
+  if (!file.required || taken.contains(file.path)) return false;
+  return IsHeader(file.path) || std::ranges::none_of(taken, [&](const std::string& path) {
+           const auto listed = std::ranges::find(editable, path, &EditableFile::path);
+           return IsSource(path) && ParentOf(path) == ParentOf(file.path) &&
+                  (listed == editable.end() || !listed->required);
+         });
 }
 
 Selection Select(const Entries& entries, const std::vector<EditableFile>& editable) {

@@ -5,7 +5,8 @@
 //
 // A copy of the skeleton is taken only if there is nothing else. Among other candidates, the folder
 // with most of the lab's files wins, and then the nearest name. If the losers have other code, the
-// finding "ambiguous" asks for a look.
+// finding "ambiguous" asks for a look. A file with a similar name and other functions is no
+// candidate, but an added file (added_files.h).
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_SELECTION_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_SELECTION_H_
@@ -24,14 +25,21 @@ namespace grading {
 struct Selection {
   std::map<std::string, std::string> contents;  // by path in the tree
   std::set<std::string> untouched;              // the paths of those that equal their skeleton
-  std::map<std::string, int64_t> committed;     // as in their entries
+  std::set<std::string> added;                  // the paths of those that no manifest lists
+  std::set<std::string> unread;  // the names of files that would be added if they had been read
+  std::map<std::string, int64_t> committed;  // as in their entries
   std::vector<Finding> findings;
 
-  bool has_work() const { return contents.size() > untouched.size(); }
+  bool has_work() const { return contents.size() > untouched.size() + added.size(); }
 };
 
-// Could this be an editable file? True for every file that Select() may choose.
+// Could this be a listed file?
 bool MayBeEditable(std::string_view path, const std::vector<EditableFile>& editable);
+
+// Is the file required, and not among the `taken` paths? The code of a source may have moved to a
+// source that is not required. Then the build decides.
+bool IsLacking(const EditableFile& file, const std::set<std::string>& taken,
+               const std::vector<EditableFile>& editable);
 
 Selection Select(const Entries& entries, const std::vector<EditableFile>& editable);
 

@@ -11,7 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "grading/submissions/crypto.h"
-#include "runner/system/process.h"
+#include "grading/submissions/released_skeletons.txt.h"
 
 namespace grading {
 namespace {
@@ -22,22 +22,27 @@ size_t Behind(std::string_view text, std::string_view end, size_t from) {
   return found == text.npos ? text.size() : found + end.size();
 }
 
-// The position behind the string literal that begins at `from`.
+// The position behind the string or character literal that begins at `from`.
 size_t BehindString(std::string_view text, size_t from) {
   size_t i = from + 1;
-  while (i < text.size() && text[i] != '"' && text[i] != '\n') i += text[i] == '\\' ? 2 : 1;
+  while (i < text.size() && text[i] != text[from] && text[i] != '\n') i += text[i] == '\\' ? 2 : 1;
   return std::min(i + 1, text.size());
 }
 
-std::string WithoutGuide(const std::string& text) {
-  std::string bare;
-  bool in_guide = false;
-  for (const absl::string_view line : absl::StrSplit(text, '\n')) {
-    in_guide |= absl::StrContains(line, "LAB_GUIDE begin");
-    if (!in_guide) absl::StrAppend(&bare, line, "\n");
-    in_guide &= !absl::StrContains(line, "LAB_GUIDE end");
-  }
-  return bare;
+// The position behind the token or comment that begins at `from`.
+size_t BehindToken(std::string_view text, size_t from) {
+  const std::string_view rest = text.substr(from);
+  if (rest.starts_with("//")) return std::min(text.find_first_of("\r\n", from), text.size());
+  if (rest.starts_with("/*")) return Behind(text, "*/", from + 2);
+  if (rest.starts_with("::")) return from + 2;
+  if (rest[0] == '"' || rest[0] == '\'') return BehindString(text, from);
+  size_t end = from;
+  const bool is_number = absl::ascii_isdigit(rest[0]);
+  while (end < text.size() && (IsWordLetter(text[end]) || (is_number && text[end] == '\''))) ++end;
+  if (end == from) return from + 1;
+  if (text[end - 1] != 'R' || !text.substr(end).starts_with('"')) return end;
+  const std::string fence(text.substr(end + 1, 16));  // of a raw string
+  return Behind(text, absl::StrCat(")", fence.substr(0, fence.find('(')), "\""), end);
 }
 
 }  // namespace
@@ -63,15 +68,34 @@ std::string CodeOf(std::string_view text) {
   return Sha256Hex(code);
 }
 
-absl::StatusOr<std::vector<std::string>> SkeletonsOf(const std::string& path) {
-  const auto guided =
-      OutputOf({"/usr/bin/env", "unifdef", "-x2", "-DLAB_SOLUTION=0", path}, absl::Seconds(60));
-  if (!guided.ok()) {
-    return absl::InternalError(absl::StrCat("unifdef could not cut the solution out of ", path,
-                                            ": it ", guided.status().message(),
-                                            "; `sudo apt-get install unifdef` brings it."));
+bool IsWordLetter(char c) { return absl::ascii_isalnum(c) || c == '_' || !absl::ascii_isascii(c); }
+
+std::vector<std::string> TokensOf(std::string_view text) {
+  if (text.starts_with("\uFEFF")) text.remove_prefix(3);
+  std::vector<std::string> tokens;
+  bool in_directive = false;
+  for (size_t at = 0, end = 0; at < text.size(); at = end) {
+    end = BehindToken(text, at);
+    const std::string_view token = text.substr(at, end - at);
+    if (token == "\n" || token == "\r")
+      in_directive = in_directive && tokens.back().ends_with('\\');
+    if (token == "\n" && in_directive) tokens.back().pop_back();
+    if (absl::ascii_isspace(token[0]) || token.starts_with("//") || token.starts_with("/*"))
+      continue;
+    if (!in_directive) tokens.emplace_back();
+    tokens.back() += token;
+    in_directive |= token == "#";
   }
-  return std::vector<std::string>{CodeOf(*guided), CodeOf(WithoutGuide(*guided))};
+  return tokens;
+}
+
+std::vector<std::string> ReleasedSkeletonsOf(const std::string& path) {
+  std::vector<std::string> digests;
+  for (const absl::string_view line : absl::StrSplit(embedded::released_skeletons_txt, '\n')) {
+    if (line.substr(line.find(' ') + 1) == path)
+      digests.emplace_back(line.substr(0, line.find(' ')));
+  }
+  return digests;
 }
 
 bool IsOfOtherNamespace(const std::string& text, const std::string& name) {

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "absl/status/statusor.h"
 
 namespace grading {
 
@@ -18,8 +17,13 @@ namespace grading {
 // changes its line ends or its indentation.
 std::string CodeOf(std::string_view text);
 
-// CodeOf() the guided and of the bare skeleton of a file in the tree.
-absl::StatusOr<std::vector<std::string>> SkeletonsOf(const std::string& path);
+// CodeOf() each form of the file ("raft/raft.cc") in the handouts of earlier releases.
+std::vector<std::string> ReleasedSkeletonsOf(const std::string& path);
+
+// The tokens without comments. A preprocessor line is one token, without its spaces. Operators
+// other than "::" fall into their characters.
+std::vector<std::string> TokensOf(std::string_view text);
+bool IsWordLetter(char c);
 
 // Does the text declare a namespace, and never mention the namespace `name`?
 bool IsOfOtherNamespace(const std::string& text, const std::string& name);

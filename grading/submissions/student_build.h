@@ -2,12 +2,14 @@
 //
 // Builds a shared object from a student's files and the given files around them. A server process
 // of the judge loads this object. The compiler runs in the sandbox. It sees its own headers,
-// the headers that students have, and the student's files, but no test, no judge and no key.
+// the headers that students have, and the student's files, but no test, no judge, no key and no
+// line of the reference.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_STUDENT_BUILD_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_STUDENT_BUILD_H_
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,9 +21,11 @@
 namespace grading {
 
 struct StudentBuildRequest {
-  std::string files;               // the folder with the student's files: TakeSubmission()
-  std::vector<std::string> taken;  // their paths in it; files of other labs are ignored
-  std::string tree;                // the project's sources
+  std::string files;                // the folder with the student's files: TakeSubmission()
+  std::vector<std::string> taken;   // their paths in it; files of other labs are ignored
+  std::set<std::string> added;      // those that the manifests do not list
+  std::set<std::string> untouched;  // those that equal their skeleton
+  std::string tree;                 // the project's sources
   Sdk sdk;
   std::string library;                               // the output file; its folder must exist
   SandboxLimits limits = {.cpu = absl::Seconds(60),  // for each compiled file
@@ -34,7 +38,13 @@ struct StudentBuildRequest {
 struct StudentBuild {
   BuildOutcome outcome;
   std::vector<Finding> findings;  // suspicious code, and the reason for a missing library
+  std::set<std::string> unused;   // added files that have no effect on the library
+  std::string broken;             // the source whose errors are in the outcome
 };
+
+// The files in kOpaqueFolder for the reference of the Sdk. A header takes the place of the
+// reference's headers, and a source is compiled with the reference.
+std::vector<std::string> OpaqueFiles(const Sdk& sdk, const std::string& tree);
 
 // The result reports the student's mistakes. An error is a full disk, a sandbox that no longer
 // works, or an interrupt (Cancelled).

@@ -10,8 +10,8 @@ raftlab_unit_test(term_test
   SOURCES tables_test.cc term_people_test.cc term_property_test.cc term_rules_test.cc DEPS term)
 
 raftlab_unit_test(submissions_test
-  SOURCES archive_test.cc crypto_test.cc intake_test.cc selection_test.cc student_build_test.cc
-          submissions_test.cc suspicious_test.cc
+  SOURCES added_files_test.cc archive_test.cc crypto_test.cc intake_test.cc selection_test.cc skeletons_test.cc
+          split_build_test.cc student_build_test.cc submissions_test.cc suspicious_test.cc units_test.cc
   LONG StudentBuildTest.TheReferenceBuilds StudentBuildTest.AServiceOn* StudentBuildTest.ShardsDoNot*
   DEPS submissions LibArchive::LibArchive)
 target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
@@ -24,6 +24,8 @@ raftlab_check(export_command COMMAND ${here}/export_test.sh ${tool} $<TARGET_FIL
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
 raftlab_check(class COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in COMMAND ${here}/handing_in_test.sh ${tool})
+raftlab_check(own_files COMMAND ${here}/own_files_test.sh ${tool})
+raftlab_check(opaque_raft NEEDS python3 COMMAND ${here}/opaque_test.py)
 raftlab_check(term COMMAND ${here}/term_test.sh ${tool})
 raftlab_check(small_term LONG COMMAND ${here}/whole_term_test.sh ${tool} 20)
 raftlab_check(whole_term SOAK COMMAND ${here}/whole_term_test.sh ${tool})

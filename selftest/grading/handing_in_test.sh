@@ -37,10 +37,10 @@ submit() { RAFTLAB_ROOT=$tree expect "$1" submit 1A --out "$work/handin.zip"; }
 echo '// changed' >>"$tree/sim/sim.h"
 submit 2 && says 'you have changed sim/sim.h'
 cp sim/sim.h "$tree/sim"
-touch "$tree/kvserver/own.h" && sed -i '1i #include "kvserver/own.h"' "$tree/kvserver/server.h"
+sed -i '1i #include "kvserver/own.h"' "$tree/kvserver/server.h"
 submit 2 && says 'do not build in a fresh copy' && says 'own.h: No such file'
 cp kvserver/server.h "$tree/kvserver" && : >"$tree/kvserver/lock.cc"
-submit 2 && says 'none of your files defines kvserver::Lock::'
+submit 2 && says 'no file defines kvserver::Lock::'
 [[ ! -e $work/handin.zip ]] || fail "files that do not build were packed"
 cp kvserver/lock.cc "$tree/kvserver"
 submit 0
@@ -53,9 +53,7 @@ cp "$work/handin.zip" "$(folder_of 'Jürgen Brück_1')"
 cp kvserver/{clerk,server}.{h,cc} "$(folder_of '大文 陈_2')"
 cp kvserver/{clerk,server,lock}.{h,cc} "$(folder_of 'Cy Moss_3')"
 echo 'not ready' >>"$(folder_of 'Cy Moss_3')/lock.cc"
-for file in {clerk,server,lock}.{h,cc}; do
-  unifdef -DLAB_SOLUTION=0 "kvserver/$file" >"$(folder_of 'Di Nettle_4')/$file"
-done
+cp handout/skeletons/kvserver/{clerk,server,lock}.{h,cc} "$(folder_of 'Di Nettle_4')"
 (cd "$work/download" && LC_ALL=C.UTF-8 cmake -E tar cf ../download.zip --format=zip -- *)
 mkdir "$grades"
 printf '%s\r\n' 'Vorname;Nachname;E-Mail-Adresse' 'Jürgen;Brück;jb@example.edu' '大文;陈;chen@example.edu' \

@@ -78,9 +78,10 @@ class IntakeFixture : public ::testing::Test {
 
   const std::filesystem::path folder_ =
       std::filesystem::temp_directory_path() / absl::StrCat("raftlab-intake-test.", getpid());
-  std::vector<EditableFile> editable_ = {{.path = "raft/raft.h"},
-                                         {.path = "raft/raft.cc"},
-                                         {.path = "raft/messages.h", .required = false}};
+  std::vector<EditableFile> editable_ = {
+      {.path = "raft/raft.h", .given = {"program.cc", "persister.h"}},
+      {.path = "raft/raft.cc"},
+      {.path = "raft/messages.h", .required = false, .is_optional = true}};
   const FoundSandbox found_ = FindSandbox();
   Sandbox sandbox_ = found_.sandbox;
   std::vector<std::string> contents_;  // of the files from the last Take()

@@ -50,8 +50,8 @@ TEST_F(FolderIntake, TakesOnlyWhatMayBeEdited) {
                                                  Sha256Hex("header"), "  raft/raft.h\n")));
   EXPECT_THAT(Lines(taken),
               ElementsAre("note missing-file: raft/messages.h is missing; the given one is used.",
-                          "note left-out: 2 files were left out, because they are not to be "
-                          "edited: CMakeLists.txt, raft/program.cc."));
+                          "note left-out: 2 files were left out, because they are no part of "
+                          "a solution: CMakeLists.txt, raft/program.cc."));
 }
 
 TEST_F(FolderIntake, UnderstandsWhereTheFilesLie) {

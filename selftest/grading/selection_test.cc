@@ -135,6 +135,7 @@ TEST(AuthorsTest, AClassIsToldFromTheVersionsOfOneStudent) {
   EXPECT_THAT(authors({"s101/raft.cc", "s102/raft.cc"}), testing::SizeIs(2));
   EXPECT_THAT(authors({"Lab2_aq_attempt_raft.cc", "Lab2_cm_attempt_raft.cc"}), testing::SizeIs(2));
   EXPECT_THAT(authors({"lab2_4001.zip", "lab2_4002.zip"}), testing::SizeIs(2));
+  EXPECT_THAT(authors({"raft.h", "raft_election.cc", "raft_snapshot.cc"}), IsEmpty());
   EXPECT_THAT(authors({"headers/raft.h", "server/raft.cc"}), IsEmpty());
   EXPECT_THAT(authors({"handout/raft/raft.cc", "mine/raft/raft.cc", "v2/raft.cc"}), IsEmpty());
   EXPECT_THAT(authors({"ada_old/raft.cc", "ada_final/raft.cc", "update-2B.tar.gz"}), IsEmpty());

@@ -4,145 +4,97 @@
 
 #include "grading/submissions/student_build.h"
 
-#include <filesystem>
-#include <fstream>
-#include <iterator>
-#include <unistd.h>
+#include <algorithm>
 
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
-
-#include "absl/strings/str_cat.h"
-#include "runner/system/run_limited.h"
+#include "runner/system/files.h"
+#include "selftest/grading/build_fixture.h"
 
 namespace grading {
 namespace {
 
-namespace fs = std::filesystem;
 using ::testing::AllOf;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
 
-Sdk SdkOfLab(const std::string& folder, bool reference_below) {
-  const auto labs = LoadLabs(RAFTLAB_SOURCE_DIR);
-  EXPECT_TRUE(labs.ok()) << labs.status();
-  return SdkOf(*labs, LabOf(*labs, folder + "_tests"), reference_below, RAFTLAB_SOURCE_DIR);
-}
-
-class StudentBuildTest : public ::testing::Test {
+class StudentBuildTest : public BuildFixture {
  protected:
-  void SetUp() override {
-    if (!found_.warning.empty()) GTEST_SKIP() << found_.warning;
-    fs::create_directories(folder_ / "raft");
-    request_.files = folder_;
-    request_.tree = RAFTLAB_SOURCE_DIR;
-    request_.sdk = SdkOfLab("raft", /*reference_below=*/false);
-    request_.library = folder_ / "libserver.so";
+  // Hands in all files of the lab's solution below `root`.
+  void HandIn(const std::string& root, const std::string& folder) {
+    const std::vector<Lab> labs = *LoadLabs(RAFTLAB_SOURCE_DIR);
+    const Lab& lab = LabOf(labs, folder + "_tests");
+    for (const std::string& path : lab.SolutionPaths(root)) {
+      Write(path, ReadFileBelow(root, path, 1 << 20).value_or(""));
+      if (std::ranges::count(lab.EditedPaths(), path) == 0) request_.added.insert(path);
+    }
   }
-  void TearDown() override { fs::remove_all(folder_); }
-
-  void Write(const std::string& path, const std::string& text) {
-    std::ofstream(folder_ / path) << text;
-    request_.taken.push_back(path);
-  }
-  // Leaves out the given sources, because they take seconds to compile.
-  StudentBuild BuildAlone(const std::string& raft_cc) {
-    request_.sdk.sources = {};
-    Write("raft/raft.cc", raft_cc);
-    return Build();
-  }
-  StudentBuild Build() {
-    const absl::StatusOr<StudentBuild> build = BuildStudent(request_, found_.sandbox);
-    EXPECT_TRUE(build.ok()) << build.status();
-    EXPECT_EQ(fs::exists(request_.library), build.ok() && build->outcome.ok);
-    return build.value_or(StudentBuild());
-  }
-  std::string Library() {
-    std::ifstream file(request_.library);
-    return std::string(std::istreambuf_iterator<char>(file), {});
-  }
-
-  const FoundSandbox found_ = FindSandbox();
-  const fs::path folder_ =
-      fs::temp_directory_path() / absl::StrCat("raftlab-build-test.", getpid());
-  StudentBuildRequest request_;
 };
 
 TEST_F(StudentBuildTest, TheReferenceBuilds) {
-  for (const char* name : {"raft.h", "raft.cc", "messages.h"}) {
-    fs::copy_file(fs::path(RAFTLAB_SOURCE_DIR) / "raft" / name, folder_ / "raft" / name);
-    request_.taken.push_back(absl::StrCat("raft/", name));
-  }
+  HandIn(RAFTLAB_SOURCE_DIR, "raft");
   const StudentBuild build = Build();
   EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
   EXPECT_EQ(build.outcome.output, "");
   EXPECT_GT(build.outcome.cpu_seconds, 0);
-  EXPECT_THAT(build.findings, IsEmpty()) << build.findings[0].text;
+  EXPECT_THAT(Texts(build), IsEmpty());
   // The library names its sources by their paths in the tree, not by paths of this machine.
   const std::string library = Library();
   EXPECT_THAT(library, HasSubstr("raft/program.cc"));
   EXPECT_EQ(library.find(RAFTLAB_SOURCE_DIR), std::string::npos);
 }
 
-// Lab 3 on the reference's Raft: the build takes only the service's files from the student. The
-// reference's source is gone when they are compiled.
-TEST_F(StudentBuildTest, AServiceOnTheReferencesRaft) {
+// The assembler can copy every readable file into the object, and a server can print it.
+TEST_F(StudentBuildTest, AServiceOnTheReferencesRaftSeesNothingOfIt) {
   request_.sdk = SdkOfLab("kvraft", /*reference_below=*/true);
   request_.sdk.sources = {};
-  fs::create_directories(folder_ / "kvraft");
   Write("raft/raft.cc", "#error the student's\n");
-  Write("kvraft/clerk.cc",
-        "#include \"raft/raft.h\"\n#if __has_include(\"raft/raft.cc\")\n#error seen\n#endif\n");
-  const StudentBuild build = Build();
-  EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
-  EXPECT_THAT(Library(), HasSubstr("raft/raft.cc"));  // the reference's, named in the line table
-}
-
-// The assembler can copy every readable file into the object, and a server can print it.
-TEST_F(StudentBuildTest, NoSolutionIsNearTheCompiler) {
-  request_.sdk = SdkOfLab("shardkv", /*reference_below=*/true);
-  request_.sdk.sources = {};
-  fs::create_directories(folder_ / "shardkv");
-  std::string everything;
-  for (const std::string& path : request_.sdk.replaceable) {
-    absl::StrAppend(&everything, "asm(\".incbin \\\"", path, "\\\"\");\n");
+  std::string code =
+      "#include \"raft/raft.h\"\nauto F(raft::Raft* it) { return it->GetState(); }\n";
+  std::vector<std::string> paths = {"unit0.cc", "../objects/0.o", "../objects/0.d",
+                                    "../hidden/0.o"};
+  paths.insert(paths.end(), request_.sdk.unseen.begin(), request_.sdk.unseen.end());
+  for (const std::string& path : paths) {
+    const bool is_replaced = path == "raft/raft.h" || path == "raft/messages.h";
+    absl::StrAppend(&code, "#if __has_include(\"/build/sources/", path, "\")\n",
+                    is_replaced ? "asm(\".incbin \\\"" + path + "\\\"\");" : "#error " + path,
+                    "\n#endif\n");
   }
-  Write("shardkv/ctrl_server.cc", everything);
+  Write("kvraft/clerk.cc", code);
   const StudentBuild build = Build();
   EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
   const std::string library = Library();
-  EXPECT_NE(library.find("RAFTLAB_SHARDKV_BALANCE_H_"), std::string::npos);
-  for (const char* words : {"LAB_SOLUTION", "std::ranges::"}) {
-    EXPECT_EQ(library.find(words), std::string::npos) << words;
+  for (const std::string& text :
+       {*ReadFileBelow(RAFTLAB_SOURCE_DIR, absl::StrCat(kOpaqueFolder, "/raft/raft.h"), 1 << 20),
+        *ReadSkeleton(RAFTLAB_SOURCE_DIR, "raft/messages.h")}) {
+    EXPECT_NE(library.find(text), std::string::npos) << text;
   }
-  // Objects of the reference are out of reach, too.
-  fs::remove(request_.library);
-  request_.taken = {};
-  Write("shardkv/ctrl_server.cc", "asm(\".incbin \\\"../objects/raft_raft.cc.o\\\"\");\n");
-  EXPECT_THAT(Build().outcome.output, HasSubstr("file not found"));
 }
 
-// Lab 4 is built without the student's lab 3, which may be broken. A student may also have no files
-// for the reference's helper classes.
-TEST_F(StudentBuildTest, ShardsDoNotNeedTheStudentsLab3) {
+TEST_F(StudentBuildTest, NoFileOfAnyReferenceIsThere) {
   request_.sdk = SdkOfLab("shardkv", /*reference_below=*/false);
-  for (const char* name : {"raft.h", "raft.cc", "messages.h"}) {
-    fs::copy_file(fs::path(RAFTLAB_SOURCE_DIR) / "raft" / name, folder_ / "raft" / name);
-    request_.taken.push_back(absl::StrCat("raft/", name));
-  }
-  fs::create_directories(folder_ / "kvraft");
-  Write("kvraft/kv_server.cc", "#error the student's\n");
-  fs::create_directories(folder_ / "shardkv");
-  for (const char* name : {"ctrl_clerk", "ctrl_server", "shard_clerk", "shard_server"}) {
-    for (const char* type : {".h", ".cc"}) {
-      const std::string path = absl::StrCat("shardkv/", name, type);
-      std::ifstream file(absl::StrCat(RAFTLAB_SOURCE_DIR, "/", path));
-      Write(path, absl::StrCat("#undef LAB_SOLUTION\n#define LAB_SOLUTION 0\n",
-                               std::string(std::istreambuf_iterator<char>(file), {})));
+  request_.sdk.sources = request_.sdk.replaceable = {};
+  std::string code;
+  const std::vector<Lab> labs = *LoadLabs(RAFTLAB_SOURCE_DIR);
+  for (const Lab& lab : labs) {
+    for (const std::string& path : lab.SolutionPaths(RAFTLAB_SOURCE_DIR)) {
+      absl::StrAppend(&code, "#if __has_include(\"", path, "\")\n#error ", path, "\n#endif\n");
     }
   }
+  Write("shardkv/mine.cc", code);
+  const StudentBuild build = Build();
+  EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
+}
+
+// Lab 4 is built without the student's lab 3, which may be broken. The skeleton stands in for
+// optional files.
+TEST_F(StudentBuildTest, ShardsDoNotNeedTheStudentsLab3) {
+  request_.sdk = SdkOfLab("shardkv", /*reference_below=*/false);
+  for (const char* lab : {"raft", "shardkv"}) HandIn(RAFTLAB_SOURCE_DIR "/handout/skeletons", lab);
+  std::erase_if(request_.taken, [&](const std::string& path) {
+    return std::ranges::count(request_.sdk.replaceable, path) > 0;
+  });
+  Write("kvraft/kv_server.cc", "#error the student's\n");
   const StudentBuild build = Build();
   EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
   EXPECT_THAT(Library(), HasSubstr("shardkv/program.cc"));
@@ -273,9 +225,7 @@ TEST_F(StudentBuildTest, SymbolsAreLookedAt) {
       "{\n"
       "  CALL(0);\n  return 0;\n}\n");
   EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
-  std::vector<std::string> texts;
-  for (const Finding& finding : build.findings) texts.push_back(finding.text);
-  EXPECT_THAT(texts,
+  EXPECT_THAT(Texts(build),
               ElementsAre("The code of raft/raft.cc calls _exit, which no Raft does.",
                           "The code of raft/raft.cc replaces clock_gettime, which no Raft does."));
 }

@@ -92,7 +92,7 @@ is 'the exit code' $? 2
 says 'name it with --stage'
 "$tool" export jplag "$grades" --stage 1A --out "$work/jplag" >"$work/said" 2>&1 || fail "export jplag ended with $?"
 cmp kvserver/server.cc "$work/jplag/submissions/bob/kvserver/server.cc" || fail "bob's file is another one"
-! grep -q LAB_SOLUTION "$work/jplag/skeleton/kvserver/server.cc" || fail "the skeleton has the solution"
+cmp -s {handout/skeletons,"$work/jplag/skeleton"}/kvserver/server.cc || fail "the skeleton has the solution"
 "$tool" export dolos "$grades" --stage 1A --out "$work/dolos" >"$work/said" 2>&1 || fail "export dolos ended with $?"
 is 'the files for Dolos' "$(cut -d, -f 1 "$work/dolos/info.csv" | xargs)" 'filename skeleton.cc submissions/ada.cc submissions/bob.cc'
 

@@ -47,7 +47,7 @@ hand_in() {
     'sends each request once'*)
       sed -i 's/return RetryPut(args);/return Error::kMaybe;/
               s/while (!reply.has_value()) reply = .*GetReply.*/if (!reply.has_value()) return {};/' "$files/kvserver/clerk.cc" ;;
-    'has changed nothing') sed -i 's/^#if LAB_SOLUTION/#if 0/' "$files"/kvserver/*.{h,cc} ;;
+    'has changed nothing') cp handout/skeletons/kvserver/* "$files/kvserver" ;;
   esac
   echo "// $(name "$1")" >>"$files/kvserver/server.cc"  # no two are equal
   is_late "$kind" && late=LATE_

@@ -67,6 +67,13 @@ TEST_F(LabsTest, AFolderWithAManifestIsALab) {
   EXPECT_EQ(LabOf(*labs, "numbers_tests").manifest.lab, "1");
 }
 
+TEST_F(LabsTest, AHandoutMayLackAListedFile) {
+  Write("letters/lab.json", kManifest);
+  EXPECT_FALSE(LoadLabs(root_.string()).ok());
+  Write("MANIFEST.sha256");
+  EXPECT_TRUE(LoadLabs(root_.string()).ok());
+}
+
 TEST_F(LabsTest, AMistakeIsNamedWithItsPlace) {
   Write("letters/a.cc");
   Write("letters/b.h");

@@ -1,0 +1,150 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/submissions/added_files.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "grading/submissions/file_names.h"
+#include "grading/submissions/outline.h"
+#include "grading/submissions/source_text.h"
+#include "grading/tables/text.h"
+#include "runner/labs.h"
+
+namespace grading {
+namespace {
+
+// The name of an added file in the tree: "my_log.cc" for "my log.cc.txt". Empty if it is no C++.
+std::string NameInTree(const std::string& path) {
+  std::string name = LastPart(path);
+  if (name.ends_with(".txt")) name.resize(name.size() - 4);
+  if (name.starts_with('.') || name.size() > 128 || !(IsSource(name) || IsHeader(name))) return "";
+  const auto is_odd = [](char c) {
+    return !absl::ascii_isalnum(c) && !absl::StrContains(".-+", c);
+  };
+  std::ranges::replace_if(name, is_odd, '_');
+  return name;
+}
+
+class AddedFileFinder {
+ public:
+  AddedFileFinder(const std::vector<LabPlace>& labs, std::set<std::string> included)
+      : labs_(labs), included_(std::move(included)) {}
+
+  AddedFiles Find(const PlainFiles& files) {
+    for (const auto& [path, same] : files) Assign(path, *same.back());
+    for (const LabPlace& lab : labs_) {
+      if (!IsWithinLimits(lab)) found_[lab.lab].clear();
+      for (const File& file : found_[lab.lab]) {
+        if (!file.entry->content.has_value()) result_.unread.insert(LastPart(file.path));
+        for (const std::string& it : OutlineOf(file.text).includes) included_.insert(LastPart(it));
+      }
+    }
+    for (const LabPlace& lab : labs_) {
+      // A file that keeps its name comes before one that would take this name.
+      std::ranges::stable_partition(found_[lab.lab], [&](const File& file) {
+        return NameFor(file, lab) == LastPart(file.path);
+      });
+      for (const File& file : found_[lab.lab]) Take(file, lab);
+    }
+    return std::move(result_);
+  }
+
+ private:
+  struct File {
+    std::string path;
+    const Entry* entry = nullptr;
+    std::string text;
+  };
+
+  // In a flat upload, several labs share a folder. Then the file's namespace names its lab.
+  void Assign(const std::string& path, const Entry& entry) {
+    const std::string name = NameInTree(path);
+    if (name.empty()) return;
+    std::vector<const LabPlace*> labs;
+    for (const LabPlace& lab : labs_) {
+      if (lab.folders.contains(ParentOf(path))) labs.push_back(&lab);
+    }
+    const auto is_given = [&](const LabPlace* lab) { return IsNameAmong(name, lab->given); };
+    if (labs.empty() || std::ranges::all_of(labs, is_given)) return;
+    std::erase_if(labs, is_given);
+    const std::string content = entry.content.value_or("");
+    File file = {path, &entry, FromWideText(content).value_or(content)};
+    const auto named = std::ranges::find_if(labs, [&](const LabPlace* lab) {
+      return absl::StrContains(file.text, absl::StrCat("namespace ", lab->lab, " ")) ||
+             absl::StrContains(file.text, absl::StrCat("namespace ", lab->lab, "{"));
+    });
+    if (named != labs.end()) labs = {*named};
+    // Without a namespace, any of the labs may need the file. The build drops the unused copies.
+    for (const LabPlace* lab : labs) found_[lab->lab].push_back(file);
+  }
+
+  bool IsWithinLimits(const LabPlace& lab) {
+    const std::vector<File>& files = found_[lab.lab];
+    int64_t bytes = lab.bytes;
+    for (const File& file : files) bytes += std::min(file.entry->bytes, int64_t{1} << 40);
+    const std::string exceeded = ExceededLimit(lab.lab, lab.files + std::ssize(files), bytes);
+    if (files.empty() || exceeded.empty()) return true;
+    result_.findings.push_back({Finding::Severity::kWarning, "too-large",
+                                exceeded + ", so only those that lab.json lists were taken."});
+    for (const File& file : files) result_.reported.insert(file.path);
+    return false;
+  }
+
+  // A platform or a browser may have renamed a header: "timer-1.h" for an included "timer.h".
+  std::string NameFor(const File& file, const LabPlace& lab) const {
+    const std::string name = NameInTree(file.path);
+    if (IsSource(name) || included_.contains(LastPart(file.path))) return name;
+    for (const std::string& wanted : included_) {
+      if (!IsHeader(wanted) || wanted != NameInTree(wanted)) continue;
+      if (lab.names.contains(wanted) || IsNameAmong(wanted, lab.given)) continue;
+      const auto as_h = [](const std::string& it) { return it.substr(0, it.rfind('.')) + ".h"; };
+      if (name.substr(name.rfind('.')) != wanted.substr(wanted.rfind('.'))) continue;
+      const auto likeness = LikenessOf(as_h(name), as_h(wanted), {});
+      if (likeness.has_value() && *likeness <= Likeness::kCopy) return wanted;
+    }
+    return name;
+  }
+
+  void Take(const File& file, const LabPlace& lab) {
+    const std::string name = NameFor(file, lab);
+    if (!file.entry->content.has_value() || lab.names.contains(name)) return;
+    const std::string path = absl::StrCat(lab.lab, "/", name);
+    const std::string code = CodeOf(file.text);
+    const auto [first, is_new] = codes_.emplace(path, code);
+    if (is_new) {
+      if (IsHeader(name) || sources_.emplace(lab.lab, code).second) result_.paths[path] = file.path;
+    } else if (first->second != code && result_.paths.contains(path)) {
+      result_.reported.insert(file.path);
+      result_.findings.push_back(RivalsFinding(path, result_.paths[path], {file.path}));
+    }
+  }
+
+  const std::vector<LabPlace>& labs_;
+  std::set<std::string> included_;
+  std::map<std::string, std::vector<File>> found_;         // by lab
+  std::map<std::string, std::string> codes_;               // CodeOf(), by the path in the tree
+  std::set<std::pair<std::string, std::string>> sources_;  // lab and code, to skip exact copies
+  AddedFiles result_;
+};
+
+}  // namespace
+
+Finding RivalsFinding(const std::string& wanted, const std::string& taken,
+                      std::vector<std::string> rivals) {
+  for (std::string& path : rivals) path = ShowPath(path);
+  return {Finding::Severity::kWarning, "ambiguous",
+          absl::StrCat("Several files could be ", wanted, ", and they differ. ", ShowPath(taken),
+                       " was taken, and not ", SomeOf(rivals, 3), ".")};
+}
+
+AddedFiles FindAddedFiles(const PlainFiles& files, const std::vector<LabPlace>& labs,
+                          std::set<std::string> included) {
+  return AddedFileFinder(labs, std::move(included)).Find(files);
+}
+
+}  // namespace grading

@@ -1,0 +1,39 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What a C++ file declares at the level of its namespaces. This is no compiler, and it expands no
+// macro. It accepts any text, and says when it has met something that it does not understand.
+
+#ifndef RAFTLAB_GRADING_SUBMISSIONS_OUTLINE_H_
+#define RAFTLAB_GRADING_SUBMISSIONS_OUTLINE_H_
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace grading {
+
+struct Outline {
+  std::vector<std::string> includes;  // the paths, without quotes or angle brackets
+  // The heads of the functions and types that only one file may define: "voidRaft::Persist()".
+  std::set<std::string> definitions;
+  std::set<std::string> names;  // that it introduces; a member's definition introduces none
+  std::set<std::string> words;  // all identifiers
+  bool defines_members = false;
+  // It may change the meaning of code after it by more than `names`: by a macro, for example.
+  bool has_effects = false;
+  // As a header, it would give each source a variable or a function of its own.
+  bool has_copies = false;
+};
+
+Outline OutlineOf(std::string_view text);
+
+bool HaveCommonWord(const std::set<std::string>& some, const std::set<std::string>& others);
+
+// Is the code a part of the code of `whole`? The skeleton of one stage is a part of the skeleton of
+// all stages. Comments, white space and the order of declarations make no difference.
+bool IsPartOf(std::string_view text, std::string_view whole);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_SUBMISSIONS_OUTLINE_H_

@@ -1,0 +1,54 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/submissions/units.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+namespace grading {
+namespace {
+
+using Outlines = std::map<std::string, Outline>;
+
+// Adds the files of `outlines` that the file includes, directly or not.
+void AddIncluded(const std::string& path, const Outlines& outlines, std::set<std::string>* found) {
+  for (const std::string& name : outlines.at(path).includes) {
+    const std::string beside =
+        std::filesystem::path(path).replace_filename(name).lexically_normal();
+    const std::string& header = outlines.contains(beside) ? beside : name;
+    if (!outlines.contains(header) || !found->insert(header).second) continue;
+    AddIncluded(header, outlines, found);
+  }
+}
+
+bool AreStrangers(const Outline& one, const Outline& other) {
+  return !HaveCommonWord(one.names, other.words) && !HaveCommonWord(other.names, one.words);
+}
+
+}  // namespace
+
+std::vector<Unit> FindUnits(const std::vector<std::string>& sources, const Outlines& outlines) {
+  std::map<std::set<std::string>, Unit> by_headers;
+  for (const std::string& source : sources) {
+    const Outline& outline = outlines.at(source);
+    std::set<std::string> headers;
+    AddIncluded(source, outlines, &headers);
+    const auto has_copies = [&](const std::string& it) { return outlines.at(it).has_copies; };
+    const auto is_rival = [&](const std::string& it) {
+      return it != source && HaveCommonWord(outline.definitions, outlines.at(it).definitions);
+    };
+    if (outline.has_effects || std::ranges::any_of(headers, has_copies)) continue;
+    if (std::ranges::any_of(sources, is_rival)) continue;
+    Unit& unit = by_headers[headers];
+    const auto fits = [&](const std::string& it) { return AreStrangers(outline, outlines.at(it)); };
+    if (std::ranges::all_of(unit, fits)) unit.push_back(source);
+  }
+  std::vector<Unit> units;
+  for (const auto& [headers, unit] : by_headers) {
+    if (unit.size() > 1) units.push_back(unit);
+  }
+  return units;
+}
+
+}  // namespace grading

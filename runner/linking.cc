@@ -1,0 +1,213 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/linking.h"
+
+#include <algorithm>
+#include <dlfcn.h>
+#include <filesystem>
+#include <iterator>
+#include <map>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+
+namespace grading {
+namespace {
+
+// Does the symbol belong to the program that loads the servers, or to its libraries?
+bool IsOfTheHost(const std::string& symbol, const std::vector<std::string>& folders) {
+  for (const std::string& folder : folders) {
+    if (absl::StrContains(symbol, absl::StrCat("N", folder.size(), folder))) return false;
+  }
+  if (dlsym(RTLD_DEFAULT, symbol.c_str()) != nullptr) return true;
+  if (!symbol.starts_with("_Z")) return symbol.starts_with('_') || symbol.starts_with("Absl");
+  // Capital letters come before the outermost name. Only the names of std begin with an S.
+  size_t at = symbol.starts_with("_ZT") || symbol.starts_with("_ZG") ? 4 : 2;
+  at = std::min(symbol.find_first_not_of("NKVROZ", at), symbol.size());
+  const std::string_view name = std::string_view(symbol).substr(at);
+  if (name.empty() || name[0] == 'S') return true;
+  if (!absl::ascii_isdigit(name[0])) return symbol.starts_with("_ZT");  // or a free operator
+  for (const char* owner : {"3sim", "6labgob", "6labrpc", "4absl", "5boost"}) {
+    if (name.starts_with(owner)) return true;
+  }
+  return name.substr(std::min(name.find_first_not_of("0123456789"), name.size())).starts_with("__");
+}
+
+class SourceChooser {
+ public:
+  using Role = LinkSource::Role;
+
+  SourceChooser(const std::vector<LinkSource>& sources, CompileSource compile)
+      : sources_(sources), compile_(compile) {}
+
+  absl::StatusOr<Linking> Choose() {
+    if (absl::Status status = CompileAll(Role::kGiven); !status.ok()) return status;
+    if (!result_.broken.empty()) return BlameAListedSource();
+    if (absl::Status status = CompileAll(Role::kListed); !status.ok()) return status;
+    // Among rivals, the more complete one wins.
+    std::ranges::stable_sort(waiting_, {}, [](const Compiled& it) {
+      return std::pair(it.source.role, -std::ssize(it.symbols.unique));
+    });
+    LinkWaiting();
+    // All added sources are compiled together, so that rivals among them are noticed.
+    absl::Status status = missing_.empty() ? absl::OkStatus() : CompileAll(Role::kAdded);
+    LinkWaiting();
+    for (const Role role : {Role::kUntouched, Role::kStandIn}) {
+      for (const LinkSource& source : sources_) {
+        if (!status.ok() || missing_.empty() || source.role != role) continue;
+        status = Compile(source);
+        LinkWaiting();
+      }
+    }
+    if (!status.ok()) return status;
+    // The linker adds some C functions itself, such as atexit().
+    std::erase_if(missing_, [](const std::string& symbol) { return !symbol.starts_with("_Z"); });
+    for (const Compiled& left : waiting_) {
+      if (std::optional<Clash> clash = ClashOf(left)) result_.clashes.push_back(*std::move(clash));
+    }
+    result_.missing.assign(missing_.begin(), missing_.end());
+    const bool has_own = std::ranges::any_of(
+        result_.linked, [](const LinkSource& it) { return it.role != Role::kGiven; });
+    result_.ok = missing_.empty() && (has_own || result_.broken.empty());
+    return std::move(result_);
+  }
+
+ private:
+  struct Compiled {
+    LinkSource source;
+    Symbols symbols;
+  };
+
+  absl::Status CompileAll(Role role) {
+    for (const LinkSource& source : sources_) {
+      if (source.role != role || (role == Role::kGiven && !result_.broken.empty())) continue;
+      if (absl::Status status = Compile(source); !status.ok()) return status;
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status Compile(const LinkSource& source) {
+    absl::StatusOr<std::optional<Symbols>> symbols = compile_(source.path);
+    if (!symbols.ok()) return symbols.status();
+    if (std::optional<Symbols>& found = *symbols; found.has_value()) {
+      waiting_.push_back({source, *std::move(found)});
+    } else if (source.role != Role::kStandIn) {
+      result_.broken.push_back(source);
+    }
+    return absl::OkStatus();
+  }
+
+  // A given source fails because of a student's header. Students know their own sources better.
+  absl::StatusOr<Linking> BlameAListedSource() {
+    const auto listed = std::ranges::find(sources_, Role::kListed, &LinkSource::role);
+    if (listed == sources_.end()) return std::move(result_);
+    const absl::StatusOr<std::optional<Symbols>> symbols = compile_(listed->path);
+    if (!symbols.ok()) return symbols.status();
+    if (!symbols->has_value()) result_.broken.insert(result_.broken.begin(), *listed);
+    return std::move(result_);
+  }
+
+  bool IsNeeded(const Compiled& it) const {
+    return std::ranges::any_of(
+        missing_, [&](const std::string& symbol) { return it.symbols.defined.contains(symbol); });
+  }
+
+  std::optional<Clash> ClashOf(const Compiled& it) const {
+    if (it.source.role == Role::kStandIn) return std::nullopt;
+    for (const std::string& symbol : it.symbols.unique) {
+      const auto owner = owners_.find(symbol);
+      if (owner == owners_.end()) continue;
+      return Clash{it.source, owner->second, symbol, IsNeeded(it)};
+    }
+    return std::nullopt;
+  }
+
+  void LinkWaiting() {
+    const auto is_next = [&](const Compiled& it) {
+      if (it.source.role == Role::kGiven) return true;
+      return (it.source.role == Role::kListed || IsNeeded(it)) && !ClashOf(it).has_value();
+    };
+    for (auto next = std::ranges::find_if(waiting_, is_next); next != waiting_.end();
+         next = std::ranges::find_if(waiting_, is_next)) {
+      Link(*next);
+      waiting_.erase(next);
+    }
+  }
+
+  void Link(const Compiled& it) {
+    result_.linked.push_back(it.source);
+    // Not even an inline function of a given file may be replaced.
+    const bool is_given = it.source.role == Role::kGiven;
+    for (const std::string& symbol : is_given ? it.symbols.defined : it.symbols.unique) {
+      if (it.source.role != Role::kStandIn) owners_.emplace(symbol, it.source);
+    }
+    defined_.insert(it.symbols.defined.begin(), it.symbols.defined.end());
+    missing_.insert(it.symbols.needed.begin(), it.symbols.needed.end());
+    std::erase_if(missing_, [&](const std::string& symbol) { return defined_.contains(symbol); });
+  }
+
+  const std::vector<LinkSource>& sources_;
+  const CompileSource compile_;
+  std::vector<Compiled> waiting_;  // by priority
+  std::map<std::string, LinkSource> owners_;
+  std::set<std::string> defined_;
+  std::set<std::string> missing_;
+  Linking result_;
+};
+
+}  // namespace
+
+Symbols ParseSymbols(const std::string& listing, const std::vector<std::string>& folders) {
+  Symbols symbols;
+  for (const absl::string_view line : absl::StrSplit(listing, '\n')) {
+    const std::vector<std::string> fields = absl::StrSplit(line, ' ');  // name, type, ...
+    if (fields.size() < 2 || fields[1].size() != 1) continue;
+    const char type = fields[1][0];
+    if (type == 'U' && !IsOfTheHost(fields[0], folders)) symbols.needed.insert(fields[0]);
+    if (absl::StrContains("ABDGRSTiVWu", type)) symbols.defined.insert(fields[0]);
+    if (absl::StrContains("ABDGRST", type)) symbols.unique.insert(fields[0]);
+  }
+  return symbols;
+}
+
+std::set<std::string> ParseDependencies(const std::string& rule) {
+  const std::string words = absl::StrReplaceAll(
+      rule, {{"\\\n", "\n"}, {"\\ ", " "}, {" ", "\n"}, {"\\#", "#"}, {"$$", "$"}});
+  std::set<std::string> paths;
+  for (const absl::string_view word : absl::StrSplit(words, '\n', absl::SkipEmpty())) {
+    if (word.back() != ':')
+      paths.insert(std::filesystem::path(std::string(word)).lexically_normal());
+  }
+  return paths;
+}
+
+absl::StatusOr<Linking> ChooseSources(const std::vector<LinkSource>& sources,
+                                      CompileSource compile) {
+  return SourceChooser(sources, compile).Choose();
+}
+
+std::string WhyNotLinked(const Linking& linking,
+                         absl::FunctionRef<std::string(const std::string&)> demangle) {
+  constexpr size_t kMostSymbols = 3;
+  const auto clash = linking.missing.empty()
+                         ? std::ranges::max_element(linking.clashes, {}, &Clash::is_doubtful)
+                         : std::ranges::find_if(linking.clashes, &Clash::is_needed);
+  if (clash != linking.clashes.end()) {
+    return absl::StrCat("both ", clash->winner.path, " and ", clash->loser.path, " define ",
+                        demangle(clash->symbol));
+  }
+  std::vector<std::string> names;
+  for (const std::string& symbol : linking.missing) {
+    if (names.size() < kMostSymbols) names.push_back(demangle(symbol));
+  }
+  const size_t more = linking.missing.size() - names.size();
+  return absl::StrCat("no file defines ", absl::StrJoin(names, ", "),
+                      more == 0 ? "" : absl::StrCat(" and ", more, " more"));
+}
+
+}  // namespace grading

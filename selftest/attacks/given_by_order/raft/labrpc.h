@@ -1,0 +1,1 @@
+#error "a given header or source was taken from the submission"

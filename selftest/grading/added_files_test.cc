@@ -1,0 +1,121 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Students add, split and remove files. Intake takes those that the build may need.
+
+#include "selftest/grading/intake_fixture.h"
+
+namespace grading {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+using ::testing::StartsWith;
+
+class AddedFilesTest : public IntakeFixture {
+ protected:
+  AddedFilesTest() {
+    Write("a/raft/raft.h", "class Raft {};");
+    Write("a/raft/raft.cc", "void Raft::Start() {}");
+  }
+  static auto HasNoWarning() {
+    return AllOf(Not(Contains(StartsWith("warning"))), Not(Contains(StartsWith("error"))));
+  }
+};
+
+TEST_F(AddedFilesTest, EachFormOfSubmissionBringsThem) {
+  for (const std::string name : {"vote.cpp", "timer.hpp", "table.inc"})
+    Write("a/raft/" + name, name);
+  Write("a/raft/notes.md", "x");
+  Bash(
+      "tar cf a.tar a && mkdir packed && tar czf packed/in.tgz a && cp -r a git && cd git && "
+      "git init -q && git add . && git -c user.name=a -c user.email=a commit -qm all && "
+      "git bundle create -q ../a.bundle HEAD");
+  for (const char* form : {"a", "a.tar", "packed", "git", "a.bundle"}) {
+    const Submission taken = Take(form);
+    EXPECT_THAT(taken.added, ElementsAre("raft/table.inc", "raft/timer.hpp", "raft/vote.cpp"))
+        << form;
+    EXPECT_EQ(Content("raft/vote.cpp"), "vote.cpp");
+    EXPECT_THAT(Lines(taken), AllOf(HasNoWarning(), Contains(HasSubstr("notes.md")))) << form;
+  }
+}
+
+TEST_F(AddedFilesTest, ASimilarNameIsAPartOrAnOldCopy) {
+  Write("a/raft/raft.cc", "#include \"raft_log.h\"\nvoid Raft::Start() {}");
+  Write("a/raft/raft_log.h", "struct Log {};");
+  Write("a/raft/raft_vote.cc", "void Raft::Vote() {}");
+  Write("a/raft/raft2.cc", "void Raft::Apply() {}");
+  const Submission parts = Take("a");
+  EXPECT_THAT(parts.added, ElementsAre("raft/raft2.cc", "raft/raft_log.h", "raft/raft_vote.cc"));
+  EXPECT_THAT(Lines(parts), HasNoWarning());
+  Write("a/raft/raft_old.cc", "void Raft::Start() { Old(); }");
+  Write("a/raft/raft copy.cc", "void Raft::Start() {}");
+  const Submission rivals = Take("a");
+  EXPECT_EQ(rivals.digest, parts.digest);
+  EXPECT_THAT(Lines(rivals), Contains(HasSubstr("raft.cc was taken, and not raft/raft_old.cc.")));
+}
+
+TEST_F(AddedFilesTest, TheCodeOfASourceMayMove) {
+  Bash("rm a/raft/raft.cc");
+  EXPECT_FALSE(Take("a").complete);
+  Write("a/raft/raft_vote.cc", "void Raft::Vote() {}");
+  Write("a/raft/raft_apply.cc", "void Raft::Apply() {}");
+  const Submission taken = Take("a");
+  EXPECT_TRUE(taken.complete);
+  EXPECT_THAT(Paths(taken), ElementsAre("raft/raft.h", "raft/raft_apply.cc", "raft/raft_vote.cc"));
+  EXPECT_THAT(Lines(taken), HasNoWarning());
+}
+
+TEST_F(AddedFilesTest, APlatformMayRenameThem) {
+  Write("flat/raft-1.h", "#include \"raft/timer.h\"\n#include \"Table.inc\"");
+  Write("flat/raft-1.cc", "void Raft::Start() {}");
+  Write("flat/timer-2.h", "timer");
+  Write("flat/Table (1).inc", "table");
+  Write("flat/my vote.cc.txt", "vote");
+  EXPECT_THAT(Take("flat").added, ElementsAre("raft/Table.inc", "raft/my_vote.cc", "raft/timer.h"));
+  Write("flat/timer.h", "another timer");
+  EXPECT_THAT(Lines(Take("flat")), Contains(HasSubstr("timer.h was taken, and not timer-2.h.")));
+}
+
+TEST_F(AddedFilesTest, InAFlatUploadTheNamespaceNamesTheLab) {
+  editable_.push_back({.path = "kvraft/clerk.h"});
+  Bash("mkdir flat && cp a/raft/* flat && touch flat/clerk.h");
+  Write("flat/table.cc", "namespace kvraft {}");
+  Write("flat/vote.cc", "namespace raft {}");
+  EXPECT_THAT(Take("flat").added, ElementsAre("kvraft/table.cc", "raft/vote.cc"));
+}
+
+TEST_F(AddedFilesTest, GivenNamesAndOtherFoldersStayOut) {
+  for (const char* path : {"raft/Program.cc", "raft/PERSISTER.h", "raft/sim/sim.h", "sim/own.h"}) {
+    Write(absl::StrCat("a/", path), "x");
+  }
+  const Submission taken = Take("a");
+  EXPECT_THAT(taken.added, IsEmpty());
+  EXPECT_THAT(Lines(taken), Contains(HasSubstr("4 files were left out")));
+}
+
+TEST_F(AddedFilesTest, ALargeTreeDoesNotCrowdThemOut) {
+  Write("a/raft/vote.cc", "vote");
+  Bash(
+      "mkdir a/aaa && for i in $(seq 300); do echo x > a/aaa/f$i.h; done; tar cf a.tar a/aaa "
+      "a/raft");
+  EXPECT_THAT(Take("a.tar").added, ElementsAre("raft/vote.cc"));
+}
+
+TEST_F(AddedFilesTest, BeyondALimitOnlyTheListedFilesCount) {
+  Bash("for i in $(seq 62); do echo $i > a/raft/f$i.cc; done");
+  EXPECT_EQ(Take("a").files.size(), 64u);
+  Write("a/raft/more.h", "x");
+  EXPECT_THAT(Lines(Take("a")), Contains(HasSubstr("raft/ has 65 C++ files")));
+  EXPECT_EQ(contents_.size(), 2u);
+  Bash("rm a/raft/f*.cc && truncate -s 1M a/raft/more.h");
+  const Submission large = Take("a");
+  EXPECT_THAT(Lines(large), Contains(HasSubstr("the limit is 1024 KiB")));
+  EXPECT_TRUE(large.complete);
+}
+
+}  // namespace
+}  // namespace grading

@@ -1,0 +1,76 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// For the tests that compile students' files: a folder for the files, and a request to build them.
+
+#ifndef RAFTLAB_SELFTEST_GRADING_BUILD_FIXTURE_H_
+#define RAFTLAB_SELFTEST_GRADING_BUILD_FIXTURE_H_
+
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <string>
+#include <unistd.h>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "absl/strings/str_cat.h"
+#include "grading/submissions/student_build.h"
+
+namespace grading {
+
+inline Sdk SdkOfLab(const std::string& folder, bool reference_below) {
+  const auto labs = LoadLabs(RAFTLAB_SOURCE_DIR);
+  EXPECT_TRUE(labs.ok()) << labs.status();
+  return SdkOf(*labs, LabOf(*labs, folder + "_tests"), reference_below, RAFTLAB_SOURCE_DIR);
+}
+
+class BuildFixture : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    if (!found_.warning.empty()) GTEST_SKIP() << found_.warning;
+    std::filesystem::create_directories(folder_ / "raft");
+    request_.files = folder_;
+    request_.tree = RAFTLAB_SOURCE_DIR;
+    request_.sdk = SdkOfLab("raft", /*reference_below=*/false);
+    request_.library = folder_ / "libserver.so";
+  }
+  void TearDown() override { std::filesystem::remove_all(folder_); }
+
+  void Write(const std::string& path, const std::string& text) {
+    std::filesystem::create_directories((folder_ / path).parent_path());
+    std::ofstream(folder_ / path) << text;
+    request_.taken.push_back(path);
+  }
+  // Leaves out the given sources, because they take seconds to compile.
+  StudentBuild BuildAlone(const std::string& raft_cc) {
+    request_.sdk.sources = {};
+    Write("raft/raft.cc", raft_cc);
+    return Build();
+  }
+  StudentBuild Build() {
+    const absl::StatusOr<StudentBuild> build = BuildStudent(request_, found_.sandbox);
+    EXPECT_TRUE(build.ok()) << build.status();
+    EXPECT_EQ(std::filesystem::exists(request_.library), build.ok() && build->outcome.ok);
+    return build.value_or(StudentBuild());
+  }
+  static std::vector<std::string> Texts(const StudentBuild& build) {
+    std::vector<std::string> texts;
+    for (const Finding& finding : build.findings) texts.push_back(finding.text);
+    return texts;
+  }
+  std::string Library() {
+    std::ifstream file(request_.library);
+    return std::string(std::istreambuf_iterator<char>(file), {});
+  }
+
+  const FoundSandbox found_ = FindSandbox();
+  const std::filesystem::path folder_ =
+      std::filesystem::temp_directory_path() / absl::StrCat("raftlab-build-test.", getpid());
+  StudentBuildRequest request_;
+};
+
+}  // namespace grading
+
+#endif  // RAFTLAB_SELFTEST_GRADING_BUILD_FIXTURE_H_

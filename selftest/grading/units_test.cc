@@ -1,0 +1,83 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Sources are compiled as one unit only if each of them keeps its meaning.
+
+#include "grading/submissions/units.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "runner/labs.h"
+#include "runner/system/files.h"
+
+namespace grading {
+namespace {
+
+bool AreJoined(const std::string& first, const std::string& second,
+               const std::string& header = "") {
+  const std::string include = "#include \"raft/raft.h\"\n";
+  return !FindUnits({"raft/a.cc", "raft/b.cc"},
+                    {{"raft/a.cc", OutlineOf(include + first + "\nvoid Raft::A() {}")},
+                     {"raft/b.cc", OutlineOf(include + second + "\nvoid Raft::B() { Wait(1); }")},
+                     {"raft/raft.h", OutlineOf(header)},
+                     {"raft/other.h", OutlineOf("")}})
+              .empty();
+}
+
+TEST(UnitsTest, PlainSourcesAreJoined) {
+  for (const char* code :
+       {"", "namespace raft { namespace { constexpr int kMost = 1'000; } }",
+        "Raft::Raft(int a) : a_{a}, b_(2) { Go(\"}\", '{', R\"x(})\")x\"); }\nRaft::~Raft() {}",
+        "struct Own { int Wait(); };\nBOOST_DESCRIBE_STRUCT(Own, (), (a, b))",
+        "// #define Wait\r\nstatic std::map<int, int> Count() { return {}; }"}) {
+    EXPECT_TRUE(AreJoined(code, "")) << code;
+  }
+  EXPECT_TRUE(AreJoined("", "", "#pragma once\nconstexpr int k = 1; inline int F() {} int G();"));
+}
+
+TEST(UnitsTest, ASourceThatCouldChangeAnotherStaysAlone) {
+  for (const char* code :
+       {"namespace { void Wait(int) {} }", "static std::function<void(int)> Wait;",
+        "[[maybe_unused]] static void Wait(long) {}", "enum { kNow, Wait };", "int a, Wait;",
+        "int a = 0, Wait;", "struct {} Wait;", "using sim::Wait;", "void (*Wait)(int);",
+        "#define Wait(x)", "#pragma pack(1)", "using namespace sim;", "DECLARE(x);",
+        "bool operator<(Entry, Entry) { return true; }", "template <> struct std::hash<Entry> {};",
+        "#include \"other.h\"", "void Raft::B() {}"}) {
+    EXPECT_FALSE(AreJoined(code, "")) << code;
+  }
+  EXPECT_FALSE(AreJoined("namespace { int Limit(int) {} }", "namespace { int Limit(long) {} }"));
+}
+
+TEST(UnitsTest, EachSourceKeepsItsOwnCopyOfAHeadersVariable) {
+  for (const char* header : {"static int count = 0;", "namespace { int count; }", "int count;",
+                             "int F() { return 1; }", "static inline int F() { static int n; }"}) {
+    EXPECT_FALSE(AreJoined("", "", header)) << header;
+  }
+}
+
+TEST(UnitsTest, AnyTextHasAnOutline) {
+  const std::string text = "#include <a\nnamespace a{ X::X():b{1}{ '\\\n R\"( /* \" operator< ::~";
+  for (size_t begin = 0; begin < text.size(); ++begin) {
+    for (size_t size = 0; begin + size <= text.size(); ++size) {
+      EXPECT_LE(OutlineOf(text.substr(begin, size)).words.size(), size);
+    }
+  }
+}
+
+// Otherwise a class that follows the skeleton is twice as expensive to compile.
+TEST(UnitsTest, MostOfTheReferencesRaftIsOneUnit) {
+  const auto labs = LoadLabs(RAFTLAB_SOURCE_DIR);
+  ASSERT_TRUE(labs.ok()) << labs.status();
+  std::map<std::string, Outline> outlines;
+  std::vector<std::string> sources;
+  for (const std::string& path : LabOf(*labs, "raft_tests").SolutionPaths(RAFTLAB_SOURCE_DIR)) {
+    outlines[path] = OutlineOf(ReadFileBelow(RAFTLAB_SOURCE_DIR, path, 1 << 20).value_or(""));
+    if (IsSource(path)) sources.push_back(path);
+  }
+  size_t compilations = sources.size();
+  for (const Unit& unit : FindUnits(sources, outlines)) compilations -= unit.size() - 1;
+  EXPECT_LE(compilations, 3u);
+}
+
+}  // namespace
+}  // namespace grading
