@@ -169,7 +169,11 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, std::vector<Stage> st
     const int last = StageNumber(lab, stages.back().name);
     const absl::StatusOr<StudentBuild> build = builder.Build(last, sandbox);
     if (!build.ok()) return build.status();
-    for (const Stage& stage : stages) built.stages[stage.name] = *build;
+    // A function that is missing only because its file was dropped is not the cause to report.
+    const bool is_telling = build->outcome.ok || !build->broken.empty();
+    for (const Stage& stage : stages) {
+      if (is_telling || !built.stages.contains(stage.name)) built.stages[stage.name] = *build;
+    }
     if (build->outcome.ok) {
       auto isolation = Isolation::Make(site, sandbox, request.library);
       if (!isolation.ok()) return isolation.status();

@@ -194,16 +194,23 @@ absl::StatusOr<Linking> ChooseSources(const std::vector<LinkSource>& sources,
 std::string WhyNotLinked(const Linking& linking,
                          absl::FunctionRef<std::string(const std::string&)> demangle) {
   constexpr size_t kMostSymbols = 3;
+  const auto name_of = [&](const std::string& symbol) {
+    return absl::StrReplaceAll(
+        demangle(symbol),
+        {{"std::__cxx11::basic_string<char, std::char_traits<char>, std::allocator<char> >",
+          "std::string"},
+         {"[abi:cxx11]", ""}});
+  };
   const auto clash = linking.missing.empty()
                          ? std::ranges::max_element(linking.clashes, {}, &Clash::is_doubtful)
                          : std::ranges::find_if(linking.clashes, &Clash::is_needed);
   if (clash != linking.clashes.end()) {
     return absl::StrCat("both ", clash->winner.path, " and ", clash->loser.path, " define ",
-                        demangle(clash->symbol));
+                        name_of(clash->symbol));
   }
   std::vector<std::string> names;
   for (const std::string& symbol : linking.missing) {
-    if (names.size() < kMostSymbols) names.push_back(demangle(symbol));
+    if (names.size() < kMostSymbols) names.push_back(name_of(symbol));
   }
   const size_t more = linking.missing.size() - names.size();
   return absl::StrCat("no file defines ", absl::StrJoin(names, ", "),

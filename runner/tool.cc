@@ -91,7 +91,8 @@ Action AddSubmit(CLI::App* app) {
       "submit", "pack the files that a grader takes, and check that they build in a fresh copy");
   submit->footer(
       "You may add .cc, .cpp, .h, .hpp and .inc files to a lab's folder, but no subfolders. The\n"
-      "limits are 64 files and 1 MiB for each lab. An added file is packed if another one needs it.");
+      "limits are 64 files and 1 MiB for each lab. An added file is packed if another one needs "
+      "it.");
   submit->add_option("STAGE", options->stage, "the stage, as in 2B")->required();
   submit->add_option("--out", options->out, "the zip to write (default handin-STAGE.zip)");
   return [options](const Site& site) { return SubmitCommand(*options, site); };

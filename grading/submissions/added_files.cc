@@ -30,6 +30,16 @@ std::string NameInTree(const std::string& path) {
   return name;
 }
 
+// Does the text open the lab's namespace, and does it include one of the lab's listed files?
+std::pair<bool, bool> TiesOf(const std::string& text, const LabPlace& lab) {
+  const std::vector<std::string> tokens = TokensOf(text);
+  const std::vector<std::string> opening = {"namespace", lab.lab, "{"};
+  return {!std::ranges::search(tokens, opening).empty(),
+          std::ranges::any_of(OutlineOf(text).includes, [&](const std::string& path) {
+            return lab.names.contains(LastPart(path));
+          })};
+}
+
 class AddedFileFinder {
  public:
   AddedFileFinder(const std::vector<LabPlace>& labs, std::set<std::string> included)
@@ -74,12 +84,17 @@ class AddedFileFinder {
     std::erase_if(labs, is_given);
     const std::string content = entry.content.value_or("");
     File file = {path, &entry, FromWideText(content).value_or(content)};
-    const auto named = std::ranges::find_if(labs, [&](const LabPlace* lab) {
-      return absl::StrContains(file.text, absl::StrCat("namespace ", lab->lab, " ")) ||
-             absl::StrContains(file.text, absl::StrCat("namespace ", lab->lab, "{"));
-    });
-    if (named != labs.end()) labs = {*named};
-    // Without a namespace, any of the labs may need the file. The build drops the unused copies.
+    // Of equal ties, the last lab wins, because it builds on the others. Without ties, the first.
+    const LabPlace* best = labs[0];
+    std::pair<bool, bool> best_ties;
+    for (const LabPlace* lab : labs) {
+      const std::pair<bool, bool> ties = TiesOf(file.text, *lab);
+      if (!(ties.first || ties.second) || ties < best_ties) continue;
+      best = lab;
+      best_ties = ties;
+    }
+    // Each lab may have a copy of a header. The build drops the unused ones.
+    if (IsSource(name) || best_ties.first) labs = {best};
     for (const LabPlace* lab : labs) found_[lab->lab].push_back(file);
   }
 
@@ -102,9 +117,9 @@ class AddedFileFinder {
     for (const std::string& wanted : included_) {
       if (!IsHeader(wanted) || wanted != NameInTree(wanted)) continue;
       if (lab.names.contains(wanted) || IsNameAmong(wanted, lab.given)) continue;
-      const auto as_h = [](const std::string& it) { return it.substr(0, it.rfind('.')) + ".h"; };
       if (name.substr(name.rfind('.')) != wanted.substr(wanted.rfind('.'))) continue;
-      const auto likeness = LikenessOf(as_h(name), as_h(wanted), {});
+      const auto likeness = LikenessOf(name.substr(0, name.rfind('.')) + ".h",
+                                       KeyOf(wanted.substr(0, wanted.rfind('.'))) + ".h", {});
       if (likeness.has_value() && *likeness <= Likeness::kCopy) return wanted;
     }
     return name;

@@ -10,8 +10,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "grading/submissions/added_files.h"
+#include "grading/submissions/candidates.h"
 #include "grading/submissions/file_names.h"
-#include "grading/submissions/outline.h"
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/source_text.h"
 #include "grading/tables/text.h"
@@ -22,61 +22,15 @@ namespace {
 
 using Severity = Finding::Severity;
 
-// A file of the submission that may be one of the editable files.
-struct Candidate {
-  std::string path;
-  const Entry* entry = nullptr;
-  size_t copies = 1;  // entries with this path
-  Likeness likeness = Likeness::kSame;
-  std::optional<std::string> text;  // in UTF-8 if it was in UTF-16
-  std::string code;                 // CodeOf(text)
-  Outline outline;
-  bool is_skeleton = false;
-
-  std::string folder() const { return ParentOf(path); }
-};
-
-Candidate ReadCandidate(const std::string& path, const std::vector<const Entry*>& same) {
-  Candidate candidate = {.path = path, .entry = same.back(), .copies = same.size()};
-  if (const std::optional<std::string>& content = candidate.entry->content) {
-    candidate.text = FromWideText(*content).value_or(*content);
-    candidate.code = CodeOf(*candidate.text);
-    candidate.outline = OutlineOf(*candidate.text);
-  }
-  return candidate;
-}
-
-// Are these two parts of a solution, as raft.cc and raft_log.cc are, and not versions of one file?
-bool AreParts(const Candidate& one, const Candidate& other) {
-  const std::set<std::string>&first = one.outline.definitions, &second = other.outline.definitions;
-  return one.folder() == other.folder() && !first.empty() && !second.empty() &&
-         !HaveCommonWord(first, second);
-}
-
-std::vector<std::string> PathsOf(const std::vector<EditableFile>& editable) {
-  std::vector<std::string> paths;
-  paths.reserve(editable.size());
-  for (const EditableFile& file : editable) paths.push_back(file.path);
-  return paths;
-}
-
-bool IsInItsLab(const std::string& path, const std::string& wanted) {
-  return LastPart(ParentOf(path)) == ParentOf(wanted);
-}
-
 class Selector {
  public:
   Selector(const Entries& entries, const std::vector<EditableFile>& editable)
       : entries_(entries),
         editable_(editable),
-        paths_(PathsOf(editable)),
-        files_(FindPlainFiles(entries, &selection_.findings)) {}
+        files_(FindPlainFiles(entries, &selection_.findings)),
+        candidates_(FindCandidates(files_, editable)) {}
 
   Selection Select() {
-    for (const auto& [path, same] : files_) {
-      if (ResemblesAny(path, paths_)) AddCandidates(path, same);
-    }
-    DropPackedCopies();
     // Headers come first, because a source may depend on the choice of its header.
     for (const bool is_header : {true, false}) {
       for (const EditableFile& file : editable_) {
@@ -101,98 +55,12 @@ class Selector {
     selection_.findings.push_back(std::move(finding));
   }
 
-  void AddCandidates(const std::string& path, const std::vector<const Entry*>& same) {
-    Candidate candidate = ReadCandidate(path, same);
-    for (const EditableFile& file : editable_) {
-      const std::optional<Likeness> likeness = LikenessOf(path, file.path, paths_);
-      if (!likeness) continue;
-      // Several labs have a clerk.h and a messages.h.
-      const bool is_in_place = likeness == Likeness::kSame && IsInItsLab(path, file.path);
-      if (!is_in_place && IsOfOtherNamespace(candidate.text.value_or(""), ParentOf(file.path))) {
-        continue;
-      }
-      candidate.likeness = *likeness;
-      candidate.is_skeleton = std::ranges::count(file.skeletons, candidate.code) > 0 ||
-                              IsPartOf(candidate.text.value_or(""), file.skeleton);
-      candidates_[file.path].push_back(candidate);
-    }
-  }
-
-  // A student's tree may contain the archives that ./lab submit has made of earlier versions.
-  void DropPackedCopies() {
-    const auto is_packed = [](const Candidate& it) {
-      return LastPart(it.entry->archive).starts_with("handin-");
-    };
-    std::set<std::string> labs;  // with work in the tree
-    for (const auto& [wanted, candidates] : candidates_) {
-      for (const Candidate& it : candidates) {
-        if (is_packed(it) || it.is_skeleton || !IsInItsLab(it.path, wanted)) continue;
-        labs.insert(ParentOf(wanted));
-      }
-    }
-    for (auto& [wanted, candidates] : candidates_) {
-      if (labs.contains(ParentOf(wanted))) std::erase_if(candidates, is_packed);
-    }
-  }
-
-  // Does a file of the submission include the header by its present name?
-  bool IsIncluded(const Candidate& header) {
-    if (included_.empty()) {
-      for (const auto& [path, same] : files_) {
-        for (const std::string& it : OutlineOf(same.back()->content.value_or("")).includes) {
-          included_.insert(LastPart(it));
-        }
-      }
-    }
-    return included_.contains(LastPart(header.path));
-  }
-
-  // Is this an added file whose name only happens to resemble that of `file`?
-  bool HasOwnPurpose(const Candidate& it, const EditableFile& file,
-                     const std::vector<Candidate>& all) {
-    if (it.likeness == Likeness::kSame || it.likeness == Likeness::kBackup) return false;
-    const bool is_loose = it.likeness == Likeness::kLoose;
-    const auto is_beside = [&](const Candidate& other) {
-      if (&other == &it || other.folder() != it.folder() || other.likeness > it.likeness)
-        return false;
-      if (IsHeader(file.path)) return other.likeness < it.likeness && IsIncluded(it);
-      return AreParts(it, other) ||
-             (is_loose && it.outline.definitions.empty() && !other.outline.definitions.empty());
-    };
-    if (std::ranges::any_of(all, is_beside)) return true;
-    if (IsHeader(file.path)) return is_loose && !file.required && IsIncluded(it);
-    const std::string header = file.path.substr(0, file.path.rfind('.')) + ".h";
-    return is_loose && !file.required && !taken_.contains(header);
-  }
-
-  // The folder with most of the student's work on the lab.
-  std::string HomeOf(const std::string& lab) const {
-    std::map<std::string, std::set<std::string>> work, all;  // editable files by folder
-    for (const auto& [wanted, candidates] : candidates_) {
-      if (ParentOf(wanted) != lab) continue;
-      for (const Candidate& candidate : candidates) {
-        all[candidate.folder()].insert(wanted);
-        if (!candidate.is_skeleton) work[candidate.folder()].insert(wanted);
-      }
-    }
-    const auto best = std::ranges::max_element(all, {}, [&](const auto& folder) {
-      const std::string& path = folder.first;
-      const bool is_old =
-          absl::StrContains(Folded(path), "backup") || std::ranges::count(WordsIn(path), "old") > 0;
-      return std::tuple(work[path].size(), folder.second.size(), !is_old, LastPart(path) == lab,
-                        -std::ranges::count(path, '/'));
-    });
-    return best == all.end() ? "" : best->first;
-  }
-
   void Choose(const EditableFile& file) {
     std::vector<Candidate>& candidates = candidates_[file.path];
-    const std::vector<Candidate> all = std::exchange(candidates, {});
-    for (const Candidate& it : all) {
-      if (!HasOwnPurpose(it, file, all)) candidates.push_back(it);
-    }
+    const bool has_header = taken_.contains(file.path.substr(0, file.path.rfind('.')) + ".h");
+    candidates = WithoutAddedFiles(candidates, file, has_header);
     if (candidates.empty()) return;
-    const std::string home = HomeOf(ParentOf(file.path));
+    const std::string home = HomeOf(ParentOf(file.path), candidates_);
     std::ranges::stable_sort(candidates, {}, [&](const Candidate& it) {
       return std::tuple(it.likeness == Likeness::kBackup, it.is_skeleton, it.folder() != home,
                         it.likeness, std::ranges::count(it.path, '/'));
@@ -361,15 +229,12 @@ class Selector {
 
   const Entries& entries_;
   const std::vector<EditableFile>& editable_;
-  const std::vector<std::string> paths_;  // of editable_
   Selection selection_;
   const PlainFiles files_;
-  // By the path of the editable file:
-  std::map<std::string, std::vector<Candidate>> candidates_;
-  std::map<std::string, const Candidate*> taken_;
+  Candidates candidates_;
+  std::map<std::string, const Candidate*> taken_;  // by the path in the tree
   std::set<std::string> reported_;  // the files that are taken, or have a finding of their own
   std::set<std::string> listed_;    // the files that are a version of a listed one
-  std::set<std::string> included_;  // the names in all #include lines
   Examples skeletons_;
 };
 

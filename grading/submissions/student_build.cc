@@ -159,7 +159,7 @@ class Builder {
     return sources;
   }
 
-  // Units count only if nothing is amiss. Otherwise each source is compiled alone.
+  // If a unit may be the cause of a problem, each source is compiled alone.
   absl::StatusOr<Linking> Choose(const LinkSources& sources) {
     const auto compile = [&](const std::string& path) -> absl::StatusOr<std::optional<Symbols>> {
       const absl::StatusOr<Compilation> compiled = compiler_.Compile(path);
@@ -171,7 +171,8 @@ class Builder {
     if (!joined.ok()) return joined.status();
     absl::StatusOr<Linking> linking = ChooseSources(*joined, compile);
     if (!linking.ok() || joined->size() == sources.size()) return linking;
-    if (linking->ok && linking->clashes.empty()) return linking;
+    const bool may_have_strays = !request_.added.empty() || !request_.untouched.empty();
+    if (linking->clashes.empty() && (linking->ok || !may_have_strays)) return linking;
     return ChooseSources(sources, compile);
   }
 

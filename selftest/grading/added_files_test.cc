@@ -85,7 +85,10 @@ TEST_F(AddedFilesTest, InAFlatUploadTheNamespaceNamesTheLab) {
   Bash("mkdir flat && cp a/raft/* flat && touch flat/clerk.h");
   Write("flat/table.cc", "namespace kvraft {}");
   Write("flat/vote.cc", "namespace raft {}");
-  EXPECT_THAT(Take("flat").added, ElementsAre("kvraft/table.cc", "raft/vote.cc"));
+  Write("flat/retry.cc", "#include \"raft/raft.h\"\n#include \"clerk.h\"");
+  Write("flat/sum.cc", "int Sum() {}");
+  EXPECT_THAT(Take("flat").added,
+              ElementsAre("kvraft/retry.cc", "kvraft/table.cc", "raft/sum.cc", "raft/vote.cc"));
 }
 
 TEST_F(AddedFilesTest, GivenNamesAndOtherFoldersStayOut) {

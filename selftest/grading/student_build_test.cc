@@ -47,7 +47,7 @@ TEST_F(StudentBuildTest, TheReferenceBuilds) {
 // The assembler can copy every readable file into the object, and a server can print it.
 TEST_F(StudentBuildTest, AServiceOnTheReferencesRaftSeesNothingOfIt) {
   request_.sdk = SdkOfLab("kvraft", /*reference_below=*/true);
-  request_.sdk.sources = {};
+  std::erase(request_.sdk.sources, "kvraft/program.cc");
   Write("raft/raft.cc", "#error the student's\n");
   std::string code =
       "#include \"raft/raft.h\"\nauto F(raft::Raft* it) { return it->GetState(); }\n";
