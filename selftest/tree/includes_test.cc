@@ -48,6 +48,7 @@ constexpr std::string_view kFolders[] = {
     "tests/explain",
     "tests/cluster",
     "LAB",
+    "handout/skeletons",
     "tests/oracles",
     "tests/LAB",
     "serve",
