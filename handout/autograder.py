@@ -1,8 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab gradescope`: makes the archive of an autograder.
 
-Its root has setup.sh, run_autograder, settings.sh and course.key. The folder raftlab/ has the tree without the
-references, because the autograder builds only the skeletons.
+Its root has setup.sh, run_autograder, settings.sh and course.key. The folder raftlab/ has the tree with skeletons in
+place of the references, because the autograder never builds a reference.
 """
 
 import re
@@ -21,7 +21,7 @@ def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibilit
     tree = commit.read([path for path in commit.paths if not _WITH_SOLUTIONS.match(path) and (root / path).is_file()
                         and not (root / path).is_symlink() and not any(lab.is_solution(path) for lab in commit.labs)])
     for lab in commit.labs:
-        tree |= lab.skeleton() if lab.is_one_source() else {}
+        tree |= lab.skeleton()  # a lab's tests may include its messages.h
     tree["CMakeLists.txt"], count = re.subn(r"(option\(LAB_SOLUTION .*) (ON|OFF)\)", r"\1 OFF)", tree["CMakeLists.txt"])
     if count != 1:
         raise Problem("CMakeLists.txt has no option LAB_SOLUTION to switch off.")

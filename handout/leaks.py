@@ -10,6 +10,8 @@ from handout.commit import Commit
 from handout.files import CXX_SUFFIXES, Files
 from handout.tree import tests_in
 
+# A condition of the preprocessor counts even in a comment. The students' tool may name the macro in its own code.
+_MARK = r"(?m)LAB_(STAFF|GUIDE)|^[\s/*]*#\s*(el)?if.*LAB_SOLUTION|-DLAB_SOLUTION|[(:{](NOT )?LAB_SOLUTION"
 _OTHER_CXX_SUFFIXES = (".c", ".cxx", ".hh", ".hxx", ".inl", ".ipp", ".tcc")
 _SHORTEST_LINE = 16  # shorter lines, such as "while (true) {", are too common to count
 
@@ -23,7 +25,7 @@ def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
             if path.startswith(f"{lab.folder}/") and path.endswith(_OTHER_CXX_SUFFIXES):
                 yield f"{path} may be a part of the solution. Name it .h or .cc, or list it as given in lab.json."
     yield from problems_of_pages(tree)
-    yield from _lines_with(tree, "LAB_(SOLUTION|STAFF|GUIDE)", "has a mark of text that is not for students")
+    yield from _lines_with(tree, _MARK, "has a mark of text that is not for students")
     # A path of one word, such as /raftlab in the container, tells nothing about a machine.
     for folder in (str(commit.root), f"{Path.home()}/"):
         if re.match("/.+/.", folder):

@@ -46,7 +46,7 @@ class ReleaseTest(RepositoryCase):
             ".vscode/launch.json .devcontainer/devcontainer.json .clang-format tests/raft/costs.csv",
             "tests/raft/raft_2b tests/raft/raft_2a_hidden tests/raft/known_bugs tests/raft/variants grading/ selftest/ "
             "handout/skeletons handout/release handout/pages/2B ARCHITECTURE.md notes raft/notes kvraft/ tests/kvraft/")
-        self.assertNotRegex("".join(files.values()), r"(?i)LAB_SOLUTION|SecretBallot|selftest|clang-tidy|persistent_\.")
+        self.assertNotRegex("".join(files.values()), r"(?im)^#if LAB_SOLUTION|SecretBallot|selftest|clang-tidy|persistent_\.")
         self.assertNotIn("2B", files["raft/lab.json"] + files["tests/raft/costs.csv"] + files[".vscode/tasks.json"])
         skeleton = "".join(text for path, text in files.items()
                            if path.startswith("raft/") and path not in files["MANIFEST.sha256"])
