@@ -55,7 +55,7 @@ TEST_F(AddedFilesTest, ASimilarNameIsAPartOrAnOldCopy) {
   Write("a/raft/raft copy.cc", "void Raft::Start() {}");
   const Submission rivals = Take("a");
   EXPECT_EQ(rivals.digest, parts.digest);
-  EXPECT_THAT(Lines(rivals), Contains(HasSubstr("raft.cc was taken, and not raft/raft_old.cc.")));
+  EXPECT_THAT(Lines(rivals), Contains(HasSubstr("not raft/raft copy.cc, raft/raft_old.cc.")));
 }
 
 TEST_F(AddedFilesTest, TheCodeOfASourceMayMove) {
