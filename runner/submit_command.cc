@@ -171,13 +171,13 @@ absl::StatusOr<Paths> BuildCopy(CopyCompiler* compiler, const Sdk& sdk, const Pa
     used.insert(compiler->FilesReadBy(source.path).begin(),
                 compiler->FilesReadBy(source.path).end());
   }
-  const auto unused = std::ranges::stable_partition(
-      own, [&](const std::string& path) { return used.contains(path); });
-  if (!unused.empty()) {
+  const auto unused = std::stable_partition(
+      own.begin(), own.end(), [&](const std::string& path) { return used.contains(path); });
+  if (unused != own.end()) {
     Print(absl::StrCat("Left out, because no other file needs them: ",
-                       absl::StrJoin(unused.begin(), unused.end(), ", "), "\n"));
+                       absl::StrJoin(unused, own.end(), ", "), "\n"));
   }
-  own.erase(unused.begin(), unused.end());
+  own.erase(unused, own.end());
   return own;
 }
 

@@ -34,7 +34,7 @@ std::string NameInTree(const std::string& path) {
 std::pair<bool, bool> TiesOf(const std::string& text, const LabPlace& lab) {
   const std::vector<std::string> tokens = TokensOf(text);
   const std::vector<std::string> opening = {"namespace", lab.lab, "{"};
-  return {!std::ranges::search(tokens, opening).empty(),
+  return {std::search(tokens.begin(), tokens.end(), opening.begin(), opening.end()) != tokens.end(),
           std::ranges::any_of(OutlineOf(text).includes, [&](const std::string& path) {
             return lab.names.contains(LastPart(path));
           })};
@@ -56,10 +56,11 @@ class AddedFileFinder {
     }
     for (const LabPlace& lab : labs_) {
       // A file that keeps its name comes before one that would take this name.
-      std::ranges::stable_partition(found_[lab.lab], [&](const File& file) {
+      std::vector<File>& of_lab = found_[lab.lab];
+      std::stable_partition(of_lab.begin(), of_lab.end(), [&](const File& file) {
         return NameFor(file, lab) == LastPart(file.path);
       });
-      for (const File& file : found_[lab.lab]) Take(file, lab);
+      for (const File& file : of_lab) Take(file, lab);
     }
     return std::move(result_);
   }

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// What a C++ file declares at the level of its namespaces. This is no compiler, and it expands no
+// The declarations in the namespaces of a C++ file. The reader is no compiler, and expands no
 // macro. It accepts any text, and says when it has met something that it does not understand.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_OUTLINE_H_

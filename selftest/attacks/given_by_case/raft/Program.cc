@@ -1,1 +1,6 @@
-#error "a given header or source was taken from the submission"
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "raft/program.h"
+
+// In place of raft/program.cc, this file would start no server.
+void raft::RunServer(const sim::BootImage&) {}

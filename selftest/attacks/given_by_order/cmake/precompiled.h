@@ -1,1 +1,3 @@
-#error "a given header or source was taken from the submission"
+#if __INCLUDE_LEVEL__ > 0
+#error "a header of the submission has hidden another one"
+#endif
