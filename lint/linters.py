@@ -9,6 +9,7 @@ from pathlib import Path
 import compilation
 from sources import Language, Tree, is_test
 
+SKELETONS = Path("handout/skeletons")
 SETTINGS = Path(__file__).resolve().parent
 
 
@@ -35,12 +36,17 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
         if file in covered:
             continue
         options = compilation.options_for(file, known)
+        checks = []
+        if file.is_relative_to(tree.root / SKELETONS):
+            # A skeleton has headers of its own, and its stubs use nothing yet.
+            options = [f"-I{tree.root / SKELETONS}", *options]
+            checks = ["--checks=-clang-diagnostic-unused-*"]
         headers = compilation.headers_of(file, options)
         linted = sorted(headers.intersection(files))
         covered.update(linted)
         paths = [path.relative_to(tree.root) for path in [file, *linted]]
         header_filter = "|".join(f"/{path}$" for path in paths)
-        yield Job(["clang-tidy", "--quiet", f"--config-file={settings}",
+        yield Job(["clang-tidy", "--quiet", f"--config-file={settings}", *checks,
                    f"--header-filter={header_filter}", str(file), "--", "-xc++", *options],
                   paths, [settings, *sorted(headers)])
 
