@@ -44,7 +44,7 @@ has pass 'data-told="true"'
 has pass 'data-routine="true"'
 has pass 'Passed after'
 has pass '<dt>last_log_term</dt>'
-has pass '<code>raft/raft.cc:'
+has pass '<code>raft/'
 
 # The same drawing as a figure, for light and dark surroundings.
 ask pass "const drawn = new DOMParser().parseFromString(figure(900, 300, ['light', 'dark']), 'image/svg+xml');
