@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
+#include "sim/rules.h"
 
 namespace labrpc {
 namespace {
@@ -25,7 +26,7 @@ class Endpoint {
   static Endpoint& Here() {
     Machine* machine = Machine::Current();
     if (machine == nullptr) {
-      sim::Fail(sim::Verdict::kContract,
+      sim::Fail(sim::run_rules::kInterface,
                 "remote calls work only on a simulated machine, inside a run");
     }
     std::shared_ptr<void>& slot = machine->service_slot();
@@ -96,7 +97,7 @@ class Endpoint {
     std::vector<std::string> known;
     for (const auto& [name, handler] : handlers_) known.push_back(name);
     sim::Fail(
-        sim::Verdict::kContract,
+        sim::run_rules::kInterface,
         absl::StrFormat("node %d was called as \"%s\", and answers only to: %s", machine_->id(),
                         method, known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
   }
@@ -117,7 +118,7 @@ std::optional<std::string> CallBytes(int to, std::string_view method, std::strin
 }
 
 void CannotDecode(std::string_view what, std::string_view method, const absl::Status& status) {
-  sim::Fail(sim::Verdict::kContract,
+  sim::Fail(sim::run_rules::kInterface,
             absl::StrFormat("the %s of %s cannot be read: %s", what, method, status.message()));
 }
 

@@ -10,6 +10,7 @@
 #include "labgob/labgob.h"
 #include "sim/failure.h"
 #include "sim/fiber.h"
+#include "sim/rules.h"
 
 namespace labrpc {
 namespace {
@@ -30,11 +31,11 @@ std::string Readable(std::string_view bytes) {
 
 // The tests' commands and snapshots are far smaller. Larger messages would take oracles and reports
 // too much time.
-constexpr size_t kMostMessageBytes = size_t{4} << 20;
+constexpr size_t kMostMessageBytes = size_t{sim::run_rules::kResources.count()} << 20;
 
 void CheckSize(NodeId from, const std::string& method, std::string_view bytes) {
   if (bytes.size() <= kMostMessageBytes) return;
-  sim::Fail(sim::Verdict::kBudget,
+  sim::Fail(sim::run_rules::kResources,
             absl::StrFormat("n%d sent %d MiB in one message (%s); the network takes %d MiB", from,
                             bytes.size() >> 20, method, kMostMessageBytes >> 20));
 }
@@ -114,7 +115,7 @@ void Network::TakeSend(NodeId from, Output& output) {
   ++sent_[static_cast<size_t>(from)];
   bytes_ += static_cast<int64_t>(call.args.size());
   if (call.to < 0 || call.to >= world_.node_count()) {
-    sim::Fail(sim::Verdict::kContract,
+    sim::Fail(sim::run_rules::kInterface,
               absl::StrFormat("node %d called node %d; there are nodes 0 to %d", from, call.to,
                               world_.node_count() - 1));
   }

@@ -12,6 +12,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
+#include "sim/rules.h"
 
 namespace sim {
 namespace {
@@ -45,6 +46,12 @@ void Fail(Failure failure) {
   std::abort();
 }
 
+Failure FailureOf(const Rule& rule, std::string message) {
+  return {.verdict = rule.verdict, .message = std::move(message), .rule = &rule};
+}
+
+void Fail(const Rule& rule, std::string message) { Fail(FailureOf(rule, std::move(message))); }
+
 void Fail(Verdict verdict, std::string message) {
   Failure failure;
   failure.verdict = verdict;
@@ -61,8 +68,7 @@ void CheckFailed(const char* file, int line, const char* condition, std::string_
 }
 
 void RequireFailed(std::string_view sentence) {
-  Failure failure;
-  failure.verdict = Verdict::kContract;
+  Failure failure = FailureOf(run_rules::kInterface);
   failure.message = std::string(sentence);
   failure.backtrace = CaptureBacktrace();
   Fail(std::move(failure));

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The failure of a run: a verdict, a sentence that names the rule, and the report around it.
+// The failure of a run: the broken rule, a sentence about the event, and the report around it.
 
 #ifndef RAFTLAB_SIM_FAILURE_H_
 #define RAFTLAB_SIM_FAILURE_H_
@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/rule.h"
 #include "sim/verdict.h"
 
 namespace sim {
@@ -31,11 +32,17 @@ struct Failure {
   int64_t index = 0;                // of the log entry that it is about, if any
   std::vector<int64_t> lines;  // recorded lines that contradict each other (viewer/recording.h)
   bool is_about_operation = false;  // of a client; the last events of the run say little about it
+  const Rule* rule = nullptr;       // null for a skip, a fault, or a test that names no rule
 };
+
+// A failure with the rule and its verdict. REQUIRES: the rule is a constant of a table.
+Failure FailureOf(const Rule& rule, std::string message = "");
 
 // Ends the run: hands the failure to the handler, which does not return. Any code on the world's
 // thread may call this, on either side of the border.
 [[noreturn]] void Fail(Failure failure);
+[[noreturn]] void Fail(const Rule& rule, std::string message);
+// Names no rule. This is for skips, for faults of the framework, and for tests without a table.
 [[noreturn]] void Fail(Verdict verdict, std::string message);
 
 // While this object lives, every failure message begins with `words`, such as "group 101: ".

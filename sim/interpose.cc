@@ -24,6 +24,7 @@
 #include "sim/clock.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
+#include "sim/rules.h"
 
 namespace sim {
 namespace {
@@ -72,8 +73,7 @@ bool InFiber() { return g_in_world && CurrentFiber() != nullptr; }
 // A server must not end the program. The framework leaves the world before it ends a run.
 void RefuseExit(const char* function) {
   if (!g_in_world) return;
-  Failure failure;
-  failure.verdict = Verdict::kContract;
+  Failure failure = FailureOf(run_rules::kInterface);
   failure.message = std::string("the program called ") + function +
                     " in the middle of the test; a server must not exit";
   failure.backtrace = CaptureBacktrace();
@@ -220,8 +220,7 @@ int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*
         "pthread_create");
     return real(thread, attributes, body, argument);
   }
-  sim::Failure failure;
-  failure.verdict = sim::Verdict::kContract;
+  sim::Failure failure = sim::FailureOf(sim::run_rules::kInterface);
   failure.message =
       "a thread was created (std::thread, std::async or pthread_create): a run has one thread, so "
       "that it can be replayed. Use sim::Go, which starts a fiber";
@@ -240,8 +239,7 @@ int pthread_mutex_lock(pthread_mutex_t* mutex) noexcept {
   static auto* real = sim::Real<int(pthread_mutex_t*)>("pthread_mutex_lock");
   if (!sim::InFiber()) return real(mutex);
   if (pthread_mutex_trylock(mutex) == 0) return 0;
-  sim::Failure failure;
-  failure.verdict = sim::Verdict::kDeadlock;
+  sim::Failure failure = sim::FailureOf(sim::run_rules::kNoDeadlock);
   failure.message =
       "a std::mutex is locked while it is already held: the run has one thread, so it would wait "
       "for ever. Use sim::Mutex";

@@ -14,6 +14,7 @@
 #include "sim/failure.h"
 #include "sim/memory.h"
 #include "sim/mutex.h"
+#include "sim/rules.h"
 #include "sim/scheduler.h"
 
 namespace sim {
@@ -216,8 +217,7 @@ void Machine::CountTurn(Place place) {
     self->timeouts = 0;
   }
   if (++self->turns <= kMostTurns || id_ == kJudge) return;
-  Failure failure;
-  failure.verdict = Verdict::kHang;
+  Failure failure = FailureOf(run_rules::kNoHang);
   failure.message = absl::StrFormat(
       "\"%s\" on node %d polls without a pause%s: %d looks in %.3f s of virtual time. Let it wait "
       "for the change, with a sim::CondVar, or sleep",
@@ -252,8 +252,7 @@ void Machine::AtLock(Place place) {
 void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
   Fiber* self = CurrentFiber();
   if (self->native_locks > 0) {
-    Failure failure;
-    failure.verdict = Verdict::kContract;
+    Failure failure = FailureOf(run_rules::kInterface);
     failure.message = absl::StrFormat(
         "\"%s\" on node %d holds a std::mutex while it waits at %s; every other fiber that locks "
         "it would stop the whole program. Use sim::Mutex, and release it before a wait",
@@ -272,7 +271,7 @@ void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
 
 void Machine::MakeReady(Fiber* fiber) {
   if (fiber->machine != this) {
-    Fail(Verdict::kContract,
+    Fail(run_rules::kInterface,
          absl::StrFormat("node %d woke the fiber \"%s\" of node %d: servers share no memory; they "
                          "may meet only in remote calls (is there a global or static variable?)",
                          id_, fiber->name, fiber->machine->id()));
@@ -292,7 +291,7 @@ void Machine::FinishCurrent() {
   Fiber* self = CurrentFiber();
   if (!self->held.empty()) {
     Fail(
-        Verdict::kContract,
+        run_rules::kInterface,
         absl::StrFormat("\"%s\" on node %d ended and never unlocked the mutex that it locked at %s",
                         self->name, id_, self->held.back().place.ToString()));
   }
@@ -340,8 +339,7 @@ void Machine::CheckDeadlock() {
     if (fiber->waits == WaitKind::kMutex || sends_locked) stuck = fiber;
   }
   if (stuck == nullptr || NextTimer() != kNever) return;
-  Failure failure;
-  failure.verdict = Verdict::kDeadlock;
+  Failure failure = FailureOf(run_rules::kNoDeadlock);
   failure.message = absl::StrFormat(
       "deadlock on node %d: no fiber can run, and no timer or reply will wake one. %s", id_,
       stuck->Describe(clock_));
@@ -354,7 +352,7 @@ WaitQueue::~WaitQueue() {
   for (const Waiter& waiter : waiters_) {
     Fiber* fiber = waiter.fiber;
     if (fiber->machine->id() != kJudge) {
-      Fail(Verdict::kContract,
+      Fail(run_rules::kInterface,
            absl::StrFormat(
                "a mutex, condition variable or channel of node %d was destroyed while %s",
                fiber->machine->id(), fiber->Describe(fiber->machine->clock())));

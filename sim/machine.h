@@ -21,6 +21,7 @@
 #include "sim/border.h"
 #include "sim/choices.h"
 #include "sim/fiber.h"
+#include "sim/rules.h"
 #include "sim/strategy.h"
 
 namespace sim {
@@ -31,7 +32,7 @@ inline constexpr Nanos kTurnCost = 1'000;
 // A step that is not quiet after this time continues later. Other machines may act in between.
 inline constexpr Nanos kLongestStep = 10'000'000;
 // A fiber with more locks, unlocks, waits and yields than this in a second polls without a pause.
-inline constexpr int64_t kMostTurns = 100'000;
+inline constexpr int64_t kMostTurns = run_rules::kNoHang.count(1);
 // A fiber with more timeouts than this in a second polls with tiny pauses, and gets a warning.
 inline constexpr int64_t kMostTimeouts = 2'000;
 // The maximum length of a fiber's name. Reports repeat these names.

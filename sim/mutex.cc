@@ -10,6 +10,7 @@
 #include "sim/check.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
+#include "sim/rules.h"
 
 namespace sim {
 namespace {
@@ -70,8 +71,7 @@ void Mutex::Release() {
 void Mutex::AssertHeld() const {
   const Fiber* self = Self();
   if (holder_ == self) return;
-  Failure failure;
-  failure.verdict = Verdict::kContract;
+  Failure failure = FailureOf(run_rules::kInterface);
   failure.message = absl::StrFormat("\"%s\" uses a mutex as if it held it, but %s does", self->name,
                                     holder_ != nullptr ? "\"" + holder_->name + "\"" : "nobody");
   failure.backtrace = CaptureBacktrace();
@@ -80,7 +80,7 @@ void Mutex::AssertHeld() const {
 
 void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
   if (holder_->machine != self->machine) {
-    Fail(Verdict::kContract,
+    Fail(run_rules::kInterface,
          absl::StrFormat(
              "\"%s\" on node %d locks at %s a mutex that node %d holds: servers share no "
              "memory (is there a global or static variable?)",
@@ -92,8 +92,7 @@ void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
     mutex = fiber->awaited_mutex;
     if (mutex->holder_ == nullptr) return;  // free: a woken fiber will take it
   }
-  Failure failure;
-  failure.verdict = Verdict::kDeadlock;
+  Failure failure = FailureOf(run_rules::kNoDeadlock);
   if (mutex == this) {
     failure.message = absl::StrFormat(
         "deadlock on node %d: \"%s\" locks at %s a mutex that it has held since %s; a sim::Mutex "

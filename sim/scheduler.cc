@@ -18,6 +18,8 @@
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
+
+#include "sim/rules.h"
 #endif
 
 namespace sim {
@@ -34,7 +36,7 @@ class Algorithm final : public boost::fibers::algo::algorithm {
   }
   context* pick_next() noexcept override {
     if (next == nullptr) {
-      Fail(Verdict::kContract,
+      Fail(run_rules::kInterface,
            "a fiber waits in Boost.Fiber itself; use sim::SleepFor, sim::Mutex, sim::CondVar and "
            "sim::Channel, which know the world's clock");
     }
@@ -97,7 +99,7 @@ char* AllocateStack() {
     void* more = mmap(nullptr, kStacks * kBytes, PROT_READ | PROT_WRITE,
                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (more == MAP_FAILED) {
-      Fail(Verdict::kBudget,
+      Fail(run_rules::kResources,
            absl::StrFormat("there is no memory for more fibers: each of the %d fibers has a stack "
                            "of %d KiB. Does the program keep starting fibers that wait for ever?",
                            made, kStackBytes >> 10));

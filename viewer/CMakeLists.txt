@@ -2,5 +2,5 @@
 raftlab_library(recording SOURCES recording.cc story.cc DEPS nlohmann_json::nlohmann_json)
 
 find_package(ZLIB REQUIRED)
-raftlab_library(viewer SOURCES page.cc headline.cc DEPS recording labgob_json absl::strings ZLIB::ZLIB)
+raftlab_library(viewer SOURCES page.cc DEPS recording labgob_json absl::strings ZLIB::ZLIB)
 raftlab_embed(viewer page.html page.css run.js scale.js lanes.js svg.js panels.js figures.js live.js main.js)

@@ -12,13 +12,13 @@ namespace viewer {
 // The first lines of a picture or a story about a failure.
 struct Headline {
   std::string event;  // what happened
-  std::string rule;   // the sentence that names its source, such as "(section 5.2)"; may be empty
-  std::string more;   // all other sentences
+  // The broken rule (sim/rule.h). All three are empty if the failure names no rule.
+  std::string rule_id;
+  std::string rule;
+  std::string source;
+  std::string more;  // all other sentences of the message
 };
-BOOST_DESCRIBE_STRUCT(Headline, (), (event, rule, more))
-
-// `event` is the first sentence of a failure's message, and `rest` has the others.
-Headline ReadHeadline(std::string event, std::string rest);
+BOOST_DESCRIBE_STRUCT(Headline, (), (event, rule_id, rule, source, more))
 
 }  // namespace viewer
 

@@ -129,8 +129,8 @@ function showHead() {
   $("seed").textContent = about.replay && `seed ${about.seed}`;
   $("event").textContent = !about.headline.event ? about.is_live ? "What your servers do now" : `Passed after ${timeOf(run.lines.length - 1)} s of virtual time` : about.headline.event.replace(/, at \d+\.\d+ s,| at \d+\.\d+ s/g, "").replace(/\.$/, "").replace(/^(?!n\d)./, (c) => c.toUpperCase());
   const [rule, more] = about.headline.rule ? [about.headline.rule, about.headline.more] : [about.headline.more, ""];
-  const [, words, source, end] = /^(.*?)(?:\s\(([^()]*)\))?([.?]?)$/s.exec(rule);
-  $("rule").innerHTML = escapeHtml(words) + end + (source ? ` <small>${escapeHtml(source)}</small>` : "");
+  const source = about.headline.rule_id && ` <small>${escapeHtml(`${about.headline.rule_id}; ${about.headline.source}`)}</small>`;
+  $("rule").innerHTML = escapeHtml(rule) + source;
   $("evidence").textContent = more;
   document.querySelector('[data-key="c"]').hidden = fail < 0;
 }

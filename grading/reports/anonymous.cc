@@ -106,7 +106,7 @@ void Anonymizer::Hide(Grade* grade) const {
   for (Finding& finding : grade->findings) texts.push_back(&finding.text);
   for (TestResult& result : grade->results.tests) {
     for (Run& run : result.runs) {
-      texts.insert(texts.end(), {&run.message, &run.report});
+      texts.insert(texts.end(), {&run.message, &run.place, &run.report});
       for (std::string& warning : run.warnings) texts.push_back(&warning);
       for (std::string& note : run.notes) texts.push_back(&note);
     }

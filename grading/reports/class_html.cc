@@ -222,7 +222,10 @@ std::string Mistakes(const ClassGrades& grades) {
                            [](const Shared& it) { return it.submissions.size(); });
   std::string text = "<section>\n<h2>What the class gets wrong</h2>\n<ol>\n";
   for (const Shared& it : mistakes | std::views::take(kMost)) {
-    const auto [event, rule] = FirstSentence(it.run->message);
+    const auto [event, rest] = FirstSentence(it.run->message);
+    const sim::BrokenRule& broken = it.run->rule;
+    const std::string rule =
+        broken.id.empty() ? rest : absl::StrCat("Rule ", broken.id, ": ", broken.sentence);
     const std::string example = XmlEscape(it.submissions.front());
     absl::StrAppend(
         &text, "<li><b>", Plural(static_cast<int64_t>(it.submissions.size()), "submission"),

@@ -17,8 +17,8 @@ namespace {
 
 using Document = nlohmann::json;
 
-constexpr char kGradeSchema[] = "raftlab-grade-4";
-constexpr char kClassSchema[] = "raftlab-class-4";
+constexpr char kGradeSchema[] = "raftlab-grade-5";
+constexpr char kClassSchema[] = "raftlab-class-5";
 
 // Adds the fields of an empty T that the object lacks.
 template <typename T>
@@ -47,11 +47,34 @@ void ClassToFormat4(Document& grades) {
   ForEachIn(grades, "grades", GradeToFormat4);
 }
 
+// Earlier formats have the place of a failure only in its report.
+std::string PlaceIn(const std::string& report) {
+  constexpr std::string_view kTitle = "where it happened:\n    ";
+  const size_t title = report.find(kTitle);
+  if (title == std::string::npos) return "";
+  const size_t line = title + kTitle.size();
+  return report.substr(line, report.find('\n', line) - line);
+}
+
+void RunToFormat5(Document& run) {
+  AddNewFields<Run>({"rule", "place"}, run);
+  if (run.contains("report") && run["report"].is_string()) run["place"] = PlaceIn(run["report"]);
+}
+
+void GradeToFormat5(Document& grade) {
+  if (!grade.contains("results")) return;
+  ForEachIn(grade["results"], "tests",
+            [](Document& test) { ForEachIn(test, "runs", RunToFormat5); });
+}
+
+void ClassToFormat5(Document& grades) { ForEachIn(grades, "grades", GradeToFormat5); }
+
 struct DocumentKind {
   const char* name;  // for sentences
   std::string schema;
   absl::StatusOr<Document> (*to_format3)(Document);
   void (*to_format4)(Document&);
+  void (*to_format5)(Document&);
 };
 
 std::string SchemaOf(const Document& document) {
@@ -67,10 +90,11 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
   absl::StatusOr<Document> document = labgob::ParseJson(text);
   if (!document.ok()) return is_not(document.status().message());
   const std::string schema = SchemaOf(*document);
-  if (!schema.starts_with(kind.schema.substr(0, kind.schema.rfind('-') + 1))) {
+  const std::string prefix = kind.schema.substr(0, kind.schema.rfind('-') + 1);
+  if (!schema.starts_with(prefix)) {
     return is_not(absl::StrCat("its \"schema\" is not \"", kind.schema, "\""));
   }
-  if (schema != kind.schema) {
+  if (schema != kind.schema && schema != prefix + "4") {
     document = kind.to_format3(*std::move(document));
     if (!document.ok()) {
       return absl::UnimplementedError(absl::StrCat(
@@ -78,6 +102,7 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
     }
     kind.to_format4(*document);
   }
+  if (schema != kind.schema) kind.to_format5(*document);
   document->erase("schema");
   absl::StatusOr<T> value = labgob::FromJson<T>(*std::move(document));
   return value.ok() ? value : is_not(value.status().message());
@@ -96,12 +121,13 @@ std::string ClassJson(const ClassGrades& grades) {
 }
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
-  return Read<Grade>(text, {"a grade", kGradeSchema, GradeToFormat3, GradeToFormat4});
+  return Read<Grade>(text,
+                     {"a grade", kGradeSchema, GradeToFormat3, GradeToFormat4, GradeToFormat5});
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
-  return Read<ClassGrades>(text,
-                           {"the grades of a class", kClassSchema, ClassToFormat3, ClassToFormat4});
+  return Read<ClassGrades>(text, {"the grades of a class", kClassSchema, ClassToFormat3,
+                                  ClassToFormat4, ClassToFormat5});
 }
 
 std::string EarlierFormatOf(std::string_view text) {

@@ -213,7 +213,8 @@ std::string Mistake(const Grade& grade, const Cause& cause, std::set<std::string
   const auto [event, rule] = FirstSentence(run.message);
   return absl::StrCat(
       "<article>\n", Element("h3", "", CutText(PlainText(event), kMostOfAReport)), "\n<p>",
-      Badge(VerdictName(run.verdict)), " in ",
+      Badge(VerdictName(run.verdict)),
+      run.rule.id.empty() ? "" : " " + Element("code", "", run.rule.id), " in ",
       Plural(static_cast<int64_t>(cause.tests.size()), "test"),
       cost > 0 ? absl::StrCat("; it costs ", Number(cost), " points") : "", "</p>\n",
       rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n",

@@ -123,7 +123,7 @@ Linearization LinearizeFile(const M& model, const std::string& name, const Histo
   }
   result.html = DrawHistory({.test = name,
                              .verdict = std::string(lin::VerdictName(report.verdict)),
-                             .headline = viewer::ReadHeadline(what + answer, report.explanation),
+                             .headline = {.event = what + answer, .more = report.explanation},
                              .ending = viewer::kNoOrder},
                             operations, file.bands, report);
   return result;

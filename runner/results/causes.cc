@@ -11,26 +11,27 @@
 namespace grading {
 namespace {
 
-// Where the first sentence of a message ends, which says what happened. The rule follows.
+// Where the first sentence of a message ends, which says what happened.
 size_t EndOfEvent(const std::string& message) {
   return std::min(message.find("; "), message.find(". "));
 }
 
-// A key for the cause of a failure: the verdict, the broken rule and the source line. The rule
-// is the message after its first sentence, or the whole message: its letters, except in quotes.
-std::string CauseOf(const Run& run, bool by_place) {
-  std::string cause = std::string(VerdictName(run.verdict)) + " ";
-  const size_t rule = EndOfEvent(run.message);
+// Stands for the id of a failure that names no rule: the verdict, and the letters of the message
+// outside of quotes. The first sentence counts only if it is the only one.
+std::string ShapeOf(const Run& run) {
+  std::string shape = std::string(VerdictName(run.verdict)) + " ";
+  const size_t end = EndOfEvent(run.message);
   bool quoted = false;
-  for (const char c : run.message.substr(rule == std::string::npos ? 0 : rule)) {
+  for (const char c : run.message.substr(end == std::string::npos ? 0 : end)) {
     if (c == '"') quoted = !quoted;
-    if (!quoted && absl::ascii_isalpha(c)) cause += c;
+    if (!quoted && absl::ascii_isalpha(c)) shape += c;
   }
-  const std::string where = "where it happened:\n";
-  const size_t at = run.report.find(where);
-  if (at == std::string::npos || !by_place) return cause;
-  const size_t line = at + where.size();
-  return cause + run.report.substr(line, run.report.find('\n', line) - line);
+  return shape;
+}
+
+std::string CauseOf(const Run& run, bool by_place) {
+  const std::string rule = run.rule.id.empty() ? ShapeOf(run) : run.rule.id;
+  return by_place ? rule + " " + run.place : rule;
 }
 
 }  // namespace

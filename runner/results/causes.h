@@ -19,14 +19,14 @@ struct Cause {
     const Run* first = nullptr;  // that failed so
     int runs = 0;
   };
-  std::string key;  // the verdict, the broken rule and the source line
+  std::string key;  // the id of the broken rule, and the source line
   std::vector<In> tests;
 
   const Run& first() const { return *tests.front().first; }
 };
 
 // Causes with the most failing tests come first. Without `by_place`, a crash is the same mistake
-// wherever it happens: an abridged result does not know the place (grade_json.h).
+// wherever it happens, because places differ between submissions.
 std::vector<Cause> FindCauses(const Results& results, bool by_place = true);
 
 // Splits a message into what happened, and all other sentences.

@@ -80,6 +80,11 @@ std::string TitleOf(const Run& run, bool colour) {
                colour);
 }
 
+std::string ShortReport(const Run& run) {
+  const std::string rule = run.rule.id.empty() ? "" : absl::StrCat("rule: ", run.rule.id, "\n");
+  return Paragraph(PlainText(run.message)) + PlainText(rule);
+}
+
 std::string CostLine(const char* owner, const UsualCost& cost) {
   return absl::StrFormat("  %-12s %7s virtual s %9s RPCs %13s bytes\n", owner,
                          Whole(cost.virtual_seconds), Whole(cost.rpcs), Whole(cost.bytes));
@@ -95,8 +100,7 @@ std::string CausesText(const Results& results, bool colour) {
   for (size_t i = 0; i < causes.size(); ++i) {
     const Run& run = causes[i].first();
     const bool has_report = i < kReports && !run.report.empty();
-    const std::string shown =
-        has_report ? PlainText(run.report) : Paragraph(PlainText(run.message));
+    const std::string shown = has_report ? PlainText(run.report) : ShortReport(run);
     std::vector<std::string> tests;
     for (const auto& [test, first, runs] : causes[i].tests) {
       if (tests.size() == kMostTests) {
@@ -120,7 +124,7 @@ std::string CausesText(const Results& results, bool colour) {
 }
 
 std::string FirstFailureText(const Run& run, const std::string& strategy, bool colour) {
-  return absl::StrCat(TitleOf(run, colour), "\n", Paragraph(PlainText(run.message)),
+  return absl::StrCat(TitleOf(run, colour), "\n", ShortReport(run),
                       "replay it: ", ReplayLine(run, strategy), "\n\n");
 }
 

@@ -25,6 +25,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
 #include "sim/isolation/node_control.h"
+#include "sim/rules.h"
 #include "sim/world/run.h"
 
 namespace sim {
@@ -139,8 +140,7 @@ bool IsOneOf(int call, std::initializer_list<long> calls) {
 }
 
 [[noreturn]] void FailForEnding(const char* how) {
-  Failure failure;
-  failure.verdict = Verdict::kContract;
+  Failure failure = FailureOf(run_rules::kInterface);
   failure.message =
       absl::StrFormat("the program %s in the middle of the test; a server must not exit", how);
   failure.backtrace = CaptureBacktrace();

@@ -9,9 +9,11 @@
 #include <cstdint>
 #include <sys/types.h>
 
+#include "sim/rules.h"
+
 namespace sim {
 
-inline constexpr int64_t kMostServersBytes = int64_t{768} << 20;
+inline constexpr int64_t kMostServersBytes = run_rules::kResources.count(1) << 20;
 
 // Starts a watch process and returns its ID. The watch ends with this process at the latest.
 // Ten times a second it adds up the private memory of `host` and its descendants. If the sum is

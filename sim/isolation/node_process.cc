@@ -17,6 +17,7 @@
 #include "sim/isolation/frames.h"
 #include "sim/isolation/node_control.h"
 #include "sim/machine.h"
+#include "sim/rules.h"
 #include "sim/world/signals.h"
 
 namespace sim {
@@ -85,8 +86,8 @@ ProgramFunction* LoadProgram(const std::string& library) {
   void* program = handle != nullptr ? dlsym(handle, kProgramName) : nullptr;
   if (program == nullptr) {
     const char* why = dlerror();
-    Fail(Verdict::kContract, absl::StrCat("the server's program cannot be loaded: ",
-                                          why != nullptr ? why : "it is empty"));
+    Fail(run_rules::kInterface, absl::StrCat("the server's program cannot be loaded: ",
+                                             why != nullptr ? why : "it is empty"));
   }
   return reinterpret_cast<ProgramFunction*>(program);
 }

@@ -22,6 +22,7 @@
 #include "sim/isolation/host_process.h"
 #include "sim/isolation/memory_watch.h"
 #include "sim/isolation/node_control.h"
+#include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/processor.h"
 
@@ -29,15 +30,24 @@ namespace sim {
 namespace {
 
 // Real-time limit for the answer to a frame. A node's own watchdogs act much earlier.
-constexpr int kSilenceSeconds = 25;
+constexpr int kSilenceSeconds = run_rules::kRealTime.count(2);
 // Real-time limit for a whole run. It applies only while the judge waits for a node.
-constexpr int kMostRunSeconds = 30;
+constexpr int kMostRunSeconds = run_rules::kRealTime.count(1);
 constexpr int kTickSeconds = 5;
 constexpr int kMostTicks = kSilenceSeconds / kTickSeconds;
 constexpr int64_t kEndMillis = 10'000;
 constexpr int kPipeBytes = 1 << 19;
 constexpr size_t kMostPrintedBytes = size_t{64} << 10;
 constexpr rlim_t kMostMemoryBytes = rlim_t{2} << 30;
+
+// Only the verdict of a failure crosses the border, so a server cannot choose the rule.
+const Rule& RuleOfProcess(Verdict verdict) {
+  for (const Rule* rule : {&run_rules::kNoCrash, &run_rules::kNoHang, &run_rules::kNoDeadlock,
+                           &run_rules::kResources}) {
+    if (rule->verdict == verdict) return *rule;
+  }
+  return run_rules::kInterface;
+}
 
 void CloseFile(int* file) {
   if (*file >= 0) close(*file);
@@ -79,7 +89,7 @@ void LimitMemory() {
     getrlimit(RLIMIT_AS, &more);
     more.rlim_cur = more.rlim_max;
     setrlimit(RLIMIT_AS, &more);
-    Fail(Verdict::kBudget,
+    Fail(run_rules::kResources,
          absl::StrFormat("the judge needs more than %d MiB to hold the servers' output",
                          kMostMemoryBytes >> 20));
   });
@@ -246,24 +256,25 @@ Failure RemoteHost::WhatNodeSays(NodeId node) {
   if (failure.verdict == Verdict::kPass || failure.verdict == Verdict::kSkip ||
       failure.verdict == Verdict::kFrameworkFault) {
     failure.message = absl::StrFormat("n%d's process ended the run: %s", node, failure.message);
-    failure.verdict = Verdict::kContract;
+    failure.verdict = run_rules::kInterface.verdict;
   }
+  failure.rule = &RuleOfProcess(failure.verdict);
   return failure;
 }
 
 std::optional<Failure> RemoteHost::Silence(NodeId node, int ticks) {
   if (RealMillis() - began_ > kMostRunSeconds * 1000) {
-    return Failure{.verdict = Verdict::kHang,
-                   .message = absl::StrFormat(
-                       "the run has taken %d s of real time, and now waits for n%d's process",
-                       kMostRunSeconds, node)};
+    return FailureOf(
+        run_rules::kRealTime,
+        absl::StrFormat("the run has taken %d s of real time, and now waits for n%d's process",
+                        kMostRunSeconds, node));
   }
   if (ticks < kMostTicks) return std::nullopt;
-  return Failure{.verdict = Verdict::kHang,
-                 .message = absl::StrFormat(
-                     "n%d has not answered for %d s of real time: its process is blocked, or "
-                     "computes without end",
-                     node, kSilenceSeconds)};
+  return FailureOf(
+      run_rules::kRealTime,
+      absl::StrFormat("n%d has not answered for %d s of real time: its process is blocked, or "
+                      "computes without end",
+                      node, kSilenceSeconds));
 }
 
 // The node's pipe is closed: the process has ended, or has closed the pipe itself.
@@ -286,22 +297,24 @@ Failure RemoteHost::End(NodeId node) {
             node, WEXITSTATUS(status))};
   }
   if (WTERMSIG(status) == SIGKILL) return Killed(node);
-  return {.verdict = Verdict::kCrash,
-          .message = absl::StrFormat(
-              "n%d's process ended in the middle of the test: it was killed by signal %d, %s; a "
-              "server must not exit",
-              node, WTERMSIG(status), strsignal(WTERMSIG(status)))};
+  return FailureOf(
+      run_rules::kNoCrash,
+      absl::StrFormat(
+          "n%d's process ended in the middle of the test: it was killed by signal %d, %s; a "
+          "server must not exit",
+          node, WTERMSIG(status), strsignal(WTERMSIG(status))));
 }
 
 // A server can cause this end only by using too much memory.
 Failure RemoteHost::Killed(NodeId node) const {
   if (EndedForMemory() > ended_for_memory_) {
-    return {
-        .verdict = Verdict::kBudget,
-        .message = absl::StrFormat("the servers have taken more than %d MiB of memory together; "
-                                   "n%d's process had most of it",
-                                   kMostServersBytes >> 20, node),
-        .by_real_clock = true};
+    Failure failure =
+        FailureOf(run_rules::kResources,
+                  absl::StrFormat("the servers have taken more than %d MiB of memory together; "
+                                  "n%d's process had most of it",
+                                  kMostServersBytes >> 20, node));
+    failure.by_real_clock = true;
+    return failure;
   }
   return {
       .verdict = Verdict::kFrameworkFault,
@@ -311,11 +324,12 @@ Failure RemoteHost::Killed(NodeId node) const {
 }
 
 Failure RemoteHost::Forgery(NodeId node, const std::string& why) {
-  return {.verdict = Verdict::kContract,
-          .message = absl::StrFormat(
-              "n%d's process does not keep to the judge's protocol: %s. Only the given framework "
-              "may write to its descriptor %d",
-              node, why, kFramesOut)};
+  return FailureOf(
+      run_rules::kInterface,
+      absl::StrFormat(
+          "n%d's process does not keep to the judge's protocol: %s. Only the given framework "
+          "may write to its descriptor %d",
+          node, why, kFramesOut));
 }
 
 // The node is off first, so that the report does not ask it anything.

@@ -54,7 +54,6 @@ std::set<std::string> NodesIn(std::string_view text) {
 std::vector<std::string> EventsBefore(const RunResult& result) {
   constexpr size_t kKept = 2;  // the message may be about the last events
   const std::set<std::string> nodes = NodesIn(result.message);
-  const bool tells_of_saves = absl::StrContains(result.message, "saved");
   std::set<std::string> noisy_calls;    // such as "#113": the call's arrival is noise too
   std::set<std::string> refused_calls;  // these matter, even if they are heartbeats
   std::set<std::string> acts_of_test;   // their times
@@ -73,7 +72,7 @@ std::vector<std::string> EventsBefore(const RunResult& result) {
     if (words[2] == "NETW" && acts_of_test.contains(words[0])) continue;  // the test's line says it
     if (!nodes.empty() && words[1] != "--" && !nodes.contains(words[1])) continue;
     const bool is_noise = !refused_calls.contains(words[3]) &&
-                          (IsNoise(line, tells_of_saves) || noisy_calls.contains(words[3]));
+                          (IsNoise(line, result.is_about_saves) || noisy_calls.contains(words[3]));
     if (is_noise && words[3].starts_with('#')) noisy_calls.insert(words[3]);
     if (!is_noise || i + kKept >= result.last_lines.size()) events.push_back(line);
   }
@@ -125,10 +124,13 @@ std::string FormatReport(const RunResult& result, const std::string& name,
                                     VerdictName(result.verdict), name, options.seed,
                                     StrategyName(ResolveStrategy(options.strategy, options.seed)),
                                     static_cast<double>(result.virtual_time) / 1e9);
-  const auto [event, rule] = SplitMessage(result.message);
+  const auto [event, rest] = SplitMessage(result.message);
   out += Wrapped(event, "  ");
-  if (!rule.empty()) out += Wrapped(rule, "  ");
+  if (!rest.empty()) out += Wrapped(rest, "  ");
   for (const std::string& line : result.detail) absl::StrAppend(&out, "    ", line, "\n");
+  if (const auto& [id, sentence, source] = result.rule; !id.empty()) {
+    absl::StrAppend(&out, "  rule ", id, " (", source, "):\n", Wrapped(sentence, "    "));
+  }
   const auto section = [&out](const char* title, const std::vector<std::string>& lines) {
     if (lines.empty()) return;
     absl::StrAppend(&out, "  ", title, ":\n");

@@ -25,6 +25,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/check.h"
 #include "sim/clock.h"
+#include "sim/rules.h"
 #include "sim/world/impossible_values.h"
 #include "sim/world/processor.h"
 #include "sim/world/report.h"
@@ -116,6 +117,14 @@ void SetLimit(__rlimit_resource resource, rlim_t value) {
   setrlimit(resource, &limit);
 }
 
+void AddRule(const Rule& rule, std::string* out) {
+  const BrokenRule broken = rule.Broken();
+  AddRecord(out, "rule", broken.id);
+  AddRecord(out, "sentence", broken.sentence);
+  AddRecord(out, "source", broken.source);
+  if (rule.subject == Rule::kAboutSaves) AddRecord(out, "is_about_saves", "");
+}
+
 // The child's side of a run: runs the body and writes the result.
 class Child {
  public:
@@ -189,6 +198,7 @@ class Child {
     }
     AddRecord(&out, "verdict", VerdictName(failure.verdict));
     AddRecord(&out, "message", failure.message);
+    if (failure.rule != nullptr) AddRule(*failure.rule, &out);
     AddRecord(&out, "context", failure.context);
     if (failure.by_real_clock) AddRecord(&out, "by_real_clock", "");
     AddRecord(&out, "queued", absl::StrCat(QueuedMicros()));
@@ -309,6 +319,10 @@ void ReadResultInto(RunResult* result, std::string_view bytes) {
     if (name == "verdict")
       result->verdict = VerdictFromName(value).value_or(Verdict::kFrameworkFault);
     if (name == "message") result->message = value;
+    if (name == "rule") result->rule.id = value;
+    if (name == "sentence") result->rule.sentence = value;
+    if (name == "source") result->rule.source = value;
+    if (name == "is_about_saves") result->is_about_saves = true;
     if (name == "context") result->context = value;
     if (name == "by_real_clock") result->by_real_clock = true;
     if (name == "queued") result->queued_micros = static_cast<int64_t>(number_and_rest().first);
@@ -346,11 +360,11 @@ void ExplainSilentEnd(RunResult* result, int status) {
     result->verdict = Verdict::kFrameworkFault;
     result->message = "the run's process was killed from outside (out of memory?)";
   } else if (WIFSIGNALED(status)) {
-    result->verdict = Verdict::kCrash;
+    SetBroken(run_rules::kNoCrash, result);
     result->message = absl::StrFormat("the run's process died of signal %d (%s)", WTERMSIG(status),
                                       strsignal(WTERMSIG(status)));
   } else {
-    result->verdict = Verdict::kContract;
+    SetBroken(run_rules::kInterface, result);
     result->message = absl::StrFormat(
         "the program ended itself with status %d in the middle of the test; a server must not exit",
         WEXITSTATUS(status));
@@ -358,6 +372,12 @@ void ExplainSilentEnd(RunResult* result, int status) {
 }
 
 }  // namespace
+
+void SetBroken(const Rule& rule, RunResult* result) {
+  result->verdict = rule.verdict;
+  result->rule = rule.Broken();
+  result->is_about_saves = rule.subject == Rule::kAboutSaves;
+}
 
 ChildRun ChildRun::Start(const RunOptions& options, const RunBody& body) {
   ChildRun run;

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sim/failure.h"
+#include "sim/rules.h"
 #include "sim/world/world.h"
 
 namespace sim {
@@ -48,7 +49,9 @@ struct ToldEvent {
 
 struct RunResult {
   Verdict verdict = Verdict::kFrameworkFault;
-  std::string message;                  // one sentence; empty on pass
+  std::string message;  // one sentence; empty on pass
+  BrokenRule rule;
+  bool is_about_saves = false;          // the rule is
   std::string context;                  // the beginning of the message that names the cluster
   bool by_real_clock = false;           // as in Failure
   std::vector<std::string> detail;      // further lines
@@ -78,13 +81,16 @@ struct RunResult {
   std::vector<ToldEvent> seen;  // between look_from and look_until, the most telling first
 };
 
+// Gives the result this rule and its verdict.
+void SetBroken(const Rule& rule, RunResult* result);
+
 // The work of a run in its world: add nodes, Run a test. Returns to pass, calls Fail to fail.
 using RunBody = std::function<void(World&)>;
 
 // Limits on the real resources of one run, far above the needs of any honest run.
-inline constexpr int64_t kOutputLimitBytes = int64_t{16} << 20;
-inline constexpr int kCpuLimitSeconds = 40;
-inline constexpr int kHangCpuSeconds = 2;  // in one turn of one fiber
+inline constexpr int64_t kOutputLimitBytes = run_rules::kInterface.count() << 20;
+inline constexpr int kCpuLimitSeconds = run_rules::kRealTime.count();
+inline constexpr int kHangCpuSeconds = run_rules::kNoHang.count();  // in one turn of one fiber
 
 // A child process that executes one run.
 class ChildRun {

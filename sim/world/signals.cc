@@ -27,6 +27,8 @@
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
+
+#include "sim/rules.h"
 #endif
 
 namespace sim {
@@ -62,10 +64,10 @@ std::string WhoRuns() {
   return absl::StrFormat("\"%s\" on node %d", fiber->name, machine->id());
 }
 
-[[noreturn]] void FailHere(Verdict verdict, std::string message,
+[[noreturn]] void FailHere(const Rule& rule, std::string message,
                            const void* interrupted = nullptr) {
-  Failure failure;
-  failure.verdict = OnStudentsSide() ? verdict : Verdict::kFrameworkFault;
+  Failure failure =
+      OnStudentsSide() ? FailureOf(rule) : Failure{.verdict = Verdict::kFrameworkFault};
   failure.message = std::move(message);
   failure.backtrace = CaptureBacktrace(interrupted);
   Fail(std::move(failure));
@@ -104,7 +106,7 @@ bool InGuardPage(const void* address) {
 
 void OnCrash(int number, siginfo_t* info, void* context) {
   if (g_node_waits != nullptr && ReadsCycleCounter(info, InstructionOf(context))) {
-    FailHere(Verdict::kContract,
+    FailHere(run_rules::kInterface,
              absl::StrCat(WhoRuns(),
                           " read the processor's cycle counter, as a wait for an absl::Mutex does: "
                           "a server's only clock is virtual, sim::Now(), and its lock sim::Mutex"),
@@ -125,11 +127,11 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   } else if (number == SIGABRT) {
     what = "called abort() (a failed assertion?)";
   }
-  FailHere(Verdict::kCrash, absl::StrCat(WhoRuns(), " ", what), InstructionOf(context));
+  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), " ", what), InstructionOf(context));
 }
 
 void OnOutputLimit(int) {
-  FailHere(Verdict::kContract,
+  FailHere(run_rules::kInterface,
            absl::StrFormat("%s printed more than %d MiB; use sim::Log, which costs nothing until a "
                            "run is replayed",
                            WhoRuns(), kOutputLimitBytes >> 20));
@@ -143,7 +145,7 @@ void OnCpuTick(int) {
   }
   if (++g_busy_ticks * kTickMillis < kHangCpuSeconds * 1000) return;
   FailHere(
-      Verdict::kHang,
+      run_rules::kNoHang,
       absl::StrFormat("%s has computed for %d s of real CPU time without a wait: an endless loop? "
                       "(virtual time cannot move until every fiber waits)",
                       WhoRuns(), kHangCpuSeconds));
@@ -151,8 +153,7 @@ void OnCpuTick(int) {
 
 // An honest run needs a hundredth of this limit. So this is a hang, even if the judge runs now.
 void OnCpuLimit(int) {
-  Failure failure;
-  failure.verdict = Verdict::kHang;
+  Failure failure = FailureOf(run_rules::kRealTime);
   failure.message = absl::StrFormat(
       "the run used %d s of real CPU time, and now runs %s. Do the last events show a request that "
       "is refused and repeated without end? Each try makes the logs longer and the run slower",
@@ -177,7 +178,7 @@ void OnStillTick(int) {
   g_still_switches = SwitchCount();
   g_still_looks = still ? g_still_looks + 1 : 0;
   if (g_still_looks < kStillLooks) return;
-  FailHere(Verdict::kHang,
+  FailHere(run_rules::kNoHang,
            absl::StrFormat("%s is blocked in the operating system (a real lock such as "
                            "absl::Mutex, or a read?); use the tools in sim/",
                            WhoRuns()));
@@ -188,7 +189,7 @@ void OnStillTick(int) {
 void OnSanitizerEnd() {
   if (__asan_report_present() == 0) return;
   FailHere(
-      Verdict::kCrash,
+      run_rules::kNoCrash,
       absl::StrFormat("%s used memory that it does not have. AddressSanitizer calls this error %s",
                       WhoRuns(), __asan_get_report_description()));
 }
@@ -219,7 +220,7 @@ bool IsAboutSize(const std::exception& exception) {
     } catch (...) {
     }
   }
-  FailHere(Verdict::kCrash, absl::StrCat(WhoRuns(), ": ", what));
+  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), ": ", what));
 }
 
 }  // namespace
@@ -229,9 +230,10 @@ bool IsAboutSize(const std::exception& exception) {
 [[noreturn]] void FailAssertion(const char* function, const char* condition) {
   std::string_view name = function;
   name = name.substr(0, name.find(" [with"));
-  FailHere(Verdict::kCrash, absl::StrFormat("%s called %s where %s does not hold: an index out of "
-                                            "range, or the front of an empty container?",
-                                            WhoRuns(), name, condition));
+  FailHere(run_rules::kNoCrash,
+           absl::StrFormat("%s called %s where %s does not hold: an index out of "
+                           "range, or the front of an empty container?",
+                           WhoRuns(), name, condition));
 }
 
 namespace {

@@ -11,6 +11,7 @@
 #include "sim/check.h"
 #include "sim/clock.h"
 #include "sim/failure.h"
+#include "sim/rules.h"
 #include "sim/scheduler.h"
 
 namespace sim {
@@ -19,7 +20,7 @@ namespace {
 constexpr size_t kMostWarnings = 30;
 constexpr size_t kLongestWarning = 1000;
 // A node gives each warning only once in a life.
-constexpr int kMostNodeWarnings = 1000;
+constexpr int kMostNodeWarnings = run_rules::kResources.count(2);
 // Of a saved state, in a recording.
 constexpr size_t kShownStateBytes = 1000;
 
@@ -193,7 +194,7 @@ bool World::HandleOutput(NodeId id, Output& output) {
     case Output::Kind::kWarning:
       Warn(id, output.bytes);
       if (++node.warnings > kMostNodeWarnings) {
-        Fail(Verdict::kBudget,
+        Fail(run_rules::kResources,
              absl::StrFormat("n%d has given more than %d warnings", id, kMostNodeWarnings));
       }
       return true;
@@ -338,7 +339,7 @@ std::vector<std::string> World::DescribeFibers(NodeId node, Nanos at_least) {
 }
 
 void World::FailForLength() {
-  Fail(Verdict::kLiveness,
+  Fail(run_rules::kLength,
        absl::StrFormat("the test has not ended after %.0f s of virtual time: each of its waits "
                        "ended, but together they took too long. Are there elections without need, "
                        "or does each command wait for a timeout?",
@@ -346,8 +347,7 @@ void World::FailForLength() {
 }
 
 void World::FailForSilence() {
-  Failure failure;
-  failure.verdict = Verdict::kDeadlock;
+  Failure failure = FailureOf(run_rules::kNoDeadlock);
   failure.message =
       "deadlock: nothing can run and no timer is set on any node, but the test still waits";
   for (NodeId id = kJudge; id < node_count(); ++id) {

@@ -27,6 +27,7 @@
 #include "sim/border.h"
 #include "sim/choices.h"
 #include "sim/machine.h"
+#include "sim/rules.h"
 #include "sim/world/host.h"
 #include "sim/world/trace.h"
 
@@ -54,10 +55,11 @@ class World {
   struct Options {
     uint64_t seed = 1;
     StrategyKind strategy = StrategyKind::kRandom;
-    bool verbose = false;           // make log lines
-    Tape* record = nullptr;         // write every choice here
-    Tape* replay = nullptr;         // read choices from here
-    Nanos limit = 120'000'000'000;  // virtual time; a longer run fails for liveness
+    bool verbose = false;    // make log lines
+    Tape* record = nullptr;  // write every choice here
+    Tape* replay = nullptr;  // read choices from here
+    Nanos limit = run_rules::kLength.count() *
+                  1'000'000'000;  // virtual time; a longer run fails for liveness
     Variation variation = {};
   };
   // Receives each output of each node, in order. Persisted data is already on the disk by then,

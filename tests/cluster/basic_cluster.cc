@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "sim/rules.h"
 
 namespace tests {
 namespace {
@@ -14,9 +15,9 @@ using sim::Verdict;
 
 // The time limit of a query. A longer call waits for a reply, a commit, or a lock that
 // is held over a remote call. Interruptions by the scheduler are far shorter.
-constexpr absl::Duration kAtOnce = absl::Milliseconds(100);
+constexpr absl::Duration kAtOnce = sim::run_rules::kAtOnce.time();
 // A query may also wait for a mutex that is held over saves: on a slow disk, for up to this many.
-constexpr int kSavesAhead = 100;
+constexpr int64_t kSavesAhead = sim::run_rules::kAtOnce.count(1);
 
 constexpr char kPartlyCut[] = "partly cut";
 
@@ -80,8 +81,7 @@ std::optional<std::string> BasicCluster::AskAtOnce(int server, const std::string
       network_.Ask(NodeOf(server), "Judge." + method, std::move(args), limit);
   if (!answer.has_value() && up(server) && world_.incarnation(NodeOf(server)) == incarnation &&
       pauses_[Index(server)] == pauses) {
-    sim::Failure failure;
-    failure.verdict = Verdict::kContract;
+    sim::Failure failure = sim::FailureOf(sim::run_rules::kAtOnce);
     failure.message = absl::StrFormat(
         "%s() on n%d has not returned after %s of virtual time; it must return at once. It must "
         "not wait for a reply, a commit, or a mutex that another fiber holds while it waits",
@@ -106,6 +106,10 @@ void BasicCluster::Fail(sim::Failure failure) {
   sim::Fail(std::move(failure));
 }
 
+void BasicCluster::Fail(const sim::Rule& rule, std::string message) {
+  Fail(sim::FailureOf(rule, std::move(message)));
+}
+
 void BasicCluster::Fail(Verdict verdict, std::string message) {
   sim::Failure failure;
   failure.verdict = verdict;
@@ -114,7 +118,7 @@ void BasicCluster::Fail(Verdict verdict, std::string message) {
 }
 
 void BasicCluster::FailForBytes(int server, std::string_view what, const absl::Status& why) {
-  Fail(Verdict::kContract,
+  Fail(sim::run_rules::kGivenReports,
        absl::StrFormat("n%d sent a report of %s that cannot be decoded (%s); only the given "
                        "program.cc may send reports to the tests",
                        NodeOf(server), what, why.message()));

@@ -123,6 +123,7 @@ class BasicCluster {
 
   // Fails the run.
   [[noreturn]] void Fail(sim::Failure failure);
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
 
  protected:

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/rules.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
 
@@ -143,8 +144,8 @@ LAB_TEST(Coord5A, LocalReads, 5, "Reads cost no messages between servers") {
   const int64_t before = calls_of_servers();
   for (int i = 0; i < kReads; ++i) cluster.Do(0, Get("/a"));
   const int64_t calls = calls_of_servers() - before;
-  if (calls < kReads / 2) return;
-  cluster.Fail(sim::Verdict::kBudget,
+  if (calls < kReads / coord_rules::kLocalReads.count()) return;
+  cluster.Fail(coord_rules::kLocalReads,
                absl::StrFormat("during %d reads of one client, the servers called each other %d "
                                "times. A server answers a read from its own copy of the tree",
                                kReads, calls));

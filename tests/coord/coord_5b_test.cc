@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/rules.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
 
@@ -43,11 +44,13 @@ size_t NodesAtHome(CoordCluster& cluster, int reader, int client) {
 }
 
 // Waits until all nodes of the client are gone.
-void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration limit) {
+void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout) {
+  const absl::Duration limit =
+      coord_rules::kSessionEnds.count() * timeout + coord_rules::kSessionEnds.time(1);
   const absl::Time end = sim::Now() + limit;
   while (NodesAtHome(cluster, reader, client) > 0) {
     if (sim::Now() > end) {
-      cluster.Fail(sim::Verdict::kLiveness,
+      cluster.Fail(coord_rules::kSessionEnds,
                    absl::StrFormat("client %d was last heard %s ago, and its ephemeral nodes are "
                                    "still there. Who looks at the time, and does it go on after an "
                                    "election?",
@@ -103,10 +106,10 @@ LAB_TEST(Coord5B, Gone, 14, "The nodes of a lost client go together") {
   const absl::Time heard = sim::Now();
   cluster.Do(0, Set(CoordCluster::HomeOf(0), cluster.NewText()));
   cluster.Crash(0);
-  AwaitEmptyHome(cluster, 1, 0, 2 * kTimeout + absl::Seconds(5));
+  AwaitEmptyHome(cluster, 1, 0, kTimeout);
   if (sim::Now() - heard > kTimeout) return;
   cluster.Fail(
-      sim::Verdict::kSafety,
+      coord_rules::kSessionTimeout,
       absl::StrFormat("client 0's ephemeral nodes were gone %s after its last write. Its "
                       "session has a timeout of %s",
                       absl::FormatDuration(sim::Now() - heard), absl::FormatDuration(kTimeout)));
@@ -117,7 +120,7 @@ LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {
   MoveIn(cluster, 0, 3);
   cluster.Close(0);
   if (NodesAtHome(cluster, 1, 0) > 0) {
-    cluster.Fail(sim::Verdict::kSafety,
+    cluster.Fail(coord_rules::kClose,
                  "client 0's Close() has returned, and its ephemeral nodes are still there");
   }
   cluster.Do(0, Create("/late", cluster.NewText()));
@@ -126,7 +129,7 @@ LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {
 // Fails the run if the client's call was not refused.
 void CheckRefused(CoordCluster& cluster, int client, const coord::Operation& operation) {
   if (cluster.Do(client, operation).code == Code::kSessionEnded) return;
-  cluster.Fail(sim::Verdict::kSafety,
+  cluster.Fail(coord_rules::kToldOfEnd,
                absl::StrFormat("client %d came back after its session had ended, and its call was "
                                "carried out. A client must learn that its nodes are gone",
                                client));
@@ -137,7 +140,7 @@ LAB_TEST(Coord5B, ComesBack, 12, "A client learns that its session has ended") {
   MoveIn(cluster, 0);
   cluster.MayEnd(0);
   cluster.ConnectClient(0, {});
-  AwaitEmptyHome(cluster, 1, 0, absl::Seconds(7));
+  AwaitEmptyHome(cluster, 1, 0, /*timeout=*/absl::Seconds(1));
   cluster.ConnectClient(0, {0, 1, 2, 3, 4});
   SleepMillis(500);
   CheckRefused(cluster, 0, Create("/a", cluster.NewText()));
@@ -160,7 +163,7 @@ LAB_TEST(Coord5B, LateCreate, 12, "A request that comes after the end of its ses
     return is_create && !call.method.starts_with("Raft.");
   });
   cluster.Begin(0, {Ephemeral(Create(cluster.NewPath(0), text))});
-  AwaitEmptyHome(cluster, 1, 0, absl::Seconds(7));
+  AwaitEmptyHome(cluster, 1, 0, /*timeout=*/absl::Seconds(1));
   network.Hold({});
   for (const labrpc::Call& call : network.Held()) network.Release(call.id);
   SleepMillis(500);
@@ -172,7 +175,7 @@ LAB_TEST(Coord5B, MadeAgain, 8, "A node that another client has made again stays
   cluster.Do(0, Ephemeral(Create("/x", cluster.NewText())));
   cluster.Do(1, {Sync(), Delete("/x"), Ephemeral(Create("/x", cluster.NewText()))});
   cluster.Crash(0);
-  AwaitEmptyHome(cluster, 1, 0, absl::Seconds(9));
+  AwaitEmptyHome(cluster, 1, 0, /*timeout=*/absl::Seconds(2));
 }
 
 LAB_TEST(Coord5B, Restarts, 8, "Sessions survive power cuts and snapshots") {
@@ -191,7 +194,7 @@ LAB_TEST(Coord5B, Restarts, 8, "Sessions survive power cuts and snapshots") {
     cluster.Do(1, Set("/", cluster.NewText()));
     SleepMillis(2000);
   }
-  AwaitEmptyHome(cluster, 1, 0, absl::Seconds(11));
+  AwaitEmptyHome(cluster, 1, 0, /*timeout=*/absl::Seconds(3));
 }
 
 LAB_TEST(Coord5B, Swarm, 6, "Sessions under changing faults") {

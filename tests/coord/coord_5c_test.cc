@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/rules.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
 
@@ -28,11 +29,11 @@ using coord::Watched;
 
 // Waits until the client hears an event, though it calls nobody.
 void AwaitEvent(CoordCluster& cluster, int client, const char* why) {
-  constexpr absl::Duration kLongest = absl::Seconds(5);
+  constexpr absl::Duration kLongest = coord_rules::kEventSoon.time();
   const absl::Time end = sim::Now() + kLongest;
   while (!cluster.HearsEvent(client)) {
     if (sim::Now() > end) {
-      cluster.Fail(sim::Verdict::kLiveness,
+      cluster.Fail(coord_rules::kEventSoon,
                    absl::StrFormat("client %d has heard no event for %s, though %s. A client that "
                                    "calls nobody must hear of changes, too",
                                    client, absl::FormatDuration(kLongest), why));

@@ -11,6 +11,7 @@
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/lock_clients.h"
+#include "tests/coord/rules.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
 
@@ -25,7 +26,7 @@ using coord::Sync;
 
 constexpr absl::Duration kLockTimeout = absl::Seconds(2);
 // A session ends, and the next client hears of it. There may be elections.
-constexpr absl::Duration kLongestGap = absl::Seconds(10);
+constexpr absl::Duration kLongestGap = coord_rules::kLockPasses.time();
 
 int64_t RandomMillis(CoordCluster& cluster, uint64_t most) {
   return static_cast<int64_t>(cluster.chance().Choose(most, "pause"));
@@ -115,9 +116,9 @@ LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
     ++waiting;
     more += (calls[2][client] - calls[1][client]) - (calls[1][client] - calls[0][client]);
   }
-  if (more > kReleases * waiting / 2) {
+  if (more > kReleases * waiting / coord_rules::kNoHerd.count()) {
     cluster.Fail(
-        sim::Verdict::kBudget,
+        coord_rules::kNoHerd,
         absl::StrFormat("%d clients waited while the lock was released %d times. They made "
                         "%d calls more than in the same time without a release. Each "
                         "client waits only for the one before it",
@@ -289,8 +290,8 @@ LAB_TEST(Coord5D, Observers, 8, "Observers answer reads, and pass on writes") {
   const int64_t before = calls_of_servers();
   for (int i = 0; i < kReads; ++i) cluster.Do(0, Get("/read"));
   const int64_t calls = calls_of_servers() - before;
-  if (calls < kReads / 2) return;
-  cluster.Fail(sim::Verdict::kBudget,
+  if (calls < kReads / coord_rules::kLocalReads.count()) return;
+  cluster.Fail(coord_rules::kLocalReads,
                absl::StrFormat("during %d reads at an observer, it and the servers called each "
                                "other %d times. An observer answers reads from its own copy",
                                kReads, calls));

@@ -12,6 +12,8 @@
 #include "absl/strings/str_join.h"
 #include "coord/program.h"
 #include "labgob/labgob.h"
+#include "sim/rules.h"
+#include "tests/coord/rules.h"
 #include "tests/coord/tree_text.h"
 
 namespace tests {
@@ -24,7 +26,7 @@ using linearizability::Report;
 using sim::Verdict;
 
 // The time limit of a call while no server is faulty. It allows for several elections.
-constexpr absl::Duration kLongestCall = absl::Seconds(20);
+constexpr absl::Duration kLongestCall = coord_rules::kProgress.time();
 
 Cluster::Options ServersOf(const CoordCluster::Options& options) {
   const coord::ProgramConfig config{
@@ -94,9 +96,9 @@ CoordCluster::~CoordCluster() {
   if (options_.max_raft_state > 0) servers_.CheckCompacts(options_.max_raft_state);
   claims_.Check();
   FindEnds();
-  const Report report = CheckTree(calls_, ended_);
+  const TreeReport report = CheckTree(calls_, ended_);
   if (report.verdict != linearizability::Verdict::kLegal) {
-    Fail(Verdict::kLinearizability, report.explanation);
+    Fail(*report.rule, report.explanation);
   }
   sim::World& world = servers_.world();
   world.stats()["operations"] = std::ssize(calls_);
@@ -132,6 +134,10 @@ void CoordCluster::ReadTree(const std::string& path) {
 }
 
 std::string CoordCluster::NewText() { return absl::StrCat("x", ++texts_made_, "y"); }
+
+void CoordCluster::Fail(const sim::Rule& rule, std::string message) {
+  sim::Fail(rule, std::move(message));
+}
 
 void CoordCluster::Fail(Verdict verdict, std::string message) {
   sim::Fail(verdict, std::move(message));
@@ -193,7 +199,7 @@ void CoordCluster::Close(int client) {
   const auto reply = servers_.network().Ask(NodeOf(client), "Judge.Close",
                                             labgob::Encode(coord::CloseArgs{}), kLongestCall);
   if (reply.has_value()) return;
-  Fail(Verdict::kLiveness,
+  Fail(coord_rules::kProgress,
        absl::StrFormat("client %d's Close() has not returned after %s, though all servers are up "
                        "and connected",
                        client, absl::FormatDuration(kLongestCall)));
@@ -235,19 +241,20 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   if (!bytes.has_value()) FailForLateness(calls_[index]);
   auto reply = labgob::Decode<coord::OperateReply>(*bytes);
   if (!reply.ok()) {
-    Fail(Verdict::kContract, absl::StrFormat("client %d's report cannot be decoded (%s); only the "
-                                             "given coord/program.cc may send reports to the tests",
-                                             client, reply.status().message()));
+    Fail(sim::run_rules::kGivenReports,
+         absl::StrFormat("client %d's report cannot be decoded (%s); only the "
+                         "given coord/program.cc may send reports to the tests",
+                         client, reply.status().message()));
   }
   if (network.sent(node) == calls_before) {
-    Fail(Verdict::kContract,
+    Fail(coord_rules::kClerkCalls,
          absl::StrFormat("client %d's %s has returned, but its clerk has not called a single "
                          "server for it. Write the clerk first (coord/clerk.cc), and then the "
                          "service (coord/coord_server.cc)",
                          client, CallsText(calls_[index])));
   }
   if (reply->answers.size() != operations.size()) {
-    Fail(Verdict::kContract,
+    Fail(coord_rules::kClerkCalls,
          absl::StrFormat("client %d's clerk returned %d answers for %d operations: %s", client,
                          reply->answers.size(), operations.size(), CallsText(calls_[index])));
   }
@@ -267,7 +274,7 @@ void CoordCluster::CheckReplicated(size_t index) {
     if (text.empty() || calls_[index].answers[i].code != Code::kOk) continue;
     claims_.Add({&servers_}, text, [this, index, i] {
       const TreeCall& call = calls_[index];
-      Fail(Verdict::kSafety,
+      Fail(coord_rules::kWriteCommitted,
            absl::StrFormat(
                "client %d's %s returned at %.3f s, but no committed entry of the servers' log held "
                "its text: a crash would lose it. A server gives each write to Raft::Start(), with "
@@ -281,7 +288,7 @@ void CoordCluster::CheckReplicated(size_t index) {
 void CoordCluster::FailForLateness(const TreeCall& call) {
   const auto waited = absl::Trunc(absl::Nanoseconds(servers_.world().now() - call.call_ns),
                                   absl::Milliseconds(100));
-  Fail(Verdict::kLiveness,
+  Fail(coord_rules::kProgress,
        absl::StrFormat(
            "client %d's %s has not returned after %s, though all servers are up and "
            "connected. Does the clerk try every server in turn, again and again? Does "

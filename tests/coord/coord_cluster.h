@@ -104,6 +104,7 @@ class CoordCluster {
   bool is_ending() const { return is_ending_; }
 
   // Fails the run.
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
 
  private:

@@ -7,16 +7,17 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
+#include "sim/rules.h"
+#include "tests/coord/rules.h"
 
 namespace tests {
 namespace {
 
 using coord::LockReply;
 using Function = coord::LockArgs::Function;
-using sim::Verdict;
 
 // The time limit of a function while no server is faulty, and nobody keeps the lock.
-constexpr absl::Duration kLongestTurn = absl::Seconds(20);
+constexpr absl::Duration kLongestTurn = coord_rules::kLockProgress.time();
 
 std::string NameOf(Function function) {
   constexpr const char* kNames[] = {"Acquire()", "Release()", "Holds()", "Holder()"};
@@ -45,7 +46,7 @@ LockClients::~LockClients() {
 
 void LockClients::FailForLateness(int client) {
   cluster_.Fail(
-      Verdict::kLiveness,
+      coord_rules::kLockProgress,
       absl::StrFormat("client %d's %s has not returned after %s, though all servers are "
                       "up and connected, and no client keeps the lock. What does it "
                       "wait for?",
@@ -82,7 +83,7 @@ std::optional<LockReply> LockClients::Ask(int client, Function function, absl::D
   if (!bytes.has_value()) return std::nullopt;
   const auto reply = labgob::Decode<LockReply>(*bytes);
   if (!reply.ok()) {
-    cluster_.Fail(Verdict::kContract,
+    cluster_.Fail(sim::run_rules::kGivenReports,
                   absl::StrFormat("client %d's report cannot be decoded (%s); only the given "
                                   "coord/program.cc may send reports to the tests",
                                   client, reply.status().message()));
@@ -103,7 +104,7 @@ bool LockClients::Acquire(int client) {
     ++turns_;
     CheckAlone(client);
   } else if (!may_end_) {
-    cluster_.Fail(Verdict::kContract,
+    cluster_.Fail(coord_rules::kLockResults,
                   absl::StrFormat("client %d's Acquire() returned false, though its session goes "
                                   "on. It waits until the client has the lock (coord/lock.cc)",
                                   client));
@@ -117,7 +118,7 @@ void LockClients::Release(int client) {
   const std::optional<LockReply> reply = Use(client, Function::kRelease);
   if (reply.has_value() && Holds(client)) {
     cluster_.Fail(
-        Verdict::kContract,
+        coord_rules::kLockResults,
         absl::StrFormat("client %d's Release() has returned, and Holds() is still true", client));
   }
 }
@@ -127,20 +128,21 @@ bool LockClients::Holds(int client) {
   const sim::NodeId node = cluster_.NodeOf(client);
   if (!world.up(node) || paused_.contains(client)) return false;
   const int life = world.incarnation(node);
-  const std::optional<LockReply> reply = Ask(client, Function::kHolds, absl::Milliseconds(100));
+  const std::optional<LockReply> reply =
+      Ask(client, Function::kHolds, coord_rules::kHoldsAtOnce.time());
   if (reply.has_value()) return reply->is_true;
   if (world.incarnation(node) == life && world.up(node) && !paused_.contains(client)) {
-    cluster_.Fail(Verdict::kContract,
-                  absl::StrFormat("client %d's Holds() has not returned after 100 ms. It calls no "
+    cluster_.Fail(coord_rules::kHoldsAtOnce,
+                  absl::StrFormat("client %d's Holds() has not returned after %s. It calls no "
                                   "server, and waits for nothing",
-                                  client));
+                                  client, coord_rules::kHoldsAtOnce.Shown()));
   }
   return false;
 }
 
 void LockClients::CheckKeeps(int client) {
   if (Holds(client)) return;
-  cluster_.Fail(Verdict::kLiveness,
+  cluster_.Fail(coord_rules::kLockStays,
                 absl::StrFormat("client %d has got the lock, has not released it, and reaches all "
                                 "servers. But its Holds() is false. Who tells the servers that the "
                                 "client is alive, and who tells the lock?",
@@ -150,7 +152,7 @@ void LockClients::CheckKeeps(int client) {
 void LockClients::CheckAlone(int client) {
   for (int other = 0; other < clients_; ++other) {
     if (other == client || !Holds(other) || !Holds(client)) continue;
-    cluster_.Fail(Verdict::kSafety,
+    cluster_.Fail(coord_rules::kOneHolder,
                   absl::StrFormat("client %d has got the lock, but client %d still holds it: for "
                                   "both, Holds() is true. A client must stop before its session "
                                   "can end, even if it hears of nobody",
@@ -168,7 +170,7 @@ void LockClients::CheckHolder(int client) {
   }
   const std::string name = absl::StrCat("n", cluster_.NodeOf(*owner));
   if (reply->holder == name) return;
-  cluster_.Fail(Verdict::kSafety,
+  cluster_.Fail(coord_rules::kHolderName,
                 absl::StrFormat("client %d's Holder() returned \"%s\", but client %d with the name "
                                 "\"%s\" has held the lock all the time",
                                 client, reply->holder, *owner, name));
@@ -187,7 +189,7 @@ int LockClients::AwaitOther(int client, absl::Duration limit, const std::string&
   const absl::Time end = sim::Now() + limit;
   while (!owner_.has_value() || owner_ == client) {
     if (sim::Now() > end) {
-      cluster_.Fail(Verdict::kLiveness,
+      cluster_.Fail(coord_rules::kLockPasses,
                     absl::StrFormat("no other client has got the lock for %s, though %s",
                                     absl::FormatDuration(limit), why));
     }

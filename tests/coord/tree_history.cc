@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "coord/tree.h"
+#include "tests/coord/rules.h"
 #include "tests/coord/tree_text.h"
 #include "tests/coord/watch_history.h"
 
@@ -21,7 +22,6 @@ namespace {
 using coord::Answer;
 using coord::Code;
 using coord::Operation;
-using linearizability::Report;
 
 // One operation with its answer.
 struct Step {
@@ -45,25 +45,26 @@ std::string NameOf(const Step& step) {
   return absl::StrFormat("client %d's %s", step.call->client, CallText(*step.operation));
 }
 
-Report Illegal(const std::vector<Step>& steps, std::string explanation) {
-  Report report{.verdict = linearizability::Verdict::kIllegal,
-                .explanation = std::move(explanation),
-                .culprit = steps.back().index};
+TreeReport Illegal(const sim::Rule& rule, const std::vector<Step>& steps, std::string explanation) {
+  TreeReport report{{.verdict = linearizability::Verdict::kIllegal,
+                     .explanation = std::move(explanation),
+                     .culprit = steps.back().index},
+                    &rule};
   for (const Step& step : steps) report.witness.push_back(step.index);
   std::ranges::sort(report.witness);
   return report;
 }
 
-Report SameZxid(const Step& one, const Step& other) {
+TreeReport SameZxid(const Step& one, const Step& other) {
   return Illegal(
-      {one, other},
+      coord_rules::kOneZxid, {one, other},
       absl::StrFormat("%s and %s have the same zxid, %d, but each change has its own. Do "
                       "all servers have the same tree, also after a snapshot?",
                       NameOf(one), NameOf(other), one.zxid()));
 }
 
 // For a client, time never goes back.
-std::optional<Report> CheckClients(const std::vector<Step>& steps) {
+std::optional<TreeReport> CheckClients(const std::vector<Step>& steps) {
   std::map<int, const Step*> last;
   for (const Step& step : steps) {
     if (!step.has_place()) continue;
@@ -71,7 +72,7 @@ std::optional<Report> CheckClients(const std::vector<Step>& steps) {
     if (before == nullptr || step.zxid() > before->zxid()) continue;
     if (step.zxid() == before->zxid() && !step.changes()) continue;
     return Illegal(
-        {*before, step},
+        coord_rules::kClientOrder, {*before, step},
         absl::StrFormat("%s has zxid %d, after its %s had zxid %d: %s", NameOf(step), step.zxid(),
                         CallText(*before->operation), before->zxid(),
                         step.changes() ? "each change has a larger zxid than all before it"
@@ -83,7 +84,7 @@ std::optional<Report> CheckClients(const std::vector<Step>& steps) {
 
 // Writes and Syncs come after those that had returned before they were called. And nobody sees a
 // change before it was called.
-std::optional<Report> CheckTimes(const std::vector<Step>& steps) {
+std::optional<TreeReport> CheckTimes(const std::vector<Step>& steps) {
   std::vector<std::tuple<int64_t, bool, const Step*>> moments;  // (time, returns, step)
   for (const Step& step : steps) {
     if (!step.has_place()) continue;
@@ -105,13 +106,13 @@ std::optional<Report> CheckTimes(const std::vector<Step>& steps) {
       if (!is_read && is_larger(step, logged)) logged = step;
     } else if (step->changes() && !is_larger(step, seen)) {
       if (seen->changes() && seen->zxid() == step->zxid()) return SameZxid(*seen, *step);
-      return Illegal({*seen, *step},
+      return Illegal(coord_rules::kWriteOrder, {*seen, *step},
                      absl::StrFormat("%s has zxid %d. But it began after %s had returned with zxid "
                                      "%d, so it must come later",
                                      NameOf(*step), step->zxid(), NameOf(*seen), seen->zxid()));
     } else if (!is_read && logged != nullptr && step->zxid() < logged->zxid()) {
       return Illegal(
-          {*logged, *step},
+          coord_rules::kWriteOrder, {*logged, *step},
           absl::StrFormat("%s has zxid %d, so it does not know %s with zxid %d, which had returned "
                           "before it began. Writes and Syncs go through the log",
                           NameOf(*step), step->zxid(), NameOf(*logged), logged->zxid()));
@@ -121,14 +122,15 @@ std::optional<Report> CheckTimes(const std::vector<Step>& steps) {
 }
 
 // A session does not end while its client is heard, and never comes back.
-std::optional<Report> CheckSessions(const std::vector<Step>& steps, const EndedSessions& ended) {
+std::optional<TreeReport> CheckSessions(const std::vector<Step>& steps,
+                                        const EndedSessions& ended) {
   std::map<int, const Step*> told;  // the first answer that tells a client of the end
   for (const Step& step : steps) {
     const int client = step.call->client;
     if (step.answer->code == Code::kSessionEnded) {
       told.try_emplace(client, &step);
       if (ended.contains(client)) continue;
-      return Illegal({step},
+      return Illegal(coord_rules::kSessionLives, {step},
                      absl::StrFormat("%s returned kSessionEnded, but the servers have heard "
                                      "of this client all the time",
                                      NameOf(step)));
@@ -136,7 +138,7 @@ std::optional<Report> CheckSessions(const std::vector<Step>& steps, const EndedS
     const auto end = told.find(client);
     if (end == told.end() || !step.has_place()) continue;
     return Illegal(
-        {*end->second, step},
+        coord_rules::kSessionStaysEnded, {*end->second, step},
         absl::StrFormat("%s was carried out, after its %s had returned kSessionEnded. An "
                         "ended session never comes back",
                         NameOf(step), CallText(*end->second->operation)));
@@ -154,10 +156,10 @@ coord::Event::Kind KindOf(Operation::Kind change) {
 }
 
 // The step names a change `zxid` that no client has asked for. `last` is the change before it.
-Report UnknownChange(const Step* last, const Step& step, int64_t known) {
+TreeReport UnknownChange(const Step* last, const Step& step, int64_t known) {
   std::vector<Step> steps = {step};
   if (last != nullptr && last->index != step.index) steps.insert(steps.begin(), *last);
-  return Illegal(steps,
+  return Illegal(coord_rules::kOneZxid, steps,
                  absl::StrFormat("%s has zxid %d, but the clients know of only %d changes up "
                                  "to there. Was a write carried out twice?",
                                  NameOf(step), step.zxid(), known));
@@ -165,16 +167,16 @@ Report UnknownChange(const Step* last, const Step& step, int64_t known) {
 
 }  // namespace
 
-Report CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& ended) {
+TreeReport CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& ended) {
   std::vector<Step> steps;
   for (size_t i = 0; i < calls.size(); ++i) {
     for (size_t j = 0; j < calls[i].answers.size(); ++j) {
       steps.push_back({&calls[i], i, &calls[i].operations[j], &calls[i].answers[j]});
     }
   }
-  if (std::optional<Report> report = CheckClients(steps)) return *std::move(report);
-  if (std::optional<Report> report = CheckTimes(steps)) return *std::move(report);
-  if (std::optional<Report> report = CheckSessions(steps, ended)) return *std::move(report);
+  if (std::optional<TreeReport> report = CheckClients(steps)) return *std::move(report);
+  if (std::optional<TreeReport> report = CheckTimes(steps)) return *std::move(report);
+  if (std::optional<TreeReport> report = CheckSessions(steps, ended)) return *std::move(report);
   std::multimap<int64_t, int> ends;  // clients by the zxid at which their sessions ended
   for (const auto& [client, zxid] : ended) {
     if (zxid.has_value()) ends.emplace(*zxid, client);
@@ -183,7 +185,7 @@ Report CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& ended)
   // A change comes before the answers that see it.
   std::ranges::stable_sort(
       steps, {}, [](const Step& step) { return std::pair(step.zxid(), !step.changes()); });
-  Report report;
+  TreeReport report;
   coord::Tree tree;
   std::vector<TreeChange> changes;
   std::map<std::string, const Step*> last_changes;  // of a node or its children, by path
@@ -210,10 +212,11 @@ Report CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& ended)
       const auto change = last_changes.find(path);
       std::string text =
           absl::StrFormat("%s returned %s, at zxid %d", NameOf(step), difference, step.zxid());
-      if (change == last_changes.end()) return Illegal({step}, std::move(text));
+      if (change == last_changes.end())
+        return Illegal(coord_rules::kAnswers, {step}, std::move(text));
       absl::StrAppend(&text, ". The last change there is ", NameOf(*change->second), " with zxid ",
                       change->second->zxid());
-      return Illegal({*change->second, step}, std::move(text));
+      return Illegal(coord_rules::kAnswers, {*change->second, step}, std::move(text));
     }
     if (step.has_place() && step.zxid() != right.zxid) return UnknownChange(last, step, right.zxid);
     if (step.changes()) {
@@ -228,7 +231,7 @@ Report CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& ended)
       report.order.push_back(step.index);
     }
   }
-  if (std::optional<Report> watches = CheckWatches(calls, changes)) return *std::move(watches);
+  if (std::optional<TreeReport> watches = CheckWatches(calls, changes)) return *std::move(watches);
   return report;
 }
 

@@ -33,9 +33,13 @@ struct TreeCall {
 // ephemeral nodes, if there was one.
 using EndedSessions = std::map<int, std::optional<int64_t>>;
 
+struct TreeReport : linearizability::Report {
+  const sim::Rule* rule = nullptr;  // the broken rule, if the calls are illegal
+};
+
 // The calls are in the order of their times. Open ones are left out, so none may have changed anything.
 // In the report, an operation is the index of its call.
-linearizability::Report CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& ended);
+TreeReport CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& ended);
 
 }  // namespace tests
 

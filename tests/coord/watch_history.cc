@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_format.h"
 #include "coord/tree.h"
+#include "tests/coord/rules.h"
 #include "tests/coord/tree_text.h"
 
 namespace tests {
@@ -20,7 +21,6 @@ using coord::Answer;
 using coord::Code;
 using coord::Event;
 using coord::Operation;
-using linearizability::Report;
 using EventKind = Event::Kind;
 
 constexpr const char* kEventNames[] = {"kCreated", "kDeleted", "kDataChanged", "kChildrenChanged"};
@@ -61,17 +61,18 @@ const TreeChange* Missed(const Watch& watch, const std::vector<TreeChange>& chan
   return missed;
 }
 
-Report WrongEvent(std::vector<size_t> calls, std::string explanation) {
-  return {.verdict = linearizability::Verdict::kIllegal,
-          .explanation = std::move(explanation),
-          .witness = calls,
-          .culprit = calls.back()};
+TreeReport WrongEvent(const sim::Rule& rule, std::vector<size_t> calls, std::string explanation) {
+  return {{.verdict = linearizability::Verdict::kIllegal,
+           .explanation = std::move(explanation),
+           .witness = calls,
+           .culprit = calls.back()},
+          &rule};
 }
 
 }  // namespace
 
-std::optional<Report> CheckWatches(const std::vector<TreeCall>& calls,
-                                   const std::vector<TreeChange>& changes) {
+std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
+                                       const std::vector<TreeChange>& changes) {
   std::map<int, std::vector<Watch>> open;  // by client
   for (size_t index = 0; index < calls.size(); ++index) {
     const TreeCall& call = calls[index];
@@ -84,9 +85,10 @@ std::optional<Report> CheckWatches(const std::vector<TreeCall>& calls,
                });
       });
       if (watch == watches.end()) {
-        return WrongEvent({index}, absl::StrFormat("client %d heard of %s of \"%s\", but it has no "
-                                                   "watch that such a change would end",
-                                                   call.client, NameOf(event.kind), event.path));
+        return WrongEvent(coord_rules::kEventHasWatch, {index},
+                          absl::StrFormat("client %d heard of %s of \"%s\", but it has no "
+                                          "watch that such a change would end",
+                                          call.client, NameOf(event.kind), event.path));
       }
       const bool of_children = watch->of_children();
       std::erase_if(watches, [&event, of_children](const Watch& watch) {
@@ -101,7 +103,7 @@ std::optional<Report> CheckWatches(const std::vector<TreeCall>& calls,
         const TreeChange* missed = Missed(open_watch, changes, answer.zxid);
         if (missed == nullptr) continue;
         return WrongEvent(
-            {open_watch.call, index},
+            coord_rules::kEventFirst, {open_watch.call, index},
             absl::StrFormat("client %d's %s has zxid %d, so it shows that \"%s\" has changed (zxid "
                             "%d). But the client has not heard %s yet, for which its %s had set a "
                             "watch. An event comes before the answers that show its change",

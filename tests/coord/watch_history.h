@@ -24,8 +24,8 @@ struct TreeChange {
 
 // `changes` are all changes of the tree, by zxid. The client must hear of a change before any answer that
 // shows it, and must hear of nothing else. If several changes come together, it may hear only of the last.
-std::optional<linearizability::Report> CheckWatches(const std::vector<TreeCall>& calls,
-                                                    const std::vector<TreeChange>& changes);
+std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
+                                       const std::vector<TreeChange>& changes);
 
 }  // namespace tests
 

@@ -197,6 +197,7 @@ class Explainer {
     }
     result.verdict = failed_.verdict;
     result.message = failed_.message;
+    result.rule = failed_.rule;
     result.context = failed_.context;
     WritePicture(page, test_, best_, result,
                  {.points = points_, .line = likely_.has_value() ? likely_->line : -1});
@@ -213,8 +214,10 @@ class Explainer {
           100 * step_->before, 100 * step_->after);
     }
     const viewer::Headline headline = HeadlineOf(failed_);
-    if (!headline.rule.empty())
-      absl::StrAppend(&comments, " ! breaks the rule: ", headline.rule, "\n");
+    if (!headline.rule.empty()) {
+      absl::StrAppend(&comments, " ! breaks the rule: ", headline.rule, " (", headline.rule_id,
+                      "; ", headline.source, ")\n");
+    }
     if (!headline.more.empty()) absl::StrAppend(&comments, "   ", headline.more, "\n");
     if (shows_) {
       absl::StrAppendFormat(&comments, " x is the consequence, at %.3f s: %s%s\n",

@@ -7,8 +7,6 @@
 #include <signal.h>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
-#include "absl/strings/str_cat.h"
 #include "sim/world/processor.h"
 #include "tests/harness/picture.h"
 #include "tests/harness/runner.h"
@@ -32,21 +30,14 @@ void CatchInterrupt() {
 }  // namespace
 
 std::string RuleOf(const sim::RunResult& result) {
-  const viewer::Headline headline = HeadlineOf(result);
-  const std::string words =
-      headline.rule.empty() ? headline.event.substr(0, headline.event.find(": ")) : headline.rule;
-  std::string rule = absl::StrCat(static_cast<int>(result.verdict), " ");
+  if (!result.rule.id.empty()) return result.rule.id;
+  std::string shape(sim::VerdictName(result.verdict));
   bool quoted = false;
-  for (size_t i = 0; i < words.size(); ++i) {
-    if (words[i] == '"') quoted = !quoted;
-    if (absl::StartsWith(absl::string_view(words).substr(i), "0x")) {  // an address
-      while (i + 1 < words.size() && absl::ascii_isalnum(static_cast<unsigned char>(words[i + 1])))
-        ++i;
-      continue;
-    }
-    if (!quoted && !absl::ascii_isdigit(static_cast<unsigned char>(words[i]))) rule += words[i];
+  for (const char c : HeadlineOf(result).event) {
+    if (c == '"') quoted = !quoted;
+    if (!quoted && absl::ascii_isalpha(static_cast<unsigned char>(c))) shape += c;
   }
-  return rule;
+  return shape;
 }
 
 bool Laboratory::IsOver(double part) const { return g_interrupted != 0 || used_ >= budget_ * part; }

@@ -13,7 +13,8 @@
 
 namespace tests {
 
-// The broken rule of a failure, without names and numbers. Equal rules may have different causes.
+// The id of the broken rule. A failure without a rule is known by its verdict and the letters of its
+// first sentence. Equal rules may have different causes.
 std::string RuleOf(const sim::RunResult& result);
 
 class Laboratory {

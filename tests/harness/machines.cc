@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "sim/rules.h"
 #include "tests/harness/host.h"
 
 namespace tests {
@@ -49,7 +50,7 @@ void Machines::HandleOutput(sim::NodeId node, sim::Output& output) {
   if (output.kind == sim::Output::Kind::kSend) {
     const bool exists = output.to >= 0 && output.to < world_.node_count();
     if (exists && OwnerOf(output.to) == nullptr) {
-      sim::Fail(sim::Verdict::kContract,
+      sim::Fail(sim::run_rules::kNoCallToClient,
                 absl::StrFormat("n%d called %s of n%d, which is a client. Clients call servers, "
                                 "but nothing calls a client",
                                 node, output.method, output.to));

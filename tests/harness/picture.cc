@@ -14,7 +14,11 @@ namespace tests {
 
 viewer::Headline HeadlineOf(const sim::RunResult& result) {
   auto [event, rest] = sim::SplitMessage(result.message.substr(result.context.size()));
-  return viewer::ReadHeadline(std::move(event), std::move(rest));
+  return {.event = std::move(event),
+          .rule_id = result.rule.id,
+          .rule = result.rule.sentence,
+          .source = result.rule.source,
+          .more = std::move(rest)};
 }
 
 const char* EndingOf(sim::Verdict verdict) {

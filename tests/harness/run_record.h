@@ -19,12 +19,17 @@
 #include <boost/describe.hpp>
 
 #include "labgob/enum_names.h"
+#include "sim/rule.h"
 #include "sim/verdict.h"
 
 template <>
 struct labgob::EnumNames<sim::Verdict> {
   static constexpr const auto& names = sim::kVerdictNames;
 };
+
+namespace sim {
+BOOST_DESCRIBE_STRUCT(BrokenRule, (), (id, sentence, source))
+}  // namespace sim
 
 namespace tests {
 
@@ -58,7 +63,9 @@ struct Run {
   bool isolated = false;  // each server in a process of its own
   sim::Verdict verdict = sim::Verdict::kPass;
   std::string message;  // one sentence; empty on pass
-  std::string report;   // the whole explanation for a student, ready to print
+  sim::BrokenRule rule;
+  std::string place;   // of a failure in the code: the first line of its backtrace, or empty
+  std::string report;  // the whole explanation for a student, ready to print
   std::string hash;
   uint64_t events = 0;
   double virtual_seconds = 0;
@@ -77,9 +84,9 @@ struct Run {
   bool operator==(const Run&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Run, (),
-                      (test, seed, strategy, schedule, isolated, verdict, message, report, hash,
-                       events, virtual_seconds, cpu_ms, real_ms, waited_ms, peak_kb, servers, rpcs,
-                       bytes, commits, warnings, notes, faults))
+                      (test, seed, strategy, schedule, isolated, verdict, message, rule, place,
+                       report, hash, events, virtual_seconds, cpu_ms, real_ms, waited_ms, peak_kb,
+                       servers, rpcs, bytes, commits, warnings, notes, faults))
 
 struct Answer {
   int64_t id = -1;  // the job's

@@ -19,6 +19,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "sim/rules.h"
 #include "sim/world/report.h"
 #include "tests/harness/host.h"
 #include "tests/harness/replay.h"
@@ -132,7 +133,7 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
                                   first.message.empty() ? "it passed" : first.message,
                                   ". Does the code depend on addresses (a hash map's order), on a "
                                   "static variable, or on uninitialized memory?");
-    second.verdict = sim::Verdict::kNondeterministic;
+    sim::SetBroken(sim::run_rules::kRepeatable, &second);
     if (auto difference = sim::FindDivergence(verbose, BodyOf(test))) {
       second.detail.push_back(*difference);
     }

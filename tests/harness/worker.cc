@@ -63,6 +63,8 @@ Run RecordOf(const StartedJob& started, const ConfirmedRun& run) {
           .isolated = !HostFlag().empty(),
           .verdict = result.verdict,
           .message = result.message,
+          .rule = result.rule,
+          .place = result.backtrace.empty() ? "" : result.backtrace.front(),
           .report = run.report,
           .hash = absl::StrFormat("%016x", result.hash),
           .events = result.events,

@@ -12,6 +12,7 @@
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_workload.h"
+#include "tests/kvraft/rules.h"
 #include "tests/raft/directed.h"
 
 namespace tests {
@@ -48,13 +49,13 @@ LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
   }
   cluster.CheckValue(1, "k", wanted);
   const absl::Duration each = (sim::Now() - began) / kAppends;
-  if (each < absl::Milliseconds(20)) return;
+  if (each < kvraft_rules::kSingleServer.time()) return;
   cluster.servers().Fail(
-      sim::Verdict::kBudget,
+      kvraft_rules::kSingleServer,
       absl::StrFormat("an operation takes %.1f ms on average on a single server, which commits it "
-                      "at once; wanted less than 20. Does a request begin to wait only after its "
+                      "at once; wanted less than %s. Does a request begin to wait only after its "
                       "entry may have been applied?",
-                      absl::ToDoubleMilliseconds(each)));
+                      absl::ToDoubleMilliseconds(each), kvraft_rules::kSingleServer.Shown()));
 }
 
 // A copy of an old request arrives after newer requests of the same client were carried out.
@@ -100,8 +101,8 @@ LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {
                           "done, however long that takes");
   }
   cluster.servers().HealAll();
-  cluster.AwaitDone(*append, absl::Seconds(20), "all servers are up and connected");
-  cluster.AwaitDone(*get, absl::Seconds(20), "all servers are up and connected");
+  cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");
+  cluster.AwaitDone(*get, kvraft_rules::kProgress, "all servers are up and connected");
   cluster.CheckValue(2, "k", before + text);
 }
 
@@ -118,7 +119,8 @@ LAB_TEST(Kv3A, LastOperationReturns, 3, "An operation ends without a later one")
     const int leader = cluster.servers().AwaitOneLeader();
     cluster.servers().RestartAndConnect(leader);
     for (const auto& operation : pending) {
-      cluster.AwaitDone(*operation, absl::Seconds(10), "all servers are up and connected");
+      cluster.AwaitDone(*operation, kvraft_rules::kProgressSoon,
+                        "all servers are up and connected");
     }
     cluster.Get(3, "k");
   }
@@ -159,7 +161,8 @@ LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
     const bool done = director.TryAwait([&] { return get->done; }, absl::Seconds(10));
     servers.RestartAndConnect(leader);
     director.Heal();
-    if (!done) cluster.AwaitDone(*get, absl::Seconds(10), "all servers are up and connected");
+    if (!done)
+      cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all servers are up and connected");
     if (get->value.ends_with(last)) return true;
     cluster.CheckHistory();
     return false;
@@ -210,8 +213,8 @@ LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader's read") {
     SleepMillis(200);
     for (int client = 0; client < 3; ++client) cluster.ConnectClientToAll(client);
     director.Heal();
-    cluster.AwaitDone(*append, absl::Seconds(10), "all servers are connected again");
-    cluster.AwaitDone(*get, absl::Seconds(10), "all servers are connected again");
+    cluster.AwaitDone(*append, kvraft_rules::kProgressSoon, "all servers are connected again");
+    cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all servers are connected again");
     cluster.CheckHistory();
     return true;
   });
@@ -258,14 +261,14 @@ LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only"
       const std::string value = cluster.Get(1, "k");
       if (value != lost) {
         servers.Fail(
-            sim::Verdict::kLinearizability,
+            kvraft_rules::kLinearizable,
             absl::StrFormat("client 0's Put(\"k\", \"%s\") returned, but the value is \"%s\". "
                             "Another leader's entry replaced this Put's entry at the same index, "
                             "and was taken for it. An entry is named by index and term",
                             lost, value));
       }
     }
-    cluster.AwaitDone(*put, absl::Seconds(10), "all servers are connected again");
+    cluster.AwaitDone(*put, kvraft_rules::kProgressSoon, "all servers are connected again");
     cluster.CheckValue(1, "k", lost);
     return true;
   });

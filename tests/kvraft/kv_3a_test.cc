@@ -12,6 +12,7 @@
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_workload.h"
+#include "tests/kvraft/rules.h"
 
 namespace tests {
 namespace {
@@ -58,7 +59,7 @@ LAB_TEST(Kv3A, UnreliableOneKey, 5, "Appends of many clients to one key") {
         continue;
       }
       cluster.servers().Fail(
-          sim::Verdict::kLinearizability,
+          kvraft_rules::kLinearizable,
           absl::StrFormat("client %d's Append(\"k\", \"%s\") is %s in the value %s", client, text,
                           at == value.npos ? "missing"
                           : at < last      ? "before one that it made earlier"
@@ -101,12 +102,12 @@ LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
   // The open operations complete after the partition has healed.
   cluster.servers().HealAll();
   for (int client = 0; client < 3; ++client) cluster.ConnectClientToAll(client);
-  SleepMillis(1000);
-  cluster.AwaitDone(*put, absl::Seconds(3), "all servers are connected again");
-  cluster.AwaitDone(*get, absl::Seconds(3), "all servers are connected again");
+  sim::SleepFor(kvraft_rules::kAfterPartition.time(1));
+  cluster.AwaitDone(*put, kvraft_rules::kAfterPartition, "all servers are connected again");
+  cluster.AwaitDone(*get, kvraft_rules::kAfterPartition, "all servers are connected again");
   if (cluster.Get(0, "1") == d) {
     cluster.Fail(
-        sim::Verdict::kSafety,
+        kvraft_rules::kNeedsMajority,
         absl::StrFormat(
             "client %d's Put(\"1\", \"%s\") returned, but the value is still \"%s\". No majority "
             "could store its entry before the partition ended, so this Put must come last. Was it "

@@ -10,6 +10,7 @@
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_workload.h"
+#include "tests/kvraft/rules.h"
 
 namespace tests {
 namespace {
@@ -57,7 +58,7 @@ LAB_TEST(Kv3B, SnapshotRPC, 12, "A server that was away gets a snapshot") {
 }
 
 LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of operations") {
-  constexpr int64_t kLargestSnapshot = 500;
+  constexpr int64_t kLargestSnapshot = kvraft_rules::kSnapshotSize.count();
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
   for (int i = 0; i < 400; ++i) {
     const std::string text = cluster.NewText();

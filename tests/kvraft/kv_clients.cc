@@ -11,6 +11,8 @@
 #include "labgob/labgob.h"
 #include "linearizability/kv/kv_check.h"
 #include "sim/check.h"
+#include "sim/rules.h"
+#include "tests/kvraft/rules.h"
 
 namespace tests {
 namespace {
@@ -21,7 +23,7 @@ using sim::Verdict;
 
 // The time limit of an operation while no server is faulty. It allows for several elections, and
 // for a clerk that tries every server in between.
-constexpr absl::Duration kLongestOperation = absl::Seconds(20);
+constexpr absl::Duration kLongestOperation = kvraft_rules::kProgress.time();
 
 // The kinds of operations are the same on the border and in the history.
 KvInput::Kind KindOf(OperationKind kind) { return static_cast<KvInput::Kind>(kind); }
@@ -120,9 +122,10 @@ std::optional<std::string> KvClients::Await(size_t operation, absl::Duration lim
   if (!answer.has_value()) return std::nullopt;
   auto reply = labgob::Decode<kvraft::OperateReply>(*answer);
   if (!reply.ok()) {
-    Fail(Verdict::kContract, absl::StrFormat("client %d's report cannot be decoded (%s); only the "
-                                             "given %s may send reports to the tests",
-                                             client, reply.status().message(), words_.program));
+    Fail(sim::run_rules::kGivenReports,
+         absl::StrFormat("client %d's report cannot be decoded (%s); only the "
+                         "given %s may send reports to the tests",
+                         client, reply.status().message(), words_.program));
   }
   CheckClerkCalls(operation);
   KvOperation& done = history_[operation];
@@ -137,7 +140,8 @@ std::optional<std::string> KvClients::Await(size_t operation, absl::Duration lim
 std::string KvClients::AwaitNow(size_t operation) {
   std::optional<std::string> value = Await(operation, kLongestOperation);
   if (!value.has_value()) {
-    FailForLateness(operation, "a majority of the servers is up and connected");
+    FailForLateness(kvraft_rules::kProgress, operation,
+                    "a majority of the servers is up and connected");
   }
   return *std::move(value);
 }
@@ -146,7 +150,7 @@ void KvClients::CheckClerkCalls(size_t operation) {
   const KvOperation& done = history_[operation];
   const int client = static_cast<int>(done.client);
   if (network().sent(NodeOf(client)) > calls_before_[static_cast<size_t>(client)]) return;
-  Fail(Verdict::kContract,
+  Fail(kvraft_rules::kClerkCalls,
        absl::StrFormat("client %d's %s has returned, but its clerk has not called a single server "
                        "for it. Write the clerk first (%s): it calls one server after the other "
                        "until one reports success. Then write the service (%s)",
@@ -166,7 +170,7 @@ void KvClients::CheckReplicated(size_t operation) {
 void KvClients::FailForLostWrite(size_t operation) {
   const KvOperation& done = history_[operation];
   FailFor(
-      operation,
+      kvraft_rules::kWriteCommitted, operation,
       absl::StrFormat(
           "client %d's %s returned at %.3f s, but no committed entry of the servers' log held its "
           "text: a crash would lose it. Does the server give the text unchanged to Raft::Start(), "
@@ -179,26 +183,30 @@ void KvClients::FailForLostWrite(size_t operation) {
 void KvClients::FailForReturn(const Pending& pending, std::string_view though) {
   const KvOperation& done = history_[pending.operation];
   const linearizability::KvModel model;
-  FailFor(pending.operation,
+  FailFor(kvraft_rules::kNeedsMajority, pending.operation,
           absl::StrFormat("client %d's %s %s at %.3f s, though %s", done.client,
                           model.Call(done.input), model.Result(done.input, done.output),
                           static_cast<double>(done.return_ns.value_or(0)) / 1e9, though));
 }
 
-void KvClients::FailFor(size_t operation, std::string message) {
+void KvClients::FailFor(const sim::Rule& rule, size_t operation, std::string message) {
   if (viewer::Recording* recording = world().recording())
     recording->Suspect(static_cast<int64_t>(operation));
-  sim::Fail(
-      {.verdict = Verdict::kSafety, .message = std::move(message), .is_about_operation = true});
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  failure.is_about_operation = true;
+  sim::Fail(std::move(failure));
 }
 
-void KvClients::FailForLateness(size_t operation, std::string_view because) {
+void KvClients::FailForLateness(const sim::Rule& rule, size_t operation, std::string_view because) {
   const KvOperation& late = history_[operation];
   const auto waited = absl::Nanoseconds(world().now() - late.call_ns);
-  Fail(Verdict::kLiveness,
-       absl::StrFormat("client %d's %s has not returned after %s; it should, because %s. %s",
-                       late.client, linearizability::KvModel().Call(late.input),
-                       absl::FormatDuration(waited), because, words_.if_late));
+  Fail(rule, absl::StrFormat("client %d's %s has not returned after %s; it should, because %s. %s",
+                             late.client, linearizability::KvModel().Call(late.input),
+                             absl::FormatDuration(waited), because, words_.if_late));
+}
+
+void KvClients::Fail(const sim::Rule& rule, std::string message) {
+  sim::Fail(rule, std::move(message));
 }
 
 void KvClients::Fail(Verdict verdict, std::string message) {
@@ -224,16 +232,17 @@ std::shared_ptr<const KvClients::Pending> KvClients::Begin(int client, Operation
   return pending;
 }
 
-void KvClients::AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because) {
+void KvClients::AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because,
+                          const sim::Rule& rule) {
   const absl::Time end = sim::Now() + limit;
   while (!pending.done && sim::Now() < end) SleepMillis(1);
-  if (!pending.done) FailForLateness(pending.operation, because);
+  if (!pending.done) FailForLateness(rule, pending.operation, because);
 }
 
-void KvClients::FailForOpen(std::string_view because) {
+void KvClients::FailForOpen(std::string_view because, const sim::Rule& rule) {
   const auto open = std::ranges::find_if(history_, &KvOperation::is_open);
   SIM_CHECK(open != history_.end(), "no operation is open");
-  FailForLateness(static_cast<size_t>(open - history_.begin()), because);
+  FailForLateness(rule, static_cast<size_t>(open - history_.begin()), because);
 }
 
 std::string KvClients::Get(int client, const std::string& key) {
@@ -252,7 +261,7 @@ void KvClients::CheckValue(int client, const std::string& key, const std::string
   const std::string got = Get(client, key);
   if (got == wanted) return;
   CheckHistory();  // explains an illegal history better
-  Fail(Verdict::kLinearizability,
+  Fail(kvraft_rules::kLinearizable,
        absl::StrFormat("client %d's Get(%s) returned %s; wanted %s", client,
                        linearizability::Quoted(key), linearizability::Quoted(got),
                        linearizability::Quoted(wanted)));
@@ -283,7 +292,7 @@ void KvClients::CheckHistory() {
     case linearizability::Verdict::kLegal:
       return;
     case linearizability::Verdict::kIllegal:
-      Fail(Verdict::kLinearizability,
+      Fail(kvraft_rules::kLinearizable,
            absl::StrFormat("%s So the history is not linearizable: one table that executes one "
                            "operation at a time cannot explain it.%s",
                            report.explanation, DescribeEntries(report.witness)));

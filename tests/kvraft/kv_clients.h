@@ -21,6 +21,7 @@
 #include "absl/time/time.h"
 #include "kvraft/program.h"
 #include "linearizability/kv_model.h"
+#include "tests/kvraft/rules.h"
 #include "tests/raft/claims.h"
 #include "tests/raft/cluster.h"
 
@@ -68,15 +69,22 @@ class KvClients {
   std::shared_ptr<const Pending> Begin(int client, OperationKind kind, const std::string& key,
                                        const std::string& value = "");
   // Fails the run if the operation has not returned after `limit`. `because` says why it should.
-  void AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because);
+  void AwaitDone(const Pending& pending, const sim::Rule& rule, std::string_view because) {
+    AwaitDone(pending, rule.time(), because, rule);
+  }
+  // The same with a limit of the test's own.
+  void AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because,
+                 const sim::Rule& rule = kvraft_rules::kProgress);
   // Fails the run for an operation that is still open. `because` says why it should not be.
-  [[noreturn]] void FailForOpen(std::string_view because);
+  [[noreturn]] void FailForOpen(std::string_view because,
+                                const sim::Rule& rule = kvraft_rules::kProgress);
   // Fails the run for an operation that has returned. `though` says why it must not have.
   [[noreturn]] void FailForReturn(const Pending& pending, std::string_view though);
 
   // Checks that the history so far is linearizable, and that its writes were committed.
   void CheckHistory();
   // Fails the run.
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
 
  protected:
@@ -114,10 +122,11 @@ class KvClients {
   void CheckReplicated(size_t operation);
   [[noreturn]] void FailForLostWrite(size_t operation);
   // The report shows the operation's requests and replies, and not the last events of the run.
-  [[noreturn]] void FailFor(size_t operation, std::string message);
+  [[noreturn]] void FailFor(const sim::Rule& rule, size_t operation, std::string message);
   // Sentences that name the committed entries with the texts of these operations, if they are few.
   std::string DescribeEntries(const std::vector<size_t>& operations);
-  [[noreturn]] void FailForLateness(size_t operation, std::string_view because);
+  [[noreturn]] void FailForLateness(const sim::Rule& rule, size_t operation,
+                                    std::string_view because);
   void Record(size_t operation);
 
   const Words words_;

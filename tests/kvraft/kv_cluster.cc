@@ -7,11 +7,10 @@
 #include "absl/strings/str_format.h"
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
+#include "tests/kvraft/rules.h"
 
 namespace tests {
 namespace {
-
-using sim::Verdict;
 
 constexpr KvClients::Words kWords = {
     .clerk = "kvraft/clerk.cc",
@@ -62,7 +61,7 @@ void KvCluster::CheckSnapshotSizes(int64_t most) {
     const size_t size = servers_.world().disk(server).snapshot.size();
     if (static_cast<int64_t>(size) <= most) continue;
     servers_.Fail(
-        Verdict::kBudget,
+        options_.max_raft_state == 0 ? kvraft_rules::kNoSnapshots : kvraft_rules::kSnapshotSize,
         options_.max_raft_state == 0
             ? absl::StrFormat("n%d has a snapshot of %d bytes, though it was told to make none",
                               server, size)

@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/kvraft/kv_cluster.h"
+#include "tests/kvraft/rules.h"
 
 namespace tests {
 namespace {
@@ -18,7 +19,7 @@ namespace {
 constexpr int kRounds = 3;
 constexpr absl::Duration kRoundLength = absl::Seconds(5);
 // After the faults have ended, every operation returns within this time.
-constexpr absl::Duration kLongestEnd = absl::Seconds(20);
+constexpr absl::Duration kLongestEnd = kvraft_rules::kProgress.time();
 
 class Workers {
  public:
@@ -183,7 +184,8 @@ void RunManyClients(KvClients& clients, labrpc::Network& network) {
       clients.NewClerk(client);
       pending.push_back(clients.Begin(client, OperationKind::kPut, "k2", clients.NewText()));
     }
-    for (const auto& put : pending) clients.AwaitDone(*put, absl::Seconds(10), "nothing failed");
+    for (const auto& put : pending)
+      clients.AwaitDone(*put, kvraft_rules::kProgressSoon, "nothing failed");
   }
   SleepMillis(1100);  // until the copies have arrived
   clients.CheckValue(0, "k", wanted);
@@ -203,7 +205,7 @@ void RunAnyValues(KvClients& clients) {
 
 void RunKvSpeed(sim::World& world, int64_t max_raft_state) {
   constexpr int kOperations = 1000;
-  constexpr absl::Duration kLongest = absl::Microseconds(33'333);
+  constexpr absl::Duration kLongest = kvraft_rules::kSpeed.time();
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = max_raft_state});
   cluster.Get(0, "k");
   const absl::Time began = sim::Now();
@@ -217,7 +219,7 @@ void RunKvSpeed(sim::World& world, int64_t max_raft_state) {
   cluster.CheckValue(1, "k", wanted);
   if (each <= kLongest) return;
   cluster.servers().Fail(
-      sim::Verdict::kBudget,
+      kvraft_rules::kSpeed,
       absl::StrFormat("an operation takes %.1f ms on average; wanted at most %.1f, a third of a "
                       "heartbeat interval. Does the leader send a new entry at once? Does the "
                       "service reply as soon as it is applied, without polling?",

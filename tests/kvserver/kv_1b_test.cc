@@ -10,6 +10,7 @@
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
+#include "tests/kvserver/rules.h"
 
 namespace tests {
 namespace {
@@ -39,7 +40,7 @@ LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may retur
   const Outcome outcome = service.Put(0, "k", text, 1);
   // A server that remembers its answers can even say kOk.
   if (outcome != Outcome::kMaybe && outcome != Outcome::kOk) {
-    sim::Fail(sim::Verdict::kSafety,
+    sim::Fail(kvserver_rules::kMaybe,
               "a Put has written, but its reply was lost. The clerk called again and returned an "
               "error, as if the Put has not written. The clerk cannot know that: return kMaybe");
   }
@@ -77,7 +78,7 @@ LAB_TEST(Kv1B, OneClient, 8, "One client on an unreliable network") {
     const std::string text = service.NewText();
     const Outcome outcome = service.Put(0, "k", text, version);
     if (outcome != Outcome::kOk && outcome != Outcome::kMaybe) {
-      sim::Fail(sim::Verdict::kSafety,
+      sim::Fail(kvserver_rules::kMaybe,
                 absl::StrFormat("a Put at the key's version %d returned an error, as if it has not "
                                 "written. No other client writes, so it has written, or it will",
                                 version));

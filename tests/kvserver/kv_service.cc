@@ -12,7 +12,9 @@
 #include "linearizability/check.h"
 #include "linearizability/kv_model.h"
 #include "sim/failure.h"
+#include "sim/rules.h"
 #include "tests/harness/registry.h"
+#include "tests/kvserver/rules.h"
 
 namespace tests {
 namespace {
@@ -25,8 +27,8 @@ using sim::Verdict;
 constexpr sim::NodeId kServer = 0;
 // Far longer than any operation needs, also if the clerk pauses after each lost message, and if all
 // other clients get the lock first.
-constexpr absl::Duration kLongestOperation = absl::Seconds(30);
-constexpr absl::Duration kLongestWork = absl::Seconds(100);
+constexpr absl::Duration kLongestOperation = kvserver_rules::kProgress.time();
+constexpr absl::Duration kLongestWork = kvserver_rules::kProgress.time(1);
 
 // The first things to check if an operation does not return, or returns without a call.
 struct Hints {
@@ -107,8 +109,9 @@ void KvService::EachClient(const std::function<void(int client)>& work) {
   const absl::Time end = sim::Now() + kLongestWork;
   while (working > 0 && sim::Now() < end) sim::SleepFor(absl::Milliseconds(1));
   if (working == 0) return;
-  sim::Fail(Verdict::kLiveness, absl::StrFormat("%d of %d clients still work after %s", working,
-                                                clients_, absl::FormatDuration(kLongestWork)));
+  sim::Fail(kvserver_rules::kProgress,
+            absl::StrFormat("%d of %d clients still work after %s", working, clients_,
+                            absl::FormatDuration(kLongestWork)));
 }
 
 // ---- Operations. ----
@@ -124,19 +127,19 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
       network().Ask(NodeOf(client), "Judge.Operate", labgob::Encode(args), kLongestOperation);
   if (!bytes.has_value()) {
     sim::Fail(
-        Verdict::kLiveness,
+        kvserver_rules::kProgress,
         absl::StrFormat("client %d's %s has not returned after %s. %s", client, name,
                         absl::FormatDuration(kLongestOperation), HintsFor(args.kind).endless));
   }
   const auto reply = labgob::Decode<kvserver::OperateReply>(*bytes);
   if (!reply.ok()) {
-    sim::Fail(Verdict::kContract,
+    sim::Fail(sim::run_rules::kGivenReports,
               absl::StrFormat("client %d's report cannot be decoded (%s); only the given "
                               "kvserver/program.cc may send reports to the tests",
                               client, reply.status().message()));
   }
   if (answers_[Index(client)] == answers_before) {
-    sim::Fail(Verdict::kContract,
+    sim::Fail(kvserver_rules::kAsksServer,
               absl::StrFormat("client %d's %s has returned without an answer from the server. %s",
                               client, name, HintsFor(args.kind).silent));
   }
@@ -195,7 +198,7 @@ void KvService::CheckGet(int client, const std::string& key, const Result& wante
   if (got == wanted) return;
   const VersionedKvModel model;
   const VersionedKvInput input{.kind = VersionedKvInput::Kind::kGet, .key = key};
-  sim::Fail(Verdict::kSafety,
+  sim::Fail(kvserver_rules::kAnswers,
             absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
                             model.Result(input, got), model.Result(input, wanted)));
 }
@@ -207,7 +210,7 @@ void KvService::CheckPut(int client, const std::string& key, const std::string& 
   const VersionedKvModel model;
   const VersionedKvInput input{
       .kind = VersionedKvInput::Kind::kPut, .key = key, .value = value, .version = version};
-  sim::Fail(Verdict::kSafety,
+  sim::Fail(got == Outcome::kMaybe ? kvserver_rules::kMaybe : kvserver_rules::kAnswers,
             absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
                             model.Result(input, {.outcome = got}),
                             model.Result(input, {.outcome = wanted})));
@@ -221,7 +224,7 @@ void KvService::CheckHistory() {
               "it is unknown whether the history is linearizable: " + report.explanation);
   }
   sim::Fail(
-      Verdict::kLinearizability,
+      kvserver_rules::kLinearizable,
       absl::StrFormat("no single table can give these answers, one operation after the other: %s",
                       report.explanation));
 }
@@ -232,9 +235,10 @@ void KvService::Acquire(int client, const std::string& lock) {
   LogReturn(client, name, "returned");
   const auto [holder, is_free] = holders_.emplace(lock, client);
   if (is_free) return;
-  sim::Fail(Verdict::kSafety, absl::StrFormat("client %d's %s has returned, but client %d holds "
-                                              "the lock",
-                                              client, name, holder->second));
+  sim::Fail(kvserver_rules::kOneHolder,
+            absl::StrFormat("client %d's %s has returned, but client %d holds "
+                            "the lock",
+                            client, name, holder->second));
 }
 
 void KvService::Release(int client, const std::string& lock) {
@@ -282,17 +286,18 @@ void KvService::ReleasePuts() {
 }
 
 uint64_t KvService::AwaitHeldPut(Message message) {
-  const absl::Time end = sim::Now() + kLongestOperation;
+  const absl::Time end = sim::Now() + kvserver_rules::kLockIsAKey.time();
   while (sim::Now() < end) {
     for (const labrpc::Call& call : network().Held()) {
       if (call.state == message) return call.id;
     }
     sim::SleepFor(absl::Microseconds(100));
   }
-  sim::Fail(Verdict::kLiveness, absl::StrFormat("a client uses the lock, and has not called the "
-                                                "server's Put for %s. A lock is a key on the "
-                                                "server (kvserver/lock.h)",
-                                                absl::FormatDuration(kLongestOperation)));
+  sim::Fail(kvserver_rules::kLockIsAKey,
+            absl::StrFormat("a client uses the lock, and has not called the "
+                            "server's Put for %s. A lock is a key on the "
+                            "server (kvserver/lock.h)",
+                            kvserver_rules::kLockIsAKey.Shown()));
 }
 
 }  // namespace tests

@@ -10,6 +10,7 @@
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
+#include "tests/kvserver/rules.h"
 
 namespace tests {
 namespace {
@@ -46,7 +47,7 @@ LAB_TEST(Lock1C, ManyClients, 10, "Only one client at a time holds a lock") {
 LAB_TEST(Lock1C, WaitsInPeace, 5, "Clients that wait for a lock make few calls") {
   // Long enough to see that no client takes the lock from a slow holder.
   constexpr int64_t kSeconds = 8;
-  constexpr int64_t kMostCalls = 400 * kSeconds;
+  constexpr int64_t kMostCalls = kvserver_rules::kWaitInPeace.count() * kSeconds;
   KvService service(world, {.clients = 2});
   service.Acquire(0, "lock");
   bool has_returned = false;
@@ -57,7 +58,7 @@ LAB_TEST(Lock1C, WaitsInPeace, 5, "Clients that wait for a lock make few calls")
   sim::SleepFor(absl::Seconds(kSeconds));
   const int64_t calls = service.CallsOf(1);
   if (calls > kMostCalls) {
-    sim::Fail(sim::Verdict::kBudget,
+    sim::Fail(kvserver_rules::kWaitInPeace,
               absl::StrFormat("a client waited %d s for a lock and called the server %d times; at "
                               "most %d are allowed. Sleep for at least 10 ms between two looks at "
                               "the lock",

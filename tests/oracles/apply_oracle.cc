@@ -12,6 +12,7 @@
 #include "labgob/labgob.h"
 #include "raft/members.h"
 #include "sim/failure.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 
@@ -27,7 +28,6 @@ namespace {
 using raft::ApplyMsg;
 using sim::Fail;
 using sim::NodeId;
-using sim::Verdict;
 
 std::string Shown(const ApplyMsg& msg) {
   if (const std::optional<raft::Members> members = raft::MembersIn(msg.data)) {
@@ -81,7 +81,7 @@ void ApplyOracle::CheckTerms(int64_t index, int64_t term) const {
           : absl::StrFormat("n%d applied index %d with term %d, but Start() had returned term %d",
                             first.first_by, index, first.msg.term, term);
   if (seen.empty()) return;
-  Fail(Verdict::kContract,
+  Fail(raft_rules::kApplyTerm,
        seen +
            ". ApplyMsg::term is the term of the entry at that index, not the current term "
            "(raft/apply.h). Lab 3 needs it to recognize its entries");
@@ -90,7 +90,7 @@ void ApplyOracle::CheckTerms(int64_t index, int64_t term) const {
 void ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
   Server& server = servers_[node];
   if (msg.index <= server.last) {
-    Fail(Verdict::kContract,
+    Fail(raft_rules::kSnapshotOrder,
          absl::StrFormat(
              "n%d delivered a snapshot through index %d to its service, which has applied "
              "index %d already: the service's state would go back in time (section 7)",
@@ -98,19 +98,21 @@ void ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
   }
   server.may_begin_anywhere = false;
   if (msg.index > last_committed()) {
-    FailSafety({}, absl::StrFormat(
-                       "n%d delivered a snapshot through index %d, but no server has applied "
-                       "more than index %d: a snapshot covers only applied entries (section 7)",
-                       node, msg.index, last_committed()));
+    FailSafety(
+        raft_rules::kSnapshotContent, {},
+        absl::StrFormat("n%d delivered a snapshot through index %d, but no server has applied "
+                        "more than index %d: a snapshot covers only applied entries (section 7)",
+                        node, msg.index, last_committed()));
   }
   const std::optional<int64_t> index = own_service_ ? msg.index : SnapshotIndex(msg.data);
   if (index != msg.index) {
-    FailSafety({}, absl::StrFormat(
-                       "n%d delivered a snapshot as one through index %d, but its bytes are %s",
-                       node, msg.index,
-                       index ? absl::StrFormat("the snapshot through index %d", *index)
-                             : absl::StrFormat("no snapshot that a service ever made (%d bytes)",
-                                               msg.data.size())));
+    FailSafety(
+        raft_rules::kSnapshotContent, {},
+        absl::StrFormat("n%d delivered a snapshot as one through index %d, but its bytes are %s",
+                        node, msg.index,
+                        index ? absl::StrFormat("the snapshot through index %d", *index)
+                              : absl::StrFormat("no snapshot that a service ever made (%d bytes)",
+                                                msg.data.size())));
   }
   server.last = msg.index;
 }
@@ -120,7 +122,7 @@ void ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   const bool may_begin = std::exchange(server.may_begin_anywhere, false) && msg.index >= 1 &&
                          msg.index <= last_committed() + 1;
   if (msg.index != server.last + 1 && !may_begin) {
-    Fail(Verdict::kContract,
+    Fail(raft_rules::kApplyOrder,
          absl::StrFormat(
              "n%d applied index %d after index %d; entries are applied in order of the log, "
              "each once (Figure 2, Rules for All Servers, rule 1)",
@@ -134,7 +136,7 @@ void ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   }
   const Committed& first = committed_[static_cast<size_t>(msg.index - 1)];
   if (first.msg.kind == msg.kind && first.msg.data == msg.data) return;
-  FailSafety({first.at},
+  FailSafety(raft_rules::kSameEntry, {first.at},
              absl::StrFormat(
                  "n%d applied %s (term %d) at index %d, where n%d applied %s (term %d) at %.3f s. "
                  "State Machine Safety (Figure 3): if a server has applied a log entry at a given "
@@ -151,21 +153,23 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
   if (known == commands_.end()) {
     const bool is_cut = std::ranges::any_of(
         commands_, [&msg](const auto& given) { return given.first.starts_with(msg.data + '\0'); });
-    FailSafety({}, absl::StrFormat(
-                       "n%d applied %s (term %d) at index %d as a command, but it was never "
-                       "given to Start(). %s",
-                       node, Shown(msg), msg.term, msg.index,
-                       is_cut ? "The command was cut at a zero byte. Is it used as a C string?"
-                              : "Deliver an entry of Raft's own, such as a new leader's no-op, as "
-                                "ApplyMsg::Kind::kNoop"));
+    FailSafety(
+        raft_rules::kGivenCommands, {},
+        absl::StrFormat("n%d applied %s (term %d) at index %d as a command, but it was never "
+                        "given to Start(). %s",
+                        node, Shown(msg), msg.term, msg.index,
+                        is_cut ? "The command was cut at a zero byte. Is it used as a C string?"
+                               : "Deliver an entry of Raft's own, such as a new leader's no-op, as "
+                                 "ApplyMsg::Kind::kNoop"));
   }
   Command& command = known->second;
   if (++command.committed <= command.given) return;
-  FailSafety({}, absl::StrFormat(
-                     "n%d applied %s (term %d) at index %d: the log up to there has it %d times, "
-                     "but it was given to Start() only %d times. A leader appends a command once "
-                     "(Figure 2, Rules for Leaders, rule 2)",
-                     node, Shown(msg), msg.term, msg.index, command.committed, command.given));
+  FailSafety(
+      raft_rules::kGivenCommands, {},
+      absl::StrFormat("n%d applied %s (term %d) at index %d: the log up to there has it %d times, "
+                      "but it was given to Start() only %d times. A leader appends a command once "
+                      "(Figure 2, Rules for Leaders, rule 2)",
+                      node, Shown(msg), msg.term, msg.index, command.committed, command.given));
 }
 
 std::optional<raft::Members> ApplyOracle::LatestMembers() const {

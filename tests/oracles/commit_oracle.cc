@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 namespace {
@@ -60,12 +61,12 @@ void CommitOracle::Tried(NodeId follower, int64_t term, std::optional<int64_t> p
 }
 
 void CommitOracle::ReplyArrived(NodeId follower, uint64_t call) {
-  constexpr int kWithoutEnd = 20'000;
+  constexpr int64_t kWithoutEnd = raft_rules::kNextIndex.count();
   constexpr int kLeastHeard = 100;  // a leader cannot learn from lost refusals
   Refusal& last = refusals_[follower];
   if (last.call != call) return;
   if (++last.heard < kLeastHeard || last.times < kWithoutEnd) return;
-  sim::Fail(sim::Verdict::kLiveness, WhyStuck(follower, last.at.at));
+  sim::Fail(raft_rules::kNextIndex, WhyStuck(follower, last.at.at));
 }
 
 std::string CommitOracle::WhyStuck(NodeId follower, sim::Nanos now) const {
@@ -153,7 +154,7 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
     if (majority.with_leader < index) continue;
     const Unsaved& unsaved = *unsaved_[majority.leader];
     FailForMessage(
-        {unsaved.given},
+        raft_rules::kSaveEntries, {unsaved.given},
         absl::StrFormat(
             "%s, but n%d, the leader of term %d, has saved nothing since Start() gave the entry "
             "index %d at %.3f s. Without the leader, no majority of the %d servers stores the "
@@ -176,14 +177,16 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
     known += absl::StrFormat(", and the reply of n%d to call #%d at %.3f s was a refusal", node,
                              refusal.call, Seconds(refusal.at));
   }
+  const bool is_old = entry_term > 0 && entry_term < newest_leader_;
   const char* const rule =
-      entry_term > 0 && entry_term < newest_leader_
+      is_old
           ? kOwnTermRule
           : "A leader commits an entry of its own term that a majority stores, and all entries "
             "before it. A success counts only for the entries and the term of its request, and a "
             "refusal never counts (Figure 2, Rules for Leaders, rules 3 and 4)";
   FailForMessage(
-      {}, absl::StrFormat("%s, but no leader can have committed it: %s. %s", claim, known, rule));
+      is_old ? raft_rules::kCommitOwnTerm : raft_rules::kCommitMajority, {},
+      absl::StrFormat("%s, but no leader can have committed it: %s. %s", claim, known, rule));
 }
 
 // ---- Followers. ----
@@ -230,10 +233,11 @@ void CommitOracle::CheckMayApply(NodeId node, int64_t index, Moment now) const {
   const Follower& follower = followers_[node];
   if (follower.led_term > 0 &&
       follower.told.lower_bound(follower.led_term) == follower.told.end()) {
-    FailForMessage({}, absl::StrFormat(
-                           "n%d applied index %d at %.3f s as leader of term %d, before a majority "
-                           "had acknowledged an entry of that term at or after this index. %s",
-                           node, index, Seconds(now), follower.led_term, kOwnTermRule));
+    FailForMessage(
+        raft_rules::kCommitOwnTerm, {},
+        absl::StrFormat("n%d applied index %d at %.3f s as leader of term %d, before a majority "
+                        "had acknowledged an entry of that term at or after this index. %s",
+                        node, index, Seconds(now), follower.led_term, kOwnTermRule));
   }
   const std::string last =
       follower.at.event == 0
@@ -243,7 +247,7 @@ void CommitOracle::CheckMayApply(NodeId node, int64_t index, Moment now) const {
                 "leaderCommit %d and entries through index %d",
                 Seconds(follower.at), follower.leader, follower.leader_commit, follower.through);
   FailForMessage(
-      {follower.at},
+      raft_rules::kFollowerCommit, {follower.at},
       absl::StrFormat(
           "n%d applied index %d at %.3f s, but cannot know that it is committed: %s. A follower's "
           "commit index is min(leaderCommit, index of last new entry): later entries in its log "

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 
@@ -28,7 +29,7 @@ Moment ElectionOracle::Granted(NodeId voter, NodeId candidate, int64_t term, Mom
   SIM_CHECK(asked != asked_at_.end(), "a server sent a vote without a request");
   if (!saves_.NothingSince(voter, asked->second.event)) return asked->second;
   FailForMessage(
-      {asked->second},
+      raft_rules::kSaveVote, {asked->second},
       absl::StrFormat(
           "n%d granted n%d its vote in term %d at %.3f s, and has saved nothing since it was asked "
           "at %.3f s: after a crash it could vote again in that term. votedFor and currentTerm are "
@@ -43,7 +44,7 @@ void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate
   if (inserted || first.candidate == candidate) return;
   const bool restarted = first.life != life;
   FailForMessage(
-      {first.at},
+      restarted ? raft_rules::kSaveVote : raft_rules::kOneVote, {first.at},
       absl::StrFormat(
           "n%d voted twice in term %d: for n%d at %.3f s, and %snow, at %.3f s, for n%d. Each "
           "server votes for at most one candidate in a given term (section 5.2)%s",
@@ -61,14 +62,14 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
     const auto ballot = ballots_.find({leader, term});
     if (ballot != ballots_.end() && ballot->second.candidate == leader) {
       FailForMessage(
-          {ballot->second.at},
+          raft_rules::kSaveTerm, {ballot->second.at},
           absl::StrFormat("n%d stood for election in term %d at %.3f s, and leads the same term "
                           "after its restart, at %.3f s. A server restarts as a follower, with the "
                           "currentTerm that it has saved (Figure 2, persistent state)",
                           leader, term, Seconds(ballot->second.at), Seconds(now)));
     }
     FailForMessage(
-        {news_[leader].term == term ? news_[leader].at : Moment()},
+        raft_rules::kLeadOwnTerm, {news_[leader].term == term ? news_[leader].at : Moment()},
         absl::StrFormat(
             "n%d sent %s #%d as leader of term %d at %.3f s, but never stood for election "
             "in it%s. Check that this server leads and build the request under the "
@@ -77,7 +78,7 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
   }
   if (first != leader) {
     FailForMessage(
-        {since},
+        raft_rules::kOneLeader, {since},
         absl::StrFormat(
             "two leaders in term %d: n%d since %.3f s, and now, at %.3f s, n%d. Election Safety "
             "(Figure 3): at most one leader can be elected in a given term",
@@ -103,7 +104,7 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
   }
   const MembersOracle::Share share = members_.ShareOf(votes, term, node);
   if (share.is_majority()) return;
-  FailForMessage({},
+  FailForMessage(raft_rules::kMajorityVote, {},
                  absl::StrFormat(
                      "n%d %s term %d, but only %d of the %d %s, itself included, had given it "
                      "a vote in that term by %.3f s%s; a candidate becomes leader with the votes "

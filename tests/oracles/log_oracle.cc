@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 
@@ -61,7 +62,7 @@ void LogOracle::Sent(NodeId leader, const std::shared_ptr<const SeenAppend>& app
   }
   if (previous_term > append->term) {
     FailForMessage(
-        {},
+        raft_rules::kLogMatching, {},
         absl::StrFormat("n%d, as leader of term %d, sent the entry %d/%d at %.3f s: no log holds "
                         "entries of a later term than its server's currentTerm (section 5.3)",
                         leader, append->term, previous_term, index, Seconds(now)));
@@ -78,11 +79,12 @@ void LogOracle::Sent(NodeId leader, const SeenSnapshot& snapshot, Moment now) {
 void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_term,
                            const SeenEntry& entry, Moment now) {
   if (entry.term < previous_term) {
-    FailForMessage({}, absl::StrFormat(
-                           "n%d sent the entry %d/%d at %.3f s, right after an entry of term %d. "
-                           "Terms in a log never decrease: a leader's entry replaces a conflicting "
-                           "entry and all that follow it (Figure 2, AppendEntries, rule 3)",
-                           leader, entry.term, position.index, Seconds(now), previous_term));
+    FailForMessage(
+        raft_rules::kLogMatching, {},
+        absl::StrFormat("n%d sent the entry %d/%d at %.3f s, right after an entry of term %d. "
+                        "Terms in a log never decrease: a leader's entry replaces a conflicting "
+                        "entry and all that follow it (Figure 2, AppendEntries, rule 3)",
+                        leader, entry.term, position.index, Seconds(now), previous_term));
   }
   const auto [it, inserted] = entries_.try_emplace(position);
   Entry& first = it->second;
@@ -92,7 +94,7 @@ void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_te
   }
   if (first.command != entry.command) {
     FailForMessage(
-        {first.at},
+        raft_rules::kLogMatching, {first.at},
         absl::StrFormat("entry %d/%d is %s in n%d's log, sent at %.3f s, but %s in n%d's log, "
                         "sent at %.3f s. Log Matching (section 5.3): entries with the same index "
                         "and term store the same command",
@@ -101,7 +103,7 @@ void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_te
   }
   if (first.previous_term != previous_term) {
     FailForMessage(
-        {first.at},
+        raft_rules::kLogMatching, {first.at},
         absl::StrFormat("entry %d/%d follows %d/%d in n%d's log, sent at %.3f s, but follows "
                         "%d/%d in n%d's log, sent at %.3f s. Log Matching (Figure 3): if two logs "
                         "contain an entry with the same index and term, they are identical in all "
@@ -122,7 +124,7 @@ void LogOracle::CheckHolds(NodeId leader, int64_t leader_term, LeaderLog& log, P
     log.terms.emplace_hint(next, position.index, std::make_pair(position.term, now));
   } else if (next->second.first != position.term) {
     FailForMessage(
-        {next->second.second},
+        raft_rules::kAppendOnly, {next->second.second},
         absl::StrFormat("n%d, as leader of term %d, has an entry of term %d at index %d at %.3f "
                         "s, where at %.3f s it had one of term %d. Leader Append-Only (Figure "
                         "3): a leader never overwrites or deletes entries in its log",
@@ -141,7 +143,7 @@ void LogOracle::FailCompleteness(NodeId leader, int64_t leader_term, int64_t ind
                                  const std::string& instead, Moment now) const {
   const CommittedEntry& committed = committed_[static_cast<size_t>(index - 1)];
   FailForMessage(
-      {committed.at},
+      raft_rules::kLeaderCompleteness, {committed.at},
       absl::StrFormat(
           "n%d leads term %d at %.3f s without the committed entry at index %d%s, which was "
           "committed by the leader of term %d at the latest and which n%d applied at %.3f s: %s. "

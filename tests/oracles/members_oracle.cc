@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 namespace {
@@ -172,7 +173,7 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
   const Kind kind = KindOf(before, members);
   if (kind == Kind::kForbidden) {
     FailForMessage(
-        {},
+        IsJoint(before) || IsJoint(members) ? raft_rules::kJointPhase : raft_rules::kOneVoter, {},
         absl::StrFormat(
             "%s. %s", what,
             IsJoint(before) || IsJoint(members)
@@ -184,14 +185,14 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
   }
   if (kind == Kind::kJointEnds) {
     if (MayHaveCommitted(before, index)) return;
-    FailForMessage({last->at},
+    FailForMessage(raft_rules::kJointPhase, {last->at},
                    absl::StrFormat("%s, but the joint phase cannot be committed yet. It ends only "
                                    "when majorities of both the old and the new voters have its "
                                    "entry (section 6 of the paper)",
                                    what));
   }
   if (last->index > 0 && !MayCommit(reign, last->index)) {
-    FailForMessage({last->at},
+    FailForMessage(raft_rules::kOneChange, {last->at},
                    absl::StrFormat(
                        "%s, but the change before it, at index %d, cannot be committed yet. A "
                        "leader begins a change only when the last one is committed (section 4.1 of "
@@ -202,11 +203,12 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
   // A joint phase needs a majority of the members before it, so other changes cannot hurt it.
   if (last->index > 0 || kind == Kind::kJointBegins || MayCommit(reign, begin)) return;
   FailForMessage(
-      {}, absl::StrFormat(
-              "%s, but cannot have committed an entry of its own term yet. Another leader may have "
-              "begun a change that this one does not know, and the majorities of both changes need "
-              "not have a server in common. So a leader first commits an entry of its term",
-              what));
+      raft_rules::kOwnTermFirst, {},
+      absl::StrFormat(
+          "%s, but cannot have committed an entry of its own term yet. Another leader may have "
+          "begun a change that this one does not know, and the majorities of both changes need "
+          "not have a server in common. So a leader first commits an entry of its term",
+          what));
 }
 
 void MembersOracle::Sent(NodeId leader, const SeenSnapshot& snapshot,
@@ -215,7 +217,7 @@ void MembersOracle::Sent(NodeId leader, const SeenSnapshot& snapshot,
       absl::StrFormat("n%d sent a snapshot through index %d in term %d at %.3f s", leader,
                       snapshot.last_included_index, snapshot.term, Seconds(now));
   if (!members.has_value()) {
-    FailForMessage({},
+    FailForMessage(raft_rules::kSnapshotMembers, {},
                    absl::StrFormat("%s, but `data` does not begin with the members. A snapshot "
                                    "contains the members as of its last index (section 7 of the "
                                    "paper; raft/members.h)",
@@ -224,9 +226,10 @@ void MembersOracle::Sent(NodeId leader, const SeenSnapshot& snapshot,
   const std::optional<Members> right =
       MembersAt({snapshot.last_included_index, snapshot.last_included_term});
   if (!right.has_value() || *right == *members) return;
-  FailForMessage({}, absl::StrFormat("%s with the members %s, but as of this index they are %s. "
-                                     "Later ones may not be committed (section 7 of the paper)",
-                                     what, raft::ToString(*members), raft::ToString(*right)));
+  FailForMessage(raft_rules::kSnapshotMembers, {},
+                 absl::StrFormat("%s with the members %s, but as of this index they are %s. "
+                                 "Later ones may not be committed (section 7 of the paper)",
+                                 what, raft::ToString(*members), raft::ToString(*right)));
 }
 
 void MembersOracle::AskedToChange(NodeId node, ChangeOfMembers step) {
@@ -341,11 +344,12 @@ void MembersOracle::FailCommitted(const std::string& claim, int64_t index) const
       if (through >= index) known += absl::StrFormat(", n%d", node);
     }
   }
-  FailForMessage({}, absl::StrFormat(
-                         "%s, but no leader can have committed it: %s. A majority of the latest "
-                         "members in the leader's log is needed. Only voters count, and the leader "
-                         "only if it is one (sections 4.1 and 4.2.2 of the dissertation)",
-                         claim, known));
+  FailForMessage(
+      raft_rules::kVotersCommit, {},
+      absl::StrFormat("%s, but no leader can have committed it: %s. A majority of the latest "
+                      "members in the leader's log is needed. Only voters count, and the leader "
+                      "only if it is one (sections 4.1 and 4.2.2 of the dissertation)",
+                      claim, known));
 }
 
 }  // namespace tests

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 namespace {
@@ -14,7 +15,6 @@ namespace {
 using labrpc::Call;
 using sim::Fail;
 using sim::NodeId;
-using sim::Verdict;
 
 // How long a server may believe in a leader without hearing from it. The tests wait equally
 // long for a new leader.
@@ -235,7 +235,7 @@ void MessageOracles::VoteGranted(const Call& call, const Request& request, Momen
   const SeenVote& vote = *request.vote;
   if (request.term.term > vote.term) {
     FailForMessage(
-        {request.term.at},
+        raft_rules::kOldTerm, {request.term.at},
         absl::StrFormat(
             "n%d granted n%d its vote in term %d at %.3f s, but %s term %d at %.3f s; a vote "
             "belongs to the voter's current term (Figure 2, RequestVote, rule 1)",
@@ -261,7 +261,7 @@ std::shared_ptr<const SeenAppend> MessageOracles::AppendOf(const Call& call) {
   std::shared_ptr<const SeenAppend> append =
       known != sent_.end() ? known->second : reader_.Append(call.args);
   if (append->HasSaneIndices()) return append;
-  Fail(Verdict::kContract,
+  Fail(raft_rules::kMessageFields,
        absl::StrFormat(
            "n%d sent AppendEntries with prevLogIndex %d in term %d at %.3f s; log indices begin "
            "with 1, and prevLogIndex is 0 before the first entry (Figure 2)",
@@ -297,7 +297,7 @@ void MessageOracles::AppendReplyLeft(const Call& call, const Request& request, M
   Answered(call, request, append.term, reply.term, /*may_disregard=*/false, now);
   if (reply.yes && request.term.term > append.term) {
     FailForMessage(
-        {request.term.at},
+        raft_rules::kOldTerm, {request.term.at},
         absl::StrFormat(
             "n%d answered AppendEntries of n%d, of term %d, with success at %.3f s, but %s term "
             "%d at %.3f s; a server refuses a leader of an older term (Figure 2, AppendEntries, "
@@ -345,7 +345,7 @@ void MessageOracles::SnapshotRequestLeft(const Call& call, Moment now) {
   commits_.Tried(call.to, snapshot.term, std::nullopt);
   if (snapshot.last_included_index > last_applied_) {
     FailForMessage(
-        {},
+        raft_rules::kSnapshotContent, {},
         absl::StrFormat(
             "n%d sent n%d a snapshot through index %d in term %d at %.3f s, but no server has "
             "applied more than index %d yet: a snapshot covers only applied entries (section 7)",

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 
@@ -118,7 +119,7 @@ void PromiseOracle::Campaigned(NodeId candidate, const SeenVote& vote, Moment no
                            : end.index > promise->end.index && end.term >= promise->end.term;
     if (!holds) {
       FailForMessage(
-          {promise->at},
+          raft_rules::kKeepEntries, {promise->at},
           absl::StrFormat("n%d %s, and now, at %.3f s, asks for votes in term %d with a log that "
                           "ends at %d/%d: it has dropped entries, and no leader has replaced "
                           "them. Delete entries only where one conflicts with the leader's "
@@ -149,7 +150,7 @@ void PromiseOracle::Granted(NodeId voter, NodeId candidate, const SeenVote& vote
     return;
   }
   FailForMessage(
-      {promise->at},
+      raft_rules::kUpToDate, {promise->at},
       absl::StrFormat("n%d granted n%d its vote in term %d at %.3f s, though the candidate's log "
                       "ends at %d/%d and its own reaches %d/%d or further: it %s. A server votes "
                       "only for a candidate with a log at least as up-to-date as its own: the "
@@ -168,7 +169,7 @@ void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& qu
     return;
   }
   FailForMessage(
-      {promise->at},
+      raft_rules::kUpToDate, {promise->at},
       absl::StrFormat("n%d answered PreVote of n%d, for term %d, with yes at %.3f s, though the "
                       "candidate's log ends at %d/%d and its own reaches %d/%d or further: it %s. "
                       "The answer is yes only if the server would really vote for the candidate, "
@@ -206,19 +207,20 @@ bool PromiseOracle::Acknowledged(NodeId node, NodeId leader, const SeenAppend& a
   if (append.entries.empty()) return held;
   if (!held) {
     FailForMessage(
-        {}, absl::StrFormat(
-                "n%d answered AppendEntries of n%d, with prevLogIndex %d and prevLogTerm %d, with "
-                "success in term %d at %.3f s, but cannot hold the entry %d/%d: no AppendEntries "
-                "brought it, and no snapshot covers it. A follower refuses unless its log has an "
-                "entry at prevLogIndex with the term prevLogTerm (Figure 2, AppendEntries, rule 2)",
-                node, leader, previous.index, previous.term, append.term, Seconds(now),
-                previous.term, previous.index));
+        raft_rules::kPreviousEntry, {},
+        absl::StrFormat(
+            "n%d answered AppendEntries of n%d, with prevLogIndex %d and prevLogTerm %d, with "
+            "success in term %d at %.3f s, but cannot hold the entry %d/%d: no AppendEntries "
+            "brought it, and no snapshot covers it. A follower refuses unless its log has an "
+            "entry at prevLogIndex with the term prevLogTerm (Figure 2, AppendEntries, rule 2)",
+            node, leader, previous.index, previous.term, append.term, Seconds(now), previous.term,
+            previous.index));
   }
   const Position end{append.through(), append.last_term()};
   const std::optional<Moment> since = CanHoldSince(node, end);
   if (since.has_value() && since->event > 0 && saves_.NothingSince(node, since->event)) {
     FailForMessage(
-        {*since},
+        raft_rules::kSaveEntries, {*since},
         absl::StrFormat("n%d acknowledged entries through %d/%d to n%d in term %d at %.3f s, and "
                         "has saved nothing since that entry first reached it at %.3f s: a crash "
                         "now would lose entries that the leader counts. The log is persistent "
@@ -249,7 +251,7 @@ void PromiseOracle::Refused(NodeId node, NodeId leader, const SeenAppend& append
   if (index > 0 ? index <= server.compacted : server.compacted > 0) return;
   if (index > 0 && logs_.TermAt(index, promise.end) != append.prev_log_term) return;
   FailForMessage(
-      {promise.at},
+      raft_rules::kKeepEntries, {promise.at},
       absl::StrFormat(
           "n%d %s, and now, at %.3f s, refuses prevLogIndex %d (term %d) of n%d in term %d: it has "
           "dropped entries that it had. Delete entries only where one conflicts with the leader's "

@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "sim/failure.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 
@@ -109,14 +110,27 @@ Moment MomentNow(sim::World& world, uint64_t event) {
   return {event, world.now(), recording != nullptr ? recording->last_line() : -1};
 }
 
+// Its empty id means that the failure names no rule.
+constexpr sim::Rule kNoRule;
+
 void FailForMessage(std::initializer_list<Moment> earlier, std::string message) {
-  if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
-  FailSafety(earlier, std::move(message));
+  FailForMessage(kNoRule, earlier, std::move(message));
 }
 
 void FailSafety(std::initializer_list<Moment> earlier, std::string message, int64_t index) {
-  sim::Failure failure{
-      .verdict = sim::Verdict::kSafety, .message = std::move(message), .index = index};
+  FailSafety(kNoRule, earlier, std::move(message), index);
+}
+
+void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
+                    std::string message) {
+  if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
+  FailSafety(rule, earlier, std::move(message));
+}
+
+void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+                int64_t index) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  failure.index = index;
   for (const Moment& moment : earlier) failure.lines.push_back(moment.line);
   failure.lines.push_back(MomentNow(sim::World::Current(), 0).line);
   sim::Fail(std::move(failure));
@@ -134,7 +148,7 @@ Message MessageReader::Read(Kind& kind, std::string_view bytes) {
     const auto changes = labgob::CompareFields<Whole>(bytes);
     if (changes.ok() && !changes->missing.empty()) {
       sim::Fail(
-          sim::Verdict::kContract,
+          raft_rules::kMessageFields,
           absl::StrFormat("%s has no field %s. Keep the field names and types of raft/messages.h "
                           "(Figures 2 and 13): the tests use them to check the rules",
                           kind.name, absl::StrJoin(changes->missing, ", ")));
@@ -149,7 +163,7 @@ Message MessageReader::Read(Kind& kind, std::string_view bytes) {
   }
   absl::StatusOr<Message> message = labgob::Decode<Message>(bytes);
   if (message.ok()) return *std::move(message);
-  sim::Fail(sim::Verdict::kContract,
+  sim::Fail(raft_rules::kMessageFields,
             absl::StrFormat("%s cannot be read: %s. Keep the field types of raft/messages.h",
                             kind.name, message.status().message()));
 }
@@ -175,7 +189,7 @@ std::shared_ptr<const SeenAppend> MessageReader::Append(std::string_view args) {
   append->entries.reserve(read.entries.size());
   for (const seen::LogEntry& sent : read.entries) {
     if (sent.term < 1) {
-      sim::Fail(sim::Verdict::kContract,
+      sim::Fail(raft_rules::kMessageFields,
                 absl::StrFormat("AppendEntriesArgs carries an entry of term %d; an entry has the "
                                 "term in which a leader took it, and the first election begins "
                                 "term 1 (Figure 2)",

@@ -34,9 +34,14 @@ Moment MomentNow(sim::World& world, uint64_t event);
 
 // Fails the run for a broken rule. The picture of the run marks the current event, and the earlier
 // ones that it contradicts.
+[[noreturn]] void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier,
+                             std::string message, int64_t index = 0);
+// The same for a rule about messages. Throws SilentFailure if the run looks only for symptoms.
+[[noreturn]] void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
+                                 std::string message);
+// Both for oracles without a table of rules.
 [[noreturn]] void FailSafety(std::initializer_list<Moment> earlier, std::string message,
                              int64_t index = 0);
-// The same for a rule about messages. Throws SilentFailure if the run looks only for symptoms.
 [[noreturn]] void FailForMessage(std::initializer_list<Moment> earlier, std::string message);
 struct SilentFailure {};
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 namespace {
@@ -15,7 +16,7 @@ using sim::NodeId;
 
 // Every election timeout is longer. It lasts several heartbeats, and there are fewer than ten
 // heartbeats a second.
-constexpr sim::Nanos kShortSilence = 50'000'000;
+constexpr absl::Duration kShortSilence = raft_rules::kLoyalty.time();
 
 double MillisBetween(const Moment& from, const Moment& to) {
   return static_cast<double>(to.at - from.at) / 1e6;
@@ -77,7 +78,7 @@ void SteadyOracle::Learned(NodeId node, int64_t term, bool may_ignore) {
 bool SteadyOracle::MustBeLoyal(const Server& server, Moment arrived, Moment now) const {
   return server.leader_term > 0 && server.newest <= server.leader_term &&
          server.leader_answered.event < arrived.event &&
-         now.at - server.leader_arrived.at < kShortSilence;
+         absl::Nanoseconds(now.at - server.leader_arrived.at) < kShortSilence;
 }
 
 void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
@@ -87,7 +88,7 @@ void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
   const SeenVote question = reader_.PreVote(call.args);
   if (reply.term > heard_of_[call.to] && !members_.MayBeAlone(call.to)) {
     FailForMessage(
-        {},
+        raft_rules::kPreVoteKeepsTerm, {},
         absl::StrFormat("n%d answered PreVote of n%d, for term %d, in term %d at %.3f s. No other "
                         "message has told it of that term, and it cannot have begun the term "
                         "itself. A PreVote does not change the receiver's term (section 9.6 of "
@@ -97,7 +98,7 @@ void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
   if (arrived.empty() || !reply.yes) return;
   if (reply.term == server.leader_term && MustBeLoyal(server, arrived.mapped(), now)) {
     FailForMessage(
-        {server.leader_answered},
+        raft_rules::kLoyalty, {server.leader_answered},
         absl::StrFormat(
             "n%d answered PreVote of n%d, for term %d, with yes at %.3f s, but had heard from its "
             "leader n%d only %.0f ms before. A server that hears a leader would vote for nobody "
@@ -135,28 +136,31 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
   const bool told = server.told.contains(term);
   if (now_rpc) {
     if (told) return;
-    FailForMessage({}, absl::StrFormat(
-                           "n%d sent RequestVoteNow in term %d at %.3f s, but no leader of term %d "
-                           "had sent it a TimeoutNow. Only that gives a server the right to "
-                           "disturb a leader (sections 3.10 and 4.2.3 of the dissertation)",
-                           candidate, term, Seconds(now), term - 1));
+    FailForMessage(
+        raft_rules::kVoteNow, {},
+        absl::StrFormat("n%d sent RequestVoteNow in term %d at %.3f s, but no leader of term %d "
+                        "had sent it a TimeoutNow. Only that gives a server the right to "
+                        "disturb a leader (sections 3.10 and 4.2.3 of the dissertation)",
+                        candidate, term, Seconds(now), term - 1));
   }
   const MembersOracle::Share yes = PreVotesOf(candidate, term);
   if (yes.is_majority()) return;
   if (told) {
-    FailForMessage({}, absl::StrFormat(
-                           "n%d sent RequestVote in term %d at %.3f s, after a TimeoutNow. Servers "
-                           "that hear the leader ignore it. In this election, send RequestVoteNow "
-                           "(section 4.2.3 of the dissertation)",
-                           candidate, term, Seconds(now)));
+    FailForMessage(
+        raft_rules::kVoteNow, {},
+        absl::StrFormat("n%d sent RequestVote in term %d at %.3f s, after a TimeoutNow. Servers "
+                        "that hear the leader ignore it. In this election, send RequestVoteNow "
+                        "(section 4.2.3 of the dissertation)",
+                        candidate, term, Seconds(now)));
   }
   FailForMessage(
-      {}, absl::StrFormat(
-              "n%d began term %d and asked for votes at %.3f s, but only %d of the %d %s, "
-              "itself included, had said that they would vote for it in that term. A server first "
-              "asks with PreVote, and needs a yes of a majority. A yes counts only until the term "
-              "changes or a leader is heard (section 9.6 of the dissertation)",
-              candidate, term, Seconds(now), yes.present, yes.all, yes.noun));
+      raft_rules::kPreVoteFirst, {},
+      absl::StrFormat(
+          "n%d began term %d and asked for votes at %.3f s, but only %d of the %d %s, "
+          "itself included, had said that they would vote for it in that term. A server first "
+          "asks with PreVote, and needs a yes of a majority. A yes counts only until the term "
+          "changes or a leader is heard (section 9.6 of the dissertation)",
+          candidate, term, Seconds(now), yes.present, yes.all, yes.noun));
 }
 
 void SteadyOracle::AnsweredVote(NodeId voter, NodeId candidate, int64_t asked,
@@ -164,7 +168,7 @@ void SteadyOracle::AnsweredVote(NodeId voter, NodeId candidate, int64_t asked,
   const Server& server = Of(voter);
   if (reply.term <= server.leader_term || !MustBeLoyal(server, arrived, now)) return;
   FailForMessage(
-      {server.leader_answered},
+      raft_rules::kLoyalty, {server.leader_answered},
       absl::StrFormat(
           "n%d answered RequestVote of n%d, of term %d, with %s at %.3f s, but had heard from its "
           "leader n%d, of term %d, only %.0f ms before. A server that hears a leader ignores a "
@@ -199,11 +203,12 @@ void SteadyOracle::TimeoutNowLeft(const Call& call, Moment now) {
   const int64_t has = end.term == term ? end.index : 0;
   if (has >= last.index) return;
   FailForMessage(
-      {}, absl::StrFormat(
-              "n%d sent n%d a TimeoutNow in term %d at %.3f s, but the successor has received "
-              "its log only through index %d, and Start() had returned index %d. A leader first "
-              "brings its successor's log up to date (section 3.10 of the dissertation)",
-              call.from, call.to, term, Seconds(now), has, last.index));
+      raft_rules::kTransferLogFirst, {},
+      absl::StrFormat(
+          "n%d sent n%d a TimeoutNow in term %d at %.3f s, but the successor has received "
+          "its log only through index %d, and Start() had returned index %d. A leader first "
+          "brings its successor's log up to date (section 3.10 of the dissertation)",
+          call.from, call.to, term, Seconds(now), has, last.index));
 }
 
 }  // namespace tests

@@ -3,6 +3,7 @@
 #include "tests/oracles/term_oracle.h"
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 
@@ -51,7 +52,7 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
   Server& server = Of(answer.node);
   if (answer.answered < answer.before.term) {
     FailForMessage(
-        {answer.before.at},
+        raft_rules::kNewestTerm, {answer.before.at},
         absl::StrFormat(
             "n%d answered %s of n%d in term %d at %.3f s, but %s term %d at %.3f s; a server that "
             "sees a newer term adopts it, and never goes back (Figure 2, Rules for All Servers, "
@@ -95,7 +96,7 @@ void TermOracle::CheckSaved(NodeId node, int64_t term, const char* what, Moment 
   if (term < server.newest || term < 1 || !server.was_older) return;
   if (!saves_.NothingSince(node, server.older.event)) return;
   FailForMessage(
-      {server.older},
+      raft_rules::kSaveTerm, {server.older},
       absl::StrFormat(
           "n%d %s in term %d at %.3f s, but was still in an older term at %.3f s and has saved "
           "nothing since: after a crash now it would be in the old term again. currentTerm is "
@@ -108,7 +109,7 @@ void TermOracle::CheckSurvives(NodeId node, int64_t term, const char* what, Mome
   const Server& server = Of(node);
   if (term >= server.newest_before) return;
   FailForMessage(
-      {server.newest_before_at},
+      raft_rules::kSaveTerm, {server.newest_before_at},
       absl::StrFormat(
           "n%d %s in term %d at %.3f s, after its restart, but had spoken in term %d at %.3f s: "
           "currentTerm is persistent state, saved before any message of the new term leaves "

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/recorder.h"
+#include "tests/paxos/rules.h"
 
 namespace tests {
 namespace {
@@ -58,7 +59,7 @@ MultiPaxosOracle::Campaign& MultiPaxosOracle::Use(NodeId proposer, const Ballot&
   }
   if (campaign.proposer == proposer) return campaign;
   FailForMessage(
-      {campaign.began},
+      paxos_rules::kOwnBallot, {campaign.began},
       absl::StrFormat("n%d uses ballot %s, and n%d has used it at %.3f s. Two proposers "
                       "never have the same ballot (section 2.5)",
                       proposer, Shown(ballot), campaign.proposer, Seconds(campaign.began)));
@@ -75,7 +76,7 @@ void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
   Campaign& campaign = Use(call.from, message.ballot, now);
   if (!message.commands.empty() && campaign.promises.size() + 1 < majority()) {
     FailForMessage(
-        {campaign.began},
+        paxos_rules::kPromisesFirst, {campaign.began},
         absl::StrFormat("n%d makes proposals with ballot %s, but only %d of %d servers have "
                         "promised it this ballot. Phase 2 begins when a majority has promised "
                         "(section 2.2)",
@@ -86,11 +87,12 @@ void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
     const auto [known, is_new] = campaign.commands.emplace(slot, command);
     if (is_new) CheckCommand(message.ballot, campaign, slot, command);
     if (known->second == command) continue;
-    FailForMessage({}, absl::StrFormat("n%d proposes %s for slot %d with ballot %s, and has "
-                                       "proposed %s with the same ballot. Each proposal needs a "
-                                       "new ballot (section 2.5)",
-                                       call.from, ShownCommand(command), slot,
-                                       Shown(message.ballot), ShownCommand(known->second)));
+    FailForMessage(paxos_rules::kOneProposal, {},
+                   absl::StrFormat("n%d proposes %s for slot %d with ballot %s, and has "
+                                   "proposed %s with the same ballot. Each proposal needs a "
+                                   "new ballot (section 2.5)",
+                                   call.from, ShownCommand(command), slot, Shown(message.ballot),
+                                   ShownCommand(known->second)));
   }
 }
 
@@ -100,7 +102,7 @@ void MultiPaxosOracle::CheckCommand(const Ballot& ballot, const Campaign& campai
   if (chosen != chosen_.end() && ballot > chosen->second.ballot &&
       chosen->second.command != command) {
     FailForMessage(
-        {chosen->second.at},
+        paxos_rules::kOneValue, {chosen->second.at},
         absl::StrFormat("n%d proposes %s for slot %d with ballot %s, but %s is chosen there: n%d "
                         "applied it at %.3f s. A later leader finds a chosen value in its "
                         "promises, and proposes it again (section 2.2)",
@@ -145,11 +147,12 @@ void MultiPaxosOracle::CheckCommand(const Ballot& ballot, const Campaign& campai
       return;
   }
   FailForMessage(
-      {}, absl::StrFormat("n%d proposes %s for slot %d with ballot %s, but n%d's promise names %s "
-                          "with ballot %s. Of all proposals that the promises name for a slot, the "
-                          "one with the highest ballot gives the value (section 2.2, phase 2(a))",
-                          campaign.proposer, ShownCommand(command), slot, Shown(ballot), voter,
-                          ShownCommand(highest->command), Shown(highest->ballot)));
+      paxos_rules::kHighestBallot, {},
+      absl::StrFormat("n%d proposes %s for slot %d with ballot %s, but n%d's promise names %s "
+                      "with ballot %s. Of all proposals that the promises name for a slot, the "
+                      "one with the highest ballot gives the value (section 2.2, phase 2(a))",
+                      campaign.proposer, ShownCommand(command), slot, Shown(ballot), voter,
+                      ShownCommand(highest->command), Shown(highest->ballot)));
 }
 
 void MultiPaxosOracle::ReplyArrived(const Call& call, Moment now) {
@@ -170,9 +173,10 @@ void MultiPaxosOracle::CheckElected(int64_t /*term*/, NodeId node) {
     return pair.second.proposer == node && pair.second.promises.size() + 1 >= majority();
   });
   if (may_lead || majority() == 1) return;
-  FailForMessage({}, absl::StrFormat("n%d says that it leads, but no majority has ever promised it "
-                                     "a ballot. A leader begins with phase 1 (section 3)",
-                                     node));
+  FailForMessage(paxos_rules::kPromisesFirst, {},
+                 absl::StrFormat("n%d says that it leads, but no majority has ever promised it "
+                                 "a ballot. A leader begins with phase 1 (section 3)",
+                                 node));
 }
 
 // ---- Acceptors. ----
@@ -200,14 +204,14 @@ void MultiPaxosOracle::CheckYes(const Call& call, const Request& request, const 
   SeenAcceptor& acceptor = acceptors_[call.to];
   if (ballot < request.promised) {
     FailForMessage(
-        {acceptor.promised_at, request.arrived},
+        paxos_rules::kKeepPromise, {acceptor.promised_at, request.arrived},
         absl::StrFormat("n%d said yes to ballot %s of n%d, but it had said yes to ballot %s "
                         "before. From then on it refuses all lower ballots (section 2.2)",
                         call.to, Shown(ballot), call.from, Shown(request.promised)));
   }
   if (!saves_.NothingSince(call.to, asked.event)) return;
   FailForMessage(
-      {asked},
+      paxos_rules::kSaveFirst, {asked},
       absl::StrFormat("n%d said yes to n%d, which has ballot %s, and has saved nothing since it "
                       "was first asked at %.3f s. An acceptor saves its promises and accepted "
                       "proposals before it answers (section 2.5)",
@@ -227,7 +231,7 @@ void MultiPaxosOracle::PrepareAnswered(const Call& call, const Request& request,
     const auto named = reply.accepted.find(slot);
     if (named != reply.accepted.end() && named->second.ballot >= accepted.ballot) continue;
     FailForMessage(
-        {accepted.at},
+        paxos_rules::kPromiseNames, {accepted.at},
         absl::StrFormat("n%d promised ballot %s to n%d, but the promise does not name the "
                         "proposal for slot %d that n%d had accepted with ballot %s at %.3f s. A "
                         "promise names the accepted proposals of all slots from %d on (section 3)",
@@ -275,10 +279,11 @@ void MultiPaxosOracle::Applied(NodeId node, const raft::ApplyMsg& msg) {
   chosen_[msg.index] = chosen;
   if (most >= majority() || majority() == 1) return;
   FailForMessage(
-      {}, absl::StrFormat("n%d applied %s from slot %d, but at most %d of %d servers have accepted "
-                          "it with the same ballot. A value is chosen when a majority has accepted "
-                          "it in one proposal (section 2.2)",
-                          node, ShownCommand(chosen.command), msg.index, most, servers_.count));
+      paxos_rules::kChosenByMajority, {},
+      absl::StrFormat("n%d applied %s from slot %d, but at most %d of %d servers have accepted "
+                      "it with the same ballot. A value is chosen when a majority has accepted "
+                      "it in one proposal (section 2.2)",
+                      node, ShownCommand(chosen.command), msg.index, most, servers_.count));
 }
 
 bool MultiPaxosOracle::MayKnowAsChosen(NodeId node, int64_t slot) const {

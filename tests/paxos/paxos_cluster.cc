@@ -11,11 +11,11 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "paxos/program.h"
+#include "sim/rules.h"
 #include "tests/paxos/recorder.h"
+#include "tests/paxos/rules.h"
 
 namespace tests {
-
-using sim::Verdict;
 
 PaxosCluster::PaxosCluster(sim::World& world, const Options& options)
     : oracle_(world, options.servers),
@@ -60,7 +60,7 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
   const auto decision = labgob::Decode<paxos::Decision>(bytes);
   if (!decision.ok()) {
     servers_.Fail(
-        Verdict::kContract,
+        sim::run_rules::kGivenReports,
         absl::StrFormat("n%d's report of a decision cannot be decoded (%s); only the given "
                         "paxos/program.cc may send reports to the tests",
                         server, decision.status().message()));
@@ -128,23 +128,23 @@ void PaxosCluster::CheckKept(int server, int64_t slot, std::string_view why) {
   const int64_t min = Min(server);
   if (min <= slot) return;
   servers_.Fail(
-      Verdict::kSafety,
+      paxos_rules::kKeepSlots,
       absl::StrFormat("Min() of n%d returns %d, so the slots before are forgotten. But slot "
                       "%d is still needed, because %s",
                       server, min, slot, why));
 }
 
 void PaxosCluster::AwaitForgotten(int64_t slot, int64_t next) {
-  const absl::Time end = sim::Now() + absl::Seconds(12);
+  const absl::Time end = sim::Now() + paxos_rules::kForgetSlots.time();
   for (const int server : All()) {
     while (Min(server) != slot) {
       if (sim::Now() >= end) {
         servers_.Fail(
-            Verdict::kLiveness,
-            absl::StrFormat("Min() of n%d returns %d after 12 s with new slots; it should be "
+            paxos_rules::kForgetSlots,
+            absl::StrFormat("Min() of n%d returns %d after %s with new slots; it should be "
                             "%d, 1 more than the least slot for which a service has called "
                             "Done(). Does every server hear of the calls on the others?",
-                            server, Min(server), slot));
+                            server, Min(server), paxos_rules::kForgetSlots.Shown(), slot));
       }
       for (const int proposer : All()) Start(proposer, next++);
       SleepMillis(300);
@@ -161,11 +161,11 @@ const std::string* PaxosCluster::DecisionOf(int server, int64_t slot) const {
 }
 
 void PaxosCluster::AwaitDecision(int64_t slot, const std::vector<int>& servers,
-                                 absl::Duration limit) {
+                                 absl::Duration limit, const sim::Rule& rule) {
   const absl::Time end = sim::Now() + limit;
   for (const int server : servers) {
     while (!HasDecided(server, slot) && slot > done_[static_cast<size_t>(server)]) {
-      if (sim::Now() >= end) FailForSilence(server, slot, limit);
+      if (sim::Now() >= end) FailForSilence(rule, server, slot, limit);
       SleepMillis(1);
     }
   }
@@ -176,7 +176,8 @@ void PaxosCluster::AwaitFirstDecision(int64_t slot) {
   AwaitDecision(slot, All());
 }
 
-void PaxosCluster::FailForSilence(int server, int64_t slot, absl::Duration waited) {
+void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slot,
+                                  absl::Duration waited) {
   std::string hint =
       "Does a proposer go on with higher ballots until a value is chosen, and pause for a random "
       "time "
@@ -191,7 +192,7 @@ void PaxosCluster::FailForSilence(int server, int64_t slot, absl::Duration waite
         "No server has sent a message. If you have written nothing yet, begin with Start() in "
         "paxos/paxos.cc";
   }
-  servers_.Fail(Verdict::kLiveness,
+  servers_.Fail(rule,
                 absl::StrFormat("n%d's service has not heard of a chosen value for slot %d in %s, "
                                 "though a majority of the servers is up and connected. %s",
                                 server, slot, absl::FormatDuration(waited), hint));
@@ -200,7 +201,7 @@ void PaxosCluster::FailForSilence(int server, int64_t slot, absl::Duration waite
 void PaxosCluster::CheckOpen(int64_t slot, std::string_view why) {
   for (int server = 0; server < size(); ++server) {
     if (!HasDecided(server, slot)) continue;
-    servers_.Fail(Verdict::kSafety,
+    servers_.Fail(paxos_rules::kChosenByMajority,
                   absl::StrFormat("n%d's service heard that %s is chosen for slot %d; nobody may, "
                                   "because %s",
                                   server, ShownValue(*DecisionOf(server, slot)), slot, why));
@@ -211,7 +212,7 @@ void PaxosCluster::CheckDecision(int server, int64_t slot, const std::string& va
                                  std::string_view why) {
   const std::string& decided = *DecisionOf(server, slot);
   if (decided == value) return;
-  servers_.Fail(Verdict::kSafety,
+  servers_.Fail(paxos_rules::kOneValue,
                 absl::StrFormat("n%d's service heard that %s is chosen for slot %d. It must be %s, "
                                 "because %s",
                                 server, ShownValue(decided), slot, ShownValue(value), why));

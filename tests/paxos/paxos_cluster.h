@@ -16,6 +16,7 @@
 
 #include "absl/time/time.h"
 #include "tests/paxos/paxos_oracle.h"
+#include "tests/paxos/rules.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -63,9 +64,14 @@ class PaxosCluster {
   const std::string* DecisionOf(int server, int64_t slot) const;
   bool HasDecided(int server, int64_t slot) const { return DecisionOf(server, slot) != nullptr; }
   // Waits until all these servers have decided the slot. Servers whose service is done with it do
-  // not count. Fails the run after `limit`.
+  // not count. Fails the run after the rule's time.
   void AwaitDecision(int64_t slot, const std::vector<int>& servers,
-                     absl::Duration limit = absl::Seconds(30));
+                     const sim::Rule& rule = paxos_rules::kDecision) {
+    AwaitDecision(slot, servers, rule.time(), rule);
+  }
+  // The same with a limit of the test's own.
+  void AwaitDecision(int64_t slot, const std::vector<int>& servers, absl::Duration limit,
+                     const sim::Rule& rule = paxos_rules::kDecision);
   // Waits until the last server gets a value chosen for this slot. Servers that do nothing fail
   // here.
   void AwaitFirstDecision(int64_t slot);
@@ -78,7 +84,8 @@ class PaxosCluster {
   int64_t Min(int server);
   void HandleEvent(int server, const std::string& event, const std::string& bytes);
   void HandleMessage(const labrpc::Call& call);
-  [[noreturn]] void FailForSilence(int server, int64_t slot, absl::Duration waited);
+  [[noreturn]] void FailForSilence(const sim::Rule& rule, int server, int64_t slot,
+                                   absl::Duration waited);
   std::vector<std::string> DescribeServers() const;
 
   PaxosOracle oracle_;

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "tests/paxos/rules.h"
 
 namespace tests {
 namespace {
@@ -99,7 +100,7 @@ void PaxosOracle::Check(const Call& call) {
 PaxosOracle::Round& PaxosOracle::Use(NodeId proposer, int64_t slot, const Ballot& ballot,
                                      Moment now) {
   if (ballot.round < 1) {
-    sim::Fail(sim::Verdict::kContract,
+    sim::Fail(paxos_rules::kMessageFields,
               absl::StrFormat("n%d asks with a ballot of round %d. The first round is 1, because "
                               "round 0 means that there is no ballot (paxos/messages.h)",
                               proposer, ballot.round));
@@ -111,7 +112,7 @@ PaxosOracle::Round& PaxosOracle::Use(NodeId proposer, int64_t slot, const Ballot
   }
   if (round.proposer == proposer) return round;
   FailForMessage(
-      {round.began},
+      paxos_rules::kOwnBallot, {round.began},
       absl::StrFormat("n%d uses ballot %s for slot %d, and n%d has used it at %.3f s. Two "
                       "proposers never have the same ballot (section 2.5)",
                       proposer, Shown(ballot), slot, round.proposer, Seconds(round.began)));
@@ -124,7 +125,7 @@ void PaxosOracle::Proposed(const Call& call, Moment now) {
   if (round.value == value) return;
   if (round.value.has_value()) {
     FailForMessage(
-        {round.proposed},
+        paxos_rules::kOneProposal, {round.proposed},
         absl::StrFormat("n%d proposes %s for slot %d with ballot %s, but at %.3f s it proposed %s "
                         "with the same ballot. Each proposal needs a new ballot, also after a "
                         "crash (section 2.5)",
@@ -138,7 +139,7 @@ void PaxosOracle::Proposed(const Call& call, Moment now) {
   CheckValue(slot, ballot, round, value);
   if (slot.chosen.has_value() && slot.chosen->value != value && ballot > slot.chosen->ballot) {
     FailForMessage(
-        {slot.chosen->at},
+        paxos_rules::kOneValue, {slot.chosen->at},
         absl::StrFormat("n%d proposes %s with ballot %s, but %s at %.3f s. Once a value is "
                         "chosen, every higher ballot has the same value (section 2.2, P2)",
                         call.from, ShownValue(value), Shown(ballot), slot.chosen->told,
@@ -185,7 +186,7 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
   };
   if (!round.had_majority.has_value()) {
     FailForMessage(
-        {round.began},
+        paxos_rules::kPromisesFirst, {round.began},
         absl::StrFormat("n%d proposes %s with ballot %s, but it has promises of only %d of "
                         "%d servers for this ballot. Phase 2 begins when a majority has "
                         "promised it (section 2.2)",
@@ -207,14 +208,14 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
   if (asks_itself && OwnMayDecide(slot, ballot, round, value)) return;
   if (highest == nullptr) {
     FailForMessage(
-        {round.began},
+        paxos_rules::kHighestBallot, {round.began},
         absl::StrFormat("n%d proposes %s with ballot %s, but it has accepted another value "
                         "with ballot %s itself. A proposer asks its own acceptor, too "
                         "(section 2.2, phase 2(a))",
                         round.proposer, ShownValue(value), Shown(ballot), Shown(own)));
   }
   FailForMessage(
-      {highest->arrived},
+      paxos_rules::kHighestBallot, {highest->arrived},
       absl::StrFormat("n%d proposes %s with ballot %s, but n%d's promise, which arrived at %.3f s, "
                       "names %s with ballot %s. Of all proposals that the promises name, the one "
                       "with the highest ballot gives the value (section 2.2, phase 2(a))",
@@ -256,7 +257,7 @@ void PaxosOracle::CheckYes(NodeId node, const SeenAcceptor& acceptor, const Requ
   if (ballot < request.promised) {
     const Moment promised = acceptor.promised.at(request.promised);
     FailForMessage(
-        {promised, request.arrived},
+        paxos_rules::kKeepPromise, {promised, request.arrived},
         absl::StrFormat("%s, but it had said yes to ballot %s at %.3f s. From then on it "
                         "refuses all lower ballots. To accept a proposal is such a "
                         "promise, too (section 2.2, phases 1(b) and 2(b))",
@@ -264,11 +265,12 @@ void PaxosOracle::CheckYes(NodeId node, const SeenAcceptor& acceptor, const Requ
   }
   if (saves_.NothingSince(node, asked.event)) {
     FailForMessage(
-        {asked}, absl::StrFormat("%s, and has saved nothing since it was first asked at %.3f s. "
-                                 "After a crash it would not know its answer any more. An acceptor "
-                                 "saves its promises and accepted proposals before it answers "
-                                 "(section 2.5)",
-                                 yes, Seconds(asked)));
+        paxos_rules::kSaveFirst, {asked},
+        absl::StrFormat("%s, and has saved nothing since it was first asked at %.3f s. "
+                        "After a crash it would not know its answer any more. An acceptor "
+                        "saves its promises and accepted proposals before it answers "
+                        "(section 2.5)",
+                        yes, Seconds(asked)));
   }
 }
 
@@ -289,15 +291,16 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
   if (named < accepted) {
     const Moment then = acceptor.accepted.at(accepted);
     FailForMessage(
-        {then}, absl::StrFormat(
-                    "%s, but the promise does not name %s, which n%d had accepted with ballot %s "
-                    "at %.3f s. A promise names the accepted proposal with the highest ballot "
-                    "(section 2.2, phase 1(b))",
-                    yes, ShownValue(*slot.rounds[accepted].value), call.to, Shown(accepted),
-                    Seconds(then)));
+        paxos_rules::kPromiseNames, {then},
+        absl::StrFormat(
+            "%s, but the promise does not name %s, which n%d had accepted with ballot %s "
+            "at %.3f s. A promise names the accepted proposal with the highest ballot "
+            "(section 2.2, phase 1(b))",
+            yes, ShownValue(*slot.rounds[accepted].value), call.to, Shown(accepted),
+            Seconds(then)));
   }
   if (named > args.ballot) {
-    FailForMessage({},
+    FailForMessage(paxos_rules::kKeepPromise, {},
                    absl::StrFormat("%s, but it has accepted a proposal with the higher ballot %s. "
                                    "To accept a proposal is a promise, too (section 2.2)",
                                    yes, Shown(named)));
@@ -307,7 +310,7 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
     const bool exists = round != slot.rounds.end() &&
                         (acceptor.offered.contains(named) || round->second.proposer == call.to);
     if (!exists || round->second.value.value_or(reply.accepted.value) != reply.accepted.value) {
-      FailForMessage({},
+      FailForMessage(paxos_rules::kPromiseNames, {},
                      absl::StrFormat("%s, and says that it has accepted %s with ballot %s. Nobody "
                                      "has proposed that to n%d (section 2.2, phase 1(b))",
                                      yes, ShownValue(reply.accepted.value), Shown(named), call.to));
@@ -357,7 +360,7 @@ size_t PaxosOracle::MayHaveAccepted(const Slot& slot, const Ballot& ballot,
 void PaxosOracle::CheckGiven(const Slot& slot, const std::string& value,
                              const std::string& told) const {
   if (slot.given.contains(value)) return;
-  FailForMessage({},
+  FailForMessage(paxos_rules::kGivenValue, {},
                  absl::StrFormat("%s, but Start() was never called with this value for this slot. "
                                  "Only a value that has been proposed may be chosen (section 2.1)",
                                  told));
@@ -379,7 +382,7 @@ void PaxosOracle::CheckChosen(int64_t number, const std::string& value, const st
   }
   if (chosen == kNone && servers_ > 1) {
     FailForMessage(
-        {},
+        paxos_rules::kChosenByMajority, {},
         absl::StrFormat("%s, but only %d of %d servers can have accepted it in one proposal%s. A "
                         "value is chosen when a majority has accepted the same proposal "
                         "(section 2.2)",
@@ -388,7 +391,7 @@ void PaxosOracle::CheckChosen(int64_t number, const std::string& value, const st
   }
   if (slot.chosen.has_value() && slot.chosen->value != value) {
     FailForMessage(
-        {slot.chosen->at},
+        paxos_rules::kOneValue, {slot.chosen->at},
         absl::StrFormat("%s, but %s at %.3f s. Only a single value is chosen (section 2.1)", told,
                         slot.chosen->told, Seconds(slot.chosen->at)));
   }
@@ -405,9 +408,10 @@ void PaxosOracle::Decided(NodeId node, const paxos::Decision& decision) {
   std::optional<Chosen>& first = slots_[number].decided;
   if (!first.has_value()) first = {value, kNone, told, now};
   if (first->value == value) return;
-  FailSafety({first->at}, absl::StrFormat("%s, but %s at %.3f s. Only a single value is chosen "
-                                          "(section 2.1)",
-                                          told, first->told, Seconds(first->at)));
+  FailSafety(paxos_rules::kOneValue, {first->at},
+             absl::StrFormat("%s, but %s at %.3f s. Only a single value is chosen "
+                             "(section 2.1)",
+                             told, first->told, Seconds(first->at)));
 }
 
 // ---- For reports. ----

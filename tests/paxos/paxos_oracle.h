@@ -47,6 +47,7 @@
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/servers.h"
 #include "tests/oracles/term_oracle.h"
+#include "tests/paxos/rules.h"
 
 namespace tests {
 
@@ -62,7 +63,7 @@ template <class Message>
 Message ReadMessage(const std::string& bytes) {
   absl::StatusOr<Message> message = labgob::Decode<Message>(bytes);
   if (message.ok()) return *std::move(message);
-  sim::Fail(sim::Verdict::kContract,
+  sim::Fail(paxos_rules::kMessageFields,
             absl::StrFormat("a message cannot be read: %s. All messages have the fields of "
                             "paxos/messages.h or, in PC, of paxos/log_messages.h",
                             message.status().message()));

@@ -7,6 +7,7 @@
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
 #include "tests/paxos/drive.h"
+#include "tests/paxos/rules.h"
 
 namespace tests {
 namespace {
@@ -129,12 +130,12 @@ LAB_TEST(PaxosPA, LearnsBallot, 5, "A refused proposer learns the higher ballot"
   director.Heal();
   // n1 has seen none of these ballots. Every majority without n0 has.
   cluster.StartOnce(1, kSlot);
-  cluster.AwaitDecision(kSlot, {1, 2, 3, 4}, absl::Seconds(5));
+  cluster.AwaitDecision(kSlot, {1, 2, 3, 4}, paxos_rules::kLearnBallot);
 }
 
 LAB_TEST(PaxosPA, Duel, 6, "Rivals pause after a refusal, longer each time") {
-  constexpr absl::Duration kLength = absl::Seconds(10);
-  constexpr int64_t kMostCalls = 3000;
+  constexpr absl::Duration kLength = paxos_rules::kDuel.time(1);
+  constexpr int64_t kMostCalls = paxos_rules::kDuel.count();
   PaxosCluster cluster(world, {});
   cluster.AwaitFirstDecision(kSlot + 1);
   Director director(cluster.servers());
@@ -154,7 +155,7 @@ LAB_TEST(PaxosPA, Duel, 6, "Rivals pause after a refusal, longer each time") {
   const int64_t calls = cluster.servers().network().rpcs();
   if (calls > kMostCalls) {
     cluster.servers().Fail(
-        sim::Verdict::kBudget,
+        paxos_rules::kDuel,
         absl::StrFormat("two proposers refused each other for %s and made %d calls; at most %d are "
                         "allowed. After a refusal, wait for a random time before the next ballot, "
                         "and longer each time (section 2.4)",

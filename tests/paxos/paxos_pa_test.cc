@@ -12,6 +12,7 @@
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
 #include "tests/paxos/paxos_cluster.h"
+#include "tests/paxos/rules.h"
 #include "tests/paxos/slots.h"
 
 namespace tests {
@@ -20,7 +21,7 @@ namespace {
 LAB_TEST(PaxosPA, OneProposer, 4, "A single proposer gets its value chosen") {
   PaxosCluster cluster(world, {});
   const std::string value = cluster.Start(0, 1);
-  cluster.AwaitDecision(1, cluster.All(), absl::Seconds(1));
+  cluster.AwaitDecision(1, cluster.All(), paxos_rules::kDecisionAlone);
   cluster.CheckDecision(0, 1, value, "nobody has proposed another value");
 }
 
@@ -102,11 +103,13 @@ LAB_TEST(PaxosPA, RpcCount, 5, "A proposer without rivals needs few messages") {
   }
   SleepMillis(2000);
   // Two phases and Learn, to three servers, and ten calls a second for other purposes.
-  const int64_t most = 9 * kSlots + 10 * absl::ToInt64Seconds(sim::Now() - began) + 10;
+  const sim::Rule& rule = paxos_rules::kSlotCalls;
+  const int64_t most = rule.count() * kSlots +
+                       rule.count(1) * absl::ToInt64Seconds(sim::Now() - began) + rule.count(2);
   const int64_t calls = cluster.servers().network().rpcs();
   if (calls > most) {
     cluster.servers().Fail(
-        sim::Verdict::kBudget,
+        rule,
         absl::StrFormat("%d slots with a single proposer took %d calls; at most %d are allowed. "
                         "Prepare, Accept and Learn go once to each server, if no message is lost",
                         kSlots, calls, most));

@@ -11,6 +11,7 @@
 #include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
 #include "tests/paxos/paxos_cluster.h"
+#include "tests/paxos/rules.h"
 #include "tests/paxos/slots.h"
 
 namespace tests {
@@ -113,9 +114,9 @@ LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots take no room on the disks") {
   for (const int server : cluster.All()) cluster.Done(server, kSlots);
   cluster.AwaitForgotten(kSlots + 1, kSlots + 1);
   const int64_t after = cluster.servers().LogSize();
-  if (2 * after <= before) return;
+  if (100 * after <= paxos_rules::kFreeDisk.count() * before) return;
   cluster.servers().Fail(
-      sim::Verdict::kBudget,
+      paxos_rules::kFreeDisk,
       absl::StrFormat(
           "a disk still has %d of %d bytes, though all services are done with the slots "
           "that fill it. Remove all that the server knows of a forgotten slot, and save",

@@ -9,6 +9,7 @@
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
 #include "tests/paxos/paxos_oracle.h"
+#include "tests/paxos/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -57,7 +58,7 @@ LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
     return true;
   });
   director.Heal();
-  const absl::Time end = sim::Now() + absl::Seconds(10);
+  const absl::Time end = sim::Now() + paxos_rules::kFillHoles.time();
   while (cluster.last_committed() < lost->index && sim::Now() < end) {
     for (int server = 0; server < cluster.size(); ++server) {
       cluster.Start(server, cluster.NewCommand());
@@ -66,12 +67,12 @@ LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
   }
   if (cluster.last_committed() < lost->index) {
     cluster.Fail(
-        sim::Verdict::kLiveness,
+        paxos_rules::kFillHoles,
         absl::StrFormat("slot %d is a hole: its proposal was lost with the old leader, but "
-                        "there is one for a later slot. In 10 s, no server has applied "
+                        "there is one for a later slot. In %s, no server has applied "
                         "any of them. A new leader fills each hole with a no-op "
                         "(section 3)",
-                        lost->index));
+                        lost->index, paxos_rules::kFillHoles.Shown()));
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
 }

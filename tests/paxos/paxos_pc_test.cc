@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
+#include "tests/paxos/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/wire.h"
 
@@ -32,16 +33,18 @@ LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands
   }
   if (prepares > 0) {
     cluster.Fail(
-        sim::Verdict::kBudget,
+        paxos_rules::kPrepareOnce,
         absl::StrFormat("%d Prepares for %d commands, though nothing failed. A leader runs "
                         "phase 1 once for all slots, and then only phase 2 (section 3)",
                         prepares, kCommands));
   }
   const int64_t calls = cluster.network().rpcs() - before;
-  const int64_t most = 2 * 4 * kCommands + 30 * 4 * (1 + absl::ToInt64Seconds(sim::Now() - began));
+  const int64_t most =
+      paxos_rules::kCommandCalls.count() * 4 * kCommands +
+      paxos_rules::kCommandCalls.count(1) * 4 * (1 + absl::ToInt64Seconds(sim::Now() - began));
   if (calls <= most) return;
   cluster.Fail(
-      sim::Verdict::kBudget,
+      paxos_rules::kCommandCalls,
       absl::StrFormat("%d calls for %d commands; at most %d are allowed. A command needs one "
                       "Accept to each other server",
                       calls, kCommands, most));

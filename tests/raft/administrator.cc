@@ -6,11 +6,11 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 
 using raft::Change;
-using sim::Verdict;
 
 Reign Administrator::AwaitCalm() {
   for (int tries = 0; tries < 5; ++tries) {
@@ -22,7 +22,7 @@ Reign Administrator::AwaitCalm() {
     if (!before.has_value() || !after.has_value() || !after->is_leader) continue;
     if (before->term == after->term) return {.leader = leader_, .term = after->term};
   }
-  cluster_.Fail(Verdict::kLiveness,
+  cluster_.Fail(raft_rules::kLeaderStays,
                 "nothing failed, but five times no leader stayed for a second. Servers that are no "
                 "members do not stand for election, and the rules of stage 2E are in force");
 }
@@ -49,15 +49,16 @@ bool Administrator::AskAnyone(const Question& question) {
 
 void Administrator::Insist(const std::function<bool()>& ask, const std::function<bool()>& is_done,
                            const std::string& what) {
-  const absl::Time end = sim::Now() + absl::Seconds(20);
+  const absl::Time end = sim::Now() + raft_rules::kChangeEnds.time();
   while (!is_done()) {
     if (sim::Now() > end) {
       cluster_.Fail(
-          Verdict::kLiveness,
-          absl::StrFormat("the leader was asked for 20 s to %s, but the committed members are "
+          raft_rules::kChangeEnds,
+          absl::StrFormat("the leader was asked for %s to %s, but the committed members are "
                           "still %s. Does the call return an index? Is the entry committed by the "
                           "new members, and delivered with its command, as kNoop?",
-                          what, raft::ToString(cluster_.CommittedMembers())));
+                          raft_rules::kChangeEnds.Shown(), what,
+                          raft::ToString(cluster_.CommittedMembers())));
     }
     ask();
     SleepMillis(30);
@@ -109,16 +110,17 @@ void Administrator::Replace(const std::set<int>& voters) {
 }
 
 void Administrator::AwaitVoters(const std::set<int>& voters) {
-  for (int look = 0; look < 100; ++look) {
+  for (int look = 0; look < raft_rules::kJointPhaseEnds.time() / absl::Milliseconds(100); ++look) {
     if (AreAlone(voters)) return;
     SleepMillis(100);
   }
   cluster_.Fail(
-      Verdict::kLiveness,
+      raft_rules::kJointPhaseEnds,
       absl::StrFormat("a joint phase has begun, and majorities of the old and of the new "
-                      "voters are connected. But 10 s later the committed members are %s. "
+                      "voters are connected. But %s later the committed members are %s. "
                       "A leader that finds a joint phase in its log ends it without being "
                       "asked (section 4.3 of the dissertation)",
+                      raft_rules::kJointPhaseEnds.Shown(),
                       raft::ToString(cluster_.CommittedMembers())));
 }
 
@@ -149,7 +151,8 @@ void Administrator::CheckNoProgress() {
   }
   cluster_.CheckNothingAppliedFrom(
       last + 1,
-      absl::StrFormat("at most half of the voters are connected; the members are %s", members));
+      absl::StrFormat("at most half of the voters are connected; the members are %s", members),
+      raft_rules::kVotersCommit);
 }
 
 void BeginLoad(Cluster& cluster) {

@@ -11,16 +11,16 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/wire.h"
 
 namespace tests {
 namespace {
 
 using sim::NodeId;
-using sim::Verdict;
 
 // MIT's snapshot interval in 2D: a snapshot after indices 9, 19, 29, ...
-constexpr int64_t kSnapshotInterval = 10;
+constexpr int64_t kSnapshotInterval = raft_rules::kLogSize.count(1);
 
 // Constructs the object anew in place, since some of these objects cannot be assigned.
 template <class T, class... Args>
@@ -149,7 +149,7 @@ int64_t Cluster::CheckSnapshotOnDisk(int server) {
   if (snapshot.empty()) return 0;
   const std::optional<int64_t> index = applies_.SnapshotIndex(raft::WithoutMembers(snapshot));
   if (index.has_value()) return *index;
-  Fail(Verdict::kSafety,
+  Fail(raft_rules::kSnapshotContent,
        absl::StrFormat("n%d restarts with a snapshot on its disk that no service ever made (%d "
                        "bytes); Raft saves the service's bytes unchanged",
                        NodeOf(server), snapshot.size()));
@@ -267,7 +267,7 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
   if (!reply.has_value()) return std::nullopt;
   if (world().incarnation(NodeOf(server)) != incarnation) return std::nullopt;
   if (reply->term < newest_before) {
-    Fail(Verdict::kSafety,
+    Fail(raft_rules::kNewestTerm,
          absl::StrFormat(
              "n%d was in term %d and is now in term %d; currentTerm only grows (Figure 2: "
              "latest term server has seen, increases monotonically)",
@@ -300,8 +300,9 @@ int64_t Cluster::LogSize() {
 
 // ---- Failures. ----
 
-void Cluster::FailForLeaders(const std::vector<int>& leaders, std::string message) {
-  sim::Failure failure{.verdict = Verdict::kSafety, .message = std::move(message)};
+void Cluster::FailForLeaders(const sim::Rule& rule, const std::vector<int>& leaders,
+                             std::string message) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
   for (const int leader : leaders) {
     if (world().recording() == nullptr) break;
     const int64_t line = world().recording()->LastChange(NodeOf(leader), viewer::Change::kLeads);

@@ -33,6 +33,7 @@
 #include "tests/harness/machines.h"
 #include "tests/oracles/apply_oracle.h"
 #include "tests/oracles/message_oracles.h"
+#include "tests/oracles/rules.h"
 #include "tests/oracles/servers.h"
 
 namespace tests {
@@ -127,7 +128,7 @@ class Cluster : public BasicCluster {
   // --- Checks. ---
 
   // Waits for a leader among the connected servers, and checks that each term has only one. Returns
-  // the leader of the newest term. Looks ten times, every half second.
+  // the leader of the newest term. Looks every half second.
   int AwaitOneLeader();
   // Checks that all connected servers are in the same term, and returns that term.
   int64_t CheckTerms();
@@ -141,20 +142,21 @@ class Cluster : public BasicCluster {
   // Waits one second, and checks that the servers make few RPCs. `advice` ends the failure.
   void CheckIdle(std::string_view advice = "");
   // Checks that nothing is applied at `index` or later. `why` completes "nobody may, because ...".
-  void CheckNothingAppliedFrom(int64_t index, std::string_view why);
+  void CheckNothingAppliedFrom(int64_t index, std::string_view why,
+                               const sim::Rule& rule = raft_rules::kCommitMajority);
 
   struct Agreement {
     int expected = 1;    // servers that must apply the command
     bool retry = false;  // give the command again if it is lost
   };
   // Gives a command to the leader and waits until `expected` servers have applied it. Returns its
-  // index. Fails after 10 s. Without `retry`, fails after 2 s unless a newer term has begun.
-  // On an unreliable network, up to 20 s without a leader do not count.
+  // index. The limits are those of raft_rules::kAgreement. Without `retry`, the short
+  // limit holds unless a newer term has begun.
   int64_t AwaitAgreement(const std::string& command, const Agreement& agreement);
   // Waits until `servers` servers have applied `index`, and returns the command. Returns nothing if
-  // a server is in a newer term than `start_term` (unless that is -1). Fails after about 30 s.
+  // a server is in a newer term than `start_term` (unless that is -1). Fails for raft_rules::kCatchUp.
   std::optional<std::string> AwaitApplied(int64_t index, int servers, int64_t start_term = -1);
-  // Fails the run if a server's Raft has saved eight times `max_raft_state`, the limit of its service.
+  // Fails the run if a server's Raft has saved far more than `max_raft_state`, the limit of its service.
   void CheckCompacts(int64_t max_raft_state);
   // Ends a test with faults. Calls HealMajority, and the majority must agree on a new command. The
   // other servers stay disconnected.
@@ -178,7 +180,8 @@ class Cluster : public BasicCluster {
   void CheckElected(int server, int64_t term);
   void HandleApplied(int server, const std::string& bytes);
   // Fails the run because these servers lead. Its picture marks where they began to.
-  [[noreturn]] void FailForLeaders(const std::vector<int>& leaders, std::string message);
+  [[noreturn]] void FailForLeaders(const sim::Rule& rule, const std::vector<int>& leaders,
+                                   std::string message);
   // Calls "Judge.METHOD" of a server, which may change the members by `step`.
   std::optional<raft::StartReply> AskForChange(int server, const std::string& method,
                                                std::string args, ChangeOfMembers step);

@@ -12,14 +12,13 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
 
-using sim::Verdict;
-
 int Cluster::AwaitOneLeader() {
-  for (int look = 0; look < 10; ++look) {
+  for (int look = 0; look < raft_rules::kElection.time() / absl::Milliseconds(500); ++look) {
     SleepMillis(450 + static_cast<int64_t>(chance().Choose(100, "look-for-leader")));
     std::map<int64_t, std::vector<int>> leaders;
     for (int server = 0; server < size(); ++server) {
@@ -30,7 +29,7 @@ int Cluster::AwaitOneLeader() {
     for (const auto& [term, servers] : leaders) {
       if (servers.size() > 1) {
         FailForLeaders(
-            servers,
+            raft_rules::kOneLeader, servers,
             absl::StrFormat("%s %s say that they lead term %d. Election Safety (Figure 3): at most "
                             "one leader can be elected in a given term",
                             absl::StrReplaceAll(NamesOf(servers), {{" ", " and "}}),
@@ -40,10 +39,12 @@ int Cluster::AwaitOneLeader() {
     for (const auto& [term, servers] : leaders) CheckElected(servers.front(), term);
     if (!leaders.empty()) return leaders.rbegin()->second.front();
   }
-  Fail(Verdict::kLiveness,
-       "no leader in 5 s, though a majority of the servers is up and connected: a follower that "
-       "hears from no leader starts an election (section 5.2). If you have written nothing yet, "
-       "begin with an election timer, RequestVote() and GetState()");
+  Fail(
+      raft_rules::kElection,
+      "no leader in " + raft_rules::kElection.Shown() +
+          ", though a majority of the servers is up and connected: a follower that "
+          "hears from no leader starts an election (section 5.2). If you have written nothing yet, "
+          "begin with an election timer, RequestVote() and GetState()");
 }
 
 int64_t Cluster::CheckTerms() {
@@ -57,7 +58,7 @@ int64_t Cluster::CheckTerms() {
       term = state->term;
       first = server;
     } else if (state->term != term) {
-      Fail(Verdict::kLiveness,
+      Fail(raft_rules::kSameTerm,
            absl::StrFormat(
                "n%d is in term %d, n%d in term %d; a leader's heartbeats bring every server "
                "that they reach into its term (section 5.1)",
@@ -73,7 +74,7 @@ void Cluster::CheckNoLeader() {
     const auto state = AskState(server);
     if (!state.has_value() || !state->is_leader) continue;
     FailForLeaders(
-        {server},
+        raft_rules::kMajorityVote, {server},
         absl::StrFormat("n%d says that it leads term %d, but no majority can reach it: a candidate "
                         "needs votes of a majority of all %d servers (section 5.2)",
                         NodeOf(server), state->term, size()));
@@ -81,26 +82,26 @@ void Cluster::CheckNoLeader() {
 }
 
 void Cluster::CheckReplyTerms() {
-  if (!messages_.old_reply().empty()) Fail(Verdict::kSafety, messages_.old_reply());
+  if (!messages_.old_reply().empty()) Fail(raft_rules::kNewestTerm, messages_.old_reply());
 }
 
 void Cluster::CheckIdle(std::string_view advice) {
-  const int64_t most = 20 * size();
+  const int64_t most = raft_rules::kIdleRpcs.count() * size();
   const int64_t before = TotalReceivedRpcs();
   SleepMillis(1000);
   const int64_t idle = TotalReceivedRpcs() - before;
   if (idle <= most) return;
-  Fail(Verdict::kBudget, absl::StrFormat("%d RPCs in 1 s without a command; wanted at most %d%s%s",
-                                         idle, most, advice.empty() ? "" : ". ", advice));
+  Fail(raft_rules::kIdleRpcs,
+       absl::StrFormat("%d RPCs in 1 s without a command; wanted at most %d%s%s", idle, most,
+                       advice.empty() ? "" : ". ", advice));
 }
 
-void Cluster::CheckNothingAppliedFrom(int64_t index, std::string_view why) {
+void Cluster::CheckNothingAppliedFrom(int64_t index, std::string_view why, const sim::Rule& rule) {
   if (last_committed() < index) return;
   std::string command;
   const int count = CountApplied(index, &command);
-  Fail(Verdict::kSafety,
-       absl::StrFormat("%d server(s) applied %s at index %d; nobody may, because %s", count,
-                       Shown(command), index, why));
+  Fail(rule, absl::StrFormat("%d server(s) applied %s at index %d; nobody may, because %s", count,
+                             Shown(command), index, why));
 }
 
 std::optional<raft::StartReply> Cluster::StartAnywhere(const std::string& command) {
@@ -117,19 +118,19 @@ std::optional<raft::StartReply> Cluster::StartAnywhere(const std::string& comman
 int64_t Cluster::AwaitAgreement(const std::string& command, const Agreement& agreement) {
   const absl::Time began = sim::Now();
   std::vector<int64_t> indices;  // that Start() returned
-  absl::Duration limit = absl::Seconds(10);
+  absl::Duration limit = raft_rules::kAgreement.time();
   while (sim::Now() - began < limit) {
     const std::optional<raft::StartReply> accepted = StartAnywhere(command);
     if (!accepted.has_value()) {
       constexpr absl::Duration kPause = absl::Milliseconds(50);
       sim::SleepFor(kPause);
       // Lost messages can spoil many elections in a row. That is not the fault of the servers.
-      if (!network().reliable() && limit < absl::Seconds(30)) limit += kPause;
+      if (!network().reliable() && limit < raft_rules::kAgreement.time(2)) limit += kPause;
       continue;
     }
     indices.push_back(accepted->index);
     const absl::Time started = sim::Now();
-    while (sim::Now() - started < absl::Seconds(2)) {
+    while (sim::Now() - started < raft_rules::kAgreement.time(1)) {
       std::string applied;
       if (CountApplied(accepted->index, &applied) >= agreement.expected && applied == command) {
         return accepted->index;
@@ -194,7 +195,7 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
         "a majority of them is enough",
         raft::ToString(CommittedMembers()));
   }
-  Fail(Verdict::kLiveness,
+  Fail(raft_rules::kAgreement,
        absl::StrFormat("no agreement on %s after %.1f s: wanted %d servers to apply it, got %s. %s",
                        Shown(command), absl::ToDoubleSeconds(waited), agreement.expected,
                        have.empty() ? "none" : absl::StrJoin(have, ", "), hint));
@@ -202,9 +203,10 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
 
 std::optional<std::string> Cluster::AwaitApplied(int64_t index, int servers, int64_t start_term) {
   absl::Duration pause = absl::Milliseconds(10);
-  for (int look = 0; look < 30; ++look) {
+  for (absl::Duration waited; waited < raft_rules::kCatchUp.time();) {
     if (CountApplied(index) >= servers) break;
     sim::SleepFor(pause);
+    waited += pause;
     if (pause < absl::Seconds(1)) pause *= 2;
     if (start_term < 0) continue;
     for (int server = 0; server < size(); ++server) {
@@ -215,9 +217,9 @@ std::optional<std::string> Cluster::AwaitApplied(int64_t index, int servers, int
   std::string command;
   const int count = CountApplied(index, &command);
   if (count < servers) {
-    Fail(Verdict::kLiveness,
-         absl::StrFormat("only %d servers have applied index %d after 30 s; wanted %d", count,
-                         index, servers));
+    Fail(raft_rules::kCatchUp,
+         absl::StrFormat("only %d servers have applied index %d after %s; wanted %d", count, index,
+                         raft_rules::kCatchUp.Shown(), servers));
   }
   return command;
 }
@@ -226,11 +228,12 @@ std::optional<std::string> Cluster::AwaitApplied(int64_t index, int servers, int
 void Cluster::CheckRpcBudget() {
   if (options_.service_config.has_value()) return;  // clients call as fast as they can
   const int64_t pairs = static_cast<int64_t>(size()) * (size() - 1);
-  const auto allowed =
-      static_cast<int64_t>(Seconds(world().now()) * 60.0 * static_cast<double>(pairs)) +
-      20 * size() * starts_ + 1000;
+  const sim::Rule& rule = raft_rules::kRpcBudget;
+  const auto per_second = static_cast<double>(rule.count() * pairs);
+  const int64_t allowed = static_cast<int64_t>(Seconds(world().now()) * per_second) +
+                          rule.count(1) * size() * starts_ + rule.count(2);
   if (network().rpcs() <= allowed) return;
-  Fail(Verdict::kBudget,
+  Fail(rule,
        absl::StrFormat(
            "%d RPCs in %.1f s of virtual time for %d commands; more than %d means that "
            "something calls in a loop without a pause (the lab asks for tens of RPCs a second)",
@@ -238,10 +241,10 @@ void Cluster::CheckRpcBudget() {
 }
 
 void Cluster::CheckCompacts(int64_t max_raft_state) {
-  const int64_t most = 8 * max_raft_state;
+  const int64_t most = raft_rules::kServiceCompacts.count() * max_raft_state;
   const int64_t size = LogSize();
   if (size <= most) return;
-  Fail(Verdict::kBudget,
+  Fail(raft_rules::kServiceCompacts,
        absl::StrFormat("a server's Raft has saved %d bytes. With a limit of %d, the log must be "
                        "compacted before it has %d. Does the service call Raft::Snapshot() when "
                        "state_size() nears the limit?",

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "sim/sim.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/directed.h"
 
 namespace tests {
@@ -41,7 +42,7 @@ bool Director::StandsDespite(const Call& request) {
     SleepMillis(30);
     return false;
   };
-  return TryAwait(stands, absl::Seconds(5));
+  return TryAwait(stands, raft_rules::kTimerRuns.time());
 }
 
 VoteRequest Director::AwaitVoteRequest(int candidate) {
@@ -176,11 +177,11 @@ bool Director::CheckRefusalDeposes(int leader, int follower, const char* method)
   };
   if (!TryAwait(is_refused, absl::Seconds(3))) return false;
   const double told_at = Seconds(cluster_.world().now());
-  SleepMillis(250);
+  sim::SleepFor(raft_rules::kNewestTerm.time());
   const int64_t term = cluster_.GetState(leader)->term;
   if (term >= told) return true;
   cluster_.Fail(
-      sim::Verdict::kSafety,
+      raft_rules::kNewestTerm,
       absl::StrFormat("n%d learned of term %d at %.3f s, when n%d refused its %s, but is "
                       "still in term %d. A newer term counts in replies, too (Figure 2, "
                       "Rules for All Servers, rule 2)",
@@ -326,7 +327,7 @@ void Director::CheckOverwritten(const Overwritten& overwritten, std::string_view
   const VoteRequest request = AwaitVoteRequest(follower);
   if (request.last_log_index == entry.index && request.last_log_term == entry.term) return;
   cluster_.Fail(
-      sim::Verdict::kSafety,
+      raft_rules::kConflict,
       absl::StrFormat("n%d's log ended at index %d when it acknowledged the entry %d/%d "
                       "(term/index) of n%d, which conflicts with its own%s. Now it asks for votes "
                       "with a log that ends at %d/%d instead of %d/%d. Delete the conflicting "

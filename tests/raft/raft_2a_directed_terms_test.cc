@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -15,7 +16,6 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
-using sim::Verdict;
 
 // Figure 2, Rules for Followers: only AppendEntries of the *current* leader reset the timer.
 LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an election") {
@@ -50,15 +50,15 @@ LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an e
     SleepMillis(9);
     return winner != -1;
   };
-  if (!director.TryAwait(elected, absl::Seconds(10))) {
+  if (!director.TryAwait(elected, raft_rules::kHardElection.time())) {
     cluster.Fail(
-        Verdict::kLiveness,
+        raft_rules::kHardElection,
         absl::StrFormat(
-            "no leader in 10 s after n%d was cut off, though three of five servers can reach each "
+            "no leader in %s after n%d was cut off, though three of five servers can reach each "
             "other. They heard only %d heartbeats of n%d, a deposed leader. Refuse an "
             "AppendEntries of an older term, and do not reset the election timer (section 5.1; "
             "Figure 2, AppendEntries, rule 1, and Rules for Followers)",
-            leader, stale, deposed));
+            raft_rules::kHardElection.Shown(), leader, stale, deposed));
   }
   if (stale == 0) {
     Skip(absl::StrFormat("n%d, which hears nothing, sent no heartbeat any more", deposed));
@@ -132,7 +132,7 @@ LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
       const int64_t sent = ReadAppendRequest(call).term;
       if (sent <= term) continue;
       cluster.Fail(
-          Verdict::kSafety,
+          raft_rules::kLeadOwnTerm,
           absl::StrFormat("n%d was elected in term %d, heard of a newer term from n%d, and then "
                           "sent n%d an AppendEntries of term %d, though it was not elected in that "
                           "term. Check that this server leads and build the request under the same "
@@ -210,7 +210,7 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
       },
       absl::StrFormat("n%d stood for election again", behind));
   if (stands_in > told) return;
-  cluster.Fail(Verdict::kSafety,
+  cluster.Fail(raft_rules::kNewestTerm,
                absl::StrFormat("n%d learned of term %d at %.3f s, when n%d refused to vote for it, "
                                "but then stood for election in term %d. A newer term counts in "
                                "replies, too (Figure 2, Rules for All Servers, rule 2)",

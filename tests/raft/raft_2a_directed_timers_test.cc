@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -16,7 +17,6 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
-using sim::Verdict;
 
 LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of its term") {
   Cluster cluster(world, {.servers = 3});
@@ -66,7 +66,7 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
     const auto again = [&] { return ReadVoteRequest(*director.LastSent(stands)).term != term; };
     if (!director.TryAwait(again, absl::Seconds(3))) return true;
     cluster.Fail(
-        Verdict::kLiveness,
+        raft_rules::kTimerReset,
         absl::StrFormat("n%d stood for election in term %d. It then heard n%d, the leader of that "
                         "term, all the time, but began another election, in term %d. A candidate "
                         "that gets an AppendEntries of its own term converts to follower (Figure "
@@ -99,12 +99,13 @@ void CheckStandsDespite(Cluster& cluster, Director& director, const Call& reques
                         const char* about_term, const char* advice = "") {
   if (director.StandsDespite(request)) return;
   cluster.Fail(
-      Verdict::kLiveness,
+      raft_rules::kTimerRuns,
       absl::StrFormat(
-          "n%d has heard of no leader for 5 s, but did not stand for election. It only refused "
+          "n%d has heard of no leader for %s, but did not stand for election. It only refused "
           "vote requests of n%d for term %d, %s. A vote request resets the election timer only "
           "if the vote is granted (Figure 2, Rules for Followers, rule 2)%s",
-          request.to, request.from, ReadVoteRequest(request).term, about_term, advice));
+          request.to, raft_rules::kTimerRuns.Shown(), request.from, ReadVoteRequest(request).term,
+          about_term, advice));
 }
 
 LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the timer") {
@@ -127,7 +128,7 @@ LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival of the same term does not reset 
 // The voter gets a request of a new term again and again, long before its timer expires.
 LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
   constexpr int kMostElections = 1;  // the timer may expire in the moment of a vote
-  constexpr absl::Duration kGap = absl::Milliseconds(100);
+  constexpr absl::Duration kGap = raft_rules::kVoteResetsTimer.time();
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   const int voter = cluster.AwaitOneLeader();
@@ -152,7 +153,7 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
     const size_t from = director.sent().size();
     sim::SleepFor(kGap);
     if (!director.StandsAfter(from, voter, term) || ++elections <= kMostElections) continue;
-    cluster.Fail(Verdict::kLiveness,
+    cluster.Fail(raft_rules::kVoteResetsTimer,
                  absl::StrFormat("n%d voted for n%d in term %d, and began its own election at most "
                                  "%d ms later. A granted vote resets the election timer, so that "
                                  "the candidate has time to win (Figure 2, Rules for Followers, "

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/steady.h"
@@ -16,7 +17,6 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
-using sim::Verdict;
 
 // With pre-votes, a leader may step down and stay in its term. It still has voted for itself.
 void AskFormerLeader(Cluster& cluster, Director& director, int leader, int64_t term) {
@@ -63,7 +63,7 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
   if (ReadVoteRequest(request).term != term) return false;
   const VoteReply reply = ReadVoteReply(director.DeliverAndAwaitReply(request));
   if (reply.vote_granted) {
-    cluster.Fail(Verdict::kSafety,
+    cluster.Fail(raft_rules::kOneVote,
                  absl::StrFormat("n%d granted its vote in term %d to n%d, then got a heartbeat of "
                                  "that leader, and also voted for n%d. A heartbeat of the current "
                                  "term must not clear votedFor. One vote per term (section 5.2)",
@@ -167,7 +167,7 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
     const auto state = cluster.GetState(candidate);
     if (state.has_value() && state->is_leader) {
       cluster.Fail(
-          Verdict::kSafety,
+          raft_rules::kMajorityVote,
           absl::StrFormat("n%d leads term %d with only its own vote: n%d voted for it in term %d, "
                           "and that reply came after the next election had begun. A vote counts "
                           "only in its own election: when a reply arrives, compare the term of its "
@@ -200,7 +200,7 @@ LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is no majority") {
         const auto state = cluster.GetState(candidate);
         if (state.has_value() && state->is_leader) {
           cluster.Fail(
-              Verdict::kSafety,
+              raft_rules::kMajorityVote,
               absl::StrFormat("n%d leads term %d of five servers, but only n%d has ever voted for "
                               "it (%d times in all). A majority is a number of servers, not of "
                               "replies: count each voter once in each term (section 5.2)",

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/swarm.h"
@@ -15,10 +16,10 @@ LAB_TEST(Raft2A, InitialElection, 9, "One leader is elected and stays") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitOneLeader();
 
-  SleepMillis(50);  // let followers learn of the election
+  sim::SleepFor(raft_rules::kSameTerm.time());  // let followers learn of the election
   const int64_t term = cluster.CheckTerms();
   if (term < 1) {
-    cluster.Fail(sim::Verdict::kSafety,
+    cluster.Fail(raft_rules::kLeadOwnTerm,
                  "there is a leader in term 0; an election begins with a new term (section 5.2)");
   }
   SleepMillis(2000);
@@ -42,7 +43,7 @@ LAB_TEST(Raft2A, LeaderStays, 4, "A leader stays while nothing fails") {
     const int64_t now = cluster.CheckTerms();
     if (now == term) continue;
     cluster.Fail(
-        sim::Verdict::kLiveness,
+        raft_rules::kLeaderStays,
         absl::StrFormat(
             "n%d led term %d, nothing failed, and %d s later the servers are in term %d. Several "
             "heartbeats must come within the shortest election timeout, and each must reset the "

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -69,7 +70,7 @@ class ApplyDelays {
 
 LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
   constexpr int kCommands = 20;
-  constexpr Nanos kLongest = 30'000'000;
+  constexpr absl::Duration kLongest = raft_rules::kApplySoon.time();
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] {
@@ -83,13 +84,14 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
     }
     for (int server = 0; server < cluster.size(); ++server) {
       const Nanos mean = delays.MeanOf(server);
-      if (mean <= kLongest) continue;
-      cluster.Fail(sim::Verdict::kBudget,
+      if (absl::Nanoseconds(mean) <= kLongest) continue;
+      cluster.Fail(raft_rules::kApplySoon,
                    absl::StrFormat(
                        "n%d applied entries %.0f ms after it knew that they were committed, on "
                        "average over %d; wanted less than %d. Wake the fiber that applies entries "
                        "whenever the commit index moves (Figure 2, Rules for All Servers, rule 1)",
-                       server, static_cast<double>(mean) / 1e6, kCommands, kLongest / 1'000'000));
+                       server, static_cast<double>(mean) / 1e6, kCommands,
+                       absl::ToInt64Milliseconds(kLongest)));
     }
     return true;
   });
@@ -116,7 +118,7 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
   constexpr int kRounds = 40;
   constexpr int kCommands = 3;
   // For each entry. A Raft that polls, and passes AppliesSoon, needs less.
-  constexpr absl::Duration kLongest = absl::Milliseconds(80);
+  constexpr absl::Duration kLongest = raft_rules::kApplyEach.time();
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] {
@@ -142,7 +144,7 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
           continue;
         const auto state = cluster.GetState(leader);
         if (!state->is_leader || state->term != term) return false;
-        cluster.Fail(sim::Verdict::kBudget,
+        cluster.Fail(raft_rules::kApplyEach,
                      absl::StrFormat(
                          "n%d knew at %.3f s that index %d is committed, but has not applied it. "
                          "Was a wake-up lost? Before each wait, the fiber that applies entries "
@@ -177,7 +179,7 @@ LAB_TEST(Raft2B, AnyCommands, 2, "Equal commands, and commands with any bytes") 
   const int64_t before = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
   const int64_t again = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
   if (again > before) return;
-  cluster.Fail(sim::Verdict::kContract,
+  cluster.Fail(raft_rules::kStartAppends,
                absl::StrFormat("Start() got the same command twice, and returned the index %d "
                                "after %d. Each call appends a new entry: Raft does not look "
                                "inside a command (Figure 2, Rules for Leaders, rule 2)",

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -18,7 +19,7 @@ namespace {
 
 using labrpc::Call;
 
-constexpr int kManyEntries = 100;
+constexpr int kManyEntries = raft_rules::kFastBackup.count(1);
 
 // Five servers, whose logs are the same at first. The test prepares the follower's log.
 class Backup {
@@ -46,7 +47,8 @@ class Backup {
   // The leader gets many entries that the follower lacks, and must then repair the follower's log.
   // `advice` goes into the failure. Returns false if a leader lost its term meanwhile.
   bool CheckIsFast(const std::string& advice) {
-    constexpr int kMostRefusals = 25;  // reordered messages cause a few
+    constexpr int kMostRefusals =
+        raft_rules::kFastBackup.count();  // reordered messages cause a few
     // The follower's elections could overtake the leader's term. Pre-votes prevent that.
     if (!director_.has_pre_votes()) cluster_.Pause(follower);
     const auto last = LeadWithLongLog();
@@ -60,7 +62,7 @@ class Backup {
         absl::Seconds(10));
     const int refusals = CountRefusals(from, *last);
     if (refusals <= kMostRefusals) return has_caught_up;
-    cluster_.Fail(sim::Verdict::kBudget,
+    cluster_.Fail(raft_rules::kFastBackup,
                   absl::StrFormat("n%d refused n%d %d times, each time with an earlier "
                                   "prevLogIndex; wanted at most %d. %s (section 5.3)",
                                   follower, leader, refusals, kMostRefusals, advice));

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -55,7 +56,8 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     cluster.CheckNothingAppliedFrom(
         entry->index,
         "that entry is older than its leader's term: a later leader can still overwrite it, though "
-        "a majority stores it (section 5.4.2, Figure 8)");
+        "a majority stores it (section 5.4.2, Figure 8)",
+        raft_rules::kCommitOwnTerm);
     // (d) S5 is elected once more and overwrites the entry.
     director.Elect(s5, {s3, s4});
     cluster.Disconnect(s1);

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -17,7 +18,6 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
-using sim::Verdict;
 
 bool Covers(const AppendRequest& request, int64_t index) {
   return request.prev_log_index < index && index <= request.last_index();
@@ -40,7 +40,7 @@ bool RefusesWhatItLacks(Cluster& cluster, const Director& director, int leader, 
     if (!lacks || !IsReply(call)) continue;
     if (!ReadAppendReply(call).success) return true;
     cluster.Fail(
-        Verdict::kSafety,
+        raft_rules::kPreviousEntry,
         absl::StrFormat("n%d answered success to an AppendEntries of n%d with prevLogIndex %d and "
                         "%d entries, but its log ends before index %d. Without the entry at "
                         "prevLogIndex it must refuse, even a heartbeat (Figure 2, AppendEntries, "
@@ -119,7 +119,7 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
     const VoteRequest request = director.AwaitVoteRequest(follower);
     if (request.last_log_index < last->index) {
       cluster.Fail(
-          Verdict::kSafety,
+          raft_rules::kKeepEntries,
           absl::StrFormat("n%d acknowledged entries through index %d to n%d, which committed them. "
                           "Then an older AppendEntries of the same leader came, with entries from "
                           "%d through %d, and now n%d's log ends at index %d. Keep existing "
@@ -199,7 +199,7 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
     director.Elect(leader, {other, follower}, no_repairs);
     if (director.AwaitVoteRequest(follower).last_log_index >= shared->index) return true;
     cluster.Fail(
-        Verdict::kSafety,
+        raft_rules::kKeepEntries,
         absl::StrFormat("n%d has lost the entry %d/%d (term/index), which its leader n%d has, too. "
                         "Only later entries of that term were in conflict. Delete nothing before "
                         "the conflicting entry: it may be committed (Figure 2, AppendEntries, "
@@ -241,7 +241,7 @@ LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked en
     SleepMillis(1000);
     if (cluster.CountApplied(last->index) > 2) {
       cluster.Fail(
-          Verdict::kSafety,
+          raft_rules::kFollowerCommit,
           absl::StrFormat(
               "n%d applied index %d, though no AppendEntries with an entry of the leader's has "
               "reached it. commitIndex becomes the smaller of leaderCommit and the last entry that "
@@ -304,7 +304,7 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
     };
     if (!director.TryAwait(stood, absl::Seconds(3))) return true;
     cluster.Fail(
-        Verdict::kLiveness,
+        raft_rules::kTimerReset,
         absl::StrFormat("n%d hears n%d, the leader of term %d, all the time, but stood for "
                         "election in term %d. It refused %d AppendEntries, because it lacks the "
                         "entry before theirs. Still, every AppendEntries of the current leader "

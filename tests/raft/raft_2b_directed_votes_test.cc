@@ -9,19 +9,18 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
 namespace tests {
 namespace {
 
-using sim::Verdict;
-
 // The voter has acknowledged `entry`, which is committed. The candidate has never had it.
 void CheckRefused(Cluster& cluster, const Director::Ballot& ballot, int voter, int candidate,
                   const Director::Taken& entry, std::string_view why) {
   if (!ballot.reply.vote_granted) return;
-  cluster.Fail(Verdict::kSafety,
+  cluster.Fail(raft_rules::kUpToDate,
                absl::StrFormat("n%d has acknowledged the committed entry %d/%d (term/index). Then "
                                "it granted its vote in term %d to n%d, but the candidate's log "
                                "ends at %d/%d and lacks the entry. %s (section 5.4.1)",
@@ -123,7 +122,7 @@ LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entr
     const VoteRequest request = director.AwaitVoteRequest(keeper);
     if (request.last_log_index < entry.index) {
       cluster.Fail(
-          Verdict::kSafety,
+          raft_rules::kKeepEntries,
           absl::StrFormat(
               "n%d acknowledged the entry %d/%d (term/index) to n%d, which committed it. Then it "
               "heard of a newer term, and now it asks for votes with a log that ends at %d/%d. A "
@@ -172,15 +171,15 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
     const auto stands = [&] { return director.HasCalled(follower, from); };
     for (const auto& [term, request] : requests) {
       director.Deliver(request);
-      if (director.TryAwait(stands, absl::Milliseconds(200))) return true;
+      if (director.TryAwait(stands, raft_rules::kNewTermTimer.time() / kRequests)) return true;
     }
     cluster.Fail(
-        sim::Verdict::kLiveness,
+        raft_rules::kNewTermTimer,
         absl::StrFormat(
-            "n%d has heard of no leader for %d s, but did not stand for election. It refused to "
+            "n%d has heard of no leader for %s, but did not stand for election. It refused to "
             "vote for n%d, which has an older log, in %d new terms. A vote request resets the "
             "election timer only if the vote is granted (Figure 2, Rules for Followers, rule 2)",
-            follower, kRequests / 5, behind, kRequests));
+            follower, raft_rules::kNewTermTimer.Shown(), behind, kRequests));
   });
 }
 

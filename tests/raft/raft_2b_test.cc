@@ -13,6 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/mutex.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/swarm.h"
@@ -20,13 +21,11 @@
 namespace tests {
 namespace {
 
-using sim::Verdict;
-
 // Gives the leader a command, which it must accept. Returns its reply.
 raft::StartReply MustStart(Cluster& cluster, int leader, const std::string& command) {
   const auto reply = cluster.Start(leader, command);
   if (!reply.has_value() || !reply->is_leader) {
-    cluster.Fail(Verdict::kContract,
+    cluster.Fail(raft_rules::kStartAppends,
                  absl::StrFormat("n%d says that it leads, but refuses Start(\"%s\"); a leader "
                                  "accepts commands even if it cannot reach the others",
                                  leader, command));
@@ -102,7 +101,7 @@ LAB_TEST(Raft2B, FailNoAgree, 4, "No agreement without a quorum") {
   for (int steps = 1; steps <= 3; ++steps) cluster.Disconnect(cluster.After(leader, steps));
   const int64_t index = MustStart(cluster, leader, "20").index;
   if (index <= first) {
-    cluster.Fail(Verdict::kSafety,
+    cluster.Fail(raft_rules::kStartIndex,
                  absl::StrFormat("the next command after index %d got index %d", first, index));
   }
   SleepMillis(2000);
@@ -113,7 +112,7 @@ LAB_TEST(Raft2B, FailNoAgree, 4, "No agreement without a quorum") {
   const int leader2 = cluster.AwaitOneLeader();
   const int64_t index2 = MustStart(cluster, leader2, "30").index;
   if (index2 <= first) {
-    cluster.Fail(Verdict::kSafety,
+    cluster.Fail(raft_rules::kStartIndex,
                  absl::StrFormat("Start() gave the committed index %d again", index2));
   }
   cluster.AwaitAgreement("1000", {.expected = 5, .retry = true});
@@ -154,7 +153,7 @@ bool StartsAtOnceAreCommitted(Cluster& cluster) {
   for (int i = 0; i < kStarts; ++i) {
     const std::string wanted = absl::StrCat(100 + i);
     if (std::find(commands.begin(), commands.end(), wanted) == commands.end()) {
-      cluster.Fail(Verdict::kSafety,
+      cluster.Fail(raft_rules::kStartIndex,
                    absl::StrFormat("the leader accepted \"%s\" and still leads that term, but the "
                                    "command is at none of the indices that Start() gave",
                                    wanted));
@@ -169,7 +168,7 @@ LAB_TEST(Raft2B, ConcurrentStarts, 3, "Concurrent calls of Start") {
     if (tries > 0) SleepMillis(3000);  // let the cluster settle
     if (StartsAtOnceAreCommitted(cluster)) return;
   }
-  cluster.Fail(Verdict::kLiveness,
+  cluster.Fail(raft_rules::kLeaderStays,
                "in none of 5 tries, on a good network, did one leader's term last "
                "long enough to commit 5 commands");
 }

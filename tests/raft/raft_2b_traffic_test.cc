@@ -7,20 +7,19 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
 namespace {
-
-using sim::Verdict;
 
 LAB_TEST(Raft2B, RPCBytes, 3, "Each command is sent to each peer once") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitAgreement("99", {.expected = 3});
   const int64_t before = cluster.network().bytes();
 
-  constexpr int kCommands = 10;
-  constexpr int kSize = 5000;
+  constexpr int kCommands = raft_rules::kBytes.count(1);
+  constexpr int kSize = raft_rules::kBytes.count(2);
   for (int i = 0; i < kCommands; ++i) {
     std::string command(kSize, ' ');
     for (char& c : command) c = static_cast<char>('a' + cluster.chance().Choose(26, "letter"));
@@ -28,10 +27,10 @@ LAB_TEST(Raft2B, RPCBytes, 3, "Each command is sent to each peer once") {
   }
 
   const int64_t sent = cluster.network().bytes() - before;
-  const int64_t allowed = int64_t{3} * kCommands * kSize + 50'000;
+  const int64_t allowed = raft_rules::kBytes.count();
   if (sent > allowed) {
     cluster.Fail(
-        Verdict::kBudget,
+        raft_rules::kBytes,
         absl::StrFormat("%d bytes were sent for %d commands of %d bytes to 2 followers; wanted at "
                         "most %d, about one copy per follower. Does the leader send an entry again "
                         "before a reply can arrive, or the whole log each time?",
@@ -58,9 +57,9 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
 
   const int64_t sent = received() - before;
-  constexpr int64_t kAllowed = 50'000;
+  constexpr int64_t kAllowed = raft_rules::kBytesAfterElection.count();
   if (sent > kAllowed) {
-    cluster.Fail(Verdict::kBudget,
+    cluster.Fail(raft_rules::kBytesAfterElection,
                  absl::StrFormat(
                      "two servers sent each other %d bytes to elect a leader and to agree on one "
                      "short command, though both had the same %d commands of %d bytes before; "
@@ -72,7 +71,8 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
 
 // Checks the cost of ten commands. Returns false if the leader's term ended meanwhile.
 bool CommandsAreCheap(Cluster& cluster) {
-  constexpr int kCommands = 10;
+  // The test waits for all commands but the first and the last.
+  constexpr int kCommands = raft_rules::kCommandRpcs.count(1) - 2;
   const int leader = cluster.AwaitOneLeader();
   const int64_t before = cluster.TotalReceivedRpcs();
 
@@ -86,7 +86,7 @@ bool CommandsAreCheap(Cluster& cluster) {
     if (!reply.has_value() || !reply->is_leader || reply->term != first->term) return false;
     if (reply->index != last + 1) {
       cluster.Fail(
-          Verdict::kContract,
+          raft_rules::kStartAppends,
           absl::StrFormat("two commands given one after the other to the leader of term %d got "
                           "the indices %d and %d; wanted consecutive ones",
                           first->term, last, reply->index));
@@ -98,7 +98,7 @@ bool CommandsAreCheap(Cluster& cluster) {
     if (!command.has_value()) return false;
     if (*command != commands[static_cast<size_t>(i - 1)]) {
       cluster.Fail(
-          Verdict::kSafety,
+          raft_rules::kStartIndex,
           absl::StrFormat("\"%s\" was applied at index %d, where the leader had put \"%s\"",
                           *command, first->index + i, commands[static_cast<size_t>(i - 1)]));
     }
@@ -109,11 +109,11 @@ bool CommandsAreCheap(Cluster& cluster) {
   }
 
   const int64_t used = cluster.TotalReceivedRpcs() - before;
-  const int64_t allowed = (kCommands + 1 + 3) * 3;
+  const int64_t allowed = raft_rules::kCommandRpcs.count();
   if (used > allowed) {
-    cluster.Fail(Verdict::kBudget,
+    cluster.Fail(raft_rules::kCommandRpcs,
                  absl::StrFormat("%d RPCs for %d commands on 3 servers; wanted at most %d", used,
-                                 kCommands, allowed));
+                                 raft_rules::kCommandRpcs.count(1), allowed));
   }
   return true;
 }
@@ -122,10 +122,10 @@ LAB_TEST(Raft2B, Count, 3, "RPC counts are not too high") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitOneLeader();
   const int64_t election = cluster.TotalReceivedRpcs();
-  if (election < 1 || election > 30) {
-    cluster.Fail(
-        Verdict::kBudget,
-        absl::StrFormat("%d RPCs until the first leader was seen; wanted 1 to 30", election));
+  if (election < 1 || election > raft_rules::kElectionRpcs.count()) {
+    cluster.Fail(raft_rules::kElectionRpcs,
+                 absl::StrFormat("%d RPCs until the first leader was seen; wanted 1 to %d",
+                                 election, raft_rules::kElectionRpcs.count()));
   }
   bool cheap = false;
   for (int tries = 0; tries < 5 && !cheap; ++tries) {
@@ -133,7 +133,7 @@ LAB_TEST(Raft2B, Count, 3, "RPC counts are not too high") {
     cheap = CommandsAreCheap(cluster);
   }
   if (!cheap) {
-    cluster.Fail(Verdict::kLiveness,
+    cluster.Fail(raft_rules::kLeaderStays,
                  "in none of 5 tries, on a good network, did one leader's term last "
                  "long enough to commit 10 commands");
   }

@@ -8,14 +8,13 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/swarm.h"
 
 namespace tests {
 namespace {
-
-using sim::Verdict;
 
 LAB_TEST(Raft2C, Persist1, 7, "Basic persistence") {
   Cluster cluster(world, {.servers = 3});
@@ -249,7 +248,7 @@ void Churn(Cluster& cluster) {
   for (const std::string& command : committed) {
     if (log.count(command) > 0) continue;
     cluster.Fail(
-        Verdict::kSafety,
+        raft_rules::kLeaderCompleteness,
         absl::StrFormat("\"%s\" was committed, and a client saw it; now it is in no log. Leader "
                         "Completeness (Figure 3): a committed entry is in the logs of all later "
                         "leaders",

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -89,7 +90,7 @@ bool AskAgain(Cluster& cluster, Director& director, int64_t term) {
   }
   if (!ReadVoteReply(*reply).vote_granted) return true;
   cluster.Fail(
-      sim::Verdict::kSafety,
+      raft_rules::kSaveVote,
       absl::StrFormat(
           "n%d voted for n%d in term %d, crashed, and now votes for n%d in the same term; votedFor "
           "is persistent state: restore it before the server answers any request (Figure 2)",
@@ -179,7 +180,7 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
     has_voted |= vote != nullptr;
     if (vote == nullptr) SleepMillis(1000);  // a server may refuse all votes soon after its boot
     if (vote == nullptr || saved >= ReadVoteRequest(*vote).term) continue;
-    cluster.Fail(sim::Verdict::kSafety,
+    cluster.Fail(raft_rules::kSaveVote,
                  absl::StrFormat(
                      "n%d voted for n%d in term %d, crashed, and is back in term %d. Has a save "
                      "of older state come last? Encode and save under the same lock. currentTerm "

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -111,19 +112,20 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
     if (ReadInstallRequest(snapshot).term >= term) return false;
     const bool stands = director.StandsDespite(snapshot);
     if (cluster.HasApplied(follower, ReadInstallRequest(snapshot).last_included_index)) {
-      cluster.Fail(sim::Verdict::kSafety,
+      cluster.Fail(raft_rules::kOldTerm,
                    absl::StrFormat("n%d was in term %d, but installed a snapshot that n%d sent in "
                                    "the old term %d. Refuse every request of an older term (Figure "
                                    "13, rule 1)",
                                    follower, term, leader, ReadInstallRequest(snapshot).term));
     }
     if (stands) return true;
-    cluster.Fail(sim::Verdict::kLiveness,
-                 absl::StrFormat("n%d has heard of no leader of its term %d for 5 s, but did not "
+    cluster.Fail(raft_rules::kTimerRuns,
+                 absl::StrFormat("n%d has heard of no leader of its term %d for %s, but did not "
                                  "stand for election. It only got snapshots of n%d in the old term "
                                  "%d. Refuse them, and do not reset the election timer (Figure 13, "
                                  "rule 1)",
-                                 follower, term, leader, ReadInstallRequest(snapshot).term));
+                                 follower, term, raft_rules::kTimerRuns.Shown(), leader,
+                                 ReadInstallRequest(snapshot).term));
   });
 }
 
@@ -155,7 +157,7 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
     // The timer may expire in the moment of the first snapshot, or if the leader waits long.
     if (accepted.empty() || now - accepted.front() < kRecently) return false;
     if (now - accepted.back() > kRecently) return true;
-    cluster.Fail(sim::Verdict::kLiveness,
+    cluster.Fail(raft_rules::kTimerReset,
                  absl::StrFormat("n%d got snapshots from n%d, the leader of term %d, all the time, "
                                  "but stood for election. Every snapshot of the current leader "
                                  "resets the election timer, even a duplicate (Figure 13, caption)",
@@ -179,7 +181,7 @@ LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,
     SleepMillis(5000);
     if (cluster.GetState(present)->term == term && cluster.GetState(leader)->is_leader) continue;
     cluster.Fail(
-        sim::Verdict::kLiveness,
+        raft_rules::kLeaderStays,
         absl::StrFormat("n%d lost its lead of term %d, though it could always reach n%d. Only n%d "
                         "was cut off, and needed a snapshot. Does that snapshot delay the "
                         "heartbeats to other followers? (Figure 2, Rules for Leaders, rule 1)",

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -66,7 +67,7 @@ void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t inde
   const VoteRequest request = director.AwaitVoteRequest(follower);
   if (request.last_log_index >= index) return;
   cluster.Fail(
-      sim::Verdict::kSafety,
+      raft_rules::kInstallKeeps,
       absl::StrFormat("n%d had the log up to index %d when %s. Now it asks for votes with a "
                       "log that ends at %d/%d (term/index)",
                       follower, index, since, request.last_log_term, request.last_log_index));
@@ -174,13 +175,13 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
     director.LoseAll();
     const int64_t index = LastInstalled(director, from, leader, follower)->last_included_index;
     const auto applied = [&] { return cluster.HasApplied(follower, index); };
-    if (director.TryAwait(applied, absl::Seconds(2))) return true;
+    if (director.TryAwait(applied, raft_rules::kInstallApplies.time())) return true;
     cluster.Fail(
-        sim::Verdict::kLiveness,
+        raft_rules::kInstallApplies,
         absl::StrFormat("n%d accepted a snapshot through index %d from n%d, but its service "
-                        "has not got it after 2 s. Does InstallSnapshot() wake the fiber "
+                        "has not got it after %s. Does InstallSnapshot() wake the fiber "
                         "that applies entries? No later entry may come (Figure 13, rule 8)",
-                        follower, index, leader));
+                        follower, index, leader, raft_rules::kInstallApplies.Shown()));
   });
 }
 
@@ -206,7 +207,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     if (request.last_log_index != snapshot.last_included_index ||
         request.last_log_term != snapshot.last_included_term) {
       cluster.Fail(
-          sim::Verdict::kSafety,
+          raft_rules::kInstallDiscards,
           absl::StrFormat("n%d had a log of an older term that contradicts the snapshot through "
                           "%d/%d (term/index) which it got from n%d. Now it asks for votes with a "
                           "log that ends at %d/%d instead of the snapshot's end. It must discard "
@@ -293,7 +294,7 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
     const Director::Ballot ballot = director.AwaitBallot(behind, voter);
     if (ballot.reply.vote_granted && ballot.request.last_log_index < 9) {
       cluster.Fail(
-          sim::Verdict::kSafety,
+          raft_rules::kUpToDate,
           absl::StrFormat(
               "n%d has the committed entry at index 9 in its snapshot, but voted for n%d. The "
               "candidate's log ends at %d/%d (term/index) without the entry. If the log is empty, "

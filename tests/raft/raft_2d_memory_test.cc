@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/memory.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -33,14 +34,15 @@ std::vector<int64_t> MemoryAfter(Cluster& cluster, int commands) {
 LAB_TEST(Raft2D, FreesMemory, 1, "Compacted entries take no memory") {
   constexpr int kCommands = 150;
   // This leaves room for buffers that grow, and for a few old entries that a Raft may keep.
-  constexpr int64_t kMostGrowth = kCommands * kLargeCommandBytes * 3 / 4;
+  constexpr int64_t kMostGrowth =
+      kCommands * kLargeCommandBytes * raft_rules::kFreeMemory.count() / 100;
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   const std::vector<int64_t> before = MemoryAfter(cluster, 20);
   const std::vector<int64_t> after = MemoryAfter(cluster, kCommands);
   for (size_t server = 0; server < after.size(); ++server) {
     if (after[server] - before[server] <= kMostGrowth) continue;
     cluster.Fail(
-        sim::Verdict::kBudget,
+        raft_rules::kFreeMemory,
         absl::StrFormat("the memory of n%d has grown by more than %d KB during %d commands "
                         "of %d KB, though snapshots have replaced them. A snapshot frees "
                         "its entries (section 7). Does the log, a queue or a waiting fiber "

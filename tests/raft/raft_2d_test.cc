@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/swarm.h"
@@ -13,27 +14,25 @@
 namespace tests {
 namespace {
 
-using sim::Verdict;
-
 // A log that is compacted every ten entries is never longer than this many bytes.
-constexpr int64_t kLongestLog = 2000;
+constexpr int64_t kLongestLog = raft_rules::kLogSize.count();
 
 enum class Fault { kNone, kDisconnect, kCrash };
 
 void CheckLogSize(Cluster& cluster) {
   if (cluster.LogSize() < kLongestLog) return;
-  cluster.Fail(Verdict::kBudget,
+  cluster.Fail(raft_rules::kLogSize,
                absl::StrFormat("a server's persisted Raft state has %d bytes, though the service "
-                               "snapshots every 10 entries; wanted less than %d. Snapshot() drops "
+                               "snapshots every %d entries; wanted less than %d. Snapshot() drops "
                                "the log up to its index, and saves the rest",
-                               cluster.LogSize(), kLongestLog));
+                               cluster.LogSize(), raft_rules::kLogSize.count(1), kLongestLog));
 }
 
 // A few are allowed: a follower may just miss entries that its leader drops.
 void CheckInstalls(Cluster& cluster) {
-  const int64_t allowed = cluster.last_committed() / 3;
+  const int64_t allowed = cluster.last_committed() / raft_rules::kFewInstalls.count();
   if (cluster.installs() <= allowed) return;
-  cluster.Fail(Verdict::kBudget,
+  cluster.Fail(raft_rules::kFewInstalls,
                absl::StrFormat(
                    "%d InstallSnapshots were sent for %d entries, though nothing failed and no "
                    "follower was away; wanted at most %d. A snapshot is for a follower that lacks "
@@ -115,7 +114,7 @@ LAB_TEST(Raft2D, SnapshotAllCrash, 7, "All servers crash and restart") {
         cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     if (after <= before) {
       cluster.Fail(
-          Verdict::kSafety,
+          raft_rules::kStartIndex,
           absl::StrFormat("index %d was agreed on, all servers crashed, and the next command got "
                           "index %d",
                           before, after));

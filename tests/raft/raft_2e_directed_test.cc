@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/steady.h"
@@ -17,7 +18,6 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
-using sim::Verdict;
 
 Fate DeliverAll(const Call&) { return Fate::kDeliver; }
 
@@ -97,7 +97,7 @@ LAB_TEST(Raft2E, LostCandidate, 4, "A lost candidate finds its way back") {
   director.Await([&] { return director.LastSent(stands) != nullptr; },
                  "a follower that heard nothing began a term");
   director.SetRule(DeliverAll);
-  for (int look = 0; look < 100; ++look) {
+  for (int look = 0; look < raft_rules::kLostCandidate.time() / absl::Milliseconds(100); ++look) {
     SleepMillis(100);
     int64_t newest = 0;
     int64_t oldest = INT64_MAX;
@@ -112,12 +112,12 @@ LAB_TEST(Raft2E, LostCandidate, 4, "A lost candidate finds its way back") {
     }
   }
   const int candidate = director.LastSent(stands)->from;
-  cluster.Fail(Verdict::kLiveness,
-               absl::StrFormat("n%d began a term of which no other server heard. 10 s later the "
+  cluster.Fail(raft_rules::kLostCandidate,
+               absl::StrFormat("n%d began a term of which no other server heard. %s later the "
                                "servers are still in different terms. It must refuse AppendEntries "
                                "of the old term with its newer term, and the leader steps down "
                                "(Figure 2, AppendEntries, rule 1)",
-                               candidate));
+                               candidate, raft_rules::kLostCandidate.Shown()));
 }
 
 // The newest RequestVote of `from` to `to` that is held.
@@ -239,17 +239,19 @@ LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election t
   const auto asks = [&](const Call& call) {
     return call.from == first.to && IsRequest(call, kPreVote);
   };
-  for (int copy = 0; copy < 200 && director.LastSent(asks) == nullptr; ++copy) {
+  for (int copy = 0; copy < raft_rules::kPreVoteTimer.time() / absl::Milliseconds(30) &&
+                     director.LastSent(asks) == nullptr;
+       ++copy) {
     cluster.network().Repeat(first);
     SleepMillis(30);
   }
   if (director.LastSent(asks) == nullptr) {
     cluster.Fail(
-        Verdict::kLiveness,
-        absl::StrFormat("n%d has heard from no leader for 6 s and sends no PreVote. It gets "
+        raft_rules::kPreVoteTimer,
+        absl::StrFormat("n%d has heard from no leader for %s and sends no PreVote. It gets "
                         "one of n%d every 30 ms. A PreVote changes nothing at its receiver, "
                         "not even the election timer (section 9.6 of the dissertation)",
-                        first.to, first.from));
+                        first.to, raft_rules::kPreVoteTimer.Shown(), first.from));
   }
   director.Heal();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
@@ -267,7 +269,7 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no 
     const auto started = cluster.Start(reign.leader, cluster.NewCommand());
     if (started.has_value() && started->is_leader) {
       cluster.Fail(
-          Verdict::kContract,
+          raft_rules::kTransferNoCommand,
           absl::StrFormat("n%d hands over to n%d, but Start() took a command. The successor "
                           "would lack it, and lose the election. From the call of "
                           "TransferLeadership() on, a leader takes no command (section 3.10 "

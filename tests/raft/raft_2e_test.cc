@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/steady.h"
 #include "tests/raft/swarm.h"
@@ -126,14 +127,13 @@ LAB_TEST(Raft2E, LonelyLeader, 6, "A leader that is cut off stops leading, in it
   Cluster cluster(world, {.servers = ThreeOrFive(world), .steady = true});
   const Reign reign = AwaitCalm(cluster);
   cluster.Disconnect(reign.leader);
-  SleepMillis(5000);
-  CheckGaveWay(cluster, reign, 5);
+  AwaitStepDown(cluster, reign);
   const int next = cluster.AwaitOneLeader();
   const Reign other{.leader = next, .term = cluster.CheckTerms()};
   SleepMillis(3000);
   const auto state = cluster.GetState(reign.leader);
   if (state.has_value() && state->term != reign.term) {
-    cluster.Fail(sim::Verdict::kLiveness,
+    cluster.Fail(raft_rules::kNoLonelyTerm,
                  absl::StrFormat("n%d was cut off in term %d and is in term %d now. A server that "
                                  "reaches no majority begins no term (section 9.6 of the "
                                  "dissertation)",
@@ -204,8 +204,7 @@ LAB_TEST(Raft2E, AnySize, 4, "Clusters of one to seven servers, and half of them
   for (int steps = 1; steps <= (size + 1) / 2; ++steps) {
     cluster.Disconnect(cluster.After(reign.leader, steps));
   }
-  SleepMillis(5000);
-  CheckGaveWay(cluster, reign, 5);
+  AwaitStepDown(cluster, reign);
   cluster.CheckNoLeader();
   cluster.HealAll();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = size, .retry = true});

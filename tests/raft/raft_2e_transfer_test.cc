@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
 #include "tests/raft/steady.h"
@@ -36,23 +37,24 @@ LAB_TEST(Raft2E, TransferToLaggard, 5, "The successor lacks hundreds of entries"
   const Reign reign = AwaitCalm(cluster);
   const int successor = cluster.After(reign.leader);
   cluster.Disconnect(successor);
-  for (int i = 0; i < 300; ++i) {
+  for (int i = 0; i < raft_rules::kTransferToLaggard.count(1); ++i) {
     cluster.Start(reign.leader, cluster.NewCommand());
     if (i % 10 == 0) SleepMillis(10);
   }
   cluster.Connect(successor);
-  for (int tries = 0; tries < 15; ++tries) {
+  for (int tries = 0; tries < raft_rules::kTransferToLaggard.time() / absl::Seconds(1); ++tries) {
     cluster.Transfer(reign.leader, successor);
     SleepMillis(1000);
     const auto state = cluster.GetState(successor);
     if (state.has_value() && state->is_leader) return;
   }
   cluster.Fail(
-      sim::Verdict::kLiveness,
-      absl::StrFormat("n%d was asked 15 times in 15 s to hand over to n%d, which lacked 300 "
+      raft_rules::kTransferToLaggard,
+      absl::StrFormat("n%d was asked once a second for %s to hand over to n%d, which lacked %d "
                       "entries, but n%d does not lead. The leader first brings its "
                       "successor's log up to date (section 3.10 of the dissertation)",
-                      reign.leader, successor, successor));
+                      reign.leader, raft_rules::kTransferToLaggard.Shown(), successor,
+                      raft_rules::kTransferToLaggard.count(1), successor));
 }
 
 LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader goes on") {
@@ -61,17 +63,17 @@ LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader goe
   const int successor = cluster.After(reign.leader);
   cluster.Crash(successor);
   cluster.Transfer(reign.leader, successor);
-  const absl::Time end = sim::Now() + absl::Seconds(5);
+  const absl::Time end = sim::Now() + raft_rules::kTransferEnds.time();
   while (true) {
     const auto started = cluster.Start(reign.leader, cluster.NewCommand());
     if (started.has_value() && started->is_leader) break;
     if (sim::Now() > end) {
       cluster.Fail(
-          sim::Verdict::kLiveness,
-          absl::StrFormat("n%d, asked to hand over to n%d, which is down, takes no command "
-                          "5 s later. A transfer that does not succeed within an election "
+          raft_rules::kTransferEnds,
+          absl::StrFormat("n%d, asked to hand over to n%d, which is down, takes no command %s "
+                          "later. A transfer that does not succeed within an election "
                           "timeout is given up (section 3.10 of the dissertation)",
-                          reign.leader, successor));
+                          reign.leader, successor, raft_rules::kTransferEnds.Shown()));
     }
     SleepMillis(50);
   }

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
@@ -22,7 +23,6 @@ namespace {
 
 using enum raft::Change;
 using labrpc::Call;
-using sim::Verdict;
 
 // Asks one server for a change. True if it has begun the change.
 bool Begins(Cluster& cluster, int leader, raft::Change change, int server) {
@@ -80,7 +80,7 @@ LAB_TEST(Raft2F, OneAtATime, 6, "A second change is asked for before the first i
   if (!Begins(cluster, leader, kRemove, one)) Skip("the leader did not remove a server at once");
   for (int tries = 0; tries < 10; ++tries) {
     if (Begins(cluster, leader, kRemove, other)) {
-      cluster.Fail(Verdict::kSafety,
+      cluster.Fail(raft_rules::kOneChange,
                    absl::StrFormat("n%d has begun to remove n%d, but the removal of n%d is not "
                                    "committed: nobody else has received it",
                                    leader, other, one));
@@ -226,7 +226,7 @@ LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has as good a log as all other
   const auto state = cluster.GetState(one.to);
   if (state.has_value() && state->term > reign.term) {
     cluster.Fail(
-        Verdict::kLiveness,
+        raft_rules::kSteadyLeader,
         absl::StrFormat("n%d gets a heartbeat of its leader every 30 ms, but has left the "
                         "leader's term %d for term %d. n%d was removed and has as good a log, "
                         "but a server that hears a leader helps no candidate (section 4.2.3 "
@@ -259,7 +259,8 @@ LAB_TEST(Raft2F, NewMajority, 7, "The new members commit their own entry") {
       reply->index,
       absl::StrFormat("n3 is a voter now, and only n%d and n%d have the entry: two of "
                       "four voters",
-                      leader, receives));
+                      leader, receives),
+      raft_rules::kVotersCommit);
   director.SetRule({});
   administrator.Await(kPromote, 3);
 }

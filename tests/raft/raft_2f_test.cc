@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/steady.h"
@@ -17,7 +18,6 @@ namespace tests {
 namespace {
 
 using enum raft::Change;
-using sim::Verdict;
 
 bool Maybe(sim::World& world, const char* site) { return world.choices("test").Chance(1, 2, site); }
 
@@ -57,7 +57,7 @@ LAB_TEST(Raft2F, ShrinkingCluster, 7, "A cluster shrinks from four servers to on
     CheckSize(cluster, administrator);
   }
   if (!administrator.Ask(kRemove, 0)) return;
-  cluster.Fail(Verdict::kSafety, "n0 is the only voter, and has begun to remove itself");
+  cluster.Fail(raft_rules::kOneVoter, "n0 is the only voter, and has begun to remove itself");
 }
 
 LAB_TEST(Raft2F, NewServerUnderLoad, 6, "A new server catches up while commands arrive") {
@@ -83,7 +83,7 @@ LAB_TEST(Raft2F, UnreachableLearner, 5, "A learner that is down does not become 
   for (int tries = 0; tries < 20; ++tries) {
     if (administrator.Ask(kPromote, 3)) {
       cluster.Fail(
-          Verdict::kLiveness,
+          raft_rules::kLearnerFirst,
           "n3 is down and has never received an entry, but a leader has begun to make it a "
           "voter. A learner first catches up (section 4.2.1 of the dissertation)");
     }
@@ -116,7 +116,7 @@ LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
   Administrator administrator(cluster);
   const int old = administrator.AwaitCalm().leader;
   administrator.Remove(old);
-  for (int look = 0; look < 100; ++look) {
+  for (int look = 0; look < raft_rules::kRemovedLeader.time() / absl::Milliseconds(100); ++look) {
     SleepMillis(100);
     for (const int voter : administrator.voters()) {
       const auto state = cluster.GetState(voter);
@@ -126,11 +126,11 @@ LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
     }
   }
   cluster.Fail(
-      Verdict::kLiveness,
-      absl::StrFormat("n%d led and was removed, but 10 s later no voter leads. A leader that "
+      raft_rules::kRemovedLeader,
+      absl::StrFormat("n%d led and was removed, but %s later no voter leads. A leader that "
                       "is no voter steps down when its removal is committed (section 4.2.2 "
                       "of the dissertation)",
-                      old));
+                      old, raft_rules::kRemovedLeader.Shown()));
 }
 
 LAB_TEST(Raft2F, DownToOne, 5, "One of two servers fails, and the other goes on alone") {
@@ -153,7 +153,7 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "Servers that are no members wait") {
     const auto state = cluster.GetState(server);
     if (!state.has_value() || !state->is_leader) continue;
     cluster.Fail(
-        Verdict::kSafety,
+        raft_rules::kMajorityVote,
         absl::StrFormat("n%d says that it leads term %d, but it is no member of any cluster. "
                         "Of no voters, there is no majority",
                         server, state->term));

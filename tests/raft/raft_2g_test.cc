@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
@@ -19,7 +20,6 @@ namespace {
 
 using enum raft::Change;
 using labrpc::Call;
-using sim::Verdict;
 
 void AddLearners(Administrator& administrator, int first, int end) {
   for (int server = first; server < end; ++server) administrator.Await(kAddLearner, server);
@@ -59,9 +59,11 @@ LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters 
   const raft::StartReply reply = BeginJointPhase(cluster, leader, voters);
   SleepMillis(3000);
   cluster.CheckNothingAppliedFrom(
-      reply.index, absl::StrFormat("the joint phase needs a majority of the old voters {0 1 2} and "
-                                   "one of the new voters, and the %s voters are away",
-                                   old_away ? "old" : "new"));
+      reply.index,
+      absl::StrFormat("the joint phase needs a majority of the old voters {0 1 2} and "
+                      "one of the new voters, and the %s voters are away",
+                      old_away ? "old" : "new"),
+      raft_rules::kJointPhase);
   cluster.CheckNoLeader();
   cluster.HealAll();
   administrator.Replace(voters);
@@ -75,7 +77,7 @@ LAB_TEST(Raft2G, NotReady, 5, "A learner that is down replaces nobody") {
   AddLearners(administrator, 3, 4);
   for (int tries = 0; tries < 20; ++tries) {
     if (administrator.AskToReplace({0, 1, 3})) {
-      cluster.Fail(Verdict::kLiveness,
+      cluster.Fail(raft_rules::kLearnerFirst,
                    "n3 is down and has never received an entry, but a leader has begun to make it "
                    "a voter. A learner first catches up (section 4.2.1 of the dissertation)");
     }

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/reads.h"
@@ -23,14 +24,14 @@ int64_t Write(Cluster& cluster) {
 
 // Ends every test, so that reads through the log earn no points.
 void CheckReadsNeedNoEntries(Reads& reads) {
-  constexpr int kReads = 20;
+  constexpr int kReads = raft_rules::kReadNoEntry.count(1);
   Cluster& cluster = reads.cluster();
   const int64_t before = Write(cluster);
   for (int i = 0; i < kReads; ++i) reads.AwaitRead();
   const int64_t entries = Write(cluster) - before - 1;
-  if (entries < kReads / 2) return;
+  if (entries < raft_rules::kReadNoEntry.count()) return;
   cluster.Fail(
-      sim::Verdict::kBudget,
+      raft_rules::kReadNoEntry,
       absl::StrFormat("%d reads have added %d entries to the log. Only the first read of a "
                       "term may need an entry (dissertation, section 6.4)",
                       kReads, entries));
@@ -47,18 +48,18 @@ LAB_TEST(Raft2H, ReadsSeeWrites, 3, "A read covers the write before it") {
 
 LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
   constexpr int kReads = 30;
-  constexpr int64_t kMostMillis = 50;
+  const int64_t most = absl::ToInt64Milliseconds(raft_rules::kReadSpeed.time());
   Reads reads(world, {.servers = 3});
   AwaitCalm(reads.cluster());
   const absl::Time began = sim::Now();
   for (int i = 0; i < kReads; ++i) reads.AwaitRead();
   const int64_t millis = absl::ToInt64Milliseconds(sim::Now() - began) / kReads;
-  if (millis > kMostMillis) {
+  if (millis > most) {
     reads.cluster().Fail(
-        sim::Verdict::kBudget,
+        raft_rules::kReadSpeed,
         absl::StrFormat("a read takes %d ms on average; wanted at most %d. Do heartbeats leave at "
                         "once for a read? Do their replies wake the read?",
-                        millis, kMostMillis));
+                        millis, most));
   }
   CheckReadsNeedNoEntries(reads);
 }

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 
@@ -38,7 +39,7 @@ std::optional<std::string> Reads::Start(int server) {
 }
 
 void Reads::AwaitRead() {
-  const absl::Time deadline = sim::Now() + absl::Seconds(10);
+  const absl::Time deadline = sim::Now() + raft_rules::kReadEnds.time();
   std::string why = "No leader has returned true from StartRead()";
   for (; sim::Now() < deadline; SleepMillis(10)) {
     for (int server = 0; server < cluster_.size(); ++server) {
@@ -57,8 +58,8 @@ void Reads::AwaitRead() {
                       server, *id);
     }
   }
-  cluster_.Fail(sim::Verdict::kLiveness,
-                "no read has ended within 10 s, though a majority is connected. " + why);
+  cluster_.Fail(raft_rules::kReadEnds, "no read has ended within " + raft_rules::kReadEnds.Shown() +
+                                           ", though a majority is connected. " + why);
 }
 
 bool Reads::AwaitAnswer(const Read& read, absl::Time deadline) {
@@ -74,7 +75,7 @@ void Reads::Answered(int server, const std::string& bytes) {
   const raft::ApplyMsg answer = labgob::Decode<raft::ApplyMsg>(bytes).value_or(raft::ApplyMsg{});
   const auto found = reads_.find(answer.data);
   if (found == reads_.end() || found->second.server != server) {
-    cluster_.Fail(sim::Verdict::kContract,
+    cluster_.Fail(raft_rules::kReadId,
                   absl::StrFormat("n%d answered a read that it was never asked for. The data of "
                                   "kRead is the id that StartRead() received",
                                   server));
@@ -86,7 +87,7 @@ void Reads::Answered(int server, const std::string& bytes) {
   });
   if (answer.index < read.applied_before) {
     FailSafety(
-        {read.began},
+        raft_rules::kReadFresh, {read.began},
         absl::StrFormat("n%d answered read %s with index %d, but index %d was applied before "
                         "the read began at %.3f s. The read is stale. Does n%d still lead, and "
                         "has it committed an entry of its term (dissertation, section 6.4)?",
@@ -108,7 +109,7 @@ void Reads::CheckConfirmed(const std::string& id, const Read& read) const {
   }
   if (2 * confirmed > voters) return;
   FailSafety(
-      {read.began},
+      raft_rules::kReadConfirmed, {read.began},
       absl::StrFormat("n%d answered read %s, which began at %.3f s, but only %d of %d voters "
                       "have confirmed its leadership since then. A majority must answer "
                       "requests that left after the read began (dissertation, section 6.4)",

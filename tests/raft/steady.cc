@@ -7,11 +7,10 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 namespace {
-
-using sim::Verdict;
 
 bool Leads(Cluster& cluster, const Reign& reign) {
   const auto state = cluster.GetState(reign.leader);
@@ -20,7 +19,7 @@ bool Leads(Cluster& cluster, const Reign& reign) {
 
 [[noreturn]] void FailDeposed(Cluster& cluster, const Reign& reign, std::string_view why) {
   const auto state = cluster.GetState(reign.leader);
-  cluster.Fail(Verdict::kLiveness,
+  cluster.Fail(raft_rules::kSteadyLeader,
                absl::StrFormat("n%d led term %d and a majority heard it all the time, but it does "
                                "not lead that term any more (now it is in term %d). %s",
                                reign.leader, reign.term, state.has_value() ? state->term : 0, why));
@@ -38,7 +37,7 @@ Reign AwaitCalm(Cluster& cluster) {
     const Reign reign{.leader = leader, .term = state->term};
     if (Leads(cluster, reign) && cluster.CheckTerms() == reign.term) return reign;
   }
-  cluster.Fail(Verdict::kLiveness,
+  cluster.Fail(raft_rules::kLeaderStays,
                "nothing failed, but five times no leader stayed for a second. A server that hears "
                "its leader begins no election (section 5.2)");
 }
@@ -60,17 +59,17 @@ void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int s
     if (!started.has_value() || !started->is_leader || started->term != reign.term) {
       FailDeposed(cluster, reign, why);
     }
-    for (int look = 0; look < 10; ++look) {
+    for (int look = 0; look < raft_rules::kSteadyLeader.time() / absl::Milliseconds(200); ++look) {
       SleepMillis(200);
       if (!Leads(cluster, reign)) FailDeposed(cluster, reign, why);
     }
     const int applied = cluster.CountApplied(started->index);
     if (applied >= servers) continue;
-    cluster.Fail(
-        Verdict::kLiveness,
-        absl::StrFormat("n%d accepted a command at index %d, and 2 s later only %d servers "
-                        "have applied it; %d servers reach the leader",
-                        reign.leader, started->index, applied, servers));
+    cluster.Fail(raft_rules::kSteadyLeader,
+                 absl::StrFormat("n%d accepted a command at index %d, and %s later only %d servers "
+                                 "have applied it; %d servers reach the leader",
+                                 reign.leader, started->index, raft_rules::kSteadyLeader.Shown(),
+                                 applied, servers));
   }
 }
 
@@ -78,15 +77,21 @@ void CheckGaveWay(Cluster& cluster, const Reign& reign, int seconds) {
   const auto state = cluster.GetState(reign.leader);
   if (!state.has_value() || !state->is_leader) return;
   cluster.Fail(
-      Verdict::kLiveness,
+      raft_rules::kStepDown,
       absl::StrFormat("n%d says that it leads term %d, but no majority has answered it for "
                       "%d s. A leader without a majority steps down after an election "
                       "timeout (section 6.2 of the dissertation)",
                       reign.leader, state->term, seconds));
 }
 
+void AwaitStepDown(Cluster& cluster, const Reign& reign) {
+  sim::SleepFor(raft_rules::kStepDown.time());
+  CheckGaveWay(cluster, reign,
+               static_cast<int>(absl::ToInt64Seconds(raft_rules::kStepDown.time())));
+}
+
 void AwaitElected(Cluster& cluster, std::string_view why) {
-  for (int look = 0; look < 100; ++look) {
+  for (int look = 0; look < raft_rules::kHardElection.time() / absl::Milliseconds(100); ++look) {
     for (int server = 0; server < cluster.size(); ++server) {
       if (!cluster.connected(server)) continue;
       const auto state = cluster.GetState(server);
@@ -94,21 +99,22 @@ void AwaitElected(Cluster& cluster, std::string_view why) {
     }
     SleepMillis(100);
   }
-  cluster.Fail(Verdict::kLiveness, absl::StrFormat("no leader in 10 s. %s", why));
+  cluster.Fail(raft_rules::kHardElection,
+               absl::StrFormat("no leader in %s. %s", raft_rules::kHardElection.Shown(), why));
 }
 
 Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
   if (!cluster.Transfer(reign.leader, successor)) {
-    cluster.Fail(Verdict::kLiveness,
+    cluster.Fail(raft_rules::kTransfer,
                  absl::StrFormat("n%d leads term %d, but its TransferLeadership(%d) returned false",
                                  reign.leader, reign.term, successor));
   }
-  for (int look = 0; look < 200; ++look) {
+  for (int look = 0; look < raft_rules::kTransfer.time() / absl::Milliseconds(10); ++look) {
     SleepMillis(10);
     const auto state = cluster.GetState(successor);
     if (!state.has_value() || !state->is_leader) continue;
     if (state->term == reign.term + 1) return {.leader = successor, .term = state->term};
-    cluster.Fail(Verdict::kLiveness,
+    cluster.Fail(raft_rules::kTransfer,
                  absl::StrFormat(
                      "n%d handed over in term %d, and n%d leads term %d. One election is enough: "
                      "every server gives its vote, also the old leader, because the leader "
@@ -116,12 +122,12 @@ Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
                      reign.leader, reign.term, successor, state->term));
   }
   cluster.Fail(
-      Verdict::kLiveness,
-      absl::StrFormat("n%d has begun to hand over to n%d, but 2 s later n%d does not lead. The "
+      raft_rules::kTransfer,
+      absl::StrFormat("n%d has begun to hand over to n%d, but %s later n%d does not lead. The "
                       "leader brings its successor's log up to date and sends TimeoutNow. The "
                       "successor starts an election at once, without PreVote, and asks for votes "
                       "with RequestVoteNow (section 3.10 of the dissertation)",
-                      reign.leader, successor, successor));
+                      reign.leader, successor, raft_rules::kTransfer.Shown(), successor));
 }
 
 }  // namespace tests

@@ -34,7 +34,9 @@ void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int s
                 std::string_view why);
 // Checks that the server does not lead, though it did when its links were cut, `seconds` ago.
 void CheckGaveWay(Cluster& cluster, const Reign& reign, int seconds);
-// Waits until a connected server leads. Fails after 10 s with the sentence `why`.
+// Waits as long as a leader without a majority may stay, and calls CheckGaveWay.
+void AwaitStepDown(Cluster& cluster, const Reign& reign);
+// Waits until a connected server leads. Fails for raft_rules::kHardElection with the sentence `why`.
 void AwaitElected(Cluster& cluster, std::string_view why);
 // Asks the leader to hand over, and waits until `successor` leads the next term. Fails after 2 s.
 Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor);

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
+#include "tests/shardkv/rules.h"
 
 namespace tests {
 namespace {
@@ -16,7 +17,6 @@ namespace {
 using shardkv::Config;
 using shardkv::Gid;
 using shardkv::kNobody;
-using sim::Verdict;
 
 int CountMoves(const Config& before, const Config& after) {
   int moved = 0;
@@ -89,7 +89,7 @@ std::optional<std::string> FindWrongMoves(const Config& before, const Config& af
 void ConfigOracle::Compare(const Config& config, const std::string& from) {
   const auto [it, is_new] = known_.try_emplace(config.number, Known{config, from});
   if (is_new || it->second.config == config) return;
-  sim::Fail(Verdict::kSafety,
+  sim::Fail(shardkv_rules::kSameConfiguration,
             absl::StrFormat("%s has %s; %s has %s: a configuration is the same wherever it is "
                             "seen, and never changes",
                             from, Shown(config), it->second.from, Shown(it->second.config)));
@@ -104,7 +104,7 @@ void ConfigOracle::Booted(sim::NodeId server, bool has_snapshot) {
 void ConfigOracle::Adopted(sim::NodeId server, const Config& config) {
   Server& state = servers_[server];
   if (!state.goes_on_anywhere && config.number != state.last + 1) {
-    sim::Fail(Verdict::kSafety,
+    sim::Fail(shardkv_rules::kAdoptInOrder,
               absl::StrFormat("n%d adopts configuration %d after configuration %d: every server "
                               "adopts 1, 2, 3 and so on, each once, in the order of its log",
                               server, config.number, state.last));
@@ -117,7 +117,7 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
   for (size_t number = 0; number < configs.size(); ++number) {
     const Config& config = configs[number];
     if (config.number != static_cast<int64_t>(number)) {
-      sim::Fail(Verdict::kContract,
+      sim::Fail(shardkv_rules::kConfigurations,
                 absl::StrFormat("Query(%d) returned %s", number, Shown(config)));
     }
     Compare(config, "a Query");
@@ -126,12 +126,13 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
     const bool can_be_a_move = config.groups == before.groups && CountMoves(before, config) <= 1;
     if (can_be_a_move) continue;
     if (auto wrong = FindWrongMoves(before, config)) {
-      sim::Fail(Verdict::kContract, *std::move(wrong));
+      sim::Fail(FindImbalance(config) ? shardkv_rules::kBalance : shardkv_rules::kFewestMoves,
+                *std::move(wrong));
     }
   }
   if (known_.empty() || known_.rbegin()->first < static_cast<int64_t>(configs.size())) return;
   const Known& beyond = known_.rbegin()->second;
-  sim::Fail(Verdict::kSafety,
+  sim::Fail(shardkv_rules::kSameConfiguration,
             absl::StrFormat("%s has configuration %d, but the controller's newest is %d: a "
                             "published configuration is never undone",
                             beyond.from, beyond.config.number, configs.size() - 1));

@@ -11,6 +11,7 @@
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/raft/directed.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
 namespace tests {
@@ -18,7 +19,6 @@ namespace {
 
 using labrpc::Call;
 using shardkv::Groups;
-using sim::Verdict;
 
 // Delivers all messages between a clerk and a server.
 Director::Exception DeliverControls(ShardCluster& cluster) {
@@ -44,12 +44,13 @@ class PendingJoin {
 
   bool done() const { return done_; }
   void AwaitDone(ShardCluster& cluster) const {
-    for (int look = 0; look < 1000 && !done_; ++look) SleepMillis(10);
+    const int64_t looks = shardkv_rules::kControlProgressSoon.time() / absl::Milliseconds(10);
+    for (int look = 0; look < looks && !done_; ++look) SleepMillis(10);
     if (done_) return;
-    cluster.Fail(Verdict::kLiveness,
-                 absl::StrFormat("the Join of group %d has not returned after 10 s, though all "
+    cluster.Fail(shardkv_rules::kControlProgressSoon,
+                 absl::StrFormat("the Join of group %d has not returned after %s, though all "
                                  "servers of the controller are connected again",
-                                 gid_));
+                                 gid_, shardkv_rules::kControlProgressSoon.Shown()));
   }
 
  private:
@@ -61,7 +62,7 @@ void CheckNumber(ShardCluster& cluster, int64_t calls, std::string_view how) {
   const Config last = cluster.Query();
   if (last.number == calls) return;
   cluster.Fail(
-      Verdict::kLinearizability,
+      shardkv_rules::kChangeOnce,
       absl::StrFormat("%d calls made %d configurations, %s: each must be carried out once; %s",
                       calls, last.number, how, Shown(last)));
 }
@@ -74,13 +75,13 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
   for (Gid gid = 1; gid <= kCalls; ++gid) cluster.JoinGids({{gid, {1}}});
   const absl::Duration each = (sim::Now() - began) / kCalls;
   CheckNumber(cluster, kCalls, "on a single server");
-  if (each < absl::Milliseconds(20)) return;
+  if (each < shardkv_rules::kSingleController.time()) return;
   cluster.Fail(
-      Verdict::kBudget,
+      shardkv_rules::kSingleController,
       absl::StrFormat(
           "a Join takes %.1f ms on average on a single server, which commits it at once; wanted "
-          "less than 20. Does a request begin to wait only after its entry may have been applied?",
-          absl::ToDoubleMilliseconds(each)));
+          "less than %s. Does a request begin to wait only after its entry may have been applied?",
+          absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()));
 }
 
 // A copy of an old call arrives after newer calls of the same client have been carried out.
@@ -134,7 +135,7 @@ LAB_TEST(Shard4A, LongOutage, 2, "Half a minute without a majority") {
   const PendingJoin join(cluster, 0, 2);
   SleepMillis(30'000);
   if (join.done()) {
-    cluster.Fail(Verdict::kSafety,
+    cluster.Fail(shardkv_rules::kChangeCommitted,
                  "a Join returned while two of three servers were down: a clerk retries until its "
                  "call is done, however long that takes");
   }
@@ -175,7 +176,7 @@ LAB_TEST(Shard4A, IndexComesAgain, 4, "A call is answered by its own entry") {
     director.Heal();
     kept.AwaitDone(cluster);
     if (answered && !cluster.Query(-1, 1).groups.contains(gid)) {
-      cluster.Fail(Verdict::kLinearizability,
+      cluster.Fail(shardkv_rules::kChangeOnce,
                    absl::StrFormat("client 0's Join of group %d returned, but no configuration has "
                                    "that group: only n%d ever had its entry, and another leader's "
                                    "entry replaced it. An entry is named by index and term",

@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "tests/harness/registry.h"
 #include "tests/shardkv/config_oracle.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
 namespace tests {
@@ -19,24 +20,24 @@ namespace {
 
 using shardkv::Groups;
 using shardkv::kNobody;
-using sim::Verdict;
 
 // Every shard is at an existing group, and no group has two shards more than another.
 void CheckBalance(ShardCluster& cluster, const Config& config) {
-  if (auto wrong = FindImbalance(config)) cluster.Fail(Verdict::kContract, *std::move(wrong));
+  if (auto wrong = FindImbalance(config)) cluster.Fail(shardkv_rules::kBalance, *std::move(wrong));
 }
 
 // Checks the change from `before` to `after` by a Join or a Leave.
 void CheckMoves(ShardCluster& cluster, const Config& before, const Config& after) {
   if (auto wrong = FindWrongMoves(before, after)) {
-    cluster.Fail(Verdict::kContract, *std::move(wrong));
+    cluster.Fail(FindImbalance(after) ? shardkv_rules::kBalance : shardkv_rules::kFewestMoves,
+                 *std::move(wrong));
   }
 }
 
 void CheckGroups(ShardCluster& cluster, const Groups& wanted) {
   const Config config = cluster.Query();
   if (config.groups != wanted) {
-    cluster.Fail(Verdict::kContract,
+    cluster.Fail(shardkv_rules::kConfigurations,
                  absl::StrFormat("the newest configuration does not have the groups that joined "
                                  "and did not leave, %s, with their servers; %s",
                                  absl::StrJoin(wanted, " ",
@@ -51,9 +52,8 @@ void CheckGroups(ShardCluster& cluster, const Groups& wanted) {
 void CheckSame(ShardCluster& cluster, const Config& wanted, const Config& got,
                std::string_view when) {
   if (got == wanted) return;
-  cluster.Fail(Verdict::kLinearizability,
-               absl::StrFormat("Query returned %s; wanted %s, as it was %s", Shown(got),
-                               Shown(wanted), when));
+  cluster.Fail(shardkv_rules::kQuery, absl::StrFormat("Query returned %s; wanted %s, as it was %s",
+                                                      Shown(got), Shown(wanted), when));
 }
 
 constexpr char kNewest[] = "the newest one, and the Query asked for a larger number";
@@ -80,7 +80,7 @@ LAB_TEST(Shard4A, Basic, 7, "Groups join and leave") {
   const Config last = cluster.Query();
   if (last.number != 4) {
     cluster.Fail(
-        Verdict::kContract,
+        shardkv_rules::kConfigurations,
         absl::StrFormat("after two Joins and two Leaves the newest configuration is %d; each "
                         "makes one",
                         last.number));
@@ -127,7 +127,7 @@ LAB_TEST(Shard4A, Move, 6, "A Move gives a shard to the named group") {
     cluster.Move(shard, owner);
     const Config after = cluster.Query();
     if (after.number <= before.number) {
-      cluster.Fail(Verdict::kContract,
+      cluster.Fail(shardkv_rules::kConfigurations,
                    absl::StrFormat("a Move made no configuration of its own; %s", Shown(after)));
     }
   }
@@ -273,7 +273,7 @@ LAB_TEST(Shard4A, Unreliable, 7, "Each call is carried out once, even if message
   const Config last = cluster.Query();
   if (last.number == 2 * kCalls) return;
   cluster.Fail(
-      Verdict::kLinearizability,
+      shardkv_rules::kChangeOnce,
       absl::StrFormat(
           "%d Joins and %d Leaves made %d configurations: a repeated call must be carried out once",
           kCalls, kCalls, last.number));

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "tests/harness/registry.h"
+#include "tests/kvraft/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 
@@ -44,7 +45,7 @@ void SweepMoves(sim::World& world, bool old_owner_crashes) {
     if (servers.up(victim)) k = 0;
     if (chance.Chance(1, 2, "later")) SleepUpTo(cluster, 1000);
     if (!servers.up(victim)) servers.RestartAndConnect(victim);
-    cluster.AwaitDone(*append, absl::Seconds(20), "all servers are up and connected");
+    cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");
     keys.Appended(key, text);
     keys.Check(key);
     keys.Append(key);

@@ -11,16 +11,14 @@
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_workload.h"
+#include "tests/kvraft/rules.h"
 #include "tests/raft/wire.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 
 namespace tests {
 namespace {
-
-using sim::Verdict;
-
-constexpr absl::Duration kHealed = absl::Seconds(20);
 
 // ---- Each write is done once, across moves. ----
 
@@ -58,7 +56,7 @@ LAB_TEST(Shard4B, OnceAcrossMoves, 2, "A write is done once, even across moves")
       keys.Append(key);
     }
     cluster.SetHears(1, owner, true);
-    cluster.AwaitDone(*append, kHealed, "it hears of the group that has the shard");
+    cluster.AwaitDone(*append, kvraft_rules::kProgress, "it hears of the group that has the shard");
     cluster.SetHears(1, 1 - owner, true);
     keys.Check(key);
   }
@@ -87,7 +85,7 @@ LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "A new shard does not erase newer reco
     SleepMillis(500);
     keys.Check(moves);
     cluster.SetHears(1, 0, true);
-    cluster.AwaitDone(*append, kHealed, "all groups are up and connected");
+    cluster.AwaitDone(*append, kvraft_rules::kProgress, "all groups are up and connected");
     keys.Check(stays);
     keys.Append(stays);
     keys.Check();
@@ -170,28 +168,33 @@ LAB_TEST(Shard4B, RivalMoves, 1, "One shard is moved to different groups at once
     cluster.controller().RestartAndConnect(victim);
     if (no_majority) cluster.controller().RestartAndConnect(other);
   }
-  for (int looks = 0; looks < 400 && working > 0; ++looks) SleepMillis(50);
+  for (int looks = 0;
+       looks < shardkv_rules::kControlProgress.time() / absl::Milliseconds(50) && working > 0;
+       ++looks)
+    SleepMillis(50);
   if (working > 0) {
-    cluster.controller().Fail(Verdict::kLiveness,
-                              "a Move has not returned after 20 s, though all of the controller's "
-                              "servers are up and connected");
+    cluster.controller().Fail(shardkv_rules::kControlProgress,
+                              "a Move has not returned after " +
+                                  shardkv_rules::kControlProgress.Shown() +
+                                  ", though all of the controller's "
+                                  "servers are up and connected");
   }
   const int64_t made = cluster.Query().number - 1;
   if (made < returned || made > begun) {
     cluster.controller().Fail(
-        Verdict::kLinearizability,
+        shardkv_rules::kChangeOnce,
         absl::StrFormat("%d Moves began, %d of them returned, and there are %d new configurations. "
                         "Each returned Move makes exactly one, and any other Move at most one",
                         begun, returned, made));
   }
-  workers.Stop(absl::Seconds(60));
+  workers.Stop(shardkv_rules::kCatchUp);
 }
 
 // ---- Shards that do not move. ----
 
 // The old owner of a shard is down, and calls to it hang for up to 7 s.
 LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits for another") {
-  constexpr int kOperations = 40;
+  constexpr int kOperations = shardkv_rules::kServedMeanwhile.count(1);
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1});
   Keys keys(cluster, kKeys);
@@ -208,13 +211,14 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
     SleepUpTo(cluster, 50);
   }
   const absl::Duration took = sim::Now() - began;
-  if (took > absl::Seconds(12)) {
+  if (took > shardkv_rules::kServedMeanwhile.time()) {
     cluster.group(1).Fail(
-        Verdict::kBudget,
+        shardkv_rules::kServedMeanwhile,
         absl::StrFormat("%d operations on a shard that does not move took %s, while group 101 "
-                        "waited for a shard from group 100, which is down; wanted less than 12 s. "
+                        "waited for a shard from group 100, which is down; wanted less than %s. "
                         "Do requests of clients wait for another group?",
-                        kOperations, absl::FormatDuration(took)));
+                        kOperations, absl::FormatDuration(took),
+                        shardkv_rules::kServedMeanwhile.Shown()));
   }
   cluster.network().SetLongDelays(false);
   cluster.RestartGroup(0);
@@ -227,7 +231,7 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
 // little data on its disk.
 LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
   constexpr size_t kLarge = 20'000;
-  constexpr int64_t kMost = 15'000;
+  constexpr int64_t kMost = shardkv_rules::kDeleteEverywhere.count(1);
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = 1});
   cluster.Join({0, 1});
   // One shard stays in each group, so that the group has something to do.
@@ -262,17 +266,18 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
       }
       return most;
     };
-    const absl::Time end = sim::Now() + absl::Seconds(12);
+    const absl::Time end = sim::Now() + shardkv_rules::kDeleteEverywhere.time();
     for (; largest() > kMost && sim::Now() < end; SleepMillis(300)) {
       cluster.Put(kMain, stays[static_cast<size_t>(old_owner)], cluster.NewText());
     }
     if (largest() <= kMost) continue;
     cluster.group(old_owner).Fail(
-        Verdict::kBudget,
-        absl::StrFormat("servers have up to %d bytes on their disks, 12 s after %d shards of %d "
+        shardkv_rules::kDeleteEverywhere,
+        absl::StrFormat("servers have up to %d bytes on their disks, %s after %d shards of %d "
                         "bytes have moved away; wanted less than %d. All servers of the old owner "
                         "must delete a shard, through the log, like every change of the state",
-                        largest(), large.size(), kLarge, kMost));
+                        largest(), shardkv_rules::kDeleteEverywhere.Shown(), large.size(), kLarge,
+                        kMost));
   }
   check();
 }

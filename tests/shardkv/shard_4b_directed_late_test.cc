@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "tests/harness/registry.h"
+#include "tests/kvraft/rules.h"
 #include "tests/raft/wire.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -79,7 +80,7 @@ LAB_TEST(Shard4B, AheadOfTheOwner, 1, "A group is ahead of the shard's old owner
   const auto append = cluster.Begin(1, OperationKind::kAppend, key, text);
   SleepMillis(500);
   cluster.SetControllerLinks(1, true);
-  cluster.AwaitDone(*append, absl::Seconds(20), "all groups are connected again");
+  cluster.AwaitDone(*append, kvraft_rules::kProgress, "all groups are connected again");
   SleepMillis(3000);
   cluster.CheckValue(kMain, key, before + text);
 }
@@ -132,7 +133,7 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A leader that leads again") {
   SleepMillis(300);
   mail.StopHolding();
   mail.Deliver();
-  cluster.AwaitDone(*append, absl::Seconds(20), "all servers are up and connected");
+  cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");
   keys.Appended(key, text);
   SleepMillis(300);
   keys.Check();
@@ -171,7 +172,7 @@ LAB_TEST(Shard4B, GetAcrossMove, 2, "A Get during the move of its shard") {
     servers.Resume(leader);
     SleepMillis(50);
     cluster.SetOutsideLinks(old_group, leader, true);
-    cluster.AwaitDone(*get, absl::Seconds(20), "all servers are up and connected");
+    cluster.AwaitDone(*get, kvraft_rules::kProgress, "all servers are up and connected");
     cluster.CheckHistory();
   }
 }

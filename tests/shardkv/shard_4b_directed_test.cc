@@ -9,13 +9,13 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/rules.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 
 namespace tests {
 namespace {
-
-using sim::Verdict;
 
 // After a restart, a group has a leader but gets no requests from clients. The leader must still
 // continue the moves, with an entry of its own (section 8).
@@ -68,7 +68,7 @@ LAB_TEST(Shard4B, RestartInTheMiddle, 2, "Both groups restart in the middle of a
     keys.Append(key);
     keys.Check(key);
     for (const auto& read : reads) {
-      cluster.AwaitDone(*read, absl::Seconds(20), "all groups are up and reach each other");
+      cluster.AwaitDone(*read, kvraft_rules::kProgress, "all groups are up and reach each other");
     }
   }
   keys.Check();
@@ -91,7 +91,8 @@ LAB_TEST(Shard4B, SlowOldOwner, 1, "Late writes to the old owner move, too") {
     const auto append = cluster.Begin(kMain, OperationKind::kAppend, key, text);
     SleepMillis(500);
     cluster.SetControllerLinks(owner, true);
-    cluster.AwaitDone(*append, absl::Seconds(20), "all groups are up and reach the controller");
+    cluster.AwaitDone(*append, kvraft_rules::kProgress,
+                      "all groups are up and reach the controller");
     keys.Appended(key, text);
     keys.Check(key);
     owner = 1 - owner;
@@ -114,7 +115,7 @@ LAB_TEST(Shard4B, BackAndForth, 1, "Two groups give each other shards") {
     MoveKey(cluster, moving[which], owners[which]);
     if (cluster.chance().Chance(1, 2, "wait")) SleepUpTo(cluster, 300);
   }
-  workers.Stop(absl::Seconds(60));
+  workers.Stop(shardkv_rules::kCatchUp);
 }
 
 // A group is down while several changes give it shards and take them away again. The other groups
@@ -186,16 +187,16 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
   int last = 0;
   for (int round = 0; round < 3; ++round) {
     cluster.Leave({last});
-    SleepMillis(8000);  // until the group knows
+    sim::SleepFor(shardkv_rules::kOwnShards.time());  // until the group knows
     const auto get = cluster.Begin(1, OperationKind::kGet, KeyOf(round));
     SleepMillis(1000);
     if (get->done) {
       cluster.Fail(
-          Verdict::kContract,
+          shardkv_rules::kOwnShards,
           absl::StrFormat(
               "client 1's Get(\"%s\") has returned, though no group has been in the configuration "
-              "for more than 8 s: a group does not serve shards that it no longer has",
-              KeyOf(round)));
+              "for more than %s: a group does not serve shards that it no longer has",
+              KeyOf(round), shardkv_rules::kOwnShards.Shown()));
     }
     if (cluster.chance().Chance(1, 2, "restart")) {
       cluster.CrashGroup(last);
@@ -203,7 +204,7 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
     }
     last = (last + static_cast<int>(cluster.chance().Choose(3, "next"))) % 3;
     cluster.Join({last});
-    cluster.AwaitDone(*get, absl::Seconds(20), "a group has joined again");
+    cluster.AwaitDone(*get, kvraft_rules::kProgress, "a group has joined again");
     keys.CheckAndAppend();
   }
   // Now all shards are without an owner, but only for a moment.
@@ -237,7 +238,7 @@ LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
   };
   for (int64_t before = -1; count() != before;) {
     before = count();
-    SleepMillis(2000);
+    sim::SleepFor(shardkv_rules::kOwnShards.time(1));
   }
   for (size_t i = 0; i < asked.size(); ++i) {
     const int key = static_cast<int>(i / 2);
@@ -245,7 +246,7 @@ LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
         config.shards[static_cast<size_t>(ShardOf(KeyOf(key)))] == ShardCluster::GidOf(0);
     if (asked[i]->done == is_there) continue;
     cluster.Fail(
-        Verdict::kContract,
+        shardkv_rules::kOwnShards,
         absl::StrFormat("a client that takes group 100 for the owner of all shards %s for the key "
                         "\"%s\", of shard %d; wanted the opposite. Group 100 serves the shards "
                         "that the controller gives it, and refuses the rest",
@@ -255,7 +256,7 @@ LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
   keys.CheckAndAppend();
   cluster.Leave({1});
   for (const auto& one : asked) {
-    cluster.AwaitDone(*one, absl::Seconds(20), "group 100 has all shards now");
+    cluster.AwaitDone(*one, kvraft_rules::kProgress, "group 100 has all shards now");
   }
   keys.Check();
 }

@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/harness/registry.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 
@@ -19,8 +20,6 @@ namespace tests {
 namespace {
 
 constexpr absl::Duration kLength = absl::Seconds(20);  // of the weather
-// After the weather, a group may be several configurations behind, and each of them takes time.
-constexpr absl::Duration kCatchUp = absl::Seconds(60);
 
 struct ShardSwarm {
   std::vector<int> sizes = {3, 3, 3};
@@ -194,17 +193,18 @@ class Run {
   // and reads all keys.
   void End(Workers& workers) {
     HealMajorityOf(cluster_.controller());
-    const absl::Time end = sim::Now() + absl::Seconds(20);
+    const absl::Time end = sim::Now() + shardkv_rules::kControlProgress.time();
     while (working_ > 0 && sim::Now() < end) SleepMillis(5);
     if (working_ > 0) {
-      cluster_.controller().Fail(
-          sim::Verdict::kLiveness,
-          "a change of the configuration has not returned after 20 s, though a majority of the "
-          "controller's servers is up and connected");
+      cluster_.controller().Fail(shardkv_rules::kControlProgress,
+                                 "a change of the configuration has not returned after " +
+                                     shardkv_rules::kControlProgress.Shown() +
+                                     ", though a majority of the "
+                                     "controller's servers is up and connected");
     }
     for (int group = 0; group < cluster_.groups(); ++group) HealMajorityOf(cluster_.group(group));
     if (cluster_.Query().groups.empty()) cluster_.Join({Group()});
-    workers.Stop(kCatchUp);
+    workers.Stop(shardkv_rules::kCatchUp);
     for (int group = 0; group < cluster_.groups(); ++group) cluster_.group(group).HealAll();
     cluster_.controller().HealAll();
     GatherAtOne();

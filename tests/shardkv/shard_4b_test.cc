@@ -13,13 +13,13 @@
 #include "absl/strings/str_format.h"
 #include "shardkv/config.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/rules.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 
 namespace tests {
 namespace {
-
-using sim::Verdict;
 
 LAB_TEST(Shard4B, StaticShards, 3, "Each group serves its shards, and no others") {
   ShardCluster cluster(world, {.clients = 1 + kKeys});
@@ -37,18 +37,18 @@ LAB_TEST(Shard4B, StaticShards, 3, "Each group serves its shards, and no others"
   };
   for (int64_t before = -1; count() != before;) {
     before = count();
-    SleepMillis(2000);
+    sim::SleepFor(shardkv_rules::kOwnShards.time(1));
   }
   if (count() != 5) {
     cluster.Fail(
-        Verdict::kContract,
+        shardkv_rules::kOwnShards,
         absl::StrFormat("%d of 10 reads returned while one of two groups was down; wanted 5, "
                         "since each group has half of the shards and serves no others",
                         count()));
   }
   cluster.RestartGroup(1);
   for (const auto& get : gets) {
-    cluster.AwaitDone(*get, absl::Seconds(10), "all groups are up again");
+    cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all groups are up again");
   }
   keys.Check();
 }
@@ -246,8 +246,8 @@ LAB_TEST(Shard4B, Unreliable3, 5, "The same on keys that clients share") {
 }
 
 LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
-  constexpr int kMany = 30;
-  constexpr size_t kValueSize = 1000;
+  constexpr int kMany = shardkv_rules::kDeleteMoved.count(1);
+  constexpr size_t kValueSize = shardkv_rules::kDeleteMoved.count(2);
   ShardCluster cluster(world, {.max_raft_state = 1});
   cluster.Join({0});
   Keys keys(cluster, kMany, kValueSize);
@@ -270,10 +270,10 @@ LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
     SleepMillis(1000);
     keys.Check(3);
   }
-  constexpr int64_t kMost = 3 * ((kMany - 3) * 1000 + 2 * 3 * 1000 + 6000);
+  constexpr int64_t kMost = shardkv_rules::kDeleteMoved.count();
   const int64_t stored = cluster.StoredBytes();
   if (stored > kMost) {
-    cluster.Fail(Verdict::kBudget,
+    cluster.Fail(shardkv_rules::kDeleteMoved,
                  absl::StrFormat("the nine servers have %d bytes on their disks, and %d would do: "
                                  "does the old owner delete a shard when the new owner has it?",
                                  stored, kMost));

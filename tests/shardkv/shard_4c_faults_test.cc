@@ -13,6 +13,7 @@
 #include "tests/cluster/weather.h"
 #include "tests/harness/registry.h"
 #include "tests/shardkv/group_mail.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 #include "tests/shardkv/transactions.h"
@@ -21,7 +22,6 @@ namespace tests {
 namespace {
 
 using enum Cluster::CrashPoint;
-using sim::Verdict;
 
 constexpr char kAllUpAgain[] = "all servers are up and connected again";
 // In bytes. With this limit, a server that restarts applies several transactions again.
@@ -113,7 +113,7 @@ void SweepTransactions(sim::World& world, int group) {
     if (!servers.up(victim)) servers.RestartAndConnect(victim);
     service.transactions.Run(2, service.Work({1, 0}));
   }
-  service.transactions.End(absl::Seconds(10), kAllUpAgain);
+  service.transactions.End(shardkv_rules::kTransactionsEnd, kAllUpAgain);
   service.transactions.CheckAll(0);
 }
 
@@ -161,7 +161,7 @@ LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much l
     });
     service.BeginWork(4, 200);
     SleepMillis(2000);
-    service.transactions.End(absl::Seconds(20), kAllUpAgain);
+    service.transactions.End(shardkv_rules::kTransactionProgress, kAllUpAgain);
   }
   service.transactions.CheckAll(0);
 }
@@ -234,7 +234,7 @@ LAB_TEST(Shard4C, DoubleRequests, 2, "Each request of a client arrives twice") {
     for (const labrpc::Call& call : std::exchange(to_repeat, {})) network.Repeat(call);
   }
   network.Hold({});
-  service.transactions.End(absl::Seconds(10), "all servers are up and connected");
+  service.transactions.End(shardkv_rules::kTransactionsEnd, "all servers are up and connected");
   service.transactions.CheckAll(0);
 }
 
@@ -269,7 +269,7 @@ LAB_TEST(Shard4C, Restart, 2, "All servers lose power during transactions") {
     SleepUpTo(service.cluster, 500);
     for (int group = 0; group < 3; ++group) service.cluster.RestartGroup(group);
   }
-  service.transactions.End(absl::Seconds(20), kAllUpAgain);
+  service.transactions.End(shardkv_rules::kTransactionProgress, kAllUpAgain);
   service.transactions.CheckAll(0);
 }
 
@@ -285,14 +285,14 @@ LAB_TEST(Shard4C, Forgets, 1, "Old transactions take no room on the disks") {
     }
     return service.cluster.StoredBytes();
   };
-  constexpr int64_t kMoreBytes = 20'000;
+  constexpr int64_t kMoreBytes = shardkv_rules::kForgetTransactions.count();
   const int64_t before = work(30);
   int64_t after = work(70);
   // If the disks grow at all, more transactions show whether the growth ends.
   if (after > before + kMoreBytes / 10) after = work(200);
   if (after > before + kMoreBytes) {
     service.transactions.Fail(
-        Verdict::kBudget,
+        shardkv_rules::kForgetTransactions,
         absl::StrFormat("after 30 transactions, the groups had %d bytes on their disks, and after "
                         "300 they have %d, though the keys have the same short texts. When may a "
                         "group forget a transaction?",
@@ -308,13 +308,13 @@ LAB_TEST(Shard4C, Speed, 1, "Transactions are fast while nobody disturbs them") 
   const absl::Time begin = sim::Now();
   for (int i = 0; i < kCount; ++i) service.transactions.Run(0, service.Work({0, 1}));
   const double millis = absl::ToDoubleMilliseconds(sim::Now() - begin) / kCount;
-  if (millis > 40) {
+  if (millis > absl::ToDoubleMilliseconds(shardkv_rules::kTransactionSpeed.time())) {
     service.transactions.Fail(
-        Verdict::kBudget,
+        shardkv_rules::kTransactionSpeed,
         absl::StrFormat("a transaction took %.0f ms in the mean, though no other client was there. "
-                        "A few messages and saves need less than 10 ms; 40 are allowed. Does "
+                        "A few messages and saves need less than 10 ms; %s are allowed. Does "
                         "somebody wait for a timer?",
-                        millis));
+                        millis, shardkv_rules::kTransactionSpeed.Shown()));
   }
   service.transactions.CheckAll(0);
 }
@@ -339,7 +339,7 @@ void RunSwarm(sim::World& world, int64_t max_raft_state) {
   }
   for (auto& one : weather) one->End();
   for (int group = 0; group < 3; ++group) service.cluster.group(group).HealAll();
-  service.transactions.End(absl::Seconds(30), kAllUpAgain);
+  service.transactions.End(shardkv_rules::kTransactionsRecover, kAllUpAgain);
   service.transactions.CheckAll(0);
 }
 

@@ -9,14 +9,13 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 #include "tests/shardkv/transactions.h"
 
 namespace tests {
 namespace {
-
-using sim::Verdict;
 
 // How long clients work in the tests without faults. Their transactions meet all the time.
 constexpr int kWorkMillis = 150;
@@ -60,7 +59,7 @@ LAB_TEST(Shard4C, AllOrNothing, 2, "Nobody sees one half of a transaction") {
         client, {Append(two.x, two.cluster.NewText()), Append(two.y, two.cluster.NewText())});
   });
   SleepMillis(kWorkMillis);
-  two.transactions.End(absl::Seconds(10), "all servers are up and connected");
+  two.transactions.End(shardkv_rules::kTransactionsEnd, "all servers are up and connected");
   two.transactions.CheckAll(0);
 }
 
@@ -86,7 +85,7 @@ LAB_TEST(Shard4C, Refused, 2, "A check that does not hold") {
         two.transactions.Run(0, {Append(two.x, text), Get(two.y), Check(two.y, text)});
     if (outcome.refused_by == 2) continue;
     two.transactions.Fail(
-        Verdict::kContract,
+        shardkv_rules::kOutcome,
         absl::StrFormat(
             "a transaction checks that key %s is %s, but it is %s; the third step must refuse it",
             two.y, text, before));
@@ -109,7 +108,7 @@ LAB_TEST(Shard4C, PlainOperations, 2, "Plain operations between transactions") {
     SleepUpTo(two.cluster, 20);
   });
   SleepMillis(kWorkMillis);
-  two.transactions.End(absl::Seconds(10), "all servers are up and connected");
+  two.transactions.End(shardkv_rules::kTransactionsEnd, "all servers are up and connected");
   two.transactions.CheckAll(0);
 }
 
@@ -130,7 +129,7 @@ LAB_TEST(Shard4C, HalfDone, 2, "One group has finished a transaction, and anothe
     two.cluster.SetLinks(0, 1, true);
     two.transactions.AwaitClient(1, kConnected);
   }
-  two.transactions.End(absl::Seconds(10), kConnected);
+  two.transactions.End(shardkv_rules::kTransactionsEnd, kConnected);
   two.transactions.CheckAll(0);
 }
 
@@ -157,7 +156,7 @@ LAB_TEST(Shard4C, Transfers, 2, "Money moves between accounts, and none gets los
     SleepUpTo(two.cluster, 20);
   });
   SleepMillis(kWorkMillis);
-  two.transactions.End(absl::Seconds(10), "all servers are up and connected");
+  two.transactions.End(shardkv_rules::kTransactionsEnd, "all servers are up and connected");
   two.transactions.CheckAll(0);
 }
 
@@ -182,7 +181,7 @@ LAB_TEST(Shard4C, CrossingLocks, 2, "Ten clients lock four keys in any order") {
     SleepUpTo(two.cluster, 20);
   });
   SleepMillis(kWorkMillis);
-  two.transactions.End(absl::Seconds(10), "no new transactions begin");
+  two.transactions.End(shardkv_rules::kTransactionsEnd, "no new transactions begin");
   two.transactions.CheckAll(0);
 }
 

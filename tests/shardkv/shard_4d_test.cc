@@ -10,6 +10,7 @@
 #include "tests/cluster/weather.h"
 #include "tests/harness/registry.h"
 #include "tests/shardkv/group_mail.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 #include "tests/shardkv/transactions.h"
@@ -68,7 +69,7 @@ LAB_TEST(Shard4D, Moves, 2, "Shards move while clients work") {
     moving.MoveOne();
     SleepUpTo(moving.cluster, 200);
   }
-  moving.transactions.End(absl::Seconds(20), kNoMoreMoves);
+  moving.transactions.End(shardkv_rules::kTransactionProgress, kNoMoreMoves);
   moving.transactions.CheckAll(0);
 }
 
@@ -79,9 +80,11 @@ LAB_TEST(Shard4D, GroupLeaves, 2, "A group leaves and loses power, and clients n
   moving.BeginWork(1, 4, 1, kKeys);
   SleepUpTo(moving.cluster, 300);
   moving.cluster.Leave({0});
-  SleepMillis(3000);
+  sim::SleepFor(shardkv_rules::kLeaveUnderLoad.time(1));
   moving.cluster.CrashGroup(0);
-  moving.transactions.End(absl::Seconds(10), "group 100 has left, 3 s before it lost power");
+  moving.transactions.End(
+      shardkv_rules::kLeaveUnderLoad,
+      "group 100 has left, " + shardkv_rules::kLeaveUnderLoad.Shown(1) + " before it lost power");
   moving.transactions.CheckAll(0);
   moving.cluster.RestartGroup(0);
 }
@@ -101,7 +104,7 @@ LAB_TEST(Shard4D, DeadGroup, 2, "A shard leaves a group that waits for a dead on
   moving.transactions.AwaitClient(
       7, "the key has moved to group 101, and the transactions that need group 102 must give up");
   moving.cluster.RestartGroup(2);
-  moving.transactions.End(absl::Seconds(10), kNoMoreMoves);
+  moving.transactions.End(shardkv_rules::kTransactionsEnd, kNoMoreMoves);
   moving.transactions.CheckAll(0);
 }
 
@@ -138,7 +141,7 @@ LAB_TEST(Shard4D, LateMessages, 2, "Messages arrive again when the shards have m
       moving.MoveOne();
       SleepUpTo(moving.cluster, 400);
     }
-    moving.transactions.End(absl::Seconds(20), kNoMoreMoves);
+    moving.transactions.End(shardkv_rules::kTransactionProgress, kNoMoreMoves);
   }
   moving.transactions.CheckAll(0);
 }
@@ -155,8 +158,9 @@ LAB_TEST(Shard4D, Elder, 2, "One client needs all keys, and others need few") {
   });
   SleepMillis(200);
   moving.transactions.Start(11, moving.Work(kKeys, kKeys));
-  moving.transactions.AwaitClient(11, "each of the others began its transaction much later");
-  moving.transactions.End(absl::Seconds(10), "no new transactions begin");
+  moving.transactions.AwaitClient(11, "each of the others began its transaction much later",
+                                  shardkv_rules::kNoStarvation);
+  moving.transactions.End(shardkv_rules::kTransactionsEnd, "no new transactions begin");
   moving.transactions.CheckAll(0);
 }
 
@@ -168,7 +172,8 @@ LAB_TEST(Shard4D, ClientGone, 2, "Clients that wait for locked keys go away") {
     SleepUpTo(moving.cluster, 40);
     moving.cluster.NewClerk(4);
   }
-  moving.transactions.End(absl::Seconds(10), "the client that needed all keys has gone");
+  moving.transactions.End(shardkv_rules::kTransactionsEnd,
+                          "the client that needed all keys has gone");
   moving.transactions.CheckAll(0);
 }
 
@@ -190,7 +195,7 @@ LAB_TEST(Shard4D, Swarm, 3, "All faults at once, and shards move") {
   }
   for (auto& one : weather) one->End();
   for (int group = 0; group < 2; ++group) moving.cluster.group(group).HealAll();
-  moving.transactions.End(absl::Seconds(30), kNoMoreMoves);
+  moving.transactions.End(shardkv_rules::kTransactionsRecover, kNoMoreMoves);
   moving.transactions.CheckAll(0);
 }
 

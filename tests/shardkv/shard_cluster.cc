@@ -9,6 +9,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
+#include "sim/rules.h"
+#include "tests/shardkv/rules.h"
 
 namespace tests {
 namespace {
@@ -17,10 +19,9 @@ using shardkv::ControlArgs;
 using shardkv::ControlKind;
 using shardkv::ProgramConfig;
 using shardkv::Role;
-using sim::Verdict;
 
 // The deadline for a call to the controller while its servers are up and connected.
-constexpr absl::Duration kLongestControl = absl::Seconds(20);
+constexpr absl::Duration kLongestControl = shardkv_rules::kControlProgress.time();
 
 constexpr KvClients::Words kWords = {
     .clerk = "shardkv/shard_clerk.cc",
@@ -178,14 +179,14 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
   if (!answer.has_value()) return std::nullopt;
   auto reply = labgob::Decode<shardkv::ControlReply>(*answer);
   if (!reply.ok()) {
-    Fail(Verdict::kContract,
+    Fail(sim::run_rules::kGivenReports,
          absl::StrFormat("a report of a controller's clerk cannot be decoded (%s); only the given "
                          "shardkv/program.cc may send reports to the tests",
                          reply.status().message()));
   }
   if (args.kind == ControlKind::kQuery && std::ssize(reply->config.shards) != options_.shards) {
     controller_->Fail(
-        Verdict::kContract,
+        shardkv_rules::kConfigurations,
         absl::StrFormat("a Query returned a configuration of %d shards; each configuration has %d, "
                         "even if no group owns them. Write the clerk first "
                         "(shardkv/ctrl_clerk.cc), then the service (shardkv/ctrl_server.cc)",
@@ -212,7 +213,7 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
 
 void ShardCluster::CheckNumber(const Config& config) {
   if (config.number >= 0 && config.number <= owners_.changes()) return;
-  Fail(Verdict::kLinearizability,
+  Fail(shardkv_rules::kChangeOnce,
        absl::StrFormat("a Query returned configuration %d, but %d changes were asked for: a "
                        "repeated call must be carried out once; %s",
                        config.number, owners_.changes(), Shown(config)));
@@ -236,7 +237,7 @@ Config ShardCluster::AskClerkNow(sim::NodeId node, const ControlArgs& args) {
 
 void ShardCluster::FailForLateness(ControlKind kind) {
   controller_->Fail(
-      Verdict::kLiveness,
+      shardkv_rules::kControlProgress,
       absl::StrFormat("a %s has not returned after %s, though a majority of the controller's "
                       "servers is up and connected",
                       NameOf(kind), absl::FormatDuration(kLongestControl)));
@@ -310,7 +311,7 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
   if (event != "adopt") return;
   const auto config = labgob::Decode<Config>(bytes);
   if (!config.ok()) {
-    Fail(Verdict::kContract,
+    Fail(sim::run_rules::kGivenReports,
          absl::StrFormat("n%d's report of a configuration cannot be decoded (%s); only the given "
                          "shardkv/config.cc may send reports to the tests",
                          node, config.status().message()));
@@ -352,7 +353,7 @@ std::vector<const Cluster*> ShardCluster::CarriedOutBy(int client) {
 void ShardCluster::CheckLogged(const Config& newest) {
   if (newest.number <= owners_.changes() - unlogged_changes_) return;
   controller_->Fail(
-      Verdict::kSafety,
+      shardkv_rules::kChangeCommitted,
       absl::StrFormat(
           "there are %d configurations, and %d of the %d calls that asked for changes returned "
           "before any entry was committed: a crash of the controller's servers would lose the "
@@ -376,7 +377,8 @@ void ShardCluster::Audit() {
   std::vector<Config> configs;
   for (int64_t number = 0; number <= newest.number; ++number) configs.push_back(query(number));
   configs_.CheckAll(configs);
-  if (auto wrong = owners_.FindWrongOwner(configs)) Fail(Verdict::kSafety, *std::move(wrong));
+  if (auto wrong = owners_.FindWrongOwner(configs))
+    Fail(shardkv_rules::kOneOwner, *std::move(wrong));
 }
 
 }  // namespace tests

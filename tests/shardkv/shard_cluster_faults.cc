@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/kvraft/rules.h"
+#include "tests/oracles/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
 namespace tests {
-
-using sim::Verdict;
 
 void ShardCluster::CrashGroup(int number) {
   Cluster& servers = group(number);
@@ -82,19 +82,20 @@ void ShardCluster::SetHears(int client, int group, bool hears) {
 
 void ShardCluster::CheckLogSizes() {
   const int64_t limit = options_.max_raft_state;
+  const int64_t most = raft_rules::kServiceCompacts.count() * limit;
   for (int number = 0; number < groups(); ++number) {
     Cluster& servers = group(number);
-    if (limit > 0 && servers.LogSize() > 8 * limit) {
-      servers.Fail(Verdict::kBudget,
+    if (limit > 0 && servers.LogSize() > most) {
+      servers.Fail(raft_rules::kServiceCompacts,
                    absl::StrFormat("a server's Raft has saved %d bytes. With a limit of %d, the "
                                    "log must be compacted before it has %d",
-                                   servers.LogSize(), limit, 8 * limit));
+                                   servers.LogSize(), limit, most));
     }
     for (int server = 0; limit == 0 && server < servers.size(); ++server) {
       const size_t size = servers.world().disk(servers.NodeOf(server)).snapshot.size();
       if (size == 0) continue;
       servers.Fail(
-          Verdict::kBudget,
+          kvraft_rules::kNoSnapshots,
           absl::StrFormat("n%d has a snapshot of %d bytes, though it was told to make none",
                           servers.NodeOf(server), size));
     }

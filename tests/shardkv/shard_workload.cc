@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "shardkv/config.h"
+#include "tests/shardkv/rules.h"
 
 namespace tests {
 
@@ -25,7 +26,7 @@ int OwnerOf(ShardCluster& cluster, const std::string& key) {
   for (int group = 0; group < cluster.groups(); ++group) {
     if (gid == ShardCluster::GidOf(group)) return group;
   }
-  cluster.Fail(sim::Verdict::kContract,
+  cluster.Fail(shardkv_rules::kBalance,
                absl::StrFormat("shard %d is at %d, and no such group has joined; %s", ShardOf(key),
                                gid, Shown(config)));
 }
@@ -37,7 +38,7 @@ std::vector<std::string> KeysOf(ShardCluster& cluster, int group) {
   }
   if (!keys.empty()) return keys;
   cluster.Fail(
-      sim::Verdict::kContract,
+      shardkv_rules::kBalance,
       absl::StrFormat(
           "group %d has joined but has no shard: divide the shards as evenly as possible; %s",
           ShardCluster::GidOf(group), Shown(cluster.Query())));
@@ -106,11 +107,11 @@ Workers::Workers(ShardCluster& cluster, const Options& options)
   }
 }
 
-void Workers::Stop(absl::Duration limit) {
+void Workers::Stop(absl::Duration limit, const sim::Rule& rule) {
   stopped_ = true;
   const absl::Time end = sim::Now() + limit;
   while (working_ > 0 && sim::Now() < end) SleepMillis(5);
-  if (working_ > 0) cluster_.FailForOpen("all groups that have shards are up and connected");
+  if (working_ > 0) cluster_.FailForOpen("all groups that have shards are up and connected", rule);
   for (int key = 0; key < kKeys; ++key) cluster_.Get(kMain, KeyOf(key));
 }
 

@@ -12,6 +12,8 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "tests/kvraft/rules.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
 namespace tests {
@@ -32,7 +34,7 @@ std::vector<std::string> KeysOf(ShardCluster& cluster, int group);
 void MoveKey(ShardCluster& cluster, const std::string& key, int group);
 // Sleeps far longer than moves take, even with lost messages and elections. Call it before an old
 // owner goes away for ever.
-inline void SleepUntilMoved() { SleepMillis(10'000); }
+inline void SleepUntilMoved() { sim::SleepFor(shardkv_rules::kMoveEnds.time()); }
 // Sleeps for a random time.
 void SleepUpTo(ShardCluster& cluster, uint64_t millis);
 // Draws a limit for the size of Raft's state; 0 means no limit.
@@ -70,7 +72,9 @@ class Workers {
   };
   Workers(ShardCluster& cluster, const Options& options);
   // Waits until all operations have returned, and reads every key once more.
-  void Stop(absl::Duration limit = absl::Seconds(20));
+  void Stop(const sim::Rule& rule = kvraft_rules::kProgress) { Stop(rule.time(), rule); }
+  // The same with a limit of the test's own.
+  void Stop(absl::Duration limit, const sim::Rule& rule = kvraft_rules::kProgress);
 
  private:
   void Work(int client);

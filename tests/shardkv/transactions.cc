@@ -11,6 +11,9 @@
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
 #include "linearizability/transactions/transaction_check.h"
+#include "sim/rules.h"
+#include "tests/kvraft/rules.h"
+#include "tests/shardkv/rules.h"
 
 namespace tests {
 namespace {
@@ -24,7 +27,7 @@ using shardkv::Step;
 using sim::Verdict;
 
 // While no server is faulty. Clients that disturb each other try again, after pauses.
-constexpr absl::Duration kLongest = absl::Seconds(20);
+constexpr absl::Duration kLongest = shardkv_rules::kTransactionProgress.time();
 
 static_assert(static_cast<int>(Step::Kind::kCheck) ==
               static_cast<int>(TransactionStep::Kind::kCheck));
@@ -90,13 +93,13 @@ std::optional<Outcome> Transactions::Await(size_t number, absl::Duration limit) 
   if (!answer.has_value()) return std::nullopt;
   const auto outcome = labgob::Decode<Outcome>(*answer);
   if (!outcome.ok()) {
-    Fail(Verdict::kContract,
+    Fail(sim::run_rules::kGivenReports,
          absl::StrFormat("client %d's report cannot be decoded (%s); only the "
                          "given shardkv/program.cc may send reports to the tests",
                          client, outcome.status().message()));
   }
   if (cluster_.network().sent(cluster_.NodeOf(client)) == before) {
-    Fail(Verdict::kContract,
+    Fail(kvraft_rules::kClerkCalls,
          absl::StrFormat("client %d's transaction has returned, but its clerk has not called a "
                          "single server for it (ShardClerk::Transact)",
                          client));
@@ -115,7 +118,7 @@ void Transactions::CheckShape(size_t number, const Outcome& outcome) {
     const bool is_check = place >= 0 && place < std::ssize(steps) &&
                           steps[static_cast<size_t>(place)].kind == TransactionStep::Kind::kCheck;
     if (is_check && outcome.seen.size() == 1) return;
-    Fail(Verdict::kContract,
+    Fail(shardkv_rules::kOutcome,
          absl::StrFormat("client %d's transaction %s was refused by step %d with %d texts; it must "
                          "name a kCheck, and the one text that the key has",
                          operation.client, call, place, outcome.seen.size()));
@@ -123,7 +126,7 @@ void Transactions::CheckShape(size_t number, const Outcome& outcome) {
   const auto gets = std::ranges::count(steps, TransactionStep::Kind::kGet, &TransactionStep::kind);
   if (std::ssize(outcome.seen) == gets) return;
   Fail(
-      Verdict::kContract,
+      shardkv_rules::kOutcome,
       absl::StrFormat("client %d's transaction %s has returned %d texts, but it has %d kGets; each "
                       "of them sees one text",
                       operation.client, call, outcome.seen.size(), gets));
@@ -136,7 +139,9 @@ std::optional<Outcome> Transactions::Try(int client, const Steps& steps) {
 Outcome Transactions::Run(int client, const Steps& steps) {
   const size_t number = Add(client, steps);
   std::optional<Outcome> outcome = Await(number, kLongest);
-  if (!outcome.has_value()) FailForLateness(number, "all servers are up and connected");
+  if (!outcome.has_value())
+    FailForLateness(shardkv_rules::kTransactionProgress, number,
+                    "all servers are up and connected");
   return *std::move(outcome);
 }
 
@@ -153,15 +158,14 @@ void Transactions::Operate(int client, const Step& step) {
   Ended(number, read);
 }
 
-void Transactions::FailForLateness(size_t number, std::string_view because) {
+void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::string_view because) {
   const TransactionOperation& late = (*history_)[number];
-  Fail(Verdict::kLiveness,
-       absl::StrFormat("client %d's transaction %s has not returned after %s; it should, because "
-                       "%s. Which group waits for whom? Who decides if the coordinator fails, and "
-                       "who frees the locks?",
-                       late.client, TransactionModel().Call(late.input),
-                       absl::FormatDuration(absl::Nanoseconds(world_.now() - late.call_ns)),
-                       because));
+  Fail(rule, absl::StrFormat(
+                 "client %d's transaction %s has not returned after %s; it should, because "
+                 "%s. Which group waits for whom? Who decides if the coordinator fails, and "
+                 "who frees the locks?",
+                 late.client, TransactionModel().Call(late.input),
+                 absl::FormatDuration(absl::Nanoseconds(world_.now() - late.call_ns)), because));
 }
 
 void Transactions::Start(int client, const Steps& steps) {
@@ -175,10 +179,10 @@ size_t Transactions::LastOf(int client) const {
   return last;
 }
 
-void Transactions::AwaitClient(int client, std::string_view because) {
-  const absl::Time end = sim::Now() + kLongest;
+void Transactions::AwaitClient(int client, std::string_view because, const sim::Rule& rule) {
+  const absl::Time end = sim::Now() + rule.time();
   while (!HasReturned(client) && sim::Now() < end) SleepMillis(5);
-  if (!HasReturned(client)) FailForLateness(LastOf(client), because);
+  if (!HasReturned(client)) FailForLateness(rule, LastOf(client), because);
 }
 
 // ---- Many of them. ----
@@ -194,7 +198,7 @@ void Transactions::Begin(int first_client, int clients, std::function<void(int c
   }
 }
 
-void Transactions::End(absl::Duration limit, std::string_view because) {
+void Transactions::End(absl::Duration limit, std::string_view because, const sim::Rule& rule) {
   is_ending_ = true;
   const absl::Time end = sim::Now() + limit;
   while (working_ > 0 && sim::Now() < end) SleepMillis(5);
@@ -205,7 +209,7 @@ void Transactions::End(absl::Duration limit, std::string_view because) {
     if (workers_.erase((*history_)[i - 1].client) > 0 && (*history_)[i - 1].is_open())
       oldest = i - 1;
   }
-  FailForLateness(oldest.value_or(0), because);
+  FailForLateness(rule, oldest.value_or(0), because);
 }
 
 void Transactions::CheckAll(int client) {
@@ -226,7 +230,7 @@ void Transactions::CheckHistory() {
     Fail(Verdict::kFrameworkFault,
          "the history of the transactions is not decided: " + report.explanation);
   }
-  Fail(Verdict::kLinearizability, report.explanation);
+  Fail(shardkv_rules::kSerializable, report.explanation);
 }
 
 }  // namespace tests

@@ -19,6 +19,7 @@
 #include "absl/time/time.h"
 #include "linearizability/transactions/transaction_model.h"
 #include "shardkv/transaction.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
 namespace tests {
@@ -57,16 +58,23 @@ class Transactions {
   // Has the client's last transaction returned?
   bool HasReturned(int client) const { return !(*history_)[LastOf(client)].is_open(); }
   // Waits until the client's last transaction has returned. `because` says why it should.
-  void AwaitClient(int client, std::string_view because);
+  void AwaitClient(int client, std::string_view because,
+                   const sim::Rule& rule = shardkv_rules::kTransactionProgress);
 
   // In the background, each of these clients repeats its work until End().
   void Begin(int first_client, int clients, std::function<void(int client)> work);
   // Waits until all work has ended. `because` says why it should end within the time.
-  void End(absl::Duration limit, std::string_view because);
+  void End(const sim::Rule& rule, std::string_view because) { End(rule.time(), because, rule); }
+  // The same with a limit of the test's own.
+  void End(absl::Duration limit, std::string_view because,
+           const sim::Rule& rule = shardkv_rules::kTransactionProgress);
   bool is_ending() const { return is_ending_; }
 
   // Reads all keys, and checks the history. Call it at the end, when all servers are up.
   void CheckAll(int client);
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message) {
+    cluster_.Fail(rule, std::move(message));
+  }
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message) {
     cluster_.Fail(verdict, std::move(message));
   }
@@ -78,7 +86,7 @@ class Transactions {
   // Fails the run if the outcome does not fit the steps at all.
   void CheckShape(size_t number, const shardkv::Outcome& outcome);
   std::optional<shardkv::Outcome> Await(size_t number, absl::Duration limit);
-  [[noreturn]] void FailForLateness(size_t number, std::string_view because);
+  [[noreturn]] void FailForLateness(const sim::Rule& rule, size_t number, std::string_view because);
   void CheckHistory();
 
   ShardCluster& cluster_;

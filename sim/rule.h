@@ -1,0 +1,90 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A rule is something that the tests demand. Each lab has one table of rules, in a file rules.h:
+//
+//   inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5.2",
+//       "A connected majority has a leader within {0}.", {absl::Seconds(5)}};
+//
+// A test takes its limit from the rule, and names the rule when it fails:
+//
+//   if (waited > kElection.time()) sim::Fail(kElection, "no leader in " + kElection.Shown());
+//
+// handout/rules.py reads the tables and lists them on the lab pages. So a row has only literals, in
+// this order.
+
+#ifndef RAFTLAB_SIM_RULE_H_
+#define RAFTLAB_SIM_RULE_H_
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+#include "absl/time/time.h"
+#include "sim/verdict.h"
+
+namespace sim {
+
+// A number that a test enforces.
+struct Limit {
+  enum class Kind : uint8_t { kNone, kCount, kTime };
+
+  constexpr Limit() = default;
+  constexpr Limit(int64_t number) : kind(Kind::kCount), count(number) {}
+  constexpr Limit(absl::Duration duration) : kind(Kind::kTime), time(duration) {}
+
+  Kind kind = Kind::kNone;
+  int64_t count = 0;
+  absl::Duration time;
+};
+
+// A rule as the result of a run carries it. All fields are empty if the failure names no rule.
+struct BrokenRule {
+  std::string id;
+  std::string sentence;  // with its limits
+  std::string source;
+
+  bool operator==(const BrokenRule&) const = default;
+};
+
+struct Rule {
+  // Reports leave saves out of the last events, unless the broken rule is about them.
+  enum Subject : uint8_t { kAboutAnything, kAboutSaves };
+
+  std::string_view id;  // stored results and known bugs have it, so it never changes
+  Verdict verdict = Verdict::kSafety;
+  // The stage whose page lists the rule. "all": the first stage of each lab. Empty: only the stages
+  // of a SharedRule.
+  std::string_view stage;
+  std::string_view source;
+  std::string_view sentence;  // {0}, {1} and {2} stand for the limits
+  std::array<Limit, 3> limits = {};
+  Subject subject = kAboutAnything;
+
+  // REQUIRES: the rule has this limit, of this kind.
+  constexpr int64_t count(size_t limit = 0) const { return At(limit, Limit::Kind::kCount).count; }
+  constexpr absl::Duration time(size_t limit = 0) const {
+    return At(limit, Limit::Kind::kTime).time;
+  }
+  // A limit as the page shows it: "5 s", "250 ms" or "2,000".
+  std::string Shown(size_t limit = 0) const;
+  BrokenRule Broken() const;
+
+ private:
+  constexpr const Limit& At(size_t limit, Limit::Kind kind) const {
+    if (limits[limit].kind != kind) std::abort();
+    return limits[limit];
+  }
+};
+
+// A rule of another table that also holds from this stage on. The stage's page lists it, too.
+struct SharedRule {
+  std::string_view stage;
+  const Rule& rule;
+};
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_RULE_H_

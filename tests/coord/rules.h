@@ -1,0 +1,88 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The rules of lab 5. sim/rule.h explains the table.
+
+#ifndef RAFTLAB_TESTS_COORD_RULES_H_
+#define RAFTLAB_TESTS_COORD_RULES_H_
+
+#include "sim/rule.h"
+#include "tests/oracles/rules.h"
+
+namespace tests::coord_rules {
+
+using sim::Rule;
+using enum sim::Verdict;
+
+// clang-format off
+inline constexpr Rule kAnswers{"coord.answers", kLinearizability, "5A", "coord/tree.h",
+    "Each answer is the answer of the given tree, after all changes up to the answer's zxid."};
+inline constexpr Rule kOneZxid{"coord.one-zxid", kLinearizability, "5A", "this lab",
+    "Each change has its own zxid, and each write is carried out once."};
+inline constexpr Rule kClientOrder{"coord.client-order", kLinearizability, "5A", "this lab",
+    "The answers to one client never go back in time."};
+inline constexpr Rule kWriteOrder{"coord.write-order", kLinearizability, "5A", "this lab",
+    "A write or Sync knows all writes that had returned before it began. A change comes after "
+    "every answer that had returned before it began."};
+inline constexpr Rule kClerkCalls{"coord.clerk-calls", kContract, "5A", "this lab",
+    "A clerk calls a server for each list of operations, and returns one answer for each "
+    "operation."};
+inline constexpr Rule kWriteCommitted{"coord.write-committed", kSafety, "5A", "this lab",
+    "A write returns only after an entry with its unchanged text is committed."};
+inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",
+    "A call returns within {0} while a majority is up and connected.", {absl::Seconds(20)}};
+inline constexpr Rule kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
+    "Reads are answered from the local copy. The servers make less than one call for every {0} "
+    "reads.", {2}};
+
+inline constexpr Rule kSessionLives{"coord.session-lives", kLinearizability, "5B", "this lab",
+    "A session does not end while the servers hear its client."};
+inline constexpr Rule kSessionTimeout{"coord.session-timeout", kSafety, "5B", "this lab",
+    "Ephemeral nodes stay for at least the session's timeout after the client's last write."};
+inline constexpr Rule kSessionEnds{"coord.session-ends", kLiveness, "5B", "this lab",
+    "The ephemeral nodes of a silent client are gone after {0} times the session's timeout, plus "
+    "{1}.", {2, absl::Seconds(5)}};
+inline constexpr Rule kClose{"coord.close", kSafety, "5B", "this lab",
+    "A client's ephemeral nodes are gone when its Close() returns."};
+inline constexpr Rule kToldOfEnd{"coord.told-of-end", kSafety, "5B", "this lab",
+    "A client that comes back after the end of its session gets kSessionEnded for writes and "
+    "Syncs."};
+inline constexpr Rule kSessionStaysEnded{
+    "coord.session-stays-ended", kLinearizability, "5B", "this lab",
+    "After the answer kSessionEnded, no operation of that client is carried out."};
+
+inline constexpr Rule kEventHasWatch{"coord.event-has-watch", kLinearizability, "5C", "this lab",
+    "A client hears only of changes that end one of its watches."};
+inline constexpr Rule kEventFirst{"coord.event-first", kLinearizability, "5C", "this lab",
+    "A client hears of a watched change before any answer that shows the change."};
+inline constexpr Rule kEventSoon{"coord.event-soon", kLiveness, "5C", "this lab",
+    "A client hears of a watched change within {0}, also if it calls nobody or its server has "
+    "crashed.", {absl::Seconds(5)}};
+
+inline constexpr Rule kOneHolder{"coord.one-holder", kSafety, "5D", "this lab",
+    "Holds() is true for at most one client. A client stops before its session can end."};
+inline constexpr Rule kHolderName{"coord.holder-name", kSafety, "5D", "this lab",
+    "Holder() returns the name of the client that has held the lock during the whole call."};
+inline constexpr Rule kLockResults{"coord.lock-results", kContract, "5D", "coord/lock.h",
+    "Acquire() returns false only if the session has ended. After Release(), Holds() is false."};
+inline constexpr Rule kHoldsAtOnce{"coord.holds-at-once", kContract, "5D", "coord/lock.h",
+    "Holds() returns within {0}, and calls no server.", {absl::Milliseconds(100)}};
+inline constexpr Rule kLockStays{"coord.lock-stays", kLiveness, "5D", "this lab",
+    "A client that reaches all servers keeps the lock until it releases the lock."};
+inline constexpr Rule kLockPasses{"coord.lock-passes", kLiveness, "5D", "this lab",
+    "A waiting client gets the lock within {0} after the holder has released it, has crashed or "
+    "is cut off.", {absl::Seconds(10)}};
+inline constexpr Rule kLockProgress{"coord.lock-progress", kLiveness, "5D", "this lab",
+    "Each function of a free lock returns within {0} while all servers are connected.",
+    {absl::Seconds(20)}};
+inline constexpr Rule kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
+    "A release wakes one client. On average, the other waiting clients make at most one more "
+    "call for every {0} releases.", {2}};
+// clang-format on
+
+inline constexpr sim::SharedRule kShared[] = {
+    {"5A", raft_rules::kServiceCompacts},
+};
+
+}  // namespace tests::coord_rules
+
+#endif  // RAFTLAB_TESTS_COORD_RULES_H_

@@ -1,0 +1,46 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The rules of lab 1. sim/rule.h explains the table.
+
+#ifndef RAFTLAB_TESTS_KVSERVER_RULES_H_
+#define RAFTLAB_TESTS_KVSERVER_RULES_H_
+
+#include "sim/rule.h"
+
+namespace tests::kvserver_rules {
+
+using sim::Rule;
+using enum sim::Verdict;
+
+// clang-format off
+inline constexpr Rule kAnswers{"kvserver.answers", kSafety, "1A", "this lab",
+    "A Get returns the key's value and version, or kNoKey. A Put writes only if its version "
+    "matches, and then adds one to the version."};
+inline constexpr Rule kOneWriter{"kvserver.one-writer", kSafety, "1A", "this lab",
+    "Of several Puts with the same version, exactly one writes and returns kOk."};
+inline constexpr Rule kLinearizable{"kvserver.linearizable", kLinearizability, "1A", "this lab",
+    "All answers fit one table that executes one operation at a time."};
+inline constexpr Rule kAsksServer{"kvserver.asks-server", kContract, "1A", "this lab",
+    "An operation returns only after an answer from the server."};
+inline constexpr Rule kProgress{"kvserver.progress", kLiveness, "1A", "this lab",
+    "An operation returns within {0}. All clients of a test finish their work within {1}.",
+    {absl::Seconds(30), absl::Seconds(100)}};
+inline constexpr Rule kSpeed{"kvserver.speed", kBudget, "1A", "this lab",
+    "A Put takes at most {0} on average on a good network.", {absl::Milliseconds(3)}};
+
+inline constexpr Rule kMaybe{"kvserver.maybe", kSafety, "1B", "this lab",
+    "A Put that may have written returns kOk or kMaybe. It returns kMaybe only if the clerk "
+    "cannot know the outcome."};
+
+inline constexpr Rule kOneHolder{"kvserver.one-holder", kSafety, "1C", "this lab",
+    "At most one client holds a lock."};
+inline constexpr Rule kLockIsAKey{"kvserver.lock-is-a-key", kLiveness, "1C", "kvserver/lock.h",
+    "A client takes and releases a lock with a Put on the server, within {0}.",
+    {absl::Seconds(30)}};
+inline constexpr Rule kWaitInPeace{"kvserver.wait-in-peace", kBudget, "1C", "this lab",
+    "A client that waits for a lock makes at most {0} calls a second.", {400}};
+// clang-format on
+
+}  // namespace tests::kvserver_rules
+
+#endif  // RAFTLAB_TESTS_KVSERVER_RULES_H_
