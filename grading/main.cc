@@ -200,8 +200,9 @@ Action AddMutants(CLI::App* app) {
   mutants->add_flag("--quick", options->quick,
                     "only until the first kill, and its witness first: every bug of hard 1, and a "
                     "sample of the others");
-  mutants->add_flag("--write-witnesses", options->write_witnesses,
-                    "like --quick --sample all, and record each new witness in its bug's file");
+  mutants->add_flag(
+      "--write-witnesses", options->write_witnesses,
+      "like --quick --sample all, and record new witnesses and rule ids in the bugs' files");
   mutants->add_flag("--no-variants", options->no_variants,
                     "only known bugs, and no correct variants");
   mutants->add_option("--sample", options->sample,

@@ -10,6 +10,7 @@
 #include "grading/commands.h"
 #include "grading/judge_version.h"
 #include "grading/known_bugs/bug_report.h"
+#include "grading/known_bugs/header.h"
 #include "grading/known_bugs/kill_matrix_json.h"
 #include "grading/known_bugs/kill_matrix_report.h"
 #include "grading/known_bugs/mutant_build.h"
@@ -136,20 +137,30 @@ absl::Status PrintBugReport(const ZooEntry& entry, const ZooRun& run) {
   return absl::OkStatus();
 }
 
-absl::Status WriteWitnesses(const std::vector<ZooEntry>& zoo) {
-  int written = 0;
-  for (const ZooEntry& entry : zoo) {
-    const std::optional<Witness> witness = NewWitness(entry.mutant, entry.result);
-    if (!witness.has_value()) continue;
-    const auto text = ReadTextFile(entry.mutant.path);
+// A list of ids that a header has already stays, so that only a person can allow another id.
+absl::Status WriteHeaders(const std::vector<ZooEntry>& zoo) {
+  int witnesses = 0;
+  int rules = 0;
+  for (const auto& [mutant, result] : zoo) {
+    const std::optional<Witness> witness = NewWitness(mutant, result);
+    const std::optional<std::string> rule = NewRule(mutant, result);
+    if (!witness.has_value() && !rule.has_value()) continue;
+    absl::StatusOr<std::string> text = ReadTextFile(mutant.path);
     if (!text.ok()) return text.status();
-    auto file = OutputFile::Open("--write-witnesses", entry.mutant.path);
+    if (witness.has_value()) text = WithWitness(*text, *witness);
+    if (rule.has_value()) {
+      text = WithField(WithoutField(*text, "Message"), "Reported as", *rule);
+      Print(absl::StrCat("  ", mutant.id(), " is reported as ", *rule, ": ",
+                         PlainText(mutant.title), "\n"));
+    }
+    auto file = OutputFile::Open("--write-witnesses", mutant.path);
     if (!file.ok()) return file.status();
-    if (absl::Status status = file->Write(WithWitness(*text, *witness)); !status.ok())
-      return status;
-    ++written;
+    if (absl::Status status = file->Write(*text); !status.ok()) return status;
+    witnesses += witness.has_value();
+    rules += rule.has_value();
   }
-  Print(absl::StrCat("Recorded a new witness in ", Plural(written, "file"), ".\n"));
+  Print(absl::StrCat("Recorded a new witness in ", Plural(witnesses, "file"), ", and a rule in ",
+                     Plural(rules, "file"), ".\n"));
   return absl::OkStatus();
 }
 
@@ -197,7 +208,7 @@ int MutantsCommand(const MutantsOptions& options, const Site& site) {
   });
   if (status.ok() && zoo.size() == 1) status = PrintBugReport(entries.front(), run);
   Print(ZooSummary(run.plan, entries));
-  if (options.write_witnesses) status.Update(WriteWitnesses(entries));
+  if (options.write_witnesses) status.Update(WriteHeaders(entries));
   if (absl::IsCancelled(status)) {
     Print("Interrupted. Type the same command again to go on from here.\n");
     return kInterrupted + InterruptSignal();

@@ -35,10 +35,14 @@ std::vector<std::string> HeaderLines(const std::string& text) {
 }
 
 std::string WithField(const std::string& text, const std::string& key, const std::string& value) {
+  std::string rest = WithoutField(text, key);
+  return rest.insert(EndOfHeader(rest), absl::StrCat(key, ": ", value, "\n"));
+}
+
+std::string WithoutField(const std::string& text, const std::string& key) {
   const size_t end = EndOfHeader(text);
   std::vector<std::string> header = absl::StrSplit(text.substr(0, end), '\n', absl::SkipEmpty());
   std::erase_if(header, [&](const std::string& line) { return line.starts_with(key + ":"); });
-  header.push_back(absl::StrCat(key, ": ", value));
   return absl::StrCat(absl::StrJoin(header, "\n"), "\n", text.substr(end));
 }
 

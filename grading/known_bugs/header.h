@@ -16,6 +16,9 @@ std::vector<std::string> HeaderLines(const std::string& text);
 // Returns the file with `key: value` as the header's last line, and with no other line of this key.
 std::string WithField(const std::string& text, const std::string& key, const std::string& value);
 
+// Returns the file without the header's lines of this key.
+std::string WithoutField(const std::string& text, const std::string& key);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_KNOWN_BUGS_HEADER_H_

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <iterator>
 #include <numeric>
-#include <regex>
 
 #include "absl/strings/str_cat.h"
 #include "runner/catalog.h"
@@ -103,6 +102,7 @@ void Record(const Mutant& mutant, const Run& run, MutantTest* test) {
   if (IsKill(mutant, run.verdict)) {
     test->verdict = run.verdict;
     test->message = run.message;
+    test->rule = run.rule.id;
     test->report = run.report;
   } else if (run.verdict == Verdict::kSkip) {
     if (++test->skips == 1) test->first_skip = absl::StrCat("seed ", run.seed, ": ", run.message);
@@ -172,12 +172,13 @@ Fate FateOf(const Mutant& mutant, const MutantResult& result) {
   if (!result.problem.empty()) return Fate::kBroken;
   if (!result.fault.empty()) return Fate::kFault;
   if (mutant.control) return FateOfControl(result);
-  if (result.witness.killed()) return Fate::kKilled;
+  const Fate killed = NamesTheRule(mutant, result) == false ? Fate::kMisnamed : Fate::kKilled;
+  if (result.witness.killed()) return killed;
   const uint64_t needed = uint64_t(SeedsToKill(mutant));
   uint64_t ran = needed;  // fewest seeds of a test of its stage that has no kill
   for (const MutantTest& test : result.tests) {
     if (test.stage != mutant.stage) continue;
-    if (test.killed() && test.seeds() <= needed) return Fate::kKilled;
+    if (test.killed() && test.seeds() <= needed) return killed;
     if (!test.killed()) ran = std::min(ran, test.seeds());
   }
   if (ran < needed) return Fate::kOpen;
@@ -195,6 +196,8 @@ std::string FateName(const Mutant& mutant, Fate fate) {
       return "late";
     case Fate::kElsewhere:
       return "elsewhere";
+    case Fate::kMisnamed:
+      return "misnamed";
     case Fate::kSurvived:
       return "survived";
     case Fate::kBroken:
@@ -220,10 +223,20 @@ std::optional<Witness> NewWitness(const Mutant& mutant, const MutantResult& resu
   return found;
 }
 
+std::optional<std::string> NewRule(const Mutant& mutant, const MutantResult& result) {
+  if (mutant.control || !mutant.reported_as.empty()) return std::nullopt;
+  const std::optional<Kill> kill = FirstKill(result, mutant.stage);
+  if (!kill.has_value() || kill->test->rule.empty()) return std::nullopt;
+  return kill->test->rule;
+}
+
 std::optional<bool> NamesTheRule(const Mutant& mutant, const MutantResult& result) {
-  const std::optional<Kill> kill = ShownKill(mutant, result);
-  if (!kill.has_value() || mutant.control) return std::nullopt;
-  return std::regex_search(kill->test->message, std::regex(mutant.message));
+  if (mutant.reported_as.empty() || !FirstKill(result, mutant.stage)) return std::nullopt;
+  const auto is_listed = [&](const MutantTest& test) {
+    return test.stage == mutant.stage && std::ranges::count(mutant.reported_as, test.rule) > 0;
+  };
+  if (result.witness.killed()) return is_listed(result.witness);
+  return std::ranges::any_of(result.tests, is_listed);
 }
 
 std::vector<TestWorth> WorthOfTests(const std::vector<Test>& tests,

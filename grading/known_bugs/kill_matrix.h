@@ -38,6 +38,7 @@ struct MutantTest {
   std::vector<double> cpu_ms;          // by seed, from 1; the last run may be a kill
   Verdict verdict = Verdict::kPass;    // of the kill; kPass without a kill
   std::string message;                 // of the kill
+  std::string rule;                    // the id that the kill names, if any
   std::string report;                  // of the kill, if it is the mutant's ShownKill()
   std::vector<std::string> uncertain;  // neither a kill nor a pass: "seed 3: ..."
   int skips = 0;                       // the number of skipped runs
@@ -49,7 +50,8 @@ struct MutantTest {
   bool operator==(const MutantTest&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(MutantTest, (),
-                      (test, stage, cpu_ms, verdict, message, report, uncertain, skips, first_skip))
+                      (test, stage, cpu_ms, verdict, message, rule, report, uncertain, skips,
+                       first_skip))
 
 // The runs of all tests on one mutant.
 struct MutantResult {
@@ -122,6 +124,7 @@ enum class Fate {
   kOpen,       // alive after fewer seeds than its hardness allows
   kLate,       // killed by the tests of its stage, but after more seeds than its hardness allows
   kElsewhere,  // killed only by tests of other stages
+  kMisnamed,   // killed in time, but not by a rule that its header lists
   kSurvived,   // killed by no test
   kBroken,     // nothing to run: the patch does not apply, or the code does not compile
   kFailed,     // a control failed
@@ -135,7 +138,12 @@ bool IsBad(Fate fate);  // it does not meet the zoo's requirements
 // The witness that the mutant's header should have, if the search has found another one.
 std::optional<Witness> NewWitness(const Mutant& mutant, const MutantResult& result);
 
-// Does the message of the first kill name the broken rule? Nothing without a kill.
+// The id that the mutant's header should list, if it lists none yet.
+std::optional<std::string> NewRule(const Mutant& mutant, const MutantResult& result);
+
+// Does the kill name a rule that the header lists? Nothing without a kill or without such a list. The
+// witness decides if it has killed. Otherwise one test of the stage is enough, because a bug that meets
+// all tests also breaks rules further down.
 std::optional<bool> NamesTheRule(const Mutant& mutant, const MutantResult& result);
 
 // The value of one test.

@@ -94,19 +94,18 @@ std::string MessagesHtml(const std::vector<ZooEntry>& zoo) {
     const auto names = NamesTheRule(entry.mutant, entry.result);
     if (!names.has_value()) continue;
     const auto kill = ShownKill(entry.mutant, entry.result);
-    absl::StrAppend(&text, "<tr>", Element("th", "scope=\"row\"", entry.mutant.id()),
-                    Element("td", "", entry.mutant.title),
-                    Element("td", absl::StrCat("class=\"badge ", *names ? "pass" : "fail", "\""),
-                            *names ? "yes" : "no"),
-                    Element("td", "", entry.mutant.message),
-                    Element("td", "",
-                            absl::StrCat(std::string(VerdictName(kill->test->verdict)), ": ",
-                                         CutText(kill->test->message, 1000))),
-                    "</tr>\n");
+    absl::StrAppend(
+        &text, "<tr>", Element("th", "scope=\"row\"", entry.mutant.id()),
+        Element("td", "", entry.mutant.title),
+        Element("td", absl::StrCat("class=\"badge ", *names ? "pass" : "fail", "\""),
+                *names ? "yes" : "no"),
+        Element("td", "", absl::StrJoin(entry.mutant.reported_as, " ")),
+        Element("td", "", absl::StrCat(kill->test->rule, ": ", CutText(kill->test->message, 1000))),
+        "</tr>\n");
   }
   return absl::StrCat(
-      "<section>\n<h2>Does the first failure name the rule?</h2>\n<div class=\"scroll\" "
-      "tabindex=\"0\"><table>\n<thead><tr><th>mutant</th><th>title</th><th>named</th><th>pattern</"
+      "<section>\n<h2>Does a failure name a listed rule?</h2>\n<div class=\"scroll\" "
+      "tabindex=\"0\"><table>\n<thead><tr><th>mutant</th><th>title</th><th>named</th><th>listed</"
       "th>"
       "<th>the first failure</th></tr></thead>\n<tbody>\n",
       text, "</tbody>\n</table></div>\n</section>\n");

@@ -10,7 +10,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr char kMutantSchema[] = "raftlab-mutant-4";
+constexpr char kMutantSchema[] = "raftlab-mutant-5";
 constexpr char kMatrixSchema[] = "raftlab-mutants-3";
 
 // A mutant, its fate, and its tests.

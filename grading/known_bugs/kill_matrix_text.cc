@@ -50,6 +50,12 @@ std::string Details(const ZooEntry& entry) {
                     ", seed ", kill->seed, ": ", std::string(VerdictName(kill->test->verdict)),
                     ": ", PlainText(kill->test->message), "\n");
   }
+  if (FateOf(mutant, result) == Fate::kMisnamed) {
+    const std::string& rule = ShownKill(mutant, result)->test->rule;
+    absl::StrAppend(&text, "  the failure names ", rule.empty() ? "no rule" : rule,
+                    ", but its header has `Reported as: ",
+                    PlainText(absl::StrJoin(mutant.reported_as, " ")), "`\n");
+  }
   for (const MutantTest& test : result.tests) {
     for (const std::string& run : test.uncertain) {
       absl::StrAppend(&text, "  neither kill nor pass: ", test.test, ", ", PlainText(run), "\n");
@@ -96,17 +102,6 @@ std::string SkipLines(const std::vector<ZooEntry>& zoo) {
   return text.empty() ? "" : "\nSkipped runs of controls:\n" + text;
 }
 
-std::string OtherMessages(const std::vector<ZooEntry>& zoo) {
-  std::string text;
-  for (const ZooEntry& entry : zoo) {
-    if (NamesTheRule(entry.mutant, entry.result) != false) continue;
-    const auto kill = ShownKill(entry.mutant, entry.result);
-    absl::StrAppend(&text, "  ", entry.mutant.id(), ", wanted ", entry.mutant.message, ": ",
-                    CutText(PlainText(kill->test->message), 200), "\n");
-  }
-  return text.empty() ? "" : "\nFirst failures that name another rule:\n" + text;
-}
-
 std::string StaleWitnesses(const MutantPlan& plan, const std::vector<ZooEntry>& zoo) {
   std::string text;
   for (const ZooEntry& entry : zoo) {
@@ -132,7 +127,7 @@ std::string MutantLine(const ZooEntry& entry, size_t width) {
   if (const auto kill = ShownKill(mutant, entry.result)) {
     absl::StrAppendFormat(&line, "  %s seed %d, %.3f s, %s", kill->test->test, kill->seed,
                           kill->cpu_seconds, std::string(VerdictName(kill->test->verdict)));
-    if (NamesTheRule(mutant, entry.result) == false) absl::StrAppend(&line, ", names another rule");
+    if (!kill->test->rule.empty()) absl::StrAppend(&line, ", ", kill->test->rule);
   }
   return line + "\n";
 }
@@ -172,7 +167,7 @@ std::string ZooCounts(const std::vector<ZooEntry>& zoo) {
   };
   std::string text = count(mutants, {}, "mutant") + count(controls, {.control = true}, "control");
   if (killed > 0) {
-    absl::StrAppendFormat(&text, "The first failure names the rule for %d of %d (%.0f%%).\n", named,
+    absl::StrAppendFormat(&text, "The failure names a listed rule for %d of %d (%.0f%%).\n", named,
                           killed, 100.0 * named / killed);
   }
   if (!until_killed.empty()) {
@@ -195,9 +190,9 @@ std::string ZooSummary(const MutantPlan& plan, const std::vector<ZooEntry>& zoo)
   // One bug says nothing about the value of a test.
   const auto bugs =
       std::ranges::count_if(zoo, [](const ZooEntry& entry) { return !entry.mutant.control; });
-  return absl::StrCat(
-      text, UncertainLines(zoo), SkipLines(zoo), OtherMessages(zoo), StaleWitnesses(plan, zoo),
-      plan.quick || bugs < 2 ? "" : WorthTable(plan.tests, zoo), "\n", ZooCounts(zoo));
+  return absl::StrCat(text, UncertainLines(zoo), SkipLines(zoo), StaleWitnesses(plan, zoo),
+                      plan.quick || bugs < 2 ? "" : WorthTable(plan.tests, zoo), "\n",
+                      ZooCounts(zoo));
 }
 
 }  // namespace grading

@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <iterator>
 #include <map>
-#include <regex>
 #include <set>
 #include <system_error>
 
@@ -29,16 +28,8 @@ namespace fs = std::filesystem;
 
 constexpr const char* kKinds[] = {"safety",   "durability", "liveness",      "performance",
                                   "contract", "undefined",  "nondeterminism"};
+constexpr const char* kOptional[] = {"Witness", "Source", "Builds on", "Reported as", "Message"};
 constexpr size_t kSampled = 10;
-
-bool IsRegex(const std::string& text) {
-  try {
-    const std::regex regex(text);
-    return true;
-  } catch (const std::regex_error&) {
-    return false;
-  }
-}
 
 // Reads the header's lines into the fields. Returns a sentence about what is wrong with them.
 std::string TakeFields(const std::string& text, const std::map<std::string, std::string*>& fields) {
@@ -51,7 +42,7 @@ std::string TakeFields(const std::string& text, const std::map<std::string, std:
     *field->second = std::string(absl::StripAsciiWhitespace(line.substr(colon + 1)));
   }
   for (const auto& [key, value] : fields) {
-    const bool is_optional = key == "Witness" || key == "Source" || key == "Builds on";
+    const bool is_optional = std::ranges::find(kOptional, key) != std::end(kOptional);
     if (value->empty() && !is_optional) return absl::StrCat("its header has no ", key, ".");
   }
   return "";
@@ -61,6 +52,7 @@ std::string TakeFields(const std::string& text, const std::map<std::string, std:
 std::string TakeHeader(const std::string& text, const Lab& lab, Mutant* mutant) {
   std::string hard;
   std::string witness;
+  std::string ids;
   std::string wrong = TakeFields(text, {{"Number", &mutant->number},
                                         {"Title", &mutant->title},
                                         {"Rule", &mutant->rule},
@@ -70,6 +62,7 @@ std::string TakeHeader(const std::string& text, const Lab& lab, Mutant* mutant) 
                                         {"Hard", &hard},
                                         {"Stage", &mutant->stage},
                                         {"Message", &mutant->message},
+                                        {"Reported as", &ids},
                                         {"Killed by", &mutant->killed_by},
                                         {"Witness", &witness}});
   if (!wrong.empty()) return wrong;
@@ -86,7 +79,7 @@ std::string TakeHeader(const std::string& text, const Lab& lab, Mutant* mutant) 
     return absl::StrCat("Stage is one of ", absl::StrJoin(names, ", "), ", not ", mutant->stage,
                         ".");
   }
-  if (!IsRegex(mutant->message)) return "Message is no regular expression.";
+  mutant->reported_as = absl::StrSplit(ids, absl::ByAnyChar(" \t,"), absl::SkipEmpty());
   if (witness.empty()) return "";
   const std::optional<Witness> parsed = ParseWitness(witness);
   if (!parsed.has_value()) {

@@ -28,15 +28,16 @@ struct Mutant {
   bool control = false;
   std::string number;  // in the catalogue of bugs
   std::string title;
-  std::string rule;        // the broken rule of Raft or of the lab
-  std::string source;      // optional: where the bug was seen or described
-  std::string builds_on;   // optional: the variant that takes the place of the reference
-  std::string kind;        // the header's Class
-  int hard = 0;            // 1 to 3, see SeedsToKill()
-  std::string stage;       // the tests of this stage must kill the mutant
-  std::string killed_by;   // the test that should kill it
-  std::string message;     // a regular expression for failures that name the rule
-  Witness witness;         // optional
+  std::string rule;       // the broken rule of Raft or of the lab
+  std::string source;     // optional: where the bug was seen or described
+  std::string builds_on;  // optional: the variant that takes the place of the reference
+  std::string kind;       // the header's Class
+  int hard = 0;           // 1 to 3, see SeedsToKill()
+  std::string stage;      // the tests of this stage must kill the mutant
+  std::string killed_by;  // the test that should kill it
+  std::string message;    // a note; bugs of earlier releases have it
+  std::vector<std::string> reported_as;  // the ids of the rules that may report it; empty: any
+  Witness witness;                       // optional
   std::string last_stage;  // of a control, or of the one below; empty if it solves all stages
   std::string wrong;       // an error in the file, as a sentence, or empty
 
@@ -46,7 +47,7 @@ struct Mutant {
 };
 BOOST_DESCRIBE_STRUCT(Mutant, (),
                       (name, path, folder, control, number, title, rule, source, builds_on, kind,
-                       hard, stage, killed_by, message, witness, last_stage, wrong))
+                       hard, stage, killed_by, message, reported_as, witness, last_stage, wrong))
 
 // The tests of the mutant's stage must kill it within this many seeds.
 int SeedsToKill(const Mutant& mutant);

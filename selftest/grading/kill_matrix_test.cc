@@ -23,6 +23,7 @@ struct Failing {
   uint64_t seed = 0;
   Verdict verdict = Verdict::kSafety;
   double cpu_ms = 100;
+  std::string rule = "raft.one-leader";
 };
 using Failures = std::map<std::string, Failing>;
 
@@ -45,7 +46,7 @@ Mutant Bug(int hard, const std::string& stage = "2A") {
           .hard = hard,
           .stage = stage,
           .killed_by = "a test",
-          .message = "two (leaders|kings)"};
+          .reported_as = {"raft.one-vote", "raft.one-leader"}};
 }
 
 // Continues `result` with the runs that are still wanted. A run costs 100 ms unless it fails.
@@ -62,6 +63,7 @@ void RunOn(const MutantPlan& plan, const Mutant& mutant, const Failures& failure
     if (failing != failures.end() && failing->second.seed == run.seed) {
       done.verdict = failing->second.verdict;
       done.message = "there are two leaders";
+      done.rule.id = failing->second.rule;
       done.cpu_ms = failing->second.cpu_ms;
     }
     Record(mutant, done, &result->tests[run.test]);
@@ -241,13 +243,30 @@ TEST(KillMatrixTest, WhatCannotBeBuiltIsBroken) {
   EXPECT_THAT(ZooSummary(Plan(), {{Bug(2), result}}), HasSubstr("  it does not apply:\n    Hunk"));
 }
 
-TEST(KillMatrixTest, TheMessageMayNameTheRule) {
-  const MutantResult result = RunAll(Plan(), Bug(1), {{"Raft2A.A", {1}}});
-  Mutant bug = Bug(1);
-  EXPECT_EQ(NamesTheRule(bug, result), true);
-  bug.message = "^two leaders$";
-  EXPECT_EQ(NamesTheRule(bug, result), false);
+TEST(KillMatrixTest, OnlyAListedRuleMayReportABug) {
+  const Mutant bug = Bug(1);
+  const Failing other{.seed = 1, .rule = "raft.election"};
+  const MutantResult result = RunAll(Plan(), bug, {{"Raft2A.A", other}, {"Raft2B.C", {1}}});
+  EXPECT_EQ(FateOf(bug, result), Fate::kMisnamed) << "a test of another stage does not count";
+  EXPECT_TRUE(IsBad(Fate::kMisnamed));
+  EXPECT_THAT(ZooSummary(Plan(), {{bug, result}}), HasSubstr("names raft.election, but"));
+  EXPECT_EQ(NewRule(bug, result), std::nullopt);
+
+  MutantResult both = RunAll(Plan(), bug, {{"Raft2A.A", other}, {"Raft2A.B", {1}}});
+  EXPECT_EQ(FateOf(bug, both), Fate::kKilled);
+  both.witness = both.tests[0];
+  EXPECT_EQ(FateOf(bug, both), Fate::kMisnamed);
   EXPECT_EQ(NamesTheRule(bug, NothingYet(Plan(), bug)), std::nullopt);
+}
+
+TEST(KillMatrixTest, AnyRuleMayReportABugWithoutIds) {
+  Mutant bug = Bug(1);
+  bug.reported_as.clear();
+  const MutantResult result = RunAll(Plan(), bug, {{"Raft2A.A", {1}}});
+  EXPECT_EQ(FateOf(bug, result), Fate::kKilled);
+  EXPECT_EQ(NewRule(bug, result), "raft.one-leader");
+  EXPECT_EQ(NewRule(bug, RunAll(Plan(), bug, {{"Raft2A.A", {.seed = 1, .rule = ""}}})),
+            std::nullopt);
 }
 
 TEST(KillMatrixTest, AloneIsWhatAllOthersRanOnInVain) {
@@ -264,7 +283,7 @@ TEST(KillMatrixTest, AloneIsWhatAllOthersRanOnInVain) {
   const std::string text = ZooSummary(Plan(), zoo);
   EXPECT_THAT(text, HasSubstr("Raft2A.B      1      0  kills nothing alone"));
   EXPECT_THAT(text, HasSubstr("3 mutants: 3 killed."));
-  EXPECT_THAT(text, HasSubstr("names the rule for 3 of 3 (100%)"));
+  EXPECT_THAT(text, HasSubstr("names a listed rule for 3 of 3 (100%)"));
   EXPECT_THAT(text, HasSubstr("of it 40 s in runs that hung"));
 }
 

@@ -71,6 +71,14 @@ TEST(MutantTest, ASourceAndAVariantAreOptional) {
   EXPECT_EQ(mutant.builds_on, "pipelined");
 }
 
+TEST(MutantTest, TheIdsOfRulesAreOptional) {
+  EXPECT_THAT(Parse().reported_as, testing::IsEmpty());
+  const Mutant mutant =
+      Parse("Message: voted twice", "Reported as: raft.one-vote, raft.one-leader");
+  EXPECT_EQ(mutant.wrong, "");
+  EXPECT_THAT(mutant.reported_as, testing::ElementsAre("raft.one-vote", "raft.one-leader"));
+}
+
 TEST(MutantTest, AHeaderMayBeSavedInOtherWays) {
   EXPECT_EQ(Parse("\n", "\r\n"), Parse());
   EXPECT_EQ(Parse("Number", "\xEF\xBB\xBFNumber"), Parse());
@@ -84,7 +92,6 @@ TEST(MutantTest, WhatIsWrongIsSaid) {
   EXPECT_THAT(Parse("Hard: 1", "Hard: 4").wrong, HasSubstr("Hard is 1, 2 or 3, not 4."));
   EXPECT_THAT(Parse("Class: safety", "Class: S").wrong, HasSubstr("Class is one of safety,"));
   EXPECT_THAT(Parse("Stage: 2A", "Stage: 2E").wrong, HasSubstr("Stage is one of 2A, 2B, not 2E."));
-  EXPECT_THAT(Parse("voted twice", "voted (twice").wrong, HasSubstr("no regular expression"));
 }
 
 TEST(MutantTest, NamesNumbersPatternsAndStagesSelect) {

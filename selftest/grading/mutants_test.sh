@@ -61,7 +61,13 @@ control deaf 's/^  votes_.insert(peer);/  (void)peer;/'
 
 # Each result alone.
 expect 0 'M1_no_votes +2A  1  killed +Raft2A[.][A-Za-z]+ seed 1,' M1
-expect 0 'M1_no_votes: first kill|The first failure names the rule for 1 of 1 \(100%\)' M1
+expect 0 'M1_no_votes is reported as raft[.][a-z-]+: ' M1 --write-witnesses
+grep -q '^Message' "$zoo/raft/known_bugs/M1_no_votes.bug" && fail "the id has not replaced the message"
+expect 0 'The failure names a listed rule for 1 of 1 \(100%\)' M1 --quick
+sed -i 's/^Reported as: .*/Reported as: raft.one-vote/' "$zoo/raft/known_bugs/M1_no_votes.bug"
+expect 1 'M1_no_votes: misnamed' M1 --write-witnesses
+grep -qx 'Reported as: raft.one-vote' "$zoo/raft/known_bugs/M1_no_votes.bug" || fail "a listed id was replaced"
+mutant M1_no_votes 1 "${count_vote[@]}" '+ (void)peer;'
 expect 1 'M2_other_header +2A  3  open' M2 --seeds 1
 grep -q 'run it with --seeds 100' "$work/output" || fail "an open bug has no advice"
 expect 1 'M3_survivor: survived' M3 --quick

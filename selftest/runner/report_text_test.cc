@@ -74,6 +74,21 @@ TEST(ReportTextTest, OneCauseIsOneReport) {
   EXPECT_EQ(CausesText(results, false), "");
 }
 
+TEST(CausesTest, TheRuleAndThePlaceDecideAndNotTheWords) {
+  const Verdict fails = Verdict::kSafety;
+  Results results = MakeResults({MakeResult("Raft2A.X", "2A", {fails, fails, fails})});
+  std::vector<grading::Run>& runs = results.tests[0].runs;
+  runs[0].rule.id = runs[1].rule.id = "raft.one-vote";
+  runs[1].message = "other words";
+  runs[2].rule.id = "raft.one-leader";
+  ASSERT_EQ(FindCauses(results).size(), 2u);
+  EXPECT_EQ(FindCauses(results)[0].tests[0].runs, 2);
+  EXPECT_THAT(FirstFailureText(runs[0], "mix", false), HasSubstr("rule: raft.one-vote\n"));
+  runs[1].place = "raft/raft.cc:7";
+  EXPECT_EQ(FindCauses(results).size(), 3u);
+  EXPECT_EQ(FindCauses(results, /*by_place=*/false).size(), 2u);
+}
+
 TEST(ReportTextTest, FarMoreThanOursIsNamed) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
   results.tests[0].runs[0].rpcs = results.tests[0].runs[1].rpcs = 3001;

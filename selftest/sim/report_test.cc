@@ -37,11 +37,31 @@ TEST(Report, SaysWhatHappenedWhereAndHowToSeeItAgain) {
   EXPECT_THAT(report,
               HasSubstr("crash: Raft2A.InitialElection, seed 17, fifo schedule, at 0.250 s of "
                         "virtual time\n  \"main\" on node 0 used a null pointer\n"));
+  EXPECT_THAT(report, HasSubstr("  rule run.no-crash (this course):\n    A server or clerk"));
   EXPECT_THAT(report, HasSubstr("where it happened:\n    selftest/sim/report_test.cc:"));
   EXPECT_THAT(report, HasSubstr("n0  ROLE  follower -> candidate term=1"));
   EXPECT_THAT(report, HasSubstr("hello from the program"));
   EXPECT_THAT(report, HasSubstr("\n  replay: ./lab replay Raft2A.InitialElection --seed 17\n"));
   EXPECT_THAT(report, Not(HasSubstr("warnings")));
+}
+
+TEST(Report, ARuleHasItsLimitsInItsSentence) {
+  constexpr Rule kRule{
+      "a.b",    Verdict::kBudget,    "2A",
+      "a book", "{2}, {1} and {0}.", {absl::Seconds(5), absl::Microseconds(33'333), 1'234'567}};
+  EXPECT_EQ(kRule.Broken(), (BrokenRule{"a.b", "1,234,567, 33.333 ms and 5 s.", "a book"}));
+}
+
+TEST(Report, TheRuleDecidesWhetherSavesAreShown) {
+  RunResult result;
+  result.message = "nothing was saved";
+  result.last_lines = {"0.100s n0 DISK  12 bytes", "0.200s n0 ROLE a", "0.300s n0 ROLE b"};
+  Rule rule{.id = "a.b"};
+  SetBroken(rule, &result);
+  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), Not(HasSubstr("DISK")));
+  rule.subject = Rule::kAboutSaves;
+  SetBroken(rule, &result);
+  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), HasSubstr("DISK"));
 }
 
 TEST(Report, LeavesOutTheSetUpAndHeartbeatsThatSucceed) {

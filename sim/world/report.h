@@ -12,7 +12,7 @@
 
 namespace sim {
 
-// Splits a message after its first sentence, which tells the event. The rest names the rule.
+// Splits a message after its first sentence, which tells the event.
 std::pair<std::string, std::string> SplitMessage(const std::string& message);
 
 // Returns the broken rule, the facts, the backtrace and the last events. The text ends with a

@@ -18,7 +18,7 @@ using sim::NodeId;
 
 // How long a server may believe in a leader without hearing from it. The tests wait equally
 // long for a new leader.
-constexpr sim::Nanos kLongestBelief = 5'000'000'000;
+constexpr absl::Duration kLongestBelief = raft_rules::kNewestTerm.time(1);
 
 // At most this many AppendEntries and reply terms are kept while their messages travel.
 constexpr size_t kMostSent = 256;
@@ -251,7 +251,7 @@ bool MessageOracles::MayBelieveInLeader(NodeId node, int64_t term) const {
   if (elections_.MayHaveWon(term, node)) return true;
   // A candidate believes in no leader: its own election timer has run out.
   if (elections_.IsCandidateOf(term, node) && !elections_.LeaderOf(term).has_value()) return false;
-  return world_.now() - servers_[node].leader_at < kLongestBelief;
+  return absl::Nanoseconds(world_.now() - servers_[node].leader_at) < kLongestBelief;
 }
 
 // ---- AppendEntries. ----

@@ -33,8 +33,9 @@ inline constexpr Rule kLeadOwnTerm{"raft.lead-own-term", kSafety, "2A", "Raft pa
 inline constexpr Rule kOneVote{"raft.one-vote", kSafety, "2A", "Raft paper, 5.2",
     "A server votes for at most one candidate in a term."};
 inline constexpr Rule kNewestTerm{"raft.newest-term", kSafety, "2A", "Raft paper, Figure 2",
-    "A server adopts a newer term from any request or reply, within {0}. It replies with that "
-    "term, and its term never falls.", {absl::Milliseconds(250)}};
+    "A server adopts a newer term from a request or reply within {0}, and replies with that term. "
+    "Its term never falls. It may ignore vote requests for {1} after it has heard a leader.",
+    {absl::Milliseconds(250), absl::Seconds(5)}};
 inline constexpr Rule kOldTerm{"raft.old-term", kSafety, "2A", "Raft paper, 5.1",
     "A server refuses every request of an older term."};
 inline constexpr Rule kSameTerm{"raft.same-term", kLiveness, "2A", "Raft paper, 5.1",
@@ -157,6 +158,10 @@ inline constexpr Rule kInstallApplies{
     "raft.install-applies", kLiveness, "2D", "Raft paper, Figure 13",
     "The service gets an installed snapshot within {0}, even if no entry follows.",
     {absl::Seconds(2)}};
+inline constexpr Rule kInstallResetsTimer{
+    "raft.install-resets-timer", kLiveness, "2D", "Raft paper, Figure 13",
+    "After each snapshot of its leader, a follower begins no election for {0}.",
+    {absl::Milliseconds(120)}};
 inline constexpr Rule kLogSize{"raft.log-size", kBudget, "2D", "this lab",
     "The saved state stays below {0} bytes if the service makes a snapshot every {1} entries.",
     {2'000, 10}};

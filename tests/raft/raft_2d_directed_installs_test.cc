@@ -132,7 +132,7 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
 // The leader gets no reply to its snapshot, so it sends the snapshot again and again. If it also sends
 // heartbeats, they arrive, too.
 LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the timer") {
-  constexpr sim::Nanos kRecently = 120'000'000;
+  const sim::Nanos recently = absl::ToInt64Nanoseconds(raft_rules::kInstallResetsTimer.time());
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
@@ -155,9 +155,9 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
     director.LoseAll();
     if (!has_stood) return !accepted.empty();
     // The timer may expire in the moment of the first snapshot, or if the leader waits long.
-    if (accepted.empty() || now - accepted.front() < kRecently) return false;
-    if (now - accepted.back() > kRecently) return true;
-    cluster.Fail(raft_rules::kTimerReset,
+    if (accepted.empty() || now - accepted.front() < recently) return false;
+    if (now - accepted.back() > recently) return true;
+    cluster.Fail(raft_rules::kInstallResetsTimer,
                  absl::StrFormat("n%d got snapshots from n%d, the leader of term %d, all the time, "
                                  "but stood for election. Every snapshot of the current leader "
                                  "resets the election timer, even a duplicate (Figure 13, caption)",

@@ -1,0 +1,158 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Lists the rules of each stage at the end of its page, from the tables that sim/rule.h explains.
+
+  python3 -m handout.rules            writes the pages
+  python3 -m handout.rules --check    writes nothing; exit code 1 if a page differs from the tables
+"""
+
+import argparse
+import re
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+from handout.labs import ROOT, Lab, load_labs
+from handout.problem import Problem
+
+HEADING = "## Rules of the tests\n"
+
+_TEXT = r'(?:"[^"\\]*"\s*)+'
+_ROW = re.compile(rf"""Rule \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
+                       (?P<source>{_TEXT}), \s* (?P<sentence>{_TEXT})
+                       (?: , \s* \{{ (?P<limits>[^{{}}]*) \}} (?: , \s* [\w:]+ )? )? \s* \}};""", re.VERBOSE)
+_SECONDS = {"Seconds": 1.0, "Milliseconds": 1e-3, "Microseconds": 1e-6}
+
+
+@dataclass(frozen=True)
+class Rule:
+    name: str  # as tests write it: "raft_rules::kElection"
+    id: str
+    verdict: str
+    stage: str
+    source: str
+    sentence: str  # with {0} and so on
+    limits: list[str]  # as the page shows them
+
+    def row(self) -> str:
+        return f"| {self.id} | {self.sentence.format(*self.limits)} | {self.verdict} | {self.source} |\n"
+
+
+@dataclass(frozen=True)
+class Tables:
+    rules: dict[str, Rule]  # by name
+    shared: list[tuple[str, str]]  # the stage and the name of each SharedRule
+
+    def of_stage(self, stage: str) -> list[Rule]:
+        own = [rule for rule in self.rules.values() if rule.stage == stage]
+        return own + [self.rules[name] for other, name in self.shared if other == stage]
+
+
+def load_tables(root: Path = ROOT) -> Tables:
+    tables = Tables({}, [])
+    for path in [root / "sim" / "rules.h", *sorted(root.glob("tests/*/rules.h"))]:
+        _read_table(path.read_text(encoding="utf-8", errors="replace"), str(path.relative_to(root)), tables)
+    ids = [rule.id for rule in tables.rules.values()]
+    problems = [f"two rules have the id {id_}." for id_ in sorted(set(ids)) if ids.count(id_) > 1]
+    problems += [f"stage {stage} shares {name}, which no table has." for stage, name in tables.shared if name not in tables.rules]
+    if problems:
+        raise Problem(*problems)
+    return tables
+
+
+def _read_table(text: str, path: str, tables: Tables) -> None:
+    text = re.sub(r"^\s*//.*", "", text, flags=re.MULTILINE)
+    namespace = re.search(r"namespace (?:\w+::)*(\w+) \{", text)
+    if namespace is None:
+        raise Problem(f"{path} has no namespace; see sim/rule.h.")
+    for begin in re.finditer(r"\bRule\s+(k\w+)", text):
+        row = _ROW.match(text, begin.start())
+        if row is None:
+            raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
+        rule = _rule_of(row, namespace[1], f"{path}: {begin[1]}")
+        tables.rules[rule.name] = rule
+    tables.shared.extend(re.findall(r'\{"(\w+)",\s*(?:\w+::)*?(\w+::\w+)\}', text))
+
+
+def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
+    id_, stage, source, sentence = ("".join(re.findall(r'"([^"]*)"', row[key])) for key in ("id", "stage", "source", "sentence"))
+    limits = [_shown(limit.strip(), place) for limit in (row["limits"] or "").split(",") if limit.strip()]
+    if set(re.findall(r"\{.?\}?|\}", sentence)) != {f"{{{i}}}" for i in range(len(limits))}:
+        raise Problem(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
+    return Rule(f"{namespace}::{row['name']}", id_, row["verdict"].lower(), stage, source, sentence, limits)
+
+
+def _shown(limit: str, place: str) -> str:
+    """Shows a limit as Rule::Shown() does."""
+    digits = limit.replace("'", "")
+    if digits.isdecimal():
+        return f"{int(digits):,}"
+    time = re.fullmatch(r"absl::(\w+)\((\d+)\)", digits)
+    if time is None or time[1] not in _SECONDS:
+        raise Problem(f"{place}: the limit {limit} is no whole number, and no time such as absl::Seconds(5).")
+    seconds = int(time[2]) * _SECONDS[time[1]]
+    return f"{seconds * 1000:g} ms" if seconds < 1 else f"{seconds:g} s"
+
+
+def _table(rules: list[Rule]) -> str:
+    return "\n| id | rule | verdict | source |\n|---|---|---|---|\n" + "".join(rule.row() for rule in rules)
+
+
+def section(tables: Tables, lab: Lab, stage: str) -> str:
+    """Returns the generated end of a stage's page. It has no rule of a later stage."""
+    is_first = stage == lab.stages[0]
+    text = HEADING + "\nA failed test names the broken rule by its id."
+    if not is_first:
+        text += " The rules of this lab's earlier stages hold, too."
+    elif lab.builds_on:
+        text += " Where a test runs the code of an earlier lab, that lab's rules hold, too."
+    text += "\n"
+    if rules := tables.of_stage(stage):
+        text += _table(rules)
+    if is_first:
+        text += "\nThese rules hold in every lab:\n" + _table(tables.of_stage("all"))
+    return text
+
+
+def with_section(page: str, new: str) -> str:
+    """Puts the section at the end of the page, in place of its old version. All other text stays."""
+    page = re.sub(rf"^{HEADING}.*?(?=^## |\Z)", "", page, flags=re.MULTILINE | re.DOTALL)
+    return page.rstrip("\n") + "\n\n" + new
+
+
+def stale_pages(root: Path = ROOT) -> dict[Path, str]:
+    """Returns the right text of each page that differs from the tables. A lab without rules needs no section."""
+    tables = load_tables(root)
+    stale = {}
+    for lab in load_labs(root):
+        if not any(tables.of_stage(stage) for stage in lab.stages):
+            continue
+        for stage in lab.stages:
+            path = root / "handout" / "pages" / f"{stage}.md"
+            if not path.exists():
+                raise Problem(f"there is no handout/pages/{stage}.md for the rules of stage {stage}.")
+            page = path.read_text(encoding="utf-8", errors="surrogateescape")
+            if (right := with_section(page, section(tables, lab, stage))) != page:
+                stale[path] = right
+    return stale
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="python3 -m handout.rules", description="Lists the rules on the lab pages.")
+    parser.add_argument("--check", action="store_true", help="write nothing; exit code 1 if a page would change")
+    check = parser.parse_args().check
+    try:
+        stale = stale_pages()
+    except Problem as problem:
+        print(problem, file=sys.stderr)
+        return 2
+    for path, text in stale.items():
+        if check:
+            print(f"{path.relative_to(ROOT)} differs from the tables of rules; type python3 -m handout.rules")
+        else:
+            path.write_text(text, encoding="utf-8", errors="surrogateescape")
+            print(f"wrote {path.relative_to(ROOT)}")
+    return 1 if check and stale else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,125 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The tables of rules agree with the tests, the pages and the known bugs."""
+
+import re
+import shutil
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from handout.labs import ROOT, load_labs  # noqa: E402
+from handout.problem import Problem  # noqa: E402
+from handout.rules import HEADING, load_tables, stale_pages  # noqa: E402
+
+TABLES = load_tables()
+
+
+def code_of(path):
+    """The text without comments and strings."""
+    return re.sub(r'"(?:[^"\\\n]|\\.)*"|//.*', "", path.read_text(errors="replace"))
+
+
+# All code that can fail a graded test. Hidden tests belong to an instructor, and need no rules.
+SOURCES = {path: code_of(path) for pattern in ("tests/*/*", "sim/**/*", "labrpc/*") for path in sorted(ROOT.glob(pattern))
+           if path.suffix in (".h", ".cc") and path.name not in ("rule.h", "rules.h", "verdict.h")
+           and not path.name.endswith("_hidden_test.cc")}
+
+
+def failures_without_rule(code):
+    """A failure needs a verdict. So code that only compares the verdicts of failures gets each from a rule."""
+    code = re.sub(r"(==|!=|\bcase)\s*[\w:]+", "", code)
+    verdict = r"\bVerdict::k(?:Safety|Linearizability|Liveness|Budget|Contract|Deadlock|Crash|Hang|Nondeterministic)\b"
+    return re.findall(verdict + r"|\bFail(?:Safety|ForMessage)\(\s*\{|\busing enum (?:sim::)?Verdict", code)
+
+
+def rules_in(path):
+    """The names of the rules in a source, and in the sources that it includes as text."""
+    included = re.findall(r'#include "(.*\.cc)"', path.read_text(errors="replace"))
+    return set(re.findall(r"\w+_rules::k\w+", SOURCES[path])).union(*(rules_in(ROOT / other) for other in included))
+
+
+class TreeTest(unittest.TestCase):
+    def test_every_failure_names_a_rule(self):
+        self.assertGreater(len(SOURCES), 100)
+        self.assertEqual({str(path): found for path, code in SOURCES.items() if (found := failures_without_rule(code))}, {})
+
+    def test_a_failure_without_a_rule_is_found(self):
+        for code in ("cluster.Fail(\n    Verdict::kSafety, why);", "failure.verdict = sim::Verdict::kBudget;", "FailSafety({}, why);"):
+            self.assertTrue(failures_without_rule(code), code)
+        self.assertFalse(failures_without_rule("if (verdict == Verdict::kHang) Fail(sim::Verdict::kSkip, why);"))
+
+    def test_every_rule_and_limit_is_used(self):
+        statements = [statement for code in SOURCES.values() for statement in code.split(";") if "_rules::" in statement]
+        for name, rule in TABLES.rules.items():
+            code = ";".join(statement for statement in statements if name in statement)
+            self.assertTrue(re.search(name + r"\b", code), f"no test uses {rule.id}")
+            # A function that gets the whole rule reads its limits.
+            is_handed_on = re.search(rf"(Rule& rule = (sim::)?|(AwaitDone|AwaitClient|AwaitDecision|End|Stop)\([^;]*){name}\b(?!\.)", code)
+            for limit in range(len(rule.limits)):
+                is_read = re.search(rf"{name}\s*\.(count|time)\({limit or '0?'}\)", code)
+                self.assertTrue(is_read or is_handed_on, f"no test takes the limit {{{limit}}} from {rule.id}")
+
+    def test_every_rule_is_on_a_page(self):
+        stages = ["all", *(stage for lab in load_labs() for stage in lab.stages)]
+        listed = {rule.id for stage in stages for rule in TABLES.of_stage(stage)}
+        self.assertEqual({rule.id for rule in TABLES.rules.values()} - listed, set())
+
+    def test_a_test_names_only_rules_that_its_pages_have_listed(self):
+        for lab in load_labs():
+            for path in (path for path in SOURCES if path.parent == ROOT / "tests" / lab.folder):
+                # A file without a stage in its name serves all stages.
+                own = [stage for stage in lab.stages if f"_{stage.lower()}_" in path.name] or lab.stages[-1:]
+                stages = ["all", "", *lab.stages[:lab.stages.index(own[0]) + 1]]
+                listed = {rule.name for stage in stages for rule in TABLES.of_stage(stage)}
+                self.assertEqual(rules_in(path) - listed, set(), path)
+
+    def test_the_pages_have_the_tables(self):
+        self.assertEqual(list(stale_pages()), [], "type python3 -m handout.rules")
+
+    def test_known_bugs_list_known_ids(self):
+        ids = {rule.id for rule in TABLES.rules.values()}
+        for path in ROOT.glob("tests/*/known_bugs/*.bug"):
+            for line in re.findall(r"^Reported as:(.*)", path.read_text(errors="replace"), re.MULTILINE):
+                self.assertEqual(set(line.replace(",", " ").split()) - ids, set(), path)
+
+
+class GeneratorTest(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for path in [ROOT / "sim/rules.h", ROOT / "raft/lab.json", ROOT / "tests/oracles/rules.h", *ROOT.glob("handout/pages/2?.md")]:
+            copy = self.root / path.relative_to(ROOT)
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(path, copy)
+        self.table = self.root / "tests/oracles/rules.h"
+
+    def add(self, row):
+        self.table.write_text((ROOT / "tests/oracles/rules.h").read_text() + f"inline constexpr Rule kNew{{{row}}};\n")
+
+    def test_a_rule_is_on_the_page_of_its_stage_alone(self):
+        self.add('"a.b", kBudget, "2C", "a book", "{2}, {1} " "and {0}.", {absl::Seconds(5), absl::Microseconds(33\'333), 1\'234\'567}')
+        (page, text), = stale_pages(self.root).items()
+        self.assertEqual(page.name, "2C.md")
+        self.assertTrue(text.endswith("| a.b | 1,234,567, 33.333 ms and 5 s. | budget | a book |\n"))
+
+    def test_an_edited_list_is_mended_and_other_text_stays(self):
+        page = self.root / "handout/pages/2B.md"
+        right = page.read_text()
+        page.write_text(right.replace("| raft.agreement |", "| raft.other |") + "\n## Our course\n\nWords.\n")
+        self.assertEqual(stale_pages(self.root), {page: right.replace(HEADING, "## Our course\n\nWords.\n\n" + HEADING)})
+
+    def test_a_wrong_row_gets_a_sentence(self):
+        for row, words in (('"raft.election", kSafety, "2A", "a", "b"', "two rules have the id raft.election"),
+                           ('"a.b", kSafety, "2A", "a", "no number", {5}', "kNew: the sentence must name each limit"),
+                           ('"a.b", kSafety, "2A", "a", "{0}", {kFive}', "the limit kFive is no whole number"),
+                           ('"a.b", kSafety, "2A"', "kNew is not a row of literals")):
+            self.add(row)
+            with self.assertRaisesRegex(Problem, words):
+                load_tables(self.root)
+
+
+if __name__ == "__main__":
+    unittest.main()
