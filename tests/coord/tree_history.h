@@ -14,6 +14,7 @@
 
 #include "coord/operation.h"
 #include "linearizability/report.h"
+#include "sim/rule.h"
 
 namespace tests {
 
