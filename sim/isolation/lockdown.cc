@@ -215,7 +215,7 @@ void OnRefusedCall(int, siginfo_t* info, void* context) {
   SetResult(-EPERM, &interrupted->uc_mcontext);
 }
 
-void Limit(__rlimit_resource resource, rlim_t soft, rlim_t hard) {
+void SetLimit(__rlimit_resource resource, rlim_t soft, rlim_t hard) {
   const rlimit limit{.rlim_cur = soft, .rlim_max = hard};
   if (setrlimit(resource, &limit) != 0) Die("cannot limit a node's process");
 }
@@ -248,12 +248,12 @@ Lockdown MakeLockdown() {
 }
 
 void LimitProcess() {
-  Limit(RLIMIT_CORE, 0, 0);
-  Limit(RLIMIT_CPU, kCpuLimitSeconds, kCpuLimitSeconds + 5);
-  Limit(RLIMIT_AS, kMostMemoryBytes, kMostMemoryBytes);
-  Limit(RLIMIT_FSIZE, static_cast<rlim_t>(kOutputLimitBytes),
-        static_cast<rlim_t>(kOutputLimitBytes));
-  Limit(RLIMIT_NOFILE, kMostFiles, kMostFiles);
+  SetLimit(RLIMIT_CORE, 0, 0);
+  SetLimit(RLIMIT_CPU, kCpuLimitSeconds, kCpuLimitSeconds + 5);
+  SetLimit(RLIMIT_AS, kMostMemoryBytes, kMostMemoryBytes);
+  SetLimit(RLIMIT_FSIZE, static_cast<rlim_t>(kOutputLimitBytes),
+           static_cast<rlim_t>(kOutputLimitBytes));
+  SetLimit(RLIMIT_NOFILE, kMostFiles, kMostFiles);
   struct sigaction action {};
   action.sa_sigaction = OnRefusedCall;
   action.sa_flags = SA_SIGINFO | SA_NODEFER;
