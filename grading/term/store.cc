@@ -89,7 +89,7 @@ absl::Status KeepOriginal(const std::string& out_dir, const std::string& path) {
 absl::Status ConvertStudent(const std::string& out_dir, const std::string& name) {
   absl::StatusOr<Grade> grade = ReadGrade(out_dir, name);
   if (!grade.ok()) return grade.status();
-  absl::Status status = KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json"));
+  absl::Status status;
   std::vector<Origin> origins;
   for (const Grade& result : ResultsInside(*grade)) {
     origins.push_back(result.origins[0]);
@@ -130,6 +130,10 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
 
 absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
   absl::Status status = KeepOriginal(out_dir, "grades.json");
+  for (const auto& [name, student] : store.students) {
+    if (status.ok())
+      status = KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json"));
+  }
   for (const std::string& name : store.unconverted) {
     if (status.ok()) status = ConvertStudent(out_dir, name);
   }

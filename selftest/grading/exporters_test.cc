@@ -87,6 +87,12 @@ TEST(JsonReportTest, KeepsTheSchema) {
    "isolated": false,
    "verdict": "safety",
    "message": "safety broken",
+   "rule": {
+    "id": "",
+    "sentence": "",
+    "source": ""
+   },
+   "place": "",
    "report": "seed 1: safety broken\nwanted 1, got 2\n",
    "hash": "00000000deadbeef",
    "events": 0,

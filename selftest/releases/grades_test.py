@@ -9,7 +9,7 @@ import unittest
 
 from sample_case import ROOT, STAFF_TOOL, SampleCase, files_of
 
-FORMATS = (1, 2, 3)
+FORMATS = (1, 2, 3, 4)
 
 
 def grades_in(folder):
@@ -58,7 +58,7 @@ class GradesTest(SampleCase):
             self.assertEqual(history_of(now[name])[:len(history_of(grade))], history_of(grade), name)
 
     def assert_originals(self, before, folder):
-        documents = [path for path in before if path.endswith(("grades.json", "grade.json"))]
+        documents = [path for path in before if path.endswith(("grades.json", "grade.json")) and not path.startswith("received/")]
         self.assertEqual(len(documents), 4)
         copies = files_of(folder / "originals")
         for path in documents:
