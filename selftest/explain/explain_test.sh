@@ -24,7 +24,7 @@ explain() {
 # A server that saves nothing votes twice, before and after a power cut.
 explain P18_nothing_saved Raft2C.Figure8 1
 tells '^ ! .* gives n. its vote in term 1$'
-tells '^ ! breaks the rule: A server votes for at most one candidate in a term. .raft.one-vote; '
+tells '^ ! breaks the rule: A server saves its vote before .*raft.save-vote; '
 tells 'in a shorter run: seed [0-9]+, [0-9]+ events in place of [0-9]+'
 
 # The replay of the shorter run breaks the same rule.
