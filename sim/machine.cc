@@ -299,6 +299,7 @@ void Machine::FinishCurrent() {
   live_.back()->live_index = self->live_index;
   std::swap(live_[self->live_index], live_.back());
   live_.pop_back();
+  strategy_.Forget(self);
   FinishCurrentFiber(PickNext());
 }
 

@@ -54,6 +54,11 @@ class Strategy {
   // Returns the index of the waiter to wake, of n waiters in order of arrival.
   size_t PickWaiter(size_t n);
   Interruption AtLock(Fiber& running, bool others_ready);
+  // The fiber has ended. A later fiber may get its address, depending on the other nodes of this
+  // process. That must not change the schedule.
+  void Forget(const Fiber* fiber) {
+    if (fiber == last_picked_) last_picked_ = nullptr;
+  }
 
  private:
   size_t PickByPriority(const std::vector<Fiber*>& ready);

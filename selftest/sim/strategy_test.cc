@@ -251,6 +251,31 @@ INSTANTIATE_TEST_SUITE_P(All, EveryStrategy,
                                            StrategyKind::kFifo, StrategyKind::kMix),
                          [](const auto& info) { return std::string(StrategyName(info.param)); });
 
+// Nodes in one process share a pool of fibers, and isolated nodes do not.
+TEST(Strategy, FibersOfAnotherNodeChangeNoSchedule) {
+  const auto order = [](uint64_t seed, bool other_takes_fibers) {
+    const auto program = [other_takes_fibers](const BootImage& image) {
+      Mutex mu;
+      for (int round = 0; round < 200; ++round) {
+        if (image.node == 0) {
+          Go("short", [] { Print("s"); });
+          Yield();
+          MutexLock lock(&mu);  // here PCT lowers the priority of this fiber
+          Print("m");
+        } else if (other_takes_fibers) {
+          Go("long", [] { sim::SleepFor(absl::Seconds(10)); });
+        }
+        sim::SleepFor(absl::Milliseconds(1));
+      }
+    };
+    return RunScenario({.options = {.seed = seed, .strategy = StrategyKind::kPct},
+                        .nodes = 2,
+                        .program = program})
+        .output;
+  };
+  for (uint64_t seed = 1; seed <= 10; ++seed) EXPECT_EQ(order(seed, true), order(seed, false));
+}
+
 TEST(StrategyName, ReadsWhatItWrote) {
   for (const StrategyKind kind :
        {StrategyKind::kRandom, StrategyKind::kPct, StrategyKind::kFifo, StrategyKind::kMix}) {
