@@ -135,8 +135,8 @@ BOOST_DESCRIBE_STRUCT(Answer, (), (code, zxid, path, data, children, stat))
 //
 //   *) only for a kExists that has returned kNoNode. Any other read that fails sets no watch.
 //
-// A change causes at most one event for each path. The client hears it before any answer that shows the
-// change.
+// A change causes at most one event for each path. The client may hear it before or after the call with
+// the watched read returns. It must hear it before a later call returns an answer that shows the change.
 struct Event {
   enum class Kind : uint8_t { kCreated, kDeleted, kDataChanged, kChildrenChanged };
   Kind kind = Kind::kCreated;

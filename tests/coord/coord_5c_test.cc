@@ -98,6 +98,8 @@ LAB_TEST(Coord5C, OtherServer, 20, "Watches survive the server") {
   CoordCluster cluster(world, {.clients = 2});
   Cluster& servers = cluster.servers();
   cluster.Do(0, {Create("/a", cluster.NewText()), Create("/b", cluster.NewText())});
+  // This watch never ends. A server that has just restarted does not know its node yet.
+  cluster.Do(0, {Create("/c", cluster.NewText()), Watched(Get("/c"))});
   for (int round = 0; round < 4; ++round) {
     const int server = static_cast<int>(cluster.chance().Choose(5, "server"));
     cluster.ConnectClient(0, {server});
@@ -106,6 +108,7 @@ LAB_TEST(Coord5C, OtherServer, 20, "Watches survive the server") {
     cluster.Do(1, {Set("/a", cluster.NewText()), Create(absl::StrCat("/b/", round), "")});
     cluster.ConnectClient(0, {servers.After(server), servers.After(server, 2)});
     AwaitEvent(cluster, 0, "its server has crashed, and another one is there");
+    cluster.Do(0, Sync());  // the next watches must not end by this round's changes
     servers.RestartAndConnect(server);
   }
 }

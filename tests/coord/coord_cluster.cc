@@ -225,7 +225,6 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   sim::World& world = servers_.world();
   labrpc::Network& network = servers_.network();
   const sim::NodeId node = NodeOf(client);
-  const int64_t calls_before = network.sent(node);
   const size_t index = calls_.size();
   calls_.push_back({.client = client, .operations = operations, .call_ns = world.now()});
   Record(calls_[index]);
@@ -239,7 +238,8 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
                                              "given coord/program.cc may send reports to the tests",
                                              client, reply.status().message()));
   }
-  if (network.sent(node) == calls_before) {
+  // A clerk may know an answer by itself, such as kSessionEnded. The history decides if it is right.
+  if (network.sent(node) == 0 && reply->answers.empty()) {
     Fail(Verdict::kContract,
          absl::StrFormat("client %d's %s has returned, but its clerk has not called a single "
                          "server for it. Write the clerk first (coord/clerk.cc), and then the "

@@ -218,7 +218,7 @@ Report CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& ended)
     if (step.has_place() && step.zxid() != right.zxid) return UnknownChange(last, step, right.zxid);
     if (step.changes()) {
       const std::string& changed = right.path.empty() ? path : right.path;
-      changes.push_back({step.zxid(), changed, KindOf(step.operation->kind)});
+      changes.push_back({step.zxid(), changed, KindOf(step.operation->kind), step.call->call_ns});
       last_changes[changed] = &step;
       if (step.operation->kind != Operation::Kind::kSet) {
         last_changes[coord::ParentOf(changed)] = &step;

@@ -30,6 +30,7 @@ struct Watch {
   size_t call;
   int64_t zxid;
   bool waits_for_node;
+  bool may_have_ended = false;  // an event has fitted this watch and another one
 
   bool of_children() const { return read->kind == Operation::Kind::kChildren; }
 };
@@ -61,6 +62,44 @@ const TreeChange* Missed(const Watch& watch, const std::vector<TreeChange>& chan
   return missed;
 }
 
+// The watches that the call sets. It has this index among all calls.
+std::vector<Watch> WatchesOf(const TreeCall& call, size_t index) {
+  std::vector<Watch> watches;
+  for (size_t i = 0; i < call.answers.size(); ++i) {
+    const Operation& read = call.operations[i];
+    const Answer& answer = call.answers[i];
+    const bool waits_for_node =
+        read.kind == Operation::Kind::kExists && answer.code == Code::kNoNode;
+    if (!read.watch || (answer.code != Code::kOk && !waits_for_node)) continue;
+    watches.push_back({&read, index, answer.zxid, waits_for_node});
+  }
+  return watches;
+}
+
+// Ends the watches of an event that came before `call` returned. `older` are the watches of earlier
+// calls, and `newer` are the call's own. Returns false if the event fits no watch.
+bool EndWatches(const Event& event, const TreeCall& call, const std::vector<TreeChange>& changes,
+                std::vector<Watch>& older, std::vector<Watch>& newer) {
+  const auto fits = [&](const Watch& watch) {
+    return watch.read->path == event.path &&
+           std::ranges::any_of(changes, [&](const TreeChange& change) {
+             return change.earliest_ns <= call.return_ns && EventOf(watch, change) == event.kind;
+           });
+  };
+  for (Watch& watch : newer) watch.may_have_ended |= fits(watch);
+  if (const auto watch = std::ranges::find_if(older, fits); watch != older.end()) {
+    std::erase_if(older, [&event, of_children = watch->of_children()](const Watch& other) {
+      return other.read->path == event.path &&
+             (event.kind == EventKind::kDeleted || other.of_children() == of_children);
+    });
+    return true;
+  }
+  const auto watch = std::ranges::find_if(newer, fits);
+  if (watch == newer.end()) return false;
+  newer.erase(watch);
+  return true;
+}
+
 Report WrongEvent(std::vector<size_t> calls, std::string explanation) {
   return {.verdict = linearizability::Verdict::kIllegal,
           .explanation = std::move(explanation),
@@ -76,30 +115,20 @@ std::optional<Report> CheckWatches(const std::vector<TreeCall>& calls,
   for (size_t index = 0; index < calls.size(); ++index) {
     const TreeCall& call = calls[index];
     std::vector<Watch>& watches = open[call.client];
+    std::vector<Watch> new_watches = WatchesOf(call, index);
     for (const Event& event : call.events) {
-      const auto watch = std::ranges::find_if(watches, [&](const Watch& watch) {
-        return watch.read->path == event.path &&
-               std::ranges::any_of(changes, [&](const TreeChange& change) {
-                 return EventOf(watch, change) == event.kind;
-               });
-      });
-      if (watch == watches.end()) {
+      if (!EndWatches(event, call, changes, watches, new_watches)) {
         return WrongEvent({index}, absl::StrFormat("client %d heard of %s of \"%s\", but it has no "
                                                    "watch that such a change would end",
                                                    call.client, NameOf(event.kind), event.path));
       }
-      const bool of_children = watch->of_children();
-      std::erase_if(watches, [&event, of_children](const Watch& watch) {
-        return watch.read->path == event.path &&
-               (event.kind == EventKind::kDeleted || watch.of_children() == of_children);
-      });
     }
     for (size_t i = 0; i < call.answers.size(); ++i) {
       const Answer& answer = call.answers[i];
       if (answer.code == Code::kBadPath || answer.code == Code::kSessionEnded) continue;
       for (const Watch& open_watch : watches) {
         const TreeChange* missed = Missed(open_watch, changes, answer.zxid);
-        if (missed == nullptr) continue;
+        if (missed == nullptr || open_watch.may_have_ended) continue;
         return WrongEvent(
             {open_watch.call, index},
             absl::StrFormat("client %d's %s has zxid %d, so it shows that \"%s\" has changed (zxid "
@@ -110,14 +139,7 @@ std::optional<Report> CheckWatches(const std::vector<TreeCall>& calls,
                             CallText(*open_watch.read)));
       }
     }
-    for (size_t i = 0; i < call.answers.size(); ++i) {
-      const Operation& read = call.operations[i];
-      const Answer& answer = call.answers[i];
-      const bool waits_for_node =
-          read.kind == Operation::Kind::kExists && answer.code == Code::kNoNode;
-      if (!read.watch || (answer.code != Code::kOk && !waits_for_node)) continue;
-      watches.push_back({&read, index, answer.zxid, waits_for_node});
-    }
+    watches.insert(watches.end(), new_watches.begin(), new_watches.end());
   }
   return std::nullopt;
 }

@@ -20,10 +20,12 @@ struct TreeChange {
   int64_t zxid = 0;
   std::string path;
   coord::Event::Kind kind = coord::Event::Kind::kCreated;  // or kDeleted, or kDataChanged
+  int64_t earliest_ns = 0;  // the change did not happen before this time
 };
 
 // `changes` are all changes of the tree, by zxid. The client must hear of a change before any answer that
 // shows it, and must hear of nothing else. If several changes come together, it may hear only of the last.
+// An event may come before the call that sets its watch returns.
 std::optional<linearizability::Report> CheckWatches(const std::vector<TreeCall>& calls,
                                                     const std::vector<TreeChange>& changes);
 

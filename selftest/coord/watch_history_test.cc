@@ -1,0 +1,57 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Events that come while the call with their watch is still open.
+
+#include "tests/coord/watch_history.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace tests {
+namespace {
+
+using coord::Event;
+using testing::HasSubstr;
+
+// A read of "/a" that returns at this time, after so many events.
+TreeCall Read(bool watch, int64_t zxid, int64_t return_ns, size_t events = 0) {
+  return {.operations = {watch ? coord::Watched(coord::Get("/a")) : coord::Get("/a")},
+          .answers = {{.zxid = zxid}},
+          .events = {events, Event{.kind = Event::Kind::kDataChanged, .path = "/a"}},
+          .return_ns = return_ns};
+}
+
+// The only change has zxid 2, and is called at time 50.
+std::string Fault(const std::vector<TreeCall>& calls) {
+  const auto report = CheckWatches(
+      calls, {{.zxid = 2, .path = "/a", .kind = Event::Kind::kDataChanged, .earliest_ns = 50}});
+  return report.has_value() ? report->explanation : "";
+}
+
+TEST(WatchHistory, AnEventMayComeBeforeOrAfterItsReadReturns) {
+  EXPECT_EQ(Fault({Read(true, 1, 60, 1), Read(false, 2, 70)}), "");
+  EXPECT_EQ(Fault({Read(true, 1, 60), Read(false, 2, 70, 1)}), "");
+  EXPECT_THAT(Fault({Read(true, 1, 60), Read(false, 2, 70)}), HasSubstr("has not heard"));
+}
+
+TEST(WatchHistory, AnEarlyEventEndsItsWatch) {
+  EXPECT_THAT(Fault({Read(true, 1, 60, 1), Read(false, 2, 70, 1)}), HasSubstr("has no watch"));
+}
+
+TEST(WatchHistory, OneEventMayEndAnOldAndANewWatch) {
+  EXPECT_EQ(Fault({Read(true, 1, 10), Read(true, 1, 60, 1), Read(false, 2, 70)}), "");
+  EXPECT_EQ(Fault({Read(true, 1, 10), Read(true, 1, 60, 1), Read(false, 2, 70, 1)}), "");
+}
+
+TEST(WatchHistory, NoEventComesBeforeItsChange) {
+  EXPECT_THAT(Fault({Read(true, 1, 40, 1)}), HasSubstr("has no watch"));
+  EXPECT_THAT(Fault({Read(true, 2, 60, 1)}), HasSubstr("has no watch"));
+}
+
+}  // namespace
+}  // namespace tests
