@@ -61,7 +61,8 @@ class Paxos {
 
   // Proposes a value for a slot. The first slot is 1. The server goes on until a value is chosen,
   // which may be the value of another server. Each server that is up learns the chosen value and
-  // sends it to its service through the channel.
+  // sends it to its service through the channel. After a restart, a server must send a decision
+  // again only when its service calls Start() for the slot.
   void Start(int64_t slot, std::string value) ABSL_LOCKS_EXCLUDED(mu_);
 
   // PB: this server's service needs no slot up to this one any more.

@@ -37,7 +37,9 @@ paxos::Proposal Drive(PaxosCluster& cluster, Director& director, const Round& ro
     return std::any_of(director.sent().begin() + static_cast<ptrdiff_t>(before),
                        director.sent().end(), [&](const Call& call) {
                          return call.from == round.proposer && call.to == acceptor &&
-                                IsReply(call, kAccept) && SaysYes(call) && BallotOf(call) == ballot;
+                                IsReply(call, kAccept) &&
+                                (SaysYes(call) || acceptor == round.may_refuse) &&
+                                BallotOf(call) == ballot;
                        });
   };
   paxos::Proposal proposal;

@@ -38,13 +38,13 @@ LAB_TEST(PaxosPA, LatePromise, 5, "A promise counts for its own ballot only") {
   cluster.StartOnce(0, kSlot);
   const Call late = director.AwaitHeld(is_promise, "n1 answered n0's Prepare");
   Drive(cluster, director, {.proposer = 2, .voters = {1}, .acceptors = {1}});
-  director.Await(
-      [&] {
-        const Call* const last = director.LastSent(
-            [](const Call& call) { return call.from == 0 && IsRequest(call, kPrepare); });
-        return BallotOf(*last) > BallotOf(late);
-      },
-      "n0 tried a higher ballot");
+  // A proposer may wait for each reply before it goes on. Then no promise can meet a later ballot,
+  // and the promise arrives for a ballot that n2 has overtaken.
+  director.TryAwait([&] {
+    const Call* const last = director.LastSent(
+        [](const Call& call) { return call.from == 0 && IsRequest(call, kPrepare); });
+    return BallotOf(*last) > BallotOf(late);
+  });
   director.Deliver(late);
   SleepMillis(20);
   Finish(cluster, director);
@@ -65,8 +65,8 @@ LAB_TEST(PaxosPA, AcceptIsAPromise, 5, "An acceptor refuses ballots below an acc
   });
   cluster.StartOnce(0, kSlot);
   const Call late = director.AwaitHeld(is_late, "n0 asked n2 to accept its proposal");
-  // n2 accepts this proposal, but it has never promised its ballot.
-  Drive(cluster, director, {.proposer = 4, .voters = {1, 3}, .acceptors = {2, 3}});
+  // n2 accepts this proposal, but it has never promised its ballot. An acceptor may also refuse it.
+  Drive(cluster, director, {.proposer = 4, .voters = {1, 3}, .acceptors = {2, 3}, .may_refuse = 2});
   director.DeliverAndAwaitReply(late);
   Drive(cluster, director, {.proposer = 1, .voters = {0, 2}, .acceptors = {0}});
   Finish(cluster, director);

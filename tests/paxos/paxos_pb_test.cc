@@ -31,6 +31,9 @@ LAB_TEST(PaxosPB, Restart, 12, "A chosen value survives a power cut") {
     cluster.AwaitDecision(slot, {cluster.servers().After(proposer)});
     CrashAll(cluster);
     cluster.Start(cluster.servers().After(proposer), slot);
+    cluster.AwaitDecision(slot, {cluster.servers().After(proposer)});
+    // A server that has saved the decision need not tell it again, except to a service that asks.
+    for (const int server : cluster.All()) cluster.StartOnce(server, slot);
     cluster.AwaitDecision(slot, cluster.All());
   }
 }
