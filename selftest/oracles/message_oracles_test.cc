@@ -56,6 +56,52 @@ TEST(MessageOracles, AFieldThatIsMissingIsNamed) {
               StartsWith("contract: AppendEntriesArgs has no field entries.command."));
 }
 
+TEST(MessageOracles, OwnRpcsCannotReplaceAppendEntries) {
+  const auto beats = [](bool appends, bool leads) {
+    return Verdict([=](OracleScript& run) {
+      run.Elect(0, 1, {1});
+      for (int beat = 0; beat < 3; ++beat) {
+        run.Arrive(run.Send(0, 1, "Beat", NoTerms{}));
+        if (appends) run.Append(0, 1, 1, {});
+        run.Wait(1);
+      }
+      run.oracles().Says(0, 1, leads);
+    });
+  };
+  EXPECT_THAT(beats(false, true), StartsWith("contract: the leader n0 uses Raft.Beat in place"));
+  EXPECT_THAT(beats(true, true), StartsWith("remark: "));
+  EXPECT_THAT(beats(false, false), StartsWith("remark: "));  // pre-votes after stepping down
+
+  const auto applies_after_call_of = [](int caller) {
+    return Verdict([=](OracleScript& run) {
+      run.Elect(0, 1, {1});
+      run.Accept(run.Append(0, 1, 1, {.terms = {1}}), 1);
+      run.Arrive(run.Send(caller, 1, "Beat", NoTerms{}));
+      run.Apply(1, 1);
+    });
+  };
+  EXPECT_THAT(applies_after_call_of(0), StartsWith("contract: the leader n0 uses Raft.Beat"));
+  EXPECT_THAT(applies_after_call_of(2), StartsWith("safety: n1 applied index 1"));
+}
+
+TEST(MessageOracles, ASilentLeaderIsNotShownAsLeader) {
+  EXPECT_EQ(Verdict([](OracleScript& run) {
+              auto note = [&run, roles = std::string()]() mutable {
+                return roles += std::string(run.oracles().StandingOf(0, 0).role) + ".";
+              };
+              run.Elect(0, 1, {1});
+              run.Append(0, 1, 1, {});
+              note();
+              run.Wait(10);
+              note();
+              run.oracles().Says(0, 1, /*leads=*/true);
+              note();
+              run.oracles().Says(0, 1, /*leads=*/false);
+              sim::World::Current().Remark(note());
+            }),
+            "remark: leader.was leader.leader.was leader.");
+}
+
 TEST(MessageOracles, IndicesThatNoLogHas) {
   for (const int64_t index : {int64_t{-1}, std::numeric_limits<int64_t>::min(),
                               std::numeric_limits<int64_t>::max() - 1}) {

@@ -20,6 +20,9 @@ using sim::Verdict;
 // long for a new leader.
 constexpr sim::Nanos kLongestBelief = 5'000'000'000;
 
+// Reports do not call a server the leader if it has shown no sign of it for this long.
+constexpr sim::Nanos kLongestSilence = 2'000'000'000;
+
 // At most this many AppendEntries and reply terms are kept while their messages travel.
 constexpr size_t kMostSent = 256;
 
@@ -39,6 +42,7 @@ MessageOracles::MessageOracles(sim::World& world, const Servers& servers, bool s
       elections_(world, saves_, members_, servers),
       commits_(saves_, servers),
       promises_(elections_, logs_, saves_, servers),
+      own_calls_(servers),
       servers_(servers) {
   if (steady) steady_.emplace(world, promises_, members_, servers);
   if (make_other_ != nullptr) other_ = make_other_(world, servers);
@@ -90,7 +94,16 @@ void MessageOracles::RequestLeft(const Call& call, Moment now) {
     SnapshotRequestLeft(call, now);
   } else if (!steady_.has_value() || !steady_->Moved(call, now)) {
     reader_.Other(call.method);
+    OwnRequestMoved(call);
   }
+}
+
+void MessageOracles::OwnRequestMoved(const Call& call) {
+  if (!call.method.starts_with("Raft.")) return;
+  const int64_t term = terms_.NewestOf(call.from);
+  if (!elections_.MayHaveWon(term, call.from)) return;
+  if (call.state == Call::State::kRequestSent) return own_calls_.Left(call, term);
+  own_calls_.Arrived(call, term);
 }
 
 void MessageOracles::RequestArrived(const Call& call, Moment now) {
@@ -113,7 +126,7 @@ void MessageOracles::RequestArrived(const Call& call, Moment now) {
     promises_.Arrived(call.to, *request.snapshot, now);
     commits_.Arrived(call.to, *request.snapshot, now);
   } else {
-    if (steady_.has_value()) steady_->Moved(call, now);
+    if (!steady_.has_value() || !steady_->Moved(call, now)) OwnRequestMoved(call);
     return;
   }
   if (steady_.has_value()) {
@@ -149,7 +162,9 @@ Standing MessageOracles::StandingOf(NodeId node, int64_t seen) const {
   Standing standing{.term = std::max({seen, terms_.NewestOf(node), elections_.VotedIn(node),
                                       servers_[node].heard})};
   if (elections_.LeaderOf(standing.term) == node) {
-    standing.role = "leader";
+    const std::optional<sim::Nanos>& led_at = servers_[node].led_at;
+    const bool leads = led_at.has_value() && world_.now() - *led_at < kLongestSilence;
+    standing.role = leads ? "leader" : "was leader";
   } else if (elections_.IsCandidateOf(standing.term, node) &&
              !elections_.LeaderOf(standing.term).has_value()) {
     standing.role = "candidate";
@@ -287,6 +302,8 @@ void MessageOracles::AppendRequestLeft(const Call& call, Moment now) {
 void MessageOracles::Led(const Call& call, int64_t term, Moment now) {
   const NodeId leader = call.from;
   Of(leader).leader_at = now.at;
+  Of(leader).led_at = now.at;
+  own_calls_.Led(leader);
   terms_.Spoke(leader, term, "acted as leader", now);
   if (elections_.Led(call, term, now)) logs_.Elected(leader, term, now);
 }
@@ -372,6 +389,8 @@ void MessageOracles::SnapshotReplyLeft(const Call& call, const Request& request,
 void MessageOracles::Says(NodeId node, int64_t term, bool leads) {
   servers_[node].heard = 0;  // its own word counts
   recorder_.Says(node, term, leads);
+  servers_[node].led_at = leads ? std::optional(world_.now()) : std::nullopt;
+  if (leads) own_calls_.CheckHeartbeats(node, term);
 }
 
 void MessageOracles::Applied(NodeId node, const raft::ApplyMsg& msg) {
@@ -389,7 +408,11 @@ void MessageOracles::Check(NodeId node, const raft::ApplyMsg& msg) {
                                 : commits_.CheckCommitted(node, msg.index, msg.term, now);
     logs_.Committed(node, msg.index, by_term, now);
   }
-  if (!members_.may_change()) commits_.CheckMayApply(node, msg.index, now);
+  if (members_.may_change()) return;
+  if (msg.index > commits_.MayHaveCommitted(node)) {
+    own_calls_.CheckCommit(node, terms_.NewestOf(node), msg.index);
+  }
+  commits_.CheckMayApply(node, msg.index, now);
 }
 
 void MessageOracles::TookCommand(NodeId node, int64_t term, int64_t index, Moment asked,
@@ -409,6 +432,7 @@ void MessageOracles::AnsweredChange(NodeId node, const raft::StartReply& reply, 
 }
 
 void MessageOracles::CheckElected(int64_t term, NodeId node) {
+  servers_[node].led_at = world_.now();
   Watch([&] {
     if (other_ != nullptr) return other_->CheckElected(term, node);
     elections_.CheckElected(term, node, "says that it leads", Now());

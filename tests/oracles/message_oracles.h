@@ -44,6 +44,7 @@
 #include "tests/oracles/election_oracle.h"
 #include "tests/oracles/log_oracle.h"
 #include "tests/oracles/members_oracle.h"
+#include "tests/oracles/own_calls.h"
 #include "tests/oracles/promise_oracle.h"
 #include "tests/oracles/recorder.h"
 #include "tests/oracles/seen_messages.h"
@@ -162,6 +163,8 @@ class MessageOracles {
     std::map<uint64_t, Request> requests;  // by call id
     // When the server last heard from a leader, led itself, or booted.
     sim::Nanos leader_at = 0;
+    std::optional<sim::Nanos> led_at =
+        {};                 // its last sign of leading, unless it has denied it since
     int64_t heard = 0;      // newest term of any reply that has arrived since the last GetState()
     int64_t announced = 0;  // largest commit index that it has sent as leader
     int64_t accepted = 0;   // largest commit index that it must have after its successes
@@ -175,6 +178,8 @@ class MessageOracles {
   Server& Of(sim::NodeId node);
   void RequestLeft(const labrpc::Call& call, Moment now);
   void RequestArrived(const labrpc::Call& call, Moment now);
+  // The request of an RPC that no oracle reads leaves or arrives.
+  void OwnRequestMoved(const labrpc::Call& call);
   void ReplyLeft(const labrpc::Call& call, Moment now);
   void ReplyArrived(const labrpc::Call& call, Moment now);
   void VoteRequestLeft(const labrpc::Call& call, Moment now);
@@ -211,6 +216,7 @@ class MessageOracles {
   ElectionOracle elections_;
   CommitOracle commits_;
   PromiseOracle promises_;
+  OwnCalls own_calls_;
   std::optional<SteadyOracle> steady_;
   PerServer<Server> servers_;
   std::map<uint64_t, std::shared_ptr<const SeenAppend>> sent_;  // by call id; only the newest

@@ -40,10 +40,15 @@ int Cluster::AwaitOneLeader() {
     for (const auto& [term, servers] : leaders) CheckElected(servers.front(), term);
     if (!leaders.empty()) return leaders.rbegin()->second.front();
   }
+  const char* const beginning =
+      std::ranges::max(newest_term_) > 0
+          ? ""
+          : ". If you have written nothing yet, begin with an election timer, RequestVote() and "
+            "GetState()";
   Fail(Verdict::kLiveness,
-       "no leader in 5 s, though a majority of the servers is up and connected: a follower that "
-       "hears from no leader starts an election (section 5.2). If you have written nothing yet, "
-       "begin with an election timer, RequestVote() and GetState()");
+       absl::StrFormat("no leader in 5 s, though a majority of the servers is up and connected: a "
+                       "follower that hears from no leader starts an election (section 5.2)%s",
+                       beginning));
 }
 
 int64_t Cluster::CheckTerms() {

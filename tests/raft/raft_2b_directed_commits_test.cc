@@ -3,6 +3,8 @@
 // Lab 2B: when a leader may treat an entry as committed. Sections 5.3 and 5.4.2; Figure 2,
 // Rules for Leaders.
 
+#include <algorithm>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -15,6 +17,56 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
+
+constexpr char kOldEntryIsNotSafe[] =
+    "that entry is older than its leader's term: a later leader can still overwrite it, though a "
+    "majority stores it (section 5.4.2, Figure 8)";
+
+// Figure 8 (c) for leaders that begin their term with an entry of their own. S1 is elected again, and
+// S2 gets its whole log. S3 gets only the old entries, in every request that ends with one of them.
+// A leader that sends no such request cannot count old entries alone. Returns false if S1 lost its
+// term.
+bool OldEntriesAloneCommitNothing(Cluster& cluster, Director& director) {
+  constexpr int kOldEntries = 300;  // more than a usual batch
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+  const int s1 = cluster.AwaitOneLeader();
+  const int s2 = cluster.After(s1), s3 = cluster.After(s1, 2);
+  director.Follow(s1, {s2, s3}, [=](const Call& call) {
+    return call.to == s3 && IsReply(call) ? std::optional(Fate::kLose) : std::nullopt;
+  });
+  const auto first = director.Give(s1);
+  if (!first.has_value()) return false;
+  SleepMillis(50);
+  director.Follow(s1, {s2});
+  std::optional<Director::Taken> last;
+  for (int i = 1; i < kOldEntries; ++i) last = director.Give(s1);
+  if (!last.has_value() || last->term != first->term) return false;
+  const auto on_s2 = [&] { return director.HasAcknowledged(s2, s1, last->term, last->index); };
+  if (!director.TryAwait(on_s2, absl::Seconds(3))) return false;
+
+  director.Depose(s1, director.has_pre_votes() ? s2 : s3);
+  const auto end_of_s3 = std::make_shared<int64_t>(first->index);  // at most
+  director.Elect(s1, {s2, s3}, [=](const Call& call) -> std::optional<Fate> {
+    if (!IsBetween(call, s1, s3) || !IsRequest(call, kAppendEntries)) return std::nullopt;
+    const AppendRequest request = ReadAppendRequest(call);
+    if (request.prev_log_index > *end_of_s3) return Fate::kDeliver;  // S3 refuses it
+    if (request.last_term() > first->term) return Fate::kLose;
+    *end_of_s3 = std::max(*end_of_s3, request.last_index());
+    return Fate::kDeliver;
+  });
+  SleepMillis(500);
+  // Old entries may overtake a request that S3 should refuse. Then the oracles judge the commit alone.
+  const auto has_new_entry = [=](const Call& call) {
+    return IsBetween(call, s1, s3) && IsReply(call, kAppendEntries) &&
+           ReadAppendReply(call).success && ReadAppendRequest(call).last_term() > first->term;
+  };
+  if (director.LastSent(has_new_entry) == nullptr) {
+    cluster.CheckNothingAppliedFrom(first->index, kOldEntryIsNotSafe);
+  }
+  director.Heal();
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+  return true;
+}
 
 LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
   Cluster cluster(world, {.servers = 5});
@@ -39,10 +91,8 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     const auto rival = director.Give(s5);
     if (!rival.has_value()) return false;
     if (rival->index != entry->index) {
-      Skip(
-          absl::StrFormat("a new leader's first command got index %d, not %d: the leader appends "
-                          "its own entries, so the test cannot build Figure 8",
-                          rival->index, entry->index));
+      director.Heal();
+      return OldEntriesAloneCommitNothing(cluster, director);
     }
     // (c) S1 is elected again and replicates its entry to S3, too. Now a majority stores the entry.
     director.Depose(s1, director.has_pre_votes() ? s2 : s3);  // pre-votes need a good log
@@ -52,10 +102,7 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     };
     if (!director.TryAwait(on_majority, absl::Seconds(5))) return false;
     SleepMillis(500);
-    cluster.CheckNothingAppliedFrom(
-        entry->index,
-        "that entry is older than its leader's term: a later leader can still overwrite it, though "
-        "a majority stores it (section 5.4.2, Figure 8)");
+    cluster.CheckNothingAppliedFrom(entry->index, kOldEntryIsNotSafe);
     // (d) S5 is elected once more and overwrites the entry.
     director.Elect(s5, {s3, s4});
     cluster.Disconnect(s1);

@@ -256,9 +256,28 @@ LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked en
 
 // A follower that lacks entries refuses every AppendEntries of a new leader, as long as the leader
 // does not get the refusals.
+// The follower gets only copies of a request that it must refuse, and must not stand for election.
+// Returns false if it is in a newer term than the request.
+bool CopiesKeepFollower(Cluster& cluster, Director& director, const Call request) {
+  const int64_t term = ReadAppendRequest(request).term;
+  director.LoseAll();
+  cluster.network().Repeat(request);
+  SleepMillis(20);
+  if (cluster.GetState(request.to)->term != term) return false;
+  if (!director.StandsDespite(request)) return true;
+  cluster.Fail(
+      Verdict::kLiveness,
+      absl::StrFormat("n%d hears n%d, the leader of term %d, all the time, but stood for "
+                      "election. It refused each AppendEntries, because it lacks the entry "
+                      "before theirs. Still, every AppendEntries of the current leader "
+                      "resets the election timer (Figure 2, Rules for Followers, rule 2)",
+                      request.to, request.from, term));
+}
+
 LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets the timer") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
+  int tries = 0;
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int before = cluster.AwaitOneLeader();
@@ -277,6 +296,15 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
     // A server with a short log gets no pre-votes.
     director.Depose(before, director.has_pre_votes() ? leader : follower);
     const int64_t term = director.Elect(leader, {before});
+
+    // Some leaders go far back when a call is lost, and are never refused. Then later tries repeat
+    // one of their first requests.
+    const Call* const too_far = director.LastSent([&](const Call& call) {
+      return IsBetween(call, leader, follower) && IsRequest(call, kAppendEntries) &&
+             ReadAppendRequest(call).term == term &&
+             ReadAppendRequest(call).prev_log_index >= last->index;
+    });
+    if (++tries > 4 && too_far != nullptr) return CopiesKeepFollower(cluster, director, *too_far);
 
     int refusals = 0;
     director.Follow(leader, {before, follower}, [&](const Call& call) -> std::optional<Fate> {

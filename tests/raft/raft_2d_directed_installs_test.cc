@@ -339,7 +339,8 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
   int tries = 0;
   director.Retry([&] {
     // A leader with small batches needs some answers. Later tries lose them only near the snapshot.
-    const int64_t first_unanswered = ++tries <= 4 ? 0 : 18;
+    const int64_t first_unanswered = ++tries <= 4 ? 0 : 19;
+    const int64_t wanted = tries <= 4 ? 25 : 19;  // the follower's service makes a snapshot at 19
     cluster.StartOver();
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int follower = cluster.After(kLeader);
@@ -353,7 +354,7 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
       return std::nullopt;
     });
     if (!CommitUpTo(cluster, director, kLeader, 25)) return false;
-    if (!director.TryAwait([&] { return cluster.CountApplied(25) == 3; }, absl::Seconds(3))) {
+    if (!director.TryAwait([&] { return cluster.CountApplied(wanted) == 3; }, absl::Seconds(3))) {
       return false;
     }
     CheckCatchesUp(cluster, director);

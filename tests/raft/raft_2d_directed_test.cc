@@ -74,9 +74,13 @@ void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t inde
 
 // A follower gets entries, and then a snapshot that covers only some of them. With `in_new_term`, the
 // last entries have a newer term than the snapshot. Returns false if that does not happen.
-bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term) {
+// All servers first agree on the entries through index `common`.
+bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, int64_t common = 0) {
   const size_t from = director.sent().size();
   const int leader = cluster.StartOverWithLeader();
+  while (cluster.last_committed() < common) {
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  }
   const int follower = cluster.After(leader);
   const int third = cluster.After(leader, 2);
   // The follower gets entries, but the leader hears of no success. So nothing is committed.
@@ -100,7 +104,7 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term) {
   int64_t through = 0;
   const auto acknowledged = [&] {
     through = Acknowledged(director, from, leader, follower, term);
-    return through > 20;
+    return through > (common > 0 ? 19 : 20);
   };
   if (!director.TryAwait(acknowledged, absl::Milliseconds(300))) return false;
   // The third server helps to commit them. Then the leader has only a snapshot for the follower.
@@ -124,7 +128,13 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term) {
 LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that follow it") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
-  director.Retry([&] { return KeepsWhatFollows(cluster, director, /*in_new_term=*/false); });
+  int tries = 0;
+  director.Retry([&] {
+    // Without answers, a leader with small batches gets only a few entries to the follower. So some
+    // later tries begin right before the snapshot's last entry.
+    const int64_t common = ++tries > 2 && tries % 2 == 1 ? 18 : 0;
+    return KeepsWhatFollows(cluster, director, /*in_new_term=*/false, common);
+  });
   // Some correct leaders never send a snapshot in this situation, so one try is enough.
   director.Forget();
   KeepsWhatFollows(cluster, director, /*in_new_term=*/true);

@@ -66,7 +66,7 @@ LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same members") {
   SleepMillis(200);
   director.SetRule({});
   administrator.Remove(first);
-  administrator.AwaitAgreement(3);
+  administrator.AwaitAgreement();  // `first` may have led again, and committed its change, too
 }
 
 LAB_TEST(Raft2F, OneAtATime, 6, "A second change is asked for before the first is committed") {

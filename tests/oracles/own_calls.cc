@@ -1,0 +1,53 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/oracles/own_calls.h"
+
+#include "absl/strings/str_format.h"
+#include "sim/failure.h"
+
+namespace tests {
+namespace {
+
+// A leader that sends no AppendEntries for this long keeps its followers in another way.
+constexpr sim::Nanos kLongestWithoutAppend = 1'000'000'000;
+
+[[noreturn]] void FailForOwnCall(sim::NodeId leader, const std::string& method,
+                                 const std::string& evidence) {
+  sim::Fail(sim::Verdict::kContract,
+            absl::StrFormat("the leader n%d uses %s in place of AppendEntries: %s. In this lab, "
+                            "heartbeats, entries and the commit index travel in AppendEntries "
+                            "(Figure 2), because the tests cannot read an RPC of your own",
+                            leader, method, evidence));
+}
+
+}  // namespace
+
+void OwnCalls::Left(const labrpc::Call& call, int64_t term) {
+  std::optional<Calls>& calls = sent_[call.from];
+  if (!calls.has_value() || calls->term != term) {
+    calls = {.leader = call.from, .term = term, .first = call.sent_at};
+  }
+  calls->method = call.method;
+  calls->last = call.sent_at;
+}
+
+void OwnCalls::Arrived(const labrpc::Call& call, int64_t term) {
+  received_[call.to] = {.leader = call.from, .term = term, .method = call.method};
+}
+
+void OwnCalls::CheckHeartbeats(sim::NodeId leader, int64_t term) const {
+  const std::optional<Calls>& calls = sent_[leader];
+  if (!calls.has_value() || calls->term != term) return;
+  if (calls->last - calls->first < kLongestWithoutAppend) return;
+  FailForOwnCall(leader, calls->method, "it has sent no AppendEntries for 1 s");
+}
+
+void OwnCalls::CheckCommit(sim::NodeId follower, int64_t term, int64_t index) const {
+  const std::optional<Calls>& calls = received_[follower];
+  if (!calls.has_value() || calls->term < term) return;
+  FailForOwnCall(calls->leader, calls->method,
+                 absl::StrFormat("n%d has applied index %d, which no AppendEntries has committed",
+                                 follower, index));
+}
+
+}  // namespace tests
