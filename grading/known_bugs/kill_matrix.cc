@@ -29,10 +29,10 @@ bool IsSure(const MutantResult& result) {
                              &MutantTest::uncertain);
 }
 
-Fate FateOfControl(const MutantResult& result) {
+Fate FateOfControl(const Mutant& control, const MutantResult& result) {
   if (AnyKill(result)) return Fate::kFailed;
   if (!IsSure(result)) return Fate::kFault;
-  return SkippedTests(result).size() > kMostSkippedTests ? Fate::kSkips : Fate::kKilled;
+  return SkippedTests(result).size() > MostSkippedTests(control) ? Fate::kSkips : Fate::kKilled;
 }
 
 bool IsKilledByItsStage(const Mutant& mutant, const MutantResult& result) {
@@ -171,7 +171,7 @@ std::optional<Kill> ShownKill(const Mutant& mutant, const MutantResult& result) 
 Fate FateOf(const Mutant& mutant, const MutantResult& result) {
   if (!result.problem.empty()) return Fate::kBroken;
   if (!result.fault.empty()) return Fate::kFault;
-  if (mutant.control) return FateOfControl(result);
+  if (mutant.control) return FateOfControl(mutant, result);
   if (result.witness.killed()) return Fate::kKilled;
   const uint64_t needed = uint64_t(SeedsToKill(mutant));
   uint64_t ran = needed;  // fewest seeds of a test of its stage that has no kill

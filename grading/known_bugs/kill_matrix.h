@@ -28,8 +28,10 @@ inline constexpr uint64_t kEveryTest = 20;
 // tests together, if the tests of its stage have killed it.
 inline constexpr double kEnoughCpuSeconds = 30;
 // A skipped test checks nothing, and a person must decide its points. So a control may skip only
-// this many tests.
-inline constexpr size_t kMostSkippedTests = 2;
+// this many tests: none for a file NAME.variant, and two for a folder or a patch.
+inline size_t MostSkippedTests(const Mutant& control) {
+  return control.path.ends_with(".variant") ? 0 : 2;
+}
 
 // The runs of one test on one mutant.
 struct MutantTest {
@@ -125,7 +127,7 @@ enum class Fate {
   kSurvived,   // killed by no test
   kBroken,     // nothing to run: the patch does not apply, or the code does not compile
   kFailed,     // a control failed
-  kSkips,      // a control skipped more than kMostSkippedTests
+  kSkips,      // a control skipped more than MostSkippedTests()
   kFault,      // a fault of the framework
 };
 Fate FateOf(const Mutant& mutant, const MutantResult& result);

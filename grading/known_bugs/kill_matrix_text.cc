@@ -39,7 +39,7 @@ std::string Details(const ZooEntry& entry) {
   }
   if (FateOf(mutant, result) == Fate::kSkips) {
     absl::StrAppend(&text, "  it skips most runs of ", absl::StrJoin(SkippedTests(result), ", "),
-                    "; a control may skip ", Plural(kMostSkippedTests, "test"), "\n");
+                    "; this control may skip ", Plural(MostSkippedTests(mutant), "test"), "\n");
   }
   if (FateOf(mutant, result) == Fate::kOpen) {
     absl::StrAppend(&text, "  it is still alive: run it with --seeds ", SeedsToKill(mutant), "\n");

@@ -224,6 +224,8 @@ TEST(KillMatrixTest, AControlMaySkipTwoTests) {
   plan.seeds = 1;
   EXPECT_EQ(FateOf(control, RunAll(plan, control, two)), Fate::kKilled);
   EXPECT_EQ(FateOf(control, RunAll(plan, control, three)), Fate::kSkips);
+  const Mutant strict{.name = "odd", .path = "odd.variant", .control = true};
+  EXPECT_EQ(FateOf(strict, RunAll(plan, strict, {{"Raft2A.A", skip}})), Fate::kSkips);
   EXPECT_TRUE(IsBad(Fate::kSkips));
   // Rare skips leave enough runs for a grade. The summary still lists them.
   plan.seeds = 5;
