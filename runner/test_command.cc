@@ -5,6 +5,7 @@
 #include "absl/strings/match.h"
 #include "runner/commands.h"
 #include "runner/isolation.h"
+#include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
 #include "sim/memory.h"
@@ -57,6 +58,7 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   if (!costs.ok()) return Complain(costs.status());
   const Results results = RunCampaign(*campaign, site);
   Print(CostsText(results, *costs));
+  Print(PointsText(catalog->stages, catalog->tests, results));
   NameSuspect(results, site);
   const absl::Status written = files->Write(results, catalog->stages, nullptr);
   if (!written.ok()) return Complain(written);

@@ -42,6 +42,7 @@ expect 0 '28 tests, 28 runs' test lab2 --seed 5
 expect 0 '2 tests, 202 runs' test '*churn' --seeds 100..200
 expect 0 '4 tests, 40 runs' test 2A backup
 expect 0 'Raft2A.InitialElection: 1,001 RPCs (ours: 100)' test 2A
+expect 0 '2A: 100.0 of 100.0' test 2A
 expect 0 'Raft2B.Backup' list 2B
 expect 0 '--strategy' test --help
 expect 0 'caps the factor at 0.5' grade --help
@@ -51,6 +52,7 @@ with FAKE_RULES='Raft2B.Backup:4:safety;Raft2B.Backup:7:liveness;Raft2B.Count:2:
 expect 1 'failed so: Raft2B.Backup (1 of 10)' test 2B
 expect 1 'replay it: ./lab replay Raft2B.Backup --seed 4 --strategy fifo' test 2B --strategy fifo
 expect 0 '9/9' test Count
+expect 0 'It counts neither for nor against you' test Count
 with FAKE_RULES='Raft2B.Backup:1:contract' # with invalid UTF-8 and an escape in its report
 expect 1 'contract' test Backup --junit "$work/junit.xml" --json "$work/results.json"
 grep -q $'\x1b' "$work/output" && fail "an escape reached the terminal"

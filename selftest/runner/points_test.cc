@@ -2,8 +2,10 @@
 
 #include "runner/results/points.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "runner/results/points_text.h"
 #include "selftest/runner/some_results.h"
 
 namespace grading {
@@ -21,6 +23,26 @@ TEST(PointsTest, TheFactorFollowsThePassRate) {
   EXPECT_EQ(PointsFactor({.passed = 9, .failed = 11}), 0);
   EXPECT_EQ(PointsFactor({.passed = 0, .failed = 20}), 0);
   EXPECT_EQ(PointsFactor({.passed = 0, .failed = 0}), 0);
+}
+
+TEST(PointsTest, TheTextNamesLostAndOpenPoints) {
+  const std::vector<Stage> stages = {{.name = "2A", .lab = "2", .percent = 100}};
+  std::vector<grading::Test> tests;
+  for (const char* name : {"A.a", "A.b", "A.c", "A.d"}) tests.push_back(MakeTest(name, "2A"));
+  Results results = MakeResults({MakeResult("A.a", "2A", {kPass, kPass}),
+                                 MakeResult("A.b", "2A", {kPass, Verdict::kLiveness})});
+  EXPECT_THAT(PointsText(stages, tests, results),
+              testing::AllOf(testing::EndsWith("2A: 31.2 of 50.0, for 2 of its 4 tests\n"),
+                             testing::Not(testing::HasSubstr("skipped"))));
+
+  results.tests.push_back(MakeResult("A.c", "2A", {Verdict::kSkip, Verdict::kSkip}));
+  results.tests.push_back(MakeResult("A.d", "2A", {kPass, Verdict::kSkip}));
+  EXPECT_THAT(PointsText(stages, tests, results),
+              testing::AllOf(testing::EndsWith("2A: 56.2 of 100.0; 25.0 open (A.c)\n"),
+                             testing::HasSubstr("A skipped run")));
+
+  results.interrupted_by = 2;
+  EXPECT_EQ(PointsText(stages, tests, results), "");
 }
 
 TEST(PointsTest, AWrongAnswerCapsTheFactor) {

@@ -1,0 +1,58 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/results/points_text.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "runner/results/points.h"
+
+namespace grading {
+namespace {
+
+constexpr char kMeaningOfSkip[] = R"(
+A skipped run did not reach the situation that its test needs. It counts neither for nor against you.
+If more than half of a test's runs do not count, its points stay open, and the staff decides.
+)";
+
+std::string StageLine(const StageScore& score, const std::vector<Test>& tests) {
+  // A small loss must not look like full points.
+  const double shown =
+      score.points < score.possible ? std::floor(score.points * 10 + 1e-6) / 10 : score.points;
+  std::string line = absl::StrFormat("  %s: %.1f of %.1f", score.stage.name, shown, score.possible);
+  const auto all = std::ranges::count(tests, score.stage.name, &Test::stage);
+  if (std::ssize(score.tests) < all) {
+    absl::StrAppend(&line, ", for ", score.tests.size(), " of its ", all, " tests");
+  }
+  double open_points = 0;
+  std::vector<std::string> open_tests;
+  for (const TestScore& test : score.tests) {
+    if (test.graded) continue;
+    open_points += test.weight;
+    open_tests.push_back(test.test);
+  }
+  if (!open_tests.empty()) {
+    absl::StrAppendFormat(&line, "; %.1f open (%s)", open_points, absl::StrJoin(open_tests, ", "));
+  }
+  return line + "\n";
+}
+
+}  // namespace
+
+std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
+                       const Results& results) {
+  if (results.interrupted_by != 0 || !results.fault.empty()) return "";
+  const bool has_skips = std::ranges::any_of(
+      results.tests, [](const TestResult& test) { return test.Count(Verdict::kSkip) > 0; });
+  std::string text = has_skips ? kMeaningOfSkip : "";
+  text += "\nPoints for these runs. The grader uses other seeds, and may have hidden tests.\n";
+  for (const StageScore& score : MakeScoreSheet(stages, tests, results.tests).stages) {
+    text += StageLine(score, tests);
+  }
+  return text;
+}
+
+}  // namespace grading

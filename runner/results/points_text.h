@@ -1,0 +1,22 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The last lines of `./lab test`: the points that these runs would earn.
+
+#ifndef RAFTLAB_RUNNER_RESULTS_POINTS_TEXT_H_
+#define RAFTLAB_RUNNER_RESULTS_POINTS_TEXT_H_
+
+#include <string>
+#include <vector>
+
+#include "runner/results/results.h"
+
+namespace grading {
+
+// One line for each stage with results, and the meaning of a skip if there was one. `tests` are all
+// tests of the stages. Empty if the runs were stopped early.
+std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
+                       const Results& results);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_RESULTS_POINTS_TEXT_H_
