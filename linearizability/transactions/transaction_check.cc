@@ -250,7 +250,7 @@ class TransactionGraph {
     };
     for (size_t at = 0; at < value.size();) {
       const Tokens::Token* token = key.appended.Match(value.substr(at));
-      if (token == nullptr) return BlameUnwritten(key, key.longest), std::nullopt;
+      if (token == nullptr) return BlameUnwritten(key, key.longest, at), std::nullopt;
       at += token->text.size();
       if (pieces.empty() || pieces.back().by != token->writer) {
         if (!finish()) return BlameTorn(key, pieces.back().by, key.longest.by), std::nullopt;
@@ -370,7 +370,21 @@ class TransactionGraph {
                 .explanation = std::move(explanation),
                 .witness = std::move(witness)};
   }
-  bool BlameUnwritten(const Key& key, const Read& read) {
+  // No transaction that has happened wrote the read's text from position `at` on.
+  bool BlameUnwritten(const Key& key, const Read& read, size_t at = 0) {
+    const auto wrote_it = [&](const TransactionStep& step) {
+      const std::string_view rest = read.text.substr(at);
+      if (step.key != key.name || step.value.empty()) return false;
+      return (step.kind == Kind::kPut && rest == step.value) ||
+             (step.kind == Kind::kAppend && rest.starts_with(step.value));
+    };
+    for (size_t i = 0; i < history_.size(); ++i) {
+      const TransactionOperation& op = history_[i];
+      if (op.is_open() || !op.output.refused_by) continue;
+      if (std::ranges::none_of(op.input.steps, wrote_it)) continue;
+      Blame(key, i, read.by, "a read found the text of a refused transaction");
+      return false;
+    }
     Blame({read.by}, absl::StrCat(Describe(TransactionModel(), history_[read.by]), ": in ",
                                   Quoted(key.name), " it found a text that nobody wrote."));
     return false;
@@ -394,8 +408,12 @@ class TransactionGraph {
     const auto is_transaction = [&](const Graph::Edge& edge) { return edge.from < count; };
     std::rotate(cycle.begin(), std::ranges::find_if(cycle, is_transaction), cycle.end());
     std::vector<Graph::Edge> steps;
+    std::vector<bool> is_direct;  // by step: its edge leads to a transaction
     for (const Graph::Edge& edge : cycle) {
-      if (edge.from < count) steps.push_back(edge);
+      if (edge.from < count) {
+        steps.push_back(edge);
+        is_direct.push_back(edge.to < count);
+      }
       steps.back().to = edge.to;
     }
     std::string text =
@@ -418,6 +436,11 @@ class TransactionGraph {
           absl::StrAppend(&text, x, " did not see what ", y, " wrote to ", key, ".\n");
           break;
         case Why::kBehind:
+          if (!is_direct[i]) {
+            absl::StrAppend(&text, "In ", key, ", a read found the text of ", x,
+                            ", but the text of ", y, " is missing.\n");
+            break;
+          }
           absl::StrAppend(&text, "In ", key, ", the text of ", y, " stands behind that of ", x,
                           ".\n");
           break;

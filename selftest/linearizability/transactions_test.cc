@@ -60,6 +60,22 @@ TEST(Transactions, RealTimeCounts) {
   EXPECT_THAT(report.explanation, HasSubstr("T1 had returned before T2 began."));
 }
 
+TEST(Transactions, ALostWriteIsCalledMissing) {
+  const TransactionHistory history = {Done(1, {Append("x", "1;")}), Done(20, {Append("x", "2;")}),
+                                      Done(25, {Get("x")}, {"2;"})};
+  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("but the text of T1 is missing"));
+}
+
+TEST(Transactions, TheWriteOfARefusedTransactionIsNamed) {
+  for (const TransactionStep& write : {Append("x", "1;"), Put("x", "1;")}) {
+    TransactionOperation refused = Done(1, {write, Check("y", "other")}, {""});
+    refused.output.refused_by = 1;
+    const Report report = CheckTransactions({refused, Done(20, {Get("x")}, {"1;"})});
+    EXPECT_THAT(report.explanation, HasSubstr("the text of a refused transaction"));
+    EXPECT_THAT(report.witness, ElementsAre(0, 1));
+  }
+}
+
 TEST(Transactions, LostUpdate) {
   const TransactionHistory history = {Done(1, {Check("x", ""), Put("x", "1")}),
                                       Done(2, {Check("x", ""), Put("x", "2")})};

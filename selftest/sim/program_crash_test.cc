@@ -2,6 +2,7 @@
 //
 // Mistakes that crash a server. Each gets a message that leads to the mistake.
 
+#include <optional>
 #include <stdexcept>
 #include <stdlib.h>
 #include <vector>
@@ -52,6 +53,16 @@ TEST(Crashes, AnIndexOutOfRange) {
   EXPECT_THAT(result.message, AllOf(HasSubstr("vector"), HasSubstr("operator[]"),
                                     HasSubstr("an index out of range")));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("program_crash_test.cc:"));
+}
+
+TEST(Crashes, AnEmptyOptional) {
+  const RunResult result = RunStudent([] {
+    std::optional<int> reply;
+    if (Random::Int(0, 0) > 0) reply = 1;
+    Report("reply", *reply);
+  });
+  EXPECT_EQ(VerdictName(result.verdict), "crash");
+  EXPECT_THAT(result.message, HasSubstr("the value of an empty std::optional"));
 }
 
 template <int kFrameBytes>

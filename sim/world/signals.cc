@@ -229,6 +229,12 @@ bool IsAboutSize(const std::exception& exception) {
 [[noreturn]] void FailAssertion(const char* function, const char* condition) {
   std::string_view name = function;
   name = name.substr(0, name.find(" [with"));
+  if (std::string_view(condition).find("_M_is_engaged") != std::string_view::npos) {
+    FailHere(Verdict::kCrash,
+             absl::StrCat(WhoRuns(),
+                          " used the value of an empty std::optional. Check has_value() "
+                          "first: a call without a reply returns no value"));
+  }
   FailHere(Verdict::kCrash, absl::StrFormat("%s called %s where %s does not hold: an index out of "
                                             "range, or the front of an empty container?",
                                             WhoRuns(), name, condition));

@@ -104,6 +104,8 @@ class ShardCluster : public KvClients {
   void SetControllerLinks(int group, bool up);
   // Sets whether the client gets replies from the group. Its requests always arrive.
   void SetHears(int client, int group, bool hears);
+  // True if some group gets the client's requests, and the client gets no replies.
+  bool IsDeaf(int client);
 
   // --- Claims. ---
 

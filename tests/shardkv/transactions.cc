@@ -155,13 +155,23 @@ void Transactions::Operate(int client, const Step& step) {
 
 void Transactions::FailForLateness(size_t number, std::string_view because) {
   const TransactionOperation& late = (*history_)[number];
+  std::string reason(because);
+  for (const TransactionOperation& other : *history_) {
+    if (!other.is_open() || other.client == late.client) continue;
+    if (!cluster_.IsDeaf(static_cast<int>(other.client))) continue;
+    absl::StrAppendFormat(&reason,
+                          ". Client %d hears no replies, but its open transaction must not hold up "
+                          "other clients",
+                          other.client);
+    break;
+  }
   Fail(Verdict::kLiveness,
        absl::StrFormat("client %d's transaction %s has not returned after %s; it should, because "
                        "%s. Which group waits for whom? Who decides if the coordinator fails, and "
                        "who frees the locks?",
                        late.client, TransactionModel().Call(late.input),
                        absl::FormatDuration(absl::Nanoseconds(world_.now() - late.call_ns)),
-                       because));
+                       reason));
 }
 
 void Transactions::Start(int client, const Steps& steps) {
