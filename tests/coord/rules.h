@@ -24,8 +24,8 @@ inline constexpr Rule kWriteOrder{"coord.write-order", kLinearizability, "5A", "
     "A write or Sync knows all writes that had returned before it began. A change comes after "
     "every answer that had returned before it began."};
 inline constexpr Rule kClerkCalls{"coord.clerk-calls", kContract, "5A", "this lab",
-    "A clerk calls a server for each list of operations, and returns one answer for each "
-    "operation."};
+    "A clerk returns one answer for each operation. It calls a server, unless it knows the "
+    "answer."};
 inline constexpr Rule kWriteCommitted{"coord.write-committed", kSafety, "5A", "this lab",
     "A write returns only after an entry with its unchanged text is committed."};
 inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",

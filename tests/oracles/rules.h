@@ -17,6 +17,9 @@ inline constexpr Rule kMessageFields{
     "raft.message-fields", kContract, "2A", "Raft paper, Figures 2 and 13",
     "Messages keep the names and types of the given fields. The indices and terms of entries "
     "begin with 1."};
+inline constexpr Rule kNoOwnHeartbeat{"raft.no-own-heartbeat", kContract, "2A", "this lab",
+    "No RPC of your own replaces AppendEntries. A leader that calls other servers sends an "
+    "AppendEntries at least once in {0}.", {absl::Seconds(1)}};
 inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5.2",
     "A connected majority has a leader within {0}.", {absl::Seconds(5)}};
 inline constexpr Rule kHardElection{"raft.hard-election", kLiveness, "2A", "Raft paper, 5.2",
@@ -129,7 +132,7 @@ inline constexpr Rule kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this l
     "Three servers make at most {0} RPCs until the test sees their first leader.", {30}};
 inline constexpr Rule kCommandRpcs{"raft.command-rpcs", kBudget, "2B", "this lab",
     "Three servers make at most {0} RPCs for {1} commands that come one right after the other.",
-    {42, 12}};
+    {100, 12}};
 inline constexpr Rule kIdleRpcs{"raft.idle-rpcs", kBudget, "2B", "this lab",
     "An idle cluster makes at most {0} RPCs a second for each server.", {20}};
 

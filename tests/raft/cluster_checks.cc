@@ -39,12 +39,15 @@ int Cluster::AwaitOneLeader() {
     for (const auto& [term, servers] : leaders) CheckElected(servers.front(), term);
     if (!leaders.empty()) return leaders.rbegin()->second.front();
   }
-  Fail(
-      raft_rules::kElection,
-      "no leader in " + raft_rules::kElection.Shown() +
-          ", though a majority of the servers is up and connected: a follower that "
-          "hears from no leader starts an election (section 5.2). If you have written nothing yet, "
-          "begin with an election timer, RequestVote() and GetState()");
+  const char* const beginning =
+      std::ranges::max(newest_term_) > 0
+          ? ""
+          : ". If you have written nothing yet, begin with an election timer, RequestVote() and "
+            "GetState()";
+  Fail(raft_rules::kElection,
+       absl::StrFormat("no leader in %s, though a majority of the servers is up and connected: a "
+                       "follower that hears from no leader starts an election (section 5.2)%s",
+                       raft_rules::kElection.Shown(), beginning));
 }
 
 int64_t Cluster::CheckTerms() {

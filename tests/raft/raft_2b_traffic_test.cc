@@ -109,6 +109,7 @@ bool CommandsAreCheap(Cluster& cluster) {
   }
 
   const int64_t used = cluster.TotalReceivedRpcs() - before;
+  // Each follower may get a request for each entry, one for each commit, and some repeated ones.
   const int64_t allowed = raft_rules::kCommandRpcs.count();
   if (used > allowed) {
     cluster.Fail(raft_rules::kCommandRpcs,
