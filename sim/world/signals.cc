@@ -236,9 +236,10 @@ bool IsAboutSize(const std::exception& exception) {
                           " used the value of an empty std::optional. Check has_value() "
                           "first: a call without a reply returns no value"));
   }
-  FailHere(run_rules::kNoCrash, absl::StrFormat("%s called %s where %s does not hold: an index out of "
-                                            "range, or the front of an empty container?",
-                                            WhoRuns(), name, condition));
+  FailHere(run_rules::kNoCrash,
+           absl::StrFormat("%s called %s where %s does not hold: an index out of "
+                           "range, or the front of an empty container?",
+                           WhoRuns(), name, condition));
 }
 
 namespace {

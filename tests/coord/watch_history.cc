@@ -119,9 +119,10 @@ std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
     std::vector<Watch> new_watches = WatchesOf(call, index);
     for (const Event& event : call.events) {
       if (!EndWatches(event, call, changes, watches, new_watches)) {
-        return WrongEvent(coord_rules::kEventHasWatch, {index}, absl::StrFormat("client %d heard of %s of \"%s\", but it has no "
-                                                   "watch that such a change would end",
-                                                   call.client, NameOf(event.kind), event.path));
+        return WrongEvent(coord_rules::kEventHasWatch, {index},
+                          absl::StrFormat("client %d heard of %s of \"%s\", but it has no "
+                                          "watch that such a change would end",
+                                          call.client, NameOf(event.kind), event.path));
       }
     }
     for (size_t i = 0; i < call.answers.size(); ++i) {

@@ -37,7 +37,8 @@ void OwnCalls::CheckHeartbeats(sim::NodeId leader, int64_t term) const {
   const std::optional<Calls>& calls = sent_[leader];
   if (!calls.has_value() || calls->term != term) return;
   if (absl::Nanoseconds(calls->last - calls->first) < raft_rules::kNoOwnHeartbeat.time()) return;
-  FailForOwnCall(leader, calls->method, "it has sent no AppendEntries for " + raft_rules::kNoOwnHeartbeat.Shown());
+  FailForOwnCall(leader, calls->method,
+                 "it has sent no AppendEntries for " + raft_rules::kNoOwnHeartbeat.Shown());
 }
 
 void OwnCalls::CheckCommit(sim::NodeId follower, int64_t term, int64_t index) const {

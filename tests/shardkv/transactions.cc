@@ -170,13 +170,12 @@ void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::st
                           other.client);
     break;
   }
-  Fail(rule,
-       absl::StrFormat("client %d's transaction %s has not returned after %s; it should, because "
-                       "%s. Which group waits for whom? Who decides if the coordinator fails, and "
-                       "who frees the locks?",
-                       late.client, TransactionModel().Call(late.input),
-                       absl::FormatDuration(absl::Nanoseconds(world_.now() - late.call_ns)),
-                       reason));
+  Fail(rule, absl::StrFormat(
+                 "client %d's transaction %s has not returned after %s; it should, because "
+                 "%s. Which group waits for whom? Who decides if the coordinator fails, and "
+                 "who frees the locks?",
+                 late.client, TransactionModel().Call(late.input),
+                 absl::FormatDuration(absl::Nanoseconds(world_.now() - late.call_ns)), reason));
 }
 
 void Transactions::Start(int client, const Steps& steps) {
