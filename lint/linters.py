@@ -9,7 +9,7 @@ from pathlib import Path
 import compilation
 from sources import Language, Tree, is_test
 
-SKELETONS = Path("handout/skeletons")
+SKELETONS = "handout/skeletons"
 SETTINGS = Path(__file__).resolve().parent
 
 
@@ -37,9 +37,9 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
             continue
         options = compilation.options_for(file, known)
         checks = []
-        if file.is_relative_to(tree.root / SKELETONS):
-            # A skeleton has headers of its own, and its stubs use nothing yet.
-            options = [f"-I{tree.root / SKELETONS}", *options]
+        if file.parents[1].match(SKELETONS):
+            # A skeleton has headers of its own, beside the given ones. Its stubs use nothing yet.
+            options = [f"-I{file.parents[1]}", f"-I{file.parents[3]}", *options]
             checks = ["--checks=-clang-diagnostic-unused-*"]
         headers = compilation.headers_of(file, options)
         linted = sorted(headers.intersection(files))
