@@ -80,7 +80,9 @@ struct MutantsOptions {
   std::string jobs;
   std::string out;     // a folder; default: in the build folder
   std::string zoo;     // a folder; default: tests/
-  std::string sample;  // selects the sample for `quick`; default: the commit
+  std::string sample;  // selects the sample for `quick` and `generate`; default: the commit
+  std::string draws;   // of the seeded solutions, as in --seeds
+  int generate = 0;    // the number of edits to draw; `names` are then labs and variants
   bool quick = false;
   bool write_witnesses = false;
   bool no_variants = false;

@@ -205,12 +205,23 @@ Action AddMutants(CLI::App* app) {
       "like --quick --sample all, and record new witnesses and rule ids in the bugs' files");
   mutants->add_flag("--no-variants", options->no_variants,
                     "only known bugs, and no correct variants");
-  mutants->add_option("--sample", options->sample,
-                      "with --quick: any word, which draws the sample (default: the commit); "
-                      "`all` runs every mutant with the seeds of its hardness");
+  mutants->add_option(
+      "--sample", options->sample,
+      "with --quick or --generate: any word, which draws the sample (default: the commit); "
+      "`all` runs every mutant with the seeds of its hardness");
   mutants->add_option("--zoo", options->zoo,
                       "the folder with LAB/known_bugs/NAME.bug and LAB/variants/NAME (default "
                       "tests/)");
+  mutants
+      ->add_option("--draws", options->draws,
+                   "run the seeded solutions with these draws, as in 200 or 17..17")
+      ->excludes("--quick", "--write-witnesses", "--no-variants", "--seeds", "--stage");
+  mutants
+      ->add_option("--generate", options->generate,
+                   "make this many small random edits, and list those that survive 10 seeds; NAMES "
+                   "are then labs and variants")
+      ->check(CLI::Range(1, 100'000))
+      ->excludes("--quick", "--write-witnesses", "--draws", "--zoo", "--stage", "--build-only");
   mutants->add_flag("--build-only", options->build_only,
                     "run nothing: print the path of each one's shared object, which "
                     "build/release/grading/LAB_tests_loaded takes as --server");

@@ -3,6 +3,7 @@
 // `./lab mutants`: do the tests kill every mutant, and no control?
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -10,6 +11,7 @@
 #include "grading/commands.h"
 #include "grading/judge_version.h"
 #include "grading/known_bugs/bug_report.h"
+#include "grading/known_bugs/generated_zoo.h"
 #include "grading/known_bugs/header.h"
 #include "grading/known_bugs/kill_matrix_json.h"
 #include "grading/known_bugs/kill_matrix_report.h"
@@ -27,6 +29,8 @@
 
 namespace grading {
 namespace {
+
+constexpr size_t kMostDraws = 10'000;
 
 // Selects the mutants and controls that the options name.
 absl::StatusOr<std::vector<Mutant>> SelectZoo(const MutantsOptions& options, const Site& site,
@@ -51,6 +55,14 @@ bool HasTests(const Mutant& mutant, const std::vector<Test>& tests) {
   });
 }
 
+// The results of other kinds of runs must not replace those of a long run.
+std::string OutFolder(const MutantsOptions& options, const Site& site) {
+  if (!options.out.empty()) return options.out;
+  if (options.generate > 0) return site.build + "/generated-bugs";
+  if (!options.draws.empty()) return site.build + "/mutant-report-draws";
+  return site.build + (options.tests.empty() ? "/mutant-report" : "/mutant-report-some-tests");
+}
+
 // Turns the options into a run.
 absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* run,
                      std::vector<Mutant>* zoo, std::string* how) {
@@ -64,6 +76,20 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
   if (selected->empty()) {
     return absl::InvalidArgumentError("none of these tests is for these mutants and controls.");
   }
+  if (!options.draws.empty()) {
+    const auto draws = ParseSeeds(options.draws);
+    if (!draws.ok() || draws->front() == 0 || draws->size() > kMostDraws) {
+      return absl::InvalidArgumentError(absl::StrCat("--draws ", options.draws,
+                                                     ": give a number up to ", kMostDraws,
+                                                     ", or a range such as 17..20."));
+    }
+    *selected = DrawsOf(*selected, *draws);
+    if (selected->empty())
+      return absl::InvalidArgumentError(
+          "--draws needs a seeded solution: a variant with a file freedoms.h.");
+  }
+  if (!options.draws.empty() || std::ranges::all_of(*selected, &Mutant::generated))
+    run->plan.seeds = kUsualSeeds;
   if (!options.seeds.empty()) {
     const auto seeds = ParseSeeds(options.seeds);
     if (!seeds.ok()) return seeds.status();
@@ -100,9 +126,7 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
   }
   run->labs = catalog->labs;
   run->site = site;
-  // The results of a few tests must not replace those of a long run.
-  const char* folder = options.tests.empty() ? "/mutant-report" : "/mutant-report-some-tests";
-  run->out = options.out.empty() ? site.build + folder : options.out;
+  run->out = OutFolder(options, site);
   run->jobs = *jobs;
   *zoo = *std::move(selected);
   return MakeFolder("--out", run->out + "/results");
@@ -128,7 +152,7 @@ int BuildOnly(const MutantsOptions& options, const Site& site) {
 
 absl::Status PrintBugReport(const ZooEntry& entry, const ZooRun& run) {
   const Mutant& bug = entry.mutant;
-  if (bug.control || !entry.result.problem.empty()) return absl::OkStatus();
+  if (!entry.result.problem.empty()) return absl::OkStatus();
   // The run has built the bug already, so this only finds the path.
   const auto build = BuildMutant(bug, LabOf(run.labs, bug.folder + "_tests"), run.site);
   if (!build.ok()) return build.status();
@@ -174,10 +198,7 @@ int ExitCodeOf(const std::vector<ZooEntry>& zoo) {
   return code;
 }
 
-}  // namespace
-
-int MutantsCommand(const MutantsOptions& options, const Site& site) {
-  if (options.build_only) return BuildOnly(options, site);
+int RunMutants(const MutantsOptions& options, const Site& site) {
   ZooRun run;
   std::vector<Mutant> zoo;
   std::string how;
@@ -185,7 +206,7 @@ int MutantsCommand(const MutantsOptions& options, const Site& site) {
   if (!status.ok()) return Complain(status);
   size_t width = 0;
   for (const Mutant& mutant : zoo) width = std::max(width, mutant.id().size());
-  Print(absl::StrCat(Plural(static_cast<int64_t>(zoo.size()), "Raft"), ", ", how, "\n"));
+  Print(absl::StrCat(Plural(static_cast<int64_t>(zoo.size()), "solution"), ", ", how, "\n"));
 
   CatchInterrupts();
   std::vector<ZooEntry> entries;
@@ -220,6 +241,38 @@ int MutantsCommand(const MutantsOptions& options, const Site& site) {
   if (!status.ok()) return Complain(status);
   Print(absl::StrCat("See ", run.out, "/mutants.html\n"));
   return ExitCodeOf(entries);
+}
+
+// Writes the drawn edits as a zoo beside their results, and runs that zoo.
+int RunGenerated(const MutantsOptions& options, const Site& site) {
+  const std::string out = std::filesystem::absolute(OutFolder(options, site));
+  if (const absl::Status status = MakeFolder("--out", out); !status.ok()) return Complain(status);
+  const std::string sample = options.sample.empty() ? CommitOf(site) : options.sample;
+  const auto drawn = GenerateZoo(
+      {.count = options.generate, .sample = sample, .names = options.names, .folder = out + "/zoo"},
+      site);
+  if (!drawn.ok()) return Complain(drawn.status());
+  Print(absl::StrCat("The sample is ", PlainText(sample), ". ", drawn->summary));
+  if (drawn->is_empty) return kPassed;
+  const int code = RunMutants({.tests = options.tests,
+                               .seeds = options.seeds,
+                               .jobs = options.jobs,
+                               .out = out,
+                               .zoo = out + "/zoo"},
+                              site);
+  if (code == kFailed) {
+    Print(absl::StrCat(
+        "A survivor is a gap in the tests, or harmless. Its file is in ", out,
+        "/zoo/.\nList a harmless edit in tests/LAB/known_bugs/harmless.txt, as `NAME: reason`.\n"));
+  }
+  return code;
+}
+
+}  // namespace
+
+int MutantsCommand(const MutantsOptions& options, const Site& site) {
+  if (options.build_only) return BuildOnly(options, site);
+  return options.generate > 0 ? RunGenerated(options, site) : RunMutants(options, site);
 }
 
 }  // namespace grading

@@ -68,6 +68,11 @@ def lines_to_write(lab: Lab, stage: str) -> int:
     return totals[-1] - sum(totals[:-1])
 
 
+def stages_of_reference(lab: Lab, path: str) -> list[str]:
+    """Returns the stage of each line in a file of the reference."""
+    return stages_by_line(path, lab.reference()[path], tuple(lab.stages), _first_stages_of(lab)[path])
+
+
 def _first_stages_of(lab: Lab) -> dict[str, str]:
     """Maps each file of the reference to the stage of its untagged lines."""
     return {path: lab.stages[0] if has_tags(text) else lab.edited.get(path, lab.stages[0])

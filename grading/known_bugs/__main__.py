@@ -8,8 +8,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from grading.known_bugs.edits import Misfit
+from grading.known_bugs.generate import Source, candidates_in, generate, harmless_in, sources_named
 from grading.known_bugs.solutions import Solution, mutants_of, solution_of, write_files
 from handout.labs import Lab, lab_in, load_labs
+from handout.problem import Problem
 
 
 def changed_lines(solution: Solution) -> Iterator[str]:
@@ -43,8 +45,17 @@ def check(labs: list[Lab]) -> int:
             except Misfit as misfit:
                 misfits += 1
                 print(f"{mutant.relative_to(lab.root)}: {str(misfit).rstrip()}")
+        for name in stale_judgements(lab):
+            print(f"tests/{lab.folder}/known_bugs/harmless.txt: the function of {name} has changed, so this line has no effect.")
     print(f"{count} known bugs and variants; {misfits} of them do not fit")
     return int(misfits > 0)
+
+
+def stale_judgements(lab: Lab) -> list[str]:
+    """Returns the harmless edits of the reference whose function has changed."""
+    harmless = harmless_in(lab)
+    names = {candidate.name for candidate in candidates_in(Source(lab, "", lab.reference()))} if harmless else set()
+    return [name for name in harmless if name not in names and "-in-" not in name]
 
 
 def main() -> int:
@@ -57,13 +68,24 @@ def main() -> int:
     writing.add_argument("lab", choices=folders)
     writing.add_argument("mutant", type=Path)
     writing.add_argument("folder", type=Path)
+    drawing = commands.add_parser("generate", help="replaces the generated bugs in the folder ZOO")
+    drawing.add_argument("count", type=int)
+    drawing.add_argument("sample")
+    drawing.add_argument("zoo", type=Path)
+    drawing.add_argument("names", nargs="*", help="labs and variants")
     arguments = parser.parse_args()
     if arguments.command == "check":
         return check([lab_in(arguments.lab)] if arguments.lab else load_labs())
+    if arguments.command == "generate":
+        print(generate(sources_named(arguments.names, load_labs()), arguments.count, arguments.sample, arguments.zoo))
+        return 0
     if not arguments.mutant.exists():
         parser.error(f"there is no {arguments.mutant}")
     return write(arguments.mutant, lab_in(arguments.lab), arguments.folder)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except (Misfit, Problem) as problem:
+        sys.exit(str(problem))

@@ -17,7 +17,7 @@ struct BugPaths {
   std::string library;  // the servers. The changed sources are in the same folder
 };
 
-// `changed_lines` are those of its MutantBuild.
+// `changed_lines` are those of its MutantBuild. The report of a control has only its failure.
 std::string BugReport(const ZooEntry& entry, const std::string& changed_lines,
                       const BugPaths& paths);
 

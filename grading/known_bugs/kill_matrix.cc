@@ -57,6 +57,10 @@ MutantPlan PlanFor(const MutantPlan& plan, const Mutant& mutant) {
     const bool is_later = !mutant.last_stage.empty() && test.stage > mutant.last_stage;
     return is_later || FolderOf(test.program) != mutant.folder;
   });
+  if (mutant.generated()) {
+    std::ranges::stable_partition(own.tests,
+                                  [&](const Test& test) { return test.stage == mutant.stage; });
+  }
   return own;
 }
 
@@ -89,6 +93,9 @@ bool IsWanted(const MutantPlan& plan, const Mutant& mutant, const MutantResult& 
               const MutantRun& run) {
   const MutantTest& test = result.tests[run.test];
   if (test.killed() || run.seed <= test.seeds() || run.seed > plan.seeds) return false;
+  if (mutant.generated()) return !AnyKill(result);
+  // A draw runs each test once. After a skip, more seeds show whether the points stay open.
+  if (mutant.draw > 0) return run.seed == 1 || (test.skips > 0 && run.seed <= kUsualSeeds);
   if (plan.quick) return IsWantedQuickly(mutant, result, test, run.seed);
   if (CpuSeconds(result) > kEnoughCpuSeconds && IsKilledByItsStage(mutant, result)) return false;
   if (run.seed <= kEveryTest || !AnyKill(result)) return true;
@@ -164,14 +171,17 @@ std::optional<Kill> FirstKill(const MutantResult& result, const std::string& sta
 }
 
 std::optional<Kill> ShownKill(const Mutant& mutant, const MutantResult& result) {
-  const std::optional<Kill> kill = FirstKill(result, mutant.stage);
-  return kill.has_value() ? kill : FirstKill(result, "");
+  std::optional<Kill> kill = FirstKill(result, mutant.stage);
+  if (!kill.has_value()) kill = FirstKill(result, "");
+  if (kill.has_value()) kill->seed = mutant.SeedOfRun(kill->seed);
+  return kill;
 }
 
 Fate FateOf(const Mutant& mutant, const MutantResult& result) {
-  if (!result.problem.empty()) return Fate::kBroken;
+  if (!result.problem.empty()) return mutant.generated() ? Fate::kDropped : Fate::kBroken;
   if (!result.fault.empty()) return Fate::kFault;
   if (mutant.control) return FateOfControl(mutant, result);
+  if (mutant.generated()) return AnyKill(result) ? Fate::kKilled : Fate::kSurvived;
   const Fate killed = NamesTheRule(mutant, result) == false ? Fate::kMisnamed : Fate::kKilled;
   if (result.witness.killed()) return killed;
   const uint64_t needed = uint64_t(SeedsToKill(mutant));
@@ -202,6 +212,8 @@ std::string FateName(const Mutant& mutant, Fate fate) {
       return "survived";
     case Fate::kBroken:
       return "broken";
+    case Fate::kDropped:
+      return "dropped";
     case Fate::kFailed:
       return "failed";
     case Fate::kSkips:
@@ -212,7 +224,7 @@ std::string FateName(const Mutant& mutant, Fate fate) {
   return "";
 }
 
-bool IsBad(Fate fate) { return fate != Fate::kKilled; }
+bool IsBad(Fate fate) { return fate != Fate::kKilled && fate != Fate::kDropped; }
 
 std::optional<Witness> NewWitness(const Mutant& mutant, const MutantResult& result) {
   if (mutant.control || FateOf(mutant, result) != Fate::kKilled) return std::nullopt;

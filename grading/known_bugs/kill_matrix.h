@@ -27,10 +27,12 @@ inline constexpr uint64_t kEveryTest = 20;
 // A mutant that hangs costs seconds in every run. Its runs stop after this much CPU time of all
 // tests together, if the tests of its stage have killed it.
 inline constexpr double kEnoughCpuSeconds = 30;
+// Students and graders run this many seeds by default.
+inline constexpr uint64_t kUsualSeeds = 10;
 // A skipped test checks nothing, and a person must decide its points. So a control may skip only
-// this many tests: none for a file NAME.variant, and two for a folder or a patch.
+// this many tests: none for a file NAME.variant or a draw, and two for a folder or a patch.
 inline size_t MostSkippedTests(const Mutant& control) {
-  return control.path.ends_with(".variant") ? 0 : 2;
+  return control.path.ends_with(".variant") || control.draw > 0 ? 0 : 2;
 }
 
 // The runs of one test on one mutant.
@@ -57,11 +59,12 @@ BOOST_DESCRIBE_STRUCT(MutantTest, (),
 
 // The runs of all tests on one mutant.
 struct MutantResult {
-  std::string mutant;   // its id
-  std::string digest;   // of the mutant's program and the test programs
-  std::string problem;  // the reason if nothing ran: "does not apply"
-  std::string output;   // of patch or the compiler, if there is a problem
-  std::string fault;    // a fault of the framework
+  std::string mutant;         // its id
+  std::string digest;         // of the mutant's program and the test programs
+  std::string problem;        // the reason if nothing ran: "does not apply"
+  std::string output;         // of patch or the compiler, if there is a problem
+  std::string fault;          // a fault of the framework
+  std::string changed_lines;  // of a generated edit, as a diff
   double real_seconds = 0;
   std::vector<MutantTest> tests;
   // The single run of the witness, if the plan is quick. If it kills, no other test runs.
@@ -71,8 +74,8 @@ struct MutantResult {
   bool operator==(const MutantResult&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(MutantResult, (),
-                      (mutant, digest, problem, output, fault, real_seconds, tests, witness,
-                       witness_seed))
+                      (mutant, digest, problem, output, fault, changed_lines, real_seconds, tests,
+                       witness, witness_seed))
 
 // The requested runs.
 struct MutantPlan {
@@ -81,7 +84,8 @@ struct MutantPlan {
   bool quick = false;    // only the witness and the stage's tests, and only until the first kill
 };
 
-// The plan with only the tests of the mutant's lab, and of the stages that a control solves.
+// The plan with only the tests of the mutant's lab, and of the stages that a control solves. For a
+// generated edit, the tests of its stage come first.
 MutantPlan PlanFor(const MutantPlan& plan, const Mutant& mutant);
 
 // The result before the first run. It names the witness if the plan allows that run, and if a kill
@@ -129,6 +133,7 @@ enum class Fate {
   kMisnamed,   // killed in time, but not by a rule that its header lists
   kSurvived,   // killed by no test
   kBroken,     // nothing to run: the patch does not apply, or the code does not compile
+  kDropped,    // a generated edit that does not compile
   kFailed,     // a control failed
   kSkips,      // a control skipped more than MostSkippedTests()
   kFault,      // a fault of the framework

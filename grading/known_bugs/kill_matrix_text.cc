@@ -29,7 +29,9 @@ std::string Details(const ZooEntry& entry) {
   std::string text = absl::StrFormat("\n==== %s: %s ====\n", mutant.id(),
                                      FateName(mutant, FateOf(mutant, result)));
   if (!mutant.title.empty()) absl::StrAppend(&text, "  ", PlainText(mutant.title), "\n");
-  if (!mutant.control && mutant.wrong.empty()) {
+  if (mutant.generated()) {
+    absl::StrAppend(&text, Indented(result.changed_lines));
+  } else if (!mutant.control && mutant.wrong.empty()) {
     absl::StrAppend(&text, "  breaks: ", PlainText(mutant.rule), "\n  hard ", mutant.hard,
                     ": the tests of ", mutant.stage, " have ", Plural(SeedsToKill(mutant), "seed"),
                     "; expected: ", PlainText(mutant.killed_by), "\n");
@@ -49,6 +51,10 @@ std::string Details(const ZooEntry& entry) {
     absl::StrAppend(&text, "  ", mutant.control ? "failed: " : "first kill: ", kill->test->test,
                     ", seed ", kill->seed, ": ", std::string(VerdictName(kill->test->verdict)),
                     ": ", PlainText(kill->test->message), "\n");
+  }
+  if (mutant.draw > 0) {
+    absl::StrAppend(&text, "  again, with a report: ./lab mutants ", mutant.name, " --draws ",
+                    mutant.draw, "..", mutant.draw, "\n");
   }
   if (FateOf(mutant, result) == Fate::kMisnamed) {
     const std::string& rule = ShownKill(mutant, result)->test->rule;
@@ -94,7 +100,7 @@ std::string SkipLines(const std::vector<ZooEntry>& zoo) {
   std::string text;
   for (const ZooEntry& entry : zoo) {
     for (const MutantTest& test : entry.result.tests) {
-      if (!entry.mutant.control || test.skips == 0) continue;
+      if (!entry.mutant.control || entry.mutant.draw > 0 || test.skips == 0) continue;
       absl::StrAppendFormat(&text, "  %s: %s, %d of %d; %s\n", entry.mutant.id(), test.test,
                             test.skips, test.seeds(), CutText(PlainText(test.first_skip), 200));
     }
@@ -188,8 +194,9 @@ std::string ZooSummary(const MutantPlan& plan, const std::vector<ZooEntry>& zoo)
     if (IsBad(FateOf(entry.mutant, entry.result))) text += Details(entry);
   }
   // One bug says nothing about the value of a test.
-  const auto bugs =
-      std::ranges::count_if(zoo, [](const ZooEntry& entry) { return !entry.mutant.control; });
+  const auto bugs = std::ranges::count_if(zoo, [](const ZooEntry& entry) {
+    return !entry.mutant.control && !entry.mutant.generated();
+  });
   return absl::StrCat(text, UncertainLines(zoo), SkipLines(zoo), StaleWitnesses(plan, zoo),
                       plan.quick || bugs < 2 ? "" : WorthTable(plan.tests, zoo), "\n",
                       ZooCounts(zoo));

@@ -26,8 +26,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kKinds[] = {"safety",   "durability", "liveness",      "performance",
-                                  "contract", "undefined",  "nondeterminism"};
+constexpr const char* kKinds[] = {"safety",   "durability", "liveness",       "performance",
+                                  "contract", "undefined",  "nondeterminism", "generated"};
 constexpr const char* kOptional[] = {"Witness", "Source", "Builds on", "Reported as", "Message"};
 constexpr size_t kSampled = 10;
 
@@ -209,6 +209,15 @@ absl::StatusOr<std::vector<Mutant>> SelectMutants(const std::vector<Mutant>& zoo
   });
   if (!selected.empty()) return selected;
   return absl::InvalidArgumentError(absl::StrCat("no mutant is of the stage ", stage, "."));
+}
+
+std::vector<Mutant> DrawsOf(const std::vector<Mutant>& zoo, const std::vector<uint64_t>& draws) {
+  std::vector<Mutant> drawn;
+  for (const Mutant& mutant : zoo) {
+    if (!mutant.control || !fs::exists(fs::path(mutant.path) / "freedoms.h")) continue;
+    for (const uint64_t draw : draws) drawn.emplace_back(mutant).draw = draw;
+  }
+  return drawn;
 }
 
 std::vector<Mutant> SampleOf(const std::vector<Mutant>& zoo, const std::string& word) {

@@ -10,6 +10,7 @@
 #ifndef RAFTLAB_GRADING_KNOWN_BUGS_MUTANT_H_
 #define RAFTLAB_GRADING_KNOWN_BUGS_MUTANT_H_
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -40,14 +41,22 @@ struct Mutant {
   Witness witness;                       // optional
   std::string last_stage;  // of a control, or of the one below; empty if it solves all stages
   std::string wrong;       // an error in the file, as a sentence, or empty
+  uint64_t draw = 0;       // of a seeded solution (tests/harness/freedom.h), or 0
 
-  std::string id() const { return (control ? "control-" : "") + name; }
+  // All draws of a seeded solution share one program.
+  std::string program() const { return (control ? "control-" : "") + name; }
+  std::string id() const { return draw == 0 ? program() : program() + "-" + std::to_string(draw); }
+  // Drawn by generate.py, so it may be harmless, or no program at all.
+  bool generated() const { return kind == "generated"; }
+  // The seed of a test's first, second... run. Each draw begins with a seed of its own.
+  uint64_t SeedOfRun(uint64_t run) const { return draw == 0 ? run : draw + run - 1; }
 
   bool operator==(const Mutant&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Mutant, (),
                       (name, path, folder, control, number, title, rule, source, builds_on, kind,
-                       hard, stage, killed_by, message, reported_as, witness, last_stage, wrong))
+                       hard, stage, killed_by, message, reported_as, witness, last_stage, wrong,
+                       draw))
 
 // The tests of the mutant's stage must kill it within this many seeds.
 int SeedsToKill(const Mutant& mutant);
@@ -64,6 +73,9 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder,
 absl::StatusOr<std::vector<Mutant>> SelectMutants(const std::vector<Mutant>& zoo,
                                                   const std::vector<std::string>& names,
                                                   const std::string& stage);
+
+// For --draws: each seeded solution of the zoo, once for each draw.
+std::vector<Mutant> DrawsOf(const std::vector<Mutant>& zoo, const std::vector<uint64_t>& draws);
 
 // For --quick: reduces the mutants of hardness 2 and 3 to a sample that depends on `word`.
 std::vector<Mutant> SampleOf(const std::vector<Mutant>& zoo, const std::string& word);

@@ -36,7 +36,7 @@ class Builder {
         lab_(lab),
         name_(absl::StrCat("lib", lab_.folder, "_server.so")),
         folder_(fs::path(site.build) / "mutants"),
-        work_(folder_ / absl::StrCat(".", mutant.id(), ".", getpid())) {}
+        work_(folder_ / absl::StrCat(".", mutant.program(), ".", getpid())) {}
   ~Builder() {
     std::error_code ignored;
     fs::remove_all(work_, ignored);
@@ -47,7 +47,8 @@ class Builder {
     if (status.ok() && result_.problem.empty()) status = Digest();
     if (!status.ok()) return status;
     if (!result_.problem.empty()) return result_;
-    const fs::path home = folder_ / absl::StrCat(mutant_.id(), ".", result_.digest.substr(0, 16));
+    const fs::path home =
+        folder_ / absl::StrCat(mutant_.program(), ".", result_.digest.substr(0, 16));
     result_.library = home / name_;
     if (fs::exists(result_.library)) return result_;
     if (status = Compile(); !status.ok()) return status;
@@ -174,7 +175,7 @@ class Builder {
     std::error_code ignored;
     std::vector<fs::path> old;
     for (const auto& entry : fs::directory_iterator(folder_, ignored)) {
-      if (entry.path().stem() == mutant_.id()) old.push_back(entry.path());
+      if (entry.path().stem() == mutant_.program()) old.push_back(entry.path());
     }
     for (const fs::path& path : old) fs::remove_all(path, ignored);
   }

@@ -3,6 +3,7 @@
 #include "grading/known_bugs/mutant_run.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <list>
 #include <optional>
 #include <sys/resource.h>
@@ -19,6 +20,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
+#include "tests/harness/freedom.h"
 
 namespace grading {
 namespace {
@@ -75,6 +77,7 @@ class OneMutant {
     }
     result_.problem = build->problem;
     result_.output = build->output;
+    if (mutant_.generated()) result_.changed_lines = build->changed_lines;
     if (!build->problem.empty()) return;
     result_.digest =
         Sha256Hex(absl::StrCat(build->digest, " ", run_.tests_digests.at(mutant_.folder)));
@@ -93,6 +96,7 @@ class OneMutant {
   absl::Status RunTests(const MutantBuild& build) {
     const rlimit limit = {.rlim_cur = kMemory, .rlim_max = kMemory};
     if (!build.sanitized) setrlimit(RLIMIT_AS, &limit);
+    if (mutant_.draw > 0) setenv(tests::kDrawVariable, std::to_string(mutant_.draw).c_str(), 1);
     const absl::Status status = RunWitness(build);
     return !status.ok() || result_.witness.killed() ? status : Search(build);
   }
@@ -122,7 +126,7 @@ class OneMutant {
     std::vector<Job> jobs;
     for (const MutantRun& run : runs) {
       jobs.push_back({.test = plan_.tests[run.test].name,
-                      .seed = run.seed,
+                      .seed = mutant_.SeedOfRun(run.seed),
                       .strategy = std::string(kDefaultStrategy)});
     }
     const absl::Time start = absl::Now();

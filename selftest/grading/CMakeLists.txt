@@ -40,6 +40,9 @@ raftlab_check(mutants_command LONG COMMAND ${here}/mutants_test.sh ${tool} ${PRO
 set(quick_mutants ${tool} mutants --quick --sample all)
 raftlab_check(known_bugs LONG RANK 1 COMMAND ${quick_mutants} --no-variants --out ${PROJECT_BINARY_DIR}/known-bugs-report)
 raftlab_check(variants LONG RANK 3 COMMAND ${quick_mutants} control-* --out ${PROJECT_BINARY_DIR}/variants-report)
+raftlab_check(some_draws COMMAND ${tool} mutants seeded_kvserver --draws 5 --jobs 1)
+raftlab_check(draws LONG RANK 4 COMMAND ${tool} mutants --draws 10 --out ${PROJECT_BINARY_DIR}/draws-report)
+raftlab_check(many_draws SOAK COMMAND ${tool} mutants --draws 200 --out ${PROJECT_BINARY_DIR}/draws-report)
 raftlab_check(mutants SOAK COMMAND ${tool} mutants)
 
 # The autograder from the zip to the results, as at Gradescope.

@@ -172,6 +172,25 @@ expect 0 'Its source: a lecture' M7 --quick
 } >"$zoo/raft/known_bugs/M8_patch.patch"
 expect 0 'M8_patch +2A  1  killed' M8 --quick
 
+# A seeded solution: each draw is another solution, with seeds of its own.
+control seeded 's/^  votes_.insert(peer);/  if (!kDeaf.Flag("votes")) votes_.insert(peer);/'
+printf '%s\n' '#pragma once' '#include "tests/harness/freedom.h"' 'constexpr tests::Freedom kDeaf{"2A", "Deaf"};' \
+  >"$zoo/raft/variants/seeded/freedoms.h"
+echo '#include "raft/freedoms.h"' >>"$zoo/raft/variants/seeded/raft.h"
+expect 1 '12 controls: [0-9]+ passed, [0-9]+ failed' --draws 12 --tests Raft2A.InitialElection
+draw=$(sed -n 's/^control-seeded-\([0-9]*\) .* failed .*/\1/p' "$work/output" | tail -1)
+expect 1 "InitialElection, seed $draw," seeded --draws "$draw..$draw" --tests Raft2A.InitialElection
+read -ra replay < <(sed -n 's/^ *replay: //p' "$work/output")
+grep -q '^liveness: ' <<<"$(env "${replay[@]}" 2>&1)" || fail "the report's command does not replay the draw"
+expect 2 'needs a seeded solution' same --draws 3
+expect 2 'give a number up to' --draws many
+
+# Generated edits. A test of 1A cannot find a mistake in the lock.
+"$tool" mutants --generate 8 --sample monday kvserver --tests 1A --seeds 1 --out "$work/drawn" >"$work/output" 2>&1
+[[ $? == 1 ]] || fail "a survivor does not give exit code 1"
+grep -qE '^8 mutants: [0-9] killed, [0-9] survived' "$work/output" || fail "not both kinds of generated edits"
+grep -qE '^ +kvserver/lock.cc:[0-9]+ - ' "$work/output" || fail "a survivor has no diff"
+
 # Wrong arguments.
 expect 2 'no mutant is called M9' M9
 expect 2 'no stage is called 2Z' --stage 2Z

@@ -18,6 +18,8 @@ raftlab_check(handout_container SOAK COMMAND ${PROJECT_SOURCE_DIR}/.ci/in-contai
 raftlab_check(headers LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.sh ${PROJECT_SOURCE_DIR} ${CMAKE_CXX_COMPILER})
 
 # Do all known bugs fit the references, and do they still fit after harmless changes?
+raftlab_check(freedoms NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/freedoms_test.py)
+raftlab_check(generated_bugs NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generated_bugs_test.py)
 raftlab_check(known_bug_edits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/known_bug_edits_test.py)
 
 # Another version of the formatter has other opinions.
