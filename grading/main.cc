@@ -212,6 +212,9 @@ Action AddMutants(CLI::App* app) {
   mutants->add_option("--zoo", options->zoo,
                       "the folder with LAB/known_bugs/NAME.bug and LAB/variants/NAME (default "
                       "tests/)");
+  mutants->add_flag("--build-only", options->build_only,
+                    "run nothing: print the path of each one's shared object, which "
+                    "build/release/grading/LAB_tests_loaded takes as --server");
   mutants
       ->add_option("--draws", options->draws,
                    "run the seeded solutions with these draws, as in 200 or 17..17")
@@ -222,9 +225,6 @@ Action AddMutants(CLI::App* app) {
                    "are then labs and variants")
       ->check(CLI::Range(1, 100'000))
       ->excludes("--quick", "--write-witnesses", "--draws", "--zoo", "--stage", "--build-only");
-  mutants->add_flag("--build-only", options->build_only,
-                    "run nothing: print the path of each one's shared object, which "
-                    "build/release/grading/LAB_tests_loaded takes as --server");
   return [options](const Site& site) { return MutantsCommand(*options, site); };
 }
 

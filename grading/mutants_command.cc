@@ -47,11 +47,11 @@ absl::StatusOr<std::vector<Mutant>> SelectZoo(const MutantsOptions& options, con
   return SelectMutants(*all, options.names, options.stage);
 }
 
-// A mutant needs a test of its stage, and a control needs a test of a stage that it solves.
+// A known bug needs a test of its stage. For other solutions, any test of their lab will do.
 bool HasTests(const Mutant& mutant, const std::vector<Test>& tests) {
   if (!mutant.wrong.empty()) return true;  // the run reports the error
   return std::ranges::any_of(PlanFor({.tests = tests}, mutant).tests, [&](const Test& test) {
-    return mutant.control || test.stage == mutant.stage;
+    return mutant.control || mutant.generated() || test.stage == mutant.stage;
   });
 }
 
