@@ -1,10 +1,11 @@
 cmake_minimum_required(VERSION 3.25)
-project(raftlab VERSION 0.4.0 LANGUAGES CXX)
+project(raftlab VERSION 0.5.0 LANGUAGES CXX)
 
 # LAB_STAFF begin
 option(LAB_SOLUTION "Build the reference solution; OFF builds the skeleton that students receive" ON)
 # LAB_STAFF end
 option(LAB_ON_PAXOS "The services of labs 3 and 4 run on the log of lab P, and not on Raft" OFF)
+option(LAB_ON_PUBLISHED_RAFT "The services run on the Raft in solution-2D/ or a later solution, and not on raft/" OFF)
 set(LAB_SANITIZE "" CACHE STRING "Sanitizers for every target, as for -fsanitize= (address, undefined)")
 
 if(NOT CMAKE_BUILD_TYPE)
@@ -27,6 +28,15 @@ set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g3")
 
 if(LAB_ON_PAXOS AND NOT EXISTS ${PROJECT_SOURCE_DIR}/tests/paxos/paxos_pc_rules_test.cc)
   message(FATAL_ERROR "This tree has no stage PC, which is the log on Paxos.")
+endif()
+
+if(LAB_ON_PUBLISHED_RAFT)
+  file(GLOB published CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/solution-2[D-Z]/raft/raft.h)
+  if(NOT published)
+    message(FATAL_ERROR "This preset needs your course's solution-2D.tar.gz. Unpack it beside ./lab, and try again.")
+  endif()
+  list(GET published -1 published)
+  string(REGEX REPLACE "/raft/raft.h$" "" raft_published "${published}")  # for raftlab_lab()
 endif()
 
 include(cmake/raftlab.cmake)

@@ -201,6 +201,9 @@ endfunction()
 function(raftlab_lab_sources result lab)
   set(folder ${PROJECT_SOURCE_DIR}/${lab})
   set(own ${folder})
+  if(DEFINED ${lab}_published)
+    set(own ${${lab}_published}/${lab})
+  endif()
   # LAB_STAFF begin
   if(NOT LAB_SOLUTION AND EXISTS ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
     set(own ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
@@ -243,6 +246,9 @@ using Raft = paxos::PaxosLog;
 }
 ")
     target_compile_options(${lab} PUBLIC "SHELL:-iquote ${PROJECT_BINARY_DIR}/on_paxos")
+  endif()
+  if(DEFINED ${lab}_published)
+    target_compile_options(${lab} PUBLIC "-iquote${${lab}_published}")
   endif()
   # LAB_STAFF begin
   if(NOT LAB_SOLUTION)

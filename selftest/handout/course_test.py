@@ -66,6 +66,16 @@ class CourseTest(RepositoryCase):
         self.take_course("bare", own_layout)
         self.lab("submit", "2H")
 
+    def test_a_service_on_the_published_raft(self):
+        self.released("3A")
+        self.unpack(fresh=True)
+        write_files(STUDENT, solution_of(lab_in("kvraft"), "3A"))
+        append(STUDENT / "raft/raft.h", "#error mine")
+        self.assertIn("solution-2D.tar.gz", self.lab("--preset", "our_raft", "test", "3A", code=3))
+        self.released("--solution", "2D")
+        self.unpack()
+        self.lab("--preset", "our_raft", "test", "3A", "--seeds", "1")
+
     def test_commands_of_a_student(self):
         self.released("2A")
         self.unpack(fresh=True)
