@@ -1,0 +1,84 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "campaign.h"
+
+#include <memory>
+
+#include "changes.h"
+#include "leader.h"
+
+namespace raft {
+
+void Campaign::Begin(Node& node, Kind kind) {
+  Durable& state = node.state;
+  node.ResetTimer();
+  // A server stays needed until its removal is committed.
+  if (!IsVoter(state.journal.members(), node.me) &&
+      !IsVoter(state.journal.MembersAt(state.commit), node.me) &&
+      (state.commit >= state.journal.members_index() ||
+       !IsVoter(state.journal.MembersAt(state.journal.members_index() - 1), node.me))) {
+    return;
+  }
+  node.Begin(std::make_shared<Campaign>(node, kind));
+  if (kind == Kind::kPreVote) return;
+  ++state.term;
+  state.vote = node.me;
+  node.leader_heard = absl::InfinitePast();
+  sim::Log(sim::Topic::kRole, "candidate term=%d", state.term);
+  node.disk.NoteBallotChange();
+  if (node.design.hasty_candidates) {
+    node.timeout =
+        sim::Now() + sim::Random::Duration(absl::Milliseconds(150), absl::Milliseconds(300));
+  }
+}
+
+void Campaign::Act() {
+  if (!node_.disk.has_ballot()) return;
+  answers_[node_.me] = true;
+  if (HasMajorityFor(true)) {
+    if (kind_ == Kind::kPreVote) return Begin(node_, Kind::kElection);
+    return node_.Begin(std::make_shared<Leader>(node_));
+  }
+  if (kind_ == Kind::kPreVote && node_.design.counts_refusals && HasMajorityFor(false)) {
+    return node_.Begin(nullptr);
+  }
+  if (!has_asked_ || sim::Now() >= next_requests_) AskAll();
+}
+
+bool Campaign::HasMajorityFor(bool answer) const {
+  return node_.HasMajority([this, answer](int server) {
+    return answers_.contains(server) && answers_.at(server) == answer;
+  });
+}
+
+void Campaign::AskAll() {
+  has_asked_ = true;
+  if (node_.design.repeats_vote_requests)
+    next_requests_ = sim::Now() + node_.design.heartbeat_interval;
+  for (int peer = 0; peer < std::ssize(node_.peers); ++peer) {
+    if (IsVoter(node_.state.journal.members(), peer) && !answers_.contains(peer)) Ask(peer);
+  }
+}
+
+void Campaign::Ask(int peer) {
+  const Position end = node_.state.journal.end();
+  if (kind_ == Kind::kPreVote) {
+    node_.Call<PreVoteReply, PreVoteArgs>(
+        peer, node_.design.own_pre_vote_rpc ? "Raft.Poll" : "Raft.PreVote",
+        {.next_term = node_.state.term + 1,
+         .candidate_id = node_.me,
+         .last_log_index = end.index,
+         .last_log_term = end.term},
+        [this, peer](const auto&, const auto& reply) { answers_[peer] |= reply.would_vote; });
+    return;
+  }
+  node_.Call<RequestVoteReply, RequestVoteArgs>(
+      peer, kind_ == Kind::kElection ? "Raft.RequestVote" : "Raft.RequestVoteNow",
+      {.term = node_.state.term,
+       .candidate_id = node_.me,
+       .last_log_index = end.index,
+       .last_log_term = end.term},
+      [this, peer](const auto&, const auto& reply) { answers_[peer] |= reply.vote_granted; });
+}
+
+}  // namespace raft

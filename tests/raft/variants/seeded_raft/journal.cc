@@ -1,0 +1,59 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "journal.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace raft {
+
+Journal::Journal(Position base, std::string snapshot, std::vector<LogEntry> entries,
+                 Members first_members)
+    : base_(base), snapshot_(std::move(snapshot)) {
+  members_[base.index] = MembersIn(snapshot_).value_or(std::move(first_members));
+  for (LogEntry& entry : entries) Append(std::move(entry));
+}
+
+Position Journal::PositionAt(int64_t index) const {
+  return index == base_.index ? base_ : Position{.term = At(index).term, .index = index};
+}
+
+bool Journal::Agrees(Position position) const {
+  if (position.index < base_.index) return true;
+  return position.index <= end().index && PositionAt(position.index) == position;
+}
+
+int64_t Journal::FirstIndexFrom(int64_t term) const {
+  const auto first = std::ranges::lower_bound(entries_, term, {}, &LogEntry::term);
+  return base_.index + 1 + (first - entries_.begin());
+}
+
+const Members& Journal::MembersAt(int64_t index) const {
+  return std::prev(members_.upper_bound(std::max(index, base_.index)))->second;
+}
+
+void Journal::Append(LogEntry entry) {
+  if (auto members = MembersIn(entry.command)) members_[end().index + 1] = *std::move(members);
+  entries_.push_back(std::move(entry));
+}
+
+void Journal::RemoveFrom(int64_t index) {
+  entries_.resize(index - base_.index - 1);
+  members_.erase(members_.lower_bound(index), members_.end());
+}
+
+void Journal::Rebase(Position base, std::string snapshot) {
+  Members members = MembersIn(snapshot).value_or(MembersAt(base.index));
+  if (Agrees(base)) {
+    entries_.erase(entries_.begin(), entries_.begin() + (base.index - base_.index));
+  } else {
+    RemoveFrom(base_.index + 1);
+  }
+  members_.erase(members_.begin(), members_.upper_bound(base.index));
+  members_[base.index] = std::move(members);
+  base_ = base;
+  snapshot_ = std::move(snapshot);
+}
+
+}  // namespace raft

@@ -1,0 +1,64 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The log with its snapshot, and the members that both contain.
+
+#ifndef RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_JOURNAL_H_
+#define RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_JOURNAL_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "messages.h"
+#include "raft/members.h"
+
+namespace raft {
+
+inline constexpr std::string_view kNothing = "\x01nothing";  // the command of a no-op
+
+struct Position {
+  int64_t term = 0;
+  int64_t index = 0;
+
+  auto operator<=>(const Position&) const = default;  // section 5.4.1
+};
+BOOST_DESCRIBE_STRUCT(Position, (), (term, index))
+
+class Journal {
+ public:
+  // `first_members` count unless the snapshot has members.
+  Journal(Position base, std::string snapshot, std::vector<LogEntry> entries,
+          Members first_members);
+
+  Position base() const { return base_; }  // the snapshot's last entry
+  Position end() const { return PositionAt(base_.index + std::ssize(entries_)); }
+  const std::string& snapshot() const { return snapshot_; }
+  const std::vector<LogEntry>& entries() const { return entries_; }
+  const LogEntry& At(int64_t index) const { return entries_.at(index - base_.index - 1); }
+  Position PositionAt(int64_t index) const;
+  // Compacted entries are committed, so they agree with every leader's log.
+  bool Agrees(Position position) const;
+  // The first index after the snapshot with this term or a later one.
+  int64_t FirstIndexFrom(int64_t term) const;
+
+  const Members& members() const { return members_.rbegin()->second; }
+  int64_t members_index() const { return members_.rbegin()->first; }
+  const Members& MembersAt(int64_t index) const;
+
+  void Append(LogEntry entry);
+  void RemoveFrom(int64_t index);
+  // Keeps the later entries if the log agrees with `base`.
+  void Rebase(Position base, std::string snapshot);
+
+ private:
+  Position base_;
+  std::string snapshot_;
+  std::vector<LogEntry> entries_;
+  std::map<int64_t, Members> members_;  // by index; the first item belongs to the snapshot
+};
+
+}  // namespace raft
+
+#endif  // RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_JOURNAL_H_

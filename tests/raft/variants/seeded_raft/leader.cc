@@ -1,0 +1,168 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "leader.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "changes.h"
+
+namespace raft {
+
+Leader::Leader(Node& node)
+    : node_(node),
+      design_(node.design),
+      state_(node.state),
+      reads_(node),
+      next_quorum_check_(sim::Now() + design_.quorum_timeout) {
+  sim::Log(sim::Topic::kRole, "leader term=%d", state_.term);
+  for (int peer = 0; peer < std::ssize(node.peers); ++peer) {
+    if (peer != node.me) feeds_.try_emplace(peer, node, peer);
+  }
+  const Members& members = state_.journal.members();
+  const bool is_joint = !members.old_voters.empty();
+  if (is_joint && design_.repeats_joint_members) Append(ToBytes(members));
+  if (is_joint || design_.noop_at_election) AppendNoopIfFirst();
+}
+
+void Leader::Act() {
+  if (design_.checks_quorum && HasLostQuorum()) return node_.Begin(nullptr);
+  Commit();
+  if (state_.commit >= state_.journal.members_index()) {
+    const Members& members = state_.journal.members();
+    if (!IsVoter(members, node_.me)) return Leave();
+    if (!members.old_voters.empty())
+      Append(ToBytes({.voters = members.voters, .learners = members.learners}));
+  }
+  reads_.Act([this](int64_t round) {
+    return HasMajority([round](const Feed& feed) { return feed.answered_round() >= round; });
+  });
+  for (auto& [peer, feed] : feeds_) {
+    if (Feeds(peer)) feed.Act(reads_.round(), !reads_.empty() || is_handing_over());
+  }
+  if (is_handing_over()) ContinueTransfer();
+}
+
+absl::Time Leader::NextDue() const {
+  absl::Time due = absl::InfiniteFuture();
+  for (const auto& [peer, feed] : feeds_) {
+    if (Feeds(peer)) due = std::min(due, feed.NextDue());
+  }
+  return due;
+}
+
+bool Leader::HandOver(int successor) {
+  if (successor == node_.me || !state_.journal.members().voters.contains(successor)) return false;
+  if (is_handing_over() && !design_.replaces_transfer) return false;
+  successor_ = successor;
+  transfer_ends_ = sim::Now() + design_.transfer_timeout;
+  timeout_now_due_ = sim::Now();
+  return true;
+}
+
+void Leader::Read(Reads::Answer answer) {
+  AppendNoopIfFirst();
+  reads_.Add(std::move(answer));
+}
+
+int64_t Leader::Append(std::string command) {
+  const bool has_mark = command == kNothing && design_.noop_has_field;
+  if (has_mark) command.clear();
+  state_.journal.Append({.term = state_.term, .command = std::move(command), .is_noop = has_mark});
+  node_.disk.NoteLogChange();
+  return state_.journal.end().index;
+}
+
+int64_t Leader::ChangeMembers(Change change, int server) {
+  if (server < 0 || server >= std::ssize(node_.peers)) return 0;
+  const Members& before = state_.journal.members();
+  std::optional<Members> after =
+      AfterChange(before, change, server, [this](int learner) { return IsReady(learner); });
+  if (after.has_value() && design_.always_joint && after->voters != before.voters &&
+      before.voters.size() > 2) {
+    after->old_voters = before.voters;
+  }
+  return Propose(std::move(after));
+}
+
+int64_t Leader::ReplaceVoters(const std::set<int>& voters) {
+  return Propose(JointPhase(state_.journal.members(), voters,
+                            [this](int learner) { return IsReady(learner); }));
+}
+
+bool Leader::Feeds(int peer) const {
+  const Members& members = state_.journal.members();
+  return design_.feeds_all_machines || IsVoter(members, peer) || members.learners.contains(peer);
+}
+
+bool Leader::HasMajority(const std::function<bool(const Feed&)>& counts, bool counts_itself) const {
+  return node_.HasMajority(
+      [&](int server) { return server == node_.me ? counts_itself : counts(feeds_.at(server)); });
+}
+
+bool Leader::HasLostQuorum() {
+  if (sim::Now() < next_quorum_check_) return false;
+  if (design_.looks_once_a_timeout) next_quorum_check_ = sim::Now() + design_.quorum_timeout;
+  const absl::Time since = sim::Now() - design_.quorum_timeout;
+  return !HasMajority([since](const Feed& feed) { return feed.answered() >= since; });
+}
+
+bool Leader::IsReady(int learner) const {
+  if (learner == node_.me) return true;
+  const Feed& feed = feeds_.at(learner);
+  return feed.match() >= state_.commit && sim::Now() - feed.answered() < design_.quorum_timeout;
+}
+
+void Leader::AppendNoopIfFirst() {
+  if (state_.journal.end().term != state_.term) Append(std::string(kNothing));
+}
+
+int64_t Leader::Propose(std::optional<Members> members) {
+  if (!node_.has_founders || is_handing_over()) return 0;
+  if (design_.noop_for_change) AppendNoopIfFirst();
+  const Members& before = state_.journal.members();
+  if (!members.has_value() || !before.old_voters.empty()) return 0;
+  if (state_.commit < state_.journal.members_index()) return 0;
+  const bool needs_old_majority = !members->old_voters.empty() || members->voters == before.voters;
+  const bool has_committed = state_.journal.PositionAt(state_.commit).term == state_.term;
+  if (!has_committed && (design_.any_change_waits || !needs_old_majority)) return 0;
+  sim::Log(sim::Topic::kRole, "the members are now %s", ToString(*members));
+  return Append(ToBytes(*members));
+}
+
+void Leader::Commit() {
+  const int64_t saved = node_.disk.saved_index();
+  const auto commit = [this, saved](int64_t index) {
+    if (index <= state_.commit || state_.journal.At(index).term != state_.term) return;
+    if (HasMajority([index](const Feed& feed) { return feed.match() >= index; }, saved >= index)) {
+      state_.commit = index;
+    }
+  };
+  commit(saved);
+  for (const auto& [peer, feed] : feeds_) commit(feed.match());
+}
+
+// The leader's removal is committed.
+void Leader::Leave() {
+  const std::set<int>& voters = state_.journal.members().voters;
+  const auto successor = std::ranges::find_if(
+      voters, [this](int voter) { return feeds_.at(voter).match() == state_.journal.end().index; });
+  if (design_.hands_over_when_removed && successor != voters.end()) SendTimeoutNow(*successor);
+  node_.Begin(nullptr);
+}
+
+void Leader::ContinueTransfer() {
+  if (feeds_.at(successor_).match() < state_.journal.end().index || sim::Now() < timeout_now_due_)
+    return;
+  timeout_now_due_ = design_.repeats_timeout_now ? sim::Now() + design_.heartbeat_interval
+                                                 : absl::InfiniteFuture();
+  SendTimeoutNow(successor_);
+}
+
+void Leader::SendTimeoutNow(int peer) {
+  node_.Call<TimeoutNowReply, TimeoutNowArgs>(peer, "Raft.TimeoutNow",
+                                              {.term = state_.term, .leader_id = node_.me},
+                                              [](const auto&, const auto&) {});
+}
+
+}  // namespace raft
