@@ -55,6 +55,7 @@ const figureOfLogs = (moments) => svgOf(FIGURE_WIDTH, logsBottom() + LEGEND_ROW,
 // ---- Lanes. ----
 
 function figureOfLanes(shown) {
+  ui.width = FIGURE_WIDTH;
   const edge = 24, isInView = (message) => message && laneOf(message.from) >= 0 && laneOf(message.to) >= 0;
   ui.fold &&= shown.includes(run.fail);
   run.flags = run.flags.filter(({ line }) => shown.includes(line));

@@ -6,47 +6,20 @@ const TERM_COLOURS = {
   light: ["#8d939c", "#2f6fd0", "#d9821b", "#0f8f86", "#8250c4", "#b8860b", "#3f8f3a", "#c2569a", "#2593c2", "#9a6a43"],
   dark: ["#7d8592", "#6ba3f5", "#f0a64a", "#3fc2b6", "#b08cf0", "#dcb63c", "#7cc46f", "#e789c3", "#5fc1ea", "#c79a72"],
 };
-const HALF = { leader: 11, candidate: 8, follower: 3 };  // of a band's thickness
+const HALF = { leader: 11, candidate: 8, follower: 3, silent: 3 };  // of a band's thickness
 
 const termColour = (term) => {
   const colours = TERM_COLOURS[ui.theme];
   return term ? colours[1 + ((term - 1) % (colours.length - 1))] : colours[0];
 };
-const flagRows = () => run.fail < 0 ? 0 : Math.min(3, Math.ceil(run.flags.length / 2));
 const axisHeight = () => TICKS + (flagRows() ? 10 + 26 * flagRows() : 0);
 const laneOf = (number) => ui.lanes.findIndex((machine) => machine.number === number);
 const laneY = (lane) => axisHeight() + ui.laneHeight * (lane + 0.5);
 const toScreen = (i) => GUTTER + (ui.places[Math.min(i, run.lines.length - 1)] - ui.x) * ui.zoom;
+// A lab with boxes draws its own leaders, in its own colours.
+const PLAIN = { role: "follower", term: 0 };
+const lookOf = (machine, state) => hasBoxes(machine) ? { ...state, ...PLAIN } : state;
 const isDimmed = (i) => ui.fold && !run.story.has(i);
-
-// ---- Words, which keep out of each other's way. ----
-
-let taken = [];
-const isFree = (box) => !taken.some((it) => box[0] < it[2] && box[2] > it[0] && box[1] < it[3] && box[3] > it[1]);
-
-function write(g, text, x, y, { colour = theme.ink, font = "12px", align = "left", halo = true } = {}) {
-  g.font = `${font} ${theme.text}`;
-  g.textAlign = align;
-  if (halo) {
-    g.lineWidth = 4; g.lineJoin = "round"; g.strokeStyle = theme.paper;
-    g.strokeText(text, x, y);
-  }
-  g.fillStyle = colour;
-  g.fillText(text, x, y);
-}
-
-// Writes the text at the first of these places that is free.
-function writeWhereFree(g, text, places, style) {
-  g.font = `${style.font ?? "12px"} ${theme.text}`;
-  const width = g.measureText(text).width;
-  for (const [x, y] of places) {
-    const box = [x - 2, y - 10, x + width + 2, y + 3];
-    if (x < GUTTER || x + width > ui.width || !isFree(box)) continue;
-    taken.push(box);
-    write(g, text, x, y, style);
-    return;
-  }
-}
 
 // ---- Shapes. ----
 
@@ -81,8 +54,8 @@ function drawAxis(g, first, last) {
   const top = axisHeight(), { lines } = run;
   g.fillStyle = theme.paper; g.fillRect(0, 0, ui.width, top);
   g.fillStyle = theme.line; g.fillRect(0, TICKS - 1, ui.width, 1);
-  let free = GUTTER, broken = 0, before = null, said = "";
-  const cursor = toScreen(ui.cursor);
+  let free = GUTTER + 4, broken = 0, before = null, said = "";
+  const cursor = Math.min(toScreen(ui.cursor), ui.width - 30);
   for (let i = first; i <= last; ++i) {
     if (lines[i].time === before || !lines[i].isHot || isDimmed(i)) continue;
     const x = toScreen(i), quiet = before === null ? 0 : lines[i].time - before;
@@ -94,11 +67,11 @@ function drawAxis(g, first, last) {
       for (const side of [-2, 3]) strokeLine(g, gap + side - 2, TICKS + 4, gap + side + 2, TICKS - 6);
     }
     const text = timeOf(i);
-    if (x < free || x > ui.width - 24 || Math.abs(x - cursor) < 52 || text === said) continue;
+    if (x < free || x > ui.width - 4 - widthOf(g, text) / 2 || Math.abs(x - cursor) < 26 + widthOf(g, text) || text === said) continue;
     said = text;
     g.fillStyle = theme.line; g.fillRect(x, TICKS, 1, ui.height);
     write(g, text, x, 19, { colour: theme.soft, align: "center" });
-    free = x + 76;
+    free = x + 42 + widthOf(g, text);
   }
   write(g, run.isShort ? "ns" : "seconds", 14, 19, { colour: theme.soft });
 }
@@ -111,18 +84,23 @@ function partedFrom(cut) {
   return cut.isAlone ? [] : cut.missing.filter((number) => !run.machines[number].cuts.some((it) => it.isAlone && it.from <= middle && it.to > middle));
 }
 
+const cutName = (cut) => cut.isAlone ? "cut off" : partedFrom(cut).length ? `cut off from ${partedFrom(cut).map(nodeName).join(" ")}` : "";
+
 function drawCuts(g, machine, lane) {
-  const y = laneY(lane), half = ui.laneHeight / 2, names = [];
+  const y = laneY(lane), half = ui.laneHeight / 2;
   for (const cut of machine.cuts) {
-    const x1 = Math.max(GUTTER, toScreen(cut.from)), x2 = Math.min(ui.width, toScreen(cut.to)), parted = partedFrom(cut);
-    if (x2 - x1 < 2 || !cut.isAlone && !parted.length) continue;
+    const x1 = Math.max(GUTTER, toScreen(cut.from)), x2 = Math.min(ui.width, toScreen(cut.to)), name = x2 - x1 < 2 ? "" : cutName(cut);
+    if (!name) continue;
     g.fillStyle = theme.panel; g.fillRect(x1, y - half + 1, x2 - x1, 2 * half - 1);
     if (cut.isAlone) hatch(g, x1, y - half + 1, x2, y + half, 9, theme.line);
-    const name = cut.isAlone ? "cut off" : `cut off from ${parted.map(nodeName).join(" ")}`;
-    g.font = `12px ${theme.text}`;
-    if (x2 - x1 > g.measureText(name).width + 12 && stateAt(machine, cut.from + 2).up) names.push([name, x1 + 8]);
+    if (x2 - x1 < widthOf(g, name) + 12 || !stateAt(machine, cut.from + 2).up) continue;
+    ui.notes.push([name, [[x1 + 8, y + half - 9], [x1 + 8, y + half - 2]], { colour: theme.soft }]);
   }
-  for (const [name, x] of names) writeWhereFree(g, name, [[x, y + half - 9]], { colour: theme.soft });
+}
+
+function drawPause(g, x1, x2, y) {
+  hatch(g, x1, y - 12, x2, y + 12, 5, theme.soft);
+  if (x2 - x1 > 60) ui.notes.push(["paused", [[x1 + 4, y + 24], [x1 + 4, y - 15]], { colour: theme.soft }]);
 }
 
 function drawBand(g, machine, lane, from, to, state) {
@@ -133,31 +111,31 @@ function drawBand(g, machine, lane, from, to, state) {
     g.strokeStyle = theme.faint; g.lineWidth = 1.3; g.setLineDash(state.up ? [] : [2, 5]);
     strokeLine(g, x1, y, x2, y);
     g.setLineDash([]);
-    if (width > 80 && !state.up && from >= 0) writeWhereFree(g, "power off", [[x1 + 12, y - 8]], { colour: theme.soft });
+    if (state.paused && state.up) drawPause(g, x1, x2, y);
+    if (width > 80 && !state.up && from >= 0) ui.notes.push(["power off", [[x1 + 12, y - 8]], { colour: theme.soft }]);
     return;
   }
   const name = state.role === "follower" ? `term ${state.term}` : `${state.role}, term ${state.term}`;
+  reserve(x1, y - half, x2, y + half);
   if (state.role === "leader") {
     g.fillStyle = colour;
     g.beginPath(); g.roundRect(x1, y - half, width, 2 * half, start >= GUTTER ? [4, 0, 0, 4] : 0); g.fill();
-    ui.reigns.push({ name, lane, from: x1 + 9, to: x2 + 6 });
+    ui.reigns.push({ name, colour, lane, from: x1 + 9, to: x2 + 6 });
   } else if (state.role === "candidate") {
     g.fillStyle = theme.paper; g.fillRect(x1, y - half, width, 2 * half);
     hatch(g, x1, y - half, x1 + width, y + half, 8, colour);
     g.strokeStyle = colour; g.lineWidth = 1.8; g.strokeRect(x1, y - half, width, 2 * half);
-    if (width > 44) writeWhereFree(g, width > 110 ? name : `term ${state.term}`, [[x1 + 1, y - 13]], { colour, font: "550 12px" });
+    if (width > 44) ui.notes.push([width > 110 ? name : `term ${state.term}`, [[x1 + 1, y - 13]], { colour, font: "550 12px" }]);
   } else {
     g.globalAlpha = 0.5; g.fillStyle = colour; g.fillRect(x1, y - half, width, 2 * half); g.globalAlpha = 1;
-    if (width > 52 && state.term) writeWhereFree(g, name, [[x1 + 4, y - 8]], { colour, font: "550 12px" });
+    const notes = state.role === "silent" ? ui.notes : ui.asides;
+    if (width > 52 && state.term) notes.push([name, [[x1 + 4, y - 8]], { colour, font: "550 12px" }]);
   }
-  if (state.paused) {
-    hatch(g, x1, y - 12, x2, y + 12, 5, theme.soft);
-    if (width > 60) writeWhereFree(g, "paused", [[x1 + 4, y + 24]], { colour: theme.soft });
-  }
+  if (state.paused) drawPause(g, x1, x2, y);
 }
 
 function drawBands(g, machine, lane) {
-  const { states } = machine, look = (it) => `${it.role} ${it.term} ${it.up} ${it.paused}`;
+  const states = machine.states.map((state) => lookOf(machine, state)), look = (it) => `${it.role} ${it.term} ${it.up} ${it.paused}`;
   for (let i = 0, next; i < states.length; i = next) {
     for (next = i + 1; next < states.length && look(states[next]) === look(states[i]);) ++next;
     drawBand(g, machine, lane, states[i].line, next < states.length ? states[next].line : run.lines.length - 1, states[i]);
@@ -174,14 +152,23 @@ function drawOperations(g, machine, lane) {
     g.setLineDash(it.returned === Infinity ? [4, 3] : []);
     g.beginPath(); g.roundRect(x1, y - half, x2 - x1, 2 * half, 4); g.fill(); g.stroke();
     g.setLineDash([]);
-    g.font = `12px ${theme.text}`;
+    reserve(x1, y - half, x2, y + half);
+    if (x2 - x1 < 12) continue;
     const result = it.returned === Infinity ? "" : ` ${it.result}`, name = it.text.replace(/\(.*/, "");
     const value = /"([^"]*)"\)?$/.exec(it.text.includes(",") ? it.text : result)?.[1];  // what it wrote or read
-    const text = [it.text + result, value && `${name} ${value}`, it.text, name].find((words) => words && g.measureText(words).width < x2 - x1 - 10);
-    if (text) write(g, text, x1 + 5, y + 4, { halo: false });
+    const room = x2 - x1 - (it.returned === run.offence ? 24 : 10), fits = (words) => words && widthOf(g, words) < room;
+    const text = [it.text + result, value && `${name} ${value}`, it.text].find(fits) ?? (room > 90 ? shortened(g, it.text, room) : fits(name) && name);
+    if (text) writeInside(g, text, [[x1 + 5, y + 4]], { halo: theme.panel });
     const place = run.fail < 0 ? run.order.indexOf(it.index) : -1;
-    if (place >= 0 && it.index >= 0 && ui.laneHeight > 50) writeWhereFree(g, String(place + 1), [[x1 + 2, y - half - 5]], { colour: theme.soft, font: "650 11px" });
+    if (place >= 0 && it.index >= 0 && ui.laneHeight > 50) ui.notes.push([String(place + 1), [[x1 + 2, y - half - 5]], { colour: theme.soft, font: "650 11px" }]);
   }
+}
+
+// A box with the entry's index, or a slim one where the index has no room.
+function drawNewEntry(g, index, x, y) {
+  const style = { colour: theme.onColour, font: "650 11px", align: "center", halo: g.fillStyle };
+  const width = writeInside(g, index, [[x + 0.5, y + 4]], style) ? Math.max(17, widthOf(g, index, style.font) + 5) : 6;
+  g.beginPath(); g.roundRect(x + 0.5 - width / 2, y - 8, width, 16, 3); g.fill(); g.stroke();
 }
 
 // Where a log, the service or the power changed.
@@ -191,45 +178,41 @@ function drawPoints(g, first, last) {
     for (const { machine, kind, number, term } of run.lines[i].changes ?? []) {
       const lane = laneOf(machine.number), x = toScreen(i), y = laneY(lane);
       if (lane < 0) continue;
-      ui.points.push({ lane, x });
-      g.fillStyle = termColour(term); g.strokeStyle = theme.paper; g.lineWidth = 1.5;
+      if (!["leads", "vote", "commit", "term"].includes(kind)) ui.points.push({ lane, x });
+      g.fillStyle = termColour(lookOf(machine, { term }).term); g.strokeStyle = theme.paper; g.lineWidth = 1.5;
       if (kind === "took" && ui.zoom > 0.3) {
-        g.beginPath(); g.roundRect(x - 8, y - 8, 17, 16, 3); g.fill(); g.stroke();
-        write(g, String(number), x + 0.5, y + 4, { colour: theme.onColour, font: "650 11px", align: "center", halo: false });
+        drawNewEntry(g, String(number), x, y);
       } else if (kind === "applied" && ui.zoom > 0.3) {
         g.beginPath(); g.arc(x, y, 5, 0, 7); g.fill(); g.stroke();
       } else if (kind === "snapshot") {
         g.fillStyle = theme.ink;
         g.fillRect(x - 5, y + 14, 10, 3); g.fillRect(x - 5, y + 19, 10, 3);
-        write(g, String(number), x + 8, y + 23, { font: "11px" });
+        ui.notes.push([String(number), [[x + 8, y + 23]], { font: "11px" }]);
       } else if (kind === "power" && !number) {
         g.strokeStyle = theme.ink; g.lineWidth = 2.4;
         cross(g, x, y, 6);
       } else if (kind === "adopted") {
         g.fillStyle = theme.ink; g.fillRect(x - 1, y - 15, 2, 30);
-        writeWhereFree(g, `configuration ${machine.adopted[lastBefore(machine.adopted, i)].config}`, [[x + 4, y + 25], [x + 4, y - 16]], { font: "11px" });
+        ui.notes.unshift([`configuration ${machine.adopted[lastBefore(machine.adopted, i)].config}`, [[x + 4, y + 25], [x + 4, y - 16]], { font: "11px" }]);
       }
     }
     const { topic, machine } = run.lines[i];
     if (topic === "DISK" && ui.zoom > 1.1 && laneOf(machine) >= 0) {
       const x = toScreen(i), y = laneY(laneOf(machine)) + 14;
       g.fillStyle = theme.soft; g.fillRect(x - 1.5, y, 3, 3);
-      if (ui.speaks) writeWhereFree(g, "saves", [[x + 5, y + 5]], { colour: theme.soft, font: "11px" });
+      if (ui.speaks) ui.notes.push(["saves", [[x + 5, y + 5], [x + 5, y + 8]], { colour: theme.soft, font: "11px" }]);
     }
   }
 }
 
 // Writes into each leader's band, where no point covers the words.
 function drawReigns(g) {
-  g.font = `620 12.5px ${theme.text}`;
-  for (const { name, lane, from, to } of ui.reigns) {
-    const width = g.measureText(name).width + 14, stops = ui.points.filter((it) => it.lane === lane && it.x >= from - 10 && it.x < to).map((it) => it.x);
+  for (const { name, colour, lane, from, to } of ui.reigns) {
+    const style = { colour: theme.onColour, font: "620 12.5px", halo: colour }, width = widthOf(g, name, style.font) + 14;
+    const stops = ui.points.filter((it) => it.lane === lane && it.x >= from - 10 && it.x < to).map((it) => it.x);
     let free = from;
     for (const stop of [...stops, to]) {
-      if (stop - free > width) {
-        write(g, name, free, laneY(lane) + 4.5, { colour: theme.onColour, font: "620 12.5px", halo: false });
-        break;
-      }
+      if (stop - free > width && writeInside(g, name, [[free, laneY(lane) + 4.5]], style)) break;
       free = stop + 19;
     }
   }
@@ -238,7 +221,7 @@ function drawReigns(g) {
 // ---- Messages. ----
 
 const halfOf = (number, i) => {
-  const machine = run.machines[number], state = stateAt(machine, i);
+  const machine = run.machines[number], state = lookOf(machine, stateAt(machine, i));
   return machine.client !== null ? 10 : !state.up ? 2 : HALF[state.role];
 };
 
@@ -296,7 +279,7 @@ const speechOf = (message, isReply) => {
   const words = isReply ? message.replyWords : message.words;
   if (words !== undefined) return words;
   if (kind === "other") {  // short fields say more than the name of the type: "Pull number: 2, shard: 8"
-    const fields = fieldsOf(endOf(isReply ? reply : args)).map((field) => field.join(": ")), text = isReply ? fields[0] : fields.join(", ");
+    const fields = fieldsOf(endOf(isReply ? reply : args)).map((field) => field.join(": ")), text = isReply ? fields[0].replace(/^\w*: (?=k[A-Z])/, "") : fields.join(", ");
     return `${isReply ? "" : method.replace(/^.*\./, "")} ${text.length < 24 ? text : ""}`.trim();
   }
   if (isReply) return isRefusal(message) ? "no" : kind === "vote" ? "yes, my vote" : "yes";
@@ -306,59 +289,15 @@ const speechOf = (message, isReply) => {
 function drawSpeech(g) {
   for (const [message, isReply, x1, y1, x2, y2, colour] of ui.speech) {
     const text = speechOf(message, isReply);
-    g.font = `600 12px ${theme.text}`;
-    const width = g.measureText(text).width;
-    const places = [[0.3, -1], [0.5, -1], [0.3, 1], [0.7, -1], [0.5, 1], [0.7, 1]].map(([part, side]) => [x1 + (x2 - x1) * part + (side < 0 ? -9 - width : 9), y1 + (y2 - y1) * part + 4]);
-    if (text) writeWhereFree(g, text, places, { colour, font: "600 12px" });
+    const font = isReply ? "12px" : "600 12px", width = widthOf(g, text, font);
+    // A request has its words at the left, and a reply at the right, so that neither covers the other arrow.
+    const places = (isReply ? [1, -1] : [-1, 1]).flatMap((side) => [0.3, 0.5, 0.4, 0.7, 0.6, 0.2, 0.8].map((part) =>
+      [x1 + (x2 - x1) * part + (side < 0 ? -6 - width : 6), y1 + (y2 - y1) * part + 4]));
+    if (text) writeWhereFree(g, text, places, { colour, font });
   }
 }
 
-// ---- The failure. ----
-
-const FLAG_FONT = () => `620 13px ${theme.text}`;
-
-// The events that contradict each other, and the one that made the failure likely. The last comes first.
-function findFlags() {
-  const { marks, fail, about } = run;
-  const flags = marks.map((line, k) => ({ line, words: `${marks.length > 1 ? `${k + 1}  ` : ""}${sentenceOf(line)}`, colour: "red" }));
-  if (!marks.length) flags.push({ line: fail, words: about.ending, colour: "red" });
-  if (about.likely >= 0) flags.push({ line: about.likely, words: `likely since: ${sentenceOf(about.likely)}`, colour: "ink" });
-  return flags.sort((a, b) => b.line - a.line);
-}
-
-// Places each flag above its event, in the first row with room for it.
-function placeFlags(g) {
-  const starts = Array(flagRows()).fill(ui.width - 8);  // the left end of each row's flags so far
-  g.font = FLAG_FONT();
-  return run.flags.filter(({ line }) => toScreen(line) >= GUTTER - 4 && toScreen(line) <= ui.width + 4).map((flag) => {
-    const { machine, changes } = run.lines[flag.line], leader = changes?.find((it) => it.kind === "leads")?.machine.number;
-    const x = toScreen(flag.line), lane = laneOf(leader ?? machine), width = g.measureText(flag.words).width + 18;
-    const wanted = Math.min(ui.width - 8, Math.max(lane < 0 ? x - 6 : x + 15, GUTTER + width));
-    const free = starts.findIndex((start) => start >= wanted), row = free >= 0 ? free : starts.indexOf(Math.max(...starts));
-    const right = Math.min(starts[row], wanted), left = Math.max(GUTTER + 2, right - width);
-    starts[row] = left - 8;
-    return { ...flag, x, lane, left, width, right, top: TICKS + 7 + 26 * row };
-  });
-}
-
-function drawFailure(g) {
-  if (run.fail < 0) return;
-  const flags = placeFlags(g);
-  for (const { line, colour, x, lane, left, right, top } of flags) {
-    const foot = Math.max(left + 6, Math.min(right - 6, x)), y = laneY(lane);
-    g.strokeStyle = theme[colour]; g.lineWidth = 1.6;
-    if (lane >= 0) {
-      g.beginPath(); g.moveTo(foot, top + 20); g.lineTo(foot, axisHeight() - 3); g.lineTo(x, axisHeight() - 3); g.lineTo(x, y - 15); g.stroke();
-      g.lineWidth = 2.6; g.beginPath(); g.arc(x, y, 15, 0, 7); g.stroke();
-    } else if (line !== run.fail) {
-      strokeLine(g, x, top + 20, x, ui.height);
-    }
-  }
-  for (const { words, colour, left, width, top } of flags) {
-    g.fillStyle = theme[colour]; g.beginPath(); g.roundRect(left, top, width, 22, 5); g.fill();
-    write(g, words, left + 9, top + 15.5, { colour: colour === "ink" ? theme.paper : theme.onColour, font: "620 13px", halo: false });
-  }
-}
+// ---- The curve. ----
 
 // How often the failure comes if all chance after a moment is drawn anew.
 const curveHeight = () => run.about.curve.length ? 52 : 0;
@@ -372,7 +311,7 @@ function drawCurve(g) {
   g.beginPath();
   points.forEach(([x, y], i) => { if (i) g.lineTo(x, y); else g.moveTo(x, y); });
   g.stroke();
-  writeWhereFree(g, "runs that fail if all later random choices are new", [[GUTTER + 6, top + 6]], { colour: theme.soft });
+  writeInside(g, "runs that fail if all later random choices are new", [[GUTTER + 6, top + 6]], { colour: theme.soft });
 }
 
 // ---- All of it. ----
@@ -384,7 +323,8 @@ function drawNames(g) {
     const y = laneY(lane), isFirst = ui.lanes[lane - 1]?.group !== machine.group;
     g.fillStyle = isFirst ? theme.faint : theme.line; g.fillRect(0, axisHeight() + lane * ui.laneHeight, GUTTER, 1);
     write(g, nodeName(machine.number), 14, y + 5, { font: "650 14px" });
-    if (isFirst && machine.group) write(g, machine.group.replace(/^(the|group) /, ""), GUTTER - 6, y + 5, { colour: theme.soft, font: "10px", align: "right" });
+    const room = GUTTER - 22 - widthOf(g, nodeName(machine.number), "650 14px");
+    if (isFirst && machine.group) write(g, shortened(g, machine.group.replace(/^(the|group) /, ""), room, "10px"), GUTTER - 4, y + 5, { colour: theme.soft, font: "10px", align: "right" });
   });
 }
 
@@ -401,24 +341,49 @@ function drawCursor(g) {
 
 const MOST_MESSAGES = 4000;  // further out, one in so many is enough to see where the traffic is
 
+// Between narrow lanes, nobody could tell to which lane a note belongs.
+function writeNotes(g, notes) {
+  if (ui.laneHeight >= 34) for (const [text, places, style] of notes) writeWhereFree(g, text, places, style);
+}
+
 function drawLanes(g) {
   const last = firstFrom(ui.places, ui.x + (ui.width - GUTTER) / ui.zoom + 40);
   const first = Math.max(0, firstFrom(ui.places, ui.x - 60 / ui.zoom) - 1);
-  Object.assign(ui, { speech: [], reigns: [], points: [] });
-  taken = ui.lanes.map((_, lane) => [0, laneY(lane) - 7, ui.width, laneY(lane) + 7]);
+  Object.assign(ui, { speech: [], reigns: [], points: [], notes: [], asides: [] });  // labels that wait until all shapes are known
+  beginLabels();
+  ui.lanes.forEach((_, lane) => reserve(0, laneY(lane) - 4, ui.width, laneY(lane) + 4));
+  reserve(0, ui.height - curveHeight(), ui.width, ui.height);
+  const flags = placeFlags(g);
   g.fillStyle = theme.paper; g.fillRect(0, 0, ui.width, ui.height);
   drawAxis(g, first, last);
   for (const { name, from, to } of run.bands) {
     const x1 = Math.max(GUTTER, toScreen(from)), x2 = Math.min(ui.width, toScreen(to));
     if (x2 <= x1) continue;
     g.fillStyle = theme.panel; g.fillRect(x1, axisHeight(), x2 - x1, ui.height);
-    writeWhereFree(g, name, [[x1 + 6, axisHeight() + 14], [x1 + 6, axisHeight() + 28]], { colour: theme.soft });
+    ui.notes.push([name, [[x1 + 6, axisHeight() + 14], [x1 + 6, axisHeight() + 28]], { colour: theme.soft }]);
   }
   ui.lanes.forEach((machine, lane) => {
     g.fillStyle = theme.line; g.fillRect(0, axisHeight() + lane * ui.laneHeight, ui.width, 1);
     drawCuts(g, machine, lane);
   });
-  ui.lanes.forEach((machine, lane) => { drawBands(g, machine, lane); drawOperations(g, machine, lane); });
+  ui.lanes.forEach((machine, lane) => drawBands(g, machine, lane));
+  const thinBars = ui.lanes.map((machine, lane) => drawBars(g, machine, lane));
+  ui.lanes.forEach((machine, lane) => drawOperations(g, machine, lane));
+  drawMessages(g, first, last);
+  if (last - first < 20000 || ui.fold) drawPoints(g, first, last);
+  drawReigns(g);
+  ui.lanes.forEach((machine, lane) => drawFactLabels(g, machine, lane, thinBars[lane]));
+  writeNotes(g, ui.notes);
+  drawSpeech(g);
+  writeNotes(g, ui.asides);
+  drawCurve(g);
+  drawCursor(g);
+  drawFlags(g, flags);
+  paintLabels(g);
+  drawNames(g);
+}
+
+function drawMessages(g, first, last) {
   const messages = new Set();
   for (let i = first; i <= last; ++i) {
     const { message } = run.lines[i];
@@ -431,19 +396,12 @@ function drawLanes(g) {
     drawMessage(g, message, false);
     if (message.answered !== undefined) drawMessage(g, message, true);
   }
-  if (last - first < 20000 || ui.fold) drawPoints(g, first, last);
-  drawReigns(g);
-  drawSpeech(g);
-  drawCurve(g);
-  drawFailure(g);
-  drawNames(g);
-  drawCursor(g);
 }
 
 function drawOverview(g, width, height) {
   const total = ui.places.at(-1) + 60, scale = (width - GUTTER - 24) / total, row = (height - 12) / ui.lanes.length;
   const x = (i) => GUTTER + ui.places[Math.max(0, Math.min(i, run.lines.length - 1))] * scale;
-  ui.lanes.forEach(({ states }, lane) => states.forEach((state, i) => {
+  ui.lanes.forEach((machine, lane) => machine.states.map((it) => lookOf(machine, it)).forEach((state, i, states) => {
     if (!state.up) return;
     const isLeader = state.role === "leader", thickness = isLeader ? Math.max(2, row - 1) : 1.5, end = states[i + 1]?.line ?? Infinity;
     g.globalAlpha = isLeader ? 1 : 0.25;
@@ -451,7 +409,11 @@ function drawOverview(g, width, height) {
     g.fillRect(x(state.line), 6 + lane * row + (row - thickness) / 2, Math.max(isLeader ? 1 : 0, x(end) - x(state.line)), thickness);
   }));
   g.globalAlpha = 1;
-  if (run.fail >= 0) { g.fillStyle = theme.red; g.fillRect(x(run.fail) - 1, 0, 2.5, height); }
+  ui.lanes.forEach((machine, lane) => firmBarsOf(machine).forEach(({ from, to, colour }) => {
+    g.fillStyle = termColour(colour);
+    g.fillRect(x(from), 6.5 + lane * row, Math.max(1, x(to) - x(from)), Math.max(2, row - 1));
+  }));
+  if (run.fail >= 0) { g.fillStyle = theme.red; g.fillRect(x(run.offence) - 1, 0, 2.5, height); }
   const left = Math.max(2, GUTTER + ui.x * scale), end = Math.min(width - 2, GUTTER + (ui.x + (ui.width - GUTTER) / ui.zoom) * scale);
   g.fillStyle = theme.ink; g.globalAlpha = 0.07; g.fillRect(left, 0, end - left, height); g.globalAlpha = 1;
   g.strokeStyle = theme.ink; g.lineWidth = 1.5; g.strokeRect(left, 1, end - left, height - 2);

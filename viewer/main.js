@@ -20,7 +20,20 @@ function fit(canvas) {
   g.setTransform(scale, 0, 0, scale, 0, 0);
   return [g, width, height];
 }
-const setSize = (width, height) => Object.assign(ui, { width, height, laneHeight: (height - axisHeight() - curveHeight()) / ui.lanes.length });
+function setSize(width, height) {
+  Object.assign(ui, { width, height });
+  ui.laneHeight = (height - axisHeight() - curveHeight()) / ui.lanes.length;
+}
+// Gives the lanes the room that their labels and panels need. If the window lacks it, the page scrolls.
+function makeRoom() {
+  const lane = run.machines.some(hasBoxes) ? 72 : run.tables.length ? 32 : 25;
+  ui.width = lanes.clientWidth;
+  document.body.classList.toggle("service", hasServicePanel());
+  document.body.classList.toggle("boxed", run.machines.some(hasBoxes));
+  document.body.style.setProperty("--lanes", run.machines.length);
+  document.body.style.setProperty("--lane", `${lane}px`);
+  document.body.style.setProperty("--axis", `${axisHeight() + curveHeight()}px`);
+}
 // Draws the lanes alone, for each frame of a movement.
 function draw() {
   const [g, width, height] = fit(lanes);
@@ -46,7 +59,7 @@ function saveFigure() {
 
 function drawAll() {
   for (const [key, on] of [["c", ui.fold], ["h", ui.routine], ["r", ui.clock]]) document.querySelector(`[data-key="${key}"]`).classList.toggle("on", on);
-  draw(); showStates(); showLog(); showDetail();
+  draw(); showStates(); showService(); showLog(); showDetail();
 }
 let isAsked = false;
 function refresh() {
@@ -89,15 +102,15 @@ function stepBy(by) {
 }
 function showWhole() { ui.zoom = 0; ui.x = 0; clampView(); }
 function showFailure() {
-  const { fail } = run;
+  const { fail, offence } = run;
   if (run.about.is_live) return showEnd();
   if (fail < 0) {
     ui.cursor = ui.list[0] ?? 0; ui.zoom = 1; ui.x = -20;
   } else {
     const begin = Math.min(...(ui.fold ? run.story : ui.list));
-    ui.cursor = fail;
-    ui.zoom = Math.max(0.62, Math.min(1.7, room() / (ui.places[fail] - ui.places[begin] + 110)));
-    ui.x = ui.places[fail] - (room() - 60) / ui.zoom;
+    ui.cursor = offence;
+    ui.zoom = Math.max(0.62, Math.min(1.7, room() / (ui.places[offence] - ui.places[begin] + 110)));
+    ui.x = ui.places[offence] - (room() - 60) / ui.zoom;
   }
   clampView();
 }
@@ -241,7 +254,7 @@ for (const kind of ["pointerdown", "pointermove"]) overview.addEventListener(kin
   clampView(); refresh();
 });
 $("rows").addEventListener("wheel", (event) => { event.preventDefault(); stepBy(Math.sign(event.deltaY)); }, { passive: false });
-for (const panel of ["rows", "detail"]) $(panel).addEventListener("click", (event) => {
+for (const panel of ["rows", "detail", "service"]) $(panel).addEventListener("click", (event) => {
   const row = event.target.closest("[data-line]");
   if (!row) return;
   ui.selected = panel === "rows" ? run.lines[row.dataset.line].message ?? null : null;
@@ -260,7 +273,7 @@ $("filter").addEventListener("keydown", (event) => { if (event.key === "Escape" 
 const LEGEND = [
   ['<rect y="2" width="62" height="18" rx="3" fill="#2f6fd0"/>', "a leader; the colour is the term"],
   ['<rect x="1" y="5" width="60" height="12" fill="none" stroke="#2f6fd0" stroke-width="2"/><path d="M6 17 16 5M18 17 28 5M30 17 40 5M42 17 52 5" stroke="#2f6fd0" opacity=".5"/>', "a candidate"],
-  ['<rect y="8" width="62" height="6" fill="#2f6fd0" opacity=".5"/>', "a follower"],
+  ['<rect y="8" width="62" height="6" fill="#2f6fd0" opacity=".5"/>', `a follower. "Silent": ${SILENT_HELP}`],
   ['<path d="M2 11H54" stroke="#2f6fd0" stroke-width="2" stroke-dasharray="5 3"/><path d="m62 11-9-4v8z" fill="#2f6fd0"/>', "asks for a vote"],
   ['<path d="M2 11H54" stroke="#2f6fd0" stroke-width="2"/><path d="m62 11-9-4v8z" fill="#2f6fd0"/><rect x="22" y="6" width="10" height="10" fill="#d9821b"/>', "carries an entry of another term"],
   ['<path d="M2 11H40M36 7l8 8m0-8-8 8" stroke="#2f6fd0" stroke-width="2"/>', "is lost"],
@@ -280,7 +293,7 @@ function takeRun(rows) {
   run.flags = findFlags();
   ui.lanes = run.machines;
   ui.list = run.told.map((it) => it.line);
-  if (run.fail >= 0 && !run.marks.length) ui.list.push(run.fail);
+  if (run.fail >= 0 && !run.marks.length) ui.list = [...new Set([...ui.list, run.offence, run.fail])].sort((a, b) => a - b);
 }
 
 const takeTexts = (texts) => { run.texts = JSON.parse(texts); };
@@ -292,12 +305,13 @@ async function begin() {
   ui.theme = asked.get("theme") ?? (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
   const scale = asked.get("scale") ?? (run.fail >= 0 ? "fold" : "");
   if (scale) choose({ [scale]: true });
-  $("legend").innerHTML = LEGEND.map(([picture, words]) => `<svg viewBox="0 0 64 22" width="64" height="22">${picture}</svg><span>${words}</span>`).join("");
-  dress(); showHead();
+  $("legend").innerHTML = [...factLegend(), ...LEGEND].map(([picture, words]) => `<svg viewBox="0 0 64 22" width="64" height="22">${picture}</svg><span>${escapeHtml(words)}</span>`).join("");
+  dress(); showHead(); makeRoom();
   ui.places = measure(ui);
   if (asked.has("figure")) { takeTexts(await unpack(texts)); return showFigure(asked); }
   showFailure();
   if (asked.has("t")) goTo(Math.max(0, run.lines.findIndex((line) => line.time >= +asked.get("t"))));
+  addEventListener("resize", makeRoom);
   new ResizeObserver(() => { clampView(); drawAll(); }).observe(lanes);
   takeTexts(await unpack(texts));
   refresh();

@@ -5,10 +5,12 @@
 // each other:
 //
 //   run.js      reads the rows: messages, states, logs, operations
+//   facts.js    the facts of a lab (facts.h), and the lines at which they hold
 //   scale.js    where each event stands on the time axis
-//   lanes.js    draws the machines over time
+//   labels.js   places words so that they do not overlap
+//   lanes.js    draws the machines over time; flags.js adds the failure, fact_lanes.js the facts
 //   svg.js      lets lanes.js write an SVG file, for a figure of a page
-//   panels.js   the states, the log, and the details beside the drawing
+//   panels.js   the states, the log, and the details beside the drawing; fact_panels.js adds facts
 //   figures.js  parts of a run as figures of the lab pages
 //   live.js     follows a cluster that still runs
 //   main.js     keys, mouse and the beginning
@@ -44,6 +46,8 @@ struct About {
   std::string verdict;               // "pass", "safety"
   Headline headline;                 // empty on pass
   std::string ending;                // of a failed run, in a few words: "the server crashes"
+  std::vector<std::string> seen;     // the diagnosis (sim/failure.h): what the judge saw,
+  std::string step;                  // and where to look
   std::vector<std::string> details;  // more lines for the reader of the failure
   std::vector<std::string> places;   // in the student's code: the backtrace
   std::string replay;                // the command that repeats the run
@@ -52,8 +56,8 @@ struct About {
   bool is_live = false;              // a real cluster, which still runs
 };
 BOOST_DESCRIBE_STRUCT(About, (),
-                      (test, seed, verdict, headline, ending, details, places, replay, curve,
-                       likely, is_live))
+                      (test, seed, verdict, headline, ending, seen, step, details, places, replay,
+                       curve, likely, is_live))
 
 // The run as the page reads it: `about` as JSON in the first line, then the recording, with a row or
 // text in each line.

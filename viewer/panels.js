@@ -5,7 +5,18 @@ const $ = (id) => document.getElementById(id);
 const escapeHtml = (text) => String(text).replace(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
 const ROW = 21;  // height of a line of the log
 
+const SILENT_HELP = "It was the leader, but has called no other server for a second. It may have stepped down.";
+
+// Scrolls the panel to its row at the cursor. The page itself stays where it is.
+function reveal(panel) {
+  const row = panel.querySelector(".at")?.getBoundingClientRect(), { top, bottom } = panel.getBoundingClientRect();
+  if (row) panel.scrollTop += Math.min(0, row.top - top - 8) || Math.max(0, row.bottom - bottom + 8);
+}
+
 // ---- The machines. ----
+
+const isFlat = () => ui.laneHeight < 58;
+const boxRoom = () => Math.floor((Math.min($("states").clientWidth, 460) - 80) / 26);
 
 function entryHtml(entry, index, state) {
   const colour = termColour(entry.term), isFirm = index <= state.commit;
@@ -14,34 +25,74 @@ function entryHtml(entry, index, state) {
   return `<span class="entry ${index <= state.applied ? "applied" : ""} ${lost && "lost"}" style="${style}" title="${lost}index ${index}, ${entry.term ? `term ${entry.term}: ${escapeHtml(textOf(entry.text))}` : "which no message has shown"}">${entry.term || "?"}</span>`;
 }
 
-function serverHtml(machine, state) {
-  const colour = termColour(state.term), log = logAt(machine, ui.cursor), room = ui.laneHeight >= 58 ? 10 : run.about.is_live ? 4 : 6;
+function roleHtml(state) {
+  const colour = termColour(state.term), name = !state.up ? "power off" : state.paused ? "paused" : state.role;
   const look = !state.up ? "padding:0;color:var(--soft)" : state.role === "leader" ? `background:${colour};color:${theme.onColour}` : state.role === "candidate" ? `border-color:${colour};color:${colour}` : `color:${colour};padding:0`;
-  const vote = state.vote < 0 ? "no vote yet" : state.vote === machine.number ? "voted for itself" : `voted for ${nodeName(state.vote)}`;
-  const hidden = Math.max(state.snapshot, log.length > room ? log.length - room + 1 : 0);
-  const config = machine.adopted[lastBefore(machine.adopted, ui.cursor)], group = +machine.group.replace(/\D/g, "");
-  const shards = config ? `configuration ${config.config}, shards ${config.shards.flatMap((gid, shard) => gid === group ? [shard] : []).join(" ") || "none"}` : "";
-  const isLost = log.some((entry) => entry.lost);
-  return `<p><span class="role" style="${look}">${!state.up ? "power off" : state.paused ? "paused" : state.role}</span><span>term ${state.term}</span>${isLost ? '<small class="alarm">lost an applied entry</small>' : `<small>${vote}</small>`}</p>
-    ${shards && ui.laneHeight >= 58 ? `<small>${shards}</small>` : ""}
-    <div class="entries">${hidden ? `<span class="more">${state.snapshot ? `snapshot ${state.snapshot} ` : ""}${hidden > state.snapshot ? hidden - state.snapshot : ""} +</span>` : ""}${log.slice(hidden).map((entry, k) => entryHtml(entry, hidden + k + 1, state)).join("") || '<span class="more">empty log</span>'}</div>`;
+  return `<span class="role" style="${look}" ${name === "silent" ? `title="${SILENT_HELP}"` : ""}>${name}</span>`;
 }
 
-function clientHtml(machine) {
+// The last entries of the log, after the indices of all others.
+function logHtml(log, state, room) {
+  const hidden = Math.max(state.snapshot, log.length > room ? log.length - room + 1 : 0);
+  const snapshot = state.snapshot && !isFlat() ? `snapshot ${state.snapshot}` : "", others = hidden > state.snapshot || !snapshot ? `…${hidden}` : "";
+  const before = hidden ? `<span class="more" title="the entries up to index ${hidden}">${snapshot} ${others}</span>` : "";
+  return `<div class="entries">${before + log.slice(hidden).map((entry, k) => entryHtml(entry, hidden + k + 1, state)).join("") || '<span class="more">empty log</span>'}</div>`;
+}
+
+function shardsText(machine) {
+  const config = machine.adopted[lastBefore(machine.adopted, ui.cursor)], group = +machine.group.replace(/\D/g, "");
+  return config ? `config ${config.config}: shards ${config.shards.flatMap((gid, shard) => gid === group ? [shard] : []).join(" ") || "none"}` : "";
+}
+
+function cutHtml(machine, state) {
+  const cut = state.up && machine.cuts.findLast((it) => it.from <= ui.cursor && ui.cursor < it.to), name = cut && cutName(cut);
+  if (!name) return "";
+  const { first, count } = machine.peers, reached = run.machines.slice(first, first + count).filter((it) => it !== machine && !cut.missing.includes(it.number));
+  return `<span class="cut" title="${name}">${cut.isAlone ? name : `reaches ${reached.map((it) => nodeName(it.number)).join(" ")}`}</span>`;
+}
+
+function serverHtml(machine, state) {
+  const log = logAt(machine, ui.cursor), shards = shardsText(machine), cut = cutHtml(machine, state);
+  const room = !isFlat() ? boxRoom() - (state.snapshot ? 3 : 0) : run.about.is_live ? 4 : Math.max(cut ? 2 : 3, boxRoom() - (cut ? 8 : 5));
+  const vote = state.vote < 0 ? "no vote yet" : state.vote === machine.number ? "voted for itself" : `voted for ${nodeName(state.vote)}`;
+  const note = log.some((entry) => entry.lost) ? '<small class="alarm">lost an applied entry</small>' : cut || `<small>${vote}</small>`;
+  const head = `<p>${roleHtml(state)}<span>term ${state.term}</span>${note}</p>`;
+  if (shards && isFlat() && !run.about.is_live) return `${head}<span class="more shards">${shards}</span>`;
+  return `${head}${shards && ui.laneHeight >= 84 ? `<small>${shards}</small>` : ""}${logHtml(log, state, room)}`;
+}
+
+// A server that its lab describes.
+function boxedServerHtml(machine, state) {
+  const head = `${state.up && !state.paused ? "" : roleHtml({ ...state, ...PLAIN })}${factWordsHtml(machine)}${cutHtml(machine, state)}`;
+  return `${head && `<p>${head}</p>`}${tablesOf("boxes").map((table) => boxesHtml(table, machine, state.snapshot, boxRoom() - 2)).join("")}`;
+}
+
+function clientHtml(machine, state) {
   const operation = machine.operations.findLast((it) => it.began <= ui.cursor);
-  if (!operation) return "<p><small>has asked for nothing yet</small></p>";
+  const facts = `${state.up && !state.paused || machine.states.length === 1 ? "" : roleHtml({ ...state, ...PLAIN })}${factWordsHtml(machine)}`;
+  if (!operation) return `<p>${facts}<span class="soft">has asked for nothing yet</span></p>`;
   const isDone = operation.returned <= ui.cursor, place = run.order.indexOf(operation.index);
   const order = operation.index >= 0 && run.culprit === operation.index ? "no order of the operations explains this result" : operation.index >= 0 && place >= 0 ? `number ${place + 1} in a legal order` : "";
-  return `<p>${escapeHtml(operation.text)}${isDone ? ` ${escapeHtml(operation.result)}` : ""}</p><small>${isDone ? order : "waits"}</small>`;
+  const words = escapeHtml(isDone ? `${operation.text} ${operation.result}` : operation.text), waits = isDone || !state.up && facts ? "" : '<span class="soft">waits for</span>';
+  const line = `${waits}<span class="long" title="${words}">${words}</span>`;
+  return isFlat() && ui.laneHeight < 38 ? `<p>${facts}${line}</p>` : `<p>${line}</p>${facts ? `<p>${facts}</p>` : isDone ? `<small>${order}</small>` : ""}`;
+}
+
+function panelHtml(machine) {
+  const state = stateAt(machine, ui.cursor);
+  if (machine.client !== null) return clientHtml(machine, state);
+  if (hasBoxes(machine)) return boxedServerHtml(machine, state);
+  if (machine.states.some((it) => it.term)) return serverHtml(machine, state);
+  const words = !state.up ? "power off" : state.paused ? "paused" : machine.isCalled ? "a server; click for its fibers" : machine.peers ? "no message yet" : "another client";
+  return `<p>${factWordsHtml(machine) || `<span class="soft">${words}</span>`}</p>`;
 }
 
 function showStates() {
-  const hasLogs = ui.lanes.some((machine) => machine.logs.length);
-  const legend = hasLogs ? '<i class="firm"></i>committed<i></i>not yet<i class="bar"></i>applied' : "";
+  const legend = ui.lanes.some(hasBoxes) ? ` ${escapeHtml(tablesOf("boxes")[0].name.toLowerCase())}, as messages show them`
+    : ui.lanes.some((machine) => machine.logs.length > 1) ? '<i class="firm"></i>committed<i></i>not yet<i class="bar"></i>applied' : "";
   $("states").innerHTML = `<p>at ${timeOf(ui.cursor)} ${unit()} ${legend}</p>` + ui.lanes.map((machine, lane) => {
-    const changed = run.lines[ui.cursor].machine === machine.number ? "changed" : "", flat = ui.laneHeight < 58 ? "flat" : "";
-    const inside = machine.client === null && machine.states.some((it) => it.term) ? serverHtml(machine, stateAt(machine, ui.cursor)) : machine.client === null ? `<p><small>${!stateAt(machine, ui.cursor).up ? "power off" : machine.peers ? "no message yet" : "another client"}</small></p>` : clientHtml(machine);
-    return `<div class="machine ${changed} ${flat}" data-machine="${machine.number}" style="top:${axisHeight() + lane * ui.laneHeight}px;height:${ui.laneHeight}px">${inside}${actionsHtml(machine)}</div>`;
+    const looks = [run.lines[ui.cursor].machine === machine.number && "changed", isFlat() && "flat", (machine.client !== null || hasBoxes(machine)) && "lines"];
+    return `<div class="machine ${looks.filter(Boolean).join(" ")}" data-machine="${machine.number}" data-name="${nodeName(machine.number)}" style="top:${axisHeight() + lane * ui.laneHeight}px;height:${ui.laneHeight}px">${panelHtml(machine)}${actionsHtml(machine)}</div>`;
   }).join("");
 }
 
@@ -62,7 +113,7 @@ function showLog() {
   for (let i = ui.cursor + 1; i < lines.length && rows.length < room; ++i) if (isListed(lines[i], i)) rows.push(i);
   for (let i = rows[0] - 1; i >= 0 && rows.length < room; --i) if (isListed(lines[i], i)) rows.unshift(i);
   $("rows").innerHTML = rows.map((i) => {
-    const { machine, topic, text } = lines[i], mark = run.marks.includes(i) || topic === "FAIL" ? "mark" : "";
+    const { machine, topic, text } = lines[i], mark = run.marks.includes(i) || i === run.offence || topic === "FAIL" ? "mark" : "";
     return `<div class="row ${i === ui.cursor ? "at" : ""} ${mark}" data-line="${i}"><span>${timeOf(i)}</span><span>${machine < 0 ? "test" : nodeName(machine)}</span><span>${topic}</span><span>${escapeHtml(textOf(text))}</span></div>`;
   }).join("");
 }
@@ -99,7 +150,7 @@ function messageHtml(message) {
 
 function machineHtml(machine) {
   const saved = machine.saves[Math.max(0, lastBefore(machine.saves, ui.cursor))], { list } = machine.fibers[Math.max(0, lastBefore(machine.fibers, ui.cursor))];
-  return `<h2>${nodeName(machine.number)} at ${timeOf(ui.cursor)} s: on its disk</h2>
+  return `<h2>${nodeName(machine.number)} at ${timeOf(ui.cursor)} ${unit()}</h2>${allFactsHtml(machine)}<h2>On its disk</h2>
     ${saved.line < 0 ? "<small>nothing</small>" : `<p><small>saved at ${timeOf(saved.line)}${saved.size ? `, with a snapshot of ${saved.size} bytes` : ""}</small></p>${fieldsHtml(textOf(saved.text))}`}
     <h2>Its fibers</h2>${list.map((fiber) => `<p><code>${escapeHtml(textOf(fiber))}</code></p>`).join("") || "<small>none waits</small>"}`;
 }
@@ -109,13 +160,13 @@ function listHtml() {
   const places = about.places.length ? `<h2>Where it happened</h2>${about.places.map((place) => `<p><code>${escapeHtml(place)}</code></p>`).join("")}` : "";
   const details = about.details.length ? `<h2>More</h2>${about.details.map((line) => `<p><small>${escapeHtml(line)}</small></p>`).join("")}` : "";
   return `<h2>${fail >= 0 ? "How it came to this" : "What happened"}</h2><ol>${ui.list.map((i) =>
-    `<li data-line="${i}" class="${run.marks.includes(i) || i === fail ? "mark" : i === about.likely ? "likely" : ""} ${i === ui.cursor ? "at" : ""}"><time>${timeOf(i)}</time><span>${escapeHtml(i === fail ? about.headline.event : sentenceOf(i))}</span></li>`).join("")}</ol>
+    `<li data-line="${i}" class="${run.marks.includes(i) || i === fail || i === run.offence ? "mark" : i === about.likely ? "likely" : ""} ${i === ui.cursor ? "at" : ""}"><time>${timeOf(i)}</time><span>${escapeHtml(i === fail ? about.headline.event : sentenceOf(i))}</span></li>`).join("")}</ol>
     ${places}${details}${about.replay && `<h2>This run again</h2><p><code>${escapeHtml(about.replay)}</code></p><p><small>In the debugger, from the cursor on:</small><br><code>${escapeHtml(about.replay)} --gdb --from ${run.lines[ui.cursor].time.toFixed(6)}</code></p>`}`;
 }
 
 function showDetail() {
   $("detail").innerHTML = ui.selected instanceof Machine ? machineHtml(ui.selected) : ui.selected ? messageHtml(ui.selected) : listHtml();
-  $("detail").querySelector(".at")?.scrollIntoView({ block: "nearest" });
+  reveal($("detail"));
 }
 
 // ---- The head of the page. ----
@@ -128,9 +179,11 @@ function showHead() {
   $("test").textContent = about.test;
   $("seed").textContent = about.replay && `seed ${about.seed}`;
   $("event").textContent = !about.headline.event ? about.is_live ? "What your servers do now" : `Passed after ${timeOf(run.lines.length - 1)} s of virtual time` : about.headline.event.replace(/, at \d+\.\d+ s,| at \d+\.\d+ s/g, "").replace(/\.$/, "").replace(/^(?!n\d)./, (c) => c.toUpperCase());
+  $("event").className = $("event").textContent.length > 150 ? "long" : "";
   const [rule, more] = about.headline.rule ? [about.headline.rule, about.headline.more] : [about.headline.more, ""];
   const source = about.headline.rule_id && ` <small>${escapeHtml(`${about.headline.rule_id}; ${about.headline.source}`)}</small>`;
-  $("rule").innerHTML = escapeHtml(rule) + source;
-  $("evidence").textContent = more;
+  $("rule").innerHTML = (source && "<b>The rule:</b> ") + escapeHtml(rule) + source;
+  $("evidence").textContent = [more.replace(/\w$/, "$&."), ...about.seen ?? []].join(" ").trim();
+  $("step").innerHTML = about.step ? `<b>Where to look:</b> ${escapeHtml(about.step)}` : "";
   document.querySelector('[data-key="c"]').hidden = fail < 0;
 }

@@ -173,14 +173,15 @@ void Recording::Returned(int machine, const std::string& operation, const std::s
   Add("returned", machine, result);
 }
 
-void Recording::Suspect(int64_t number) {
-  const auto found = numbered_.find(number);
-  if (found != numbered_.end()) operations_[found->second].is_accused = true;
-}
+void Recording::Suspect(int64_t number) { Accuse(-1, {static_cast<size_t>(number)}); }
 
 void Recording::Accuse(int64_t culprit, const std::vector<size_t>& witness) {
-  for (const size_t number : witness) Suspect(static_cast<int64_t>(number));
-  Suspect(culprit);
+  const auto mark = [this](int64_t number) {
+    const auto found = numbered_.find(number);
+    if (found != numbered_.end()) operations_[found->second].is_accused = true;
+  };
+  for (const size_t number : witness) mark(static_cast<int64_t>(number));
+  mark(culprit);
   Add("break", culprit, witness);
 }
 

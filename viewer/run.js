@@ -10,7 +10,7 @@ const WHOLE = 50;  // so many changes of a log lie between two complete copies o
 
 class Machine {
   constructor(number) {
-    Object.assign(this, { number, group: "", peers: null, client: null });
+    Object.assign(this, { number, group: "", peers: null, client: null, isCalled: false });
     this.states = [{ line: -1, up: false, paused: false, role: "follower", term: 0, vote: -1, commit: 0, applied: 0, snapshot: 0 }];
     this.logs = [];  // changes: {line, keep, entries, whole}
     this.saves = [{ line: -1, text: "", size: 0 }];
@@ -26,8 +26,9 @@ class Reader {
   constructor(about) {
     this.run = {
       about, lines: [], machines: [], messages: new Map(), operations: [], bands: [],
-      marks: [], order: [], witness: [], culprit: -1, story: new Set(), told: [], texts: [],
+      marks: [], order: [], witness: [], suspects: [], culprit: -1, story: new Set(), told: [], texts: [],
     };
+    this.facts = new FactReader();
     this.down = new Set();  // links that are cut, as "from to"
   }
   get at() { return this.run.lines.length - 1; }
@@ -75,16 +76,21 @@ class Reader {
   empty(number) {
     this.note(this.machine(number), { role: "follower", term: 0, vote: -1, commit: 0, applied: 0, snapshot: 0 });
     this.log(number, 0, 0, []);
+    this.facts.endAll(number, this.at);
   }
   adopted(number, config, shards) { this.machine(number).adopted.push({ line: this.at, config, shards }); }
   change(number, kind, value, term) {
     const machine = this.machine(number);
     (this.lineNow.changes ??= []).push({ machine, kind, number: value, term });
     if (kind === "power") this.note(machine, value ? { up: true, paused: false, role: "follower", commit: 0, applied: 0 } : { up: false });
+    if (kind === "power" && !value) this.facts.endAll(number, this.at, "bars");
     if (kind === "pause") this.note(machine, { paused: Boolean(value) });
     if (kind === "snapshot") this.note(machine, { snapshot: value });
     if (kind === "applied") this.note(machine, { applied: value, commit: Math.max(value, machine.state.commit) });
   }
+
+  table(...values) { this.facts.addTable(...values); }
+  fact(...values) { this.facts.set(...values); }
 
   // ---- Messages. ----
 
@@ -98,6 +104,7 @@ class Reader {
   sent(id, from, to, method, place, length) {
     this.run.messages.set(id, { id, from, to, method, place, args: this.endOf(length), kind: "other", term: 0, count: 0, entries: [] });
     this.moved(id, "sent");
+    if (this.run.machines[to]) this.run.machines[to].isCalled = true;
   }
   copy(id, of) {
     const original = this.run.messages.get(of);
@@ -123,13 +130,55 @@ class Reader {
   }
   returned(number, result) { Object.assign(this.machine(number).operations.at(-1), { returned: this.at, result }); }
   order(list) { this.run.order = list; }
-  break(culprit, witness) { Object.assign(this.run, { culprit, witness }); }
+  break(culprit, witness) {
+    const { run } = this;
+    run.witness = [...new Set([...run.witness, ...witness])];
+    if (culprit >= 0) run.culprit = culprit; else run.suspects.push(...witness);
+  }
 
   // ---- The end. ----
 
   hot(list) { for (const line of list) this.run.lines[line].isHot = true; }
   story(lines, told) { Object.assign(this.run, { story: new Set(lines), told: told.map(([line, sentence]) => ({ line, sentence })) }); }
   marks(list) { this.run.marks = list; }
+}
+
+// A leader may step down without a message that shows it. So it counts as a leader only while it calls its peers.
+const SILENCE = 1;  // seconds
+
+// The stretches of lines in which the machine has called no peer for so long: [from, to].
+function findSilences(run, machine, calls) {
+  const { lines } = run, look = (state) => `${state.role} ${state.term} ${state.paused}`;
+  const changes = machine.states.filter((state, k, all) => k && look(state) !== look(all[k - 1])).map((state) => Math.max(0, state.line));
+  return [...calls, ...changes].sort((a, b) => a - b).flatMap((line, k, all) => {
+    const to = all[k + 1] ?? lines.length;
+    let from = line;
+    while (from < to && lines[from].time < lines[line].time + SILENCE) ++from;
+    return from < Math.min(to, lines.length - 1) ? [[from, to]] : [];  // a full recording has a gap before its last line
+  });
+}
+
+function endSilentReigns(run) {
+  const calls = run.machines.map(() => []);
+  for (const { from, to, sent } of run.messages.values()) if (run.machines[to]?.peers) calls[from]?.push(sent);
+  for (const machine of run.machines.filter((it) => it.peers?.count > 1)) {
+    for (const [from, to] of findSilences(run, machine, calls[machine.number])) {
+      const { states } = machine, first = lastBefore(states, from), last = lastBefore(states, to), resumed = { ...states[last], line: to };
+      if (states[first].role !== "leader" || states[first].paused) continue;
+      const silent = [{ ...states[first], line: from }, ...states.slice(first + 1, last + 1)].map((state) => ({ ...state, role: "silent" }));
+      machine.states = [...states.slice(0, first + 1), ...silent.filter((state) => state.line < to), ...to < run.lines.length ? [resumed] : [], ...states.slice(last + 1)];
+    }
+  }
+}
+
+// The line at which the page opens. A wrong answer is often found long after it was given.
+const ABOUT_ANSWERS = ["linearizability", "safety", "illegal"];  // verdicts
+function findOffence({ lines, marks, fail, operations, suspects, culprit, about }) {
+  if (fail < 0) return fail;
+  if (marks.length) return lines[marks.at(-1)].time < lines[fail].time ? marks.at(-1) : fail;
+  const blamed = suspects.length ? suspects : ABOUT_ANSWERS.includes(about.verdict) ? [culprit] : [];
+  const returns = operations.filter((it) => it.index >= 0 && blamed.includes(it.index)).map((it) => it.returned);
+  return returns.length ? Math.min(fail, Math.max(...returns)) : fail;
 }
 
 // Reads the rows of page.h. Of a long run, a hundred thousand rows at once would cost much more than parts of them.
@@ -142,6 +191,9 @@ function readRun(text) {
   }
   const { run } = reader;
   run.fail = run.lines.findLastIndex((line) => line.topic === "FAIL");
+  run.offence = findOffence(run);
+  run.tables = reader.facts.finish();
+  endSilentReigns(run);
   run.isShort = (run.lines.at(-1)?.time ?? 0) < 0.001;  // a history with times in nanoseconds
   return run;
 }
@@ -183,4 +235,7 @@ const timeOf = (i) => {
 };
 const unit = () => run.isShort ? "ns" : "s";
 // The sentence that the story has for a line.
-const sentenceOf = (i) => run.told.find((it) => it.line === i)?.sentence ?? textOf(run.lines[i].text);
+function sentenceOf(i) {
+  const { message, text, changes } = run.lines[i], sentence = run.told.find((it) => it.line === i)?.sentence ?? textOf(text);
+  return message?.words && !changes && (i === message.sent || i === message.arrived) ? `${sentence}: ${message.words}` : sentence;
+}

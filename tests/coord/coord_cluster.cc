@@ -14,6 +14,7 @@
 #include "labgob/labgob.h"
 #include "sim/rules.h"
 #include "tests/coord/rules.h"
+#include "tests/coord/tree_picture.h"
 #include "tests/coord/tree_text.h"
 
 namespace tests {
@@ -44,6 +45,7 @@ void RecordOrder(const std::vector<TreeCall>& calls, const EndedSessions& ended,
                  viewer::Recording& recording) {
   const Report report = CheckTree(calls, ended);
   recording.Add("order", report.order);
+  RecordTree(calls, ended, recording);
   if (report.culprit) recording.Accuse(static_cast<int64_t>(*report.culprit), report.witness);
 }
 
@@ -195,6 +197,7 @@ void CoordCluster::Restart(int client) {
 }
 
 void CoordCluster::Close(int client) {
+  RecordClose(servers_.world(), NodeOf(client));
   MayEnd(client);
   const auto reply = servers_.network().Ask(NodeOf(client), "Judge.Close",
                                             labgob::Encode(coord::CloseArgs{}), kLongestCall);

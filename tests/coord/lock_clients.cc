@@ -78,6 +78,7 @@ std::optional<LockReply> LockClients::Ask(int client, Function function, absl::D
     }
   };
   log(false, "");
+  picture_.Began(world, node, function);
   const auto bytes = cluster_.servers().network().Ask(
       node, "Judge.UseLock", labgob::Encode(coord::LockArgs{.function = function}), limit);
   if (!bytes.has_value()) return std::nullopt;
@@ -90,6 +91,7 @@ std::optional<LockReply> LockClients::Ask(int client, Function function, absl::D
   }
   const bool fails = function == Function::kAcquire && !reply->is_true;
   log(true, fails ? " false" : reply->holder.empty() ? "" : " " + reply->holder);
+  picture_.Returned(world, node, function, reply->is_true);
   return *reply;
 }
 

@@ -18,6 +18,7 @@
 #include "absl/time/time.h"
 #include "coord/program.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/lock_picture.h"
 
 namespace tests {
 
@@ -71,6 +72,7 @@ class LockClients {
 
   CoordCluster& cluster_;
   const int clients_;
+  LockPicture picture_;
   bool may_end_ = false;
   std::set<int> paused_;
   absl::Duration limit_ = kLongerThanAnyRun;  // of a call

@@ -9,7 +9,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/paxos/paxos_oracle.h"
-#include "tests/paxos/recorder.h"
 #include "tests/paxos/rules.h"
 
 namespace tests {
@@ -29,7 +28,7 @@ constexpr char kAcceptLog[] = "PaxosLog.Accept";
 }  // namespace
 
 void MultiPaxosOracle::Moved(const Call& call) {
-  if (viewer::Recording* recording = world_.recording()) RecordPaxos(*recording, call);
+  picture_.Moved(call);
   if (call.method != kPrepareLog && call.method != kAcceptLog) return;
   const Moment now = Now();
   switch (call.state) {
@@ -267,6 +266,7 @@ void MultiPaxosOracle::Applied(NodeId node, const raft::ApplyMsg& msg) {
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) return;
   Chosen chosen{.node = node, .at = Now()};
   if (msg.kind == raft::ApplyMsg::Kind::kCommand) chosen.command = msg.data;
+  picture_.Decided(node, msg.index, chosen.command);
   if (chosen_.contains(msg.index)) return;  // ApplyOracle compares the services
   size_t most = 0;
   for (const auto& [ballot, campaign] : campaigns_) {

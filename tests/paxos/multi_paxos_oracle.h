@@ -23,6 +23,7 @@
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/servers.h"
 #include "tests/oracles/term_oracle.h"
+#include "tests/paxos/paxos_picture.h"
 
 namespace tests {
 
@@ -97,6 +98,7 @@ class MultiPaxosOracle : public OtherRules {
   bool MayKnowAsChosen(sim::NodeId node, int64_t slot) const;
 
   sim::World& world_;
+  PaxosPicture picture_{world_};
   const Servers servers_;
   uint64_t events_ = 1;
   Saves saves_;

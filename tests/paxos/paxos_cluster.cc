@@ -12,13 +12,13 @@
 #include "labgob/labgob.h"
 #include "paxos/program.h"
 #include "sim/rules.h"
-#include "tests/paxos/recorder.h"
 #include "tests/paxos/rules.h"
 
 namespace tests {
 
 PaxosCluster::PaxosCluster(sim::World& world, const Options& options)
     : oracle_(world, options.servers),
+      picture_(world),
       decisions_(static_cast<size_t>(options.servers)),
       done_(static_cast<size_t>(options.servers)),
       servers_(
@@ -53,6 +53,7 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
   std::map<int64_t, std::string>& decisions = decisions_[static_cast<size_t>(server)];
   if (event == "boot") {
     decisions.clear();
+    picture_.Refresh();
     std::erase_if(started_, [server](const auto& started) { return started.first == server; });
   }
   if (event == "save") oracle_.Saved(server);
@@ -75,13 +76,14 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
     recording->Changed(server, viewer::Change::kApplied,
                        absl::StrFormat("hears that %s is chosen for slot %d", value, slot), slot);
   }
+  picture_.Decided(server, slot, value);
   oracle_.Decided(server, *decision);
   decisions.emplace(slot, value);
 }
 
 void PaxosCluster::HandleMessage(const labrpc::Call& call) {
   ++messages_;
-  if (viewer::Recording* recording = servers_.world().recording()) RecordPaxos(*recording, call);
+  picture_.Moved(call);
   oracle_.Moved(call);
 }
 
@@ -114,6 +116,7 @@ void PaxosCluster::Done(int server, int64_t slot) {
   sim::Log(sim::Topic::kTest, "n%d's service is done with the slots up to %d", server, slot);
   int64_t& done = done_[static_cast<size_t>(server)];
   done = std::max(done, slot);
+  picture_.Done(server, done);
   servers_.AskAtOnce(server, "Done", labgob::Encode(paxos::DoneArgs{.slot = slot}));
 }
 
@@ -121,6 +124,7 @@ int64_t PaxosCluster::Min(int server) {
   const auto answer = servers_.AskAtOnce(server, "Min", labgob::Encode(paxos::MinArgs{}));
   if (!answer.has_value()) return 0;
   const auto reply = labgob::Decode<paxos::MinReply>(*answer);
+  if (reply.ok()) picture_.Keeps(server, reply->slot);
   return reply.ok() ? reply->slot : 0;
 }
 

@@ -16,6 +16,7 @@
 
 #include "absl/time/time.h"
 #include "tests/paxos/paxos_oracle.h"
+#include "tests/paxos/paxos_picture.h"
 #include "tests/paxos/rules.h"
 #include "tests/raft/cluster.h"
 
@@ -89,6 +90,7 @@ class PaxosCluster {
   std::vector<std::string> DescribeServers() const;
 
   PaxosOracle oracle_;
+  PaxosPicture picture_;
   std::vector<std::map<int64_t, std::string>> decisions_;  // by server, since its last boot
   std::vector<int64_t> done_;                              // by server
   std::set<std::pair<int, int64_t>> started_;              // servers and slots, since the last boot

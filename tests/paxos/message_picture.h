@@ -2,8 +2,8 @@
 //
 // Adds the meaning of Paxos messages to the recording of a run (viewer/recording.h).
 
-#ifndef RAFTLAB_TESTS_PAXOS_RECORDER_H_
-#define RAFTLAB_TESTS_PAXOS_RECORDER_H_
+#ifndef RAFTLAB_TESTS_PAXOS_MESSAGE_PICTURE_H_
+#define RAFTLAB_TESTS_PAXOS_MESSAGE_PICTURE_H_
 
 #include "labrpc/network.h"
 #include "viewer/recording.h"
@@ -15,4 +15,4 @@ void RecordPaxos(viewer::Recording& recording, const labrpc::Call& call);
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_PAXOS_RECORDER_H_
+#endif  // RAFTLAB_TESTS_PAXOS_MESSAGE_PICTURE_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/paxos/recorder.h"
+#include "tests/paxos/message_picture.h"
 
 #include <string>
 
