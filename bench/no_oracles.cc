@@ -18,6 +18,7 @@ MessageOracles::MessageOracles(sim::World& world, const Servers& servers, bool,
       elections_(world, saves_, members_, servers),
       commits_(saves_, servers),
       promises_(elections_, logs_, saves_, servers),
+      own_calls_(servers),
       servers_(servers) {}
 void MessageOracles::Moved(const labrpc::Call&) {}
 void MessageOracles::Applied(sim::NodeId, const raft::ApplyMsg&) {}
@@ -25,6 +26,5 @@ void MessageOracles::TookCommand(sim::NodeId, int64_t, int64_t, Moment, const st
 void MessageOracles::AnsweredChange(sim::NodeId, const raft::StartReply&, Moment) {}
 void MessageOracles::CheckElected(int64_t, sim::NodeId) {}
 Standing MessageOracles::StandingOf(sim::NodeId, int64_t) const { return {}; }
-std::string MessageOracles::WhyBehind(sim::NodeId, int64_t) const { return ""; }
 
 }  // namespace tests

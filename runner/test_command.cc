@@ -2,13 +2,11 @@
 
 #include <fstream>
 
-#include "absl/strings/match.h"
 #include "runner/commands.h"
 #include "runner/isolation.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
-#include "sim/memory.h"
 
 namespace grading {
 namespace {
@@ -16,8 +14,7 @@ namespace {
 constexpr char kDefaultSeeds[] = "10";
 
 bool MayHaveMemoryError(const Run& run) {
-  return run.verdict == Verdict::kNondeterministic ||
-         absl::StrContains(run.message, sim::kMayBeMemoryError);
+  return run.verdict == Verdict::kNondeterministic || run.may_be_memory_error;
 }
 
 // Writes the first such run into a file. ./lab repeats it with AddressSanitizer.

@@ -22,6 +22,15 @@ struct Frame {
   uint64_t offset = 0;  // of the instruction, within the module
 };
 
+// The way from a failure to the step of the protocol that went wrong.
+struct Diagnosis {
+  std::vector<std::string> seen = {};  // the evidence, in whole sentences
+  std::string step = {};               // such as "n1's handler of RequestVote"; empty if unknown
+  std::vector<int> servers = {};       // a report shows the events of these nodes; empty: of all
+
+  bool empty() const { return seen.empty() && step.empty(); }
+};
+
 struct Failure {
   Verdict verdict = Verdict::kFrameworkFault;
   std::string message;              // one sentence: the broken rule, expected and actual
@@ -33,6 +42,8 @@ struct Failure {
   std::vector<int64_t> lines;  // recorded lines that contradict each other (viewer/recording.h)
   bool is_about_operation = false;  // of a client; the last events of the run say little about it
   const Rule* rule = nullptr;       // null for a skip, a fault, or a test that names no rule
+  Diagnosis diagnosis = {};         // if it is empty, a Diagnoser may add one (world/diagnoser.h)
+  bool may_be_memory_error = false;
 };
 
 // A failure with the rule and its verdict. REQUIRES: the rule is a constant of a table.

@@ -11,7 +11,7 @@ raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim_isolation)
 file(GLOB cluster CONFIGURE_DEPENDS cluster/*.cc)
 raftlab_library(test_cluster SOURCES ${cluster} DEPS test_harness)
 if(TARGET raft)  # a handout of an earlier lab has none
-  file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc)
+  file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc oracles/diagnosis/*.cc)
   raftlab_library(test_oracles SOURCES ${oracles} DEPS labrpc labgob sim)
 endif()
 

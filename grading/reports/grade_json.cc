@@ -57,7 +57,7 @@ std::string PlaceIn(const std::string& report) {
 }
 
 void RunToFormat5(Document& run) {
-  AddNewFields<Run>({"rule", "place"}, run);
+  AddNewFields<Run>({"rule", "place", "may_be_memory_error"}, run);
   if (run.contains("report") && run["report"].is_string()) run["place"] = PlaceIn(run["report"]);
 }
 

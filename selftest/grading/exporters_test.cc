@@ -93,6 +93,7 @@ TEST(JsonReportTest, KeepsTheSchema) {
     "source": ""
    },
    "place": "",
+   "may_be_memory_error": false,
    "report": "seed 1: safety broken\nwanted 1, got 2\n",
    "hash": "00000000deadbeef",
    "events": 0,

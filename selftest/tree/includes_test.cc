@@ -50,6 +50,7 @@ constexpr std::string_view kFolders[] = {
     "LAB",
     "handout/skeletons",
     "tests/oracles",
+    "tests/oracles/diagnosis",
     "tests/LAB",
     "serve",
     "serve/labs",

@@ -299,6 +299,7 @@ void WriteFailed(const Failure& failure, std::string* out) {
     writer.Text(frame.module);
     writer.Number(frame.offset);
   }
+  writer.Number(static_cast<uint8_t>(failure.may_be_memory_error));
 }
 
 absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
@@ -316,6 +317,7 @@ absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
     CutText(&frame.module);
     if (failure->backtrace.size() < kMostFrames) failure->backtrace.push_back(std::move(frame));
   }
+  failure->may_be_memory_error = reader.Bool();
   if (!verdict.has_value()) return absl::InvalidArgumentError("a failure has no known verdict");
   failure->verdict = *verdict;
   return reader.AtEnd();

@@ -37,23 +37,12 @@ std::vector<std::string> WordsOf(const std::string& line) {
   return absl::StrSplit(line, ' ', absl::SkipEmpty());
 }
 
-// Returns the nodes that the text names: {"n0", "n3"}.
-std::set<std::string> NodesIn(std::string_view text) {
-  std::set<std::string> nodes;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != 'n' || (i > 0 && absl::ascii_isalnum(text[i - 1]))) continue;
-    size_t end = i + 1;
-    while (end < text.size() && absl::ascii_isdigit(text[end])) ++end;
-    if (end > i + 1) nodes.emplace(text.substr(i, end - i));
-  }
-  return nodes;
-}
-
-// Returns the events before the failure, with gaps marked. If the failure's message names servers,
+// Returns the events before the failure, with gaps marked. If the diagnosis names servers,
 // the events of other servers are left out.
 std::vector<std::string> EventsBefore(const RunResult& result) {
   constexpr size_t kKept = 2;  // the message may be about the last events
-  const std::set<std::string> nodes = NodesIn(result.message);
+  std::set<std::string> nodes;
+  for (const NodeId node : result.diagnosis.servers) nodes.insert(absl::StrCat("n", node));
   std::set<std::string> noisy_calls;    // such as "#113": the call's arrival is noise too
   std::set<std::string> refused_calls;  // these matter, even if they are heartbeats
   std::set<std::string> acts_of_test;   // their times
@@ -118,6 +107,14 @@ std::pair<std::string, std::string> SplitMessage(const std::string& message) {
   return {message, ""};
 }
 
+std::string FormatDiagnosis(const Diagnosis& diagnosis) {
+  std::string out;
+  if (!diagnosis.seen.empty()) out += "  what the judge saw:\n";
+  for (const std::string& sentence : diagnosis.seen) out += Wrapped(sentence, "    ");
+  if (!diagnosis.step.empty()) out += "  where to look:\n" + Wrapped(diagnosis.step, "    ");
+  return out;
+}
+
 std::string FormatReport(const RunResult& result, const std::string& name,
                          const RunOptions& options, const std::string& replay) {
   std::string out = absl::StrFormat("%s: %s, seed %d, %s schedule, at %.3f s of virtual time\n",
@@ -131,6 +128,7 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   if (const auto& [id, sentence, source] = result.rule; !id.empty()) {
     absl::StrAppend(&out, "  rule ", id, " (", source, "):\n", Wrapped(sentence, "    "));
   }
+  out += FormatDiagnosis(result.diagnosis);
   const auto section = [&out](const char* title, const std::vector<std::string>& lines) {
     if (lines.empty()) return;
     absl::StrAppend(&out, "  ", title, ":\n");

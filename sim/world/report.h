@@ -20,6 +20,9 @@ std::pair<std::string, std::string> SplitMessage(const std::string& message);
 std::string FormatReport(const RunResult& result, const std::string& name,
                          const RunOptions& options, const std::string& replay);
 
+// The sections of a report that have the diagnosis. Empty if there is none.
+std::string FormatDiagnosis(const Diagnosis& diagnosis);
+
 }  // namespace sim
 
 #endif  // RAFTLAB_SIM_WORLD_REPORT_H_

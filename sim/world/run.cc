@@ -26,6 +26,7 @@
 #include "sim/check.h"
 #include "sim/clock.h"
 #include "sim/rules.h"
+#include "sim/world/diagnoser.h"
 #include "sim/world/impossible_values.h"
 #include "sim/world/processor.h"
 #include "sim/world/report.h"
@@ -125,6 +126,12 @@ void AddRule(const Rule& rule, std::string* out) {
   if (rule.subject == Rule::kAboutSaves) AddRecord(out, "is_about_saves", "");
 }
 
+void AddDiagnosis(const Diagnosis& diagnosis, std::string* out) {
+  for (const std::string& sentence : diagnosis.seen) AddRecord(out, "evidence", sentence);
+  AddRecord(out, "step", diagnosis.step);
+  for (const NodeId node : diagnosis.servers) AddRecord(out, "server", absl::StrCat(node));
+}
+
 // The child's side of a run: runs the body and writes the result.
 class Child {
  public:
@@ -201,6 +208,10 @@ class Child {
     if (failure.rule != nullptr) AddRule(*failure.rule, &out);
     AddRecord(&out, "context", failure.context);
     if (failure.by_real_clock) AddRecord(&out, "by_real_clock", "");
+    if (failure.may_be_memory_error) AddRecord(&out, "may_be_memory_error", "");
+    if (failure.verdict != Verdict::kPass && failure.verdict != Verdict::kSkip) {
+      AddDiagnosis(Diagnoser::Of(failure), &out);
+    }
     AddRecord(&out, "queued", absl::StrCat(QueuedMicros()));
     for (const std::string& line : failure.detail) AddRecord(&out, "detail", line);
     if (world != nullptr && failure.verdict != Verdict::kPass) {
@@ -300,6 +311,8 @@ void PointToMemoryError(RunResult* result) {
   const std::string hint = ExplainImpossibleValue(
       absl::StrCat(result->message, " ", absl::StrJoin(result->last_lines, " ")));
   if (hint.empty()) return;
+  result->may_be_memory_error = true;
+  result->diagnosis.step.clear();  // the step only passed the value on
   absl::StrAppend(&result->message, result->message.ends_with('?') ? " " : ". ", hint);
 }
 
@@ -323,6 +336,12 @@ void ReadResultInto(RunResult* result, std::string_view bytes) {
     if (name == "sentence") result->rule.sentence = value;
     if (name == "source") result->rule.source = value;
     if (name == "is_about_saves") result->is_about_saves = true;
+    if (name == "may_be_memory_error") result->may_be_memory_error = true;
+    if (name == "evidence") result->diagnosis.seen.push_back(value);
+    if (name == "step") result->diagnosis.step = value;
+    if (name == "server") {
+      result->diagnosis.servers.push_back(static_cast<NodeId>(number_and_rest().first));
+    }
     if (name == "context") result->context = value;
     if (name == "by_real_clock") result->by_real_clock = true;
     if (name == "queued") result->queued_micros = static_cast<int64_t>(number_and_rest().first);

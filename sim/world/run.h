@@ -51,6 +51,8 @@ struct RunResult {
   Verdict verdict = Verdict::kFrameworkFault;
   std::string message;  // one sentence; empty on pass
   BrokenRule rule;
+  Diagnosis diagnosis;
+  bool may_be_memory_error = false;     // worth a run with AddressSanitizer
   bool is_about_saves = false;          // the rule is
   std::string context;                  // the beginning of the message that names the cluster
   bool by_real_clock = false;           // as in Failure

@@ -64,11 +64,12 @@ std::string WhoRuns() {
   return absl::StrFormat("\"%s\" on node %d", fiber->name, machine->id());
 }
 
-[[noreturn]] void FailHere(const Rule& rule, std::string message,
-                           const void* interrupted = nullptr) {
+[[noreturn]] void FailHere(const Rule& rule, std::string message, const void* interrupted = nullptr,
+                           bool may_be_memory_error = false) {
   Failure failure =
       OnStudentsSide() ? FailureOf(rule) : Failure{.verdict = Verdict::kFrameworkFault};
   failure.message = std::move(message);
+  failure.may_be_memory_error = may_be_memory_error;
   failure.backtrace = CaptureBacktrace(interrupted);
   Fail(std::move(failure));
 }
@@ -114,6 +115,7 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   }
   const auto address = reinterpret_cast<uintptr_t>(info->si_addr);
   std::string what = absl::StrFormat("died of %s", strsignal(number));
+  bool is_wild = false;  // the address is neither null nor near the stack
   if (number == SIGSEGV && InGuardPage(info->si_addr)) {
     what = absl::StrFormat("overflowed its stack of %d KiB (does a function call itself for ever?)",
                            kStackBytes >> 10);
@@ -122,12 +124,14 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   } else if (number == SIGSEGV || number == SIGBUS) {
     what = absl::StrFormat("used memory that it does not have, at address %#x. %s", address,
                            kMayBeMemoryError);
+    is_wild = true;
   } else if (number == SIGFPE) {
     what = "divided an integer by zero";
   } else if (number == SIGABRT) {
     what = "called abort() (a failed assertion?)";
   }
-  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), " ", what), InstructionOf(context));
+  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), " ", what), InstructionOf(context),
+           is_wild);
 }
 
 void OnOutputLimit(int) {
@@ -203,6 +207,7 @@ bool IsAboutSize(const std::exception& exception) {
 
 [[noreturn]] void OnTerminate() {
   std::string what = "std::terminate was called";
+  bool is_about_size = false;
   if (const std::type_info* type = abi::__cxa_current_exception_type()) {
     int status = 0;
     char* name = abi::__cxa_demangle(type->name(), nullptr, nullptr, &status);
@@ -213,14 +218,15 @@ bool IsAboutSize(const std::exception& exception) {
       std::rethrow_exception(std::current_exception());
     } catch (const std::exception& exception) {
       absl::StrAppend(&what, ": ", exception.what());
-      if (IsAboutSize(exception)) {
+      is_about_size = IsAboutSize(exception);
+      if (is_about_size) {
         absl::StrAppend(&what, ". ", kMayBeMemoryError,
                         ": does the size come from a wrong index, or from an old iterator?");
       }
     } catch (...) {
     }
   }
-  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), ": ", what));
+  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), ": ", what), nullptr, is_about_size);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
+#include "sim/world/diagnoser.h"
 
 namespace sim {
 namespace {
@@ -166,6 +167,7 @@ void World::ScheduleStep(NodeId id, Nanos when) {
 
 void World::StepNode(NodeId id) {
   Node& node = at(id);
+  const NodeInStep in_step(id);
   if (recording() != nullptr) recording()->BeginStep(id);
   StepResult result = host_->Step(id, now_, std::exchange(node.inbox, {}));
   node.busy_until = result.clock;

@@ -12,6 +12,7 @@
 namespace tests {
 
 void BasicCluster::UpdateLinks() {
+  calm_since_ = world_.now();
   for (int from = 0; from < size(); ++from) {
     for (int to = 0; to < size(); ++to) {
       if (from == to) continue;
@@ -130,12 +131,14 @@ void BasicCluster::Pause(int server) {
   if (!up(server) || paused(server) || !world_.FaultHappens()) return;
   paused_[Index(server)] = true;
   ++pauses_[Index(server)];
+  calm_since_ = world_.now();
   world_.Pause(NodeOf(server));
 }
 
 void BasicCluster::Resume(int server) {
   if (!paused(server)) return;
   paused_[Index(server)] = false;
+  calm_since_ = world_.now();
   world_.Resume(NodeOf(server));
 }
 

@@ -13,6 +13,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/world/report.h"
 #include "tests/explain/curve.h"
 #include "tests/explain/laboratory.h"
 #include "tests/harness/picture.h"
@@ -198,6 +199,7 @@ class Explainer {
     result.verdict = failed_.verdict;
     result.message = failed_.message;
     result.rule = failed_.rule;
+    result.diagnosis = failed_.diagnosis;
     result.context = failed_.context;
     WritePicture(page, test_, best_, result,
                  {.points = points_, .line = likely_.has_value() ? likely_->line : -1});
@@ -219,6 +221,7 @@ class Explainer {
                       "; ", headline.source, ")\n");
     }
     if (!headline.more.empty()) absl::StrAppend(&comments, "   ", headline.more, "\n");
+    comments += sim::FormatDiagnosis(failed_.diagnosis);
     if (shows_) {
       absl::StrAppendFormat(&comments, " x is the consequence, at %.3f s: %s%s\n",
                             static_cast<double>(symptom_->virtual_time) / 1e9, symptom_->context,

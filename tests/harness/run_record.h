@@ -64,7 +64,8 @@ struct Run {
   sim::Verdict verdict = sim::Verdict::kPass;
   std::string message;  // one sentence; empty on pass
   sim::BrokenRule rule;
-  std::string place;   // of a failure in the code: the first line of its backtrace, or empty
+  std::string place;  // of a failure in the code: the first line of its backtrace, or empty
+  bool may_be_memory_error = false;
   std::string report;  // the whole explanation for a student, ready to print
   std::string hash;
   uint64_t events = 0;
@@ -85,8 +86,8 @@ struct Run {
 };
 BOOST_DESCRIBE_STRUCT(Run, (),
                       (test, seed, strategy, schedule, isolated, verdict, message, rule, place,
-                       report, hash, events, virtual_seconds, cpu_ms, real_ms, waited_ms, peak_kb,
-                       servers, rpcs, bytes, commits, warnings, notes, faults))
+                       may_be_memory_error, report, hash, events, virtual_seconds, cpu_ms, real_ms,
+                       waited_ms, peak_kb, servers, rpcs, bytes, commits, warnings, notes, faults))
 
 struct Answer {
   int64_t id = -1;  // the job's

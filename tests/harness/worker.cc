@@ -65,6 +65,7 @@ Run RecordOf(const StartedJob& started, const ConfirmedRun& run) {
           .message = result.message,
           .rule = result.rule,
           .place = result.backtrace.empty() ? "" : result.backtrace.front(),
+          .may_be_memory_error = result.may_be_memory_error,
           .report = run.report,
           .hash = absl::StrFormat("%016x", result.hash),
           .events = result.events,

@@ -66,24 +66,10 @@ void CommitOracle::ReplyArrived(NodeId follower, uint64_t call) {
   Refusal& last = refusals_[follower];
   if (last.call != call) return;
   if (++last.heard < kLeastHeard || last.times < kWithoutEnd) return;
-  sim::Fail(raft_rules::kNextIndex, WhyStuck(follower, last.at.at));
-}
-
-std::string CommitOracle::WhyStuck(NodeId follower, sim::Nanos now) const {
-  constexpr int kManyTimes = 4;
-  constexpr sim::Nanos kRecently = 1'000'000'000;
-  const Refusal& last = refusals_[follower];
-  if (last.heard < kManyTimes || now - last.at.at > kRecently) return "";
-  return absl::StrFormat(
-      "n%d refused AppendEntries of n%d with prevLogIndex %d, %d times in a row. The leader's "
-      "nextIndex gets no further. Does each refusal move it back, and leave matchIndex as it is "
-      "(section 5.3)?",
-      follower, last.leader, last.previous, last.times);
-}
-
-int64_t CommitOracle::OnMajority(int64_t term) const {
-  const auto majority = majorities_.find(term);
-  return majority == majorities_.end() ? 0 : majority->second.with_leader;
+  sim::Fail(raft_rules::kNextIndex,
+            absl::StrFormat("n%d refused AppendEntries of n%d with prevLogIndex %d, %d times in a "
+                            "row. The leader's nextIndex gets no further",
+                            follower, last.leader, last.previous, last.times));
 }
 
 void CommitOracle::TookCommand(NodeId leader, int64_t term, int64_t index, Moment asked) {

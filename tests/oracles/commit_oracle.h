@@ -52,8 +52,6 @@ class CommitOracle {
 
   // No leader can have committed an entry after this index.
   int64_t MayBeCommittedThrough() const;
-  // A majority, with the leader of `term`, has acknowledged its log through this index.
-  int64_t OnMajority(int64_t term) const;
 
   // --- Followers. ---
 
@@ -64,8 +62,6 @@ class CommitOracle {
   void CheckMayApply(sim::NodeId node, int64_t index, Moment now) const;
   // The largest commit index that the server can have.
   int64_t MayHaveCommitted(sim::NodeId node) const;
-  // Describes it if the follower keeps refusing the same request. Otherwise returns an empty string.
-  std::string WhyStuck(sim::NodeId follower, sim::Nanos now) const;
 
  private:
   // A follower's last refusal.

@@ -163,7 +163,8 @@ Standing MessageOracles::StandingOf(NodeId node, int64_t seen) const {
                                       servers_[node].heard})};
   if (elections_.LeaderOf(standing.term) == node) {
     const std::optional<sim::Nanos>& led_at = servers_[node].led_at;
-    const bool leads = led_at.has_value() && world_.now() - *led_at < kLongestSilence;
+    const bool leads = servers_[node].life == world_.incarnation(node) && led_at.has_value() &&
+                       world_.now() - *led_at < kLongestSilence;
     standing.role = leads ? "leader" : "was leader";
   } else if (elections_.IsCandidateOf(standing.term, node) &&
              !elections_.LeaderOf(standing.term).has_value()) {
@@ -173,38 +174,6 @@ Standing MessageOracles::StandingOf(NodeId node, int64_t seen) const {
   standing.log_end = promises_.EndOf(node);
   if (!members_.may_change()) standing.most_commit = commits_.MayHaveCommitted(node);
   return standing;
-}
-
-std::string MessageOracles::WhyBehind(NodeId node, int64_t applied) const {
-  const Server& server = servers_[node];
-  if (server.life != world_.incarnation(node)) return "";
-  if (server.announced > applied) {
-    return absl::StrFormat(
-        "n%d told others that index %d is committed, but has applied only up to index %d. %s", node,
-        server.announced, applied, AdviseToWake(node));
-  }
-  if (server.accepted > applied) {
-    return absl::StrFormat(
-        "n%d accepted an AppendEntries that commits index %d, but has applied only up to index %d. "
-        "Does its commit index follow (Figure 2, AppendEntries, rule 5)? %s",
-        node, server.accepted, applied, AdviseToWake(node));
-  }
-  const int64_t term = terms_.NewestOf(node);
-  const int64_t stored = elections_.LeaderOf(term) == node ? commits_.OnMajority(term) : 0;
-  if (stored <= applied) return "";
-  return absl::StrFormat(
-      "A majority has acknowledged index %d to its leader n%d, which has not committed it. Does "
-      "each success move matchIndex, and then the commit index (Figure 2, Rules for Leaders, rules "
-      "3 and 4)?",
-      stored, node);
-}
-
-std::string MessageOracles::AdviseToWake(NodeId node) const {
-  const std::string advice = "Wake the fiber that applies entries whenever the commit index moves";
-  for (const std::string& line : world_.DescribeFibers(node, 1'000'000'000)) {
-    if (line.find("condition variable") != line.npos) return advice + "; " + line;
-  }
-  return advice;
 }
 
 void MessageOracles::Answered(const Call& call, const Request& request, int64_t asked,
@@ -290,8 +259,6 @@ void MessageOracles::AppendRequestLeft(const Call& call, Moment now) {
   if (sent_.size() > kMostSent) sent_.erase(sent_.begin());
   Led(call, append->term, now);
   commits_.Tried(call.to, append->term, append->prev_log_index);
-  int64_t& announced = Of(call.from).announced;
-  announced = std::max(announced, append->leader_commit);
   logs_.Sent(call.from, append, now);
   promises_.Sent(call.from, call.to, *append, now);
   if (!members_.may_change()) return commits_.CheckLeaderCommit(call.from, call.to, *append, now);
@@ -328,8 +295,6 @@ void MessageOracles::AppendReplyLeft(const Call& call, const Request& request, M
     steady_->HeardLeader(call.to, call.from, append.term, request.arrived, now);
   }
   if (reply.yes) {
-    int64_t& accepted = Of(call.to).accepted;
-    accepted = std::max(accepted, std::min(append.leader_commit, append.through()));
     Acknowledged(call, append, now);
   } else {
     commits_.Refused(call, append, now);

@@ -39,6 +39,7 @@
 #include "labrpc/network.h"
 #include "raft/apply.h"
 #include "raft/program.h"
+#include "sim/failure.h"
 #include "sim/world/world.h"
 #include "tests/oracles/commit_oracle.h"
 #include "tests/oracles/election_oracle.h"
@@ -73,6 +74,8 @@ class OtherRules {
   virtual void Applied(sim::NodeId node, const raft::ApplyMsg& msg) = 0;
   virtual void CheckElected(int64_t term, sim::NodeId node) = 0;
   virtual Standing StandingOf(sim::NodeId node, int64_t seen) const = 0;
+  // For failures of liveness: the first step that does not happen, if the messages show it.
+  virtual std::optional<sim::Diagnosis> FindBlockedStep() const { return std::nullopt; }
 };
 
 class MessageOracles {
@@ -115,11 +118,10 @@ class MessageOracles {
   // For reports. `seen` is a term that other sources report.
   Standing StandingOf(sim::NodeId node, int64_t seen) const;
 
-  // Explains why a server may be behind, or returns an empty string if the messages do not show it.
-  // The server has applied entries through `applied`.
-  std::string WhyBehind(sim::NodeId node, int64_t applied) const;
-  // The same for a server that keeps refusing its leader's entries.
-  std::string WhyStuck(sim::NodeId node) const { return commits_.WhyStuck(node, world_.now()); }
+  // Null if the servers run Raft.
+  const OtherRules* other_rules() const { return other_.get(); }
+  // It keeps the last AppendEntries, so a second user of a message does not decode it again.
+  MessageReader& reader() { return reader_; }
 
   // Numbers a new event. Callers of TookCommand need it.
   Moment Now() { return MomentNow(world_, events_++); }
@@ -164,10 +166,8 @@ class MessageOracles {
     // When the server last heard from a leader, led itself, or booted.
     sim::Nanos leader_at = 0;
     std::optional<sim::Nanos> led_at =
-        {};                 // its last sign of leading, unless it has denied it since
-    int64_t heard = 0;      // newest term of any reply that has arrived since the last GetState()
-    int64_t announced = 0;  // largest commit index that it has sent as leader
-    int64_t accepted = 0;   // largest commit index that it must have after its successes
+        {};             // its last sign of leading, unless it has denied it since
+    int64_t heard = 0;  // newest term of any reply that has arrived since the last GetState()
   };
 
   // Ends all checks after the first broken rule, if the run looks only for symptoms. An exception
@@ -192,8 +192,6 @@ class MessageOracles {
   void Led(const labrpc::Call& call, int64_t term, Moment now);
   void Answered(const labrpc::Call& call, const Request& request, int64_t asked, int64_t answered,
                 bool may_disregard, Moment now);
-  // Names the fiber that waits, if there is one.
-  std::string AdviseToWake(sim::NodeId node) const;
   // A follower's successful reply leaves.
   void Acknowledged(const labrpc::Call& call, const SeenAppend& append, Moment now);
   // A server that believes in a current leader may ignore vote requests (section 6).

@@ -224,9 +224,9 @@ void Recorder::BeginAgain(const Servers& servers) {
 void Recorder::Says(NodeId node, int64_t term, bool leads) {
   if (!active() || term < states_[node].term) return;
   Reaches(node, term);
-  if (!leads) return;
   State state = states_[node];
-  state.role = Role::kLeader;
+  if (!leads && state.role != Role::kLeader) return;
+  state.role = leads ? Role::kLeader : Role::kFollower;
   Becomes(node, state);
 }
 

@@ -55,8 +55,7 @@ void Administrator::Insist(const std::function<bool()>& ask, const std::function
       cluster_.Fail(
           raft_rules::kChangeEnds,
           absl::StrFormat("the leader was asked for %s to %s, but the committed members are "
-                          "still %s. Does the call return an index? Is the entry committed by the "
-                          "new members, and delivered with its command, as kNoop?",
+                          "still %s",
                           raft_rules::kChangeEnds.Shown(), what,
                           raft::ToString(cluster_.CommittedMembers())));
     }

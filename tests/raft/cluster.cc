@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "tests/oracles/diagnosis/journal.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/wire.h"
 
@@ -49,6 +50,7 @@ Cluster::Cluster(Machines& machines, int first_node, const Options& options)
 }
 
 void Cluster::Begin() {
+  journal_ = std::make_unique<diagnosis::Journal>(servers_, options_.steady);
   network().SetLongDelays(!options_.service_config.has_value());  // clerks try all servers in turn
   SwitchOn();
 }
@@ -88,6 +90,7 @@ void Cluster::AwaitProgressOfMajority() {
 }
 
 void Cluster::ResetOracles() {
+  MakeAnew(*journal_, servers_, options_.steady);
   MakeAnew(messages_, world(), servers_, options_.steady, options_.founders);
   MakeAnew(applies_, world(), servers_, options_.service_config.has_value());
 }
@@ -107,6 +110,7 @@ void Cluster::HandleOutput(int server, sim::Output& output) {
 
 void Cluster::HandleMessage(const labrpc::Call& call) {
   installs_ += IsRequest(call, kInstallSnapshot);
+  if (messages_.other_rules() == nullptr) journal_->Moved(call, messages_.reader(), world().now());
   messages_.Moved(call);
   if (options_.service_message) options_.service_message(call);
 }
@@ -121,6 +125,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   const NodeId node = NodeOf(server);
   applies_.Applied(node, *msg);
   messages_.Applied(node, *msg);
+  journal_->Applied(node, *msg, world().now());
   if (options_.service_config.has_value()) return messages_.Offered(node, msg->index);
   const int64_t interval = SnapshotInterval(server);
   const bool snapshot_due = interval > 0 && msg->kind != raft::ApplyMsg::Kind::kSnapshot &&
@@ -136,6 +141,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
     world().At(world().now() + static_cast<sim::Nanos>(chance().Choose(800, "still")) * 1'000'000,
                [this, server] { Resume(server); });
   }
+  journal_->Compacted(node, msg->index);
   messages_.Compacted(node, msg->index, msg->term);
   network().Tell(node, "Judge.Snapshot",
                  labgob::Encode(raft::SnapshotArgs{.index = msg->index,
@@ -161,11 +167,13 @@ void Cluster::Boot(int server) {
   if (options_.service_config.has_value()) {
     const bool has_snapshot = !world().disk(node).snapshot.empty();
     has_snapshot ? applies_.BootedFromOwnSnapshot(node) : applies_.Booted(node, 0);
+    journal_->Booted(node, 0, world().now());
     if (options_.service_event) options_.service_event(server, "boot", "");
     world().Boot(node, size(), *options_.service_config);
     return messages_.Booted(node);
   }
   applies_.Booted(node, CheckSnapshotOnDisk(server));
+  journal_->Booted(node, applies_.last_applied(node), world().now());
   raft::ServerConfig config{
       .snapshot_interval = SnapshotInterval(server),
       .slowest_save_micros = absl::ToInt64Microseconds(options_.slowest_save),
@@ -197,6 +205,7 @@ std::optional<raft::StartReply> Cluster::Start(int server, const std::string& co
                                                   reply->term, reply->index)
                                 : absl::StrFormat("%s refused, not the leader", Shown(command));
       });
+  journal_->Started(NodeOf(server), *reply, world().now());
   if (reply->is_leader) {
     ++starts_;
     const sim::FailureContext context(Context());
@@ -214,9 +223,14 @@ std::optional<raft::GetStateReply> Cluster::GetState(int server) {
 bool Cluster::Transfer(int server, int successor) {
   sim::Log(sim::Topic::kTest, "ask %s to hand over to %s", NameOf(server), NameOf(successor));
   messages_.AskedToTransfer(NodeOf(server));
+  diagnosis::Transfer transfer{.successor = NodeOf(successor),
+                               .term = (*journal_)[NodeOf(server)].term,
+                               .at = world().now()};
   const auto reply = Ask<raft::TransferReply>(server, "TransferLeadership",
                                               raft::TransferArgs{.successor = successor});
-  return reply.has_value() && reply->has_begun;
+  transfer.has_begun = reply.has_value() && reply->has_begun;
+  journal_->Transferred(NodeOf(server), transfer);
+  return transfer.has_begun;
 }
 
 std::optional<raft::StartReply> Cluster::ChangeMembers(int server, raft::Change change, int about) {
@@ -245,6 +259,7 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
   if (!reply.ok())
     FailForBytes(server, absl::StrCat("its answer to ", method, "()"), reply.status());
   const sim::FailureContext context(Context());
+  journal_->Changed(NodeOf(server), *reply, world().now());
   messages_.AnsweredChange(NodeOf(server), *reply, asked);
   return *reply;
 }
@@ -273,6 +288,7 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
              "latest term server has seen, increases monotonically)",
              NodeOf(server), newest_before, reply->term));
   }
+  journal_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
   messages_.Says(NodeOf(server), reply->term, reply->is_leader);
   int64_t& newest = newest_term_[Index(server)];
   newest = std::max(newest, reply->term);

@@ -28,15 +28,22 @@
 #include "raft/program.h"
 #include "sim/failure.h"
 #include "sim/sim.h"
+#include "sim/world/diagnoser.h"
 #include "sim/world/world.h"
 #include "tests/cluster/basic_cluster.h"
 #include "tests/harness/machines.h"
 #include "tests/oracles/apply_oracle.h"
+#include "tests/oracles/diagnosis/health.h"
 #include "tests/oracles/message_oracles.h"
 #include "tests/oracles/rules.h"
 #include "tests/oracles/servers.h"
 
 namespace tests {
+
+namespace diagnosis {
+class Journal;
+struct Scene;
+}  // namespace diagnosis
 
 // The time that tests allow for an election (MIT's RaftElectionTimeout).
 inline constexpr absl::Duration kElectionTimeout = absl::Seconds(1);
@@ -124,6 +131,9 @@ class Cluster : public BasicCluster {
   }
   // The size in bytes of the largest Raft state on a server's disk.
   int64_t LogSize();
+  // Finds the leader and the first blocked step in the messages so far. Asks no server, so no time
+  // passes. A failure without a diagnosis gets the blocked step by itself.
+  RaftHealth Health() const;
 
   // --- Checks. ---
 
@@ -194,6 +204,9 @@ class Cluster : public BasicCluster {
   [[noreturn]] void FailAgreement(const std::string& command, const Agreement& agreement,
                                   absl::Duration waited, const std::vector<int64_t>& indices);
   void CheckRpcBudget();
+  diagnosis::Scene SceneNow() const;
+  std::optional<sim::Diagnosis> Diagnose(const sim::Failure& failure,
+                                         std::optional<sim::NodeId> in_step) const;
 
   const Options options_;
   const Servers servers_{.first = NodeOf(0), .count = size()};
@@ -206,6 +219,8 @@ class Cluster : public BasicCluster {
   int64_t starts_ = 0;
   int64_t commands_made_ = 0;
   int next_to_ask_ = 0;
+  std::unique_ptr<diagnosis::Journal> journal_;
+  const sim::Diagnoser diagnoser_{std::bind_front(&Cluster::Diagnose, this)};
 };
 
 }  // namespace tests

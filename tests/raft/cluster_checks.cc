@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
@@ -39,15 +40,9 @@ int Cluster::AwaitOneLeader() {
     for (const auto& [term, servers] : leaders) CheckElected(servers.front(), term);
     if (!leaders.empty()) return leaders.rbegin()->second.front();
   }
-  const char* const beginning =
-      std::ranges::max(newest_term_) > 0
-          ? ""
-          : ". If you have written nothing yet, begin with an election timer, RequestVote() and "
-            "GetState()";
   Fail(raft_rules::kElection,
-       absl::StrFormat("no leader in %s, though a majority of the servers is up and connected: a "
-                       "follower that hears from no leader starts an election (section 5.2)%s",
-                       raft_rules::kElection.Shown(), beginning));
+       absl::StrFormat("no leader in %s, though a majority of the servers is up and connected",
+                       raft_rules::kElection.Shown()));
 }
 
 int64_t Cluster::CheckTerms() {
@@ -167,41 +162,22 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
       break;
     }
   }
-  std::string hint;
-  for (int server = 0; server < size() && hint.empty(); ++server) {
-    hint = messages_.WhyStuck(NodeOf(server));
-  }
-  for (int server = 0; server < size() && hint.empty(); ++server) {
-    if (connected(server) && up(server)) {
-      hint = messages_.WhyBehind(NodeOf(server), applies_.last_applied(NodeOf(server)));
-    }
-  }
-  if (indices.empty() && last_committed() > 0) {
-    hint = "No connected server was the leader in that time, according to Start() and GetState()";
-  } else if (indices.empty()) {
-    hint =
-        "No connected server accepted it as leader, according to Start() and GetState(). First "
-        "make `./lab test 2A` pass, then write Start()";
-  } else if (hint.empty() && have.empty()) {
-    hint = absl::StrFormat(
-        "A leader accepted it %d time(s), but no server applied it. Does the leader send its "
-        "entries, count the replies, and apply committed entries?",
-        indices.size());
-  } else if (static_cast<int>(have.size()) >= agreement.expected) {
-    hint = absl::StrFormat("Start() returned index %d for it", indices.back());
-  } else if (hint.empty()) {
-    hint = "Does every AppendEntries tell the others the commit index?";
-  }
+  sim::Failure failure = sim::FailureOf(
+      raft_rules::kAgreement,
+      absl::StrFormat("no agreement on %s after %.1f s: wanted %d servers to apply it, got %s. %s",
+                      Shown(command), absl::ToDoubleSeconds(waited), agreement.expected,
+                      have.empty() ? "none" : absl::StrJoin(have, ", "),
+                      indices.empty() ? "No connected server accepted it"
+                                      : absl::StrCat("Start() returned index ", indices.back())));
   if (options_.founders.has_value()) {
-    hint = absl::StrFormat(
-        "The committed members are %s. Only voters elect a leader and commit, and "
-        "a majority of them is enough",
-        raft::ToString(CommittedMembers()));
+    failure.message += ". The committed members are " + raft::ToString(CommittedMembers());
   }
-  Fail(raft_rules::kAgreement,
-       absl::StrFormat("no agreement on %s after %.1f s: wanted %d servers to apply it, got %s. %s",
-                       Shown(command), absl::ToDoubleSeconds(waited), agreement.expected,
-                       have.empty() ? "none" : absl::StrJoin(have, ", "), hint));
+  if (!indices.empty() && !have.empty() && std::ranges::count(indices, IndexOf(command)) == 0) {
+    failure.diagnosis = {
+        .seen = {"The command was applied at an index that Start() never returned for it."},
+        .step = "The index that Start() returns, and the index in the ApplyMsg."};
+  }
+  Fail(std::move(failure));
 }
 
 std::optional<std::string> Cluster::AwaitApplied(int64_t index, int servers, int64_t start_term) {

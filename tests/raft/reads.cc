@@ -3,6 +3,7 @@
 #include "tests/raft/reads.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -40,7 +41,7 @@ std::optional<std::string> Reads::Start(int server) {
 
 void Reads::AwaitRead() {
   const absl::Time deadline = sim::Now() + raft_rules::kReadEnds.time();
-  std::string why = "No leader has returned true from StartRead()";
+  const Read* last = nullptr;
   for (; sim::Now() < deadline; SleepMillis(10)) {
     for (int server = 0; server < cluster_.size(); ++server) {
       const auto state = cluster_.connected(server) ? cluster_.GetState(server) : std::nullopt;
@@ -49,17 +50,44 @@ void Reads::AwaitRead() {
       if (!id.has_value()) continue;
       const Read& read = reads_[*id];
       if (AwaitAnswer(read, deadline)) return;
-      why = read.index.has_value()
-                ? absl::StrFormat("n%d answered %s with index %d, but never applied that index",
-                                  server, *id, *read.index)
-                : absl::StrFormat(
-                      "n%d began %s, but never sent kRead. Does a new leader append an "
-                      "entry of its term if nobody writes? Is the waiting fiber woken?",
-                      server, *id);
+      last = &read;
     }
   }
-  cluster_.Fail(raft_rules::kReadEnds, "no read has ended within " + raft_rules::kReadEnds.Shown() +
-                                           ", though a majority is connected. " + why);
+  sim::Failure failure = sim::FailureOf(
+      raft_rules::kReadEnds, "no read has ended within " + raft_rules::kReadEnds.Shown() +
+                                 ", though a majority is connected");
+  failure.diagnosis = FindBlockedRead(last);
+  cluster_.Fail(std::move(failure));
+}
+
+sim::Diagnosis Reads::FindBlockedRead(const Read* last) const {
+  const RaftHealth health = cluster_.Health();
+  if (health.blocked.has_value()) return *health.blocked;
+  if (!health.leader.has_value()) return {.seen = {health.summary}};
+  const auto found = [&](std::string seen, std::string step) {
+    return sim::Diagnosis{.seen = {health.summary, std::move(seen)},
+                          .step = std::move(step),
+                          .servers = {*health.leader}};
+  };
+  if (last == nullptr || last->server != *health.leader) {
+    return found("Its StartRead() has returned false.",
+                 "StartRead(): the conditions under which it refuses a read.");
+  }
+  if (last->index.has_value()) {
+    return found(absl::StrFormat("It answered a read with index %d, but never applied that index.",
+                                 *last->index),
+                 "The leader's choice of the index for a read: it is the commit index.");
+  }
+  const std::string began =
+      absl::StrFormat("It began a read at %.3f s, and never sent kRead. ", Seconds(last->began));
+  if (!health.has_committed_in_term) {
+    return found(began + "It has sent no entry of its own term that is committed.",
+                 "StartRead(): if nobody writes, the leader must append an entry of its term.");
+  }
+  return found(
+      began + "It has committed an entry of its term, and a majority answers its requests.",
+      "The wait of a read: its check that a majority has confirmed the leader, and the times that "
+      "each reply notes for this check. Then the sending of kRead.");
 }
 
 bool Reads::AwaitAnswer(const Read& read, absl::Time deadline) {

@@ -44,6 +44,8 @@ class Reads {
   Cluster::Options Watched(Cluster::Options options);
   // Returns false if the server stops leading first, or at the deadline.
   bool AwaitAnswer(const Read& read, absl::Time deadline);
+  // `last` is the last read that a leader has begun, or null.
+  sim::Diagnosis FindBlockedRead(const Read* last) const;
   void Answered(int server, const std::string& bytes);
   void CheckConfirmed(const std::string& id, const Read& read) const;
 

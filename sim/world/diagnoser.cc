@@ -1,0 +1,37 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/diagnoser.h"
+
+#include <utility>
+#include <vector>
+
+namespace sim {
+namespace {
+
+std::vector<const Diagnoser*>& LiveDiagnosers() {
+  static std::vector<const Diagnoser*> diagnosers;
+  return diagnosers;
+}
+
+}  // namespace
+
+Diagnoser::Diagnoser(Find find) : find_(std::move(find)) { LiveDiagnosers().push_back(this); }
+
+Diagnoser::~Diagnoser() { std::erase(LiveDiagnosers(), this); }
+
+Diagnosis Diagnoser::Of(const Failure& failure) {
+  if (!failure.diagnosis.empty()) return failure.diagnosis;
+  const std::optional<NodeId> in_step = NodeInStep::node();
+  for (const Diagnoser* diagnoser : LiveDiagnosers()) {
+    if (std::optional<Diagnosis> found = diagnoser->find_(failure, in_step)) {
+      return *std::move(found);
+    }
+  }
+  Diagnosis plain = failure.diagnosis;
+  // A contradiction has more than one party.
+  const bool is_about_one = in_step.has_value() && failure.lines.empty();
+  if (plain.servers.empty() && is_about_one) plain.servers = {*in_step};
+  return plain;
+}
+
+}  // namespace sim

@@ -1,0 +1,148 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The chain from an election to an applied entry, and the choice of searches for a broken rule.
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/rules.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+namespace rules = raft_rules;
+
+bool IsAmong(const sim::Rule* rule, std::initializer_list<const sim::Rule*> some) {
+  return rule != nullptr &&
+         std::ranges::any_of(some, [rule](const sim::Rule* one) { return one->id == rule->id; });
+}
+
+// True if several leaders have come and gone since the last fault.
+bool IsRestless(const Scene& scene) {
+  constexpr int kManyLeaders = 4;
+  return std::ranges::count_if(scene.journal.rounds(), [&](const Round& round) {
+           return round.rpc == Rpc::kVote && round.led > scene.calm_since &&
+                  scene.now - round.led < 3 * kLongOverdue;
+         }) >= kManyLeaders;
+}
+
+Found FindBlockedLeader(const Scene& scene, NodeId leader) {
+  if (Found found = FindIdleLeader(scene, leader)) return found;
+  if (Found found = FindBlockedCommit(scene, leader)) return found;
+  for (const NodeId follower : scene.PeersOf(leader)) {
+    if (Found found = FindStuckFollower(scene, leader, follower)) return found;
+  }
+  if (Found found = FindBlockedApply(scene, leader)) return found;
+  for (const NodeId follower : scene.PeersOf(leader)) {
+    if (Found found = FindBlockedApply(scene, follower)) return found;
+  }
+  return std::nullopt;
+}
+
+Found FindBlockedStep(const Scene& scene, const RaftHealth& health) {
+  if (!health.has_majority) return std::nullopt;
+  if (Found found = FindSilentHandler(scene)) return found;
+  if (Found found = health.leader.has_value() ? FindBlockedLeader(scene, *health.leader)
+                                              : FindBlockedElection(scene)) {
+    return found;
+  }
+  Found found = scene.is_reliable && IsRestless(scene) ? FindDeposedLeader(scene) : std::nullopt;
+  if (found.has_value())
+    found->seen.insert(found->seen.begin(), "Nothing fails, but no leader stays.");
+  return found;
+}
+
+std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
+  std::vector<std::string> applied;
+  for (const NodeId node : scene.Running()) {
+    applied.push_back(StrFormat("%d on n%d", scene.journal[node].applied.value(), node));
+  }
+  const std::string office =
+      !health.has_majority ? "No majority of the servers runs and is connected"
+      : health.leader.has_value()
+          ? StrFormat("n%d leads term %d", *health.leader, health.term)
+          : StrFormat("No server leads, and the newest term is %d", health.term);
+  if (health.committed == 0) return office + ". No entry is known to be committed.";
+  return StrFormat("%s. Index %d is committed%s%s.", office, health.committed,
+                   applied.empty() ? "" : ", and the last applied index is ",
+                   absl::StrJoin(applied, ", "));
+}
+
+// The searches that only one kind of test needs.
+Found FindForRule(const Scene& scene, const sim::Rule* rule) {
+  if (IsAmong(rule, {&rules::kTransfer, &rules::kTransferToLaggard}))
+    return FindBlockedTransfer(scene);
+  if (IsAmong(rule, {&rules::kChangeEnds, &rules::kJointPhaseEnds, &rules::kRemovedLeader}))
+    return FindBlockedChange(scene);
+  if (IsAmong(rule, {&rules::kLeaderStays, &rules::kSteadyLeader, &rules::kSameTerm}))
+    return FindDeposedLeader(scene);
+  return std::nullopt;
+}
+
+}  // namespace
+
+Found FindSilentHandler(const Scene& scene) {
+  for (const NodeId node : scene.Running()) {
+    for (size_t rpc = 0; rpc < kRpcs; ++rpc) {
+      const Streak& waiting = scene.journal[node].unanswered[rpc];
+      if (waiting.times == 0 || waiting.first <= scene.calm_since ||
+          scene.now - waiting.first < kLongOverdue)
+        continue;
+      const char* const name = NameOf(static_cast<Rpc>(rpc));
+      return Diagnosis{
+          .seen = {StrFormat(
+              "n%d has answered no %s since %s. %d of them have arrived in that time.", node, name,
+              At(waiting.first), waiting.times)},
+          .step = StrFormat("The handler of %s on n%d, and the lock or event that it waits for.",
+                            name, node),
+          .servers = {node}};
+    }
+  }
+  return std::nullopt;
+}
+
+RaftHealth HealthOf(const Scene& scene) {
+  RaftHealth health{.leader = scene.Leader(), .committed = scene.LastApplied()};
+  for (NodeId node = scene.servers.first; node < scene.servers.end(); ++node) {
+    const Life& life = scene.journal[node];
+    health.has_majority = health.has_majority || scene.ReachesMajority(node);
+    health.term = std::max(health.term, life.term);
+    health.committed = std::max(health.committed, life.office.commit.value());
+    health.applied.push_back(life.applied.value());
+  }
+  if (health.leader.has_value()) {
+    const Life& life = scene.journal[*health.leader];
+    health.term = life.term;
+    health.has_committed_in_term = life.office.term == life.term && life.office.first_own > 0 &&
+                                   health.committed >= life.office.first_own;
+  }
+  health.summary = SummaryOf(scene, health);
+  health.blocked = FindBlockedStep(scene, health);
+  return health;
+}
+
+Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
+  const sim::Rule* const rule = failure.rule;
+  if (failure.verdict == sim::Verdict::kLiveness || IsAmong(rule, {&rules::kRpcBudget})) {
+    // These tests break the chain on purpose, and look at one step.
+    const bool is_directed =
+        IsAmong(rule, {&rules::kTimerReset, &rules::kVoteResetsTimer, &rules::kTimerRuns,
+                       &rules::kNewTermTimer, &rules::kInstallResetsTimer, &rules::kPreVoteTimer,
+                       &rules::kStepDown, &rules::kNoLonelyTerm, &rules::kLearnerFirst});
+    if (!is_directed) {
+      RaftHealth health = HealthOf(scene);
+      if (health.blocked.has_value()) return health.blocked;
+      if (Found found = FindForRule(scene, rule)) return found;
+    }
+  }
+  const bool is_elsewhere =
+      in_step.has_value() && (*in_step < scene.servers.first || *in_step >= scene.servers.end());
+  return rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
+}
+
+}  // namespace tests::diagnosis

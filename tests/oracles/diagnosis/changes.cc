@@ -1,0 +1,186 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Transfers of the leadership (2E) and changes of the members (2F, 2G) that do not end.
+
+#include <algorithm>
+#include <ranges>
+
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+// The successor has received TimeoutNow.
+Found ExplainSuccessor(const Scene& scene, const Exchange& order) {
+  const NodeId successor = order.to;
+  const auto& rounds = scene.journal.rounds();
+  const auto round = std::ranges::find_if(rounds, [&](const Round& one) {
+    return one.candidate == successor && one.term > order.term && one.rpc == Rpc::kVoteNow;
+  });
+  const std::string got =
+      StrFormat("n%d got a TimeoutNow of term %d at %s.", successor, order.term, At(order.arrived));
+  if (round == rounds.end()) {
+    return Diagnosis{
+        .seen = {got, "It sent no RequestVoteNow for a later term."},
+        .step = StrFormat(
+            "The handler of TimeoutNow on n%d, and the election that it must start at once.",
+            successor),
+        .servers = {order.from, successor}};
+  }
+  if (Found found = FindUncountedVotes(scene, *round)) return found;
+  if (round->led != kNotYet) return std::nullopt;
+  for (const auto& [voter, call] : round->asked) {
+    if (call.replied == kNotYet || call.reply.yes || call.reply.term > call.term) continue;
+    return Diagnosis{
+        .seen = {got,
+                 StrFormat("n%d refused its RequestVoteNow for term %d, with a reply of term %d.",
+                           voter, call.term, call.reply.term)},
+        .step = StrFormat("The handler of RequestVoteNow on n%d: it must adopt the term and vote, "
+                          "even if it hears a leader.",
+                          voter),
+        .servers = {successor, voter}};
+  }
+  return std::nullopt;
+}
+
+Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfer) {
+  const NodeId successor = transfer.successor;
+  const Office& office = scene.journal[leader].office;
+  const auto lane = office.lanes.find(successor);
+  if (office.term != transfer.term || lane == office.lanes.end()) return std::nullopt;
+  if (!transfer.has_begun) {
+    return Diagnosis{
+        .step = StrFormat("TransferLeadership() on n%d: the conditions under which it refuses.",
+                          leader),
+        .servers = {leader}};
+  }
+  const std::optional<Exchange>& order = lane->second.last_timeout_now;
+  if (order.has_value() && order->arrived != kNotYet) return ExplainSuccessor(scene, *order);
+  if (order.has_value()) return std::nullopt;
+  const int64_t stored = lane->second.stored.value();
+  if (stored < office.log_end.value()) return FindStuckFollower(scene, leader, successor);
+  return Diagnosis{.seen = {StrFormat("n%d began to hand over to n%d at %s. n%d has acknowledged "
+                                      "the whole log, through index %d, since %s.",
+                                      leader, successor, At(transfer.at), successor, stored,
+                                      At(lane->second.stored.at())),
+                            StrFormat("But n%d has sent it no TimeoutNow.", leader)},
+                   .step = StrFormat("The step of n%d that sends TimeoutNow, and its condition. It "
+                                     "must run when the transfer begins, and "
+                                     "after each success of the successor.",
+                                     leader),
+                   .servers = {leader, successor}};
+}
+
+Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members& latest) {
+  const Office& office = scene.journal[leader].office;
+  const std::string members = raft::ToString(latest);
+  if (latest == scene.members) {
+    return Diagnosis{.seen = {StrFormat("The entry of the joint phase %s is committed. But the "
+                                        "leader n%d, of term %d, has sent no entry that ends it.",
+                                        members, leader, office.term)},
+                     .step = office.first_own == 0
+                                 ? StrFormat("The moment at which n%d becomes leader: it must take "
+                                             "up a joint phase that is in its log.",
+                                             leader)
+                                 : StrFormat("The step of n%d that ends a joint phase. It must run "
+                                             "after each new commit index.",
+                                             leader),
+                     .servers = {leader}};
+  }
+  if (office.first_own != 0) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat("An earlier leader has sent the entry of the joint phase %s, which is not "
+                         "committed. The leader n%d has "
+                         "sent no entry of its term %d, so it cannot commit that entry.",
+                         members, leader, office.term)},
+      .step = StrFormat("The moment at which n%d becomes leader: with a joint phase in its log, it "
+                        "must append an entry.",
+                        leader),
+      .servers = {leader}};
+}
+
+Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
+  const Life& life = scene.journal[leader];
+  Diagnosis found{
+      .seen = {StrFormat("The leader n%d has refused the change %d times in a row, since %s.",
+                         leader, life.refused_changes.times, At(life.refused_changes.first)),
+               StrFormat("It has committed index %d%s, and no change is under way.",
+                         life.office.commit.value(),
+                         life.office.first_own > 0 && life.applied.value() >= life.office.first_own
+                             ? ", with an entry of its own term"
+                             : "")},
+      .step = StrFormat("ChangeMembers() or ReplaceVoters() on n%d: its check whether a change may "
+                        "begin, and its new members",
+                        leader),
+      .servers = {leader}};
+  const std::set<int> learners = scene.members.value_or(raft::Members()).learners;
+  for (const auto& [follower, lane] : life.office.lanes) {
+    if (!learners.contains(follower - scene.servers.first)) continue;
+    found.seen.push_back(
+        StrFormat("The learner n%d has acknowledged index %d.", follower, lane.stored.value()));
+  }
+  found.step +=
+      learners.empty() ? "." : ". For a new voter, also the check that the learner has caught up.";
+  return found;
+}
+
+}  // namespace
+
+Found FindBlockedTransfer(const Scene& scene) {
+  std::optional<NodeId> leader;
+  Nanos newest = kNotYet;
+  for (const NodeId node : scene.Running()) {
+    const std::optional<Transfer>& transfer = scene.journal[node].transfer;
+    if (!transfer.has_value() || transfer->at <= newest) continue;
+    leader = node;
+    newest = transfer->at;
+  }
+  if (!leader.has_value()) return std::nullopt;
+  return ExplainTransfer(scene, *leader, scene.journal[*leader].transfer.value_or(Transfer()));
+}
+
+Found FindBlockedChange(const Scene& scene) {
+  const std::optional<NodeId> leader = scene.Leader();
+  const std::optional<raft::Members> latest = scene.LatestMembers();
+  if (!leader.has_value() || !latest.has_value()) return std::nullopt;
+  const Life& life = scene.journal[*leader];
+  const auto& sent = scene.journal.members();
+  if (!sent.empty() && sent.rbegin()->first <= life.applied.value() &&
+      sent.rbegin()->second != scene.members && sent.rbegin()->first >= life.office.first_own &&
+      life.office.first_own > 0) {
+    return Diagnosis{
+        .seen = {StrFormat("The entry at index %d has the members %s, and is applied. But the "
+                           "service did not get these members.",
+                           sent.rbegin()->first, raft::ToString(sent.rbegin()->second))},
+        .step =
+            "The making of an ApplyMsg: a members entry is applied as kNoop, with its command as "
+            "the data."};
+  }
+  if (!latest->old_voters.empty()) return FindOpenJointPhase(scene, *leader, *latest);
+  if (latest != scene.members) return std::nullopt;
+  if (!scene.IsVoter(*leader)) {
+    return Diagnosis{.seen = {StrFormat(
+                         "The committed members are %s. n%d is no voter, but still leads term %d.",
+                         raft::ToString(*latest), *leader, life.term)},
+                     .step = StrFormat("The step of n%d after each new commit index: it must "
+                                       "notice that its removal is committed, and step down.",
+                                       *leader),
+                     .servers = {*leader}};
+  }
+  if (life.refused_changes.last - life.refused_changes.first > kOverdue)
+    return ExplainRefusedChanges(scene, *leader);
+  if (life.changes_begun < 3) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat(
+          "The leader n%d has begun %d changes, and its log is committed. The members are %s.",
+          *leader, life.changes_begun, raft::ToString(*latest))},
+      .step = StrFormat(
+          "ChangeMembers() or ReplaceVoters() on n%d: the new members that it puts into the entry.",
+          *leader),
+      .servers = {*leader}};
+}
+
+}  // namespace tests::diagnosis

@@ -1,0 +1,163 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Entries that a majority stores and nobody commits, and committed entries that are not applied.
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+// An entry of the leader's term, and the followers that had acknowledged it a while ago.
+struct Stored {
+  int64_t index = 0;
+  std::vector<NodeId> followers;
+};
+
+Stored LastOnMajority(const Scene& scene, NodeId leader) {
+  const Office& office = scene.journal[leader].office;
+  const Nanos then = scene.now - kOverdue;
+  if (scene.IsMajority({leader}) && office.first_own > 0) return {office.log_end.Before(then), {}};
+  Stored best;
+  for (const auto& [follower, lane] : office.lanes) {
+    Stored one{lane.stored_own.Before(then), {}};
+    std::set<NodeId> holders = {leader};
+    for (const auto& [other, its] : office.lanes) {
+      if (its.stored_own.Before(then) < one.index) continue;
+      one.followers.push_back(other);
+      holders.insert(other);
+    }
+    if (one.index > best.index && scene.IsMajority(holders)) best = one;
+  }
+  return best;
+}
+
+void AddWaits(const Scene& scene, NodeId node, Diagnosis* found) {
+  constexpr size_t kMostWaits = 3;
+  std::vector<std::string> waits = scene.long_waits(node);
+  waits.resize(std::min(waits.size(), kMostWaits));
+  for (const std::string& wait : waits) found->seen.push_back(StrFormat("On n%d, %s.", node, wait));
+}
+
+// The step for a server that knows of a commit. `setter` is the step that moves its commit index.
+std::string WayToService(const Scene& scene, NodeId node, const std::string& setter) {
+  const std::string applier = StrFormat("fiber of n%d that applies entries", node);
+  if (scene.has_service) {
+    return StrFormat(
+        "The loop of the service on n%d that receives from the apply channel. If that loop "
+        "waits for the channel, look at Raft's fiber that applies entries.",
+        node);
+  }
+  const bool others_apply = std::ranges::any_of(scene.Running(), [&](NodeId other) {
+    return scene.journal[other].applied.value() > scene.journal[node].applied.value();
+  });
+  return others_apply
+             ? absl::StrCat(setter, ", and wake the ", applier, ".")
+             : absl::StrCat("The ", applier,
+                            ": its condition, and the wake-up after each new commit index.");
+}
+
+}  // namespace
+
+Found FindBlockedCommit(const Scene& scene, NodeId leader) {
+  const Life& life = scene.journal[leader];
+  const Office& office = life.office;
+  if (office.term != life.term || scene.CalmFor(office.commit.at()) < kOverdue) return std::nullopt;
+  const Stored stored = LastOnMajority(scene, leader);
+  if (stored.index <= office.commit.value()) return std::nullopt;
+  const bool has_applied = life.applied.value() >= stored.index;
+  if (stored.followers.empty()) {
+    if (has_applied || scene.CalmFor(life.applied.at()) < kOverdue) return std::nullopt;
+    return Diagnosis{
+        .seen = {StrFormat(
+            "n%d is a majority by itself. It has accepted index %d, but has applied only index %d.",
+            leader, stored.index, life.applied.value())},
+        .step =
+            StrFormat("The appending of a command on n%d. No reply will come, so it must count its "
+                      "own entry and check for a commit at once.",
+                      leader),
+        .servers = {leader}};
+  }
+  if (scene.now - office.last_call > kOverdue / 2) return std::nullopt;
+  const std::string has = StrFormat(
+      "The leader n%d has got successes through index %d, of its own term %d, from %s. With the "
+      "leader, that is a majority.",
+      leader, stored.index, office.term, Names(stored.followers));
+  if (has_applied) {
+    return Diagnosis{
+        .seen = {has,
+                 StrFormat("It has applied that index, but its requests still say leaderCommit %d.",
+                           office.commit.value())},
+        .step =
+            StrFormat("The making of an AppendEntries on n%d: its field leader_commit.", leader),
+        .servers = {leader}};
+  }
+  Diagnosis found{
+      .seen =
+          {has,
+           StrFormat(
+               "More than %s later, it has applied index %d, and its requests say leaderCommit %d.",
+               For(kOverdue), life.applied.value(), office.commit.value())},
+      .servers = {leader}};
+  const Exchange& last = office.lanes.at(stored.followers.front()).calls.back();
+  if (last.rpc == Rpc::kAppend && last.position.index < stored.index &&
+      last.through >= stored.index) {
+    found.seen.push_back(
+        StrFormat("It still sends n%d the acknowledged entries, after prevLogIndex %d.", last.to,
+                  last.position.index));
+    found.step = StrFormat(
+        "The handling of a successful AppendEntries on n%d: it must move matchIndex and nextIndex.",
+        leader);
+  } else {
+    found.seen.push_back("It does not send these entries again, so it has noticed the successes.");
+    found.step = StrFormat(
+        "The commit rule of n%d: its search for an index that a majority has, and its check of the "
+        "entry's "
+        "term. The rule must run after each success, and needs the matchIndex of each server, also "
+        "of the leader.",
+        leader);
+  }
+  return found;
+}
+
+Found FindBlockedApply(const Scene& scene, NodeId node) {
+  const Life& life = scene.journal[node];
+  const int64_t applied = life.applied.value();
+  if (scene.CalmFor(life.applied.at()) < kOverdue) return std::nullopt;
+  // The judge cannot read the snapshot that a service boots from.
+  if (scene.has_service && !life.is_first && applied == 0) return std::nullopt;
+  const Nanos then = scene.now - kOverdue;
+  Diagnosis found{.servers = {node}};
+  if (life.installed.Before(then) > applied) {
+    found.seen = {StrFormat("n%d has answered an InstallSnapshot through index %d.", node,
+                            life.installed.value())};
+    found.step = WayToService(
+        scene, node,
+        "The handler of InstallSnapshot: it must take the snapshot, move the commit index");
+  } else if (life.office.commit.Before(then) > applied) {
+    found.seen = {StrFormat("As leader, n%d has told others that index %d is committed.", node,
+                            life.office.commit.value())};
+    found.step =
+        WayToService(scene, node, "The leader's commit rule: it must move the commit index");
+  } else if (life.told.Before(then) > applied) {
+    found.seen = {StrFormat("n%d has accepted an AppendEntries that commits index %d.", node,
+                            life.told.value())};
+    found.step = WayToService(
+        scene, node,
+        "The follower's commit index in the handler of AppendEntries: it must follow leaderCommit");
+  } else {
+    return std::nullopt;
+  }
+  found.seen.push_back(
+      StrFormat("More than %s later, its service has received entries only through index %d.",
+                For(kOverdue), applied));
+  AddWaits(scene, node, &found);
+  return found;
+}
+
+}  // namespace tests::diagnosis

@@ -1,0 +1,233 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A cluster without a leader: no candidate, votes that are refused, or votes that are not counted.
+
+#include <algorithm>
+#include <ranges>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+using Rounds = std::vector<const Round*>;  // newest first
+
+// The rounds since the last fault and the last leader, of candidates that can win.
+Rounds RecentRounds(const Scene& scene) {
+  Nanos since = scene.calm_since;
+  for (const NodeId node : scene.Running()) {
+    if (scene.ReachesMajority(node)) since = std::max(since, scene.journal[node].office.last_call);
+  }
+  Rounds rounds;
+  for (const Round& round : std::views::reverse(scene.journal.rounds())) {
+    if (round.began >= since && scene.ReachesMajority(round.candidate)) rounds.push_back(&round);
+  }
+  return rounds;
+}
+
+// The last moment at which the server had a reason to restart its election timer.
+Nanos LastReasonToWait(const Scene& scene, NodeId node) {
+  const Life& life = scene.journal[node];
+  Nanos last = std::max({life.booted, life.heard.at, life.office.last_call, life.own_call});
+  for (const Round& round : scene.journal.rounds()) {
+    if (round.candidate == node) last = std::max(last, round.began);
+    const auto asked = round.asked.find(node);
+    if (round.rpc == Rpc::kPreVote || asked == round.asked.end()) continue;
+    if (asked->second.reply.yes) last = std::max(last, asked->second.replied);
+  }
+  return last;
+}
+
+Found FindSleeper(const Scene& scene, const Rounds& rounds) {
+  std::vector<NodeId> sleepers;
+  Nanos idle = scene.now;
+  for (const NodeId node : scene.Running()) {
+    const Nanos own = scene.CalmFor(LastReasonToWait(scene, node));
+    if (own < kLongOverdue || !scene.IsVoter(node) || !scene.ReachesMajority(node)) continue;
+    sleepers.push_back(node);
+    idle = std::min(idle, own);
+  }
+  if (sleepers.empty()) return std::nullopt;
+  const char* const request = scene.steady ? "PreVote" : "RequestVote";
+  Diagnosis found{.seen = {StrFormat("For %s, %s heard no leader, granted no vote, and sent no %s.",
+                                     For(idle), Names(sleepers), request)},
+                  .step = StrFormat("The election timer of n%d, and the start of an election when "
+                                    "the timer expires.",
+                                    sleepers.front()),
+                  .servers = sleepers};
+  const Life& life = scene.journal[sleepers.front()];
+  if (!scene.journal.has_seen_call() && life.term == 0) {
+    found.seen = {"No server has sent any message, and all terms are 0."};
+    found.step +=
+        " If you have written nothing yet, begin with this timer, RequestVote() and "
+        "GetState().";
+  } else if (!scene.journal.has_seen_call()) {
+    found.seen = {StrFormat("No server has sent any message, but n%d has reached term %d.",
+                            sleepers.front(), life.term)};
+    found.step =
+        StrFormat("The start of an election: it must send %s to all other servers.", request);
+  } else if (std::ranges::any_of(rounds, [&](const Round* round) {
+               return round->asked.contains(sleepers.front()) &&
+                      scene.now - round->began < kLongOverdue;
+             })) {
+    found.seen.push_back(
+        StrFormat("Requests of other candidates kept arriving at n%d. Only a granted "
+                  "vote may restart its timer.",
+                  sleepers.front()));
+    found.step =
+        StrFormat("The election timer of n%d, and the places that restart it.", sleepers.front());
+  } else if (life.office.since != kNotYet) {
+    found.seen.push_back(
+        StrFormat("n%d has led term %d before.", sleepers.front(), life.office.term));
+  }
+  return found;
+}
+
+Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
+  for (const NodeId candidate : scene.Running()) {
+    std::set<NodeId> asked = {candidate};
+    int times = 0;
+    for (const Round* round : rounds) {
+      if (round->candidate != candidate || scene.now - round->began < kPrompt) continue;
+      ++times;
+      for (const auto& [voter, call] : round->asked) asked.insert(voter);
+    }
+    std::vector<NodeId> missed = scene.PeersOf(candidate);
+    std::erase_if(missed,
+                  [&](NodeId peer) { return asked.contains(peer) || !scene.IsVoter(peer); });
+    if (times < 2 || missed.empty()) continue;
+    return Diagnosis{
+        .seen = {StrFormat("n%d stood %d times, but never asked %s for a vote.", candidate, times,
+                           Names(missed))},
+        .step = StrFormat("The start of an election on n%d: it must ask all other servers at once, "
+                          "each call on a fiber of its own.",
+                          candidate),
+        .servers = {candidate}};
+  }
+  return std::nullopt;
+}
+
+Found FindSplitVotes(const Rounds& rounds) {
+  constexpr Nanos kTogether = 10 * kMilli;
+  constexpr size_t kManyTerms = 4;
+  std::set<int64_t> terms;
+  std::set<int64_t> split;
+  for (const Round* one : rounds) {
+    if (one->rpc == Rpc::kPreVote) continue;
+    terms.insert(one->term);
+    for (const Round* other : rounds) {
+      const bool is_rival = other != one && other->rpc == one->rpc && other->term == one->term;
+      if (is_rival && std::abs(other->began - one->began) < kTogether) split.insert(one->term);
+    }
+  }
+  if (split.size() < kManyTerms || split.size() + 1 < terms.size()) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat(
+          "In %d terms, up to term %d, several servers stood within %s of each other. "
+          "Each had voted for itself, so the votes were split.",
+          split.size(), *split.rbegin(), For(kTogether))},
+      .step =
+          "The choice of the election timeout: each restart of the timer needs a new random time."};
+}
+
+// A candidate whose term stays behind those of its voters.
+Found FindDeafCandidate(const Rounds& rounds) {
+  for (auto later = rounds.begin(); later != rounds.end(); ++later) {
+    const Round& next = **later;
+    const auto earlier = std::find_if(later + 1, rounds.end(), [&](const Round* round) {
+      return round->candidate == next.candidate;
+    });
+    if (earlier == rounds.end()) continue;
+    for (const auto& [voter, call] : (*earlier)->asked) {
+      const bool knew = call.returned != kNotYet && call.returned + kPrompt < next.began;
+      if (!knew || call.returned - call.sent > kPrompt || call.reply.term < next.term) continue;
+      return Diagnosis{
+          .seen = {StrFormat("n%d got a reply of term %d from n%d at %s. But at %s it sent %s for "
+                             "term %d, which is not newer.",
+                             next.candidate, call.reply.term, voter, At(call.returned),
+                             At(next.began), NameOf(next.rpc), next.term)},
+          .step = StrFormat("The handling of replies to %s on n%d, which must adopt a newer term. "
+                            "Then the term in its next request.",
+                            NameOf(call.rpc), next.candidate),
+          .servers = {next.candidate, voter}};
+    }
+  }
+  return std::nullopt;
+}
+
+Found FindUncountedRounds(const Scene& scene, const Rounds& rounds) {
+  Found newest;
+  int times = 0;
+  for (const Round* round : rounds) {
+    Found found = FindUncountedVotes(scene, *round);
+    if (found.has_value() && ++times == 1) newest = std::move(found);
+  }
+  if (times > 1) newest->seen.push_back(StrFormat("This has happened %d times.", times));
+  return times > 1 || rounds.size() <= 2 ? newest : std::nullopt;
+}
+
+}  // namespace
+
+Found FindUncountedVotes(const Scene& scene, const Round& round) {
+  std::vector<NodeId> voters;
+  std::set<NodeId> votes = {round.candidate};
+  Nanos won = kNotYet;
+  for (const auto& [voter, call] : round.asked) {
+    if (call.returned == kNotYet) continue;
+    if (call.reply.term > round.term - (round.rpc == Rpc::kPreVote ? 1 : 0)) return std::nullopt;
+    if (!call.reply.yes || call.returned - round.began > kPrompt) continue;
+    voters.push_back(voter);
+    votes.insert(voter);
+    won = std::max(won, call.returned);
+  }
+  if (won == kNotYet || !scene.IsMajority(votes) || scene.now - won < kPrompt) return std::nullopt;
+  if (round.led != kNotYet) return std::nullopt;
+  const bool is_pre_vote = round.rpc == Rpc::kPreVote;
+  for (const Round& other : scene.journal.rounds()) {
+    if (other.rpc == Rpc::kPreVote || other.began > won + kPrompt) continue;
+    if (other.term > round.term || (is_pre_vote && other.term == round.term)) return std::nullopt;
+  }
+  const NodeId node = round.candidate;
+  Diagnosis found{.seen = {StrFormat("n%d sent %s for term %d, and had the yes of %s by %s. With "
+                                     "its own vote, that is a majority.",
+                                     node, NameOf(round.rpc), round.term, Names(voters), At(won))},
+                  .servers = {node}};
+  const std::string count = StrFormat(
+      "The handling of replies to %s on n%d: its checks of the reply, "
+      "and its count of a majority",
+      NameOf(round.rpc), node);
+  if (is_pre_vote) {
+    found.seen.push_back("But it sent no RequestVote for that term.");
+    found.step = count + ". The count begins with its own vote.";
+  } else if (round.claimed > won) {
+    found.seen.push_back("Its GetState() said that it leads, but it sent no AppendEntries.");
+    found.step =
+        StrFormat("The moment at which n%d becomes leader, and its loop of heartbeats.", node);
+  } else if (round.denied > won + 10 * kMilli) {
+    found.seen.push_back(
+        StrFormat("But it sent no AppendEntries, and at %s its GetState() said that "
+                  "it does not lead that term.",
+                  At(round.denied)));
+    found.step = count + ". Then the change of its role to leader.";
+  } else {
+    found.seen.push_back("But it sent no AppendEntries in that term.");
+    found.step = count + ". Then the change to leader, with its first heartbeats.";
+  }
+  return found;
+}
+
+Found FindBlockedElection(const Scene& scene) {
+  if (scene.CalmFor(0) < kOverdue) return std::nullopt;
+  const Rounds rounds = RecentRounds(scene);
+  if (Found found = FindUncountedRounds(scene, rounds)) return found;
+  if (Found found = FindWrongRefusal(scene, rounds)) return found;
+  if (Found found = FindUnaskedVoter(scene, rounds)) return found;
+  if (Found found = FindDeafCandidate(rounds)) return found;
+  if (Found found = FindSplitVotes(rounds)) return found;
+  return FindSleeper(scene, rounds);
+}
+
+}  // namespace tests::diagnosis

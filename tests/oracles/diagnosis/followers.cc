@@ -1,0 +1,263 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A follower whose log does not grow: it gets no entries, refuses them, or lacks a snapshot.
+
+#include <algorithm>
+#include <ranges>
+
+#include <boost/describe.hpp>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "labgob/labgob.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+
+// The field of a refusal that the lab page suggests. A student may have other fields.
+struct Hint {
+  int64_t conflict_index = 0;
+};
+BOOST_DESCRIBE_STRUCT(Hint, (), (conflict_index))
+
+namespace {
+
+using absl::StrFormat;
+using Tries = std::vector<const Exchange*>;  // newest first
+
+constexpr size_t kTries = 6;
+
+// The last answered calls, of which each left after the reply to the one before. So the leader knew
+// each reply when it made the next request.
+Tries LastTries(const Lane& lane, Nanos since) {
+  Tries tries;
+  for (const Exchange& call : std::views::reverse(lane.calls)) {
+    if (call.sent < since || tries.size() == kTries) break;
+    const bool is_prompt = call.returned != kNotYet && call.returned - call.sent < kPrompt;
+    if (!is_prompt || call.rpc == Rpc::kTimeoutNow) continue;
+    if (tries.empty() || call.returned <= tries.back()->sent) tries.push_back(&call);
+  }
+  return tries;
+}
+
+std::optional<int64_t> ConflictIndexOf(const Exchange& call) {
+  const auto changes = labgob::CompareFields<Hint>(call.refusal);
+  if (!changes.ok() || !changes->missing.empty()) return std::nullopt;
+  const absl::StatusOr<Hint> hint = labgob::Decode<Hint>(call.refusal);
+  return hint.ok() ? std::optional(hint->conflict_index) : std::nullopt;
+}
+
+std::string Story(const Tries& tries) {
+  std::vector<std::string> parts;
+  for (const Exchange* call : std::views::reverse(tries)) {
+    parts.push_back(call->rpc == Rpc::kSnapshot
+                        ? absl::StrCat("a snapshot through ", call->through)
+                        : absl::StrCat("prevLogIndex ", call->position.index,
+                                       call->reply.yes ? " accepted" : " refused"));
+  }
+  return absl::StrCat("The last requests, oldest first: ", absl::StrJoin(parts, "; "), ".");
+}
+
+// The evidence and the step, for each way in which a lane can be stuck.
+class StuckLane {
+ public:
+  StuckLane(const Scene& scene, NodeId leader, NodeId follower, const Lane& lane)
+      : life_(scene.journal[leader]),
+        lane_(lane),
+        leader_(leader),
+        follower_(follower),
+        tries_(LastTries(lane, scene.journal[follower].booted)) {}
+
+  Found Explain() const {
+    if (tries_.size() < kTries) return std::nullopt;
+    if (All([](const Exchange& call) { return call.reply.term > call.term; })) return NewerTerm();
+    if (All([](const Exchange& call) { return call.rpc == Rpc::kSnapshot; })) return Snapshots();
+    const auto is_refusal = [](const Exchange& call) { return !call.reply.yes; };
+    const auto refusal =
+        std::ranges::find_if(tries_, [&](const Exchange* call) { return is_refusal(*call); });
+    if (refusal == tries_.end()) return Successes();
+    if (Found found = WrongRefusal(**refusal)) return found;
+    return Refusals(**refusal, All(is_refusal));
+  }
+
+ private:
+  template <class Test>
+  bool All(Test test) const {
+    return std::ranges::all_of(tries_, [&](const Exchange* call) { return test(*call); });
+  }
+  const Exchange& last() const { return *tries_.front(); }
+  Diagnosis Says(std::vector<std::string> seen, std::string step) const {
+    return {.seen = std::move(seen), .step = std::move(step), .servers = {leader_, follower_}};
+  }
+
+  Found NewerTerm() const {
+    return Says(
+        {StrFormat("n%d answers each %s of n%d with term %d. But n%d goes on as leader of term %d.",
+                   follower_, NameOf(last().rpc), leader_, last().reply.term, leader_,
+                   last().term)},
+        StrFormat("The handling of replies to %s on n%d: a newer term makes it step down.",
+                  NameOf(last().rpc), leader_));
+  }
+
+  Found Snapshots() const {
+    if (!All([&](const Exchange& call) { return call.through == last().through; }))
+      return std::nullopt;
+    return Says(
+        {StrFormat(
+            "n%d sends n%d the snapshot through index %d again and again. n%d answers each one. "
+            "The entries after the snapshot are never sent.",
+            leader_, follower_, last().through, follower_)},
+        StrFormat(
+            "The handling of replies to InstallSnapshot on n%d, which moves nextIndex past the "
+            "snapshot. Then its choice between a snapshot and entries.",
+            leader_));
+  }
+
+  Found Successes() const {
+    if (!All([](const Exchange& call) { return call.through < call.log_end; })) return std::nullopt;
+    const std::string lacks = StrFormat(
+        "The log of the leader n%d reaches index %d. n%d has acknowledged it only through index "
+        "%d.",
+        leader_, last().log_end, follower_, lane_.stored.value());
+    if (!All([](const Exchange& call) { return call.through == call.position.index; })) {
+      return Says(
+          {lacks,
+           StrFormat(
+               "It accepts each request, but gets the entries after index %d again and again.",
+               last().position.index)},
+          StrFormat("The handling of a successful AppendEntries on n%d: it must move nextIndex "
+                    "past the sent entries.",
+                    leader_));
+    }
+    const std::string beats = StrFormat(
+        "It gets only heartbeats without entries, with prevLogIndex %d, and accepts them.",
+        last().position.index);
+    if (life_.compacted <= lane_.stored.value()) {
+      return Says({lacks, beats}, StrFormat("The making of an AppendEntries on n%d: the choice of "
+                                            "its entries, from nextIndex on.",
+                                            leader_));
+    }
+    const std::optional<Exchange>& snapshot = lane_.last_snapshot;
+    const bool is_lost = snapshot.has_value() && snapshot->returned == kNotYet;
+    return Says(
+        {lacks,
+         StrFormat("It needs a snapshot, because the leader's log begins after index %d.",
+                   life_.compacted),
+         beats,
+         is_lost ? StrFormat("The InstallSnapshot at %s got no reply, and was never sent again.",
+                             At(snapshot->sent))
+                 : "No InstallSnapshot is on its way."},
+        is_lost
+            ? StrFormat("The sending of InstallSnapshot on n%d: after a call without a reply, it "
+                        "must send the snapshot again.",
+                        leader_)
+            : StrFormat("The choice between InstallSnapshot and AppendEntries on n%d.", leader_));
+  }
+
+  // The follower refuses a request that it must accept.
+  Found WrongRefusal(const Exchange& call) const {
+    const int64_t previous = call.position.index;
+    const std::optional<Exchange>& snapshot = lane_.last_snapshot;
+    const std::string refuses = StrFormat(
+        "n%d refuses AppendEntries of its leader n%d with prevLogIndex %d and prevLogTerm %d.",
+        follower_, leader_, previous, call.position.term);
+    if (call.reply.term > call.term) return std::nullopt;
+    if (snapshot.has_value() && snapshot->returned != kNotYet &&
+        snapshot->position == call.position) {
+      return Says(
+          {refuses, "It has answered an InstallSnapshot that ends with exactly this entry."},
+          StrFormat("The handler of InstallSnapshot on n%d, which must take the snapshot's last "
+                    "index and "
+                    "term into its log. Then the check of the previous entry in AppendEntries.",
+                    follower_));
+    }
+    if (previous != 0 && previous != lane_.stored.Before(call.sent)) return std::nullopt;
+    return Says(
+        {refuses, previous == 0 ? "Each log matches at index 0."
+                                : "It has acknowledged this entry to the same leader before."},
+        StrFormat(
+            "The handler of AppendEntries on n%d: its checks of the term and of the previous "
+            "entry%s.",
+            follower_,
+            previous == 0 ? "" : ", and whether it has stored the entries that it acknowledged"));
+  }
+
+  Found Refusals(const Exchange& call, bool has_only_refusals) const {
+    const int64_t previous = call.position.index;
+    const bool is_same = All([&](const Exchange& one) { return one.position.index == previous; });
+    const bool goes_back =
+        has_only_refusals && std::ranges::adjacent_find(tries_, [](auto* later, auto* earlier) {
+                               return later->position.index >= earlier->position.index;
+                             }) == tries_.end();
+    const std::string reply = absl::StrCat(
+        "The last refusal is ", labgob::Describe(call.refusal).value_or("unreadable"), ".");
+    const std::optional<int64_t> hint = ConflictIndexOf(call);
+    const std::string handling = StrFormat(
+        "The handling of a refused AppendEntries on n%d, and its choice of the new nextIndex",
+        leader_);
+    const std::string fields =
+        StrFormat("The refusal that the handler of AppendEntries makes on n%d", follower_);
+    if (goes_back) {
+      return Says({StrFormat("n%d still looks for the place where the log of n%d matches its own.",
+                             leader_, follower_),
+                   Story(tries_), reply},
+                  handling + ": it should skip a whole term, and try again at once. " + fields +
+                      " must tell it how far.");
+    }
+    const std::string stuck =
+        is_same
+            ? StrFormat(
+                  "n%d refuses prevLogIndex %d of its leader n%d again and again. The leader gets "
+                  "each refusal, and sends the same prevLogIndex.",
+                  follower_, previous, leader_)
+            : StrFormat("The requests of the leader n%d to n%d go round in a circle. %s", leader_,
+                        follower_, Story(tries_));
+    if (hint.has_value() && *hint > previous) {
+      return Says({stuck, reply, "Its conflict_index does not lead back."},
+                  fields + ": the hint for the leader, and the check that has led to the refusal.");
+    }
+    if (previous <= life_.compacted && is_same) {
+      return Says({stuck, reply,
+                   StrFormat("The leader's log begins after index %d, so n%d needs a snapshot.",
+                             life_.compacted, follower_)},
+                  handling + ". Then its choice between InstallSnapshot and AppendEntries.");
+    }
+    if (previous < lane_.stored.value()) {
+      return Says({stuck, reply,
+                   StrFormat("n%d has acknowledged index %d to this leader before.", follower_,
+                             lane_.stored.value())},
+                  StrFormat("The handler of AppendEntries on n%d: its check of the previous entry.",
+                            follower_));
+    }
+    return Says(
+        {stuck, reply},
+        handling + (is_same ? ". A matchIndex that is too large can hold nextIndex up." : "."));
+  }
+
+  const Life& life_;  // the leader's
+  const Lane& lane_;
+  const NodeId leader_;
+  const NodeId follower_;
+  const Tries tries_;
+};
+
+}  // namespace
+
+Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower) {
+  const Office& office = scene.journal[leader].office;
+  const auto found = office.lanes.find(follower);
+  if (found == office.lanes.end() || office.term != scene.journal[leader].term) return std::nullopt;
+  const Lane& lane = found->second;
+  const Tries tries = LastTries(lane, 0);
+  // A leader that repeats a refused request at once makes many tries in no time.
+  const bool spins =
+      tries.size() == kTries && std::ranges::all_of(tries, [&](const Exchange* call) {
+        return !call->reply.yes && call->position == tries.front()->position;
+      });
+  if (!spins && scene.CalmFor(std::max(lane.stored.at(), office.since)) < kOverdue)
+    return std::nullopt;
+  return StuckLane(scene, leader, follower, lane).Explain();
+}
+
+}  // namespace tests::diagnosis

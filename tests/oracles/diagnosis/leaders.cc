@@ -1,0 +1,212 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Leaders that do not do their work, and leaders that lose their term though nothing has failed.
+
+#include <algorithm>
+#include <ranges>
+
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+Found FindRefusedCommands(const Scene& scene, NodeId leader) {
+  const Life& life = scene.journal[leader];
+  const Streak& refused = life.refused_commands;
+  const bool has_handed_over = life.transfer.has_value() && life.transfer->has_begun;
+  const Nanos since = std::max(refused.first, has_handed_over ? life.transfer->at : kNotYet);
+  const Nanos until = std::min(refused.last, life.office.last_call);
+  const bool may_hand_over = has_handed_over && life.transfer->term == life.term;
+  if (refused.times < 2 || until - since < (may_hand_over ? kLongOverdue : kOverdue))
+    return std::nullopt;
+  Diagnosis found{
+      .seen = {StrFormat("n%d leads term %d and sends heartbeats. But its Start() has refused %d "
+                         "commands in a row, since %s.",
+                         leader, life.term, refused.times, At(refused.first))},
+      .step = StrFormat("Start() on n%d: the conditions under which it refuses a command.", leader),
+      .servers = {leader}};
+  if (has_handed_over) {
+    found.seen.push_back(
+        StrFormat("At %s, in term %d, it began to hand over to n%d. A leader takes no "
+                  "command while it hands over.",
+                  At(life.transfer->at), life.transfer->term, life.transfer->successor));
+    found.step = StrFormat(
+        "The end of a transfer on n%d, and the check for a transfer in Start(). A "
+        "transfer ends after an election timeout, and with the leader's term.",
+        leader);
+  }
+  return found;
+}
+
+// A leader that has not called for a while, though it has not left its term.
+Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nanos from,
+                         Nanos until) {
+  Diagnosis found{
+      .seen = {StrFormat("The leader n%d sent n%d nothing for %s, from %s on.", leader, follower,
+                         For(until - from), At(from))},
+      .step = StrFormat("The loop of heartbeats on n%d: its condition, its pause, and the "
+                        "servers that it sends to.",
+                        leader),
+      .servers = {leader, follower}};
+  const Office& office = scene.journal[leader].office;
+  for (const auto& [other, lane] : office.lanes) {
+    for (const Exchange& call : lane.calls) {
+      if (call.sent < from - kPrompt || call.sent > from + kPrompt || call.replied != kNotYet)
+        continue;
+      found.seen.push_back(
+          StrFormat("Its %s to n%d at %s got no reply. Such a call may take seconds, "
+                    "and no heartbeat may wait for it.",
+                    NameOf(call.rpc), other, At(call.sent)));
+      return found;
+    }
+  }
+  return found;
+}
+
+// The leader has stopped, though its term went on.
+Found FindAbdication(const Scene& scene, NodeId leader) {
+  const Life& life = scene.journal[leader];
+  const Office& office = life.office;
+  if (office.last_call <= scene.calm_since || life.transfer.has_value()) return std::nullopt;
+  if (!scene.IsVoter(leader) || scene.now - office.last_call < 3 * kPrompt) return std::nullopt;
+  const auto election = std::ranges::find_if(scene.journal.rounds(), [&](const Round& round) {
+    return round.candidate == leader && round.term == office.term && round.rpc != Rpc::kPreVote;
+  });
+  if (election == scene.journal.rounds().end() || election->denied <= office.last_call)
+    return std::nullopt;
+  std::vector<NodeId> answered;
+  for (const auto& [follower, lane] : office.lanes) {
+    if (std::ranges::any_of(lane.calls,
+                            [&](const Exchange& call) { return call.reply.term > office.term; })) {
+      return std::nullopt;
+    }
+    if (lane.calls.back().returned != kNotYet) answered.push_back(follower);
+  }
+  std::set<NodeId> with_leader(answered.begin(), answered.end());
+  with_leader.insert(leader);
+  if (!scene.IsMajority(with_leader)) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat(
+          "n%d led term %d for %s, and %s answered its last requests. Then it stopped. At "
+          "%s it was still in that term, and said that it does not lead.",
+          leader, office.term, For(office.last_call - office.since), Names(answered),
+          At(election->denied))},
+      .step =
+          scene.steady
+              ? StrFormat("The check of n%d that a majority still answers it, and the times of the "
+                          "last answers that this check reads.",
+                          leader)
+              : StrFormat("The places where n%d steps down, first the handling of replies. Only a "
+                          "newer term may depose it.",
+                          leader),
+      .servers = {leader}};
+}
+
+// The round is the first one after the term of a leader that its candidate has heard.
+Found ExplainChallenge(const Scene& scene, const Round& round) {
+  constexpr Nanos kShortestSilence = 150 * kMilli;  // no election timeout is shorter
+  const Heard& heard = round.heard;
+  const Nanos silence = round.began - heard.at;
+  const Nanos pace = heard.times > 1 ? (heard.at - heard.first) / (heard.times - 1) : 0;
+  const std::string stood = StrFormat(
+      "n%d sent %s for term %d at %s. The last %s of n%d, the leader of "
+      "term %d, had reached it %s before.",
+      round.candidate, NameOf(round.rpc), round.term, At(round.began), NameOf(heard.rpc),
+      heard.leader, heard.term, For(silence));
+  if (silence < kShortestSilence) {
+    return Diagnosis{
+        .seen = {stood, StrFormat("It had received %d requests of that leader in %s.", heard.times,
+                                  For(heard.at - heard.first))},
+        .step = StrFormat(
+            "The handler of %s on n%d, which must make it a follower and restart its election "
+            "timer. Then that timer: the length of its timeout, and its check of the deadline.",
+            NameOf(heard.rpc), round.candidate),
+        .servers = {round.candidate, heard.leader}};
+  }
+  const Office& office = scene.journal[heard.leader].office;
+  const auto lane = office.lanes.find(round.candidate);
+  if (office.term == heard.term && lane != office.lanes.end()) {
+    const bool was_lost = std::ranges::any_of(lane->second.calls, [&](const Exchange& call) {
+      return call.sent > heard.at && call.sent < round.began - 30 * kMilli;
+    });
+    if (was_lost) return std::nullopt;
+  }
+  Diagnosis found = ExplainSilence(scene, heard.leader, round.candidate, heard.at, round.began);
+  found.seen.insert(found.seen.begin(), stood);
+  if (pace > kShortestSilence) {
+    found.seen.push_back(StrFormat(
+        "Its requests came every %s. Several must come within one election timeout.", For(pace)));
+  }
+  if (scene.steady && office.term == heard.term && office.last_call < round.began) {
+    found.step += " Its check that a majority still answers may have ended the loop, too.";
+  }
+  return found;
+}
+
+}  // namespace
+
+Found FindIdleLeader(const Scene& scene, NodeId leader) {
+  const Life& life = scene.journal[leader];
+  const bool has_office = life.office.term == life.term;
+  const Nanos last_call = has_office ? life.office.last_call : kNotYet;
+  if (life.denials.times >= 2 && last_call - life.denials.first > kOverdue) {
+    return Diagnosis{
+        .seen = {StrFormat(
+            "n%d sends AppendEntries as leader of term %d. But since %s, its GetState() has "
+            "said %d times that it does not lead.",
+            leader, life.term, At(life.denials.first), life.denials.times)},
+        .step = StrFormat(
+            "GetState() on n%d, and the role that it reads. If n%d has stepped down, its loop "
+            "of heartbeats must end.",
+            leader, leader),
+        .servers = {leader}};
+  }
+  if (Found found = FindRefusedCommands(scene, leader)) return found;
+  if (!has_office || life.own_call > life.office.since) return std::nullopt;
+  for (const NodeId follower : scene.PeersOf(leader)) {
+    const auto lane = life.office.lanes.find(follower);
+    const Nanos last =
+        lane == life.office.lanes.end() ? life.office.since : lane->second.calls.back().sent;
+    const Nanos led = std::max(life.claimed, last_call);
+    if (led - std::max(last, scene.calm_since) < kOverdue) continue;
+    return ExplainSilence(scene, leader, follower, last, scene.now);
+  }
+  return std::nullopt;
+}
+
+Found FindDeposedLeader(const Scene& scene) {
+  const std::deque<Round>& rounds = scene.journal.rounds();
+  for (const NodeId node : scene.Running()) {
+    if (Found found = FindAbdication(scene, node)) return found;
+  }
+  for (const Round& round : std::views::reverse(rounds)) {
+    if (round.rpc == Rpc::kVoteNow) return std::nullopt;  // a transfer
+    const auto follows = [&](const Round& other) {
+      return other.term == round.term && other.began < round.began &&
+             other.began > scene.calm_since;
+    };
+    if (round.began <= scene.calm_since || std::ranges::any_of(rounds, follows)) continue;
+    const Office& own = scene.journal[round.candidate].office;
+    const bool has_led = own.since != kNotYet && own.term == round.term - 1;
+    if (has_led && round.began - own.last_call < 2 * kPrompt && !scene.steady) {
+      return Diagnosis{
+          .seen = {StrFormat("n%d led term %d, and sent requests until %s. At %s it began the next "
+                             "election itself.",
+                             round.candidate, own.term, At(own.last_call), At(round.began))},
+          .step =
+              StrFormat("The election timer of n%d: a leader begins no election.", round.candidate),
+          .servers = {round.candidate}};
+    }
+    const Heard& heard = round.heard;
+    if (heard.at <= scene.calm_since || heard.term != round.term - 1) continue;
+    if (!scene.runs(heard.leader) || !scene.link(heard.leader, round.candidate)) continue;
+    if (!scene.ReachesMajority(heard.leader) || !scene.IsVoter(round.candidate)) continue;
+    return ExplainChallenge(scene, round);
+  }
+  return std::nullopt;
+}
+
+}  // namespace tests::diagnosis

@@ -1,0 +1,117 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Votes that were refused without a reason. A voter has four: its term is newer, it has voted for
+// another server, it hears a leader, or its log is more up-to-date. Its own requests show its log.
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+// The end of the voter's log at that moment, if no entry has reached it since its last request.
+std::optional<Position> LogOfVoter(const Scene& scene, NodeId voter, Nanos moment) {
+  const Life& life = scene.journal[voter];
+  const Nanos changed = std::max(life.heard.at, life.office.last_call);
+  if (changed > moment) return std::nullopt;
+  for (const Round& round : std::views::reverse(scene.journal.rounds())) {
+    if (round.candidate == voter && round.began > std::max(changed, life.booted))
+      return round.log_end;
+  }
+  const bool is_empty = life.is_first && changed == kNotYet && !life.has_taken_command;
+  return is_empty ? std::optional(Position()) : std::nullopt;
+}
+
+bool HasVotedForAnother(const Scene& scene, const Exchange& call) {
+  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+    if (round.rpc == Rpc::kPreVote || round.term != call.term) return false;
+    const auto asked = round.asked.find(call.to);
+    const bool has_granted = asked != round.asked.end() && asked->second.reply.yes;
+    return round.candidate == call.to || (round.candidate != call.from && has_granted);
+  });
+}
+
+// Returns the voter's log if the refusal has none of the four reasons.
+std::optional<Position> LogIfUnfounded(const Scene& scene, const Exchange& call) {
+  if (call.replied == kNotYet || call.reply.yes) return std::nullopt;
+  const bool is_pre_vote = call.rpc == Rpc::kPreVote;
+  if (is_pre_vote ? call.reply.term >= call.term : call.reply.term > call.term) return std::nullopt;
+  if (!is_pre_vote && HasVotedForAnother(scene, call)) return std::nullopt;
+  const Life& life = scene.journal[call.to];
+  const Nanos led = std::max({life.heard.at, life.office.last_call, life.claimed, life.booted});
+  const bool may_be_loyal =
+      call.rpc != Rpc::kVoteNow && (is_pre_vote || call.reply.term < call.term);
+  if (may_be_loyal && call.arrived - led < 2 * kOverdue) return std::nullopt;
+  const std::optional<Position> own = LogOfVoter(scene, call.to, call.arrived);
+  if (!own.has_value()) return std::nullopt;
+  const auto rank = [](Position end) { return std::pair(end.term, end.index); };
+  return rank(*own) <= rank(call.position) ? own : std::nullopt;
+}
+
+bool HasGrantedAny(const Scene& scene, Rpc rpc) {
+  return std::ranges::any_of(scene.journal.rounds(), [rpc](const Round& round) {
+    return round.rpc == rpc &&
+           std::ranges::any_of(round.asked, [](const auto& one) { return one.second.reply.yes; });
+  });
+}
+
+Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own) {
+  const bool is_pre_vote = call.rpc == Rpc::kPreVote;
+  Diagnosis found{.servers = {call.from, call.to}};
+  found.seen = {
+      StrFormat("n%d refused the %s of n%d for term %d at %s. It was in term %d, %s.", call.to,
+                NameOf(call.rpc), call.from, call.term, At(call.replied), call.reply.term,
+                is_pre_vote ? "and had heard no leader for seconds"
+                            : "and had voted for nobody in the candidate's term"),
+      own == call.position
+          ? StrFormat("Both logs end at %s, so the candidate's log is up-to-date.", Entry(own))
+          : StrFormat(
+                "The candidate's log ends at %s, and the voter's at %s. So the candidate's log "
+                "is more up-to-date: the later last term wins, and the length counts only if "
+                "the terms are equal.",
+                Entry(call.position), Entry(own))};
+  found.step = StrFormat("The handler of %s on n%d: ", NameOf(call.rpc), call.to);
+  if (!is_pre_vote && call.reply.term < call.term) {
+    found.step += scene.steady ? "its check for a current leader, and the adoption of a newer term."
+                               : "it must adopt the newer term before it decides.";
+    return found;
+  }
+  const bool has_granted = HasGrantedAny(scene, call.rpc);
+  if (!has_granted)
+    found.seen.push_back(StrFormat("No server has said yes to any recent %s.", NameOf(call.rpc)));
+  if (has_granted && own != call.position && own.index > call.position.index) {
+    found.step += "its comparison of the two logs.";
+  } else if (is_pre_vote) {
+    found.step +=
+        "its check of the term, its check for a current leader, and its comparison of the logs.";
+  } else {
+    found.step +=
+        "its check of votedFor, which each new term must clear, and its comparison of the logs.";
+  }
+  return found;
+}
+
+}  // namespace
+
+Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& rounds) {
+  Found best;
+  int times = 0;
+  for (const Round* round : rounds) {
+    for (const auto& [voter, call] : round->asked) {
+      const std::optional<Position> own = LogIfUnfounded(scene, call);
+      if (own.has_value() && ++times == 1) best = ExplainRefusal(scene, call, *own);
+    }
+  }
+  // A single refusal may follow a vote that a crash has hidden from the judge.
+  if (times < 2) return std::nullopt;
+  best->seen.push_back(StrFormat("%d requests were refused without a reason.", times));
+  return best;
+}
+
+}  // namespace tests::diagnosis

@@ -1,0 +1,104 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A Raft cluster at the moment of a failure, and the searches for its first blocked step.
+//
+// Each search returns a diagnosis only if the journal shows that a step is overdue. It returns nothing
+// for a busy cluster, for messages that the test holds back, and for a design that it cannot read.
+// A diagnosis names steps of the protocol, because students name their functions as they like.
+
+#ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
+#define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "raft/members.h"
+#include "sim/failure.h"
+#include "tests/oracles/diagnosis/health.h"
+#include "tests/oracles/diagnosis/journal.h"
+
+namespace tests::diagnosis {
+
+using sim::Diagnosis;
+using Found = std::optional<Diagnosis>;
+
+// A step that has not happened after this time is overdue. Each rule of liveness allows more.
+inline constexpr Nanos kOverdue = 1000 * kMilli;
+// The same for steps that may wait for an election timeout.
+inline constexpr Nanos kLongOverdue = 2900 * kMilli;
+// A server may ignore a reply that took longer than this.
+inline constexpr Nanos kPrompt = 100 * kMilli;
+
+struct Scene {
+  const Journal& journal;
+  Servers servers;
+  Nanos now = 0;
+  Nanos calm_since = 0;  // the last fault began or ended then
+  bool steady = false;
+  bool is_reliable = true;                    // the network
+  bool has_service = false;                   // a student's service receives the applied entries
+  std::optional<raft::Members> members = {};  // the committed ones, if they may change
+  std::function<bool(NodeId)> runs;           // the server is up, and not paused
+  std::function<bool(NodeId, NodeId)> link;   // one direction works
+  std::function<std::vector<std::string>(NodeId)> long_waits;  // describes its fibers
+
+  std::vector<NodeId> Running() const;
+  // The other members that run, and that are linked to this server in both directions.
+  std::vector<NodeId> PeersOf(NodeId node) const;
+  // True if these servers are a majority of all members that may count at the moment.
+  bool IsMajority(const std::set<NodeId>& some) const;
+  bool ReachesMajority(NodeId node) const;
+  bool IsVoter(NodeId node) const;
+  // The last members that a leader has sent, or else the committed ones.
+  std::optional<raft::Members> LatestMembers() const;
+  int64_t LastApplied() const;  // by any server
+  // The running server that has acted as leader in the newest term, if it reaches a majority.
+  std::optional<NodeId> Leader() const;
+  // The time since this moment, or since the last fault if that was later.
+  Nanos CalmFor(Nanos moment) const { return now - std::max(moment, calm_since); }
+};
+
+// "2.315 s", for a moment. "40 ms" or "2.3 s", for a duration.
+std::string At(Nanos moment);
+std::string For(Nanos duration);
+// "n1", "n1 and n2", or "n1, n2 and n3".
+std::string Names(const std::vector<NodeId>& nodes);
+// "index 5 of term 2".
+std::string Entry(Position position);
+
+// --- The links of the chain, in its order. ---
+
+// A handler that does not return.
+Found FindSilentHandler(const Scene& scene);
+// No leader: no candidate, votes that are refused, or votes that are not counted (elections.cc).
+Found FindBlockedElection(const Scene& scene);
+Found FindUncountedVotes(const Scene& scene, const Round& round);
+// A vote that was refused without a reason, in these rounds, newest first (refusals.cc).
+Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& rounds);
+// The last leader that lost its term though nothing failed (leaders.cc).
+Found FindDeposedLeader(const Scene& scene);
+// A leader that sends no heartbeats, denies its office, or refuses commands.
+Found FindIdleLeader(const Scene& scene, NodeId leader);
+// A follower that gets nothing, refuses, or lacks a snapshot (followers.cc).
+Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower);
+// No commit, and no apply (commits.cc).
+Found FindBlockedCommit(const Scene& scene, NodeId leader);
+Found FindBlockedApply(const Scene& scene, NodeId node);
+// Transfers and changes of the members (changes.cc).
+Found FindBlockedTransfer(const Scene& scene);
+Found FindBlockedChange(const Scene& scene);
+
+// Walks the chain (chain.cc).
+RaftHealth HealthOf(const Scene& scene);
+// Chooses the searches by the broken rule. `in_step` is as in sim::Diagnoser.
+Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step);
+// The step that can break this rule of lab 2 (steps.cc).
+Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);
+
+}  // namespace tests::diagnosis
+
+#endif  // RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
