@@ -1,6 +1,6 @@
 // Draws the bars and pins of a lab (facts.js) on the lanes.
 
-/* global ui, theme, GUTTER, laneY, toScreen, termColour, tablesOf, factsOf, reserve, writeWhereFree */
+/* global ui, theme, GUTTER, laneY, toScreen, termColour, tablesOf, factsOf, reserve, writeWhereFree, shortened, widthOf */
 /* exported drawBars, drawFactLabels, firmBarsOf */
 
 const BAR_ROWS = 3, BAR_STEP = 4;  // of thin bars, below the lane
@@ -28,6 +28,7 @@ function drawBars(g, machine, lane) {
       ends[row] = Math.max(ends[row], x2);
       bar.y = y + 13 + BAR_STEP * row;
       g.fillRect(x1, bar.y, Math.max(2, x2 - x1), 2.5);
+      reserve(x1, bar.y, x2, bar.y + 2);
     }
   }
   return bars.filter((bar) => !bar.isFirm);
@@ -41,11 +42,12 @@ function drawFactLabels(g, machine, lane, thinBars) {
     g.fillStyle = style.colour; g.strokeStyle = theme.paper; g.lineWidth = 1.5;
     g.beginPath(); g.moveTo(x, y - 9); g.lineTo(x - 6, y - 20); g.lineTo(x + 6, y - 20); g.lineTo(x, y - 9); g.stroke(); g.fill();
     reserve(x - 5, y - 20, x + 5, y - 9);
-    g.font = `${style.font} ${theme.text}`;
-    writeWhereFree(g, label, [[x + 9, y - 15], [x - 9 - g.measureText(label).width, y - 15]], style);
+    const text = shortened(g, label, 260, style.font), left = x - 18 - widthOf(g, text, style.font);
+    writeWhereFree(g, text, [[x + 9, y - 15], [left + 9, y - 15], [left, y - 15]], style);
   }
   for (const bar of thinBars) {
-    const places = [[bar.x1 + 3, bar.y + 12], [bar.x1 + 3, y - 15]];
+    const below = Array.from({ length: BAR_ROWS }, (_, row) => [bar.x1 + 3, bar.y + 12.5 + BAR_STEP * row]);
+    const places = [...below.filter((place) => place[1] < y + ui.laneHeight / 2 + 6), [bar.x1 + 3, y - 15]];
     if (bar.x2 - bar.x1 > 30) writeWhereFree(g, bar.label, places, { colour: termColour(bar.colour), font: "11px" });
   }
 }

@@ -41,7 +41,7 @@ function boxesHtml(table, machine, snapshot, room) {
   const first = Math.max(0, Math.min(facts.length - shown, before - (shown >> 1)));
   const more = (count) => count > 0 ? `<span class="more">${count} more</span>` : "";
   const inFocus = facts.find((fact) => fact.key === key);
-  const missing = key === null ? "no message has shown anything" : gone && +key <= gone ? "" : `no message has shown its number ${key}`;
+  const missing = key === null ? "nothing seen yet" : gone && +key <= gone ? "" : `${table.name.toLowerCase().replace(/s$/, "")} ${key}: nothing seen`;
   return `<div class="entries boxes">${gone ? `<span class="more">${escapeHtml(table.inSnapshot)} ${gone}</span>` : ""}${more(first)}
     ${facts.slice(first, first + shown).map((fact) => boxHtml(fact, fact === inFocus)).join("")}${more(facts.length - first - shown)}</div>
     <div class="told ${inFocus ? "" : "soft"}">${escapeHtml(inFocus ? inFocus.text : missing)}</div>`;

@@ -84,7 +84,12 @@ function partedFrom(cut) {
   return cut.isAlone ? [] : cut.missing.filter((number) => !run.machines[number].cuts.some((it) => it.isAlone && it.from <= middle && it.to > middle));
 }
 
-const cutName = (cut) => cut.isAlone ? "cut off" : partedFrom(cut).length ? `cut off from ${partedFrom(cut).map(nodeName).join(" ")}` : "";
+function cutName(cut) {
+  if (cut.isAlone) return "cut off";
+  if (cut.isDeaf) return "hears no server";
+  const parted = partedFrom(cut);
+  return parted.length ? `cut off from ${parted.map(nodeName).join(" ")}` : "";
+}
 
 function drawCuts(g, machine, lane) {
   const y = laneY(lane), half = ui.laneHeight / 2;
@@ -92,7 +97,7 @@ function drawCuts(g, machine, lane) {
     const x1 = Math.max(GUTTER, toScreen(cut.from)), x2 = Math.min(ui.width, toScreen(cut.to)), name = x2 - x1 < 2 ? "" : cutName(cut);
     if (!name) continue;
     g.fillStyle = theme.panel; g.fillRect(x1, y - half + 1, x2 - x1, 2 * half - 1);
-    if (cut.isAlone) hatch(g, x1, y - half + 1, x2, y + half, 9, theme.line);
+    if (cut.isAlone || cut.isDeaf) hatch(g, x1, y - half + 1, x2, y + half, 9, theme.line);
     if (x2 - x1 < widthOf(g, name) + 12 || !stateAt(machine, cut.from + 2).up) continue;
     ui.notes.push([name, [[x1 + 8, y + half - 9], [x1 + 8, y + half - 2]], { colour: theme.soft }]);
   }
@@ -178,7 +183,7 @@ function drawPoints(g, first, last) {
     for (const { machine, kind, number, term } of run.lines[i].changes ?? []) {
       const lane = laneOf(machine.number), x = toScreen(i), y = laneY(lane);
       if (lane < 0) continue;
-      if (!["leads", "vote", "commit", "term"].includes(kind)) ui.points.push({ lane, x });
+      if (kind === "adopted" || ["took", "applied"].includes(kind) && ui.zoom > 0.3) ui.points.push({ lane, x });
       g.fillStyle = termColour(lookOf(machine, { term }).term); g.strokeStyle = theme.paper; g.lineWidth = 1.5;
       if (kind === "took" && ui.zoom > 0.3) {
         drawNewEntry(g, String(number), x, y);
@@ -244,6 +249,14 @@ function isShown(message, isReply) {
   return !ui.fold || run.story.has(isReply ? message.answered : message.sent) && run.story.has(isReply ? message.replied ?? message.answered : message.arrived ?? message.sent);
 }
 
+// A message that has left just before the end of the run is not lost, unless its link is cut.
+const LONGEST_WAY = 0.03;  // seconds
+function isOnItsWay(message, isReply) {
+  const [from, to, leave] = isReply ? [message.to, message.from, message.answered] : [message.from, message.to, message.sent];
+  const isCut = run.machines[from].cuts.some((cut) => cut.from <= leave && leave < cut.to && cut.missing.includes(to));
+  return message.lost === undefined && !isCut && run.lines.at(-1).time - run.lines[leave].time < LONGEST_WAY;
+}
+
 const isRefusal = (message) => message.yes === false && message.kind !== "snapshot";
 
 function drawMessage(g, message, isReply) {
@@ -259,10 +272,11 @@ function drawMessage(g, message, isReply) {
   g.strokeStyle = g.fillStyle = colour;
   g.lineWidth = isChosen ? 3 : isTold && !isReply && ui.fold ? 2.2 : isReply ? 1.1 : 1.6;
   g.setLineDash(message.kind === "vote" && !isReply ? [5, 3.5] : isReply && isRefusal(message) ? [1.5, 3] : []);
-  arrow(g, x1, y1, x2, y2, isLost ? 0 : isReply ? 6 : 8);
+  const ceases = isLost && !isOnItsWay(message, isReply);
+  arrow(g, x1, y1, x2, y2, ceases ? 0 : isReply ? 6 : 8);
   g.setLineDash([]);
   g.lineWidth = 1.8;
-  if (isLost) cross(g, x2, y2, 3.5);
+  if (ceases) cross(g, x2, y2, 3.5);
   if (!isReply && ui.zoom > 0.55) {  // the entries ride on their message, in the colours of their terms
     message.entries.forEach((term, k) => {
       const part = isLost ? 0.5 : 0.36, x = x1 + (x2 - x1) * part + (k - (message.entries.length - 1) / 2) * 9, y = y1 + (y2 - y1) * part;
@@ -271,7 +285,7 @@ function drawMessage(g, message, isReply) {
     });
   }
   g.globalAlpha = 1;
-  if ((ui.speaks || ui.fold && isTold) && !isLost && Math.hypot(x2 - x1, y2 - y1) > 50) ui.speech.push([message, isReply, x1, y1, x2, y2, colour]);
+  if ((ui.speaks || ui.fold && isTold || isChosen || ui.isSparse && message.words && !isReply) && !isLost && Math.hypot(x2 - x1, y2 - y1) > 50) ui.speech.push([message, isReply, x1, y1, x2, y2, colour]);
 }
 
 const speechOf = (message, isReply) => {
@@ -339,6 +353,7 @@ function drawCursor(g) {
   write(g, text, left + 6, 19, { colour: theme.paper, font: "650 12px", halo: false });
 }
 
+const SPARSE = 30;  // messages in view; then the requests that a lab has put into words show them
 const MOST_MESSAGES = 4000;  // further out, one in so many is enough to see where the traffic is
 
 // Between narrow lanes, nobody could tell to which lane a note belongs.
@@ -390,6 +405,7 @@ function drawMessages(g, first, last) {
     if (message && (ui.routine || matters(message, false) || matters(message, true))) messages.add(message);
   }
   const step = Math.ceil(messages.size / MOST_MESSAGES);
+  ui.isSparse = messages.size <= SPARSE;
   let count = 0;
   for (const message of messages) {
     if (count++ % step !== 0 && !run.story.has(message.sent)) continue;

@@ -26,7 +26,7 @@ function setSize(width, height) {
 }
 // Gives the lanes the room that their labels and panels need. If the window lacks it, the page scrolls.
 function makeRoom() {
-  const lane = run.machines.some(hasBoxes) ? 72 : run.tables.length ? 32 : 25;
+  const lane = run.machines.some(hasBoxes) ? 64 : run.tables.length ? 32 : 25;
   ui.width = lanes.clientWidth;
   document.body.classList.toggle("service", hasServicePanel());
   document.body.classList.toggle("boxed", run.machines.some(hasBoxes));
@@ -231,7 +231,7 @@ lanes.addEventListener("pointermove", ({ offsetX: x, offsetY: y }) => {
   lanes.style.cursor = y < axisHeight() ? "ew-resize" : found || x < GUTTER ? "pointer" : "default";
   tip.hidden = !found;
   if (!found) return;
-  tip.textContent = titleOf(found.message, found.isReply);
+  tip.textContent = [titleOf(found.message, found.isReply), found.isReply ? found.message.replyWords : found.message.words].filter(Boolean).join(": ");
   tip.style.left = `${Math.min(x + 14, ui.width - 300)}px`; tip.style.top = `${y + 16}px`;
 });
 lanes.addEventListener("pointerup", ({ offsetX: x, offsetY: y }) => {

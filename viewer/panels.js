@@ -47,8 +47,7 @@ function shardsText(machine) {
 function cutHtml(machine, state) {
   const cut = state.up && machine.cuts.findLast((it) => it.from <= ui.cursor && ui.cursor < it.to), name = cut && cutName(cut);
   if (!name) return "";
-  const { first, count } = machine.peers, reached = run.machines.slice(first, first + count).filter((it) => it !== machine && !cut.missing.includes(it.number));
-  return `<span class="cut" title="${name}">${cut.isAlone ? name : `reaches ${reached.map((it) => nodeName(it.number)).join(" ")}`}</span>`;
+  return `<span class="cut" title="${name}">${cut.isAlone || cut.isDeaf ? name : `reaches ${cut.reached.map(nodeName).join(" ")}`}</span>`;
 }
 
 function serverHtml(machine, state) {
@@ -69,11 +68,11 @@ function boxedServerHtml(machine, state) {
 
 function clientHtml(machine, state) {
   const operation = machine.operations.findLast((it) => it.began <= ui.cursor);
-  const facts = `${state.up && !state.paused || machine.states.length === 1 ? "" : roleHtml({ ...state, ...PLAIN })}${factWordsHtml(machine)}`;
+  const facts = `${state.up && !state.paused || machine.states.length === 1 ? "" : roleHtml({ ...state, ...PLAIN })}${cutHtml(machine, state)}${factWordsHtml(machine)}`;
   if (!operation) return `<p>${facts}<span class="soft">has asked for nothing yet</span></p>`;
   const isDone = operation.returned <= ui.cursor, place = run.order.indexOf(operation.index);
   const order = operation.index >= 0 && run.culprit === operation.index ? "no order of the operations explains this result" : operation.index >= 0 && place >= 0 ? `number ${place + 1} in a legal order` : "";
-  const words = escapeHtml(isDone ? `${operation.text} ${operation.result}` : operation.text), waits = isDone || !state.up && facts ? "" : '<span class="soft">waits for</span>';
+  const words = escapeHtml(isDone ? `${operation.text} ${operation.result || "returned"}` : operation.text), waits = isDone || !state.up && facts ? "" : '<span class="soft">waits for</span>';
   const line = `${waits}<span class="long" title="${words}">${words}</span>`;
   return isFlat() && ui.laneHeight < 38 ? `<p>${facts}${line}</p>` : `<p>${line}</p>${facts ? `<p>${facts}</p>` : isDone ? `<small>${order}</small>` : ""}`;
 }
@@ -88,7 +87,7 @@ function panelHtml(machine) {
 }
 
 function showStates() {
-  const legend = ui.lanes.some(hasBoxes) ? ` ${escapeHtml(tablesOf("boxes")[0].name.toLowerCase())}, as messages show them`
+  const legend = ui.lanes.some(hasBoxes) ? `· ${escapeHtml(tablesOf("boxes")[0].name.toLowerCase())}, as messages show them`
     : ui.lanes.some((machine) => machine.logs.length > 1) ? '<i class="firm"></i>committed<i></i>not yet<i class="bar"></i>applied' : "";
   $("states").innerHTML = `<p>at ${timeOf(ui.cursor)} ${unit()} ${legend}</p>` + ui.lanes.map((machine, lane) => {
     const looks = [run.lines[ui.cursor].machine === machine.number && "changed", isFlat() && "flat", (machine.client !== null || hasBoxes(machine)) && "lines"];
@@ -178,8 +177,8 @@ function showHead() {
   $("verdict").className = fail < 0 ? "pass" : "";
   $("test").textContent = about.test;
   $("seed").textContent = about.replay && `seed ${about.seed}`;
-  $("event").textContent = !about.headline.event ? about.is_live ? "What your servers do now" : `Passed after ${timeOf(run.lines.length - 1)} s of virtual time` : about.headline.event.replace(/, at \d+\.\d+ s,| at \d+\.\d+ s/g, "").replace(/\.$/, "").replace(/^(?!n\d)./, (c) => c.toUpperCase());
-  $("event").className = $("event").textContent.length > 150 ? "long" : "";
+  $("event").textContent = !about.headline.event ? about.is_live ? "What your servers do now" : `Passed after ${timeOf(run.lines.length - 1)} s of virtual time` : about.headline.event.replace(/\.$/, "").replace(/^(?!n\d)./, (c) => c.toUpperCase());
+  $("event").className = $("event").textContent.length > 130 ? "long" : "";
   const [rule, more] = about.headline.rule ? [about.headline.rule, about.headline.more] : [about.headline.more, ""];
   const source = about.headline.rule_id && ` <small>${escapeHtml(`${about.headline.rule_id}; ${about.headline.source}`)}</small>`;
   $("rule").innerHTML = (source && "<b>The rule:</b> ") + escapeHtml(rule) + source;

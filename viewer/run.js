@@ -16,7 +16,7 @@ class Machine {
     this.saves = [{ line: -1, text: "", size: 0 }];
     this.fibers = [{ line: -1, list: [] }];
     this.adopted = [];
-    this.cuts = [];  // stretches in which servers cannot be reached: {from, to, missing, isAlone}
+    this.cuts = [];  // stretches in which servers cannot be reached: {from, to, missing, reached, isAlone, isDeaf}
     this.operations = [];
   }
   get state() { return this.states.at(-1); }
@@ -58,10 +58,17 @@ class Reader {
   fibers(number, list) { this.machine(number).fibers.push({ line: this.at, list }); }
   link(from, to, on) {
     on ? this.down.delete(`${from} ${to}`) : this.down.add(`${from} ${to}`);
-    const machine = this.machine(from), { first, count } = machine.peers ?? { first: 0, count: 0 }, missing = [];
-    for (let i = first; i < first + count; ++i) if (this.down.has(`${from} ${i}`)) missing.push(i);
-    if (machine.cuts.at(-1)?.to === Infinity) machine.cuts.at(-1).to = this.at;
-    if (missing.length) machine.cuts.push({ from: this.at, to: Infinity, missing, isAlone: missing.length === count - 1 });
+    this.noteCut(this.machine(from));
+    if (this.machine(to).client !== null) this.noteCut(this.machine(to));
+  }
+  // A server needs its peers, and a client needs any servers.
+  noteCut(machine) {
+    const { number, cuts, peers, client } = machine, isNeeded = (it) => it.peers && it !== machine && (client !== null || it.peers.first === peers?.first);
+    const needed = this.run.machines.filter(isNeeded).map((it) => it.number);
+    const missing = needed.filter((other) => this.down.has(`${number} ${other}`)), reached = needed.filter((other) => !missing.includes(other));
+    const isDeaf = client !== null && reached.length > 0 && reached.every((other) => this.down.has(`${other} ${number}`));
+    if (cuts.at(-1)?.to === Infinity) cuts.at(-1).to = this.at;
+    if (missing.length || isDeaf) cuts.push({ from: this.at, to: Infinity, missing, reached, isAlone: !reached.length, isDeaf });
   }
   state(number, role, term, vote, commit) {
     const machine = this.machine(number);
@@ -171,6 +178,16 @@ function endSilentReigns(run) {
   }
 }
 
+// A request with the words of the last one between the same machines is routine, unless something comes of it.
+function coolRepeats({ lines, messages, story }) {
+  const last = new Map();
+  for (const { from, to, words, yes, sent, arrived, answered, replied } of messages.values()) {
+    const own = [sent, arrived, answered, replied].filter((i) => i !== undefined), isRepeat = words && last.get(`${from} ${to}`) === words;
+    last.set(`${from} ${to}`, words);
+    if (isRepeat && yes !== false && !own.some((i) => lines[i].changes || story.has(i))) for (const i of own) lines[i].isHot = false;
+  }
+}
+
 // The line at which the page opens. A wrong answer is often found long after it was given.
 const ABOUT_ANSWERS = ["linearizability", "safety", "illegal"];  // verdicts
 function findOffence({ lines, marks, fail, operations, suspects, culprit, about }) {
@@ -194,6 +211,7 @@ function readRun(text) {
   run.offence = findOffence(run);
   run.tables = reader.facts.finish();
   endSilentReigns(run);
+  coolRepeats(run);
   run.isShort = (run.lines.at(-1)?.time ?? 0) < 0.001;  // a history with times in nanoseconds
   return run;
 }
@@ -234,8 +252,11 @@ const timeOf = (i) => {
   return run.isShort ? String(Math.round(time * 1e9)) : time.toFixed(3);
 };
 const unit = () => run.isShort ? "ns" : "s";
-// The sentence that the story has for a line.
+// The sentence that the story has for a line, or the words that the lab has for its message.
 function sentenceOf(i) {
   const { message, text, changes } = run.lines[i], sentence = run.told.find((it) => it.line === i)?.sentence ?? textOf(text);
-  return message?.words && !changes && (i === message.sent || i === message.arrived) ? `${sentence}: ${message.words}` : sentence;
+  if (!message?.words || changes || i === message.lost) return sentence;
+  const isReply = i === message.answered || i === message.replied, words = isReply ? message.replyWords : message.words;
+  const [sender, receiver] = (isReply ? [message.to, message.from] : [message.from, message.to]).map(nodeName);
+  return !words ? sentence : i === message.sent || i === message.answered ? `${sender} to ${receiver}: ${words}` : `${receiver} hears from ${sender}: ${words}`;
 }

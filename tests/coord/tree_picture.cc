@@ -22,7 +22,7 @@ namespace {
 constexpr viewer::Table kSessionRows{"Sessions", viewer::Form::kRows,
                                      "The sessions, as far as the answers show them."};
 constexpr viewer::Table kNodeRows{
-    "Nodes", viewer::Form::kRows,
+    "Nodes, as answers show them", viewer::Form::kRows,
     "The tree after all changes up to the largest zxid that a client has seen. A server's copy may "
     "be older or newer."};
 

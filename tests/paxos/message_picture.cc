@@ -23,17 +23,22 @@ std::string SlotsOf(const paxos::AcceptLogArgs& args) {
                        : absl::StrFormat("slots %d to %d", first, last);
 }
 
+// Most tests of PA have only slot 1, so short words leave it out.
+std::string InSlot(int64_t slot) { return slot == 1 ? "" : absl::StrCat(", slot ", slot); }
+
 void RecordRequest(viewer::Recording& recording, const Call& call) {
   if (call.method == "Paxos.Prepare") {
     const auto args = ReadMessage<paxos::PrepareArgs>(call.args);
-    recording.Add("words", call.id, args.ballot.round, "prepare " + Shown(args.ballot));
+    recording.Add("words", call.id, args.ballot.round,
+                  "prepare " + Shown(args.ballot) + InSlot(args.slot));
   } else if (call.method == "Paxos.Accept") {
-    const auto [ballot, value] = ReadMessage<paxos::AcceptArgs>(call.args).proposal;
-    recording.Add("words", call.id, ballot.round,
-                  absl::StrCat("accept ", ShownValue(value), " with ", Shown(ballot)));
+    const auto [slot, proposal] = ReadMessage<paxos::AcceptArgs>(call.args);
+    recording.Add("words", call.id, proposal.ballot.round,
+                  absl::StrCat("accept ", ShownValue(proposal.value), " with ",
+                               Shown(proposal.ballot), InSlot(slot)));
   } else if (call.method == "Paxos.Learn") {
-    recording.Add("words", call.id, 0,
-                  ShownValue(ReadMessage<paxos::LearnArgs>(call.args).value) + " is chosen");
+    const auto args = ReadMessage<paxos::LearnArgs>(call.args);
+    recording.Add("words", call.id, 0, ShownValue(args.value) + " is chosen" + InSlot(args.slot));
   } else if (call.method == "PaxosLog.Prepare") {
     const auto args = ReadMessage<paxos::PrepareLogArgs>(call.args);
     recording.Add("words", call.id, args.ballot.round,
