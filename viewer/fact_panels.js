@@ -1,9 +1,9 @@
 // Shows the facts of a lab (facts.js) that hold at the cursor: in the panels of the machines, and in the panel of the
 // whole service.
 
-/* global run, ui, theme, $, escapeHtml, termColour, timeOf, unit, nodeName, reveal */
+/* global run, ui, theme, $, escapeHtml, termColour, timeOf, unit, nodeName, reveal, stateAt */
 /* global SERVICE, tablesOf, factsOf, factsAt, newestOf, byName */
-/* exported boxesHtml, factWordsHtml, allFactsHtml, showService, hasServicePanel, factLegend */
+/* exported keyInFocus, boxesHtml, factWordsHtml, allFactsHtml, showService, hasServicePanel, factLegend */
 
 const MOST_FACT_ROWS = 200;  // of one table
 
@@ -21,8 +21,22 @@ function factWordsHtml(machine) {
   return [...bars, ...rows].join("");
 }
 
-// The key whose text all panels show: the last one that has changed on any machine.
+// The first key that some server lacks, or has in an open box.
+function firstOpenKey(table) {
+  const servers = run.machines.filter((machine) => machine.peers).map((machine) => ({
+    gone: table.inSnapshot ? stateAt(machine, ui.cursor).snapshot : 0,
+    boxes: new Map(factsAt(table, machine.number, ui.cursor).map((fact) => [fact.key, fact.isFirm])),
+  }));
+  const keys = [...new Set(servers.flatMap(({ boxes }) => [...boxes.keys()]))].sort(byName);
+  return keys.find((key) => servers.some(({ gone, boxes }) => !boxes.get(key) && !(gone && +key <= gone)));
+}
+
+// The key whose text all panels show: the reader's choice, the one of the failure, or the last one that has changed.
 function keyInFocus(table) {
+  if (ui.key !== null) return ui.key;
+  if (ui.cursor === run.offence && run.about.index > 0) return String(run.about.index);
+  const open = ui.cursor === run.offence && run.about.verdict === "liveness" && firstOpenKey(table);
+  if (open) return open;
   const newest = newestOf([...table.byMachine.keys()].flatMap((machine) => factsOf(table, machine).filter((fact) => fact.from <= ui.cursor)));
   return newest ? newest.key : null;
 }
@@ -30,20 +44,20 @@ function keyInFocus(table) {
 function boxHtml(fact, isInFocus) {
   const colour = termColour(fact.colour);
   const style = `border-color:${colour};${fact.isFirm ? `background:${colour};color:${theme.onColour}` : `color:${colour}`}`;
-  return `<span class="entry ${isInFocus ? "focus" : ""}" style="${style}" title="${escapeHtml(fact.text)}">${escapeHtml(fact.label)}</span>`;
+  return `<span class="entry ${isInFocus ? "focus" : ""}" style="${style}" data-box="${escapeHtml(fact.key)}" title="${escapeHtml(fact.text)}">${escapeHtml(fact.label)}</span>`;
 }
 
 // The boxes around the key in focus, and its text. `snapshot` is the last index of the machine's snapshot.
-function boxesHtml(table, machine, snapshot, room) {
-  const key = keyInFocus(table), gone = table.inSnapshot ? snapshot : 0;
+function boxesHtml(table, key, machine, snapshot, room) {
+  const gone = table.inSnapshot ? snapshot : 0;
   const facts = factsAt(table, machine.number, ui.cursor).filter((fact) => !gone || +fact.key > gone);
   const before = facts.filter((fact) => byName(fact.key, key) < 0).length, shown = gone ? room - 4 : room;
   const first = Math.max(0, Math.min(facts.length - shown, before - (shown >> 1)));
-  const more = (count) => count > 0 ? `<span class="more">${count} more</span>` : "";
+  const more = (count, next) => count > 0 ? `<span class="more" data-box="${escapeHtml(next.key)}">${count} more</span>` : "";
   const inFocus = facts.find((fact) => fact.key === key);
   const missing = key === null ? "nothing seen yet" : gone && +key <= gone ? "" : `${table.name.toLowerCase().replace(/s$/, "")} ${key}: nothing seen`;
-  return `<div class="entries boxes">${gone ? `<span class="more">${escapeHtml(table.inSnapshot)} ${gone}</span>` : ""}${more(first)}
-    ${facts.slice(first, first + shown).map((fact) => boxHtml(fact, fact === inFocus)).join("")}${more(facts.length - first - shown)}</div>
+  return `<div class="entries boxes">${gone ? `<span class="more">${escapeHtml(table.inSnapshot)} ${gone}</span>` : ""}${more(first, facts[first - 1])}
+    ${facts.slice(first, first + shown).map((fact) => boxHtml(fact, fact === inFocus)).join("")}${more(facts.length - first - shown, facts[first + shown])}</div>
     <div class="told ${inFocus ? "" : "soft"}">${escapeHtml(inFocus ? inFocus.text : missing)}</div>`;
 }
 

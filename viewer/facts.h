@@ -12,7 +12,10 @@
 //   }
 //
 // Facts add no line and no event, so they cannot change a run. All facts of a machine end when it
-// begins with an empty disk.
+// begins with an empty disk. facts.js reads these rows of the recording:
+//
+//   table  name, form, help, words for the snapshot
+//   fact   table, machine, line, key; then label, text, colour and true if firm, unless the fact ends
 
 #ifndef RAFTLAB_VIEWER_FACTS_H_
 #define RAFTLAB_VIEWER_FACTS_H_
@@ -31,7 +34,7 @@ enum class Form : uint8_t {
   // Label and text, in the panel of the machine or of the service.
   kRows,
   // A strip of boxes with short labels in the machine's panel, in place of the role and log of Raft.
-  // All panels show the text of the same key: the one that has changed last.
+  // All panels show the text of one key: the reader's choice, Failure::index, or the newest.
   kBoxes,
   // A bar along the machine's lane. A power cut ends it.
   kBars,

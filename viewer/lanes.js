@@ -81,7 +81,7 @@ function drawAxis(g, first, last) {
 // The others that cannot be reached, though they are not cut off themselves. Empty if the machine is alone.
 function partedFrom(cut) {
   const middle = (cut.from + Math.min(cut.to, run.lines.length - 1)) >> 1;
-  return cut.isAlone ? [] : cut.missing.filter((number) => !run.machines[number].cuts.some((it) => it.isAlone && it.from <= middle && it.to > middle));
+  return cut.isAlone ? [] : cut.missing.filter((number) => !run.machines[number].cuts.some((it) => (it.isAlone || it.isDeaf) && it.from <= middle && it.to > middle));
 }
 
 function cutName(cut) {
@@ -120,7 +120,7 @@ function drawBand(g, machine, lane, from, to, state) {
     if (width > 80 && !state.up && from >= 0) ui.notes.push(["power off", [[x1 + 12, y - 8]], { colour: theme.soft }]);
     return;
   }
-  const name = state.role === "follower" ? `term ${state.term}` : `${state.role}, term ${state.term}`;
+  const name = { follower: `term ${state.term}`, silent: `led term ${state.term}, then fell silent` }[state.role] ?? `${state.role}, term ${state.term}`;
   reserve(x1, y - half, x2, y + half);
   if (state.role === "leader") {
     g.fillStyle = colour;
@@ -160,7 +160,7 @@ function drawOperations(g, machine, lane) {
     reserve(x1, y - half, x2, y + half);
     if (x2 - x1 < 12) continue;
     const result = it.returned === Infinity ? "" : ` ${it.result}`, name = it.text.replace(/\(.*/, "");
-    const value = /"([^"]*)"\)?$/.exec(it.text.includes(",") ? it.text : result)?.[1];  // what it wrote or read
+    const value = !it.text.includes("), ") && /"([^"]*)"\)?$/.exec(it.text.includes(",") ? it.text : result)?.[1];  // what a single call wrote or read
     const room = x2 - x1 - (it.returned === run.offence ? 24 : 10), fits = (words) => words && widthOf(g, words) < room;
     const text = [it.text + result, value && `${name} ${value}`, it.text].find(fits) ?? (room > 90 ? shortened(g, it.text, room) : fits(name) && name);
     if (text) writeInside(g, text, [[x1 + 5, y + 4]], { halo: theme.panel });

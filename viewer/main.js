@@ -5,6 +5,7 @@ const ui = {
   lanes: [], laneHeight: 0, width: 0, height: 0,
   places: null, x: 0, zoom: 1,  // where each line is, the first place in view, and pixels for each place
   cursor: 0, selected: null, hover: null,  // a line; a message or machine
+  key: null,  // of the boxes that the reader has chosen (facts.h)
   list: [], filter: [],
   fold: false, routine: false, clock: false, theme: "light",
   speaks: false,  // all messages have words, not only those of the story
@@ -168,7 +169,7 @@ const KEYS = {
   d: () => { ui.theme = ui.theme === "dark" ? "light" : "dark"; dress(); },
   "/": () => $("filter").focus(),
   "?": () => $("help").open ? $("help").close() : $("help").showModal(),
-  Escape: () => { ui.selected = null; ui.lanes = run.machines; move(); },
+  Escape: () => { ui.selected = ui.key = null; ui.lanes = run.machines; move(); },
 };
 function press(key, shift) {
   const action = KEYS[key.length === 1 ? key.toLowerCase() : key];
@@ -261,8 +262,10 @@ for (const panel of ["rows", "detail", "service"]) $(panel).addEventListener("cl
   goTo(+row.dataset.line);
 });
 $("states").addEventListener("click", (event) => {
-  const box = event.target.closest("[data-machine]");
-  if (box && !event.target.closest("[data-do]")) { ui.selected = run.machines[box.dataset.machine]; refresh(); }
+  const panel = event.target.closest("[data-machine]"), key = event.target.closest("[data-box]")?.dataset.box;
+  if (key !== undefined) ui.key = key === ui.key ? null : key;
+  else if (panel && !event.target.closest("[data-do]")) ui.selected = run.machines[panel.dataset.machine];
+  refresh();
 });
 $("evidence").addEventListener("click", () => { $("evidence").classList.toggle("open"); refresh(); });
 $("filter").addEventListener("input", () => { ui.filter = $("filter").value.split(/[\s,]+/).filter(Boolean); refresh(); });
@@ -280,6 +283,10 @@ const LEGEND = [
   ['<rect x="4" y="2" width="18" height="18" rx="3" fill="#d9821b"/><circle cx="46" cy="11" r="5.5" fill="#d9821b"/>', "an entry comes into the log; an entry is applied"],
   ['<rect x="4" y="2" width="18" height="16" rx="3" fill="#d9821b"/><rect x="35" y="3" width="18" height="14" rx="3" fill="none" stroke="#d9821b" stroke-width="2"/><path d="M8 21h10" stroke="currentColor" stroke-width="2"/>', "in a log: committed and applied; not committed"],
 ];
+
+function showHelp() {
+  $("legend").innerHTML = [...factLegend(), ...LEGEND].map(([picture, words]) => `<svg viewBox="0 0 64 22" width="64" height="22">${picture}</svg><span>${escapeHtml(words)}</span>`).join("");
+}
 
 async function unpack(packed) {
   const letters = atob(packed), bytes = new Uint8Array(letters.length);
@@ -305,8 +312,7 @@ async function begin() {
   ui.theme = asked.get("theme") ?? (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
   const scale = asked.get("scale") ?? (run.fail >= 0 ? "fold" : "");
   if (scale) choose({ [scale]: true });
-  $("legend").innerHTML = [...factLegend(), ...LEGEND].map(([picture, words]) => `<svg viewBox="0 0 64 22" width="64" height="22">${picture}</svg><span>${escapeHtml(words)}</span>`).join("");
-  dress(); showHead(); makeRoom();
+  dress(); showHead(); showHelp(); makeRoom();
   ui.places = measure(ui);
   if (asked.has("figure")) { takeTexts(await unpack(texts)); return showFigure(asked); }
   showFailure();

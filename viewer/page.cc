@@ -13,6 +13,7 @@
 #include "viewer/facts.js.h"
 #include "viewer/figures.js.h"
 #include "viewer/flags.js.h"
+#include "viewer/hindsight.js.h"
 #include "viewer/labels.js.h"
 #include "viewer/lanes.js.h"
 #include "viewer/live.js.h"
@@ -62,11 +63,11 @@ std::string MakePage(const About& about, std::string_view recording) {
        {"{{connect}}", about.is_live ? "connect-src 'self'; " : ""},
        {"{{rows}}", absl::Base64Escape(Compressed(rows))},
        {"{{texts}}", absl::Base64Escape(Compressed(texts))},
-       {"{{script}}",
-        absl::StrCat(embedded::run_js, embedded::facts_js, embedded::scale_js, embedded::labels_js,
-                     embedded::lanes_js, embedded::flags_js, embedded::fact_lanes_js,
-                     embedded::svg_js, embedded::panels_js, embedded::fact_panels_js,
-                     embedded::figures_js, embedded::live_js, embedded::main_js)}});
+       {"{{script}}", absl::StrCat(embedded::run_js, embedded::facts_js, embedded::hindsight_js,
+                                   embedded::scale_js, embedded::labels_js, embedded::lanes_js,
+                                   embedded::flags_js, embedded::fact_lanes_js, embedded::svg_js,
+                                   embedded::panels_js, embedded::fact_panels_js,
+                                   embedded::figures_js, embedded::live_js, embedded::main_js)}});
 }
 
 }  // namespace viewer

@@ -4,7 +4,7 @@
 // (viewer/recording.h), and the page draws them. The scripts, in the order in which they build on
 // each other:
 //
-//   run.js      reads the rows: messages, states, logs, operations
+//   run.js      reads the rows: messages, states, logs, operations; hindsight.js completes them
 //   facts.js    the facts of a lab (facts.h), and the lines at which they hold
 //   scale.js    where each event stands on the time axis
 //   labels.js   places words so that they do not overlap
@@ -48,6 +48,7 @@ struct About {
   std::string ending;                // of a failed run, in a few words: "the server crashes"
   std::vector<std::string> seen;     // the diagnosis (sim/failure.h): what the judge saw,
   std::string step;                  // and where to look
+  int64_t index = 0;                 // of the log entry that the failure is about, if any
   std::vector<std::string> details;  // more lines for the reader of the failure
   std::vector<std::string> places;   // in the student's code: the backtrace
   std::string replay;                // the command that repeats the run
@@ -56,8 +57,8 @@ struct About {
   bool is_live = false;              // a real cluster, which still runs
 };
 BOOST_DESCRIBE_STRUCT(About, (),
-                      (test, seed, verdict, headline, ending, seen, step, details, places, replay,
-                       curve, likely, is_live))
+                      (test, seed, verdict, headline, ending, seen, step, index, details, places,
+                       replay, curve, likely, is_live))
 
 // The run as the page reads it: `about` as JSON in the first line, then the recording, with a row or
 // text in each line.

@@ -5,7 +5,7 @@ const $ = (id) => document.getElementById(id);
 const escapeHtml = (text) => String(text).replace(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
 const ROW = 21;  // height of a line of the log
 
-const SILENT_HELP = "It was the leader, but has called no other server for a second. It may have stepped down.";
+const SILENT_HELP = "It was the leader, but has sent no heartbeat for a second. It may have stepped down.";
 
 // Scrolls the panel to its row at the cursor. The page itself stays where it is.
 function reveal(panel) {
@@ -60,10 +60,10 @@ function serverHtml(machine, state) {
   return `${head}${shards && ui.laneHeight >= 84 ? `<small>${shards}</small>` : ""}${logHtml(log, state, room)}`;
 }
 
-// A server that its lab describes.
-function boxedServerHtml(machine, state) {
+// A server that its lab describes. `keys` has the key in focus for each table of boxes.
+function boxedServerHtml(machine, state, keys) {
   const head = `${state.up && !state.paused ? "" : roleHtml({ ...state, ...PLAIN })}${factWordsHtml(machine)}${cutHtml(machine, state)}`;
-  return `${head && `<p>${head}</p>`}${tablesOf("boxes").map((table) => boxesHtml(table, machine, state.snapshot, boxRoom() - 2)).join("")}`;
+  return `${head && `<p>${head}</p>`}${tablesOf("boxes").map((table, k) => boxesHtml(table, keys[k], machine, state.snapshot, boxRoom() - 2)).join("")}`;
 }
 
 function clientHtml(machine, state) {
@@ -77,21 +77,22 @@ function clientHtml(machine, state) {
   return isFlat() && ui.laneHeight < 38 ? `<p>${facts}${line}</p>` : `<p>${line}</p>${facts ? `<p>${facts}</p>` : isDone ? `<small>${order}</small>` : ""}`;
 }
 
-function panelHtml(machine) {
+function panelHtml(machine, keys) {
   const state = stateAt(machine, ui.cursor);
   if (machine.client !== null) return clientHtml(machine, state);
-  if (hasBoxes(machine)) return boxedServerHtml(machine, state);
+  if (hasBoxes(machine)) return boxedServerHtml(machine, state, keys);
   if (machine.states.some((it) => it.term)) return serverHtml(machine, state);
-  const words = !state.up ? "power off" : state.paused ? "paused" : machine.isCalled ? "a server; click for its fibers" : machine.peers ? "no message yet" : "another client";
+  const words = !state.up ? "power off" : state.paused ? "paused" : machine.isCalled ? "runs; click to see its fibers" : machine.peers ? "no message yet" : "another client";
   return `<p>${factWordsHtml(machine) || `<span class="soft">${words}</span>`}</p>`;
 }
 
 function showStates() {
+  const keys = tablesOf("boxes").map(keyInFocus);
   const legend = ui.lanes.some(hasBoxes) ? `· ${escapeHtml(tablesOf("boxes")[0].name.toLowerCase())}, as messages show them`
     : ui.lanes.some((machine) => machine.logs.length > 1) ? '<i class="firm"></i>committed<i></i>not yet<i class="bar"></i>applied' : "";
   $("states").innerHTML = `<p>at ${timeOf(ui.cursor)} ${unit()} ${legend}</p>` + ui.lanes.map((machine, lane) => {
     const looks = [run.lines[ui.cursor].machine === machine.number && "changed", isFlat() && "flat", (machine.client !== null || hasBoxes(machine)) && "lines"];
-    return `<div class="machine ${looks.filter(Boolean).join(" ")}" data-machine="${machine.number}" data-name="${nodeName(machine.number)}" style="top:${axisHeight() + lane * ui.laneHeight}px;height:${ui.laneHeight}px">${panelHtml(machine)}${actionsHtml(machine)}</div>`;
+    return `<div class="machine ${looks.filter(Boolean).join(" ")}" data-machine="${machine.number}" data-name="${nodeName(machine.number)}" style="top:${axisHeight() + lane * ui.laneHeight}px;height:${ui.laneHeight}px">${panelHtml(machine, keys)}${actionsHtml(machine)}</div>`;
   }).join("");
 }
 

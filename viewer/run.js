@@ -59,15 +59,17 @@ class Reader {
   link(from, to, on) {
     on ? this.down.delete(`${from} ${to}`) : this.down.add(`${from} ${to}`);
     this.noteCut(this.machine(from));
-    if (this.machine(to).client !== null) this.noteCut(this.machine(to));
+    this.noteCut(this.machine(to));
   }
   // A server needs its peers, and a client needs any servers.
   noteCut(machine) {
     const { number, cuts, peers, client } = machine, isNeeded = (it) => it.peers && it !== machine && (client !== null || it.peers.first === peers?.first);
     const needed = this.run.machines.filter(isNeeded).map((it) => it.number);
     const missing = needed.filter((other) => this.down.has(`${number} ${other}`)), reached = needed.filter((other) => !missing.includes(other));
-    const isDeaf = client !== null && reached.length > 0 && reached.every((other) => this.down.has(`${other} ${number}`));
-    if (cuts.at(-1)?.to === Infinity) cuts.at(-1).to = this.at;
+    const isDeaf = reached.length > 0 && reached.every((other) => this.down.has(`${other} ${number}`));
+    const open = cuts.at(-1)?.to === Infinity && cuts.at(-1);
+    if (open && open.isDeaf === isDeaf && String(open.missing) === String(missing)) return;
+    if (open) open.to = this.at;
     if (missing.length || isDeaf) cuts.push({ from: this.at, to: Infinity, missing, reached, isAlone: !reached.length, isDeaf });
   }
   state(number, role, term, vote, commit) {
@@ -148,54 +150,6 @@ class Reader {
   hot(list) { for (const line of list) this.run.lines[line].isHot = true; }
   story(lines, told) { Object.assign(this.run, { story: new Set(lines), told: told.map(([line, sentence]) => ({ line, sentence })) }); }
   marks(list) { this.run.marks = list; }
-}
-
-// A leader may step down without a message that shows it. So it counts as a leader only while it calls its peers.
-const SILENCE = 1;  // seconds
-
-// The stretches of lines in which the machine has called no peer for so long: [from, to].
-function findSilences(run, machine, calls) {
-  const { lines } = run, look = (state) => `${state.role} ${state.term} ${state.paused}`;
-  const changes = machine.states.filter((state, k, all) => k && look(state) !== look(all[k - 1])).map((state) => Math.max(0, state.line));
-  return [...calls, ...changes].sort((a, b) => a - b).flatMap((line, k, all) => {
-    const to = all[k + 1] ?? lines.length;
-    let from = line;
-    while (from < to && lines[from].time < lines[line].time + SILENCE) ++from;
-    return from < Math.min(to, lines.length - 1) ? [[from, to]] : [];  // a full recording has a gap before its last line
-  });
-}
-
-function endSilentReigns(run) {
-  const calls = run.machines.map(() => []);
-  for (const { from, to, sent } of run.messages.values()) if (run.machines[to]?.peers) calls[from]?.push(sent);
-  for (const machine of run.machines.filter((it) => it.peers?.count > 1)) {
-    for (const [from, to] of findSilences(run, machine, calls[machine.number])) {
-      const { states } = machine, first = lastBefore(states, from), last = lastBefore(states, to), resumed = { ...states[last], line: to };
-      if (states[first].role !== "leader" || states[first].paused) continue;
-      const silent = [{ ...states[first], line: from }, ...states.slice(first + 1, last + 1)].map((state) => ({ ...state, role: "silent" }));
-      machine.states = [...states.slice(0, first + 1), ...silent.filter((state) => state.line < to), ...to < run.lines.length ? [resumed] : [], ...states.slice(last + 1)];
-    }
-  }
-}
-
-// A request with the words of the last one between the same machines is routine, unless something comes of it.
-function coolRepeats({ lines, messages, story }) {
-  const last = new Map();
-  for (const { from, to, words, yes, sent, arrived, answered, replied } of messages.values()) {
-    const own = [sent, arrived, answered, replied].filter((i) => i !== undefined), isRepeat = words && last.get(`${from} ${to}`) === words;
-    last.set(`${from} ${to}`, words);
-    if (isRepeat && yes !== false && !own.some((i) => lines[i].changes || story.has(i))) for (const i of own) lines[i].isHot = false;
-  }
-}
-
-// The line at which the page opens. A wrong answer is often found long after it was given.
-const ABOUT_ANSWERS = ["linearizability", "safety", "illegal"];  // verdicts
-function findOffence({ lines, marks, fail, operations, suspects, culprit, about }) {
-  if (fail < 0) return fail;
-  if (marks.length) return lines[marks.at(-1)].time < lines[fail].time ? marks.at(-1) : fail;
-  const blamed = suspects.length ? suspects : ABOUT_ANSWERS.includes(about.verdict) ? [culprit] : [];
-  const returns = operations.filter((it) => it.index >= 0 && blamed.includes(it.index)).map((it) => it.returned);
-  return returns.length ? Math.min(fail, Math.max(...returns)) : fail;
 }
 
 // Reads the rows of page.h. Of a long run, a hundred thousand rows at once would cost much more than parts of them.

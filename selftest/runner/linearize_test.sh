@@ -88,7 +88,7 @@ safe illegal 'illegal: ' 3
 has illegal 'data-witness="0,1"'
 has illegal 'no order of the operations explains this result'
 
-# A long history is whole, and opens at its end.
+# A long history is whole, and opens at the wrong answer.
 {
   echo 'model kv'
   for i in {1..2000}; do echo "$((i % 7)) $((10 * i)) $((10 * i + 25)) put x v$i;"; done
@@ -96,7 +96,7 @@ has illegal 'no order of the operations explains this result'
 } >"$work/long"
 linearize 1 'is not linearizable' "$work/long" --html "$work/long.html" --max-steps 100000
 ask_page "$work/long.html" 'document.body.dataset.found = `${run.operations.length} of ${run.machines.length} machines`;
-  document.body.dataset.cursor = ui.cursor === run.fail;'
+  document.body.dataset.cursor = ui.cursor === run.operations.find((it) => it.text.startsWith("Get")).returned;'
 safe long 'illegal: ' 3
 has long 'data-found="2001 of 8 machines"'
 has long 'data-cursor="true"'

@@ -5,26 +5,10 @@
 #
 # Tests the pictures of runs (viewer/) in a headless browser. The logs that a page derives must agree with each other, and
 # with what the servers have applied. A failed run must open at its failure. Keys, clicks and the filter must work.
-# Without Chromium the exit code is 77, which ctest reports as a skip.
 set -uo pipefail
 staff=$1 build=$2
-# shellcheck source=selftest/browser.sh
-. "$(dirname "$0")/../browser.sh"
-[[ -n $chromium ]] || { echo "skipped: no Chromium; apt-get install chromium"; exit 77; }
-
-# draw PAGE TEST SEED COMMAND...: replays a run with this test program.
-draw() {
-  local page=$work/$1.html test=$2 seed=$3
-  shift 3
-  "$@" --replay "$test" --seed "$seed" --html "$page" >"$work/said" 2>&1
-  grep -q 'the picture of this run: ' "$work/said" || fail "$test: no picture: $(tail -n 3 "$work/said")"
-}
-
-# ask PAGE SCRIPT: as ask_page, for a page in $work. The console must stay empty.
-ask() {
-  ask_page "$work/$1.html" "$2"
-  quiet "$1" 3
-}
+# shellcheck source=selftest/viewer/pages.sh
+. "$(dirname "$0")/pages.sh"
 
 # All servers must have applied the same terms. Those in a snapshot may be unknown (0).
 agree='const terms = [], servers = run.machines.filter((it) => it.peers);
@@ -73,7 +57,7 @@ has snapshots 'data-agree="true"'
 # A server that saves nothing: it votes twice, before and after a crash.
 server=$("$staff" mutants --build-only P18_nothing_saved) || fail "the known bug P18 was not built"
 draw failure Raft2C.Figure8 1 "$build/grading/raft_tests_loaded" --server "$server"
-ask failure "say('cursor', ui.cursor === run.fail); say('marks', run.marks.length); say('list', ui.list.length <= 30);
+ask failure "say('cursor', ui.cursor === run.fail && isOffenceInView()); say('marks', run.marks.length); say('list', ui.list.length <= 30);
   say('red', document.querySelectorAll('li.mark').length);
   press('c'); say('unfolded', !ui.fold); press('c');
   const filter = document.getElementById('filter'); filter.value = 'VOTE n0'; filter.dispatchEvent(new Event('input'));
@@ -84,6 +68,12 @@ for answer in cursor=true marks=2 list=true red=2 unfolded=true filtered=true; d
   has failure "data-${answer%=*}=\"${answer#*=}\""
 done
 
+# This leader hears nobody. It steps down, and no message with a newer term ever reaches it.
+draw deaf Raft2E.DeafLeader 1 "$build/tests/raft_tests"
+ask deaf "say('leaders', textAt(Infinity, '#states').split('leader').length - 1); say('end', textAt(Infinity, '#states'))"
+said deaf leaders 1
+said deaf end '.*hears no server.*'
+
 draw clients Kv3A.ManyClients 1 "$build/tests/kvraft_tests"
 ask clients "$agree
   const done = run.operations.filter((it) => it.returned < Infinity);
@@ -92,9 +82,9 @@ has clients 'data-agree="true"'
 has clients 'data-done="true"'
 
 draw shards Shard4B.JoinLeave 1 "$build/tests/shardkv_tests"
-ask shards "say('groups', [...new Set(run.machines.map((it) => it.group))].join())"
+ask shards "say('groups', [...new Set(run.machines.map((it) => it.group))].join()); goTo(Infinity)"
 has shards 'data-groups="the controller,group 100,'
-has shards 'configuration '
+has shards ': shards '
 
 draw warmup Kv1B.ManyClients 1 "$build/tests/kvserver_tests"
 ask warmup "say('operations', run.operations.length > 20 && run.operations.every((it) => it.result))"

@@ -110,9 +110,9 @@ std::vector<DrawnCall> FindDrawnCalls(const std::vector<TreeCall>& calls,
     viewer::Recording::Operation lines;
     if (call.operations.empty()) {  // the test has only asked for events, which has no line
       const auto& all = recording.lines();
-      const auto next =
-          std::ranges::upper_bound(all, call.call_ns, {}, &viewer::Recording::Line::at_ns);
-      lines.began = lines.returned = next - all.begin() - 1;
+      const auto same =
+          std::ranges::equal_range(all, call.call_ns, {}, &viewer::Recording::Line::at_ns);
+      lines.began = lines.returned = same.begin() - all.begin() - (same.empty() ? 1 : 0);
     } else if (!client.operations.empty()) {
       lines = client.operations.front();
       client.operations.pop_front();

@@ -54,7 +54,7 @@ void RecordSessions(const std::vector<DrawnCall>& calls, viewer::Recording& reco
     const std::vector<int64_t> cuts = PowerCuts(recording, machine);
     if (std::ssize(cuts) < life || refused.contains({machine, life})) continue;
     SetSession(recording, machine, life, cuts[static_cast<size_t>(life) - 1],
-               "its client has lost power");
+               "silent: the client has lost power");
   }
 }
 
@@ -176,7 +176,7 @@ void RecordClose(sim::World& world, sim::NodeId node) {
   if (recording == nullptr) return;
   viewer::AddTable(*recording, kSessionRows);
   SetSession(*recording, node, world.incarnation(node), recording->last_line(),
-             "its client has called Close()");
+             "the client has called Close()");
 }
 
 }  // namespace tests
