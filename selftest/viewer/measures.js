@@ -34,7 +34,7 @@ function findOverlaps() {
     }
   }
   Object.assign(ui, before);
-  return count < 100 ? "too few texts" : found.slice(0, 5).join("; ") || "none";
+  return count <= 10 * (ui.lanes.length + 1) ? "only the names of the lanes" : found.slice(0, 5).join("; ") || "none";
 }
 
 const isOffenceInView = () => ui.cursor === run.offence && toScreen(ui.cursor) > GUTTER && toScreen(ui.cursor) < ui.width;
