@@ -15,6 +15,7 @@
 #include "runner/results/causes.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
+#include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
@@ -36,17 +37,6 @@ std::string CountOf(Verdict verdict, const std::vector<uint64_t>& seeds) {
                       seeds.size() == 1 ? " (seed " : " (seeds ", SeedRanges(seeds), ")");
 }
 
-// One mistake causes warnings with many servers, terms and times. Line numbers stay: they follow a colon.
-std::string WithoutNumbers(const std::string& text) {
-  std::string rest;
-  bool is_line = false;
-  for (const char c : text) {
-    if (!absl::ascii_isdigit(c)) is_line = c == ':';
-    if (!absl::ascii_isdigit(c) || is_line) rest += c;
-  }
-  return rest;
-}
-
 struct Warning {
   std::string key;
   std::string text;
@@ -55,7 +45,7 @@ struct Warning {
 };
 
 void Add(const std::string& text, const Run& run, std::vector<Warning>* warnings) {
-  const std::string key = text.starts_with("warning: ") ? WithoutNumbers(text) : text;
+  const std::string key = text.starts_with("warning: ") ? sim::KeyOfWarning(text) : text;
   auto found = std::ranges::find(*warnings, key, &Warning::key);
   if (found == warnings->end()) {
     warnings->push_back({.key = key, .text = text, .first = &run});

@@ -63,6 +63,7 @@ TEST(Crashes, AnEmptyOptional) {
   });
   EXPECT_EQ(VerdictName(result.verdict), "crash");
   EXPECT_THAT(result.message, HasSubstr("the value of an empty std::optional"));
+  EXPECT_FALSE(result.may_be_memory_error);
 }
 
 template <int kFrameBytes>
@@ -205,6 +206,7 @@ TEST(Memory, AnImpossibleSizeMayBeAMemoryError) {
     std::vector<int64_t>().reserve(size);
   });
   EXPECT_THAT(result.message, HasSubstr("This may be a memory error"));
+  EXPECT_TRUE(result.may_be_memory_error);
 }
 
 TEST(Memory, FreeingTwiceIsFoundWhateverWasFreedBetween) {

@@ -12,6 +12,7 @@
 
 #include "selftest/sim/scenario.h"
 #include "sim/sim.h"
+#include "sim/world/diagnoser.h"
 
 namespace sim {
 namespace {
@@ -62,6 +63,46 @@ TEST(Report, TheRuleDecidesWhetherSavesAreShown) {
   rule.subject = Rule::kAboutSaves;
   SetBroken(rule, &result);
   EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), HasSubstr("DISK"));
+}
+
+TEST(Report, TheDiagnosisChoosesTheServersOfTheEvents) {
+  RunResult result;
+  result.message = "n0 is named here";
+  result.diagnosis = {.seen = {"It was late."}, .step = "The timer.", .servers = {1}};
+  result.last_lines = {"0.100s n0 ROLE a", "0.100s n1 ROLE b"};
+  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), HasSubstr(R"(what the judge saw:
+    It was late.
+  where to look:
+    The timer.
+  the events before it:
+    0.100s n1 ROLE b
+  replay)"));
+}
+
+TEST(Report, ADiagnoserKnowsTheNodeThatHasFailed) {
+  const Diagnoser diagnoser([](const Failure&, std::optional<NodeId> in_step) {
+    return Diagnosis{.step = "The boot.", .servers = {in_step.value_or(-1)}};
+  });
+  const RunResult result = RunScenario({.program = [](const BootImage&) {
+    sim::SleepFor(absl::Milliseconds(1));
+    Fail(Verdict::kSafety, "wrong");
+  }});
+  EXPECT_EQ(result.diagnosis.step, "The boot.");
+  EXPECT_THAT(result.diagnosis.servers, testing::ElementsAre(0));
+}
+
+TEST(Report, AWarningAppearsOnce) {
+  RunResult result;
+  result.warnings = {"n0 polls at a.cc:7", "n1 polls at a.cc:7", "n1 polls at a.cc:9"};
+  result.last_lines = {"0.100s n0 WARN n0 polls at a.cc:7"};
+  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"),
+              testing::EndsWith("time\n\n  warnings:\n    n0 polls at a.cc:7\n    n1 polls at "
+                                "a.cc:9\n  replay: again\n"));
+}
+
+TEST(Report, ASentenceEndsOnlyAtItsFullStop) {
+  EXPECT_THAT(SplitSentences("it got \"a. B\"; it lacks c (see 5. Rules). n1 has it"),
+              testing::Pair("it got \"a. B\"; it lacks c (see 5. Rules).", "n1 has it"));
 }
 
 TEST(Report, LeavesOutTheSetUpAndHeartbeatsThatSucceed) {

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
 
 namespace sim {
@@ -56,8 +57,9 @@ std::vector<std::string> EventsBefore(const RunResult& result) {
   for (size_t i = 0; i < result.last_lines.size(); ++i) {
     const std::string& line = result.last_lines[i];
     const std::vector<std::string> words = WordsOf(line);
-    if (words.size() < 4 || words[2] == "FAIL") continue;                 // the failure itself
-    if (words[2] == "TEST" && words[0] == "0.000s") continue;             // the set-up
+    if (words.size() < 4 || words[2] == "FAIL") continue;      // the failure itself
+    if (words[2] == "WARN") continue;                          // warnings have their own section
+    if (words[2] == "TEST" && words[0] == "0.000s") continue;  // the set-up
     if (words[2] == "NETW" && acts_of_test.contains(words[0])) continue;  // the test's line says it
     if (!nodes.empty() && words[1] != "--" && !nodes.contains(words[1])) continue;
     const bool is_noise = !refused_calls.contains(words[3]) &&
@@ -89,22 +91,33 @@ std::vector<std::string> LinesOf(const std::vector<ToldEvent>& story) {
   return lines;
 }
 
-}  // namespace
-
-std::pair<std::string, std::string> SplitMessage(const std::string& message) {
+std::pair<std::string, std::string> Split(const std::string& message, bool at_semicolon) {
   int depth = 0;
   bool quoted = false;
   for (size_t i = 0; i + 2 < message.size(); ++i) {
     const char c = message[i];
     if (c == '"') quoted = !quoted;
     if (!quoted && (c == '(' || c == ')')) depth += c == '(' ? 1 : -1;
-    const bool ends = c == ';' || (c == '.' && absl::ascii_isupper(message[i + 2]));
+    // A sentence may begin with the name of a server.
+    const bool begins = absl::ascii_isupper(message[i + 2]) ||
+                        (message[i + 2] == 'n' && absl::ascii_isdigit(message[i + 3]));
+    const bool ends = (at_semicolon && c == ';') || (c == '.' && begins);
     if (quoted || depth != 0 || !ends || message[i + 1] != ' ') continue;
     std::string rest = message.substr(i + 2);
-    rest[0] = absl::ascii_toupper(rest[0]);
+    if (!begins) rest[0] = absl::ascii_toupper(rest[0]);
     return {message.substr(0, i) + ".", rest};
   }
   return {message, ""};
+}
+
+}  // namespace
+
+std::pair<std::string, std::string> SplitMessage(const std::string& message) {
+  return Split(message, /*at_semicolon=*/true);
+}
+
+std::pair<std::string, std::string> SplitSentences(const std::string& message) {
+  return Split(message, /*at_semicolon=*/false);
 }
 
 std::string FormatDiagnosis(const Diagnosis& diagnosis) {
@@ -112,6 +125,16 @@ std::string FormatDiagnosis(const Diagnosis& diagnosis) {
   if (!diagnosis.seen.empty()) out += "  what the judge saw:\n";
   for (const std::string& sentence : diagnosis.seen) out += Wrapped(sentence, "    ");
   if (!diagnosis.step.empty()) out += "  where to look:\n" + Wrapped(diagnosis.step, "    ");
+  return out;
+}
+
+std::string FormatWarnings(const std::vector<std::string>& warnings) {
+  std::string out;
+  if (!warnings.empty()) out += "  warnings:\n";
+  std::set<std::string> warned;
+  for (const std::string& warning : warnings) {
+    if (warned.insert(KeyOfWarning(warning)).second) out += Wrapped(warning, "    ");
+  }
   return out;
 }
 
@@ -141,8 +164,7 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   } else {
     section("how it came to this", LinesOf(result.story));
   }
-  if (!result.warnings.empty()) out += "  warnings:\n";
-  for (const std::string& warning : result.warnings) out += Wrapped(warning, "    ");
+  out += FormatWarnings(result.warnings);
   if (!result.output.empty()) {
     absl::StrAppend(&out, "  the program printed (beginning):\n",
                     absl::string_view(result.output).substr(0, 2000), "\n");

@@ -7,6 +7,7 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/world/run.h"
 
@@ -20,8 +21,13 @@ std::pair<std::string, std::string> SplitMessage(const std::string& message);
 std::string FormatReport(const RunResult& result, const std::string& name,
                          const RunOptions& options, const std::string& replay);
 
+// Returns the whole first sentence of a message, and the other sentences.
+std::pair<std::string, std::string> SplitSentences(const std::string& message);
+
 // The sections of a report that have the diagnosis. Empty if there is none.
 std::string FormatDiagnosis(const Diagnosis& diagnosis);
+// The same for warnings. Each appears once, even if it came with other numbers again.
+std::string FormatWarnings(const std::vector<std::string>& warnings);
 
 }  // namespace sim
 

@@ -31,6 +31,10 @@ constexpr uint64_t kFewestSeeds = 300;
 constexpr sim::Nanos kSoon = 5'000'000'000;
 constexpr size_t kBatch = 8;  // runs between two looks at the results
 
+std::string SentenceOf(const sim::RunResult& result) {
+  return sim::SplitSentences(result.message).first;
+}
+
 class Explainer {
  public:
   Explainer(const LabTest& test, sim::RunOptions options)
@@ -174,7 +178,7 @@ class Explainer {
   void Tell(const std::string& name, const std::string& page) {
     sim::RunResult result = Record();
     Progress("");
-    std::cout << name << ": " << first_failed_.context << HeadlineOf(first_failed_).event << "\n";
+    std::cout << name << ": " << SentenceOf(first_failed_) << "\n";
     if (best_.seed != first_seed_ || !best_.variation.left_out.empty()) TellWhatIsLeft();
     std::cout << "\n";
     std::string marks;
@@ -220,12 +224,13 @@ class Explainer {
       absl::StrAppend(&comments, " ! breaks the rule: ", headline.rule, " (", headline.rule_id,
                       "; ", headline.source, ")\n");
     }
-    if (!headline.more.empty()) absl::StrAppend(&comments, "   ", headline.more, "\n");
+    const std::string more = sim::SplitSentences(failed_.message).second;
+    if (!more.empty()) absl::StrAppend(&comments, "   ", more, "\n");
     comments += sim::FormatDiagnosis(failed_.diagnosis);
     if (shows_) {
-      absl::StrAppendFormat(&comments, " x is the consequence, at %.3f s: %s%s\n",
-                            static_cast<double>(symptom_->virtual_time) / 1e9, symptom_->context,
-                            HeadlineOf(*symptom_).event);
+      absl::StrAppendFormat(&comments, " x is the consequence, at %.3f s: %s\n",
+                            static_cast<double>(symptom_->virtual_time) / 1e9,
+                            SentenceOf(*symptom_));
     }
     return comments.empty() ? "" : "\n" + comments;
   }
@@ -244,10 +249,8 @@ class Explainer {
                 << " of the test";
     }
     std::cout << ".\n";
-    const std::string event = HeadlineOf(failed_).event;
-    if (event != HeadlineOf(first_failed_).event) {
-      std::cout << "There, " << failed_.context << event << "\n";
-    }
+    const std::string sentence = SentenceOf(failed_);
+    if (sentence != SentenceOf(first_failed_)) std::cout << "There, " << sentence << "\n";
   }
 
   const LabTest& test_;

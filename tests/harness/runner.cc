@@ -140,8 +140,11 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   }
   second.cpu_micros = first.cpu_micros;
   second.real_micros = first.real_micros;
+  // The caller shows each warning once, for all runs together.
+  std::vector<std::string> warnings = std::exchange(second.warnings, {});
   std::string report =
       sim::FormatReport(second, test.about.name, options, ReplayCommand(test, options));
+  second.warnings = std::move(warnings);
   CutMiddle(kMostReportBytes, &report);
   return {second, report};
 }
@@ -159,7 +162,7 @@ void RunUnderGoogleTest(const LabTest& test, const Seeds& seeds) {
     if (run.result.verdict == sim::Verdict::kSkip) skipped = run.result.message;
     passed = passed || run.result.verdict == sim::Verdict::kPass;
     if (!run.report.empty()) {
-      ADD_FAILURE() << run.report;
+      ADD_FAILURE() << run.report << sim::FormatWarnings(run.result.warnings);
       return;
     }
   }

@@ -108,7 +108,7 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
                  absl::StrFormat(
                      "n%d %s term %d, but only %d of the %d %s, itself included, had given it "
                      "a vote in that term by %.3f s%s; a candidate becomes leader with the votes "
-                     "of a majority (section 5.2). Are votes of another term counted?",
+                     "of a majority (section 5.2)",
                      node, what, term, share.present, share.all, share.noun, Seconds(now), others));
 }
 

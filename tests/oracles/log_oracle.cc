@@ -107,8 +107,7 @@ void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_te
         absl::StrFormat("entry %d/%d follows %d/%d in n%d's log, sent at %.3f s, but follows "
                         "%d/%d in n%d's log, sent at %.3f s. Log Matching (Figure 3): if two logs "
                         "contain an entry with the same index and term, they are identical in all "
-                        "entries up through it. Does a follower compare prevLogTerm, and delete "
-                        "all entries after a conflict (Figure 2, AppendEntries, rules 2 and 3)?",
+                        "entries up through it",
                         position.term, position.index, first.previous_term, position.index - 1,
                         first.by, Seconds(first.at), previous_term, position.index - 1, leader,
                         Seconds(now)));
@@ -148,8 +147,7 @@ void LogOracle::FailCompleteness(NodeId leader, int64_t leader_term, int64_t ind
           "n%d leads term %d at %.3f s without the committed entry at index %d%s, which was "
           "committed by the leader of term %d at the latest and which n%d applied at %.3f s: %s. "
           "Leader Completeness (Figure 3): an entry committed in a given term is in the logs of "
-          "the leaders of all later terms. Does a server vote only for candidates whose log is at "
-          "least as up-to-date as its own (section 5.4.1), and keep what it acknowledged?",
+          "the leaders of all later terms",
           leader, leader_term, Seconds(now), index,
           committed.term > 0 ? absl::StrFormat(" (term %d)", committed.term) : "",
           committed.by_term, committed.first_by, Seconds(committed.at), instead));

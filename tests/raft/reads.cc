@@ -114,13 +114,11 @@ void Reads::Answered(int server, const std::string& bytes) {
     return absl::StrCat("read ", answer.data, " has index ", answer.index);
   });
   if (answer.index < read.applied_before) {
-    FailSafety(
-        raft_rules::kReadFresh, {read.began},
-        absl::StrFormat("n%d answered read %s with index %d, but index %d was applied before "
-                        "the read began at %.3f s. The read is stale. Does n%d still lead, and "
-                        "has it committed an entry of its term (dissertation, section 6.4)?",
-                        server, answer.data, answer.index, read.applied_before, Seconds(read.began),
-                        server));
+    FailSafety(raft_rules::kReadFresh, {read.began},
+               absl::StrFormat(
+                   "n%d answered read %s with index %d, but index %d was applied before "
+                   "the read began at %.3f s. The read is stale (dissertation, section 6.4)",
+                   server, answer.data, answer.index, read.applied_before, Seconds(read.began)));
   }
   CheckConfirmed(answer.data, read);
   read.index = answer.index;

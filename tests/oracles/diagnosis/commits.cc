@@ -57,7 +57,8 @@ std::string WayToService(const Scene& scene, NodeId node, const std::string& set
     return scene.journal[other].applied.value() > scene.journal[node].applied.value();
   });
   return others_apply
-             ? absl::StrCat(setter, ", and wake the ", applier, ".")
+             ? absl::StrCat(setter, ", and wake the ", applier,
+                            ". Then the condition for which that fiber waits.")
              : absl::StrCat("The ", applier,
                             ": its condition, and the wake-up after each new commit index.");
 }

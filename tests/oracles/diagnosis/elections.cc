@@ -28,64 +28,6 @@ Rounds RecentRounds(const Scene& scene) {
   return rounds;
 }
 
-// The last moment at which the server had a reason to restart its election timer.
-Nanos LastReasonToWait(const Scene& scene, NodeId node) {
-  const Life& life = scene.journal[node];
-  Nanos last = std::max({life.booted, life.heard.at, life.office.last_call, life.own_call});
-  for (const Round& round : scene.journal.rounds()) {
-    if (round.candidate == node) last = std::max(last, round.began);
-    const auto asked = round.asked.find(node);
-    if (round.rpc == Rpc::kPreVote || asked == round.asked.end()) continue;
-    if (asked->second.reply.yes) last = std::max(last, asked->second.replied);
-  }
-  return last;
-}
-
-Found FindSleeper(const Scene& scene, const Rounds& rounds) {
-  std::vector<NodeId> sleepers;
-  Nanos idle = scene.now;
-  for (const NodeId node : scene.Running()) {
-    const Nanos own = scene.CalmFor(LastReasonToWait(scene, node));
-    if (own < kLongOverdue || !scene.IsVoter(node) || !scene.ReachesMajority(node)) continue;
-    sleepers.push_back(node);
-    idle = std::min(idle, own);
-  }
-  if (sleepers.empty()) return std::nullopt;
-  const char* const request = scene.steady ? "PreVote" : "RequestVote";
-  Diagnosis found{.seen = {StrFormat("For %s, %s heard no leader, granted no vote, and sent no %s.",
-                                     For(idle), Names(sleepers), request)},
-                  .step = StrFormat("The election timer of n%d, and the start of an election when "
-                                    "the timer expires.",
-                                    sleepers.front()),
-                  .servers = sleepers};
-  const Life& life = scene.journal[sleepers.front()];
-  if (!scene.journal.has_seen_call() && life.term == 0) {
-    found.seen = {"No server has sent any message, and all terms are 0."};
-    found.step +=
-        " If you have written nothing yet, begin with this timer, RequestVote() and "
-        "GetState().";
-  } else if (!scene.journal.has_seen_call()) {
-    found.seen = {StrFormat("No server has sent any message, but n%d has reached term %d.",
-                            sleepers.front(), life.term)};
-    found.step =
-        StrFormat("The start of an election: it must send %s to all other servers.", request);
-  } else if (std::ranges::any_of(rounds, [&](const Round* round) {
-               return round->asked.contains(sleepers.front()) &&
-                      scene.now - round->began < kLongOverdue;
-             })) {
-    found.seen.push_back(
-        StrFormat("Requests of other candidates kept arriving at n%d. Only a granted "
-                  "vote may restart its timer.",
-                  sleepers.front()));
-    found.step =
-        StrFormat("The election timer of n%d, and the places that restart it.", sleepers.front());
-  } else if (life.office.since != kNotYet) {
-    found.seen.push_back(
-        StrFormat("n%d has led term %d before.", sleepers.front(), life.office.term));
-  }
-  return found;
-}
-
 Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
   for (const NodeId candidate : scene.Running()) {
     std::set<NodeId> asked = {candidate};
@@ -227,7 +169,7 @@ Found FindBlockedElection(const Scene& scene) {
   if (Found found = FindUnaskedVoter(scene, rounds)) return found;
   if (Found found = FindDeafCandidate(rounds)) return found;
   if (Found found = FindSplitVotes(rounds)) return found;
-  return FindSleeper(scene, rounds);
+  return FindMissingCandidate(scene);
 }
 
 }  // namespace tests::diagnosis

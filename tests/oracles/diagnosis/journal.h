@@ -126,6 +126,8 @@ struct Round {
   Nanos denied = kNotYet;   // its last word that it does not lead this term
   Nanos claimed = kNotYet;  // its last word that it does
   Heard heard = {};         // by the candidate, before the round
+  int64_t own_term = 0;     // the last term that the candidate has led, and its last call then
+  Nanos own_last_call = kNotYet;
 };
 
 // Equal answers in a row.
@@ -150,6 +152,8 @@ struct Life {
   bool is_first = true;
   int64_t term = 0;  // the newest one that it has shown
   Heard heard;
+  Nanos heard_old_leader = kNotYet;  // the last request of a leader of an older term
+  Nanos ordered = kNotYet;           // the last TimeoutNow
   Office office;
   Nanos claimed = kNotYet;  // GetState() or Start() has last said that it leads `term`
   Streak denials;           // of GetState(), in `term`
@@ -197,7 +201,8 @@ class Journal {
   // The members entries that leaders have sent, by index.
   const std::map<int64_t, raft::Members>& members() const { return members_; }
   const Act& last_act() const { return last_act_; }
-  bool has_seen_call() const { return has_seen_call_; }  // of any method
+  const std::array<int64_t, kRpcs>& calls() const { return calls_; }  // their number, by Rpc
+  bool has_seen_call() const { return has_seen_call_; }               // of any method
 
  private:
   std::optional<Rpc> RpcOf(const labrpc::Call& call) const;
@@ -220,6 +225,7 @@ class Journal {
   std::deque<Round> rounds_;
   std::map<int64_t, raft::Members> members_;
   Act last_act_;
+  std::array<int64_t, kRpcs> calls_ = {};
   bool has_seen_call_ = false;
 };
 

@@ -74,6 +74,7 @@ void Journal::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now) 
 
 void Journal::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now) {
   last_act_ = {.is_reply = false, .node = call.from, .other = call.to, .rpc = rpc, .at = now};
+  ++calls_[static_cast<size_t>(rpc)];
   Exchange exchange{.id = call.id, .rpc = rpc, .from = call.from, .to = call.to, .sent = now};
   if (rpc == Rpc::kAppend) return AppendLeft(exchange, *reader.Append(call.args));
   if (rpc == Rpc::kPreVote) return VoteLeft(exchange, reader.PreVote(call.args));
@@ -91,6 +92,7 @@ void Journal::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& read
 }
 
 void Journal::VoteLeft(Exchange call, const SeenVote& vote) {
+  if (vote.term < 0) return;
   call.term = vote.term;
   call.position = {.index = vote.last_log_index, .term = vote.last_log_term};
   if (call.rpc != Rpc::kPreVote) Reaches(call.from, call.term);
@@ -110,7 +112,9 @@ void Journal::VoteLeft(Exchange call, const SeenVote& vote) {
               .log_end = call.position,
               .began = call.sent,
               .asked = {{call.to, call}},
-              .heard = life.heard};
+              .heard = life.heard,
+              .own_term = life.office.term,
+              .own_last_call = life.office.last_call};
   if (rounds_.size() == kMostRounds) rounds_.pop_front();
   rounds_.push_back(std::move(round));
 }
@@ -177,7 +181,10 @@ void Journal::Arrived(const labrpc::Call& call, Rpc rpc, Nanos now) {
   exchange->arrived = now;
   if (IsElection(rpc)) return;
   lives_[call.from].office.lanes[call.to].Keep(*exchange);
-  if (rpc == Rpc::kTimeoutNow || exchange->term < life.term) return;
+  if (rpc == Rpc::kTimeoutNow || exchange->term < life.term) {
+    (rpc == Rpc::kTimeoutNow ? life.ordered : life.heard_old_leader) = now;
+    return;
+  }
   const bool is_same = life.heard.at != kNotYet && life.heard.term == exchange->term;
   life.heard = {.leader = call.from,
                 .rpc = rpc,

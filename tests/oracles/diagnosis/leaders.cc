@@ -13,6 +13,8 @@ namespace {
 
 using absl::StrFormat;
 
+constexpr Nanos kShortestTimeout = 150 * kMilli;  // for an election, in the paper
+
 Found FindRefusedCommands(const Scene& scene, NodeId leader) {
   const Life& life = scene.journal[leader];
   const Streak& refused = life.refused_commands;
@@ -107,7 +109,6 @@ Found FindAbdication(const Scene& scene, NodeId leader) {
 
 // The round is the first one after the term of a leader that its candidate has heard.
 Found ExplainChallenge(const Scene& scene, const Round& round) {
-  constexpr Nanos kShortestSilence = 150 * kMilli;  // no election timeout is shorter
   const Heard& heard = round.heard;
   const Nanos silence = round.began - heard.at;
   const Nanos pace = heard.times > 1 ? (heard.at - heard.first) / (heard.times - 1) : 0;
@@ -116,7 +117,7 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
       "term %d, had reached it %s before.",
       round.candidate, NameOf(round.rpc), round.term, At(round.began), NameOf(heard.rpc),
       heard.leader, heard.term, For(silence));
-  if (silence < kShortestSilence) {
+  if (silence < kShortestTimeout) {
     return Diagnosis{
         .seen = {stood, StrFormat("It had received %d requests of that leader in %s.", heard.times,
                                   For(heard.at - heard.first))},
@@ -136,9 +137,12 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
   }
   Diagnosis found = ExplainSilence(scene, heard.leader, round.candidate, heard.at, round.began);
   found.seen.insert(found.seen.begin(), stood);
-  if (pace > kShortestSilence) {
+  if (pace > kShortestTimeout) {
     found.seen.push_back(StrFormat(
         "Its requests came every %s. Several must come within one election timeout.", For(pace)));
+    found.step =
+        "The pause in the leader's loop of heartbeats, and the length of the election timeout.";
+    return found;
   }
   if (scene.steady && office.term == heard.term && office.last_call < round.began) {
     found.step += " Its check that a majority still answers may have ended the loop, too.";
@@ -189,13 +193,13 @@ Found FindDeposedLeader(const Scene& scene) {
              other.began > scene.calm_since;
     };
     if (round.began <= scene.calm_since || std::ranges::any_of(rounds, follows)) continue;
-    const Office& own = scene.journal[round.candidate].office;
-    const bool has_led = own.since != kNotYet && own.term == round.term - 1;
-    if (has_led && round.began - own.last_call < 2 * kPrompt && !scene.steady) {
+    const bool has_led = round.own_last_call != kNotYet && round.own_term == round.term - 1;
+    if (has_led && round.began - round.own_last_call < kShortestTimeout) {
       return Diagnosis{
           .seen = {StrFormat("n%d led term %d, and sent requests until %s. At %s it began the next "
                              "election itself.",
-                             round.candidate, own.term, At(own.last_call), At(round.began))},
+                             round.candidate, round.own_term, At(round.own_last_call),
+                             At(round.began))},
           .step =
               StrFormat("The election timer of n%d: a leader begins no election.", round.candidate),
           .servers = {round.candidate}};

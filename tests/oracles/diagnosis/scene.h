@@ -77,6 +77,8 @@ Found FindSilentHandler(const Scene& scene);
 // No leader: no candidate, votes that are refused, or votes that are not counted (elections.cc).
 Found FindBlockedElection(const Scene& scene);
 Found FindUncountedVotes(const Scene& scene, const Round& round);
+// Servers that do not stand for election (candidates.cc).
+Found FindMissingCandidate(const Scene& scene);
 // A vote that was refused without a reason, in these rounds, newest first (refusals.cc).
 Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& rounds);
 // The last leader that lost its term though nothing failed (leaders.cc).
@@ -91,6 +93,10 @@ Found FindBlockedApply(const Scene& scene, NodeId node);
 // Transfers and changes of the members (changes.cc).
 Found FindBlockedTransfer(const Scene& scene);
 Found FindBlockedChange(const Scene& scene);
+
+// The step behind a second vote in this act, or behind a leader without an election (votes.cc).
+Found ExplainSecondVote(const Scene& scene, const Act& act);
+Found ExplainFalseLeader(const Scene& scene);
 
 // Walks the chain (chain.cc).
 RaftHealth HealthOf(const Scene& scene);

@@ -30,7 +30,7 @@ constexpr StepRow kSteps[] = {
     {kOneVote, "The handler of RequestVote, which checks and sets votedFor. A candidate must set it, too, and only a newer term may clear it."},
     {kTimerReset, "The handler of AppendEntries: it makes the server a follower and restarts the election timer, before it looks at the log."},
     {kVoteResetsTimer, "The handler of RequestVote: a granted vote restarts the election timer."},
-    {kTimerRuns, "The handlers of the refused requests: they must not restart the election timer."},
+    {kTimerRuns, "The handlers of the refused requests: they must not restart the election timer. Then the timer itself, which must also expire for a candidate."},
     {kNewTermTimer, "The handler of RequestVote, and the adoption of a newer term: neither may restart the timer of a follower that refuses."},
     {kStartAppends, "Start(), and the appending of its entry."},
     {kStartIndex, "The index that Start() returns, and the appending of its entry."},
@@ -47,7 +47,11 @@ constexpr StepRow kSteps[] = {
     {kFastBackup, "The leader's choice of nextIndex after a refusal, and the hint that the follower puts into the refusal."},
     {kBytes, "The leader's nextIndex after a successful AppendEntries, and its choice of the entries to send."},
     {kBytesAfterElection, "The moment at which a server becomes leader: the first value of nextIndex."},
-    {kIdleRpcs, "The pause in the leader's loop of heartbeats, and each reply that causes another request at once."},
+    {kNewestTerm, "The handling of the request or reply that brought the newer term: the server must adopt that term, and become a follower."},
+    {kLogMatching, "The handler of AppendEntries: its check of the previous entry, and its storing of entries. Then the leader's request: its entries must follow prevLogIndex and prevLogTerm."},
+    {kLeaderCompleteness, "The voter's comparison of the two logs, and the last index and term that a candidate sends. Then each place that removes entries."},
+    {kAppendOnly, "The leader's request: prevLogIndex, prevLogTerm and the entries. Then each place where a leader changes its log."},
+    {kSnapshotContent, "The way of a snapshot: its saving in Snapshot() and in the handler of InstallSnapshot, its sending, and its delivery to the service. Index and bytes must stay together."},
     {kSaveVote, "The handler of RequestVote, which must save votedFor before it returns. Then the saved state, and its reading at boot."},
     {kSnapshotOrder, "The handler of InstallSnapshot, which must ignore an old snapshot. Then the delivery of a snapshot to the service."},
     {kInstallDiscards, "The handler of InstallSnapshot: its decision to keep or discard the log."},
@@ -66,13 +70,13 @@ constexpr StepRow kSteps[] = {
     {kTransferLogFirst, "The leader's condition for sending TimeoutNow."},
     {kTransferNoCommand, "The check for a transfer in Start(), and the time for which a transfer lasts."},
     {kTransferEnds, "The time for which a transfer lasts, and the check for a transfer in Start()."},
-    {kOneVoter, "ChangeMembers(): the new members that it puts into the entry."},
+    {kOneVoter, "ChangeMembers() or ReplaceVoters(): the new members that it puts into the entry."},
     {kOneChange, "ChangeMembers() and ReplaceVoters(): their check that the last change is committed."},
     {kOwnTermFirst, "ChangeMembers() and ReplaceVoters(): their check for a committed entry of the leader's term."},
     {kVotersCommit, "The count of a majority among the voters, and the search for the latest members in the log."},
     {kSnapshotMembers, "Snapshot(): the members that it puts before the service's bytes, and the search for the members at an index."},
     {kLearnerFirst, "The leader's check that a learner has caught up, before it becomes a voter."},
-    {kJointPhase, "ReplaceVoters() and the step that ends a joint phase: the members in their entries, and the condition for the second entry."},
+    {kJointPhase, "The count of a majority in a joint phase, and the step that ends this phase: its condition and its members."},
     {kReadId, "StartRead(): the ApplyMsg that answers a read."},
     {kReadFresh, "The leader's choice of the index for a read, and its conditions for an answer."},
     {kReadConfirmed, "The leader's check that a majority has confirmed it since the read began, and the times that it notes for each reply."},
@@ -87,19 +91,38 @@ std::optional<Act> ActOf(const Scene& scene, std::optional<NodeId> node) {
   return act.node == node && act.at == scene.now ? std::optional(act) : std::nullopt;
 }
 
+Diagnosis MostFrequentRpc(const Scene& scene) {
+  const auto& calls = scene.journal.calls();
+  const auto* const most = std::ranges::max_element(calls);
+  const auto rpc = static_cast<Rpc>(most - calls.begin());
+  if (*most == 0) return {};
+  return {
+      .seen = {StrFormat("The most frequent RPC of the run is %s, with %d calls.", NameOf(rpc),
+                         *most)},
+      .step =
+          rpc == Rpc::kAppend ? "The pause in the leader's loop of heartbeats, and each reply to "
+                                "AppendEntries that causes another request at once."
+          : rpc <= Rpc::kVoteNow
+              ? StrFormat("The election timer, which each election must restart, and each place "
+                          "that sends %s again.",
+                          NameOf(rpc))
+              : StrFormat("Each place that sends %s, and the handling of its reply.", NameOf(rpc))};
+}
+
 std::string StepOfTerms(const sim::Rule& rule, const Act& act, const Life& life) {
   const std::string handler = StrFormat("The handler of %s on n%d", NameOf(act.rpc), act.node);
   if (rule.id == kOldTerm.id) return handler + ": its check for a request of an older term.";
   if (rule.id == kNewestTerm.id) {
     return handler +
-           ": the term in its reply. Each handler must adopt a newer term, and nothing may lower "
-           "the term.";
+           ", and the adoption of a newer term: the reply carries the newest term that the server "
+           "has seen.";
   }
   if (rule.id == kLoyalty.id) {
     return handler +
            ": its check for a current leader. Each request of the leader must note the time for "
            "this check.";
   }
+  if (rule.id == kUpToDate.id) return handler + ": its comparison of the two logs.";
   if (rule.id != kSaveTerm.id) return "";
   const std::string boot =
       life.is_first
@@ -116,10 +139,11 @@ std::string StepOfTerms(const sim::Rule& rule, const Act& act, const Life& life)
 
 std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
   const bool is_first_after_boot = !life.is_first && !life.last_applied_kind.has_value();
-  if (rule.id == kApplyOrder.id && is_first_after_boot) {
+  if ((rule.id == kApplyOrder.id || rule.id == kSnapshotOrder.id) && is_first_after_boot &&
+      life.installed.value() == 0) {
     return StrFormat(
-        "The boot of n%d, which sets the last applied index from its snapshot. This is the first "
-        "entry that it applies after a restart.",
+        "The boot of n%d, which sets the last applied index from its snapshot. This is its first "
+        "ApplyMsg after a restart.",
         node);
   }
   if (rule.id == kApplyOrder.id && life.installed.value() > 0 &&
@@ -168,10 +192,18 @@ std::string StepOfLogs(const sim::Rule& rule, const std::optional<Act>& act, con
 }  // namespace
 
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step) {
+  if (rule.id == kOneLeader.id || rule.id == kMajorityVote.id || rule.id == kLeadOwnTerm.id) {
+    if (Found found = ExplainFalseLeader(scene)) return found;
+  }
   Diagnosis found;
+  if (rule.id == kRpcBudget.id || rule.id == kIdleRpcs.id || rule.id == kCommandRpcs.id ||
+      rule.id == kElectionRpcs.id) {
+    found = MostFrequentRpc(scene);
+  }
   if (in_step.has_value()) {
     const Life& life = scene.journal[*in_step];
     const std::optional<Act> act = ActOf(scene, in_step);
+    if (act.has_value() && rule.id == kOneVote.id) return ExplainSecondVote(scene, *act);
     if (act.has_value()) found.step = StepOfTerms(rule, *act, life);
     if (found.step.empty()) found.step = StepOfApply(rule, *in_step, life);
     if (found.step.empty()) found.step = StepOfLogs(rule, act, life);

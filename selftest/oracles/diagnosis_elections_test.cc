@@ -1,0 +1,152 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Diagnoses of elections, of leaders that do not stay, and of broken rules.
+
+#include "selftest/oracles/diagnosis_script.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using Elections = Script;
+using raft_rules::kElection;
+
+TEST_F(Elections, OnlyASilentRunHasWrittenNothingYet) {
+  Wait(5000);
+  EXPECT_THAT(Told(kElection), HasSubstr("If you have written nothing yet"));
+  Stand(0, 21, false);
+  Wait(5000);
+  EXPECT_THAT(Told(kElection),
+              AllOf(HasSubstr("A candidate must time out, too. => The election timer of n0"),
+                    testing::Not(HasSubstr("written nothing"))));
+}
+
+TEST_F(Elections, AMinorityIsNotBlamed) {
+  is_linked_ = false;
+  Wait(5000);
+  EXPECT_EQ(Told(kElection), "");
+  EXPECT_THAT(HealthOf(scene()).summary, HasSubstr("No majority"));
+}
+
+TEST_F(Elections, VotesAreNotCounted) {
+  Wait(2000);
+  Stand(0, 1, true);
+  Wait(300);
+  journal_.Says(0, 1, /*leads=*/false, now_);
+  EXPECT_THAT(Told(kElection), HasSubstr("=> The handling of replies to RequestVote on n0"));
+}
+
+TEST_F(Elections, PreVotesAreNotCounted) {
+  for (int round = 0; round < 4; ++round) {
+    Stand(0, 1, true, {}, Rpc::kPreVote);
+    Wait(500);
+  }
+  EXPECT_THAT(Told(kElection), HasSubstr("4 times. => The handling of replies to PreVote on n0"));
+}
+
+TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {
+  Stand(2, 2, true, {.index = 1, .term = 1});
+  Call(2, 0, Rpc::kAppend, raft::AppendEntriesArgs{.term = 2}, raft::AppendEntriesReply{},
+       labrpc::Call::State::kRequestSent);
+  for (int64_t term = 3; term < 9; term += 2) {
+    Wait(400);
+    Stand(0, term, false, {.index = 2, .term = 2});
+    Wait(400);
+    Stand(1, term + 1, false, {.index = 4, .term = 1});
+  }
+  EXPECT_THAT(
+      Told(kElection),
+      AllOf(HasSubstr("n1 refused the RequestVote of n0"),
+            HasSubstr("=> The handler of RequestVote on n1: its comparison of the two logs.")));
+}
+
+TEST_F(Elections, SplitVotes) {
+  for (int64_t term = 1; term < 9; ++term) {
+    Wait(400);
+    for (const NodeId node : {0, 1, 2}) Stand(node, term, false);
+  }
+  EXPECT_THAT(Told(kElection), HasSubstr("=> The choice of the election timeout"));
+}
+
+TEST_F(Elections, ACandidateStaysInItsTerm) {
+  for (int round = 0; round < 10; ++round) {
+    Wait(400);
+    for (const NodeId node : {0, 1, 2}) Stand(node, 1, false);
+  }
+  EXPECT_THAT(Told(kElection), HasSubstr("each timeout begins a new term"));
+}
+
+TEST_F(Elections, ACandidateAsksOneServerAndIgnoresItsTerm) {
+  for (int64_t term = 1; term < 5; ++term) {
+    Wait(400);
+    Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = term}, raft::RequestVoteReply{.term = 9});
+  }
+  EXPECT_THAT(Told(kElection), HasSubstr("never asked n2 for a vote"));
+  Call(0, 2, Rpc::kVote, raft::RequestVoteArgs{.term = 4}, raft::RequestVoteReply{.term = 9});
+  Wait(200);
+  EXPECT_THAT(Told(kElection), HasSubstr("must adopt a newer term"));
+}
+
+TEST_F(Elections, AHandlerDoesNotReturn) {
+  Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 1}, raft::RequestVoteReply{},
+       labrpc::Call::State::kHandling);
+  Wait(5000);
+  EXPECT_THAT(Told(kElection), HasSubstr("=> The handler of RequestVote on n1, and the lock"));
+}
+
+TEST_F(Elections, AFollowerStandsThoughItHearsItsLeader) {
+  Stand(0, 1, true);
+  Beat({}, {}, 4);
+  Wait(30);
+  Stand(1, 2, true);
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The handler of AppendEntries on n1"));
+}
+
+TEST_F(Elections, HeartbeatsStop) {
+  Stand(0, 1, true);
+  Beat({}, {}, 4);
+  Wait(400);
+  Stand(1, 2, true);
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The loop of heartbeats on n0"));
+}
+
+TEST_F(Elections, ALeaderStands) {
+  Stand(0, 1, true);
+  Beat({}, {}, 4);
+  Stand(0, 2, true);
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("a leader begins no election"));
+}
+
+TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
+  steady_ = true;
+  Stand(0, 1, true);
+  Beat({}, {}, 4);
+  Wait(400);
+  journal_.Says(0, 1, /*leads=*/false, now_);
+  EXPECT_THAT(Told(raft_rules::kSteadyLeader),
+              HasSubstr("=> The check of n0 that a majority still"));
+}
+
+TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
+  Stand(0, 1, true);
+  Beat({}, {}, 1);
+  journal_.Says(0, 2, /*leads=*/true, now_);
+  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> The adoption of a newer term on n0"));
+}
+
+TEST_F(Elections, ABrokenRuleNamesTheHandlerThatWasReplying) {
+  Stand(1, 1, false);
+  Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 1}, raft::RequestVoteReply{1, true},
+       labrpc::Call::State::kReplySent);
+  EXPECT_THAT(Told(raft_rules::kOldTerm, 1), HasSubstr("=> The handler of RequestVote on n1"));
+  EXPECT_THAT(Told(raft_rules::kOneVote, 1), HasSubstr("=> The start of an election on n1"));
+  EXPECT_EQ(Told(raft_rules::kOneVote, 7), "") << "the server of another cluster";
+}
+
+TEST_F(Elections, TheFirstEntryAfterARestartNamesTheBoot) {
+  EXPECT_THAT(Told(raft_rules::kApplyOrder, 1), HasSubstr("=> The fiber of n1 that applies"));
+  journal_.Booted(1, 9, now_);
+  EXPECT_THAT(Told(raft_rules::kApplyOrder, 1), HasSubstr("=> The boot of n1"));
+}
+
+}  // namespace
+}  // namespace tests::diagnosis

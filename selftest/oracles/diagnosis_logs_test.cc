@@ -1,0 +1,163 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Diagnoses of a cluster that has a leader: commands, followers, commits, transfers and members.
+
+#include <limits>
+
+#include "selftest/oracles/diagnosis_script.h"
+
+namespace tests::diagnosis {
+namespace {
+
+class Logs : public Script {
+ protected:
+  const Request calm_{.previous = 5, .commit = 5};
+
+  void CommitOnAll() {
+    CommitWithoutN2();
+    Append(2, {.entries = 5});
+    Apply({2}, 5);
+  }
+};
+
+TEST_F(Logs, ABusyClusterIsNotBlocked) {
+  Stand(0, 1, true);
+  for (int64_t index = 1; index < 50; ++index) {
+    Take(index);
+    const Request next{.previous = index - 1, .entries = 1, .commit = index - 1};
+    Beat(next, next, 1);
+    Apply({0, 1, 2}, index - 1);
+    ASSERT_EQ(Told(), "") << index;
+  }
+  EXPECT_EQ(HealthOf(scene()).summary,
+            "n0 leads term 1. Index 48 is committed, and the last applied index is 48 on n0, 48 on "
+            "n1, 48 on n2.");
+}
+
+TEST_F(Logs, ASilentServerIsNoLeader) {
+  CommitOnAll();
+  EXPECT_EQ(HealthOf(scene()).leader, 0);
+  Wait(10'000);
+  EXPECT_EQ(HealthOf(scene()).leader, std::nullopt);
+}
+
+TEST_F(Logs, ALeaderRefusesCommands) {
+  CommitOnAll();
+  for (int beat = 0; beat < kBeats; ++beat) {
+    journal_.Started(0, {}, now_);
+    Beat(calm_, calm_, 1);
+  }
+  EXPECT_THAT(Told(), HasSubstr("=> Start() on n0"));
+  journal_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
+  EXPECT_THAT(Told(), HasSubstr("=> The end of a transfer on n0"));
+}
+
+TEST_F(Logs, AFollowerGetsNothing) {
+  CommitWithoutN2();
+  for (int beat = 0; beat < kBeats; ++beat) {
+    Wait(100);
+    Append(1, calm_);
+  }
+  EXPECT_THAT(Told(), HasSubstr("The leader n0 sent n2 nothing"));
+}
+
+TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
+  CommitWithoutN2();
+  Beat(calm_, {});
+  EXPECT_THAT(Told(), HasSubstr("=> The making of an AppendEntries on n0"));
+  journal_.Compacted(0, 4);
+  EXPECT_THAT(Told(), HasSubstr("=> The choice between InstallSnapshot and AppendEntries on n0"));
+  Install(2, 4, labrpc::Call::State::kRequestSent);
+  Beat(calm_, {}, 100);
+  EXPECT_THAT(Told(), HasSubstr("was never sent again. => The sending of InstallSnapshot on n0"));
+}
+
+TEST_F(Logs, AFollowerGetsTheSameEntries) {
+  CommitWithoutN2();
+  Beat(calm_, {.entries = 2});
+  EXPECT_THAT(Told(), HasSubstr("=> The handling of a successful AppendEntries on n0"));
+}
+
+TEST_F(Logs, TheHintOfARefusalShowsWhichSideIsStuck) {
+  CommitWithoutN2();
+  Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 1}});
+  EXPECT_THAT(Told(), HasSubstr("=> The handling of a refused AppendEntries on n0"));
+  Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 6}});
+  EXPECT_THAT(Told(), HasSubstr("=> The refusal that the handler of AppendEntries makes on n2"));
+  Beat(calm_, {.reply = {.term = 1}});
+  EXPECT_THAT(Told(),
+              HasSubstr("Each log matches at index 0. => The handler of AppendEntries on n2"));
+  Beat(calm_, {.reply = {.term = 2}});
+  EXPECT_THAT(Told(), HasSubstr("a newer term makes it step down"));
+}
+
+TEST_F(Logs, ASnapshotDoesNotHelp) {
+  CommitWithoutN2();
+  for (int beat = 0; beat < kBeats; ++beat) {
+    Wait(100);
+    Append(1, calm_);
+    Install(2, 4);
+  }
+  EXPECT_THAT(Told(), HasSubstr("=> The handling of replies to InstallSnapshot on n0"));
+  Beat(calm_, {.previous = 4, .reply = {.term = 1}});
+  EXPECT_THAT(Told(), HasSubstr("=> The handler of InstallSnapshot on n2"));
+}
+
+TEST_F(Logs, NoCommitAndNoApply) {
+  Stand(0, 1, true);
+  Take(5);
+  Beat({.entries = 5}, {.entries = 5});
+  EXPECT_THAT(Told(), HasSubstr("it must move matchIndex and nextIndex"));
+  Beat({.previous = 5}, {.previous = 5});
+  EXPECT_THAT(Told(), HasSubstr("=> The commit rule of n0"));
+  Beat(calm_, calm_);
+  EXPECT_THAT(Told(),
+              HasSubstr("On n0, \"applier\" waits. => The fiber of n0 that applies entries"));
+  Apply({0}, 5);
+  EXPECT_THAT(Told(), HasSubstr("=> The follower's commit index"));
+  Apply({1, 2}, 5);
+  EXPECT_EQ(Told(), "");
+}
+
+TEST_F(Logs, EachStepOfATransfer) {
+  CommitOnAll();
+  journal_.Transferred(0, {.successor = 1, .term = 1, .at = now_, .has_begun = true});
+  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The step of n0 that sends TimeoutNow"));
+  Call(0, 1, Rpc::kTimeoutNow, raft::TimeoutNowArgs{1, 0}, raft::TimeoutNowReply{1});
+  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The handler of TimeoutNow on n1"));
+  Stand(1, 2, false, {.index = 5, .term = 1}, Rpc::kVoteNow);
+  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The handler of RequestVoteNow on n0"));
+}
+
+TEST_F(Logs, EachStepOfAChange) {
+  members_ = raft::Members{.voters = {0, 1, 2}};
+  CommitOnAll();
+  for (int beat = 0; beat < kBeats; ++beat) {
+    journal_.Changed(0, {.is_leader = true}, now_);
+    Beat(calm_, calm_, 1);
+  }
+  EXPECT_THAT(Told(raft_rules::kChangeEnds), HasSubstr("its check whether a change may begin"));
+  members_ = raft::Members{.voters = {1, 2}};
+  EXPECT_THAT(Told(raft_rules::kRemovedLeader), HasSubstr("its removal is committed"));
+  members_ = raft::Members{.voters = {0, 1}, .old_voters = {0, 1, 2}};
+  EXPECT_THAT(Told(raft_rules::kJointPhaseEnds), HasSubstr("n0 that ends a joint phase"));
+}
+
+TEST_F(Logs, HostileNumbersDoNoHarm) {
+  using Limits = std::numeric_limits<int64_t>;
+  for (const int64_t number : {Limits::min(), int64_t{-1}, Limits::max()}) {
+    Stand(1, number, true, {.index = number, .term = number}, Rpc::kPreVote);
+    Stand(1, number, true, {.index = number, .term = number});
+    Take(number);
+    Install(2, number);
+    Beat({.previous = number, .entries = 2},
+         {.commit = number, .reply = {number, false, number, number}});
+    for (const sim::Rule* rule :
+         {&raft_rules::kElection, &raft_rules::kLeaderStays, &raft_rules::kOneLeader}) {
+      EXPECT_LT(Told(*rule).size(), 2000U);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace tests::diagnosis

@@ -1,0 +1,126 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Servers that should stand for election, and do not.
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+const char* FirstRequest(const Scene& scene) { return scene.steady ? "PreVote" : "RequestVote"; }
+
+Nanos LastRequestOf(const Round& round) {
+  Nanos last = round.began;
+  for (const auto& [voter, call] : round.asked) last = std::max(last, call.sent);
+  return last;
+}
+
+// The last moment at which the server had a reason to restart its election timer.
+Nanos LastReasonToWait(const Scene& scene, NodeId node) {
+  const Life& life = scene.journal[node];
+  Nanos last = std::max({life.booted, life.heard.at, life.office.last_call, life.own_call});
+  for (const Round& round : scene.journal.rounds()) {
+    if (round.candidate == node) last = std::max(last, LastRequestOf(round));
+    const auto asked = round.asked.find(node);
+    if (round.rpc == Rpc::kPreVote || asked == round.asked.end()) continue;
+    if (asked->second.reply.yes) last = std::max(last, asked->second.replied);
+  }
+  return last;
+}
+
+bool IsCandidate(const Scene& scene, NodeId node) {
+  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+    return round.candidate == node && round.rpc != Rpc::kPreVote && round.led == kNotYet &&
+           round.term == scene.journal[node].term;
+  });
+}
+
+// A candidate that asks for votes in the same term for ever.
+Found FindEndlessElection(const Scene& scene) {
+  for (const Round& round : scene.journal.rounds()) {
+    const Nanos last = LastRequestOf(round);
+    if (round.led != kNotYet || last - round.began < kLongOverdue || scene.now - last > kOverdue)
+      continue;
+    return Diagnosis{
+        .seen = {StrFormat(
+            "n%d has asked for votes in term %d from %s to %s, and has not begun a newer term.",
+            round.candidate, round.term, At(round.began), At(last))},
+        .step = StrFormat("The start of an election on n%d: each timeout begins a new term.",
+                          round.candidate),
+        .servers = {round.candidate}};
+  }
+  return std::nullopt;
+}
+
+bool IsAsked(const Scene& scene, NodeId node) {
+  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+    const auto asked = round.asked.find(node);
+    return asked != round.asked.end() && asked->second.arrived > scene.now - kOverdue;
+  });
+}
+
+void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
+  const Life& life = scene.journal[node];
+  if (!scene.journal.has_seen_call() && life.term == 0) {
+    found->seen = {"No server has sent any message, and all terms are 0."};
+    found->step +=
+        " If you have written nothing yet, begin with this timer, RequestVote() and "
+        "GetState().";
+  } else if (!scene.journal.has_seen_call()) {
+    found->seen = {
+        StrFormat("No server has sent any message, but n%d has reached term %d.", node, life.term)};
+    found->step = scene.IsMajority({node})
+                      ? "The start of an election: the server's own vote is a majority, and no "
+                        "reply will come."
+                      : StrFormat("The start of an election: it must send %s to all other servers.",
+                                  FirstRequest(scene));
+  } else if (IsAsked(scene, node)) {
+    found->seen.push_back(
+        StrFormat("Requests of other candidates kept arriving at n%d. Only a granted "
+                  "vote may restart its timer.",
+                  node));
+    found->step = StrFormat("The election timer of n%d, and the places that restart it.", node);
+  } else if (life.heard_old_leader > scene.now - kOverdue) {
+    found->seen.push_back(
+        StrFormat("Requests of a leader of an older term kept arriving at n%d.", node));
+    found->step = StrFormat(
+        "The handlers of AppendEntries and InstallSnapshot on n%d: a request of an older term must "
+        "not restart the election timer.",
+        node);
+  } else if (IsCandidate(scene, node)) {
+    found->seen.push_back(StrFormat(
+        "n%d has lost its election in term %d. A candidate must time out, too.", node, life.term));
+  } else if (life.office.since != kNotYet) {
+    found->seen.push_back(StrFormat("n%d has led term %d before.", node, life.office.term));
+  }
+}
+
+}  // namespace
+
+Found FindMissingCandidate(const Scene& scene) {
+  if (Found found = FindEndlessElection(scene)) return found;
+  std::vector<NodeId> sleepers;
+  Nanos idle = scene.now;
+  for (const NodeId node : scene.Running()) {
+    const Nanos own = scene.CalmFor(LastReasonToWait(scene, node));
+    if (own < kLongOverdue || !scene.IsVoter(node) || !scene.ReachesMajority(node)) continue;
+    sleepers.push_back(node);
+    idle = std::min(idle, own);
+  }
+  if (sleepers.empty()) return std::nullopt;
+  Diagnosis found{.seen = {StrFormat("For %s, %s heard no leader, granted no vote, and sent no %s.",
+                                     For(idle), Names(sleepers), FirstRequest(scene))},
+                  .step = StrFormat("The election timer of n%d, and the start of an election when "
+                                    "the timer expires.",
+                                    sleepers.front()),
+                  .servers = sleepers};
+  AddPastOfSleeper(scene, sleepers.front(), &found);
+  return found;
+}
+
+}  // namespace tests::diagnosis
