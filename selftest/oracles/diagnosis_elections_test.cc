@@ -13,7 +13,8 @@ using raft_rules::kElection;
 TEST_F(Elections, OnlyASilentRunHasWrittenNothingYet) {
   Wait(5000);
   EXPECT_THAT(Told(kElection), HasSubstr("If you have written nothing yet"));
-  Stand(0, 21, false);
+  Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 21}, raft::RequestVoteReply{},
+       labrpc::Call::State::kRequestSent);
   Wait(5000);
   EXPECT_THAT(Told(kElection),
               AllOf(HasSubstr("A candidate must time out, too. => The election timer of n0"),
