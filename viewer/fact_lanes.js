@@ -22,7 +22,9 @@ function drawBars(g, machine, lane) {
     if (bar.isFirm) {
       g.beginPath(); g.roundRect(x1, y - 11, Math.max(3, x2 - x1), 22, 4); g.fill();
       reserve(x1, y - 11, x2, y + 11);
-      ui.reigns.push({ name: bar.label, colour, lane, from: x1 + 9, to: x2 + 6 });
+      const width = widthOf(g, bar.label, "620 12.5px");
+      if (x2 - x1 > width + 17) ui.reigns.push({ name: bar.label, colour, lane, from: x1 + 9, to: x2 + 6 });
+      else if (x2 - x1 > 10) ui.notes.push([bar.label, [[x1, y - 15], [x2 - width, y - 15]], { colour, font: "600 12px" }]);
     } else {
       const row = Math.max(0, ends.findIndex((end) => end <= x1));
       ends[row] = Math.max(ends[row], x2);

@@ -39,11 +39,12 @@ function write(g, text, x, y, { colour = theme.ink, font = "12px", align = "left
 }
 
 function place(g, text, places, style, avoided) {
-  const width = widthOf(g, text, style.font);
+  const width = widthOf(g, text, style.font), gap = avoided.length ? 6 : 0;  // two labels must not read as one
   for (const [x, y] of places) {
     const left = style.align === "center" ? x - width / 2 : x, box = [left - 2, y - 10, left + width + 2, y + 3];
     if (left < GUTTER || left + width > ui.width || box[1] < axisHeight() || box[3] > ui.height) continue;
-    if (labels.some((it) => meet(it.box, box)) || avoided.some((it) => meet(it, box))) continue;
+    const apart = [box[0] - gap, box[1], box[2] + gap, box[3]];
+    if (labels.some((it) => meet(it.box, apart)) || avoided.some((it) => meet(it, box))) continue;
     labels.push({ text, x, y, style, box });
     return true;
   }
