@@ -76,6 +76,13 @@ void RecordWatchesOf(const TreeCall& call, std::set<WatchKey>& open, viewer::Fac
   }
 }
 
+// The first line at this time, or else the last one before it.
+int64_t LineAt(const viewer::Recording& recording, int64_t at_ns) {
+  const std::vector<viewer::Recording::Line>& lines = recording.lines();
+  const auto next = std::ranges::lower_bound(lines, at_ns, {}, &viewer::Recording::Line::at_ns);
+  return next - lines.begin() - (next != lines.end() && next->at_ns == at_ns ? 0 : 1);
+}
+
 }  // namespace
 
 std::vector<int64_t> PowerCuts(const viewer::Recording& recording, int machine) {
@@ -109,10 +116,7 @@ std::vector<DrawnCall> FindDrawnCalls(const std::vector<TreeCall>& calls,
     Client& client = clients[absl::StrCat("client ", call.client)];
     viewer::Recording::Operation lines;
     if (call.operations.empty()) {  // the test has only asked for events, which has no line
-      const auto& all = recording.lines();
-      const auto same =
-          std::ranges::equal_range(all, call.call_ns, {}, &viewer::Recording::Line::at_ns);
-      lines.began = lines.returned = same.begin() - all.begin() - (same.empty() ? 1 : 0);
+      lines.began = lines.returned = LineAt(recording, call.call_ns);
     } else if (!client.operations.empty()) {
       lines = client.operations.front();
       client.operations.pop_front();
