@@ -1,7 +1,30 @@
-// Conclusions that need the whole run: silent leaders, repeated requests, and the event that broke the rule.
+// Conclusions that need the whole run: cuts, silent leaders, repeated requests, and the event that broke the rule.
 
 /* global lastBefore */
-/* exported endSilentReigns, coolRepeats, findOffence */
+/* exported findCuts, endSilentReigns, coolRepeats, findOffence */
+
+// `needed` are the machines that it talks to, and `down` the links that are cut at this line, as "from to".
+function noteCut({ number, cuts }, needed, down, line) {
+  const missing = needed.filter((other) => down.has(`${number} ${other}`)), reached = needed.filter((other) => !missing.includes(other));
+  const isDeaf = reached.length > 0 && reached.every((other) => down.has(`${other} ${number}`));
+  const open = cuts.length && cuts.at(-1).to === Infinity && cuts.at(-1);
+  if (open && open.isDeaf === isDeaf && String(open.missing) === String(missing)) return;
+  if (open) open.to = line;
+  if (missing.length || isDeaf) cuts.push({ from: line, to: Infinity, missing, reached, isAlone: !reached.length, isDeaf });
+}
+
+// A server talks to its peers. A client talks to all servers, also to those outside a cluster, such as observers.
+function findCuts({ machines }, links) {
+  const down = new Set(), servers = machines.filter((it) => it.client === null && (it.peers || it.isCalled)).map((it) => it.number);
+  const listOf = (peers) => peers ? Array.from({ length: peers.count }, (_, i) => peers.first + i) : [];
+  for (const { line, from, to, on, peers } of links) {
+    if (on) down.delete(`${from} ${to}`); else down.add(`${from} ${to}`);
+    [machines[from], machines[to]].forEach((machine, end) => {
+      const needed = machine.client === null ? listOf(peers[end]).filter((other) => other !== machine.number) : servers;
+      noteCut(machine, needed, down, line);
+    });
+  }
+}
 
 // A leader may step down without a message that shows it. So it counts as a leader only while it makes a leader's calls.
 const SILENCE = 1;  // seconds

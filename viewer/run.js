@@ -29,7 +29,7 @@ class Reader {
       marks: [], order: [], witness: [], suspects: [], culprit: -1, story: new Set(), told: [], texts: [],
     };
     this.facts = new FactReader();
-    this.down = new Set();  // links that are cut, as "from to"
+    this.links = [];  // changes: {line, from, to, on, the peers of both ends}
   }
   get at() { return this.run.lines.length - 1; }
   get lineNow() { return this.run.lines.at(-1); }
@@ -56,22 +56,7 @@ class Reader {
   }
   saved(number, text, size) { this.machine(number).saves.push({ line: this.at, text, size }); }
   fibers(number, list) { this.machine(number).fibers.push({ line: this.at, list }); }
-  link(from, to, on) {
-    on ? this.down.delete(`${from} ${to}`) : this.down.add(`${from} ${to}`);
-    this.noteCut(this.machine(from));
-    this.noteCut(this.machine(to));
-  }
-  // A server needs its peers, and a client needs any servers.
-  noteCut(machine) {
-    const { number, cuts, peers, client } = machine, isNeeded = (it) => it.peers && it !== machine && (client !== null || it.peers.first === peers?.first);
-    const needed = this.run.machines.filter(isNeeded).map((it) => it.number);
-    const missing = needed.filter((other) => this.down.has(`${number} ${other}`)), reached = needed.filter((other) => !missing.includes(other));
-    const isDeaf = reached.length > 0 && reached.every((other) => this.down.has(`${other} ${number}`));
-    const open = cuts.at(-1)?.to === Infinity && cuts.at(-1);
-    if (open && open.isDeaf === isDeaf && String(open.missing) === String(missing)) return;
-    if (open) open.to = this.at;
-    if (missing.length || isDeaf) cuts.push({ from: this.at, to: Infinity, missing, reached, isAlone: !reached.length, isDeaf });
-  }
+  link(from, to, on) { this.links.push({ line: this.at, from, to, on, peers: [from, to].map((number) => this.machine(number).peers) }); }
   state(number, role, term, vote, commit) {
     const machine = this.machine(number);
     this.note(machine, { role, term, vote, commit: Math.max(commit, machine.state.applied) });
@@ -164,6 +149,7 @@ function readRun(text) {
   run.fail = run.lines.findLastIndex((line) => line.topic === "FAIL");
   run.offence = findOffence(run);
   run.tables = reader.facts.finish();
+  findCuts(run, reader.links);
   endSilentReigns(run);
   coolRepeats(run);
   run.isShort = (run.lines.at(-1)?.time ?? 0) < 0.001;  // a history with times in nanoseconds
@@ -209,8 +195,8 @@ const unit = () => run.isShort ? "ns" : "s";
 // The sentence that the story has for a line, or the words that the lab has for its message.
 function sentenceOf(i) {
   const { message, text, changes } = run.lines[i], sentence = run.told.find((it) => it.line === i)?.sentence ?? textOf(text);
-  if (!message?.words || changes || i === message.lost) return sentence;
-  const isReply = i === message.answered || i === message.replied, words = isReply ? message.replyWords : message.words;
+  if (!message?.words || changes && !run.marks.includes(i) || i === message.lost) return sentence;
+  const isReply = i === message.answered || i === message.replied, words = isReply ? message.replyWords && `${message.replyWords} (to: ${message.words})` : message.words;
   const [sender, receiver] = (isReply ? [message.to, message.from] : [message.from, message.to]).map(nodeName);
   return !words ? sentence : i === message.sent || i === message.answered ? `${sender} to ${receiver}: ${words}` : `${receiver} hears from ${sender}: ${words}`;
 }

@@ -51,6 +51,12 @@ ask event "say('opening', isOffenceInView() && ui.cursor === run.operations.find
 said event opening true
 said event client '.*watches /.*'
 
+# These clients reach only observers, so they are not cut off.
+draw_passing observers coord Coord5D.Observers
+ask observers "const cuts = run.machines.filter((it) => it.client !== null).flatMap((it) => it.cuts).filter((it) => it.to > it.from);
+  say('cuts', cuts.length > 0 && cuts.every((it) => !it.isAlone))"
+said observers cuts true
+
 holders="const holders = (line) => run.machines.filter((it) => factsAt(tablesOf('bars')[0], it.number, line).length).length;"
 draw_passing lock coord Coord5D.StandsStill
 ask lock "$holders say('most', run.lines.reduce((most, _, i) => Math.max(most, holders(i)), 0))"
