@@ -59,6 +59,20 @@ TEST(World, BootTellsTheNodeWhoItIs) {
   EXPECT_EQ(result.stats.count("n1 state 4"), 1u);
 }
 
+TEST(World, ATestMaySleepUntilAPastTime) {
+  const RunResult result = RunScenario({
+      .program = EchoProgram,
+      .test =
+          [](World&) {
+            const absl::Time begin = sim::Now();
+            sim::SleepFor(absl::Seconds(1));
+            sim::SleepUntil(begin);
+            sim::SleepUntil(begin);
+          },
+  });
+  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
+}
+
 TEST(World, InputsComeToTheProgramAndOutputsToTheJudge) {
   const RunResult result = RunScenario({
       .program = EchoProgram,

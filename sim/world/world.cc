@@ -135,6 +135,7 @@ void World::TakeEvent() {
     action();
   } else if (event.node == kJudge) {
     if (event.at != judge_step_at_) return;  // outdated: the next step is at another time
+    judge_step_at_ = kNever;
     StepJudge();
   } else {
     Node& node = at(event.node);
