@@ -110,6 +110,16 @@ TEST_F(Elections, HeartbeatsStop) {
   EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The loop of heartbeats on n0"));
 }
 
+TEST_F(Elections, ALeaderSendsNoHeartbeat) {
+  Wait(400);
+  Stand(0, 1, true);
+  Wait(200);
+  journal_.Says(0, 1, /*leads=*/true, now_);
+  Wait(200);
+  Stand(1, 2, true);
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The way to a heartbeat on n0"));
+}
+
 TEST_F(Elections, ALeaderStands) {
   Stand(0, 1, true);
   Beat({}, {}, 4);

@@ -49,6 +49,7 @@ TEST_F(Logs, ALeaderRefusesCommands) {
   }
   EXPECT_THAT(Told(), HasSubstr("=> Start() on n0"));
   journal_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
+  journal_.Transferred(0, {.successor = 2, .term = 2, .at = now_, .has_begun = false});
   EXPECT_THAT(Told(), HasSubstr("=> The end of a transfer on n0"));
 }
 
@@ -89,6 +90,15 @@ TEST_F(Logs, TheHintOfARefusalShowsWhichSideIsStuck) {
               HasSubstr("Each log matches at index 0. => The handler of AppendEntries on n2"));
   Beat(calm_, {.reply = {.term = 2}});
   EXPECT_THAT(Told(), HasSubstr("a newer term makes it step down"));
+}
+
+TEST_F(Logs, ALeaderSendsAWrongPreviousTerm) {
+  CommitOnAll();
+  for (int beat = 0; beat < kBeats; ++beat) {
+    Call(0, 2, Rpc::kAppend, raft::AppendEntriesArgs{.term = 1, .prev_log_index = 5},
+         raft::AppendEntriesReply{.term = 1});
+  }
+  EXPECT_THAT(Told(), HasSubstr("on n0: its field prev_log_term"));
 }
 
 TEST_F(Logs, ASnapshotDoesNotHelp) {

@@ -119,7 +119,10 @@ Found FindMissingCandidate(const Scene& scene) {
                                     "the timer expires.",
                                     sleepers.front()),
                   .servers = sleepers};
+  // A server may not know that it is a voter. Then the other candidates must win.
+  if (scene.members.has_value() && IsAsked(scene, sleepers.front())) return std::nullopt;
   AddPastOfSleeper(scene, sleepers.front(), &found);
+  if (scene.members.has_value()) found.step += " Then its check whether it is still a member.";
   return found;
 }
 

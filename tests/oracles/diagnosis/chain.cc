@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <ranges>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -73,15 +74,31 @@ std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
                    absl::StrJoin(applied, ", "));
 }
 
+Found FindLeaderWithoutHeartbeats(const Scene& scene) {
+  for (const Round& round : std::views::reverse(scene.journal.rounds())) {
+    if (round.claimed == kNotYet || round.began <= scene.calm_since) continue;
+    return FindUncountedVotes(scene, round);
+  }
+  return std::nullopt;
+}
+
 // The searches that only one kind of test needs.
 Found FindForRule(const Scene& scene, const sim::Rule* rule) {
   if (IsAmong(rule, {&rules::kTransfer, &rules::kTransferToLaggard}))
     return FindBlockedTransfer(scene);
   if (IsAmong(rule, {&rules::kChangeEnds, &rules::kJointPhaseEnds, &rules::kRemovedLeader}))
     return FindBlockedChange(scene);
-  if (IsAmong(rule, {&rules::kLeaderStays, &rules::kSteadyLeader, &rules::kSameTerm}))
-    return FindDeposedLeader(scene);
-  return std::nullopt;
+  if (!IsAmong(rule, {&rules::kLeaderStays, &rules::kSteadyLeader, &rules::kSameTerm}))
+    return std::nullopt;
+  const Found found = FindLeaderWithoutHeartbeats(scene);
+  return found.has_value() ? found : FindDeposedLeader(scene);
+}
+
+// The tests of these rules break the chain on purpose, and look at one step.
+bool IsAboutOneStep(const sim::Rule* rule) {
+  return IsAmong(rule, {&rules::kTimerReset, &rules::kVoteResetsTimer, &rules::kTimerRuns,
+                        &rules::kNewTermTimer, &rules::kInstallResetsTimer, &rules::kPreVoteTimer,
+                        &rules::kStepDown, &rules::kNoLonelyTerm, &rules::kLearnerFirst});
 }
 
 }  // namespace
@@ -128,21 +145,17 @@ RaftHealth HealthOf(const Scene& scene) {
 
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
   const sim::Rule* const rule = failure.rule;
-  if (failure.verdict == sim::Verdict::kLiveness || IsAmong(rule, {&rules::kRpcBudget})) {
-    // These tests break the chain on purpose, and look at one step.
-    const bool is_directed =
-        IsAmong(rule, {&rules::kTimerReset, &rules::kVoteResetsTimer, &rules::kTimerRuns,
-                       &rules::kNewTermTimer, &rules::kInstallResetsTimer, &rules::kPreVoteTimer,
-                       &rules::kStepDown, &rules::kNoLonelyTerm, &rules::kLearnerFirst});
-    if (!is_directed) {
-      RaftHealth health = HealthOf(scene);
-      if (health.blocked.has_value()) return health.blocked;
-      if (Found found = FindForRule(scene, rule)) return found;
-    }
-  }
   const bool is_elsewhere =
       in_step.has_value() && (*in_step < scene.servers.first || *in_step >= scene.servers.end());
-  return rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
+  const Found of_rule =
+      rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
+  const bool is_late = failure.verdict == sim::Verdict::kLiveness && !IsAboutOneStep(rule);
+  if (!is_late && !IsAmong(rule, {&rules::kRpcBudget})) return of_rule;
+  const RaftHealth health = HealthOf(scene);
+  if (health.blocked.has_value()) return health.blocked;
+  if (Found found = FindForRule(scene, rule)) return found;
+  if (of_rule.has_value() || scene.has_service || health.leader.has_value()) return of_rule;
+  return DescribeLastElection(scene);
 }
 
 }  // namespace tests::diagnosis

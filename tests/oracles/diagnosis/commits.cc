@@ -68,7 +68,7 @@ std::string WayToService(const Scene& scene, NodeId node, const std::string& set
 Found FindBlockedCommit(const Scene& scene, NodeId leader) {
   const Life& life = scene.journal[leader];
   const Office& office = life.office;
-  if (office.term != life.term || scene.CalmFor(office.commit.at()) < kOverdue) return std::nullopt;
+  if (office.term != life.term || scene.CalmFor(office.since) < kOverdue) return std::nullopt;
   const Stored stored = LastOnMajority(scene, leader);
   if (stored.index <= office.commit.value()) return std::nullopt;
   const bool has_applied = life.applied.value() >= stored.index;

@@ -138,16 +138,18 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
                                      node, NameOf(round.rpc), round.term, Names(voters), At(won))},
                   .servers = {node}};
   const std::string count = StrFormat(
-      "The handling of replies to %s on n%d: its checks of the reply, "
-      "and its count of a majority",
-      NameOf(round.rpc), node);
+      "The handling of replies to %s on n%d: its checks of the reply, and its count of a "
+      "majority%s",
+      NameOf(round.rpc), node, scene.members.has_value() ? " among the latest voters" : "");
   if (is_pre_vote) {
     found.seen.push_back("But it sent no RequestVote for that term.");
     found.step = count + ". The count begins with its own vote.";
   } else if (round.claimed > won) {
     found.seen.push_back("Its GetState() said that it leads, but it sent no AppendEntries.");
-    found.step =
-        StrFormat("The moment at which n%d becomes leader, and its loop of heartbeats.", node);
+    found.step = StrFormat(
+        "The way to a heartbeat on n%d: the change to leader starts a loop, and the loop makes and "
+        "sends a request for each other server.",
+        node);
   } else if (round.denied > won + 10 * kMilli) {
     found.seen.push_back(
         StrFormat("But it sent no AppendEntries, and at %s its GetState() said that "
@@ -157,6 +159,23 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
   } else {
     found.seen.push_back("But it sent no AppendEntries in that term.");
     found.step = count + ". Then the change to leader, with its first heartbeats.";
+    if (scene.steady)
+      found.step += " Its check that a majority answers must not end the term at once.";
+  }
+  return found;
+}
+
+Found DescribeLastElection(const Scene& scene) {
+  const Rounds rounds = RecentRounds(scene);
+  if (rounds.empty()) return std::nullopt;
+  const Round& round = *rounds.front();
+  Diagnosis found{.seen = {StrFormat("At %s, n%d sent %s for term %d, with a log that ends at %s.",
+                                     At(round.began), round.candidate, NameOf(round.rpc),
+                                     round.term, Entry(round.log_end))}};
+  for (const auto& [voter, call] : round.asked) {
+    if (call.replied == kNotYet) continue;
+    found.seen.push_back(StrFormat("n%d said %s, in term %d.", voter, call.reply.yes ? "yes" : "no",
+                                   call.reply.term));
   }
   return found;
 }

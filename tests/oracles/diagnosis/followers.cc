@@ -172,6 +172,13 @@ class StuckLane {
                     "term into its log. Then the check of the previous entry in AppendEntries.",
                     follower_));
     }
+    if (previous > 0 && previous == lane_.stored.value() &&
+        call.position.term != lane_.stored_term) {
+      return Says(
+          {refuses,
+           StrFormat("But the leader has sent that entry with term %d.", lane_.stored_term)},
+          StrFormat("The making of an AppendEntries on n%d: its field prev_log_term.", leader_));
+    }
     if (previous != 0 && previous != lane_.stored.Before(call.sent)) return std::nullopt;
     return Says(
         {refuses, previous == 0 ? "Each log matches at index 0."
@@ -221,7 +228,9 @@ class StuckLane {
       return Says({stuck, reply,
                    StrFormat("The leader's log begins after index %d, so n%d needs a snapshot.",
                              life_.compacted, follower_)},
-                  handling + ". Then its choice between InstallSnapshot and AppendEntries.");
+                  handling +
+                      ". Then its choice of a snapshot, and the matchIndex that a reply to "
+                      "InstallSnapshot sets.");
     }
     if (previous < lane_.stored.value()) {
       return Says({stuck, reply,

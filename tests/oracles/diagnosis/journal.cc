@@ -91,9 +91,7 @@ void Journal::Started(NodeId node, const raft::StartReply& reply, Nanos now) {
 
 void Journal::Transferred(NodeId node, const Transfer& transfer) {
   std::optional<Transfer>& last = lives_[node].transfer;
-  // A leader refuses a second transfer while the first one is under way.
-  const bool is_second = last.has_value() && last->has_begun && last->term == transfer.term;
-  if (transfer.has_begun || !is_second) last = transfer;
+  if (transfer.has_begun || !last.has_value() || !last->has_begun) last = transfer;
 }
 
 void Journal::Changed(NodeId node, const raft::StartReply& reply, Nanos now) {

@@ -78,6 +78,7 @@ struct Lane {
   std::deque<Exchange> calls;  // the last ones, oldest first
   Rise stored;                 // the leader has received successes through this index
   Rise stored_own;             // the same for successes that end with an entry of its term
+  int64_t stored_term = 0;     // of the entry at `stored`
   std::optional<Exchange> last_snapshot;
   std::optional<Exchange> last_timeout_now;
 
@@ -161,9 +162,9 @@ struct Life {
   Streak refused_changes;
   int changes_begun = 0;
   bool has_taken_command = false;
-  std::optional<Transfer> transfer;
-  Rise told;       // it has accepted requests that commit this index
-  Rise installed;  // it has answered a snapshot through this index
+  std::optional<Transfer> transfer;  // the last one that has begun, or else the last one
+  Rise told;                         // it has accepted requests that commit this index
+  Rise installed;                    // it has answered a snapshot through this index
   Rise applied;
   int64_t compacted = 0;  // its log begins after this index, or later
   std::optional<raft::ApplyMsg::Kind> last_applied_kind;

@@ -209,6 +209,8 @@ void Journal::Returned(Exchange& call, Nanos now) {
   Lane& lane = lives_[call.from].office.lanes[call.to];
   lane.Keep(call);
   if (!call.reply.yes || call.reply.term > call.term) return;
+  if (call.through > lane.stored.value())
+    lane.stored_term = call.rpc == Rpc::kSnapshot ? call.position.term : call.last_term;
   lane.stored.Raise(call.through, now);
   if (call.last_term == call.term) lane.stored_own.Raise(call.through, now);
 }

@@ -94,6 +94,7 @@ Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own)
     found.step +=
         "its check of votedFor, which each new term must clear, and its comparison of the logs.";
   }
+  if (scene.members.has_value()) found.step += " The answer must not depend on the members.";
   return found;
 }
 

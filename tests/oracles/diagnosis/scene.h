@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "raft/members.h"
@@ -77,6 +78,8 @@ Found FindSilentHandler(const Scene& scene);
 // No leader: no candidate, votes that are refused, or votes that are not counted (elections.cc).
 Found FindBlockedElection(const Scene& scene);
 Found FindUncountedVotes(const Scene& scene, const Round& round);
+// The answers in the last election, without a step.
+Found DescribeLastElection(const Scene& scene);
 // Servers that do not stand for election (candidates.cc).
 Found FindMissingCandidate(const Scene& scene);
 // A vote that was refused without a reason, in these rounds, newest first (refusals.cc).
@@ -102,7 +105,9 @@ Found ExplainFalseLeader(const Scene& scene);
 RaftHealth HealthOf(const Scene& scene);
 // Chooses the searches by the broken rule. `in_step` is as in sim::Diagnoser.
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step);
-// The step that can break this rule of lab 2 (steps.cc).
+// The steps that can break this rule of lab 2, or an empty text (step_table.cc).
+std::string_view StepsThatCanBreak(const sim::Rule& rule);
+// The same, but only those that fit the failing server's past (steps.cc).
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);
 
 }  // namespace tests::diagnosis

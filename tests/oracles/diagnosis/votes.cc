@@ -79,7 +79,8 @@ Found ExplainFalseLeader(const Scene& scene) {
       found.seen.push_back("It has led an earlier term.");
       found.step = StrFormat(
           "The adoption of a newer term on n%d: it must also become a follower. Then its loop of "
-          "heartbeats, which must end with its term.",
+          "heartbeats, which must end with its term. Each step of a leader must check role and "
+          "term again after a wait.",
           node);
     } else {
       found.step = StrFormat(
