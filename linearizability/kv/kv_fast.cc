@@ -135,7 +135,27 @@ class KeyCheck {
       if (token == nullptr) return Found(witness_.UnknownText(get, end));
       end += token->text.size();
     }
+    for (const auto& [has, lacks] : {std::pair(get, longest), std::pair(longest, get)}) {
+      const std::optional<size_t> lost = FirstLostAppend(Value(has), Value(lacks));
+      if (lost) return Found(witness_.Skipped(lacks, has, *lost));
+    }
     Found(witness_.Disagree(get, longest));
+  }
+
+  // The writer of the text at which `value` first differs from `other`, if `other` lacks this text.
+  std::optional<size_t> FirstLostAppend(std::string_view value, std::string_view other) const {
+    for (size_t end = 0; end < value.size();) {
+      const Tokens::Token* token = tokens_.Match(value.substr(end));
+      if (token == nullptr) break;
+      if (!other.substr(end).starts_with(token->text)) {
+        const Tokens::Token* in_place = tokens_.Match(other.substr(end));
+        const bool is_repeat = in_place != nullptr && other.find(in_place->text) < end;
+        if (is_repeat || other.find(token->text) != std::string_view::npos) break;
+        return token->writer;
+      }
+      end += token->text.size();
+    }
+    return std::nullopt;
   }
 
   // Checks condition (i) and builds the block of the life.

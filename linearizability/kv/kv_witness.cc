@@ -61,6 +61,13 @@ KeyVerdict KvWitness::Disagree(size_t get, size_t other_get) const {
                               "appended, so one must begin with the other."));
 }
 
+KeyVerdict KvWitness::Skipped(size_t lacks, size_t has, size_t append) const {
+  return Illegal(
+      history_, {lacks, has},
+      absl::StrCat("The text of ", Call(append), " is lost. ", Answer(has), ", which has it. But ",
+                   Answer(lacks), ", which has other texts in its place."));
+}
+
 KeyVerdict KvWitness::WrongOrder(size_t earlier, size_t later, size_t longest) const {
   if (IsGet(later) && !IsGet(earlier)) {
     return Illegal(
@@ -71,19 +78,21 @@ KeyVerdict KvWitness::WrongOrder(size_t earlier, size_t later, size_t longest) c
   if (IsGet(later)) {
     return Illegal(history_, {earlier, later},
                    absl::StrCat(Answer(earlier), ", but before it began, ", Answer(later),
-                                ", which is more."));
+                                ", so a text has disappeared."));
   }
   if (IsGet(earlier)) {
     return Illegal(history_, {earlier, later, longest},
                    absl::StrCat(Answer(earlier), ", but ", Call(later),
-                                " had returned before it began, and its text belongs to this "
-                                "value: ",
+                                " had returned before it began. The text is missing, although "
+                                "another Get shows it: ",
                                 Answer(longest), "."));
   }
   return Illegal(
       history_, {earlier, later, longest},
-      absl::StrCat(Answer(longest), ", in which the text of ", Call(later), " comes after that of ",
-                   Call(earlier), ", but it had returned before the other began."));
+      absl::StrCat(
+          Answer(longest), ", in which the text of ", Call(later), " comes after that of ",
+          Call(earlier),
+          ", but it had returned before the other began. So it took effect too late, or again."));
 }
 
 std::string KvWitness::Life(const Block& block) const {
@@ -93,25 +102,17 @@ std::string KvWitness::Life(const Block& block) const {
 
 KeyVerdict KvWitness::InTheMiddle(size_t inner, const Block& around) const {
   std::vector<size_t> witness = {inner, around.last_call};
-  std::string text;
-  if (around.first_return) {
-    witness.push_back(*around.first_return);
-    absl::StrAppend(&text, Call(inner), " began after ", Call(*around.first_return),
-                    " had returned, and returned before ", Call(around.last_call),
-                    " began. These two belong to ", Life(around));
-  } else {
-    absl::StrAppend(&text, Call(inner), " had returned before ", Call(around.last_call),
-                    " began, which belongs to ", Life(around));
-  }
-  if (history_[inner].input.kind == KvInput::Kind::kPut) {
-    absl::StrAppend(&text, ", but the Put between would have replaced it: ");
-  } else {
-    absl::StrAppend(&text, ", but no Get of it shows the text appended between: ");
-  }
   // A write has no answer to show. Show the longest Get of the value instead.
   const size_t seen = IsGet(around.last_call) ? around.last_call : *around.longest;
   witness.push_back(seen);
-  absl::StrAppend(&text, Answer(seen), ".");
+  std::string text = absl::StrCat(Call(inner), " is lost. It had returned before ",
+                                  Call(around.last_call), " began, but ", Answer(seen), ".");
+  if (around.first_return) {
+    witness.push_back(*around.first_return);
+    absl::StrAppend(
+        &text, " This is ", Life(around),
+        ". That value was there before the lost write began: ", Answer(*around.first_return), ".");
+  }
   return Illegal(history_, std::move(witness), std::move(text));
 }
 
@@ -124,10 +125,12 @@ KeyVerdict KvWitness::Crossed(const Block& x, const Block& y) const {
   ShowMembers(x, *x.first_return, &witness, &seen);
   ShowMembers(y, y.last_call, &witness, &seen);
   if (!y.first_return) {
-    return Illegal(history_, std::move(witness),
-                   absl::StrCat(Answer(*x.first_return), ", which belongs to ", Life(x), ". But ",
-                                Call(y.last_call), ", which began after that, belongs to ", Life(y),
-                                ": ", Answer(y.last_call), ".", seen));
+    return Illegal(
+        history_, std::move(witness),
+        absl::StrCat("The text of ", x.put ? Call(*x.put) : Call(*x.first_return), " is lost. ",
+                     Answer(*x.first_return), " before ", Call(y.last_call),
+                     " began. But that operation found a value without the text of any Put: ",
+                     Answer(y.last_call), ".", seen));
   }
   witness.insert(witness.end(), {*y.first_return, x.last_call});
   ShowMembers(y, *y.first_return, &witness, &seen);

@@ -43,6 +43,8 @@ class KvWitness {
   KeyVerdict AppendedToTwoValues(size_t get, size_t other_get, size_t append) const;
   // Both values come from the same Put, or the initial value, but neither is a prefix of the other.
   KeyVerdict Disagree(size_t get, size_t other_get) const;
+  // The same, because `lacks` has skipped the text of `append`, which `has` shows.
+  KeyVerdict Skipped(size_t lacks, size_t has, size_t append) const;
   // `earlier` comes before `later` in the block, as `longest` shows. But `earlier` was called
   // after `later` had returned.
   KeyVerdict WrongOrder(size_t earlier, size_t later, size_t longest) const;

@@ -74,7 +74,7 @@ TEST(Kv, OpenOperationsMayOrMayNotHaveHappened) {
   ExpectLegal({Get(0, "nonsense", 0, kOpen)});
   ExpectIllegal({Append(0, "a;", 0, kOpen), Get(1, "a;", 1, 2), Get(2, "", 3, 4)}, {1, 2},
                 "Get(\"x\") by client 2 returned \"\", but before it began, Get(\"x\") by client 1 "
-                "returned \"a;\", which is more.");
+                "returned \"a;\", so a text has disappeared.");
 }
 
 TEST(Kv, AValueThatNobodyWrote) {
@@ -100,25 +100,33 @@ TEST(Kv, AReadOfTheFuture) {
 
 TEST(Kv, AStaleRead) {
   ExpectIllegal({Put(0, "a;", 0, 1), Put(1, "b;", 2, 3), Get(2, "a;", 4, 5)}, {0, 1, 2},
-                "Put(\"x\", \"b;\") by client 1 began after Put(\"x\", \"a;\") by client 0 had "
-                "returned, and returned before Get(\"x\") by client 2 began. These two belong to "
-                "the value that Put(\"x\", \"a;\") by client 0 began, but the Put between would "
-                "have replaced it: Get(\"x\") by client 2 returned \"a;\".");
+                "Put(\"x\", \"b;\") by client 1 is lost. It had returned before Get(\"x\") by "
+                "client 2 began, but Get(\"x\") by client 2 returned \"a;\". This is the value "
+                "that Put(\"x\", \"a;\") by client 0 began. That value was there before the lost "
+                "write began: Put(\"x\", \"a;\") by client 0 returned.");
   ExpectIllegal({Put(0, "a;", 0, 1), Get(1, "", 2, 3)}, {0, 1},
-                "Put(\"x\", \"a;\") by client 0 had returned before Get(\"x\") by client 1 began, "
-                "which belongs to the value from before any Put, but the Put between would have "
-                "replaced it: Get(\"x\") by client 1 returned \"\".");
+                "Put(\"x\", \"a;\") by client 0 is lost. It had returned before Get(\"x\") by "
+                "client 1 began, but Get(\"x\") by client 1 returned \"\".");
 }
 
 TEST(Kv, ALostAppend) {
   ExpectIllegal({Append(1, "c;", 0, 1), Get(3, "", 2, 3)}, {0, 1},
-                "Append(\"x\", \"c;\") by client 1 had returned before Get(\"x\") by client 3 "
-                "began, which belongs to the value from before any Put, but no Get of it shows the "
-                "text appended between: Get(\"x\") by client 3 returned \"\".");
-  ExpectIllegal({Append(1, "c;", 0, 1), Get(3, "", 2, 3), Get(3, "c;", 4, 5)}, {0, 1, 2},
-                "Get(\"x\") by client 3 returned \"\", but Append(\"x\", \"c;\") by client 1 had "
-                "returned before it began, and its text belongs to this value: Get(\"x\") by "
-                "client 3 returned \"c;\".");
+                "Append(\"x\", \"c;\") by client 1 is lost. It had returned before Get(\"x\") by "
+                "client 3 began, but Get(\"x\") by client 3 returned \"\".");
+  ExpectIllegal(
+      {Append(1, "c;", 0, 1), Get(3, "", 2, 3), Get(3, "c;", 4, 5)}, {0, 1, 2},
+      "Get(\"x\") by client 3 returned \"\", but Append(\"x\", \"c;\") by client 1 had "
+      "returned before it began. The text is missing, although another Get shows it: Get(\"x\") by "
+      "client 3 returned \"c;\".");
+}
+
+TEST(Kv, AnAppendThatIsLostAmongOthers) {
+  ExpectIllegal(
+      {Append(1, "a;", 0, 1), Get(3, "a;", 2, 3), Append(1, "bb;", 4, 5), Get(3, "bb;", 6, 7)},
+      {1, 3},
+      "The text of Append(\"x\", \"a;\") by client 1 is lost. Get(\"x\") by client 3 returned "
+      "\"a;\", which has it. But Get(\"x\") by client 3 returned \"bb;\", which has other texts in "
+      "its place.");
 }
 
 TEST(Kv, ADoubledAppend) {
@@ -135,7 +143,7 @@ TEST(Kv, ReorderedAppends) {
   ExpectIllegal({Append(1, "a;", 0, 1), Append(2, "b;", 2, 3), Get(3, "b;a;", 4, 5)}, {0, 1, 2},
                 "Get(\"x\") by client 3 returned \"b;a;\", in which the text of Append(\"x\", "
                 "\"a;\") by client 1 comes after that of Append(\"x\", \"b;\") by client 2, but it "
-                "had returned before the other began.");
+                "had returned before the other began. So it took effect too late, or again.");
   ExpectIllegal({Append(1, "a;", 0, 9), Append(2, "b;", 0, 9), Get(3, "b;a;", 10, 11),
                  Get(4, "a;b;", 10, 11)},
                 {2, 3},
