@@ -26,7 +26,7 @@ std::string Clerk::Operate(Verb verb, const std::string& key, const std::string&
 
 Answer Clerk::Deliver(const Request& request) {
   Search search(servers_, request);
-  const bool at_once = kFinding.OneOf("at once", {false, false, true});
+  const bool at_once = kFinding.OneOf("at once", {false, false, false, true});
   const Outcome outcome = at_once ? search.AskAllAtOnce() : search.AskInTurn(leader_);
   if (kFinding.Flag("remembers")) leader_ = outcome.server;
   return outcome.answer;
