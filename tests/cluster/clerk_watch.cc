@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "tests/cluster/shown.h"
 
 namespace tests {
 namespace {
@@ -17,7 +17,6 @@ namespace {
 constexpr sim::Nanos kLongSilence = 2'000'000'000;
 // Lost replies explain a few equal answers.
 constexpr int64_t kManyRepeats = 5;
-constexpr size_t kMostShownChars = 100;
 
 bool IsRecent(sim::Nanos event, sim::Nanos now) {
   return event != sim::kNever && now - event < kLongSilence;
@@ -27,29 +26,23 @@ bool IsOld(sim::Nanos event, sim::Nanos now) {
   return event != sim::kNever && now - event >= kLongSilence;
 }
 
-std::string ShowMoment(sim::Nanos moment) {
-  return absl::StrFormat("%.3f s", static_cast<double>(moment) / 1e9);
-}
-
-// A student's program chooses the names of its methods, structs and fields.
-std::string ShowPrintable(std::string_view text) {
-  std::string shown(text.substr(0, kMostShownChars));
-  std::ranges::replace_if(
-      shown, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
-  return shown;
-}
-
-std::string ShowAnswer(std::string_view bytes) {
-  return ShowPrintable(labgob::Describe(bytes, kMostShownChars).value_or("unreadable bytes"));
+// The name of the value in the field `error`, or nothing. Only labgob's text has such names.
+std::string ErrorOf(std::string_view reply) {
+  constexpr std::string_view kField = "error: ";
+  const std::string fields = labgob::Describe(reply).value_or("");
+  const size_t field = fields.find(kField);
+  if (field == std::string::npos || field > fields.find('"')) return "";
+  const size_t begin = field + kField.size();
+  return fields.substr(begin, fields.find_first_of(",}", begin) - begin);
 }
 
 }  // namespace
 
-bool SaysOk(std::string_view reply) {
-  const std::string fields = labgob::Describe(reply).value_or("");
-  const std::string before_texts = fields.substr(0, fields.find('"'));
-  return absl::StrContains(before_texts, "error: kOk,") ||
-         absl::StrContains(before_texts, "error: kOk}");
+bool SaysOk(std::string_view reply) { return ErrorOf(reply) == "kOk"; }
+
+bool SaysNotOk(std::string_view reply) {
+  const std::string error = ErrorOf(reply);
+  return error.starts_with('k') && error != "kOk";
 }
 
 void ClerkWatch::Begin(sim::NodeId client, sim::Nanos now) {
@@ -114,7 +107,7 @@ ClerkBlock ClerkWatch::FindBlock(sim::NodeId client, const std::vector<sim::Node
   const auto calls = operation.calls.find(helpers.front());
   const std::string when = calls == operation.calls.end()
                                ? "in this operation"
-                               : "since " + ShowMoment(calls->second.sent_at);
+                               : "since " + shown::Time(calls->second.sent_at);
   return {.step = ClerkBlock::Step::kSkipsServer,
           .server = helpers.front(),
           .sentence =
@@ -129,22 +122,23 @@ ClerkBlock ClerkWatch::FindAtHelper(sim::NodeId server, const Calls& calls, sim:
             .since = calls.unanswered_since,
             .sentence =
                 absl::StrFormat("The clerk still calls n%d, but n%d has not answered it since %s",
-                                server, server, ShowMoment(calls.unanswered_since))};
+                                server, server, shown::Time(calls.unanswered_since))};
   }
   if (calls.received == 0) {
     return {.sentence = absl::StrFormat("The clerk calls n%d, and no answer has arrived", server)};
   }
   const std::string answer =
-      absl::StrFormat("n%d answered %s with %s", server, ShowPrintable(calls.answered_method),
-                      ShowAnswer(calls.answer));
-  if (!SaysOk(calls.answer)) {
+      absl::StrFormat("n%d answered %s with %s", server, shown::Name(calls.answered_method),
+                      shown::Fields(calls.answer));
+  if (SaysNotOk(calls.answer)) {
     return {.step = ClerkBlock::Step::kRefusal,
             .server = server,
             .since = calls.asked_at,
             .sentence = absl::StrFormat("The clerk keeps calling. At %s, %s",
-                                        ShowMoment(calls.answered_at), answer)};
+                                        shown::Time(calls.answered_at), answer)};
   }
-  if (calls.repeats < kManyRepeats) return {.sentence = "The clerk is still at work: " + answer};
+  if (!SaysOk(calls.answer) || calls.repeats < kManyRepeats)
+    return {.sentence = "The clerk is still at work: " + answer};
   return {.step = ClerkBlock::Step::kIgnoresAnswer,
           .server = server,
           .sentence =
@@ -155,28 +149,28 @@ ClerkBlock ClerkWatch::FindAtHelper(sim::NodeId server, const Calls& calls, sim:
 ClerkBlock ClerkWatch::FindInSilence(const Operation& operation, sim::Nanos now) {
   const auto& [server, calls] = *std::ranges::max_element(
       operation.calls, {}, [](const auto& entry) { return entry.second.sent_at; });
-  const std::string method = ShowPrintable(calls.method);
+  const std::string method = shown::Name(calls.method);
   if (IsOld(calls.unanswered_since, now)) {
     return {
         .step = ClerkBlock::Step::kNoAnswer,
         .server = server,
         .since = calls.unanswered_since,
         .sentence = absl::StrFormat("The clerk's %s reached n%d at %s, and n%d has not answered it",
-                                    method, server, ShowMoment(calls.unanswered_since), server)};
+                                    method, server, shown::Time(calls.unanswered_since), server)};
   }
   if (calls.received_at == sim::kNever || calls.received_at < calls.sent_at) {
     return {.step = ClerkBlock::Step::kStopsCalling,
             .server = server,
             .sentence = absl::StrFormat(
                 "The clerk's %s to n%d at %s got no reply, and the clerk has not called again",
-                method, server, ShowMoment(calls.sent_at))};
+                method, server, shown::Time(calls.sent_at))};
   }
   return {.step = SaysOk(calls.answer) ? ClerkBlock::Step::kIgnoresAnswer
                                        : ClerkBlock::Step::kStopsCalling,
           .server = server,
           .sentence = absl::StrFormat(
               "The clerk got %s from n%d at %s. It has neither returned nor called again",
-              ShowAnswer(calls.answer), server, ShowMoment(calls.received_at))};
+              shown::Fields(calls.answer), server, shown::Time(calls.received_at))};
 }
 
 std::vector<std::string> ClerkWatch::DescribeCalls(sim::NodeId client) const {
@@ -185,11 +179,25 @@ std::vector<std::string> ClerkWatch::DescribeCalls(sim::NodeId client) const {
   if (operation == operations_.end()) return lines;
   for (const auto& [server, calls] : operation->second.calls) {
     std::string line = absl::StrFormat("calls to n%d: %d, the last at %s; answers: %d", server,
-                                       calls.sent, ShowMoment(calls.sent_at), calls.answered);
-    if (calls.answered > 0) absl::StrAppend(&line, ", the last ", ShowAnswer(calls.answer));
+                                       calls.sent, shown::Time(calls.sent_at), calls.answered);
+    if (calls.answered > 0) absl::StrAppend(&line, ", the last ", shown::Fields(calls.answer));
     lines.push_back(std::move(line));
   }
   return lines;
+}
+
+bool ClerkWatch::IsSilent(sim::NodeId client, sim::Nanos now) const {
+  const auto operation = operations_.find(client);
+  return operation == operations_.end() ||
+         std::ranges::none_of(operation->second.calls, [now](const auto& entry) {
+           return IsRecent(entry.second.sent_at, now);
+         });
+}
+
+bool ClerkWatch::IsRestless(sim::NodeId client, sim::Nanos now) const {
+  constexpr int64_t kManyCalls = 300;
+  constexpr sim::Nanos kShortTime = 250'000'000;
+  return CountCalls(client) == kManyCalls && now - operations_.at(client).began_at < kShortTime;
 }
 
 int64_t ClerkWatch::CountCalls(sim::NodeId client) const {

@@ -46,6 +46,8 @@ struct ClerkBlock {
 // True if the encoded reply has a field `error` with the value kOk. Only reports may rely on this,
 // because students may change their messages.
 bool SaysOk(std::string_view reply);
+// True if that field has another value. Both are false for a reply without the field.
+bool SaysNotOk(std::string_view reply);
 
 class ClerkWatch {
  public:
@@ -61,6 +63,10 @@ class ClerkWatch {
                        sim::Nanos now) const;
   // One line for each server that the operation has called, for sim::Failure::detail.
   std::vector<std::string> DescribeCalls(sim::NodeId client) const;
+  // True if the client has made no call for some seconds.
+  bool IsSilent(sim::NodeId client, sim::Nanos now) const;
+  // True at the moment when the client's operation has made far more calls than pauses would allow.
+  bool IsRestless(sim::NodeId client, sim::Nanos now) const;
   // The calls of the client's latest operation.
   int64_t CountCalls(sim::NodeId client) const;
 

@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
+#include "tests/kvraft/kv_mix.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/directed.h"
@@ -50,11 +51,10 @@ LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
   cluster.CheckValue(1, "k", wanted);
   const absl::Duration each = (sim::Now() - began) / kAppends;
   if (each < kvraft_rules::kSingleServer.time()) return;
-  cluster.servers().Fail(
+  cluster.FailForSpeed(
       kvraft_rules::kSingleServer,
       absl::StrFormat("an operation takes %.1f ms on average on a single server, which commits it "
-                      "at once; wanted less than %s. Does a request begin to wait only after its "
-                      "entry may have been applied?",
+                      "at once; wanted less than %s",
                       absl::ToDoubleMilliseconds(each), kvraft_rules::kSingleServer.Shown()));
 }
 
@@ -82,6 +82,9 @@ LAB_TEST(Kv3A, ManyClients, 3, "A late copy of a write among those of many clien
 LAB_TEST(Kv3A, AnyValues, 2, "Empty values, equal values, and values with any bytes") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   RunAnyValues(cluster);
+  const std::string text = cluster.NewText(kLongestText);
+  cluster.Append(0, "long", text);
+  cluster.CheckValue(1, "long", text);
 }
 
 LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {
@@ -260,7 +263,7 @@ LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only"
     if (answered) {
       const std::string value = cluster.Get(1, "k");
       if (value != lost) {
-        servers.Fail(
+        cluster.FailForValue(
             kvraft_rules::kLinearizable,
             absl::StrFormat("client 0's Put(\"k\", \"%s\") returned, but the value is \"%s\". "
                             "Another leader's entry replaced this Put's entry at the same index, "

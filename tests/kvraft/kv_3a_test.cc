@@ -58,7 +58,7 @@ LAB_TEST(Kv3A, UnreliableOneKey, 5, "Appends of many clients to one key") {
         last = at;
         continue;
       }
-      cluster.servers().Fail(
+      cluster.FailForValue(
           kvraft_rules::kLinearizable,
           absl::StrFormat("client %d's Append(\"k\", \"%s\") is %s in the value %s", client, text,
                           at == value.npos ? "missing"
@@ -106,12 +106,11 @@ LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
   cluster.AwaitDone(*put, kvraft_rules::kAfterPartition, "all servers are connected again");
   cluster.AwaitDone(*get, kvraft_rules::kAfterPartition, "all servers are connected again");
   if (cluster.Get(0, "1") == d) {
-    cluster.Fail(
+    cluster.FailForValue(
         kvraft_rules::kNeedsMajority,
         absl::StrFormat(
             "client %d's Put(\"1\", \"%s\") returned, but the value is still \"%s\". No majority "
-            "could store its entry before the partition ended, so this Put must come last. Was it "
-            "taken for a duplicate? Was another entry at its index taken for its own?",
+            "could store its entry before the partition ended, so this Put must come last",
             kMinor, c, d));
   }
   cluster.CheckValue(0, "1", c);

@@ -150,12 +150,18 @@ void KvClients::CheckClerkCalls(size_t operation) {
   const KvOperation& done = history_[operation];
   const int client = static_cast<int>(done.client);
   if (network().sent(NodeOf(client)) > calls_before_[static_cast<size_t>(client)]) return;
-  Fail(kvraft_rules::kClerkCalls,
-       absl::StrFormat("client %d's %s has returned, but its clerk has not called a single server "
-                       "for it. Write the clerk first (%s): it calls one server after the other "
-                       "until one reports success. Then write the service (%s)",
-                       client, linearizability::KvModel().Call(done.input), words_.clerk,
-                       words_.server));
+  std::string message = absl::StrFormat(
+      "client %d's %s has returned, but its clerk has not called a single server for it", client,
+      linearizability::KvModel().Call(done.input));
+  if (network().sent(NodeOf(client)) == 0) {
+    absl::StrAppendFormat(&message,
+                          ". Write the clerk first (%s): it calls one server after the other "
+                          "until one reports success. Then write the service (%s)",
+                          words_.clerk, words_.server);
+  }
+  sim::Failure failure = sim::FailureOf(kvraft_rules::kClerkCalls, std::move(message));
+  failure.diagnosis.step = "the clerk's function for this operation, before its first call";
+  sim::Fail(std::move(failure));
 }
 
 void KvClients::CheckReplicated(size_t operation) {
@@ -173,11 +179,9 @@ void KvClients::FailForLostWrite(size_t operation) {
       kvraft_rules::kWriteCommitted, operation,
       absl::StrFormat(
           "client %d's %s returned at %.3f s, but no committed entry of the servers' log held its "
-          "text: a crash would lose it. Does the server give the text unchanged to Raft::Start(), "
-          "and reply only when the entry of that index and term is applied (%s)? Does the clerk "
-          "retry until a server says kOk?",
+          "text: a crash would lose it",
           done.client, linearizability::KvModel().Call(done.input),
-          static_cast<double>(done.return_ns.value_or(0)) / 1e9, words_.server));
+          static_cast<double>(done.return_ns.value_or(0)) / 1e9));
 }
 
 void KvClients::FailForReturn(const Pending& pending, std::string_view though) {
@@ -194,15 +198,27 @@ void KvClients::FailFor(const sim::Rule& rule, size_t operation, std::string mes
     recording->Suspect(static_cast<int64_t>(operation));
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   failure.is_about_operation = true;
+  FailWith(std::move(failure), Symptom::kEarly, {operation});
+}
+
+void KvClients::FailForValue(const sim::Rule& rule, std::string message) {
+  FailWith(sim::FailureOf(rule, std::move(message)), Symptom::kWrongAnswer, {history_.size() - 1});
+}
+
+void KvClients::FailWith(sim::Failure failure, Symptom symptom,
+                         const std::vector<size_t>& operations) {
+  failure.diagnosis = Diagnose(symptom, operations);
   sim::Fail(std::move(failure));
 }
 
 void KvClients::FailForLateness(const sim::Rule& rule, size_t operation, std::string_view because) {
   const KvOperation& late = history_[operation];
   const auto waited = absl::Nanoseconds(world().now() - late.call_ns);
-  Fail(rule, absl::StrFormat("client %d's %s has not returned after %s; it should, because %s. %s",
-                             late.client, linearizability::KvModel().Call(late.input),
-                             absl::FormatDuration(waited), because, words_.if_late));
+  std::string message = absl::StrFormat(
+      "client %d's %s has not returned after %s; it should, because %s", late.client,
+      linearizability::KvModel().Call(late.input), absl::FormatDuration(waited), because);
+  if (*words_.if_late != '\0') absl::StrAppend(&message, ". ", words_.if_late);
+  FailWith(sim::FailureOf(rule, std::move(message)), Symptom::kLate, {operation});
 }
 
 void KvClients::Fail(const sim::Rule& rule, std::string message) {
@@ -261,10 +277,10 @@ void KvClients::CheckValue(int client, const std::string& key, const std::string
   const std::string got = Get(client, key);
   if (got == wanted) return;
   CheckHistory();  // explains an illegal history better
-  Fail(kvraft_rules::kLinearizable,
-       absl::StrFormat("client %d's Get(%s) returned %s; wanted %s", client,
-                       linearizability::Quoted(key), linearizability::Quoted(got),
-                       linearizability::Quoted(wanted)));
+  FailForValue(kvraft_rules::kLinearizable,
+               absl::StrFormat("client %d's Get(%s) returned %s; wanted %s", client,
+                               linearizability::Quoted(key), linearizability::Quoted(got),
+                               linearizability::Quoted(wanted)));
 }
 
 std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {
@@ -292,10 +308,13 @@ void KvClients::CheckHistory() {
     case linearizability::Verdict::kLegal:
       return;
     case linearizability::Verdict::kIllegal:
-      Fail(kvraft_rules::kLinearizable,
-           absl::StrFormat("%s So the history is not linearizable: one table that executes one "
-                           "operation at a time cannot explain it.%s",
-                           report.explanation, DescribeEntries(report.witness)));
+      FailWith(
+          sim::FailureOf(
+              kvraft_rules::kLinearizable,
+              absl::StrFormat("%s So the history is not linearizable: one table that executes one "
+                              "operation at a time cannot explain it.%s",
+                              report.explanation, DescribeEntries(report.witness))),
+          Symptom::kWrongAnswer, report.witness);
     case linearizability::Verdict::kUnknown:
       Fail(Verdict::kFrameworkFault,
            absl::StrFormat("it is unknown whether the history is linearizable: %s; the check "

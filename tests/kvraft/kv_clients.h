@@ -34,10 +34,10 @@ class KvClients {
  public:
   // Words for failure messages.
   struct Words {
-    const char* clerk;    // the student's file
-    const char* server;   // the student's file
-    const char* program;  // the given file
-    const char* if_late;  // hints if an operation does not return
+    const char* clerk;         // the student's file
+    const char* server;        // the student's file
+    const char* program;       // the given file
+    const char* if_late = "";  // hints if an operation does not return
   };
   KvClients(const KvClients&) = delete;
   KvClients& operator=(const KvClients&) = delete;
@@ -83,6 +83,8 @@ class KvClients {
 
   // Checks that the history so far is linearizable, and that its writes were committed.
   void CheckHistory();
+  // Fails the run for the result of the last operation, which the test has found wrong.
+  [[noreturn]] void FailForValue(const sim::Rule& rule, std::string message);
   // Fails the run.
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
@@ -102,6 +104,17 @@ class KvClients {
   virtual void Returns(int /*client*/, const std::string& /*key*/) {}
   // The clusters that may have committed the client's last operation, the likeliest first.
   virtual std::vector<const Cluster*> CarriedOutBy(int client) = 0;
+
+  // Finds the step that went wrong. `operations` are numbers in history().
+  enum class Symptom : uint8_t {
+    kLate,         // the operation does not return
+    kEarly,        // it has returned without a committed entry, or without a majority
+    kWrongAnswer,  // the operations contradict each other
+  };
+  virtual sim::Diagnosis Diagnose(Symptom /*symptom*/, const std::vector<size_t>& /*operations*/) {
+    return {};
+  }
+  const linearizability::KvHistory& history() const { return history_; }
 
   // Boots all clerks. Called at the end of the constructor.
   void BeginHistory();
@@ -123,6 +136,8 @@ class KvClients {
   [[noreturn]] void FailForLostWrite(size_t operation);
   // The report shows the operation's requests and replies, and not the last events of the run.
   [[noreturn]] void FailFor(const sim::Rule& rule, size_t operation, std::string message);
+  [[noreturn]] void FailWith(sim::Failure failure, Symptom symptom,
+                             const std::vector<size_t>& operations);
   // Sentences that name the committed entries with the texts of these operations, if they are few.
   std::string DescribeEntries(const std::vector<size_t>& operations);
   [[noreturn]] void FailForLateness(const sim::Rule& rule, size_t operation,

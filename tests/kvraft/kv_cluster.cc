@@ -2,12 +2,18 @@
 
 #include "tests/kvraft/kv_cluster.h"
 
+#include <functional>
 #include <utility>
 
 #include "absl/strings/str_format.h"
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
+#include "tests/cluster/calls.h"
+#include "tests/cluster/waits.h"
+#include "tests/kvraft/early_answer.h"
+#include "tests/kvraft/late_answer.h"
 #include "tests/kvraft/rules.h"
+#include "tests/kvraft/wrong_answer.h"
 
 namespace tests {
 namespace {
@@ -16,28 +22,31 @@ constexpr KvClients::Words kWords = {
     .clerk = "kvraft/clerk.cc",
     .server = "kvraft/kv_server.cc",
     .program = "kvraft/program.cc",
-    .if_late =
-        "Does the clerk try every server in turn, again and again? Does a server always reply, "
-        "even if it loses its leadership or another command takes the entry's index?"};
-
-Cluster::Options ServersOf(const KvCluster::Options& options) {
-  const kvraft::ProgramConfig config{
-      .max_raft_state = options.max_raft_state,
-      .slowest_save_micros = absl::ToInt64Microseconds(options.slowest_save),
-      .servers = {},
-  };
-  return {.servers = options.servers,
-          .reliable = options.reliable,
-          .slowest_save = options.slowest_save,
-          .service_config = labgob::Encode(config),
-          .clients = options.clients};
-}
+};
 
 }  // namespace
 
 KvCluster::KvCluster(sim::World& world, const Options& options)
-    : KvClients(options.clients, kWords), options_(options), servers_(world, ServersOf(options)) {
+    : KvClients(options.clients, kWords),
+      options_(options),
+      machines_(world, options.servers + options.clients),
+      servers_(machines_, 0, OptionsOfServers()) {
+  machines_.SetWatch(std::bind_front(&KvCluster::HandleMessage, this));
   BeginHistory();
+}
+
+Cluster::Options KvCluster::OptionsOfServers() {
+  const kvraft::ProgramConfig config{
+      .max_raft_state = options_.max_raft_state,
+      .slowest_save_micros = absl::ToInt64Microseconds(options_.slowest_save),
+      .servers = {},
+  };
+  return {.servers = options_.servers,
+          .reliable = options_.reliable,
+          .slowest_save = options_.slowest_save,
+          .service_config = labgob::Encode(config),
+          .service_event = std::bind_front(&KvCluster::HandleEvent, this),
+          .clients = options_.clients};
 }
 
 KvCluster::~KvCluster() { EndHistory(); }
@@ -49,10 +58,81 @@ void KvCluster::BootClerk(int client) {
   world().Boot(NodeOf(client), servers_.size(), labgob::Encode(config));
 }
 
+void KvCluster::Begins(int client) {
+  trail_.Begins(NodeOf(client), world().now());
+  clerks_.Begin(NodeOf(client), world().now());
+}
+
+// ---- Reports. ----
+
+void KvCluster::HandleMessage(const labrpc::Call& call) {
+  if (call.from < options_.servers) return;
+  trail_.Observe(call, world().now());
+  clerks_.Observe(call, world().now());
+  if (IsRequest(call) && clerks_.IsRestless(call.from, world().now())) {
+    world().Warn(call.from,
+                 "a clerk retries without a pause, and this makes every run slow. Let it sleep for "
+                 "at least 10 ms after each round through all servers");
+  }
+}
+
+void KvCluster::HandleEvent(int server, const std::string& event, const std::string& bytes) {
+  if (event == "boot") trail_.Boots(server, world().disk(server).snapshot, world().now());
+  if (event == "save" && saved_) saved_(server);
+  if (event != "apply") return;
+  absl::StatusOr<raft::ApplyMsg> step = labgob::Decode<raft::ApplyMsg>(bytes);
+  if (step.ok()) trail_.Applies(server, *std::move(step), world().now());
+}
+
+sim::Diagnosis KvCluster::Diagnose(Symptom symptom, const std::vector<size_t>& operations) {
+  if (operations.empty()) return {};
+  const linearizability::KvOperation& first = history()[operations.front()];
+  if (symptom == Symptom::kLate) return DiagnoseLateness(first);
+  if (symptom == Symptom::kEarly) return DiagnoseEarlyAnswer(trail_, history(), operations.front());
+  return DiagnoseWrongAnswer(trail_, history(), first.input.key);
+}
+
+sim::Diagnosis KvCluster::DiagnoseLateness(const linearizability::KvOperation& late) {
+  const RaftHealth health = servers_.Health();
+  const sim::NodeId client = NodeOf(static_cast<int>(late.client));
+  std::vector<sim::NodeId> helpers;
+  if (health.leader.has_value()) helpers.push_back(*health.leader);
+  const ClerkBlock block = clerks_.FindBlock(client, helpers, world().now());
+  if (health.blocked.has_value() && block.step != ClerkBlock::Step::kNoCall) return *health.blocked;
+  sim::Diagnosis diagnosis = DiagnoseLateAnswer(trail_, late, block, health.leader);
+  diagnosis.seen.insert(diagnosis.seen.begin(), health.summary);
+  if (block.is_of_clerk()) AddWaits(world(), client, &diagnosis);
+  if (block.step == ClerkBlock::Step::kNoAnswer) AddWaits(world(), block.server, &diagnosis);
+  return diagnosis;
+}
+
+sim::Diagnosis KvCluster::DiagnoseLargeState() const {
+  sim::Diagnosis diagnosis{
+      .step =
+          "the service's comparison of state_size() with the limit, and its call of "
+          "Raft::Snapshot(): each server needs them after every applied entry"};
+  for (int server = 0; server < servers_.size(); ++server) {
+    const sim::Disk& disk = servers_.world().disk(server);
+    diagnosis.seen.push_back(absl::StrFormat(
+        "n%d has applied through index %d. Its disk has %d bytes of state, and %d bytes of "
+        "snapshot.",
+        server, trail_.ProgressOf(server).applied, disk.state.size(), disk.snapshot.size()));
+  }
+  return diagnosis;
+}
+
+void KvCluster::FailForSpeed(const sim::Rule& rule, std::string message) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  failure.diagnosis = DiagnoseSlowAnswers(trail_, history(), 1);
+  sim::Fail(std::move(failure));
+}
+
 // ---- Checks. ----
 
 void KvCluster::CheckLogSizes() {
   if (options_.max_raft_state == 0) return CheckSnapshotSizes(0);
+  const sim::Diagnoser diagnoser(
+      [this](const sim::Failure&, std::optional<sim::NodeId>) { return DiagnoseLargeState(); });
   servers_.CheckCompacts(options_.max_raft_state);
 }
 

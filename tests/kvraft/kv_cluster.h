@@ -6,11 +6,16 @@
 #define RAFTLAB_TESTS_KVRAFT_KV_CLUSTER_H_
 
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/time/time.h"
+#include "tests/cluster/clerk_watch.h"
+#include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
+#include "tests/kvraft/kv_trail.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -48,8 +53,13 @@ class KvCluster : public KvClients {
     return servers_.CutOffLeader(majority);
   }
 
+  // Sets a function to call right after each save of a server.
+  void SetSaved(std::function<void(int server)> saved) { saved_ = std::move(saved); }
+
   // --- Checks. ---
 
+  // Fails the run because the operations from the second one on were too slow.
+  [[noreturn]] void FailForSpeed(const sim::Rule& rule, std::string message);
   // Checks that no saved Raft state exceeds eight times `max_raft_state`. If that is 0, checks that
   // there are no snapshots.
   void CheckLogSizes();
@@ -57,11 +67,24 @@ class KvCluster : public KvClients {
   void CheckSnapshotSizes(int64_t most);
 
  private:
-  sim::World& world() override { return servers_.world(); }
+  sim::World& world() override { return machines_.world(); }
   void BootClerk(int client) override;
   std::vector<const Cluster*> CarriedOutBy(int /*client*/) override { return {&servers_}; }
 
+  void Begins(int client) override;
+  void Returns(int client, const std::string& /*key*/) override { trail_.Returns(NodeOf(client)); }
+  sim::Diagnosis Diagnose(Symptom symptom, const std::vector<size_t>& operations) override;
+  sim::Diagnosis DiagnoseLateness(const linearizability::KvOperation& late);
+  void HandleMessage(const labrpc::Call& call);
+  sim::Diagnosis DiagnoseLargeState() const;
+  Cluster::Options OptionsOfServers();
+  void HandleEvent(int server, const std::string& event, const std::string& bytes);
+
   const Options options_;
+  std::function<void(int)> saved_;
+  KvTrail trail_;
+  ClerkWatch clerks_;
+  Machines machines_;
   Cluster servers_;
 };
 

@@ -11,26 +11,30 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/kvraft/kv_cluster.h"
+#include "tests/kvraft/kv_mix.h"
 #include "tests/kvraft/rules.h"
 
 namespace tests {
 namespace {
 
 constexpr int kRounds = 3;
+constexpr int kMostLongTexts = 2;
 constexpr absl::Duration kRoundLength = absl::Seconds(5);
 // After the faults have ended, every operation returns within this time.
 constexpr absl::Duration kLongestEnd = kvraft_rules::kProgress.time();
 
 class Workers {
  public:
-  Workers(KvCluster& cluster, const KvWorkload& workload)
-      : cluster_(cluster), workload_(workload), per_second_(50 + Draw(150, "operations")) {}
+  Workers(KvCluster& cluster, const KvWorkload& workload, const KvMix& mix)
+      : cluster_(cluster), workload_(workload), mix_(mix) {
+    sim::Log(sim::Topic::kTest, "%s", mix.ToString());
+  }
 
   // Starts new clerks and their work.
   void Begin() {
     stopped_ = false;
-    working_ = workload_.clients;
-    for (int client = 0; client < workload_.clients; ++client) {
+    working_ = mix_.clients;
+    for (int client = 0; client < mix_.clients; ++client) {
       cluster_.NewClerk(client);
       sim::Go(absl::StrCat("client ", client), [this, client] {
         Work(client);
@@ -62,44 +66,65 @@ class Workers {
     const absl::Time end = sim::Now() + kLongestEnd;
     while (working_ > 0 && sim::Now() < end) SleepMillis(5);
     if (working_ > 0) cluster_.FailForOpen("all servers are up and connected");
-    for (int client = 0; client < workload_.clients; ++client) {
-      cluster_.Get(reader(), KeyOf(client));
+    for (int key = 0; key < std::max(mix_.clients, mix_.shared_keys); ++key) {
+      cluster_.Get(reader(), KeyOf(key));
     }
   }
 
  private:
   // A client that only reads. The writes must be in the service, not only in the clerks that made
   // them.
-  int reader() const { return workload_.clients; }
+  int reader() const { return mix_.clients; }
   int64_t Draw(uint64_t n, const char* site) {
     return static_cast<int64_t>(cluster_.chance().Choose(n, site));
   }
   static std::string KeyOf(int client) { return absl::StrCat("k", client); }
 
-  // Reads and appends in bursts, with pauses in between.
+  bool Percent(uint64_t percent, const char* site) {
+    return cluster_.chance().Chance(percent, 100, site);
+  }
+
+  // Reads and writes in bursts, with pauses in between.
   void Work(int client) {
-    const std::string own = KeyOf(client);
-    cluster_.Operate(client, OperationKind::kPut, own, cluster_.NewText());
+    if (mix_.creates_keys)
+      cluster_.Operate(client, OperationKind::kPut, KeyOf(client), cluster_.NewText());
     while (!stopped_) {
-      const std::string key =
-          workload_.shared_keys
-              ? KeyOf(static_cast<int>(Draw(static_cast<uint64_t>(workload_.clients), "key")))
-              : own;
-      const int64_t what = Draw(20, "operation");
-      if (what < 9) {
-        cluster_.Operate(client, OperationKind::kGet, key);
-      } else if (what == 9 && workload_.shared_keys) {
-        cluster_.Operate(client, OperationKind::kPut, key, cluster_.NewText());
-      } else {
-        cluster_.Operate(client, OperationKind::kAppend, key, cluster_.NewText());
-      }
-      if (Draw(4, "burst") == 0) Pause();
+      Percent(mix_.unusual_percent, "unusual") ? DoUnusual(client) : DoUsual(client);
+      if (Draw(static_cast<uint64_t>(mix_.burst), "burst") == 0) Pause();
     }
   }
 
-  // Pauses so long that all clients together make about `per_second_` operations a second.
+  void DoUsual(int client) {
+    const std::string key =
+        KeyOf(mix_.shared_keys == 0
+                  ? client
+                  : static_cast<int>(Draw(static_cast<uint64_t>(mix_.shared_keys), "key")));
+    if (Percent(mix_.get_percent, "get")) {
+      cluster_.Operate(client, OperationKind::kGet, key);
+      return;
+    }
+    const bool is_long = long_texts_ < kMostLongTexts && Percent(1, "long");
+    long_texts_ += is_long ? 1 : 0;
+    const std::string text = cluster_.NewText(is_long ? mix_.longest_text : 0);
+    cluster_.Operate(
+        client, Percent(mix_.put_percent, "put") ? OperationKind::kPut : OperationKind::kAppend,
+        key, text);
+  }
+
+  // Empty and equal values make the check of a history search. So only one client uses their key.
+  void DoUnusual(int client) {
+    const std::string own = absl::StrCat("u", client);
+    const auto kind = static_cast<OperationKind>(Draw(3, "kind"));
+    if (kind == OperationKind::kGet) {
+      cluster_.Operate(client, kind, Percent(25, "missing") ? "missing" : own);
+    } else {
+      cluster_.Operate(client, kind, own, Percent(50, "empty") ? "" : "equal");
+    }
+  }
+
+  // Pauses so long that all clients together make about `per_second` operations a second.
   void Pause() {
-    const int64_t mean = 4000 * workload_.clients / per_second_;
+    const int64_t mean = 1000 * mix_.burst * mix_.clients / mix_.per_second;
     const absl::Time end =
         sim::Now() + absl::Milliseconds(Draw(static_cast<uint64_t>(2 * mean), "pause"));
     while (!stopped_ && sim::Now() < end) {
@@ -117,10 +142,20 @@ class Workers {
 
   KvCluster& cluster_;
   const KvWorkload workload_;
-  const int64_t per_second_;  // average of all clients together, on a good network
+  const KvMix mix_;
+  int long_texts_ = 0;
   bool stopped_ = false;
   int working_ = 0;
 };
+
+KvMix MixOf(sim::World& world, const KvWorkload& workload) {
+  // A stream for each test gives the tests of one seed different workloads.
+  const std::string stream =
+      absl::StrCat("workload ", workload.clients, workload.unreliable, workload.crashes,
+                   workload.partitions, workload.max_raft_state);
+  return DrawKvMix(world.choices(stream), workload.clients, workload.shared_keys,
+                   workload.max_raft_state > 0);
+}
 
 void AimAtLeader(Cluster& servers, Weather& weather) {
   for (int server = 0; server < servers.size(); ++server) {
@@ -132,11 +167,12 @@ void AimAtLeader(Cluster& servers, Weather& weather) {
 }  // namespace
 
 void RunKvWorkload(sim::World& world, const KvWorkload& workload) {
+  const KvMix mix = MixOf(world, workload);
   KvCluster cluster(world, {.servers = workload.servers,
-                            .clients = workload.clients + 1,
+                            .clients = mix.clients + 1,
                             .reliable = !workload.unreliable,
                             .max_raft_state = workload.max_raft_state});
-  Workers workers(cluster, workload);
+  Workers workers(cluster, workload, mix);
   for (int round = 0; round < kRounds; ++round) {
     workers.Begin();
     sim::SleepFor(kRoundLength);
@@ -149,12 +185,13 @@ void RunKvWorkload(sim::World& world, const KvWorkload& workload) {
 
 void RunKvSwarm(sim::World& world, int64_t max_raft_state) {
   const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
-  const KvWorkload workload{.clients = 5, .shared_keys = true};
+  const KvWorkload workload{.clients = 5, .shared_keys = true, .max_raft_state = max_raft_state};
+  const KvMix mix = MixOf(world, workload);
   KvCluster cluster(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
-                            .clients = workload.clients + 1,
+                            .clients = mix.clients + 1,
                             .max_raft_state = max_raft_state,
                             .slowest_save = forecast.slowest_save});
-  Workers workers(cluster, workload);
+  Workers workers(cluster, workload, mix);
   Weather weather(cluster.servers(), forecast);
   workers.Begin();
   for (int looks = 0; looks < 15; ++looks) {
@@ -218,11 +255,10 @@ void RunKvSpeed(sim::World& world, int64_t max_raft_state) {
   const absl::Duration each = (sim::Now() - began) / kOperations;
   cluster.CheckValue(1, "k", wanted);
   if (each <= kLongest) return;
-  cluster.servers().Fail(
+  cluster.FailForSpeed(
       kvraft_rules::kSpeed,
       absl::StrFormat("an operation takes %.1f ms on average; wanted at most %.1f, a third of a "
-                      "heartbeat interval. Does the leader send a new entry at once? Does the "
-                      "service reply as soon as it is applied, without polling?",
+                      "heartbeat interval",
                       absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)));
 }
 

@@ -14,7 +14,7 @@
 namespace tests {
 
 struct KvWorkload {
-  int clients = 1;
+  int clients = 1;  // about; the seed draws the number, and their operations (kv_mix.h)
   int servers = 5;
   bool unreliable = false;     // the network loses and delays messages
   bool crashes = false;        // all servers crash at the end of each round
@@ -23,7 +23,7 @@ struct KvWorkload {
   int64_t max_raft_state = 0;  // bytes; 0: no snapshots
 };
 
-// Runs three rounds of five seconds. In each round, new clerks read and append. Then the faults
+// Runs three rounds of five seconds. In each round, new clerks read and write. Then the faults
 // end, and every operation must return.
 void RunKvWorkload(sim::World& world, const KvWorkload& workload);
 

@@ -7,10 +7,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "sim/failure.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
 #include "tests/kvserver/rules.h"
+#include "tests/kvserver/wrong_result.h"
 
 namespace tests {
 namespace {
@@ -61,10 +61,10 @@ LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") 
       if (outcome == Outcome::kOk) ++written;
     });
     if (written == 1) continue;
-    sim::Fail(kvserver_rules::kOneWriter,
-              absl::StrFormat("%d clients put a value at version %d at the same time, and %d of "
-                              "them got kOk; exactly one can write",
-                              service.clients(), version, written));
+    service.Fail(kvserver_rules::kOneWriter,
+                 absl::StrFormat("%d clients put a value at version %d at the same time, and %d of "
+                                 "them got kOk; exactly one can write",
+                                 service.clients(), version, written));
   }
   service.CheckHistory();
 }
@@ -83,14 +83,15 @@ LAB_TEST(Kv1A, Counter, 10, "Clients share a counter and lose no step") {
   const uint64_t version = service.Get(0, "k").version;
   const auto wanted = static_cast<uint64_t>(1 + service.clients() * kSteps);
   if (version != wanted) {
-    sim::Fail(kvserver_rules::kOneWriter,
-              absl::StrFormat("%d Puts returned kOk, and the key has version %d", wanted, version));
+    service.Fail(
+        kvserver_rules::kOneWriter,
+        absl::StrFormat("%d Puts returned kOk, and the key has version %d", wanted, version));
   }
   service.CheckHistory();
 }
 
 LAB_TEST(Kv1A, Speed, 5, "An operation takes one round trip to the server") {
-  constexpr int kOperations = 500;
+  constexpr int kOperations = 200;
   constexpr absl::Duration kLongest = kvserver_rules::kSpeed.time();
   KvService service(world, {});
   const absl::Time began = sim::Now();
@@ -99,11 +100,12 @@ LAB_TEST(Kv1A, Speed, 5, "An operation takes one round trip to the server") {
   }
   const absl::Duration each = (sim::Now() - began) / kOperations;
   if (each <= kLongest) return;
-  sim::Fail(
+  service.Fail(
       kvserver_rules::kSpeed,
       absl::StrFormat("a Put takes %.1f ms on average; wanted at most %.1f ms. A message needs at "
-                      "most 0.5 ms. Does the clerk or the server sleep?",
-                      absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)));
+                      "most 0.5 ms",
+                      absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)),
+      DiagnoseSlowPuts(service.log(), each));
 }
 
 }  // namespace

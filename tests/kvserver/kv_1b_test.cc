@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "sim/failure.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
 #include "tests/kvserver/rules.h"
@@ -17,6 +16,29 @@ namespace {
 
 using Outcome = KvService::Outcome;
 using Message = KvService::Message;
+
+// A Put that is rare in a client's work. `version` is the key's version.
+void PutUnusual(KvService& service, sim::Choices& chance, int client, const std::string& key,
+                uint64_t version) {
+  constexpr size_t kLongValue = 5000;
+  constexpr uint64_t kFarAhead = 1'000'000;
+  switch (chance.Choose(5, "kind")) {
+    case 0:
+      service.Put(client, key, "", version);
+      break;
+    case 1:
+      service.Put(client, key, service.NewText().append(kLongValue, 'z'), version);
+      break;
+    case 2:
+      service.Put(client, key, service.NewText(), version / 2);
+      break;
+    case 3:
+      service.Put(client, key, service.NewText(), version + kFarAhead);
+      break;
+    default:
+      service.CheckPut(client, "missing", service.NewText(), version + 1, Outcome::kNoKey);
+  }
+}
 
 LAB_TEST(Kv1B, LostRequest, 8, "A request is sent again until it arrives") {
   KvService service(world, {});
@@ -40,9 +62,10 @@ LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may retur
   const Outcome outcome = service.Put(0, "k", text, 1);
   // A server that remembers its answers can even say kOk.
   if (outcome != Outcome::kMaybe && outcome != Outcome::kOk) {
-    sim::Fail(kvserver_rules::kMaybe,
-              "a Put has written, but its reply was lost. The clerk called again and returned an "
-              "error, as if the Put has not written. The clerk cannot know that: return kMaybe");
+    service.Fail(
+        kvserver_rules::kMaybe,
+        "a Put has written, but its reply was lost. The clerk called again and returned an "
+        "error, as if the Put has not written. The clerk cannot know that: return kMaybe");
   }
   service.CheckGet(1, "k", {.outcome = Outcome::kOk, .value = text, .version = 2});
 }
@@ -78,23 +101,31 @@ LAB_TEST(Kv1B, OneClient, 8, "One client on an unreliable network") {
     const std::string text = service.NewText();
     const Outcome outcome = service.Put(0, "k", text, version);
     if (outcome != Outcome::kOk && outcome != Outcome::kMaybe) {
-      sim::Fail(kvserver_rules::kMaybe,
-                absl::StrFormat("a Put at the key's version %d returned an error, as if it has not "
-                                "written. No other client writes, so it has written, or it will",
-                                version));
+      service.Fail(
+          kvserver_rules::kMaybe,
+          absl::StrFormat("a Put at the key's version %d returned an error, as if it has not "
+                          "written. No other client writes, so it has written, or it will",
+                          version));
     }
     service.CheckGet(0, "k", {.outcome = Outcome::kOk, .value = text, .version = ++version});
   }
 }
 
 LAB_TEST(Kv1B, ManyClients, 12, "Many clients on an unreliable network") {
-  constexpr int kOperations = 60;
-  KvService service(world, {.clients = 5, .reliable = false});
+  constexpr int kRounds = 270;  // of all clients together
   sim::Choices& chance = world.choices("test");
+  const int clients = 3 + static_cast<int>(chance.Choose(5, "clients"));
+  const uint64_t keys = 1 + chance.Choose(3, "keys");
+  const uint64_t unusual_percent = 15 * chance.Choose(3, "unusual");
+  KvService service(world, {.clients = clients, .reliable = false});
   service.EachClient([&](int client) {
-    for (int i = 0; i < kOperations; ++i) {
-      const std::string key = absl::StrCat("k", chance.Choose(3, "key"));
+    for (int i = 0; i < kRounds / clients; ++i) {
+      const std::string key = absl::StrCat("k", chance.Choose(keys, "key"));
       const uint64_t version = service.Get(client, key).version;
+      if (chance.Chance(unusual_percent, 100, "unusual")) {
+        PutUnusual(service, chance, client, key, version);
+        continue;
+      }
       // Some clients write the same value. So a client cannot recognize its own Put by the value.
       const bool is_common = chance.Chance(1, 2, "common");
       service.Put(client, key, is_common ? "common" : service.NewText(), version);

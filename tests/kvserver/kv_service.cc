@@ -2,6 +2,7 @@
 
 #include "tests/kvserver/kv_service.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -13,8 +14,11 @@
 #include "linearizability/kv_model.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
+#include "tests/cluster/waits.h"
 #include "tests/harness/registry.h"
+#include "tests/kvserver/lock_mistake.h"
 #include "tests/kvserver/rules.h"
+#include "tests/kvserver/wrong_result.h"
 
 namespace tests {
 namespace {
@@ -30,31 +34,11 @@ constexpr sim::NodeId kServer = 0;
 constexpr absl::Duration kLongestOperation = kvserver_rules::kProgress.time();
 constexpr absl::Duration kLongestWork = kvserver_rules::kProgress.time(1);
 
-// The first things to check if an operation does not return, or returns without a call.
-struct Hints {
-  const char* endless;
-  const char* silent;
-};
-Hints HintsFor(kvserver::OperationKind kind) {
-  switch (kind) {
-    case kvserver::OperationKind::kGet:
-    case kvserver::OperationKind::kPut:
-      break;
-    case kvserver::OperationKind::kAcquire:
-      return {.endless =
-                  "Replay the run: which value does the lock's key have, and how long does "
-                  "Acquire() sleep?",
-              .silent =
-                  "A lock is a key on the server: Acquire() reads and writes it with the "
-                  "clerk (kvserver/lock.cc)"};
-    case kvserver::OperationKind::kRelease:
-      return {.endless = "Does Release() end if the client no longer holds the lock?",
-              .silent =
-                  "A lock is a key on the server: Release() writes it with the clerk "
-                  "(kvserver/lock.cc)"};
-  }
-  return {.endless = "Does the clerk call again when there is no reply?",
-          .silent = "The clerk calls the server until a reply comes (kvserver/clerk.cc)"};
+// The student's function of an operation, for reports.
+std::string FunctionOf(kvserver::OperationKind kind) {
+  constexpr const char* kFunctions[] = {"the clerk's Get()", "the clerk's Put()", "Acquire()",
+                                        "Release()"};
+  return kFunctions[static_cast<size_t>(kind)];
 }
 
 bool IsPutOf(int client, const labrpc::Call& call) {
@@ -80,6 +64,8 @@ KvService::KvService(sim::World& world, const Options& options)
   machines_.SetWatch([this](const labrpc::Call& call) {
     const int client = call.from - NodeOf(0);
     if (client < 0) return;
+    log_.Observe(call, world_.now());
+    clerks_.Observe(call, world_.now());
     if (call.state == Message::kReplied) ++answers_[Index(client)];
     if (call.state == Message::kRequestSent && IsPutOf(client, call)) {
       last_puts_[Index(client)] = call;
@@ -120,16 +106,19 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
                                           const std::string& name) {
   const int64_t answers_before = answers_[Index(client)];
   Log(client, name);
+  log_.Begins(
+      NodeOf(client),
+      {.client = client, .args = args, .name = absl::StrFormat("client %d's %s", client, name)});
+  clerks_.Begin(NodeOf(client), world_.now());
   if (viewer::Recording* recording = world_.recording()) {
     recording->Began(NodeOf(client), name, -1);
   }
   const std::optional<std::string> bytes =
       network().Ask(NodeOf(client), "Judge.Operate", labgob::Encode(args), kLongestOperation);
   if (!bytes.has_value()) {
-    sim::Fail(
-        kvserver_rules::kProgress,
-        absl::StrFormat("client %d's %s has not returned after %s. %s", client, name,
-                        absl::FormatDuration(kLongestOperation), HintsFor(args.kind).endless));
+    FailForLateness(kvserver_rules::kProgress, client,
+                    absl::StrFormat("client %d's %s has not returned after %s", client, name,
+                                    absl::FormatDuration(kLongestOperation)));
   }
   const auto reply = labgob::Decode<kvserver::OperateReply>(*bytes);
   if (!reply.ok()) {
@@ -138,10 +127,17 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
                               "kvserver/program.cc may send reports to the tests",
                               client, reply.status().message()));
   }
+  log_.Returns(NodeOf(client), *reply);
   if (answers_[Index(client)] == answers_before) {
-    sim::Fail(kvserver_rules::kAsksServer,
-              absl::StrFormat("client %d's %s has returned without an answer from the server. %s",
-                              client, name, HintsFor(args.kind).silent));
+    const int64_t calls = clerks_.CountCalls(NodeOf(client));
+    Fail(kvserver_rules::kAsksServer,
+         absl::StrFormat("client %d's %s has returned without an answer from the server", client,
+                         name),
+         {.seen = {calls == 0
+                       ? "The client made no call for it."
+                       : absl::StrFormat("Calls for it: %d. None of them had got a reply.", calls)},
+          .step = FunctionOf(args.kind) + (calls == 0 ? ": it must call the server"
+                                                      : ": it must call until a reply comes")});
   }
   return *reply;
 }
@@ -198,9 +194,9 @@ void KvService::CheckGet(int client, const std::string& key, const Result& wante
   if (got == wanted) return;
   const VersionedKvModel model;
   const VersionedKvInput input{.kind = VersionedKvInput::Kind::kGet, .key = key};
-  sim::Fail(kvserver_rules::kAnswers,
-            absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
-                            model.Result(input, got), model.Result(input, wanted)));
+  Fail(kvserver_rules::kAnswers,
+       absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
+                       model.Result(input, got), model.Result(input, wanted)));
 }
 
 void KvService::CheckPut(int client, const std::string& key, const std::string& value,
@@ -210,10 +206,10 @@ void KvService::CheckPut(int client, const std::string& key, const std::string& 
   const VersionedKvModel model;
   const VersionedKvInput input{
       .kind = VersionedKvInput::Kind::kPut, .key = key, .value = value, .version = version};
-  sim::Fail(got == Outcome::kMaybe ? kvserver_rules::kMaybe : kvserver_rules::kAnswers,
-            absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
-                            model.Result(input, {.outcome = got}),
-                            model.Result(input, {.outcome = wanted})));
+  Fail(got == Outcome::kMaybe ? kvserver_rules::kMaybe : kvserver_rules::kAnswers,
+       absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
+                       model.Result(input, {.outcome = got}),
+                       model.Result(input, {.outcome = wanted})));
 }
 
 void KvService::CheckHistory() {
@@ -223,10 +219,9 @@ void KvService::CheckHistory() {
     sim::Fail(Verdict::kFrameworkFault,
               "it is unknown whether the history is linearizable: " + report.explanation);
   }
-  sim::Fail(
-      kvserver_rules::kLinearizable,
-      absl::StrFormat("no single table can give these answers, one operation after the other: %s",
-                      report.explanation));
+  Fail(kvserver_rules::kLinearizable,
+       absl::StrFormat("no single table can give these answers, one operation after the other: %s",
+                       report.explanation));
 }
 
 void KvService::Acquire(int client, const std::string& lock) {
@@ -235,10 +230,10 @@ void KvService::Acquire(int client, const std::string& lock) {
   LogReturn(client, name, "returned");
   const auto [holder, is_free] = holders_.emplace(lock, client);
   if (is_free) return;
-  sim::Fail(kvserver_rules::kOneHolder,
-            absl::StrFormat("client %d's %s has returned, but client %d holds "
-                            "the lock",
-                            client, name, holder->second));
+  Fail(kvserver_rules::kOneHolder,
+       absl::StrFormat("client %d's %s has returned, but client %d holds the lock", client, name,
+                       holder->second),
+       DiagnoseTwoHolders(log_, lock, holder->second, client));
 }
 
 void KvService::Release(int client, const std::string& lock) {
@@ -246,6 +241,37 @@ void KvService::Release(int client, const std::string& lock) {
   holders_.erase(lock);
   Operate(client, {.kind = kvserver::OperationKind::kRelease, .key = lock}, name);
   LogReturn(client, name, "returned");
+}
+
+// ---- Failures. ----
+
+void KvService::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  // A clerk and a lock may go wrong only because the server has misled them.
+  failure.diagnosis =
+      FindMistakeOfServer(log_).value_or(FindMistakeOfClerk(log_).value_or(std::move(diagnosis)));
+  sim::Fail(std::move(failure));
+}
+
+void KvService::FailForLateness(const sim::Rule& rule, int client, std::string message) {
+  const auto late = std::ranges::find(log_.operations().rbegin(), log_.operations().rend(), client,
+                                      &CallLog::Operation::client);
+  const kvserver::OperationKind kind = late->args.kind;
+  const ClerkBlock block = clerks_.FindBlock(NodeOf(client), {kServer}, world_.now());
+  const bool is_silent = block.step == ClerkBlock::Step::kNoAnswer ||
+                         block.step == ClerkBlock::Step::kNoCall ||
+                         clerks_.IsSilent(NodeOf(client), world_.now());
+  const bool is_of_lock =
+      kind == kvserver::OperationKind::kAcquire || kind == kvserver::OperationKind::kRelease;
+  if (is_of_lock && !is_silent) Fail(rule, std::move(message), DiagnoseEndlessLock(log_, client));
+  sim::Diagnosis diagnosis{.seen = {block.sentence + "."},
+                           .step = FunctionOf(kind) + ": its loop and its pauses"};
+  if (block.step == ClerkBlock::Step::kNoAnswer)
+    diagnosis.step = "the server's handler of this request";
+  if (is_silent)
+    AddWaits(world_, block.step == ClerkBlock::Step::kNoAnswer ? kServer : NodeOf(client),
+             &diagnosis);
+  Fail(rule, std::move(message), std::move(diagnosis));
 }
 
 // ---- Directed tests. ----

@@ -19,9 +19,12 @@
 #include "kvserver/program.h"
 #include "labrpc/network.h"
 #include "linearizability/versioned_kv_model.h"
+#include "sim/failure.h"
 #include "sim/sim.h"
 #include "sim/world/world.h"
+#include "tests/cluster/clerk_watch.h"
 #include "tests/harness/machines.h"
+#include "tests/kvserver/call_log.h"
 
 namespace tests {
 
@@ -40,6 +43,7 @@ class KvService {
 
   int clients() const { return clients_; }
   labrpc::Network& network() { return machines_.network(); }
+  const CallLog& log() const { return log_; }
   // Returns a new text.
   std::string NewText();
   // Runs `work` for each client at the same time, and waits until all have returned.
@@ -59,6 +63,10 @@ class KvService {
   // Fails the run if two clients hold the lock at once.
   void Acquire(int client, const std::string& lock);
   void Release(int client, const std::string& lock);
+
+  // Fails the run. The report names the first mistake of the server or a clerk that the calls show.
+  // If they show none, it has `diagnosis`.
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis = {});
 
   // --- Directed tests. ---
 
@@ -92,12 +100,16 @@ class KvService {
   // Runs an operation on the client's machine. `name` is for messages, such as `Get("k")`.
   kvserver::OperateReply Operate(int client, const kvserver::OperateArgs& args,
                                  const std::string& name);
+  // Fails the run for the client's open operation.
+  [[noreturn]] void FailForLateness(const sim::Rule& rule, int client, std::string message);
   void Log(int client, const std::string& line);
   void LogReturn(int client, const std::string& name, const std::string& result);
 
   sim::World& world_;
   const int clients_;
   Machines machines_;
+  CallLog log_;
+  ClerkWatch clerks_;
   std::vector<int64_t> answers_;  // replies that have reached each client
   std::vector<labrpc::Call> last_puts_;
   linearizability::HistoryOf<Operation> history_;

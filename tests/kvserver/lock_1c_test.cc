@@ -7,7 +7,6 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
-#include "sim/failure.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
 #include "tests/kvserver/rules.h"
@@ -17,14 +16,21 @@ namespace {
 
 using Message = KvService::Message;
 
-// Each client takes the lock several times, and keeps it for a while.
-void TakeTurns(KvService& service, sim::Choices& chance, int turns) {
+struct Turns {
+  int turns = 10;  // of each client
+  uint64_t locks = 1;
+  uint64_t longest_micros = 5000;  // with the lock, and between two turns
+};
+
+// Each client takes a lock several times, and keeps it for a while.
+void TakeTurns(KvService& service, sim::Choices& chance, const Turns& turns) {
   service.EachClient([&](int client) {
-    for (int turn = 0; turn < turns; ++turn) {
-      service.Acquire(client, "lock");
-      sim::SleepFor(absl::Microseconds(chance.Choose(5000, "hold")));
-      service.Release(client, "lock");
-      sim::SleepFor(absl::Microseconds(chance.Choose(5000, "pause")));
+    for (int turn = 0; turn < turns.turns; ++turn) {
+      const char* const lock = turns.locks > 1 && chance.Chance(1, 2, "lock") ? "other" : "lock";
+      service.Acquire(client, lock);
+      sim::SleepFor(absl::Microseconds(chance.Choose(turns.longest_micros, "hold")));
+      service.Release(client, lock);
+      sim::SleepFor(absl::Microseconds(chance.Choose(turns.longest_micros, "pause")));
     }
   });
 }
@@ -41,7 +47,7 @@ LAB_TEST(Lock1C, OneClient, 6, "A client takes a lock again and again") {
 
 LAB_TEST(Lock1C, ManyClients, 10, "Only one client at a time holds a lock") {
   KvService service(world, {.clients = 6});
-  TakeTurns(service, world.choices("test"), 10);
+  TakeTurns(service, world.choices("test"), {});
 }
 
 LAB_TEST(Lock1C, WaitsInPeace, 5, "Clients that wait for a lock make few calls") {
@@ -58,11 +64,13 @@ LAB_TEST(Lock1C, WaitsInPeace, 5, "Clients that wait for a lock make few calls")
   sim::SleepFor(absl::Seconds(kSeconds));
   const int64_t calls = service.CallsOf(1);
   if (calls > kMostCalls) {
-    sim::Fail(kvserver_rules::kWaitInPeace,
-              absl::StrFormat("a client waited %d s for a lock and called the server %d times; at "
-                              "most %d are allowed. Sleep for at least 10 ms between two looks at "
-                              "the lock",
-                              kSeconds, calls, kMostCalls));
+    service.Fail(
+        kvserver_rules::kWaitInPeace,
+        absl::StrFormat("a client waited %d s for a lock and called the server %d times; at "
+                        "most %d are allowed. Sleep for at least 10 ms between two looks at "
+                        "the lock",
+                        kSeconds, calls, kMostCalls),
+        {.step = "Acquire(): its pause while another client holds the lock"});
   }
   service.Release(0, "lock");
   while (!has_returned) sim::SleepFor(absl::Milliseconds(1));
@@ -118,8 +126,13 @@ LAB_TEST(Lock1C, ReleaseTooLate, 8, "Release leaves the lock alone if another cl
 }
 
 LAB_TEST(Lock1C, Unreliable, 12, "Many clients on an unreliable network") {
-  KvService service(world, {.clients = 5, .reliable = false});
-  TakeTurns(service, world.choices("test"), 10);
+  sim::Choices& mix = world.choices("workload");
+  const int clients = 2 + static_cast<int>(mix.Choose(5, "clients"));
+  KvService service(world, {.clients = clients, .reliable = false});
+  TakeTurns(service, world.choices("test"),
+            {.turns = 48 / clients,
+             .locks = 1 + mix.Choose(2, "locks"),
+             .longest_micros = mix.Chance(1, 2, "slow") ? 50'000U : 1000U});
 }
 
 }  // namespace

@@ -1,0 +1,24 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/cluster/waits.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+
+namespace tests {
+
+void AddWaits(sim::World& world, sim::NodeId node, sim::Diagnosis* diagnosis) {
+  constexpr sim::Nanos kLongWait = 1'500'000'000;
+  constexpr size_t kMostFibers = 5;
+  if (!world.up(node)) return;
+  std::vector<std::string> fibers = world.DescribeFibers(node, kLongWait);
+  fibers.resize(std::min(fibers.size(), kMostFibers));
+  for (const std::string& fiber : fibers)
+    diagnosis->seen.push_back(absl::StrFormat("On n%d, %s.", node, fiber));
+}
+
+}  // namespace tests

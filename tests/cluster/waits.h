@@ -1,0 +1,16 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#ifndef RAFTLAB_TESTS_CLUSTER_WAITS_H_
+#define RAFTLAB_TESTS_CLUSTER_WAITS_H_
+
+#include "sim/failure.h"
+#include "sim/world/world.h"
+
+namespace tests {
+
+// Adds the node's fibers that have waited for a long time, with their places in the program.
+void AddWaits(sim::World& world, sim::NodeId node, sim::Diagnosis* diagnosis);
+
+}  // namespace tests
+
+#endif  // RAFTLAB_TESTS_CLUSTER_WAITS_H_
