@@ -156,8 +156,21 @@ void Director::Await(const std::function<bool()>& happened, std::string_view wha
 void Director::AwaitVotes(int candidate, const std::vector<int>& voters,
                           const std::function<bool()>& happened, std::string_view what) {
   constexpr int kHeadStarts = 8;
-  // With pre-votes, a candidate cannot begin a term while its voters are paused.
-  const bool can_help = !has_pre_votes() && !cluster_.is_steady();
+  if (has_pre_votes()) {
+    if (TryAwait(happened, absl::Seconds(needs_head_starts_ ? 0 : 5))) return;
+    // Rivals that get pre-votes may begin new terms so fast that the candidate never stands.
+    needs_head_starts_ = true;
+    const Rule before = pre_vote_rule_;
+    pre_vote_rule_ = [=](const Call& call) {
+      if (call.from != candidate) return Fate::kLose;
+      return before ? before(call) : Fate::kDeliver;
+    };
+    Await(happened, what);
+    pre_vote_rule_ = before;
+    return;
+  }
+  // A steady candidate cannot begin a term while its voters are paused.
+  const bool can_help = !voters.empty() && !cluster_.is_steady();
   for (int i = 0; can_help && i < kHeadStarts; ++i) {
     if (TryAwait(happened, absl::Seconds(needs_head_starts_ ? 2 : 12))) return;
     needs_head_starts_ = true;
@@ -186,17 +199,24 @@ void Director::GiveHeadStart(int candidate, const std::vector<int>& voters) {
   for (const int server : paused) cluster_.Resume(server);
 }
 
+std::function<bool()> Director::IsHeld(const Filter& filter, std::optional<Call>& held) const {
+  return [this, filter, &held, seen = size_t{0}]() mutable {
+    // Only a newly sent message can be newly held. The first look finds older ones, too.
+    if (seen == sent_.size() && seen > 0) return false;
+    seen = sent_.size();
+    return (held = FindHeld(filter)).has_value();
+  };
+}
+
 Call Director::AwaitHeld(const Filter& filter, std::string_view what) {
   std::optional<Call> held;
-  size_t seen = 0;
-  Await(
-      [&] {
-        // Only a newly sent message can be newly held. The first look finds older ones, too.
-        if (seen == sent_.size() && seen > 0) return false;
-        seen = sent_.size();
-        return (held = FindHeld(filter)).has_value();
-      },
-      what);
+  Await(IsHeld(filter, held), what);
+  return *held;
+}
+
+Call Director::AwaitHeldOf(int candidate, const Filter& filter, std::string_view what) {
+  std::optional<Call> held;
+  AwaitVotes(candidate, {}, IsHeld(filter, held), what);
   return *held;
 }
 

@@ -92,9 +92,12 @@ class Director {
   void Await(const std::function<bool()>& happened, std::string_view what);
   // The same for an event that needs a vote of `voters` for `candidate`. Voters with shorter timeouts
   // may always stand first. If the wait takes long, they are paused until the candidate is ahead.
+  // With pre-votes, only those of the candidate travel from then on, so `voters` may be empty.
   void AwaitVotes(int candidate, const std::vector<int>& voters,
                   const std::function<bool()>& happened, std::string_view what);
   labrpc::Call AwaitHeld(const Filter& filter, std::string_view what);
+  // The same for a RequestVote of `candidate`, with the help of AwaitVotes().
+  labrpc::Call AwaitHeldOf(int candidate, const Filter& filter, std::string_view what);
   // Delivers a held request and waits until the reply leaves, even if the reply is held.
   labrpc::Call DeliverAndAwaitReply(const labrpc::Call& held);
 
@@ -131,8 +134,11 @@ class Director {
   // Lets `leader` hear of the newer term of `follower` only in refusals of `method`, and checks that
   // it adopts the term. Returns false if no such refusal comes. REQUIRES: three servers.
   bool CheckRefusalDeposes(int leader, int follower, const char* method);
+  // Checks that the caller adopts the term of this refusal, which it has just received.
+  void CheckAdopts(const labrpc::Call& refusal);
   // Delivers requests for votes between the two until they are in the same term, and nothing else.
-  void ShareTerms(int one, int other);
+  // Returns that term.
+  int64_t ShareTerms(int one, int other);
   // Disconnects the leader. The two others then stand for election in the same term, and all their
   // messages are lost. Returns the request of one for the other's vote. REQUIRES: three servers.
   labrpc::Call SplitVote();
@@ -201,6 +207,8 @@ class Director {
   // True for the retry of a RequestVote whose reply the current rule has lost.
   bool IsVainRetry(const labrpc::Call& call, Fate fate);
   void GiveHeadStart(int candidate, const std::vector<int>& voters);
+  // A condition that stores the first matching held message in `held`.
+  std::function<bool()> IsHeld(const Filter& filter, std::optional<labrpc::Call>& held) const;
   bool Leads(int server);
 
   Cluster& cluster_;

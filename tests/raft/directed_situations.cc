@@ -49,7 +49,8 @@ VoteRequest Director::AwaitVoteRequest(int candidate) {
   LoseAll();
   const size_t from = sent_.size();
   std::optional<VoteRequest> request;
-  Await(
+  AwaitVotes(
+      candidate, {},
       [&] {
         for (size_t i = from; i < sent_.size(); ++i) {
           const Call& call = sent_[i];
@@ -103,12 +104,7 @@ int64_t Director::Elect(int leader, const std::vector<int>& voters, const Except
     SleepMillis(9);
     return false;
   };
-  if (has_pre_votes() && TryAwait(is_elected, absl::Seconds(5))) return term;
-  // Rivals that get pre-votes may begin new terms so fast that the chosen server never stands.
-  const Rule before = pre_vote_rule_;
-  if (!before) LimitPreVotes([leader](const Call& call) { return call.from == leader; });
   AwaitVotes(leader, voters, is_elected, what);
-  pre_vote_rule_ = before;
   return term;
 }
 
@@ -137,7 +133,8 @@ void Director::Depose(int leader, int by) {
     }
     return call.from == by && call.to == leader && IsRequest(call) ? Fate::kDeliver : Fate::kLose;
   });
-  Await(
+  AwaitVotes(
+      by, {},
       [&] {
         const auto state = cluster_.GetState(leader);
         if (state.has_value() && !state->is_leader) return true;
@@ -166,29 +163,36 @@ bool Director::CheckRefusalDeposes(int leader, int follower, const char* method)
     if (IsBetween(call, leader, follower) && call.method == method) return Fate::kDeliver;
     return std::nullopt;
   });
-  int64_t told = 0;
+  std::optional<Call> refusal;
   const auto is_refused = [&, next = from]() mutable {
     for (; next < sent_.size(); ++next) {
       const Call& call = sent_[next];
       if (!IsBetween(call, leader, follower) || !IsReply(call, method)) continue;
-      if (fates_[next] == Fate::kDeliver) told = std::max(told, ReadReplyTerm(call));
+      if (fates_[next] == Fate::kDeliver && ReadReplyTerm(call) > state->term) refusal = call;
     }
-    return told > state->term;
+    return refusal.has_value();
   };
   if (!TryAwait(is_refused, absl::Seconds(3))) return false;
-  const double told_at = Seconds(cluster_.world().now());
-  sim::SleepFor(raft_rules::kNewestTerm.time());
-  const int64_t term = cluster_.GetState(leader)->term;
-  if (term >= told) return true;
-  cluster_.Fail(
-      raft_rules::kNewestTerm,
-      absl::StrFormat("n%d learned of term %d at %.3f s, when n%d refused its %s, but is "
-                      "still in term %d. A newer term counts in replies, too (Figure 2, "
-                      "Rules for All Servers, rule 2)",
-                      leader, told, told_at, follower, absl::StripPrefix(method, "Raft."), term));
+  CheckAdopts(*refusal);
+  return true;
 }
 
-void Director::ShareTerms(int one, int other) {
+void Director::CheckAdopts(const Call& refusal) {
+  const int64_t told = ReadReplyTerm(refusal);
+  const double told_at = Seconds(cluster_.world().now());
+  sim::SleepFor(raft_rules::kNewestTerm.time());
+  const int64_t term = cluster_.GetState(refusal.from)->term;
+  if (term >= told) return;
+  cluster_.Fail(raft_rules::kNewestTerm,
+                absl::StrFormat("n%d learned of term %d at %.3f s, when n%d refused its %s, but is "
+                                "still in term %d. A newer term counts in replies, too (Figure 2, "
+                                "Rules for All Servers, rule 2)",
+                                refusal.from, told, told_at, refusal.to,
+                                absl::StripPrefix(refusal.method, "Raft."), term));
+}
+
+int64_t Director::ShareTerms(int one, int other) {
+  int64_t term = 0;
   SetRule([one, other](const Call& call) {
     const bool tells = (IsBetween(call, one, other) || IsBetween(call, other, one)) &&
                        IsRequest(call, kRequestVote);
@@ -199,6 +203,7 @@ void Director::ShareTerms(int one, int other) {
         const auto state = cluster_.GetState(one);
         const auto other_state = cluster_.GetState(other);
         if (state.has_value() && other_state.has_value() && state->term == other_state->term) {
+          term = state->term;
           return true;
         }
         SleepMillis(9);
@@ -206,6 +211,7 @@ void Director::ShareTerms(int one, int other) {
       },
       absl::StrFormat("n%d and n%d, which hear of each other's terms, were in the same", one,
                       other));
+  return term;
 }
 
 Call Director::SplitVote() {

@@ -17,6 +17,18 @@ namespace {
 
 using labrpc::Call;
 
+// A leader without a majority may step down. Then copies take the place of its heartbeats.
+void RepeatMissingHeartbeats(Cluster& cluster, const Director& director, int leader) {
+  constexpr sim::Nanos kLongestInterval = 250'000'000;
+  for (int server = 0; server < cluster.size(); ++server) {
+    const Call* const last = director.LastSent([=](const Call& call) {
+      return IsBetween(call, leader, server) && IsRequest(call, kAppendEntries);
+    });
+    if (last == nullptr || !cluster.connected(server)) continue;
+    if (cluster.world().now() - last->sent_at > kLongestInterval) cluster.network().Repeat(*last);
+  }
+}
+
 // Figure 2, Rules for Followers: only AppendEntries of the *current* leader reset the timer.
 LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an election") {
   Cluster cluster(world, {.servers = 5});
@@ -29,16 +41,13 @@ LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an e
 
   // The deposed leader can send to the other three servers, but receives nothing.
   const int64_t term = state.has_value() ? state->term : 0;
-  int stale = 0;
   for (int server = 0; server < cluster.size(); ++server) {
     if (server != deposed && server != leader) cluster.network().SetLink(deposed, server, true);
   }
-  director.SetRule([&stale, deposed, term](const Call& call) {
+  director.SetRule([deposed](const Call& call) {
     if (call.to == deposed) return Fate::kLose;
     if (call.from != deposed) return Fate::kDeliver;
-    if (!IsRequest(call, kAppendEntries)) return Fate::kLose;
-    stale += ReadAppendRequest(call).term < term ? 1 : 0;
-    return Fate::kDeliver;
+    return IsRequest(call, kAppendEntries) ? Fate::kDeliver : Fate::kLose;
   });
   int winner = -1;
   const auto elected = [&] {
@@ -47,6 +56,7 @@ LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an e
       const auto now = cluster.GetState(server);
       if (now.has_value() && now->is_leader && now->term > term) winner = server;
     }
+    RepeatMissingHeartbeats(cluster, director, deposed);
     SleepMillis(9);
     return winner != -1;
   };
@@ -55,13 +65,10 @@ LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an e
         raft_rules::kHardElection,
         absl::StrFormat(
             "no leader in %s after n%d was cut off, though three of five servers can reach each "
-            "other. They heard only %d heartbeats of n%d, a deposed leader. Refuse an "
+            "other. They heard only heartbeats of n%d, a deposed leader. Refuse an "
             "AppendEntries of an older term, and do not reset the election timer (section 5.1; "
             "Figure 2, AppendEntries, rule 1, and Rules for Followers)",
-            raft_rules::kHardElection.Shown(), leader, stale, deposed));
-  }
-  if (stale == 0) {
-    Skip(absl::StrFormat("n%d, which hears nothing, sent no heartbeat any more", deposed));
+            raft_rules::kHardElection.Shown(), leader, deposed));
   }
 }
 
@@ -72,7 +79,8 @@ constexpr int kRounds = 8;
 void SurpriseWithNewerTerm(Cluster& cluster, Director& director, int server, int rival,
                            int64_t term) {
   cluster.world().Pause(server);
-  const Call request = director.AwaitHeld(
+  const Call request = director.AwaitHeldOf(
+      rival,
       [&](const Call& call) { return call.from == rival && ReadVoteRequest(call).term >= term; },
       absl::StrFormat("n%d, which hears nothing, campaigned in term %d or later", rival, term));
   director.Deliver(request);
@@ -96,7 +104,7 @@ LAB_TEST(Raft2A, OverruledCandidate, 4, "A candidate that hears of a newer term"
     const bool in_election = call.method == kRequestVote || call.method == kAppendEntries;
     return in_election ? Fate::kLose : Fate::kDeliver;
   });
-  for (int round = 0; round < kRounds; ++round) {
+  for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
     const auto state = cluster.GetState(candidate);
     const Call* last = director.LastSent(
         [&](const Call& call) { return call.from == rival && IsRequest(call, kRequestVote); });
@@ -111,6 +119,13 @@ LAB_TEST(Raft2A, OverruledCandidate, 4, "A candidate that hears of a newer term"
   }
 }
 
+// A server gets pre-votes only with a good log. So it must receive the no-op of a new leader.
+void ShareNoop(Director& director, int leader, const std::vector<int>& followers) {
+  if (!director.has_pre_votes()) return;
+  director.Elect(leader, followers);
+  SleepMillis(500);
+}
+
 // Figure 2, Rules for Leaders: a leader leads only the term in which it was elected.
 LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
   Cluster cluster(world, {.servers = 5});
@@ -118,6 +133,7 @@ LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
   const int leader = cluster.AwaitOneLeader();
   const int rival = cluster.After(leader);
   for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
+    ShareNoop(director, leader, {rival, cluster.After(leader, 2), cluster.After(leader, 3)});
     const int64_t term =
         director.Elect(leader, {cluster.After(leader, 2), cluster.After(leader, 3)});
     director.SetRule([=](const Call& call) {
@@ -260,14 +276,16 @@ LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote and a newer term come
   const int voter = cluster.After(candidate);
   const int rival = cluster.After(candidate, 2);
   for (int round = 0; round < 3 * kRounds && director.HasTimeForRound(); ++round) {
+    ShareNoop(director, candidate, {voter, rival});
     director.Depose(candidate, rival);
     const Call vote = HoldDecidingVote(director, candidate, voter, rival);
     const int64_t term = ReadVoteRequest(vote).term;
     cluster.Pause(candidate);
     // The voter's own elections would disturb the candidate, but the rival may need its pre-vote.
     if (!director.has_pre_votes()) cluster.Pause(voter);
-    director.Await([&] { return IsBeyond(cluster, rival, term); },
-                   absl::StrFormat("n%d, which hears nothing, began a newer term", rival));
+    director.AwaitVotes(
+        rival, {}, [&] { return IsBeyond(cluster, rival, term); },
+        absl::StrFormat("n%d, which hears nothing, began a newer term", rival));
     const std::optional<Call> request = director.FindHeld(
         [&](const Call& call) { return call.to == rival && ReadVoteRequest(call).term == term; });
     director.Deliver(vote);

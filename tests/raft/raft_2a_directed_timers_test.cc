@@ -26,11 +26,13 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
     // previous leader, hears only the first of them.
     const int voter = cluster.AwaitOneLeader();
     director.Depose(voter, cluster.After(voter));
-    director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
+    const int64_t shared = director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
     director.Forget();
     director.LetStandTogether(cluster.After(voter), cluster.After(voter, 2));
     int leader = -1;
-    director.SetRule([&leader, voter](const Call& call) {
+    director.SetRule([&leader, voter, shared](const Call& call) {
+      // A candidate may repeat the requests of its last election.
+      if (call.method == kRequestVote && ReadVoteRequest(call).term <= shared) return Fate::kLose;
       if (call.from == voter || call.to != voter) return Fate::kLose;
       if (IsRequest(call, kRequestVote) && leader == -1) leader = call.from;
       return call.from == leader ? Fate::kDeliver : Fate::kLose;
@@ -45,10 +47,11 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
     if (!has_won) return false;  // the voter's own elections kept its term ahead
     const int candidate = 3 - voter - leader;
     const auto stands = [&](const Call& call) {
-      return call.from == candidate && IsRequest(call, kRequestVote);
+      return call.from == candidate && IsRequest(call, kRequestVote) &&
+             ReadVoteRequest(call).term > shared;
     };
-    director.Await([&] { return director.LastSent(stands) != nullptr; },
-                   absl::StrFormat("n%d, which hears nothing, stood for election", candidate));
+    const auto has_stood = [&] { return director.LastSent(stands) != nullptr; };
+    if (!director.TryAwait(has_stood, raft_rules::kTimerRuns.time())) return false;
     if (ReadVoteRequest(*director.LastSent(stands)).term != term) return false;
 
     // From now on the candidate hears the leader, and no server hears the candidate.
@@ -82,8 +85,8 @@ Call HoldOldRequest(Director& director, int leader, int follower, int stale) {
     const bool asks = IsBetween(call, stale, follower) && IsRequest(call, kRequestVote);
     return asks ? Fate::kHold : Fate::kLose;
   });
-  const Call request = director.AwaitHeld(
-      [](const Call& call) { return IsRequest(call, kRequestVote); },
+  const Call request = director.AwaitHeldOf(
+      stale, [](const Call& call) { return IsRequest(call, kRequestVote); },
       absl::StrFormat("n%d, which hears nothing, asked n%d for its vote", stale, follower));
   director.Await(
       [&] {

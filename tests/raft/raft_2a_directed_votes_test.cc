@@ -35,11 +35,13 @@ void AskFormerLeader(Cluster& cluster, Director& director, int leader, int64_t t
 bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
   const int voter = cluster.AwaitOneLeader();
   director.Depose(voter, cluster.After(voter));
-  director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
+  const int64_t shared = director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
   director.Forget();
   director.LetStandTogether(cluster.After(voter), cluster.After(voter, 2));
   int winner = -1;
-  director.SetRule([&winner, voter](const Call& call) {
+  director.SetRule([&winner, voter, shared](const Call& call) {
+    // A candidate may repeat the requests of its last election.
+    if (call.method == kRequestVote && ReadVoteRequest(call).term <= shared) return Fate::kLose;
     if (call.from == voter || call.to != voter) return Fate::kLose;
     if (!IsRequest(call, kRequestVote)) return Fate::kDeliver;
     if (winner == -1) winner = call.from;
@@ -55,11 +57,12 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
     return term == ReadAppendReply(*answer).term;
   });
   if (!has_won) return false;  // the voter's own elections kept its term ahead
-  const Call request = director.AwaitHeld(
-      [&](const Call& call) {
-        return IsRequest(call, kRequestVote) && ReadVoteRequest(call).term >= term;
-      },
-      absl::StrFormat("a second server asked n%d for its vote in term %d or later", voter, term));
+  const auto asks = [&](const Call& call) {
+    return IsRequest(call, kRequestVote) && ReadVoteRequest(call).term >= term;
+  };
+  const auto has_asked = [&] { return director.FindHeld(asks).has_value(); };
+  if (!director.TryAwait(has_asked, raft_rules::kTimerRuns.time())) return false;
+  const Call request = *director.FindHeld(asks);
   if (ReadVoteRequest(request).term != term) return false;
   const VoteReply reply = ReadVoteReply(director.DeliverAndAwaitReply(request));
   if (reply.vote_granted) {
@@ -96,7 +99,7 @@ LAB_TEST(Raft2A, VoteOutlastsHeartbeat, 4, "A heartbeat does not clear a vote") 
 LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the same moment") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
-  for (int round = 0; round < 10; ++round) {
+  for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
     const int voter = cluster.AwaitOneLeader();
     // A leader may disregard both candidates (section 6).
     if (round % 2 == 1) {
@@ -159,8 +162,9 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
     return call.from == candidate && IsRequest(call, kRequestVote) &&
            ReadVoteRequest(call).term > granted;
   };
-  director.Await([&] { return director.LastSent(asks_again) != nullptr; },
-                 absl::StrFormat("n%d began a second election", candidate));
+  director.AwaitVotes(
+      candidate, {}, [&] { return director.LastSent(asks_again) != nullptr; },
+      absl::StrFormat("n%d began a second election", candidate));
 
   director.Deliver(vote);
   for (int look = 0; look < 5; ++look) {

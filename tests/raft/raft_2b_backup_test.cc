@@ -140,7 +140,8 @@ LAB_TEST(Raft2B, BackupOverLostTerm, 1, "Fast backup over a term that the leader
       SleepMillis(9);
       return cluster.GetState(backup.follower)->is_leader;
     };
-    if (!director.TryAwait(leads, absl::Seconds(10))) return false;
+    director.AwaitVotes(backup.follower, backup.voters, leads,
+                        absl::StrFormat("n%d was elected", backup.follower));
     return backup.GiveMany(backup.follower, {}) &&
            backup.CheckIsFast(
                "The follower has many entries of a term that the leader's log lacks. A refusal "

@@ -39,20 +39,21 @@ struct Committed {
 // If `quietly`, the keeper does not learn that the entry is committed. Returns nullopt if the
 // leader loses its term meanwhile.
 std::optional<Committed> CommitWithOne(Cluster& cluster, Director& director, bool quietly) {
-  const int64_t before =
-      cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   const int leader = cluster.AwaitOneLeader();
   const int keeper = cluster.After(leader);
   const int other = cluster.After(leader, 2);
   director.LetStandEarly(other, leader);
+  const auto index = std::make_shared<int64_t>(INT64_MAX);  // of the entry
   director.Follow(leader, {keeper}, [=](const labrpc::Call& call) -> std::optional<Fate> {
     const bool tells = quietly && call.from == leader && IsRequest(call, kAppendEntries) &&
-                       ReadAppendRequest(call).leader_commit > before;
+                       ReadAppendRequest(call).leader_commit >= *index;
     if (tells) return Fate::kLose;
     return std::nullopt;
   });
   const auto entry = director.Give(leader);
   if (!entry.has_value()) return std::nullopt;
+  *index = entry->index;
   const auto committed = [&] { return cluster.CountApplied(entry->index) > 0; };
   if (!director.TryAwait(committed, absl::Seconds(3))) return std::nullopt;
   return Committed{leader, keeper, other, *entry};
@@ -83,10 +84,35 @@ LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "A longer log of an older term gets no
   });
 }
 
+// A leader that steps down early may begin a term before each entry that it commits without the
+// candidate. So here the leader keeps an entry to itself, and is the voter.
+bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  const int leader = cluster.AwaitOneLeader();
+  const int candidate = cluster.After(leader);
+  director.LoseAll();
+  director.LimitPreVotes([=](const Call& call) { return call.from == candidate; });
+  const auto entry = director.Give(leader);
+  if (!entry.has_value()) return false;
+  const auto steps_down = [&] { return !cluster.GetState(leader)->is_leader; };
+  if (!director.TryAwait(steps_down, absl::Seconds(5))) return false;
+  const Director::Ballot ballot = director.AwaitBallot(candidate, leader);
+  if (!ballot.reply.vote_granted || ballot.request.last_log_index >= entry->index) return true;
+  cluster.Fail(
+      raft_rules::kUpToDate,
+      absl::StrFormat("n%d has appended the entry %d/%d (term/index). Then it granted its "
+                      "vote to n%d, but the candidate's log ends at %d/%d. If the logs end "
+                      "in the same term, the longer one is more up-to-date (section 5.4.1)",
+                      leader, entry->term, entry->index, candidate, ballot.request.last_log_term,
+                      ballot.request.last_log_index));
+}
+
 LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "A shorter log of the same term gets no vote") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
+  int tries = 0;
   director.Retry([&] {
+    if (++tries % 3 == 0 && director.has_pre_votes()) return FormerLeaderRefuses(cluster, director);
     const auto committed = CommitWithOne(cluster, director, false);
     if (!committed.has_value()) return false;
     const Director::Ballot ballot = director.AwaitBallot(committed->other, committed->keeper);

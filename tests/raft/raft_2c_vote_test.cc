@@ -97,6 +97,24 @@ bool AskAgain(Cluster& cluster, Director& director, int64_t term) {
           kVoter, kFirst, term, kSecond));
 }
 
+// Another way, for candidates that drop a late pre-vote. Both requests are there before the vote.
+bool AskWithCopies(Cluster& cluster, Director& director) {
+  cluster.StartOver();
+  cluster.Pause(kVoter);
+  const std::vector<labrpc::Call> requests =
+      director.HoldRivalRequests(kVoter, 0, absl::Seconds(10));
+  if (requests.empty()) return false;
+  director.LimitPreVotes([](const labrpc::Call&) { return false; });
+  cluster.Resume(kVoter);
+  if (!ReadVoteReply(director.DeliverAndAwaitReply(requests[0])).vote_granted) return false;
+  cluster.RestartAndConnect(kVoter);
+  for (int copy = 0; copy < 40; ++copy) {
+    cluster.network().RepeatAfterRestart(requests[1]);
+    SleepMillis(30);  // the oracles check the reply
+  }
+  return true;
+}
+
 LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
@@ -110,7 +128,8 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     return;
   }
-  Skip("the voter never crashed right after a vote in a term with a later candidate");
+  cluster.CancelCrash();
+  director.Retry([&] { return AskWithCopies(cluster, director); });
 }
 
 LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlasts a crash") {

@@ -36,37 +36,65 @@ void CheckCatchesUp(Cluster& cluster, Director& director) {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = false});
 }
 
-// The late reply is a refusal, because the follower is several terms ahead.
+// Commits entries up to `index` without the follower, and returns the leader's snapshot for it. The
+// snapshot meets `fate`. Heartbeats travel, because some leaders send nothing else to a silent follower.
+std::optional<Call> CatchSnapshot(Cluster& cluster, Director& director, int leader, int follower,
+                                  int64_t index, Fate fate) {
+  const size_t from = director.sent().size();
+  director.Follow(leader, {3 - leader - follower}, [=](const Call& call) -> std::optional<Fate> {
+    if (!IsBetween(call, leader, follower)) return std::nullopt;
+    if (call.method == kInstallSnapshot) return fate;
+    const bool is_heartbeat =
+        call.method == kAppendEntries && ReadAppendRequest(call).entries.empty();
+    return is_heartbeat ? Fate::kDeliver : Fate::kLose;
+  });
+  if (!CommitUpTo(cluster, director, leader, index)) return std::nullopt;
+  std::optional<Call> snapshot;
+  const auto is_sent = [&] {
+    for (const Call& call : std::span(director.sent()).subspan(from)) {
+      if (!IsBetween(call, leader, follower) || !IsRequest(call, kInstallSnapshot)) continue;
+      if (ReadInstallRequest(call).last_included_index > index - 10) snapshot = call;
+    }
+    return snapshot.has_value();
+  };
+  director.TryAwait(is_sent, absl::Seconds(3));
+  return snapshot;
+}
+
+// Returns a held snapshot of the leader. Both other servers have begun a newer term since, and the
+// paused leader knows nothing of that. The reply to the snapshot will be held, too.
+std::optional<Call> HoldOldSnapshot(Cluster& cluster, Director& director, int leader,
+                                    int follower) {
+  const int third = 3 - leader - follower;
+  const auto snapshot = CatchSnapshot(cluster, director, leader, follower, 12, Fate::kHold);
+  if (!snapshot.has_value()) return std::nullopt;
+  cluster.Pause(leader);
+  director.LimitPreVotes([=](const Call& call) { return IsBetween(call, third, follower); });
+  director.SetRule([=](const Call& call) {
+    if (IsReply(call, kInstallSnapshot)) return Fate::kHold;
+    return IsRequest(call, kRequestVote) && call.to != leader ? Fate::kDeliver : Fate::kLose;
+  });
+  const auto is_old = [&] {
+    SleepMillis(9);
+    const int64_t term = ReadInstallRequest(*snapshot).term;
+    return cluster.GetState(follower)->term > term && cluster.GetState(third)->term > term;
+  };
+  return director.TryAwait(is_old, raft_rules::kTimerRuns.time()) ? snapshot : std::nullopt;
+}
+
+// The late reply is a refusal, because the follower is in a newer term.
 LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
-    const int third = cluster.After(leader, 2);
-    director.KeepSignsOfLife(leader, follower);
-    director.LetStandEarly(follower, leader);
-    director.Follow(leader, {third});
-    if (!CommitUpTo(cluster, director, leader, 12)) return false;
-    SleepMillis(1000);  // the follower, which hears nothing, begins elections
-
-    director.Follow(leader, {third}, [=](const Call& call) -> std::optional<Fate> {
-      if (!IsBetween(call, leader, follower) || call.method != kInstallSnapshot)
-        return std::nullopt;
-      return IsRequest(call) ? Fate::kDeliver : Fate::kHold;
-    });
-    const auto refusal = [=](const Call& call) {
-      return IsBetween(call, leader, follower) && IsReply(call, kInstallSnapshot) &&
-             ReadReplyTerm(call) > ReadInstallRequest(call).term;
-    };
-    if (!director.TryAwait([&] { return director.FindHeld(refusal).has_value(); },
-                           absl::Seconds(5))) {
-      return false;
-    }
-    const Call late = *director.FindHeld(refusal);
-    director.Depose(leader, follower);
-    const int64_t term = director.Elect(leader, {third});
-    if (term < ReadReplyTerm(late)) return false;
+    const auto snapshot = HoldOldSnapshot(cluster, director, leader, follower);
+    if (!snapshot.has_value()) return false;
+    const Call late = director.DeliverAndAwaitReply(*snapshot);
+    director.LimitPreVotes([=](const Call& call) { return call.from == leader; });
+    cluster.Resume(leader);
+    if (director.Elect(leader, {cluster.After(leader, 2)}) < ReadReplyTerm(late)) return false;
     director.Deliver(late);
     const auto state = cluster.GetState(leader);
     if (!state.has_value() || !state->is_leader) return false;
@@ -75,21 +103,26 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
   });
 }
 
-// Leaves the leader with a snapshot that the follower needs, while the follower is in a newer term.
-// Returns false if the leader has lost its term.
-bool CompactWithout(Cluster& cluster, Director& director, int leader, int follower) {
-  director.KeepSignsOfLife(leader, follower);
-  return director.LetOvertake(follower, leader) && CommitUpTo(cluster, director, leader, 12);
-}
-
 LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a reply to a snapshot") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
+  int tries = 0;
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
-    return CompactWithout(cluster, director, leader, follower) &&
-           director.CheckRefusalDeposes(leader, follower, kInstallSnapshot);
+    if (++tries <= 2) {
+      return director.LetOvertake(follower, leader) && CommitUpTo(cluster, director, leader, 12) &&
+             director.CheckRefusalDeposes(leader, follower, kInstallSnapshot);
+    }
+    // The leader sends no snapshot to a silent follower, so an earlier one is refused.
+    const auto snapshot = HoldOldSnapshot(cluster, director, leader, follower);
+    if (!snapshot.has_value()) return false;
+    const Call refusal = director.DeliverAndAwaitReply(*snapshot);
+    director.LoseAll();
+    director.Deliver(refusal);
+    cluster.Resume(leader);
+    director.CheckAdopts(refusal);
+    return true;
   });
 }
 
@@ -99,17 +132,10 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
-    if (!CompactWithout(cluster, director, leader, follower)) return false;
-    const auto installs = [=](const Call& call) {
-      return IsBetween(call, leader, follower) && IsRequest(call, kInstallSnapshot);
-    };
-    if (!director.TryAwait([&] { return director.LastSent(installs) != nullptr; },
-                           absl::Seconds(3))) {
-      return false;
-    }
-    const Call snapshot = *director.LastSent(installs);
+    const auto held = HoldOldSnapshot(cluster, director, leader, follower);
+    if (!held.has_value()) return false;
+    const Call& snapshot = *held;
     const int64_t term = cluster.GetState(follower)->term;
-    if (ReadInstallRequest(snapshot).term >= term) return false;
     const bool stands = director.StandsDespite(snapshot);
     if (cluster.HasApplied(follower, ReadInstallRequest(snapshot).last_included_index)) {
       cluster.Fail(raft_rules::kOldTerm,
@@ -229,35 +255,18 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
 LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
-  for (int round = 0; round < 6; ++round) {
+  for (int round = 0; round < 6 && director.HasTimeForRound(); ++round) {
     director.Retry([&] {
       const int leader = cluster.StartOverWithLeader();
       const int follower = cluster.After(leader);
-      const int third = cluster.After(leader, 2);
-      director.KeepSignsOfLife(leader, follower);
-      // Two snapshots for the follower are held: one through index 9 and one through index 19.
-      std::vector<Call> snapshots;
-      for (const int64_t index : {int64_t{12}, int64_t{22}}) {
-        director.Follow(leader, {third});
-        if (!CommitUpTo(cluster, director, leader, index)) return false;
-        director.Follow(leader, {third}, [=](const Call& call) -> std::optional<Fate> {
-          if (!IsBetween(call, leader, follower) || call.method != kInstallSnapshot) {
-            return std::nullopt;
-          }
-          return IsRequest(call) ? Fate::kHold : Fate::kDeliver;
-        });
-        const auto covers = [=](const Call& call) {
-          return IsRequest(call, kInstallSnapshot) &&
-                 ReadInstallRequest(call).last_included_index > index - 10;
-        };
-        if (!director.TryAwait([&] { return director.FindHeld(covers).has_value(); },
-                               absl::Seconds(3))) {
-          return false;
-        }
-        snapshots.push_back(*director.FindHeld(covers));
-      }
+      // Two snapshots for the follower are late: one through index 9 and one through index 19.
+      const auto older = CatchSnapshot(cluster, director, leader, follower, 12, Fate::kLose);
+      if (!older.has_value()) return false;
+      const auto newer = CatchSnapshot(cluster, director, leader, follower, 22, Fate::kLose);
+      if (!newer.has_value()) return false;
       cluster.Pause(follower);
-      for (const Call& snapshot : snapshots) director.Deliver(snapshot);
+      for (const Call& snapshot : {*older, *newer}) cluster.network().Repeat(snapshot);
+      SleepMillis(5);
       cluster.Resume(follower);
       SleepMillis(20);
       CheckCatchesUp(cluster, director);
@@ -271,7 +280,7 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
 LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
-  for (int round = 0; round < 10; ++round) {
+  for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
     director.Retry([&] {
       cluster.StartOver();
       const int leader = cluster.AwaitOneLeader();

@@ -64,6 +64,22 @@ int64_t Acknowledged(const Director& director, size_t from, int leader, int foll
 // Checks that `follower`, which no longer hears any server, still has the entry at `index`.
 void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t index,
                 std::string_view since) {
+  if (director.has_pre_votes()) {
+    // A short log gets no pre-votes. So the oracles check the reply to a copy of the last request.
+    director.LoseAll();
+    const Call* const last = director.LastSent([=](const Call& call) {
+      return call.to == follower && IsReply(call, kAppendEntries) &&
+             ReadAppendReply(call).success && ReadAppendRequest(call).last_index() == index;
+    });
+    if (last != nullptr) cluster.network().RepeatAfterRestart(*last);
+    const size_t from = director.sent().size();
+    const auto asks = [&] {
+      return std::ranges::any_of(std::span(director.sent()).subspan(from), [=](const Call& call) {
+        return call.from == follower && IsRequest(call, kRequestVote);
+      });
+    };
+    if (!director.TryAwait(asks, absl::Seconds(10))) return;
+  }
   const VoteRequest request = director.AwaitVoteRequest(follower);
   if (request.last_log_index >= index) return;
   cluster.Fail(
@@ -151,27 +167,31 @@ LAB_TEST(Raft2D, AppliedTerms, 1, "The service gets a snapshot with the term of 
 }
 
 // Waits until `follower` has a snapshot of `leader`. It gets no entries, because they would change
-// its log, too. Even a heartbeat may do that, so heartbeats arrive only if the leader needs them.
-bool DeliverOnlySnapshot(Director& director, size_t from, int leader, int follower) {
+// its log, too. Even a heartbeat may do that. But some leaders send no snapshot to a silent follower.
+// So with `answers`, the follower gets heartbeats, and also entries that it must refuse.
+bool DeliverOnlySnapshot(Director& director, size_t from, int leader, int follower, bool answers) {
+  constexpr int64_t kFirstSnapshot = 9;
   const int third = 3 - leader - follower;
-  const auto installed = [&] {
+  const auto installed = [&director, from, leader, follower] {
     return LastInstalled(director, from, leader, follower).has_value();
   };
-  // Some leaders send no snapshot to a silent follower.
-  for (const bool with_heartbeats : {false, true}) {
-    director.Follow(leader, {third, follower}, [=](const Call& call) -> std::optional<Fate> {
-      if (!IsBetween(call, leader, follower) || !IsRequest(call, kAppendEntries)) return {};
-      const bool is_heartbeat = ReadAppendRequest(call).entries.empty();
-      return with_heartbeats && is_heartbeat ? Fate::kDeliver : Fate::kLose;
-    });
-    if (director.TryAwait(installed, absl::Seconds(5))) return true;
-  }
-  return false;
+  director.Follow(leader, {third, follower}, [=](const Call& call) -> std::optional<Fate> {
+    if (!IsBetween(call, leader, follower) || !IsRequest(call, kAppendEntries)) return {};
+    const AppendRequest request = ReadAppendRequest(call);
+    const bool is_harmless = request.entries.empty() || request.prev_log_index >= kFirstSnapshot;
+    return answers && is_harmless && !installed() ? Fate::kDeliver : Fate::kLose;
+  });
+  if (!director.TryAwait(installed, absl::Seconds(5))) return false;
+  director.LoseAll();
+  const InstallRequest snapshot = *LastInstalled(director, from, leader, follower);
+  return Acknowledged(director, from, leader, follower, snapshot.term) <=
+         snapshot.last_included_index;
 }
 
 LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later entries") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
+  int tries = 0;
   director.Retry([&] {
     const size_t from = director.sent().size();
     const int leader = cluster.StartOverWithLeader();
@@ -181,8 +201,8 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
     if (!GiveUpTo(director, leader, 12)) return false;
     const auto compacted = [&] { return cluster.CountApplied(12) == 2; };
     if (!director.TryAwait(compacted, absl::Seconds(5))) return false;
-    if (!DeliverOnlySnapshot(director, from, leader, follower)) return false;
-    director.LoseAll();
+    if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
+      return false;
     const int64_t index = LastInstalled(director, from, leader, follower)->last_included_index;
     const auto applied = [&] { return cluster.HasApplied(follower, index); };
     if (director.TryAwait(applied, raft_rules::kInstallApplies.time())) return true;
@@ -198,6 +218,7 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
 LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contradicts it") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
+  int tries = 0;
   director.Retry([&] {
     const size_t from = director.sent().size();
     const int follower = cluster.StartOverWithLeader();
@@ -211,7 +232,8 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     if (!GiveUpTo(director, leader, kThirdSnapshot)) return false;
     const auto compacted = [&] { return cluster.CountApplied(kThirdSnapshot) == 2; };
     if (!director.TryAwait(compacted, absl::Seconds(5))) return false;
-    if (!DeliverOnlySnapshot(director, from, leader, follower)) return false;
+    if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
+      return false;
     const VoteRequest request = director.AwaitVoteRequest(follower);
     const InstallRequest snapshot = *LastInstalled(director, from, leader, follower);
     if (request.last_log_index != snapshot.last_included_index ||
@@ -284,10 +306,12 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
 LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is compacted") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
+  int tries = 0;
   director.Retry([&] {
+    const int64_t common = 8 - tries++ % 2;  // the no-op of one more election may need an index
     cluster.StartOver();
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    while (cluster.last_committed() < 8) {
+    while (cluster.last_committed() < common) {
       cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     }
     const int leader = cluster.AwaitOneLeader();

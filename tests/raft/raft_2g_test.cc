@@ -57,7 +57,7 @@ LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters 
   }
   const std::set<int> voters = {leader, 3, 4, 5, 6};
   const raft::StartReply reply = BeginJointPhase(cluster, leader, voters);
-  SleepMillis(3000);
+  sim::SleepFor(raft_rules::kStepDown.time());
   cluster.CheckNothingAppliedFrom(
       reply.index,
       absl::StrFormat("the joint phase needs a majority of the old voters {0 1 2} and "
