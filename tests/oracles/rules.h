@@ -83,6 +83,9 @@ inline constexpr Rule kSameEntry{"raft.same-entry", kSafety, "2B", "Raft paper, 
 inline constexpr Rule kGivenCommands{"raft.given-commands", kSafety, "2B", "Raft paper, Figure 2",
     "Each applied command was given to Start(), with the same bytes, and at least as often. An "
     "entry of Raft's own is applied as kNoop."};
+inline constexpr Rule kAnyCommand{"raft.any-command", kContract, "2B", "this lab",
+    "A command has 0 to {0} bytes of any value. It is applied as kCommand, even if it is empty.",
+    {200'000}};
 inline constexpr Rule kCommitMajority{"raft.commit-majority", kSafety, "2B", "Raft paper, 5.3",
     "An entry is committed only when a majority has acknowledged it. A success counts only for "
     "the entries and the term of its request."};
@@ -230,7 +233,8 @@ inline constexpr Rule kChangeEnds{"raft.change-ends", kLiveness, "2F", "disserta
     "A change is committed within {0}, if the leader is asked again and again. Its entry is "
     "applied as kNoop, with the members.", {absl::Seconds(20)}};
 inline constexpr Rule kLearnerFirst{"raft.learner-first", kLiveness, "2F", "dissertation, 4.2.1",
-    "A learner becomes a voter only after it has caught up."};
+    "A learner becomes a voter only if it has caught up, and has answered in the last {0}.",
+    {absl::Seconds(5)}};
 inline constexpr Rule kRemovedLeader{"raft.removed-leader", kLiveness, "2F", "dissertation, 4.2.2",
     "A leader steps down when its removal is committed. A voter leads within {0}.",
     {absl::Seconds(10)}};
@@ -249,7 +253,8 @@ inline constexpr Rule kReadConfirmed{"raft.read-confirmed", kSafety, "2H", "diss
     "A leader answers a read only after a majority of the voters has answered requests that left "
     "after the read began."};
 inline constexpr Rule kReadEnds{"raft.read-ends", kLiveness, "2H", "dissertation, 6.4",
-    "With a connected majority, a read ends within {0}, also if nobody writes.",
+    "With a connected majority, a read ends within {0}, also if nobody writes. A leader that keeps "
+    "its term answers every read.",
     {absl::Seconds(10)}};
 inline constexpr Rule kReadSpeed{"raft.read-speed", kBudget, "2H", "this lab",
     "A read takes at most {0} on average.", {absl::Milliseconds(50)}};

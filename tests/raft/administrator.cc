@@ -139,6 +139,30 @@ std::vector<int> Administrator::LeaveVoters(int count, int leader) {
   return away;
 }
 
+void Administrator::AddDeadLearner(int server) {
+  const bool catches_up = cluster_.world().options().seed % 2 == 0;
+  if (!catches_up) cluster_.Crash(server);
+  Await(Change::kAddLearner, server);
+  if (!catches_up) return;
+  AwaitAgreement(static_cast<int>(voters().size()) + 1);
+  cluster_.Crash(server);
+  sim::SleepFor(raft_rules::kLearnerFirst.time());
+}
+
+void Administrator::CheckStaysLearner(int server, const std::function<bool()>& ask) {
+  for (int tries = 0; tries < 20; ++tries) {
+    if (ask()) {
+      cluster_.Fail(
+          raft_rules::kLearnerFirst,
+          absl::StrFormat("n%d is down, and has not answered as a learner in the last %s, but a "
+                          "leader has begun to make it a voter. A learner is ready only if "
+                          "it answers and has caught up (section 4.2.1 of the dissertation)",
+                          server, raft_rules::kLearnerFirst.Shown()));
+    }
+    SleepMillis(100);
+  }
+}
+
 void Administrator::CheckNoProgress() {
   const int64_t last = cluster_.last_committed();
   const std::string members = raft::ToString(cluster_.CommittedMembers());

@@ -7,10 +7,12 @@
 #include <span>
 
 #include "absl/strings/str_format.h"
+#include "labgob/labgob.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/workload.h"
 
 namespace tests {
 namespace {
@@ -172,9 +174,7 @@ LAB_TEST(Raft2B, ServiceAsks, 3, "The service calls Raft between two entries") {
   }
 }
 
-// A service may give the same command twice, and a command may contain any byte.
-LAB_TEST(Raft2B, AnyCommands, 2, "Equal commands, and commands with any bytes") {
-  Cluster cluster(world, {.servers = 3});
+void CheckEqualCommands(Cluster& cluster) {
   const std::string command = cluster.NewCommand().append(kUnusualBytes);
   const int64_t before = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
   const int64_t again = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
@@ -184,6 +184,31 @@ LAB_TEST(Raft2B, AnyCommands, 2, "Equal commands, and commands with any bytes") 
                                "after %d. Each call appends a new entry: Raft does not look "
                                "inside a command (Figure 2, Rules for Leaders, rule 2)",
                                again, before));
+}
+
+// A service may give the same command twice, and a command may have any size and any bytes.
+LAB_TEST(Raft2B, AnyCommands, 2, "Equal commands, and commands with any bytes") {
+  constexpr int64_t kMostBytes = raft_rules::kAnyCommand.count();
+  std::map<int64_t, int64_t> noops;  // terms by index
+  const auto note_noop = [&noops](int, const std::string& event, const std::string& bytes) {
+    if (event != "apply") return;
+    const auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
+    if (msg.ok() && msg->kind == raft::ApplyMsg::Kind::kNoop) noops[msg->index] = msg->term;
+  };
+  Cluster cluster(world, {.servers = 3, .service_event = note_noop});
+  CheckEqualCommands(cluster);
+
+  const int leader = cluster.AwaitOneLeader();
+  const auto empty = cluster.Start(leader, "");
+  StartAtOnce(cluster, leader, kMostBytes / 8);
+  const int64_t bytes = kMostBytes >> (world.options().seed % 4);
+  cluster.AwaitAgreement(CommandOfSize(cluster, bytes), {.expected = 3, .retry = true});
+  if (!empty.has_value() || !empty->is_leader || noops[empty->index] != empty->term) return;
+  cluster.Fail(
+      raft_rules::kAnyCommand,
+      absl::StrFormat("n%d accepted an empty command at %d/%d (term/index), and that entry "
+                      "was applied as kNoop. An empty command is no mark of a no-op",
+                      leader, empty->term, empty->index));
 }
 
 LAB_TEST(Raft2B, AppliedTerms, 1, "The service gets each entry with the entry's own term") {

@@ -81,6 +81,33 @@ LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the l
   });
 }
 
+// A follower catches up with entries of an earlier term, perhaps in several batches. Then all these
+// requests arrive again, the oldest one last. Returns false if the leader lost its term.
+bool CopiesRemoveNothing(Cluster& cluster, Director& director, int entries) {
+  const int leader = cluster.AwaitOneLeader();
+  const int follower = cluster.After(leader);
+  director.LoseAll();
+  std::optional<Director::Taken> last;
+  for (int i = 0; i < entries; ++i) last = director.Give(leader);
+  if (!last.has_value()) return false;
+  director.Depose(leader, follower);
+  director.Forget();
+  const int64_t term = director.Elect(leader, {follower});
+  const auto has_all = [&] {
+    return director.HasAcknowledged(follower, leader, term, last->index);
+  };
+  if (!director.TryAwait(has_all, absl::Seconds(5))) return false;
+  director.LoseAll();
+  const std::vector<Call> sent = director.sent();
+  for (auto call = sent.rbegin(); call != sent.rend(); ++call) {
+    if (!IsBetween(*call, leader, follower) || !IsRequest(*call, kAppendEntries)) continue;
+    cluster.network().Repeat(*call);
+    SleepMillis(1);
+  }
+  director.AwaitVoteRequest(follower);  // the oracles check the end of its log
+  return true;
+}
+
 LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
@@ -133,6 +160,11 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
     return true;
   });
+  cluster.HealAll();
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  constexpr int kEntries[] = {3, 20, 140, 270};  // more than usual batches
+  director.Retry(
+      [&] { return CopiesRemoveNothing(cluster, director, kEntries[world.options().seed % 4]); });
 }
 
 LAB_TEST(Raft2B, ConflictRemovesTheRest, 3, "A conflict removes later entries") {

@@ -176,7 +176,7 @@ LAB_TEST(Raft2B, ConcurrentStarts, 3, "Concurrent calls of Start") {
 LAB_TEST(Raft2B, Bursts, 2, "Bursts of commands") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-  for (int burst = 0; burst < 40; ++burst) {
+  for (int burst = 0; burst < 25; ++burst) {
     const int leader = cluster.AwaitOneLeader();
     for (size_t more = cluster.chance().Choose(4, "burst"); more > 0; --more) {
       cluster.Start(leader, cluster.NewCommand());

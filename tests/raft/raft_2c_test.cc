@@ -2,7 +2,10 @@
 //
 // Lab 2C: persistence and unreliable networks. Figure 2, "Persistent state"; section 5.4.2.
 
+#include <functional>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -12,6 +15,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/swarm.h"
+#include "tests/raft/workload.h"
 
 namespace tests {
 namespace {
@@ -69,8 +73,31 @@ LAB_TEST(Raft2C, Persist2, 8, "More persistence") {
   cluster.AwaitAgreement("1000", {.expected = 5, .retry = true});
 }
 
+// The leader commits commands with one follower, and both crash. Then the leader and the third server
+// go on, so the commands can come only from the leader's disk. They arrive at once, so their saves meet.
+// `has_shrunk` tells whether the last save was smaller than the one before. That is the best time to crash.
+void LeaveCommandsToLeader(Cluster& cluster, const std::function<bool(int server)>& has_shrunk) {
+  constexpr int64_t kMostBytes = 60;
+  const int leader = cluster.AwaitOneLeader();
+  cluster.Disconnect(cluster.After(leader, 2));
+  int64_t last = StartAtOnce(cluster, leader, kMostBytes);
+  for (int burst = 0; burst < 20 && !has_shrunk(leader); ++burst) {
+    last = StartAtOnce(cluster, leader, kMostBytes);
+  }
+  for (int look = 0; look < 50 && cluster.last_committed() < last; ++look) SleepMillis(10);
+  cluster.Crash(cluster.After(leader));
+  cluster.RestartAndConnect(leader);
+  cluster.Connect(cluster.After(leader, 2));
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+  cluster.RestartAndConnect(cluster.After(leader));
+}
+
 LAB_TEST(Raft2C, Persist3, 7, "A partitioned leader and a follower crash, the leader restarts") {
-  Cluster cluster(world, {.servers = 3});
+  std::map<int, std::pair<size_t, size_t>> sizes;  // of each server's last two saves
+  const auto note_save = [&](int server, const std::string& event, const std::string&) {
+    if (event == "save") sizes[server] = {sizes[server].second, world.disk(server).state.size()};
+  };
+  Cluster cluster(world, {.servers = 3, .service_event = note_save});
   cluster.AwaitAgreement("101", {.expected = 3, .retry = true});
 
   const int leader = cluster.AwaitOneLeader();
@@ -85,6 +112,8 @@ LAB_TEST(Raft2C, Persist3, 7, "A partitioned leader and a follower crash, the le
 
   cluster.RestartAndConnect(cluster.After(leader));
   cluster.AwaitAgreement("104", {.expected = 3, .retry = true});
+  LeaveCommandsToLeader(cluster,
+                        [&](int server) { return sizes[server].second < sizes[server].first; });
 }
 
 // These pauses are MIT's. One in ten is long enough for an election or a commit.

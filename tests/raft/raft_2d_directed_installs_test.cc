@@ -36,14 +36,14 @@ void CheckCatchesUp(Cluster& cluster, Director& director) {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = false});
 }
 
-// Commits entries up to `index` without the follower, and returns the leader's snapshot for it. The
-// snapshot meets `fate`. Heartbeats travel, because some leaders send nothing else to a silent follower.
-std::optional<Call> CatchSnapshot(Cluster& cluster, Director& director, int leader, int follower,
-                                  int64_t index, Fate fate) {
+// Commits entries up to `index` without the follower, and returns the leader's held snapshot for
+// it. Heartbeats travel, because some leaders send nothing else to a silent follower.
+std::optional<Call> HoldSnapshot(Cluster& cluster, Director& director, int leader, int follower,
+                                 int64_t index) {
   const size_t from = director.sent().size();
   director.Follow(leader, {3 - leader - follower}, [=](const Call& call) -> std::optional<Fate> {
     if (!IsBetween(call, leader, follower)) return std::nullopt;
-    if (call.method == kInstallSnapshot) return fate;
+    if (call.method == kInstallSnapshot) return IsRequest(call) ? Fate::kHold : Fate::kDeliver;
     const bool is_heartbeat =
         call.method == kAppendEntries && ReadAppendRequest(call).entries.empty();
     return is_heartbeat ? Fate::kDeliver : Fate::kLose;
@@ -66,7 +66,7 @@ std::optional<Call> CatchSnapshot(Cluster& cluster, Director& director, int lead
 std::optional<Call> HoldOldSnapshot(Cluster& cluster, Director& director, int leader,
                                     int follower) {
   const int third = 3 - leader - follower;
-  const auto snapshot = CatchSnapshot(cluster, director, leader, follower, 12, Fate::kHold);
+  const auto snapshot = HoldSnapshot(cluster, director, leader, follower, 12);
   if (!snapshot.has_value()) return std::nullopt;
   cluster.Pause(leader);
   director.LimitPreVotes([=](const Call& call) { return IsBetween(call, third, follower); });
@@ -259,14 +259,13 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
     director.Retry([&] {
       const int leader = cluster.StartOverWithLeader();
       const int follower = cluster.After(leader);
-      // Two snapshots for the follower are late: one through index 9 and one through index 19.
-      const auto older = CatchSnapshot(cluster, director, leader, follower, 12, Fate::kLose);
+      // Two snapshots for the follower are held: one through index 9 and one through index 19.
+      const auto older = HoldSnapshot(cluster, director, leader, follower, 12);
       if (!older.has_value()) return false;
-      const auto newer = CatchSnapshot(cluster, director, leader, follower, 22, Fate::kLose);
+      const auto newer = HoldSnapshot(cluster, director, leader, follower, 22);
       if (!newer.has_value()) return false;
       cluster.Pause(follower);
-      for (const Call& snapshot : {*older, *newer}) cluster.network().Repeat(snapshot);
-      SleepMillis(5);
+      for (const Call& snapshot : {*older, *newer}) director.Deliver(snapshot);
       cluster.Resume(follower);
       SleepMillis(20);
       CheckCatchesUp(cluster, director);

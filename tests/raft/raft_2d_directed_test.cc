@@ -61,9 +61,19 @@ int64_t Acknowledged(const Director& director, size_t from, int leader, int foll
   return through;
 }
 
+// On every other seed, the follower restarts as soon as its disk has a snapshot. The checks of its log
+// then show what it has saved. No message travels from now on.
+void MaybeRestart(Cluster& cluster, Director& director, int follower) {
+  if (cluster.world().options().seed % 2 == 1) return;
+  director.LoseAll();
+  const auto has_saved = [&] { return !cluster.world().disk(follower).snapshot.empty(); };
+  if (director.TryAwait(has_saved, absl::Milliseconds(100))) cluster.RestartAndConnect(follower);
+}
+
 // Checks that `follower`, which no longer hears any server, still has the entry at `index`.
 void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t index,
                 std::string_view since) {
+  MaybeRestart(cluster, director, follower);
   if (director.has_pre_votes()) {
     // A short log gets no pre-votes. So the oracles check the reply to a copy of the last request.
     director.LoseAll();
@@ -234,6 +244,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     if (!director.TryAwait(compacted, absl::Seconds(5))) return false;
     if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
       return false;
+    MaybeRestart(cluster, director, follower);
     const VoteRequest request = director.AwaitVoteRequest(follower);
     const InstallRequest snapshot = *LastInstalled(director, from, leader, follower);
     if (request.last_log_index != snapshot.last_included_index ||
@@ -243,7 +254,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
           absl::StrFormat("n%d had a log of an older term that contradicts the snapshot through "
                           "%d/%d (term/index) which it got from n%d. Now it asks for votes with a "
                           "log that ends at %d/%d instead of the snapshot's end. It must discard "
-                          "its entire log (Figure 13, rule 7)",
+                          "its entire log, on the disk, too (Figure 13, rule 7)",
                           follower, snapshot.last_included_term, snapshot.last_included_index,
                           leader, request.last_log_term, request.last_log_index));
     }

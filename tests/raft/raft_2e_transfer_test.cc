@@ -9,6 +9,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
+#include "tests/raft/directed.h"
 #include "tests/raft/steady.h"
 
 namespace tests {
@@ -21,12 +22,35 @@ int RandomOther(Cluster& cluster, int server) {
   return cluster.After(server, 1 + static_cast<int>(cluster.chance().Choose(others, "successor")));
 }
 
+// For some time, the leader's last AppendEntries reaches `server` again in each millisecond. So requests
+// meet every save of that server.
+void BeginEcho(Cluster& cluster, const Director& director, int leader, int server) {
+  const labrpc::Call* const last = director.LastSent([=](const labrpc::Call& call) {
+    return IsBetween(call, leader, server) && IsRequest(call, kAppendEntries);
+  });
+  if (last == nullptr) return;
+  sim::Go("echo", [&cluster, request = *last] {
+    for (int copy = 0; copy < 15; ++copy) {
+      cluster.network().Repeat(request);
+      SleepMillis(1);
+    }
+  });
+}
+
 LAB_TEST(Raft2E, Transfer, 7, "A leader hands over to a chosen server") {
-  Cluster cluster(world, {.servers = 5, .steady = true});
+  const auto slowest_save = absl::Milliseconds(world.options().seed % 2 * 8);
+  Cluster cluster(world, {.servers = 5, .slowest_save = slowest_save, .steady = true});
+  Director director(cluster);
   Reign reign = AwaitCalm(cluster);
   for (int round = 0; round < 10; ++round) {
-    for (int i = 0; i < 5; ++i) cluster.Start(reign.leader, cluster.NewCommand());
-    reign = AwaitTransfer(cluster, reign, RandomOther(cluster, reign.leader));
+    const int successor = RandomOther(cluster, reign.leader);
+    if (round % 4 == 3) {
+      SleepMillis(250);  // the successor gets the whole log
+      BeginEcho(cluster, director, reign.leader, successor);
+    } else {
+      for (int i = 0; i < 5; ++i) cluster.Start(reign.leader, cluster.NewCommand());
+    }
+    reign = AwaitTransfer(cluster, reign, successor);
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
 }

@@ -78,17 +78,8 @@ LAB_TEST(Raft2F, UnreachableLearner, 5, "A learner that is down does not become 
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
   const Reign reign = administrator.AwaitCalm();
-  cluster.Crash(3);
-  administrator.Await(kAddLearner, 3);
-  for (int tries = 0; tries < 20; ++tries) {
-    if (administrator.Ask(kPromote, 3)) {
-      cluster.Fail(
-          raft_rules::kLearnerFirst,
-          "n3 is down and has never received an entry, but a leader has begun to make it a "
-          "voter. A learner first catches up (section 4.2.1 of the dissertation)");
-    }
-    SleepMillis(100);
-  }
+  administrator.AddDeadLearner(3);
+  administrator.CheckStaysLearner(3, [&] { return administrator.Ask(kPromote, 3); });
   const int follower = (reign.leader + 1) % 3;
   cluster.Crash(follower);
   administrator.AwaitAgreement(2);  // the learner counts in no majority
@@ -144,7 +135,7 @@ LAB_TEST(Raft2F, DownToOne, 5, "One of two servers fails, and the other goes on 
   administrator.AwaitAgreement(1);
 }
 
-LAB_TEST(Raft2F, PatientNewcomers, 5, "Servers that are no members wait") {
+LAB_TEST(Raft2F, PatientNewcomers, 5, "Newcomers wait, and count in no majority") {
   Cluster cluster(world, {.servers = 7, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
   const Reign reign = administrator.AwaitCalm();
@@ -158,6 +149,15 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "Servers that are no members wait") {
                         "Of no voters, there is no majority",
                         server, state->term));
   }
+  // As learners, they keep no leader in its office.
+  std::vector<int> side = {reign.leader};
+  const int learners = 1 + static_cast<int>(cluster.chance().Choose(4, "learners"));
+  for (int learner = 3; learner < 3 + learners; ++learner) {
+    administrator.Await(kAddLearner, learner);
+    side.push_back(learner);
+  }
+  cluster.Partition(side);
+  AwaitStepDown(cluster, reign);
 }
 
 LAB_TEST(Raft2F, ReplaceAll, 7, "Three new servers replace the first three") {

@@ -73,16 +73,8 @@ LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters 
 LAB_TEST(Raft2G, NotReady, 5, "A learner that is down replaces nobody") {
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
-  cluster.Crash(3);
-  AddLearners(administrator, 3, 4);
-  for (int tries = 0; tries < 20; ++tries) {
-    if (administrator.AskToReplace({0, 1, 3})) {
-      cluster.Fail(raft_rules::kLearnerFirst,
-                   "n3 is down and has never received an entry, but a leader has begun to make it "
-                   "a voter. A learner first catches up (section 4.2.1 of the dissertation)");
-    }
-    SleepMillis(100);
-  }
+  administrator.AddDeadLearner(3);
+  administrator.CheckStaysLearner(3, [&] { return administrator.AskToReplace({0, 1, 3}); });
   administrator.Replace({0, 1});
   administrator.AwaitAgreement(2);
 }

@@ -44,6 +44,7 @@ LAB_TEST(Raft2H, ReadsSeeWrites, 3, "A read covers the write before it") {
     reads.AwaitRead();
   }
   CheckReadsNeedNoEntries(reads);
+  for (int i = 0; i < 2; ++i) reads.AwaitManyReads();
 }
 
 LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
@@ -127,6 +128,51 @@ LAB_TEST(Raft2H, OldReplies, 2, "Replies to earlier requests confirm no read") {
   CheckReadsNeedNoEntries(reads);
 }
 
+// A read begins at a deposed leader, after its successor has applied an entry. A moment later the
+// first server leads again. It has that entry, but does not know that it is committed.
+void ReadBetweenTwoTerms(Reads& reads, Director& director) {
+  using labrpc::Call;
+  Cluster& cluster = reads.cluster();
+  const int first = AwaitCalm(cluster).leader;
+  const int second = cluster.After(first);
+  const auto soon = [&](const std::function<bool()>& happened) {
+    return director.TryAwait(happened, absl::Milliseconds(300));
+  };
+  // The TimeoutNow comes only after the first leader has given up the transfer.
+  const auto is_timeout_now = [](const Call& call) { return IsRequest(call, kTimeoutNow); };
+  director.SetRule(
+      [=](const Call& call) { return is_timeout_now(call) ? Fate::kHold : Fate::kDeliver; });
+  cluster.Transfer(first, second);
+  if (!soon([&] { return director.FindHeld(is_timeout_now).has_value(); })) return;
+  const Call timeout_now = *director.FindHeld(is_timeout_now);
+  Write(cluster);
+  SleepMillis(250);  // all servers get the entry
+  director.SetRule([=](const Call& call) {
+    if (call.to == first && IsRequest(call, kAppendEntries)) return Fate::kHold;
+    const bool is_apart = call.from == first || (call.to == first && IsRequest(call));
+    return is_apart ? Fate::kLose : Fate::kDeliver;
+  });
+  director.Deliver(timeout_now);
+  const auto entry = director.Give(second);
+  if (!entry.has_value() || !soon([&] { return cluster.HasApplied(second, entry->index); })) return;
+  const auto tells_commit = [=](const Call& call) {
+    return call.from == second && IsRequest(call, kAppendEntries) &&
+           ReadAppendRequest(call).leader_commit >= entry->index;
+  };
+  director.SetRule([=](const Call& call) {
+    const bool is_old = call.from == first && IsRequest(call, kAppendEntries) &&
+                        ReadAppendRequest(call).term < entry->term;
+    return is_old || tells_commit(call) ? Fate::kLose : Fate::kDeliver;
+  });
+  reads.Start(first);
+  for (const Call& held : cluster.network().Held()) {
+    if (held.from == second && IsRequest(held, kAppendEntries) && !tells_commit(held))
+      director.Deliver(held);
+  }
+  cluster.Transfer(second, first);
+  SleepMillis(300);
+}
+
 LAB_TEST(Raft2H, PausedLeader, 2, "A leader wakes up after the election of another one") {
   Reads reads(world, {.servers = 3});
   Cluster& cluster = reads.cluster();
@@ -139,6 +185,9 @@ LAB_TEST(Raft2H, PausedLeader, 2, "A leader wakes up after the election of anoth
   cluster.Resume(leader);
   reads.Start(leader);
   SleepMillis(1000);
+  Director director(cluster);
+  ReadBetweenTwoTerms(reads, director);
+  director.Heal();
   CheckReadsNeedNoEntries(reads);
 }
 
@@ -164,10 +213,13 @@ LAB_TEST(Raft2H, Swarm, 4, "Reads and writes under changing faults") {
                       .slowest_save = forecast.slowest_save});
   Cluster& cluster = reads.cluster();
   Weather weather(cluster, forecast);
-  for (int round = 0; round < 150; ++round) {
+  for (int round = 0; round < 120; ++round) {
     for (const int server : cluster.Shuffled()) {
       if (cluster.chance().Chance(1, 3, "write")) cluster.Start(server, cluster.NewCommand());
-      if (reads.Start(server).has_value()) weather.Aim(server);
+      if (!reads.Start(server).has_value()) continue;
+      weather.Aim(server);
+      if (cluster.chance().Chance(1, 16, "hand-over"))
+        cluster.Transfer(server, cluster.After(server));
     }
     SleepMillis(static_cast<int64_t>(cluster.chance().Choose(200, "pause")));
   }

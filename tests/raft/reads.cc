@@ -60,6 +60,35 @@ void Reads::AwaitRead() {
   cluster_.Fail(std::move(failure));
 }
 
+void Reads::AwaitManyReads() {
+  const int leader = cluster_.AwaitOneLeader();
+  const auto before = cluster_.GetState(leader);
+  std::vector<std::string> open;
+  for (uint64_t left = 2 + cluster_.chance().Choose(8, "reads"); left > 0; --left) {
+    if (const auto id = Start(leader)) open.push_back(*id);
+    if (cluster_.chance().Chance(1, 4, "write")) cluster_.Start(leader, cluster_.NewCommand());
+    if (cluster_.chance().Chance(1, 4, "gap")) sim::SleepFor(absl::Microseconds(300));
+  }
+  const size_t begun = open.size();
+  const absl::Time deadline = sim::Now() + raft_rules::kReadEnds.time();
+  for (; !open.empty() && sim::Now() < deadline; SleepMillis(10)) {
+    std::erase_if(open, [this](const std::string& id) { return reads_[id].index.has_value(); });
+    const auto state = cluster_.GetState(leader);
+    if (!before.has_value() || !state.has_value() || !state->is_leader ||
+        state->term != before->term)
+      return;
+  }
+  if (open.empty()) return;
+  sim::Failure failure = sim::FailureOf(
+      raft_rules::kReadEnds,
+      absl::StrFormat(
+          "n%d began %d reads within a few milliseconds, and has kept its term. After %s "
+          "it has answered %d of them, but not %s",
+          leader, begun, raft_rules::kReadEnds.Shown(), begun - open.size(), open.front()));
+  failure.diagnosis = FindBlockedRead(&reads_[open.front()]);
+  cluster_.Fail(std::move(failure));
+}
+
 sim::Diagnosis Reads::FindBlockedRead(const Read* last) const {
   const RaftHealth health = cluster_.Health();
   if (health.blocked.has_value()) return *health.blocked;

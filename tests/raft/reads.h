@@ -32,6 +32,9 @@ class Reads {
   // Reads at the leader, and waits until the leader has applied the index of its answer. Tries again
   // if the leader changes. Fails after 10 s.
   void AwaitRead();
+  // Begins several reads at the leader, some of them at the same moment. Fails if the leader keeps its
+  // term, and leaves one of them without an answer.
+  void AwaitManyReads();
 
  private:
   struct Read {
