@@ -27,6 +27,8 @@ Clerk::Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnE
 }
 
 std::vector<Answer> Clerk::Do(const std::vector<Operation>& operations) {
+  // [5B] A server with an old copy may not know of the end yet.
+  if (is_closed_) return {operations.size(), Answer{.code = Code::kSessionEnded, .zxid = seen_}};
   const Request request{.operations = operations, .session = session_};
   const bool only_reads = std::ranges::all_of(operations, &Operation::is_read);
   std::vector<Answer> answers = only_reads ? Call(request) : Write(request);
@@ -63,7 +65,10 @@ std::vector<Answer> Clerk::Call(const Request& request) {
 std::optional<Reply> Clerk::Ask(std::string_view method, const ClerkArgs& args) {
   std::optional<Reply> reply = servers_[server_].Call<Reply>(method, args);
   if (!reply.has_value() || !reply->done) return std::nullopt;
-  for (const Fired& fired : reply->events) Tell(fired);  // [5C]
+  for (const Fired& fired : reply->events) Tell(fired);                              // [5C]
+  if (std::ranges::count(reply->answers, Code::kSessionEnded, &Answer::code) > 0) {  // [5B]
+    is_closed_ = true;
+  }
   // Reads count, too: the next server must not show an older tree than any answer has shown.
   for (const Answer& answer : reply->answers) seen_ = std::max(seen_, answer.zxid);
   return reply;

@@ -49,6 +49,8 @@ class Clerk {
   void Close();
   // [5D] The session certainly does not end before this time, unless the client closes it.
   absl::Time lasts_until() const { return is_closed_ ? absl::InfinitePast() : lasts_until_; }
+  // [5D] True if the clerk knows that its session has ended.
+  bool has_ended() const { return is_closed_; }
 
  private:
   // Gives a request to the log, after all earlier ones.
@@ -78,7 +80,7 @@ class Clerk {
   void BeginTurn() ABSL_LOCKS_EXCLUDED(turn_mu_);
   void EndTurn() ABSL_LOCKS_EXCLUDED(turn_mu_);
 
-  bool is_closed_ = false;
+  bool is_closed_ = false;  // by the client, or by the servers
   sim::Mutex turn_mu_;
   sim::CondVar turn_ended_;
   bool is_writing_ ABSL_GUARDED_BY(turn_mu_) = false;

@@ -39,7 +39,8 @@ bool Lock::Acquire() {
     if (clerk_->Do({Watched(Get(*before))}).front().code != Code::kOk) continue;
     // If that node goes, its client may only have given up. So look again.
     sim::MutexLock lock(&mu_);
-    while (!awaited_.empty()) changed_.Wait(&mu_);
+    // No event tells of the end of the client's own session.
+    while (!awaited_.empty() && !clerk_->has_ended()) changed_.WaitFor(&mu_, absl::Seconds(1));
   }
 }
 
