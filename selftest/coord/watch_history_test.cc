@@ -48,6 +48,23 @@ TEST(WatchHistory, OneEventMayEndAnOldAndANewWatch) {
   EXPECT_EQ(Fault({Read(true, 1, 10), Read(true, 1, 60, 1), Read(false, 2, 70, 1)}), "");
 }
 
+TEST(WatchHistory, AWatchAfterAChangeInTheSameListMayGoOn) {
+  const TreeCall list{.operations = {Watched(coord::Get("/a")), Watched(coord::Get("/a"))},
+                      .answers = {{.zxid = 1}, {.zxid = 2}},
+                      .return_ns = 60};
+  const std::vector<TreeChange> changes = {{2, "/a", Event::Kind::kDataChanged},
+                                           {3, "/a", Event::Kind::kDataChanged}};
+  EXPECT_FALSE(CheckWatches({list, Read(false, 3, 70, 1)}, changes).has_value());
+  EXPECT_FALSE(CheckWatches({list, Read(false, 3, 70, 2)}, changes).has_value());
+  EXPECT_TRUE(CheckWatches({list, Read(false, 3, 70, 3)}, changes).has_value());
+}
+
+TEST(WatchHistory, AnEventThatNobodyHasCausedIsFoundAtOnce) {
+  const TreeCall open_write{.client = 1, .operations = {coord::Set("/a", "x1y")}};
+  EXPECT_TRUE(FindImpossibleEvent({Read(true, 1, 60, 1)}, 0).has_value());
+  EXPECT_FALSE(FindImpossibleEvent({Read(true, 1, 60, 1), open_write}, 0).has_value());
+}
+
 TEST(WatchHistory, NoEventComesBeforeItsChange) {
   EXPECT_THAT(Fault({Read(true, 1, 40, 1)}), HasSubstr("has no watch"));
   EXPECT_THAT(Fault({Read(true, 2, 60, 1)}), HasSubstr("has no watch"));

@@ -9,6 +9,8 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/diagnosis.h"
+#include "tests/coord/homes.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
@@ -17,7 +19,6 @@ namespace tests {
 namespace {
 
 using coord::Answer;
-using coord::Children;
 using coord::Code;
 using coord::Create;
 using coord::Delete;
@@ -25,40 +26,6 @@ using coord::Ephemeral;
 using coord::Get;
 using coord::Set;
 using coord::Sync;
-
-coord::Operation NewEphemeral(CoordCluster& cluster, int client) {
-  const std::string text = cluster.NewText();  // compilers evaluate arguments in different orders
-  return Ephemeral(Create(cluster.NewPath(client), text));
-}
-
-// Makes the client's home, with some ephemeral nodes in it.
-void MoveIn(CoordCluster& cluster, int client, int nodes = 1) {
-  cluster.Do(client, Create(CoordCluster::HomeOf(client), cluster.NewText()));
-  for (int i = 0; i < nodes; ++i) {
-    cluster.Do(client, NewEphemeral(cluster, client));
-  }
-}
-
-size_t NodesAtHome(CoordCluster& cluster, int reader, int client) {
-  return cluster.Do(reader, {Sync(), Children(CoordCluster::HomeOf(client))})[1].children.size();
-}
-
-// Waits until all nodes of the client are gone.
-void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout) {
-  const absl::Duration limit =
-      coord_rules::kSessionEnds.count() * timeout + coord_rules::kSessionEnds.time(1);
-  const absl::Time end = sim::Now() + limit;
-  while (NodesAtHome(cluster, reader, client) > 0) {
-    if (sim::Now() > end) {
-      cluster.Fail(coord_rules::kSessionEnds,
-                   absl::StrFormat("client %d was last heard %s ago, and its ephemeral nodes are "
-                                   "still there. Who looks at the time, and does it go on after an "
-                                   "election?",
-                                   client, absl::FormatDuration(limit)));
-    }
-    SleepMillis(100);
-  }
-}
 
 LAB_TEST(Coord5B, Ephemeral, 8, "What an ephemeral node can do") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2});
@@ -112,17 +79,22 @@ LAB_TEST(Coord5B, Gone, 14, "The nodes of a lost client go together") {
       coord_rules::kSessionTimeout,
       absl::StrFormat("client 0's ephemeral nodes were gone %s after its last write. Its "
                       "session has a timeout of %s",
-                      absl::FormatDuration(sim::Now() - heard), absl::FormatDuration(kTimeout)));
+                      absl::FormatDuration(sim::Now() - heard), absl::FormatDuration(kTimeout)),
+      [](const auto& run) { return coord_diagnosis::EarlyEnd(run, 0); });
 }
 
 LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {
   CoordCluster cluster(world, {.clients = 2, .session_timeout = absl::Seconds(60)});
   MoveIn(cluster, 0, 3);
+  const sim::Nanos since = world.now();
   cluster.Close(0);
   if (NodesAtHome(cluster, 1, 0) > 0) {
-    cluster.Fail(coord_rules::kClose,
-                 "client 0's Close() has returned, and its ephemeral nodes are still there");
+    cluster.Fail(
+        coord_rules::kClose,
+        "client 0's Close() has returned, and its ephemeral nodes are still there",
+        [since](const auto& run) { return coord_diagnosis::OpenAfterClose(run, 0, since); });
   }
+  cluster.Do(0, Get("/"));
   cluster.Do(0, Create("/late", cluster.NewText()));
 }
 
@@ -132,15 +104,19 @@ void CheckRefused(CoordCluster& cluster, int client, const coord::Operation& ope
   cluster.Fail(coord_rules::kToldOfEnd,
                absl::StrFormat("client %d came back after its session had ended, and its call was "
                                "carried out. A client must learn that its nodes are gone",
-                               client));
+                               client),
+               [&](const auto& run) {
+                 return coord_diagnosis::AnswerAfterEnd(run, cluster.LastPlace(client));
+               });
 }
 
 LAB_TEST(Coord5B, ComesBack, 12, "A client learns that its session has ended") {
-  CoordCluster cluster(world, {.clients = 2, .session_timeout = absl::Seconds(1)});
+  constexpr absl::Duration kTimeout = coord_rules::kSessionLives.time();
+  CoordCluster cluster(world, {.clients = 2, .session_timeout = kTimeout});
   MoveIn(cluster, 0);
   cluster.MayEnd(0);
   cluster.ConnectClient(0, {});
-  AwaitEmptyHome(cluster, 1, 0, /*timeout=*/absl::Seconds(1));
+  AwaitEmptyHome(cluster, 1, 0, kTimeout);
   cluster.ConnectClient(0, {0, 1, 2, 3, 4});
   SleepMillis(500);
   CheckRefused(cluster, 0, Create("/a", cluster.NewText()));
@@ -206,16 +182,17 @@ LAB_TEST(Coord5B, Swarm, 6, "Sessions under changing faults") {
                                .session_timeout = absl::Seconds(1)});
   for (int client = 0; client < kClients; ++client) MoveIn(cluster, client);
   Weather weather(cluster.servers(), forecast);
+  Workload workload(cluster, {});
   for (int client = 0; client < kClients; ++client) {
     cluster.MayEnd(client);
-    cluster.BeginWork(client, [&cluster, client] {
+    cluster.BeginWork(client, [&cluster, &workload, client] {
       cluster.DoSometime(client, {NewEphemeral(cluster, client)});
-      WorkAtRandom(cluster, client);
-      SleepMillis(static_cast<int64_t>(cluster.chance().Choose(500, "pause")));
+      workload.Work(client, 650);
     });
   }
   SleepMillis(10'000);
   weather.End();
+  cluster.EndWork();
 }
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/diagnosis.h"
+#include "tests/coord/homes.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
@@ -27,16 +29,20 @@ using coord::Set;
 using coord::Sync;
 using coord::Watched;
 
-// Waits until the client hears an event, though it calls nobody.
-void AwaitEvent(CoordCluster& cluster, int client, const char* why) {
+// Waits until the client hears an event, though it calls nobody. Its watch of `path` has just ended.
+void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, const char* why) {
   constexpr absl::Duration kLongest = coord_rules::kEventSoon.time();
   const absl::Time end = sim::Now() + kLongest;
+  const sim::Nanos changed = cluster.servers().world().now();
   while (!cluster.HearsEvent(client)) {
     if (sim::Now() > end) {
       cluster.Fail(coord_rules::kEventSoon,
-                   absl::StrFormat("client %d has heard no event for %s, though %s. A client that "
-                                   "calls nobody must hear of changes, too",
-                                   client, absl::FormatDuration(kLongest), why));
+                   absl::StrFormat("client %d has heard no event of \"%s\" for %s, though %s",
+                                   client, path, absl::FormatDuration(kLongest), why),
+                   [&](const auto& run) {
+                     return coord_diagnosis::LateEvent(run, cluster.LastWatch(client, path),
+                                                       changed);
+                   });
     }
     SleepMillis(50);
   }
@@ -89,40 +95,50 @@ LAB_TEST(Coord5C, Silent, 15, "A client that calls nobody hears of changes") {
   for (int round = 0; round < 3; ++round) {
     cluster.Do(0, {Sync(), Watched(Get("/a")), Watched(Exists("/b"))});
     cluster.Do(1, Set("/a", cluster.NewText()));
-    AwaitEvent(cluster, 0, "the text of its node was replaced");
+    AwaitEvent(cluster, 0, "/a", "the text of its node was replaced");
   }
   cluster.Do(1, Create("/b", cluster.NewText()));
-  AwaitEvent(cluster, 0, "the node for which it waits was made");
+  AwaitEvent(cluster, 0, "/b", "the node for which it waits was made");
 }
 
 LAB_TEST(Coord5C, OtherServer, 20, "Watches survive the server") {
+  constexpr int kRounds = 4;
   CoordCluster cluster(world, {.clients = 2});
   Cluster& servers = cluster.servers();
   cluster.Do(0, {Create("/a", cluster.NewText()), Create("/b", cluster.NewText())});
   // This watch never ends. A server that has just restarted does not know its node yet.
   cluster.Do(0, {Create("/c", cluster.NewText()), Watched(Get("/c"))});
-  for (int round = 0; round < 4; ++round) {
+  for (int round = 0; round < kRounds; ++round) {
     const int server = static_cast<int>(cluster.chance().Choose(5, "server"));
     cluster.ConnectClient(0, {server});
     cluster.Do(0, {Watched(Get("/a")), Watched(Children("/b"))});
     servers.Crash(server);
     cluster.Do(1, {Set("/a", cluster.NewText()), Create(absl::StrCat("/b/", round), "")});
     cluster.ConnectClient(0, {servers.After(server), servers.After(server, 2)});
-    AwaitEvent(cluster, 0, "its server has crashed, and another one is there");
+    AwaitEvent(cluster, 0, "/a", "its text was replaced. The client's first server has crashed");
+    if (round == kRounds - 1) {
+      // Right after the event, the client reaches only a server that knows nothing.
+      servers.Restart(server);
+      cluster.ConnectClient(0, {server});
+      SleepMillis(600);
+      cluster.HearsEvent(0);
+      cluster.ConnectClient(0, {servers.After(server)});
+    }
     cluster.Do(0, Sync());  // the next watches must not end by this round's changes
     servers.RestartAndConnect(server);
   }
 }
 
 LAB_TEST(Coord5C, SessionEnds, 15, "The end of a session is a change, too") {
-  CoordCluster cluster(world, {.clients = 2, .session_timeout = absl::Seconds(1)});
+  CoordCluster cluster(world, {.clients = 3, .session_timeout = absl::Seconds(1)});
   const std::string path = cluster.NewPath(0);
   cluster.Do(0, {Create(CoordCluster::HomeOf(0), cluster.NewText()),
                  Ephemeral(Create(path, cluster.NewText()))});
   cluster.Do(1, {Sync(), Watched(Get(path)), Watched(Children(CoordCluster::HomeOf(0)))});
   cluster.Crash(0);
-  SleepMillis(2000);
-  AwaitEvent(cluster, 1, "the session of client 0 must have ended");
+  SleepMillis(1000);
+  AwaitEmptyHome(cluster, 2, 0, /*timeout=*/absl::Seconds(1));
+  AwaitEvent(cluster, 1, path, "the node has gone with the session of client 0");
 }
 
 LAB_TEST(Coord5C, Swarm, 15, "Watches under changing faults") {
@@ -131,16 +147,11 @@ LAB_TEST(Coord5C, Swarm, 15, "Watches under changing faults") {
   CoordCluster cluster(
       world, {.clients = kClients, .max_raft_state = 1000, .slowest_save = forecast.slowest_save});
   Weather weather(cluster.servers(), forecast);
-  for (int client = 0; client < kClients; ++client) {
-    cluster.BeginWork(client, [&cluster, client] {
-      Operation operation = RandomOperation(cluster);
-      operation.watch = operation.is_read();
-      cluster.DoSometime(client, {operation});
-      SleepMillis(static_cast<int64_t>(cluster.chance().Choose(200, "pause")));
-    });
-  }
+  Workload workload(cluster, {.has_sessions = true, .has_watches = true});
+  workload.Begin(kClients, 200);
   SleepMillis(10'000);
   weather.End();
+  cluster.EndWork();
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/homes.h"
 #include "tests/coord/lock_clients.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/tree_workload.h"
@@ -20,13 +21,14 @@ namespace {
 
 using coord::Create;
 using coord::Get;
-using coord::Operation;
 using coord::Set;
 using coord::Sync;
 
 constexpr absl::Duration kLockTimeout = absl::Seconds(2);
-// A session ends, and the next client hears of it. There may be elections.
 constexpr absl::Duration kLongestGap = coord_rules::kLockPasses.time();
+
+// A session must end before the next client can get the lock.
+absl::Duration GapAfterLoss() { return LongestSilence(kLockTimeout) + kLongestGap; }
 
 int64_t RandomMillis(CoordCluster& cluster, uint64_t most) {
   return static_cast<int64_t>(cluster.chance().Choose(most, "pause"));
@@ -72,7 +74,7 @@ LAB_TEST(Coord5D, Keeps, 6, "A client keeps the lock until it gives it back") {
   CoordCluster cluster(
       world, {.servers = 3, .clients = 3, .session_timeout = kLockTimeout, .only_locks = true});
   LockClients locks(cluster, 3);
-  locks.Acquire(0);
+  locks.AcquireFree(0);
   QueueUp(locks, 1, 3);
   sim::SleepFor(kLockTimeout);  // the first election may have taken long
   for (int i = 0; i < 15; ++i) {
@@ -86,43 +88,52 @@ LAB_TEST(Coord5D, Keeps, 6, "A client keeps the lock until it gives it back") {
 LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
   constexpr int kClients = 16;
   constexpr int kReleases = 6;
-  constexpr absl::Duration kPeriod = absl::Milliseconds(500);
+  static constexpr absl::Duration kPeriod = absl::Milliseconds(500);
   CoordCluster cluster(world, {.servers = 3, .clients = kClients, .only_locks = true});
   LockClients locks(cluster, kClients);
-  locks.Acquire(0);
+  locks.AcquireFree(0);
   QueueUp(locks, 1, kClients);
 
-  // The calls of each client: at the beginning, after a time without a release, and after the releases.
-  std::vector<std::vector<int64_t>> calls(3);
-  const auto count = [&](std::vector<int64_t>& calls) {
+  // Returns the calls that each client makes during `phase`.
+  const auto count = [&cluster](const std::function<void()>& phase) {
+    const labrpc::Network& network = cluster.servers().network();
+    std::vector<int64_t> calls(kClients);
     for (int client = 0; client < kClients; ++client) {
-      calls.push_back(cluster.servers().network().sent(cluster.NodeOf(client)));
+      calls[static_cast<size_t>(client)] -= network.sent(cluster.NodeOf(client));
     }
+    phase();
+    for (int client = 0; client < kClients; ++client) {
+      calls[static_cast<size_t>(client)] += network.sent(cluster.NodeOf(client));
+    }
+    return calls;
   };
-  count(calls[0]);
-  sim::SleepFor(kReleases * kPeriod);
-  count(calls[1]);
-  int holder = 0;
-  for (int i = 0; i < kReleases; ++i) {
-    const absl::Time next = sim::Now() + kPeriod;
-    locks.Release(holder);
-    holder = locks.AwaitOther(holder, kLongestGap, "it is free, and many wait");
-    sim::SleepUntil(next);
-  }
-  count(calls[2]);
+  SleepMillis(500);  // the last client takes its place
+  const absl::Time start = sim::Now();
+  const std::vector<int64_t> busy = count([&locks] {
+    for (int holder = 0, i = 0; i < kReleases; ++i) {
+      const absl::Time next = sim::Now() + kPeriod;
+      locks.Release(holder);
+      holder = locks.AwaitOther(holder, kLongestGap, "it is free, and many wait");
+      if (sim::Now() < next) sim::SleepUntil(next);
+    }
+  });
+  const absl::Duration length = sim::Now() - start;
+  const std::vector<int64_t> quiet = count([length] { sim::SleepFor(length); });
   int64_t waiting = 0, more = 0;
   for (size_t client = 0; client < kClients; ++client) {
     if (!locks.IsWaiting(static_cast<int>(client))) continue;
     ++waiting;
-    more += (calls[2][client] - calls[1][client]) - (calls[1][client] - calls[0][client]);
+    more += busy[client] - quiet[client];
   }
   if (more > kReleases * waiting / coord_rules::kNoHerd.count()) {
     cluster.Fail(
         coord_rules::kNoHerd,
         absl::StrFormat("%d clients waited while the lock was released %d times. They made "
-                        "%d calls more than in the same time without a release. Each "
-                        "client waits only for the one before it",
-                        waiting, kReleases, more));
+                        "%d calls more than in the same time without a release",
+                        waiting, kReleases, more),
+        [](const auto&) {
+          return sim::Diagnosis{.step = "Acquire(): the choice of the node that a waiter watches"};
+        });
   }
 }
 
@@ -134,12 +145,12 @@ void LoseHolders(sim::World& world,
                        {.clients = kClients, .session_timeout = kLockTimeout, .only_locks = true});
   LockClients locks(cluster, kClients);
   locks.MayEnd();
-  locks.Acquire(0);
+  locks.AcquireFree(0);
   QueueUp(locks, 1, kClients);
   for (int holder = 0, i = 1; i < kClients; ++i) {
     SleepMillis(RandomMillis(cluster, 500));
     lose(cluster, locks, holder);
-    holder = locks.AwaitOther(holder, kLongestGap,
+    holder = locks.AwaitOther(holder, GapAfterLoss(),
                               "the session of the client that had it must have ended");
   }
 }
@@ -186,7 +197,7 @@ LAB_TEST(Coord5D, OldLeader, 8, "An old leader cannot keep a session") {
         SleepMillis(50);
       }
     });
-    locks.AwaitOther(holder, kLongestGap, "its holder reaches only a minority of the servers");
+    locks.AwaitOther(holder, GapAfterLoss(), "its holder reaches only a minority of the servers");
   });
 }
 
@@ -199,9 +210,9 @@ LAB_TEST(Coord5D, LastMoment, 4, "A client comes back when its session is about 
   LockClients locks(cluster, 2);
   locks.MayEnd();
   for (int round = 0; round < 6; ++round) {
-    if (!locks.Acquire(0)) {
+    if (!locks.AcquireFree(0)) {
       locks.Restart(0);
-      locks.Acquire(0);
+      locks.AcquireFree(0);
     }
     cluster.ConnectClient(0, {});
     locks.BeginAcquire(1);
@@ -209,22 +220,31 @@ LAB_TEST(Coord5D, LastMoment, 4, "A client comes back when its session is about 
     cluster.ConnectClient(0, {0, 1, 2});
     SleepMillis(500);
     locks.Release(0);
-    locks.AwaitOther(0, kLongestGap, "client 0 has lost it, or has given it back");
+    locks.AwaitOther(0, GapAfterLoss(), "client 0 has lost it, or has given it back");
     locks.Release(1);
   }
 }
 
-LAB_TEST(Coord5D, WaiterDies, 6, "A client in the middle of the queue is gone") {
-  CoordCluster cluster(world, {.clients = 4, .session_timeout = kLockTimeout, .only_locks = true});
+LAB_TEST(Coord5D, WaiterDies, 6, "Two clients in the queue lose their sessions") {
+  CoordCluster cluster(
+      world, {.servers = 3, .clients = 4, .session_timeout = kLockTimeout, .only_locks = true});
   LockClients locks(cluster, 4);
   locks.MayEnd();
-  locks.Acquire(0);
+  locks.AcquireFree(0);
+  // One of the first two waiters crashes. The other one is cut off, and comes back.
+  const int crashed = 1 + static_cast<int>(cluster.chance().Choose(2, "waiter"));
+  const int cut_off = 3 - crashed;
+  cluster.Do(cut_off, Sync());  // its session has begun
   QueueUp(locks, 1, 4);
-  locks.Restart(1 + static_cast<int>(cluster.chance().Choose(2, "waiter")));
-  sim::SleepFor(2 * kLockTimeout);
+  SleepMillis(500);
+  locks.Restart(crashed);
+  cluster.ConnectClient(cut_off, {});
+  sim::SleepFor(LongestSilence(kLockTimeout));
+  cluster.ConnectClient(cut_off, {0, 1, 2});
+  locks.AwaitRefusal(cut_off);
   locks.CheckKeeps(0);
-  locks.Release(0);
-  locks.AwaitOther(0, kLongestGap, "client 0 has given it back, and others wait");
+  locks.Close(0);
+  locks.AwaitOther(0, kLongestGap, "client 0 has closed its session, and another one waits");
 }
 
 LAB_TEST(Coord5D, Election, 6, "All clients can ask who leads") {
@@ -250,6 +270,7 @@ LAB_TEST(Coord5D, LockSwarm, 6, "The lock under changing faults") {
                                .only_locks = true});
   LockClients locks(cluster, kClients);
   locks.MayEnd();
+  locks.AllowFaults();
   Weather weather(cluster.servers(), forecast);
   TakeTurns(cluster, locks, kClients, 300);
   for (int i = 0; i < 8; ++i) {
@@ -337,14 +358,8 @@ LAB_TEST(Coord5D, ObserverSwarm, 6, "Observers under changing faults") {
                                .max_raft_state = 1000,
                                .slowest_save = forecast.slowest_save});
   Weather weather(cluster.servers(), forecast);
-  for (int client = 0; client < kClients; ++client) {
-    cluster.BeginWork(client, [&cluster, client] {
-      Operation operation = RandomOperation(cluster);
-      operation.watch = operation.is_read();
-      cluster.DoSometime(client, {operation});
-      SleepMillis(RandomMillis(cluster, 200));
-    });
-  }
+  Workload workload(cluster, {.has_sessions = true, .has_watches = true});
+  workload.Begin(kClients, 200);
   for (int i = 0; i < 8; ++i) {
     const int observer = 3 + i % 2;
     // It may keep one server that is cut off from the others.
@@ -354,6 +369,7 @@ LAB_TEST(Coord5D, ObserverSwarm, 6, "Observers under changing faults") {
     cluster.ConnectObserver(observer, {0, 1, 2});
   }
   weather.End();
+  cluster.EndWork();
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "coord/program.h"
 #include "labgob/labgob.h"
 #include "sim/rules.h"
+#include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/tree_picture.h"
 #include "tests/coord/tree_text.h"
@@ -24,35 +25,16 @@ using coord::Answer;
 using coord::Code;
 using coord::Operation;
 using linearizability::Report;
-using sim::Verdict;
 
 // The time limit of a call while no server is faulty. It allows for several elections.
 constexpr absl::Duration kLongestCall = coord_rules::kProgress.time();
 
-Cluster::Options ServersOf(const CoordCluster::Options& options) {
-  const coord::ProgramConfig config{
-      .max_raft_state = options.max_raft_state,
-      .slowest_save_micros = absl::ToInt64Microseconds(options.slowest_save),
-      .servers = {}};
-  return {.servers = options.servers,
-          .reliable = options.reliable,
-          .slowest_save = options.slowest_save,
-          .service_config = labgob::Encode(config)};
-}
-
-// Adds the order in which the calls took effect, or those that contradict each other.
+// Adds the order in which the calls took effect.
 void RecordOrder(const std::vector<TreeCall>& calls, const EndedSessions& ended,
                  viewer::Recording& recording) {
   const Report report = CheckTree(calls, ended);
   recording.Add("order", report.order);
   RecordTree(calls, ended, recording);
-  if (report.culprit) recording.Accuse(static_cast<int64_t>(*report.culprit), report.witness);
-}
-
-std::string CallsText(const TreeCall& call) {
-  return absl::StrJoin(call.operations, ", ", [](std::string* out, const Operation& operation) {
-    absl::StrAppend(out, CallText(operation));
-  });
 }
 
 std::string AnswersText(const TreeCall& call) {
@@ -65,18 +47,49 @@ std::string AnswersText(const TreeCall& call) {
 
 }  // namespace
 
+Cluster::Options CoordCluster::OptionsOfServers() {
+  const coord::ProgramConfig config{
+      .max_raft_state = options_.max_raft_state,
+      .slowest_save_micros = absl::ToInt64Microseconds(options_.slowest_save),
+      .servers = {}};
+  const auto note = [this](int server, const std::string& event, const std::string& bytes) {
+    sim::World& world = machines_.world();
+    if (event == "apply" && KeepsTraffic()) traffic_.NoteApplied(server, bytes, world.now());
+    if (event == "boot")
+      traffic_.NoteBoot(server, !world.disk(server).snapshot.empty(), world.now());
+  };
+  return {.servers = options_.servers,
+          .reliable = options_.reliable,
+          .slowest_save = options_.slowest_save,
+          .service_config = labgob::Encode(config),
+          .service_event = note};
+}
+
 CoordCluster::CoordCluster(sim::World& world, const Options& options)
     : options_(options),
       machines_(world, all_servers() + options.clients + 1),
-      servers_(machines_, 0, ServersOf(options)) {
+      servers_(machines_, 0, OptionsOfServers()) {
+  if (KeepsTraffic()) {
+    machines_.SetWatch([this, &world](const labrpc::Call& call) {
+      traffic_.Observe(call, world.now());
+      clerks_.Observe(call, world.now());
+    });
+  }
   machines_.Add({.first = options.servers,
                  .count = options.observers,
-                 .output = [](sim::NodeId, sim::Output&) {},
+                 .output =
+                     [this, &world](sim::NodeId node, sim::Output& output) {
+                       if (output.kind != sim::Output::Kind::kEvent || !KeepsTraffic()) return;
+                       traffic_.NoteApplied(node, output.bytes, world.now());
+                     },
                  .sent = [](sim::NodeId) {},
                  .message = [](const labrpc::Call&) {}});
   if (!options.only_locks) {
-    world.SetLastRows(
-        [this](viewer::Recording& recording) { RecordOrder(calls_, ended_, recording); });
+    world.SetLastRows([this](viewer::Recording& recording) {
+      RecordOrder(calls_, ended_, recording);
+      if (accused_.culprit)
+        recording.Accuse(static_cast<int64_t>(*accused_.culprit), accused_.witness);
+    });
   }
   for (int observer = options.servers; observer < all_servers(); ++observer) {
     BootObserver(observer);
@@ -91,17 +104,14 @@ CoordCluster::CoordCluster(sim::World& world, const Options& options)
 
 CoordCluster::~CoordCluster() {
   EndWork();
+  if (is_failing_) sim::SleepFor(kLongerThanAnyRun);  // another fiber is about to end the run
   if (options_.only_locks) return;
   Do(reader(), coord::Sync());
   ReadTree("/");
   for (const int client : watching_) Do(client, coord::Sync());  // now it has heard all events
   if (options_.max_raft_state > 0) servers_.CheckCompacts(options_.max_raft_state);
   claims_.Check();
-  FindEnds();
-  const TreeReport report = CheckTree(calls_, ended_);
-  if (report.verdict != linearizability::Verdict::kLegal) {
-    Fail(*report.rule, report.explanation);
-  }
+  CheckHistory();
   sim::World& world = servers_.world();
   world.stats()["operations"] = std::ssize(calls_);
   world.SetLastRows([calls = std::move(calls_), ended = std::move(ended_)](
@@ -137,14 +147,6 @@ void CoordCluster::ReadTree(const std::string& path) {
 
 std::string CoordCluster::NewText() { return absl::StrCat("x", ++texts_made_, "y"); }
 
-void CoordCluster::Fail(const sim::Rule& rule, std::string message) {
-  sim::Fail(rule, std::move(message));
-}
-
-void CoordCluster::Fail(Verdict verdict, std::string message) {
-  sim::Fail(verdict, std::move(message));
-}
-
 std::vector<int> CoordCluster::AllServers() const {
   std::vector<int> all(static_cast<size_t>(all_servers()));
   std::iota(all.begin(), all.end(), 0);
@@ -160,6 +162,7 @@ void CoordCluster::Connect(sim::NodeId node, const std::vector<int>& servers) {
 }
 
 void CoordCluster::BootObserver(int observer) {
+  traffic_.NoteBoot(observer, false, servers_.world().now());
   servers_.world().Boot(observer, options_.servers,
                         labgob::Encode(coord::ProgramConfig{.observes = true}));
 }
@@ -179,6 +182,7 @@ void CoordCluster::Deafen(int client) {
 void CoordCluster::Crash(int client) {
   MayEnd(client);
   watching_.erase(client);
+  closed_.erase(client);
   servers_.world().Crash(NodeOf(client));
   servers_.network().NodeCrashed(NodeOf(client));
 }
@@ -196,22 +200,21 @@ void CoordCluster::Restart(int client) {
   servers_.world().Boot(NodeOf(client), options_.servers, labgob::Encode(config));
 }
 
-void CoordCluster::Close(int client) {
+void CoordCluster::Close(int client, absl::Duration limit) {
   RecordClose(servers_.world(), NodeOf(client));
   MayEnd(client);
+  closing_[client] = servers_.world().now();
   const auto reply = servers_.network().Ask(NodeOf(client), "Judge.Close",
-                                            labgob::Encode(coord::CloseArgs{}), kLongestCall);
-  if (reply.has_value()) return;
-  Fail(coord_rules::kProgress,
-       absl::StrFormat("client %d's Close() has not returned after %s, though all servers are up "
-                       "and connected",
-                       client, absl::FormatDuration(kLongestCall)));
+                                            labgob::Encode(coord::CloseArgs{}), limit);
+  if (!reply.has_value()) FailForOpenClose(client);
+  closing_.erase(client);
+  closed_.insert(client);
 }
 
 // ---- Calls. ----
 
 void CoordCluster::Record(const TreeCall& call) {
-  const std::string text = CallsText(call);
+  const std::string text = CallsText(call.operations);
   const std::string answers = AnswersText(call);
   const sim::NodeId node = NodeOf(call.client);
   sim::World& world = servers_.world();
@@ -225,7 +228,7 @@ void CoordCluster::Record(const TreeCall& call) {
   if (call.is_open()) {
     recording->Began(node, text, &call - calls_.data());
   } else {
-    recording->Returned(node, text, answers);
+    recording->Returned(node, text, "returned " + answers);
   }
 }
 
@@ -237,6 +240,7 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   const size_t index = calls_.size();
   calls_.push_back({.client = client, .operations = operations, .call_ns = world.now()});
   Record(calls_[index]);
+  clerks_.Begin(node, world.now());
 
   const auto bytes = network.Ask(
       node, "Judge.Operate", labgob::Encode(coord::OperateArgs{.operations = operations}), limit);
@@ -254,12 +258,13 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
          absl::StrFormat("client %d's %s has returned, but its clerk has not called a single "
                          "server for it. Write the clerk first (coord/clerk.cc), and then the "
                          "service (coord/coord_server.cc)",
-                         client, CallsText(calls_[index])));
+                         client, CallsText(operations)));
   }
   if (reply->answers.size() != operations.size()) {
     Fail(coord_rules::kClerkCalls,
          absl::StrFormat("client %d's clerk returned %d answers for %d operations: %s", client,
-                         reply->answers.size(), operations.size(), CallsText(calls_[index])));
+                         reply->answers.size(), operations.size(), CallsText(operations)),
+         [&](const auto& run) { return coord_diagnosis::WrongCount(run, calls_[index]); });
   }
   TreeCall& call = calls_[index];
   call.answers = std::move(reply->answers);
@@ -268,7 +273,24 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   call.return_ns = world.now();
   Record(call);
   CheckReplicated(index);
-  return call.answers;
+  CheckEvents(index);
+  if (closed_.contains(client)) CheckClosed(index);
+  return calls_[index].answers;
+}
+
+void CoordCluster::CheckClosed(size_t index) {
+  const TreeCall& call = calls_[index];
+  for (size_t i = 0; i < call.answers.size(); ++i) {
+    const Code code = call.answers[i].code;
+    if (code == Code::kSessionEnded || code == Code::kBadPath) continue;
+    Fail(coord_rules::kClose,
+         absl::StrFormat("client %d's %s returned %s after Close(), and not kSessionEnded",
+                         call.client, CallText(call.operations[i]),
+                         AnswerText(call.operations[i], call.answers[i])),
+         [&](const auto& run) {
+           return coord_diagnosis::AnswerAfterEnd(run, {index, i});
+         });
+  }
 }
 
 void CoordCluster::CheckReplicated(size_t index) {
@@ -278,35 +300,49 @@ void CoordCluster::CheckReplicated(size_t index) {
     claims_.Add({&servers_}, text, [this, index, i] {
       const TreeCall& call = calls_[index];
       Fail(coord_rules::kWriteCommitted,
-           absl::StrFormat(
-               "client %d's %s returned at %.3f s, but no committed entry of the servers' log held "
-               "its text: a crash would lose it. A server gives each write to Raft::Start(), with "
-               "its text unchanged, and answers when the entry is applied (coord/coord_server.cc)",
-               call.client, CallText(call.operations[i]),
-               static_cast<double>(*call.return_ns) / 1e9));
+           absl::StrFormat("client %d's %s returned at %.3f s, but no committed entry of the "
+                           "servers' log held its text: a crash would lose it",
+                           call.client, CallText(call.operations[i]),
+                           static_cast<double>(*call.return_ns) / 1e9),
+           [&](const auto& run) {
+             return coord_diagnosis::EarlyAnswer(run, {index, i});
+           });
     });
   }
 }
 
-void CoordCluster::FailForLateness(const TreeCall& call) {
-  const auto waited = absl::Trunc(absl::Nanoseconds(servers_.world().now() - call.call_ns),
-                                  absl::Milliseconds(100));
-  Fail(coord_rules::kProgress,
-       absl::StrFormat(
-           "client %d's %s has not returned after %s, though all servers are up and "
-           "connected. Does the clerk try every server in turn, again and again? Does "
-           "a server always reply, even if the entry is lost, or if its own copy is old?",
-           call.client, CallsText(call), absl::FormatDuration(waited)));
+std::vector<coord::Event> CoordCluster::TakeEvents(int client) {
+  const auto bytes = servers_.network().Ask(NodeOf(client), "Judge.Operate",
+                                            labgob::Encode(coord::OperateArgs{}), kLongestCall);
+  return labgob::Decode<coord::OperateReply>(bytes.value_or(""))
+      .value_or(coord::OperateReply{})
+      .events;
 }
 
 bool CoordCluster::HearsEvent(int client) {
-  const auto bytes = servers_.network().Ask(NodeOf(client), "Judge.Operate",
-                                            labgob::Encode(coord::OperateArgs{}), kLongestCall);
-  const auto reply = labgob::Decode<coord::OperateReply>(bytes.value_or(""));
-  if (!reply.ok() || reply->events.empty()) return false;
+  const std::vector<coord::Event> events = TakeEvents(client);
+  if (events.empty()) return false;
   const int64_t now = servers_.world().now();
-  calls_.push_back({.client = client, .events = reply->events, .call_ns = now, .return_ns = now});
+  calls_.push_back({.client = client, .events = events, .call_ns = now, .return_ns = now});
+  CheckEvents(calls_.size() - 1);
   return true;
+}
+
+TreePlace CoordCluster::LastPlace(int client) const {
+  size_t call = calls_.size() - 1;
+  while (calls_[call].client != client || calls_[call].operations.empty()) --call;
+  return {call, calls_[call].operations.size() - 1};
+}
+
+TreePlace CoordCluster::LastWatch(int client, const std::string& path) const {
+  TreePlace last;
+  for (size_t call = 0; call < calls_.size(); ++call) {
+    for (size_t i = 0; i < calls_[call].answers.size(); ++i) {
+      const Operation& read = calls_[call].operations[i];
+      if (calls_[call].client == client && read.watch && read.path == path) last = {call, i};
+    }
+  }
+  return last;
 }
 
 Answer CoordCluster::Do(int client, const Operation& operation) {
@@ -349,10 +385,11 @@ void CoordCluster::EndWork() {
     Connect(observer, AllServers());
   }
   for (int client = 0; client <= reader(); ++client) Connect(NodeOf(client), AllServers());
-  const absl::Time end = sim::Now() + kLongestCall;
-  while (working_ > 0 && sim::Now() < end) SleepMillis(5);
+  NoteProgress();
+  while (working_ > 0 && sim::Now() < progress_at_ + kLongestCall) SleepMillis(5);
   const auto open = std::ranges::find_if(calls_, &TreeCall::is_open);
   if (open != calls_.end()) FailForLateness(*open);
+  if (!closing_.empty()) FailForOpenClose(closing_.begin()->first);
   is_ending_ = false;
 }
 

@@ -15,6 +15,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -23,6 +25,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "coord/operation.h"
+#include "tests/cluster/clerk_watch.h"
+#include "tests/coord/evidence.h"
+#include "tests/coord/rules.h"
+#include "tests/coord/traffic.h"
 #include "tests/coord/tree_history.h"
 #include "tests/harness/machines.h"
 #include "tests/raft/claims.h"
@@ -76,7 +82,7 @@ class CoordCluster {
   // Boots a client's machine again. It has a new session.
   void Restart(int client);
   // Ends the client's session by Clerk::Close.
-  void Close(int client);
+  void Close(int client, absl::Duration limit = coord_rules::kProgress.time());
 
   // The path of the client's home, and that of a new node in it.
   static std::string HomeOf(int client) { return absl::StrCat("/home", client); }
@@ -92,6 +98,12 @@ class CoordCluster {
 
   // True if the client has heard an event since its last call. It calls nobody now.
   bool HearsEvent(int client);
+  // The same, but returns the events, and leaves them out of the history.
+  std::vector<coord::Event> TakeEvents(int client);
+  // The last operation of this client. REQUIRES: it has made a call.
+  TreePlace LastPlace(int client) const;
+  // The client's last watched read of this path. REQUIRES: there is one.
+  TreePlace LastWatch(int client, const std::string& path) const;
 
   // In the background, the client repeats its work until EndWork().
   void BeginWork(int client, std::function<void()> work);
@@ -102,10 +114,18 @@ class CoordCluster {
   // Ends all faults, and waits until all background work has ended.
   void EndWork();
   bool is_ending() const { return is_ending_; }
+  // Clients that wait for each other need more time: EndWork() begins its wait again.
+  void NoteProgress() { progress_at_ = sim::Now(); }
 
   // Fails the run.
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
+  // Adds a diagnosis (diagnosis.h). If Raft is blocked, a late call gets Raft's diagnosis instead.
+  using Diagnose = std::function<sim::Diagnosis(const coord_diagnosis::Evidence&)>;
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose);
+  // For a diagnosis: another client asks this server, or any. Returns nothing if that takes long.
+  std::optional<std::vector<coord::Answer>> Probe(const std::vector<coord::Operation>& operations,
+                                                  std::optional<int> server = {});
 
  private:
   // The client that reads the tree at the end.
@@ -117,6 +137,16 @@ class CoordCluster {
   std::vector<coord::Answer> Call(int client, const std::vector<coord::Operation>& operations,
                                   absl::Duration limit);
   void CheckReplicated(size_t call);
+  void CheckEvents(size_t call);
+  void CheckClosed(size_t call);
+  // REQUIRES: no call is open, and the whole tree was read.
+  void CheckHistory();
+  [[noreturn]] void FailForHistory(const TreeReport& report);
+  [[noreturn]] void FailForOpenClose(int client);
+  // A failed run is repeated verbosely for its report, so a quiet run needs no evidence.
+  bool KeepsTraffic() { return machines_.world().options().verbose; }
+  bool Reaches(sim::NodeId one, sim::NodeId other);
+  Cluster::Options OptionsOfServers();
   [[noreturn]] void FailForLateness(const TreeCall& call);
   void Record(const TreeCall& call);
   // Reads the node and all below it.
@@ -126,14 +156,21 @@ class CoordCluster {
 
   const Options options_;
   Machines machines_;
+  Traffic traffic_;
+  ClerkWatch clerks_;
   Cluster servers_;
   std::vector<TreeCall> calls_;
   EndedSessions ended_;
-  std::set<int> watching_;  // clients that have set a watch, and did not crash
+  std::set<int> watching_;             // clients that have set a watch, and did not crash
+  std::map<int, sim::Nanos> closing_;  // the beginning of each open Close(), by client
+  std::set<int> closed_;               // clients after Close(), until they restart
   Claims claims_;
   int64_t texts_made_ = 0;
   int working_ = 0;
   bool is_ending_ = false;
+  bool is_failing_ = false;
+  TreeReport accused_;  // for the picture
+  absl::Time progress_at_;
 };
 
 }  // namespace tests

@@ -33,35 +33,39 @@ LockClients::~LockClients() {
   }
   cluster_.EndWork();
   if (!open_.empty()) FailForLateness(open_.begin()->first);
-  limit_ = kLongestTurn;
+  has_faults_ = false;
+  if (!may_end_) CheckNoHolder();
   for (int client = 0; client < clients_; ++client) {
     if (may_end_) Restart(client);
   }
   may_end_ = false;
   for (int client = 0; client < clients_; ++client) {
-    Acquire(client);
+    AcquireFree(client);
     Release(client);
   }
 }
 
 void LockClients::FailForLateness(int client) {
-  cluster_.Fail(
+  FailForStuckLock(
       coord_rules::kLockProgress,
       absl::StrFormat("client %d's %s has not returned after %s, though all servers are "
-                      "up and connected, and no client keeps the lock. What does it "
-                      "wait for?",
+                      "up and connected, and no client keeps the lock",
                       client, NameOf(open_.at(client)), absl::FormatDuration(kLongestTurn)));
 }
 
-std::optional<LockReply> LockClients::Use(int client, Function function) {
+std::optional<LockReply> LockClients::Use(int client, Function function, absl::Duration limit) {
   const int life = cluster_.servers().world().incarnation(cluster_.NodeOf(client));
   open_[client] = function;
-  std::optional<LockReply> reply = Ask(client, function, limit_);
+  std::optional<LockReply> reply = Ask(client, function, limit);
   const sim::World& world = cluster_.servers().world();
   if (world.incarnation(cluster_.NodeOf(client)) != life) return std::nullopt;
   if (!reply.has_value() && world.up(cluster_.NodeOf(client))) FailForLateness(client);
   open_.erase(client);
   return reply;
+}
+
+absl::Duration LockClients::LimitOfShortCalls() const {
+  return has_faults_ ? kLongerThanAnyRun : kLongestTurn;
 }
 
 std::optional<LockReply> LockClients::Ask(int client, Function function, absl::Duration limit) {
@@ -97,27 +101,56 @@ std::optional<LockReply> LockClients::Ask(int client, Function function, absl::D
 
 // ---- The functions of a lock. ----
 
-bool LockClients::Acquire(int client) {
-  const std::optional<LockReply> reply = Use(client, Function::kAcquire);
+bool LockClients::Acquire(int client, absl::Duration limit) {
+  if (restarted_.contains(client)) restarted_[client] = true;
+  const std::optional<LockReply> reply = Use(client, Function::kAcquire, limit);
   if (!reply.has_value()) return false;
-  if (reply->is_true) {
-    holding_.insert(client);
-    owner_ = client;
-    ++turns_;
-    CheckAlone(client);
-  } else if (!may_end_) {
+  if (!reply->is_true) {
+    CheckEnded(client);
+    return false;
+  }
+  if (ended_.contains(client)) {
+    cluster_.Fail(
+        coord_rules::kLockResults,
+        absl::StrFormat("client %d's Acquire() returned true after the end of its session", client),
+        [&](const auto& run) {
+          return coord_diagnosis::UnnoticedEnd(run, client, ended_[client]);
+        });
+  }
+  holding_.insert(client);
+  owner_ = client;
+  ++turns_;
+  cluster_.NoteProgress();
+  CheckAlone(client);
+  return true;
+}
+
+bool LockClients::AcquireFree(int client) { return Acquire(client, kLongestTurn); }
+
+void LockClients::CheckEnded(int client) {
+  const auto bytes = cluster_.servers().network().Ask(
+      cluster_.NodeOf(client), "Judge.Operate",
+      labgob::Encode(coord::OperateArgs{.operations = {coord::Sync()}}), LimitOfShortCalls());
+  const auto reply = labgob::Decode<coord::OperateReply>(bytes.value_or(""));
+  if (reply.ok() && !reply->answers.empty() &&
+      reply->answers[0].code != coord::Code::kSessionEnded) {
     cluster_.Fail(coord_rules::kLockResults,
-                  absl::StrFormat("client %d's Acquire() returned false, though its session goes "
-                                  "on. It waits until the client has the lock (coord/lock.cc)",
+                  absl::StrFormat("client %d's Acquire() returned false, but its session goes on: "
+                                  "its next Sync was carried out",
                                   client));
   }
-  return reply->is_true;
+  if (may_end_) return;
+  cluster_.Fail(coord_rules::kSessionLives,
+                absl::StrFormat("client %d's Acquire() returned false, but this client could reach "
+                                "all servers all the time",
+                                client),
+                [client](const auto& run) { return coord_diagnosis::EarlyEnd(run, client); });
 }
 
 void LockClients::Release(int client) {
   if (holding_.erase(client) == 0) return;
   if (owner_ == client) owner_.reset();
-  const std::optional<LockReply> reply = Use(client, Function::kRelease);
+  const std::optional<LockReply> reply = Use(client, Function::kRelease, LimitOfShortCalls());
   if (reply.has_value() && Holds(client)) {
     cluster_.Fail(
         coord_rules::kLockResults,
@@ -144,11 +177,12 @@ bool LockClients::Holds(int client) {
 
 void LockClients::CheckKeeps(int client) {
   if (Holds(client)) return;
-  cluster_.Fail(coord_rules::kLockStays,
-                absl::StrFormat("client %d has got the lock, has not released it, and reaches all "
-                                "servers. But its Holds() is false. Who tells the servers that the "
-                                "client is alive, and who tells the lock?",
-                                client));
+  cluster_.Fail(
+      coord_rules::kLockStays,
+      absl::StrFormat("client %d has got the lock, has not released it, and reaches all "
+                      "servers. But its Holds() is false",
+                      client),
+      [&](const auto& run) { return coord_diagnosis::LostLock(run, ReadScene(), client); });
 }
 
 void LockClients::CheckAlone(int client) {
@@ -156,26 +190,49 @@ void LockClients::CheckAlone(int client) {
     if (other == client || !Holds(other) || !Holds(client)) continue;
     cluster_.Fail(coord_rules::kOneHolder,
                   absl::StrFormat("client %d has got the lock, but client %d still holds it: for "
-                                  "both, Holds() is true. A client must stop before its session "
-                                  "can end, even if it hears of nobody",
-                                  client, other));
+                                  "both, Holds() is true",
+                                  client, other),
+                  [&](const auto& run) {
+                    return coord_diagnosis::TwoHolders(run, ReadScene(), client, other);
+                  });
   }
 }
 
 void LockClients::CheckHolder(int client) {
   const std::optional<int> owner = owner_;
   const int64_t turns = turns_;
+  const sim::Nanos since = cluster_.servers().world().now();
   const bool has_owner = owner.has_value() && Holds(*owner);
-  const std::optional<LockReply> reply = Use(client, Function::kHolder);
+  const std::optional<LockReply> reply = Use(client, Function::kHolder, LimitOfShortCalls());
   if (!reply.has_value() || !has_owner || turns_ != turns || owner_ != owner || !Holds(*owner)) {
     return;
   }
-  const std::string name = absl::StrCat("n", cluster_.NodeOf(*owner));
+  const std::string name = NameOfClient(*owner);
   if (reply->holder == name) return;
   cluster_.Fail(coord_rules::kHolderName,
                 absl::StrFormat("client %d's Holder() returned \"%s\", but client %d with the name "
                                 "\"%s\" has held the lock all the time",
-                                client, reply->holder, *owner, name));
+                                client, shown::Name(reply->holder), *owner, name),
+                [&](const auto& run) {
+                  return coord_diagnosis::WrongHolder(run, ReadScene(), client, since);
+                });
+}
+
+void LockClients::CheckNoHolder() {
+  const sim::Nanos since = cluster_.servers().world().now();
+  const std::string name = Use(0, Function::kHolder, kLongestTurn).value_or(LockReply{}).holder;
+  if (name.empty()) return;
+  cluster_.Fail(
+      coord_rules::kHolderName,
+      absl::StrFormat("client 0's Holder() returned \"%s\", but all clients have released "
+                      "the lock, and none waits for it",
+                      shown::Name(name)),
+      [&](const auto& run) {
+        const coord_diagnosis::LockScene scene = ReadScene();
+        return scene.nodes.has_value() && !scene.nodes->empty()
+                   ? coord_diagnosis::StuckLock(run, scene)
+                   : coord_diagnosis::WrongHolder(run, scene, 0, since);
+      });
 }
 
 // ---- Work in the background, and faults. ----
@@ -191,13 +248,42 @@ int LockClients::AwaitOther(int client, absl::Duration limit, const std::string&
   const absl::Time end = sim::Now() + limit;
   while (!owner_.has_value() || owner_ == client) {
     if (sim::Now() > end) {
-      cluster_.Fail(coord_rules::kLockPasses,
-                    absl::StrFormat("no other client has got the lock for %s, though %s",
-                                    absl::FormatDuration(limit), why));
+      FailForStuckLock(coord_rules::kLockPasses,
+                       absl::StrFormat("no other client has got the lock for %s, though %s",
+                                       absl::FormatDuration(limit), why));
     }
     SleepMillis(5);
   }
   return *owner_;
+}
+
+void LockClients::AwaitRefusal(int client) {
+  const sim::Nanos back_at = ended_[client] = cluster_.servers().world().now();
+  const absl::Time end = sim::Now() + coord_rules::kWaiterEnds.time();
+  while (IsWaiting(client)) {
+    if (sim::Now() > end) {
+      cluster_.Fail(
+          coord_rules::kWaiterEnds,
+          absl::StrFormat("client %d's session has ended, and it has reached all servers for %s. "
+                          "But its Acquire() still waits",
+                          client, coord_rules::kWaiterEnds.Shown()),
+          [&](const auto& run) { return coord_diagnosis::UnnoticedEnd(run, client, back_at); });
+    }
+    SleepMillis(20);
+  }
+}
+
+void LockClients::Close(int client) {
+  if (owner_ == client) owner_.reset();
+  cluster_.Close(client);
+  ended_[client] = cluster_.servers().world().now();
+  if (Holds(client)) {
+    cluster_.Fail(
+        coord_rules::kLockResults,
+        absl::StrFormat("client %d's Close() has returned, and Holds() is still true", client));
+  }
+  Release(client);
+  Acquire(client, kLongestTurn);
 }
 
 void LockClients::Pause(int client) {
@@ -213,6 +299,8 @@ void LockClients::Resume(int client) {
 
 void LockClients::Restart(int client) {
   open_.erase(client);
+  ended_.erase(client);
+  restarted_[client] = false;
   paused_.erase(client);
   holding_.erase(client);
   if (owner_ == client) owner_.reset();

@@ -18,6 +18,7 @@
 #include "absl/time/time.h"
 #include "coord/program.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/diagnosis.h"
 #include "tests/coord/lock_picture.h"
 
 namespace tests {
@@ -34,8 +35,13 @@ class LockClients {
   // From now on, sessions may end.
   void MayEnd() { may_end_ = true; }
 
+  // From now on, a majority may be missing. So Release() and Holder() have no time limit.
+  void AllowFaults() { has_faults_ = true; }
+
   // Waits until the client has the lock. False if its session has ended, or its machine crashes.
-  bool Acquire(int client);
+  bool Acquire(int client, absl::Duration limit = kLongerThanAnyRun);
+  // The same for a lock that no living client has or wants.
+  bool AcquireFree(int client);
   // Does nothing if the client has not got the lock since its machine booted.
   void Release(int client);
   // False, too, if the machine is off or stands still.
@@ -53,6 +59,12 @@ class LockClients {
   // has got the lock for 9s, though ...".
   int AwaitOther(int client, absl::Duration limit, const std::string& why);
 
+  // Waits until the client's open Acquire() has returned false. REQUIRES: its session has ended, and it
+  // reaches all servers.
+  void AwaitRefusal(int client);
+  // Closes the holder's session. Then it does not hold the lock, and cannot get it.
+  void Close(int client);
+
   // The client's machine stands still, or goes on.
   void Pause(int client);
   void Resume(int client);
@@ -63,21 +75,35 @@ class LockClients {
   using Function = coord::LockArgs::Function;
 
   // Calls a function of the client's lock. Returns nothing if the machine crashes.
-  std::optional<coord::LockReply> Use(int client, Function function);
+  std::optional<coord::LockReply> Use(int client, Function function, absl::Duration limit);
   // The same, but also returns nothing at the limit.
   std::optional<coord::LockReply> Ask(int client, Function function, absl::Duration limit);
   [[noreturn]] void FailForLateness(int client);
   // Fails the run if another client holds the lock, too.
   void CheckAlone(int client);
+  // Fails the run if the client's session goes on.
+  void CheckEnded(int client);
+  // REQUIRES: no client has the lock, or wants it.
+  void CheckNoHolder();
+  absl::Duration LimitOfShortCalls() const;
+
+  // --- lock_failures.cc ---
+  std::string NameOfClient(int client) const;
+  coord_diagnosis::LockScene ReadScene();
+  std::optional<std::vector<coord_diagnosis::LockScene::Node>> ReadNodes(
+      const std::vector<coord_diagnosis::LockScene::State>& states);
+  [[noreturn]] void FailForStuckLock(const sim::Rule& rule, std::string message);
 
   CoordCluster& cluster_;
   const int clients_;
   LockPicture picture_;
   bool may_end_ = false;
   std::set<int> paused_;
-  absl::Duration limit_ = kLongerThanAnyRun;  // of a call
-  std::map<int, Function> open_;              // the calls that have not returned, by client
-  std::set<int> holding_;     // between Acquire and Release, even if they have lost the lock
+  bool has_faults_ = false;
+  std::map<int, bool> restarted_;    // by client: true if it has called Acquire() since then
+  std::map<int, sim::Nanos> ended_;  // clients whose sessions have certainly ended by this time
+  std::map<int, Function> open_;     // the calls that have not returned, by client
+  std::set<int> holding_;            // between Acquire and Release, even if they have lost the lock
   std::optional<int> owner_;  // the last client that got the lock, until it begins to release it
   int64_t turns_ = 0;         // how often a client has got the lock
 };

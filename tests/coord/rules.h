@@ -15,7 +15,8 @@ using enum sim::Verdict;
 
 // clang-format off
 inline constexpr Rule kAnswers{"coord.answers", kLinearizability, "5A", "coord/tree.h",
-    "Each answer is the answer of the given tree, after all changes up to the answer's zxid."};
+    "Each answer is the answer of the given tree, after all changes up to the answer's zxid. A text "
+    "has 0 to {0} bytes of any kind.", {20'000}};
 inline constexpr Rule kOneZxid{"coord.one-zxid", kLinearizability, "5A", "this lab",
     "Each change has its own zxid, and each write is carried out once."};
 inline constexpr Rule kClientOrder{"coord.client-order", kLinearizability, "5A", "this lab",
@@ -35,14 +36,16 @@ inline constexpr Rule kLocalReads{"coord.local-reads", kBudget, "5A", "this lab"
     "reads.", {2}};
 
 inline constexpr Rule kSessionLives{"coord.session-lives", kLinearizability, "5B", "this lab",
-    "A session does not end while the servers hear its client."};
+    "A session does not end while its clerk reaches a working server. Timeouts are {0} or longer.",
+    {absl::Seconds(1)}};
 inline constexpr Rule kSessionTimeout{"coord.session-timeout", kSafety, "5B", "this lab",
     "Ephemeral nodes stay for at least the session's timeout after the client's last write."};
 inline constexpr Rule kSessionEnds{"coord.session-ends", kLiveness, "5B", "this lab",
     "The ephemeral nodes of a silent client are gone after {0} times the session's timeout, plus "
     "{1}.", {2, absl::Seconds(5)}};
 inline constexpr Rule kClose{"coord.close", kSafety, "5B", "this lab",
-    "A client's ephemeral nodes are gone when its Close() returns."};
+    "A client's ephemeral nodes are gone when its Close() returns. All later answers are "
+    "kSessionEnded."};
 inline constexpr Rule kToldOfEnd{"coord.told-of-end", kSafety, "5B", "this lab",
     "A client that comes back after the end of its session gets kSessionEnded for writes and "
     "Syncs."};
@@ -61,22 +64,27 @@ inline constexpr Rule kEventSoon{"coord.event-soon", kLiveness, "5C", "this lab"
 inline constexpr Rule kOneHolder{"coord.one-holder", kSafety, "5D", "this lab",
     "Holds() is true for at most one client. A client stops before its session can end."};
 inline constexpr Rule kHolderName{"coord.holder-name", kSafety, "5D", "this lab",
-    "Holder() returns the name of the client that has held the lock during the whole call."};
+    "Holder() returns the name of the client that has held the lock during the whole call. It "
+    "returns the empty name if no client has the lock or waits for it."};
 inline constexpr Rule kLockResults{"coord.lock-results", kContract, "5D", "coord/lock.h",
-    "Acquire() returns false only if the session has ended. After Release(), Holds() is false."};
+    "Acquire() returns false if the session has ended, and only then. After Release() or Close(), "
+    "Holds() is false."};
+inline constexpr Rule kWaiterEnds{"coord.waiter-ends", kLiveness, "5D", "this lab",
+    "If the session of a waiting client has ended, its Acquire() returns within {0} after it "
+    "reaches the servers again. Another client may keep the lock meanwhile.", {absl::Seconds(10)}};
 inline constexpr Rule kHoldsAtOnce{"coord.holds-at-once", kContract, "5D", "coord/lock.h",
     "Holds() returns within {0}, and calls no server.", {absl::Milliseconds(100)}};
 inline constexpr Rule kLockStays{"coord.lock-stays", kLiveness, "5D", "this lab",
     "A client that reaches all servers keeps the lock until it releases the lock."};
 inline constexpr Rule kLockPasses{"coord.lock-passes", kLiveness, "5D", "this lab",
-    "A waiting client gets the lock within {0} after the holder has released it, has crashed or "
-    "is cut off.", {absl::Seconds(10)}};
+    "A waiting client gets the lock within {0} after the holder has released it. If a holder or "
+    "waiter has crashed or is cut off, the time of coord.session-ends is added.", {absl::Seconds(10)}};
 inline constexpr Rule kLockProgress{"coord.lock-progress", kLiveness, "5D", "this lab",
     "Each function of a free lock returns within {0} while all servers are connected.",
     {absl::Seconds(20)}};
 inline constexpr Rule kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
     "A release wakes one client. On average, the other waiting clients make at most one more "
-    "call for every {0} releases.", {2}};
+    "call for every {0} releases than in an equally long time without a release.", {2}};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

@@ -30,6 +30,9 @@ struct Step {
   const Operation* operation;
   const Answer* answer;
 
+  TreePlace place() const {
+    return {index, static_cast<size_t>(operation - call->operations.data())};
+  }
   int64_t zxid() const { return answer->zxid; }
   bool changes() const {
     return !operation->is_read() && operation->kind != Operation::Kind::kSync &&
@@ -50,17 +53,18 @@ TreeReport Illegal(const sim::Rule& rule, const std::vector<Step>& steps, std::s
                      .explanation = std::move(explanation),
                      .culprit = steps.back().index},
                     &rule};
-  for (const Step& step : steps) report.witness.push_back(step.index);
+  for (const Step& step : steps) {
+    report.witness.push_back(step.index);
+    report.places.push_back(step.place());
+  }
   std::ranges::sort(report.witness);
   return report;
 }
 
 TreeReport SameZxid(const Step& one, const Step& other) {
-  return Illegal(
-      coord_rules::kOneZxid, {one, other},
-      absl::StrFormat("%s and %s have the same zxid, %d, but each change has its own. Do "
-                      "all servers have the same tree, also after a snapshot?",
-                      NameOf(one), NameOf(other), one.zxid()));
+  return Illegal(coord_rules::kOneZxid, {one, other},
+                 absl::StrFormat("%s and %s have the same zxid, %d, but each change has its own",
+                                 NameOf(one), NameOf(other), one.zxid()));
 }
 
 // For a client, time never goes back.
@@ -76,8 +80,7 @@ std::optional<TreeReport> CheckClients(const std::vector<Step>& steps) {
         absl::StrFormat("%s has zxid %d, after its %s had zxid %d: %s", NameOf(step), step.zxid(),
                         CallText(*before->operation), before->zxid(),
                         step.changes() ? "each change has a larger zxid than all before it"
-                                       : "a client's answers never go back in time. A server must "
-                                         "know all changes that the client has seen"));
+                                       : "a client's answers never go back in time"));
   }
   return std::nullopt;
 }
@@ -105,7 +108,6 @@ std::optional<TreeReport> CheckTimes(const std::vector<Step>& steps) {
       if (is_larger(step, seen)) seen = step;
       if (!is_read && is_larger(step, logged)) logged = step;
     } else if (step->changes() && !is_larger(step, seen)) {
-      if (seen->changes() && seen->zxid() == step->zxid()) return SameZxid(*seen, *step);
       return Illegal(coord_rules::kWriteOrder, {*seen, *step},
                      absl::StrFormat("%s has zxid %d. But it began after %s had returned with zxid "
                                      "%d, so it must come later",
@@ -131,8 +133,8 @@ std::optional<TreeReport> CheckSessions(const std::vector<Step>& steps,
       told.try_emplace(client, &step);
       if (ended.contains(client)) continue;
       return Illegal(coord_rules::kSessionLives, {step},
-                     absl::StrFormat("%s returned kSessionEnded, but the servers have heard "
-                                     "of this client all the time",
+                     absl::StrFormat("%s returned kSessionEnded, but this client could "
+                                     "reach a server all the time",
                                      NameOf(step)));
     }
     const auto end = told.find(client);
@@ -159,11 +161,97 @@ coord::Event::Kind KindOf(Operation::Kind change) {
 TreeReport UnknownChange(const Step* last, const Step& step, int64_t known) {
   std::vector<Step> steps = {step};
   if (last != nullptr && last->index != step.index) steps.insert(steps.begin(), *last);
-  return Illegal(coord_rules::kOneZxid, steps,
-                 absl::StrFormat("%s has zxid %d, but the clients know of only %d changes up "
-                                 "to there. Was a write carried out twice?",
-                                 NameOf(step), step.zxid(), known));
+  return Illegal(
+      coord_rules::kOneZxid, steps,
+      absl::StrFormat("%s returned %s with zxid %d, but the clients know of only %d "
+                      "changes up to there",
+                      NameOf(step), AnswerText(*step.operation, *step.answer), step.zxid(), known));
 }
+
+// Repeats the steps on the given tree.
+class Replay {
+ public:
+  explicit Replay(const EndedSessions& ended) {
+    for (const auto& [client, zxid] : ended) {
+      if (zxid.has_value()) ends_.emplace(*zxid, client);
+    }
+  }
+
+  // REQUIRES: the steps come in the order of their zxids, and outlive this object.
+  std::optional<TreeReport> Take(const Step& step) {
+    while (!ends_.empty() && ends_.begin()->first <= step.zxid()) EndNextSession();
+    if (step.answer->code == Code::kSessionEnded) return std::nullopt;
+    const int64_t known = tree_.zxid;
+    std::optional<TreeReport> report = Compare(step);
+    if (!report.has_value()) return std::nullopt;
+    if (last_ != nullptr) report->last_change = last_->place();
+    report->has_unknown_change = step.zxid() > known + (step.changes() ? 1 : 0);
+    report->is_at_end_of_session = is_after_end_ || (!ends_.empty() && report->has_unknown_change);
+    return report;
+  }
+
+  const std::vector<TreeChange>& changes() const { return changes_; }
+
+ private:
+  void EndNextSession() {
+    const auto [zxid, client] = *ends_.begin();
+    for (const auto& [path, node] : tree_.nodes) {
+      if (node.stat.ephemeral_owner != SessionOf(client)) continue;
+      changes_.push_back({zxid, path, coord::Event::Kind::kDeleted});
+    }
+    tree_.EndSession(SessionOf(client));
+    ends_.erase(ends_.begin());
+    is_after_end_ = true;
+  }
+
+  std::optional<TreeReport> Compare(const Step& step) {
+    if (step.changes() && last_ != nullptr && last_->zxid() == step.zxid()) {
+      return SameZxid(*last_, step);
+    }
+    const Answer right = tree_.Do(*step.operation, SessionOf(step.call->client));
+    std::string difference = Difference(*step.operation, *step.answer, right);
+    if (difference.empty()) difference = DifferenceOfOwners(*step.answer, right);
+    if (!difference.empty()) return WrongAnswer(step, difference);
+    if (step.has_place() && step.zxid() != right.zxid)
+      return UnknownChange(last_, step, right.zxid);
+    if (step.changes()) NoteChange(step, right.path.empty() ? step.operation->path : right.path);
+    return std::nullopt;
+  }
+
+  // The service chooses the number of a session, but only once.
+  std::string DifferenceOfOwners(const Answer& given, const Answer& right) {
+    if (right.stat.ephemeral_owner == 0) return "";
+    const int64_t owner = given.stat.ephemeral_owner;
+    const int64_t first = owners_.try_emplace(right.stat.ephemeral_owner, owner).first->second;
+    if (owner == first) return "";
+    return absl::StrFormat("stat.ephemeral_owner %d, and not %d as before", owner, first);
+  }
+
+  TreeReport WrongAnswer(const Step& step, const std::string& difference) const {
+    std::string text =
+        absl::StrFormat("%s returned %s, at zxid %d", NameOf(step), difference, step.zxid());
+    const auto change = last_changes_.find(step.operation->path);
+    if (change == last_changes_.end()) return Illegal(coord_rules::kAnswers, {step}, text);
+    absl::StrAppend(&text, ". The last change there is ", NameOf(*change->second), " with zxid ",
+                    change->second->zxid());
+    return Illegal(coord_rules::kAnswers, {*change->second, step}, text);
+  }
+
+  void NoteChange(const Step& step, const std::string& path) {
+    changes_.push_back({step.zxid(), path, KindOf(step.operation->kind), step.call->call_ns});
+    last_ = last_changes_[path] = &step;
+    if (step.operation->kind != Operation::Kind::kSet) last_changes_[coord::ParentOf(path)] = &step;
+    is_after_end_ = false;
+  }
+
+  coord::Tree tree_;
+  std::multimap<int64_t, int> ends_;   // clients by the zxid at which their sessions ended
+  std::map<int64_t, int64_t> owners_;  // the service's numbers of the sessions
+  std::vector<TreeChange> changes_;
+  std::map<std::string, const Step*> last_changes_;  // of a node or its children, by path
+  const Step* last_ = nullptr;                       // of all changes
+  bool is_after_end_ = false;
+};
 
 }  // namespace
 
@@ -174,65 +262,25 @@ TreeReport CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& en
       steps.push_back({&calls[i], i, &calls[i].operations[j], &calls[i].answers[j]});
     }
   }
-  if (std::optional<TreeReport> report = CheckClients(steps)) return *std::move(report);
-  if (std::optional<TreeReport> report = CheckTimes(steps)) return *std::move(report);
   if (std::optional<TreeReport> report = CheckSessions(steps, ended)) return *std::move(report);
-  std::multimap<int64_t, int> ends;  // clients by the zxid at which their sessions ended
-  for (const auto& [client, zxid] : ended) {
-    if (zxid.has_value()) ends.emplace(*zxid, client);
-  }
 
   // A change comes before the answers that see it.
+  std::vector<Step> by_zxid = steps;
   std::ranges::stable_sort(
-      steps, {}, [](const Step& step) { return std::pair(step.zxid(), !step.changes()); });
+      by_zxid, {}, [](const Step& step) { return std::pair(step.zxid(), !step.changes()); });
   TreeReport report;
-  coord::Tree tree;
-  std::vector<TreeChange> changes;
-  std::map<std::string, const Step*> last_changes;  // of a node or its children, by path
-  const Step* last = nullptr;
-  for (const Step& step : steps) {
-    while (!ends.empty() && ends.begin()->first <= step.zxid()) {
-      const int64_t session = SessionOf(ends.begin()->second);
-      for (const auto& [path, node] : tree.nodes) {
-        if (node.stat.ephemeral_owner != session) continue;
-        changes.push_back({ends.begin()->first, path, coord::Event::Kind::kDeleted});
-      }
-      tree.EndSession(session);
-      ends.erase(ends.begin());
-    }
+  Replay replay(ended);
+  for (const Step& step : by_zxid) {
+    if (std::optional<TreeReport> wrong = replay.Take(step)) return *std::move(wrong);
     if (step.answer->code == Code::kSessionEnded) continue;
-    if (step.changes()) {
-      if (last != nullptr && last->zxid() == step.zxid()) return SameZxid(*last, step);
-      last = &step;
-    }
-    const std::string& path = step.operation->path;
-    const Answer right = tree.Do(*step.operation, SessionOf(step.call->client));
-    const std::string difference = Difference(*step.operation, *step.answer, right);
-    if (!difference.empty()) {
-      const auto change = last_changes.find(path);
-      std::string text =
-          absl::StrFormat("%s returned %s, at zxid %d", NameOf(step), difference, step.zxid());
-      if (change == last_changes.end())
-        return Illegal(coord_rules::kAnswers, {step}, std::move(text));
-      absl::StrAppend(&text, ". The last change there is ", NameOf(*change->second), " with zxid ",
-                      change->second->zxid());
-      return Illegal(coord_rules::kAnswers, {*change->second, step}, std::move(text));
-    }
-    if (step.has_place() && step.zxid() != right.zxid) return UnknownChange(last, step, right.zxid);
-    if (step.changes()) {
-      const std::string& changed = right.path.empty() ? path : right.path;
-      changes.push_back({step.zxid(), changed, KindOf(step.operation->kind), step.call->call_ns});
-      last_changes[changed] = &step;
-      if (step.operation->kind != Operation::Kind::kSet) {
-        last_changes[coord::ParentOf(changed)] = &step;
-      }
-    }
     if (report.order.empty() || report.order.back() != step.index) {
       report.order.push_back(step.index);
     }
   }
-  if (std::optional<TreeReport> watches = CheckWatches(calls, changes)) return *std::move(watches);
-  return report;
+  // Two different trees break these rules, too. So they come after the first wrong answer.
+  if (std::optional<TreeReport> wrong = CheckClients(steps)) return *std::move(wrong);
+  if (std::optional<TreeReport> wrong = CheckTimes(steps)) return *std::move(wrong);
+  return CheckWatches(calls, replay.changes()).value_or(report);
 }
 
 }  // namespace tests

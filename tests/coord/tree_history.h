@@ -7,6 +7,7 @@
 #ifndef RAFTLAB_TESTS_COORD_TREE_HISTORY_H_
 #define RAFTLAB_TESTS_COORD_TREE_HISTORY_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -34,8 +35,21 @@ struct TreeCall {
 // ephemeral nodes, if there was one.
 using EndedSessions = std::map<int, std::optional<int64_t>>;
 
+// One operation of a call.
+struct TreePlace {
+  size_t call = 0;
+  size_t operation = 0;
+};
+
 struct TreeReport : linearizability::Report {
   const sim::Rule* rule = nullptr;  // the broken rule, if the calls are illegal
+  std::vector<TreePlace> places =
+      {};  // the answers that contradict each other; the culprit is last
+  std::optional<coord::Event> event = {};  // a false event, instead of places
+  // If an answer does not fit the tree:
+  std::optional<TreePlace> last_change = {};  // the last one that has fitted
+  bool has_unknown_change = false;            // the answer's zxid is too large
+  bool is_at_end_of_session = false;          // the change before or after it ends a session
 };
 
 // The calls are in the order of their times. Open ones are left out, so none may have changed anything.

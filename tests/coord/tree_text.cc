@@ -70,6 +70,19 @@ std::string CallText(const Operation& operation) {
                       absl::StrJoin(words, ", "), ")");
 }
 
+std::string CallsText(const std::vector<Operation>& operations) {
+  return absl::StrJoin(operations, ", ", [](std::string* out, const Operation& operation) {
+    absl::StrAppend(out, CallText(operation));
+  });
+}
+
+std::string EventName(const coord::Event& event) {
+  constexpr const char* kNames[] = {"kCreated", "kDeleted", "kDataChanged", "kChildrenChanged"};
+  const auto kind = static_cast<size_t>(event.kind);
+  return absl::StrCat(kind < std::size(kNames) ? kNames[kind] : "an unknown event", " of ",
+                      Quoted(event.path));
+}
+
 std::string AnswerText(const Operation& operation, const Answer& answer) {
   if (answer.code != Code::kOk) return CodeName(answer.code);
   switch (operation.kind) {
@@ -93,25 +106,27 @@ std::string Difference(const Operation& operation, const Answer& given, const An
   const auto differ = [](const std::string& is, const std::string& should_be) {
     return absl::StrCat(is, ", and not ", should_be);
   };
-  if (given.code != right.code) return differ(CodeName(given.code), CodeName(right.code));
+  if (given.code != right.code)
+    return differ("the code " + CodeName(given.code), CodeName(right.code));
   if (given.code != Code::kOk) return "";
   if (operation.kind == Kind::kCreate && given.path != right.path) {
-    return differ(Quoted(given.path), right.path);
+    return differ("the path " + Quoted(given.path), Quoted(right.path));
   }
   if (operation.kind == Kind::kGet && given.data != right.data) {
-    return differ(Quoted(given.data), Quoted(right.data));
+    return differ("the data " + Quoted(given.data), Quoted(right.data));
   }
   if (operation.kind == Kind::kChildren && ListOf(given.children) != ListOf(right.children)) {
-    return differ(ListOf(given.children), ListOf(right.children));
+    return differ("the children " + ListOf(given.children), ListOf(right.children));
   }
   for (const Field& field : kFields) {
     if (given.stat.*field.value == right.stat.*field.value) continue;
-    return differ(absl::StrCat(field.name, " ", given.stat.*field.value),
+    return differ(absl::StrCat("stat.", field.name, " ", given.stat.*field.value),
                   absl::StrCat(right.stat.*field.value));
   }
   // The number of a session is the service's choice.
   if ((given.stat.ephemeral_owner != 0) != (right.stat.ephemeral_owner != 0)) {
-    return given.stat.ephemeral_owner != 0 ? "an ephemeral_owner, and not 0" : "no ephemeral_owner";
+    return given.stat.ephemeral_owner != 0 ? "a stat.ephemeral_owner, and not 0"
+                                           : "no stat.ephemeral_owner";
   }
   return "";
 }

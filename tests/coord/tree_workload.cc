@@ -2,10 +2,13 @@
 
 #include "tests/coord/tree_workload.h"
 
+#include <array>
 #include <string>
 #include <vector>
 
 #include "tests/cluster/weather.h"
+#include "tests/coord/homes.h"
+#include "tests/coord/rules.h"
 
 namespace tests {
 namespace {
@@ -17,6 +20,23 @@ void BeginClients(CoordCluster& cluster) {
   for (int client = 0; client < kClients; ++client) {
     cluster.BeginWork(client, [&cluster, client] { WorkAtRandom(cluster, client); });
   }
+}
+
+uint64_t DrawShare(sim::Choices& chance, const std::array<uint64_t, 3>& shares) {
+  return shares[chance.Choose(shares.size(), "share")];
+}
+
+coord::Operation Nonsense(CoordCluster& cluster, sim::Choices& chance) {
+  constexpr const char* kBadPaths[] = {"", "a", "/a/", "/a//c", "/a/..", "/"};
+  coord::Operation operation = RandomOperation(cluster);
+  const bool has_version = operation.kind == coord::Operation::Kind::kSet ||
+                           operation.kind == coord::Operation::Kind::kDelete;
+  if (has_version && chance.Chance(1, 3, "version")) {
+    operation.version = chance.Chance(1, 2, "negative") ? -2 : int64_t{1} << 32;
+  } else {
+    operation.path = kBadPaths[chance.Choose(std::size(kBadPaths), "bad path")];
+  }
+  return operation;
 }
 
 }  // namespace
@@ -60,6 +80,71 @@ void WorkAtRandom(CoordCluster& cluster, int client) {
   SleepMillis(static_cast<int64_t>(cluster.chance().Choose(150, "pause")));
 }
 
+Workload::Workload(CoordCluster& cluster, const Features& features)
+    : cluster_(cluster),
+      features_(features),
+      chance_(cluster.servers().world().choices("workload")),
+      longer_lists_(DrawShare(chance_, {0, 4, 8})),
+      more_reads_(DrawShare(chance_, {0, 0, 4})),
+      nonsense_(DrawShare(chance_, {0, 1, 3})),
+      unusual_texts_(DrawShare(chance_, {0, 2, 8})),
+      closes_at_(sim::Now() + absl::Seconds(2 + chance_.Choose(12, "close"))) {}
+
+// Client 0 makes ephemeral nodes at home, and the others read the home.
+coord::Operation Workload::DrawAtHome(int client) {
+  if (client != 0) return coord::Children(CoordCluster::HomeOf(0));
+  return NewEphemeral(cluster_, 0);
+}
+
+coord::Operation Workload::Draw(int client) {
+  using Kind = coord::Operation::Kind;
+  coord::Operation operation;
+  if (features_.has_sessions && chance_.Chance(1, 8, "home")) {
+    operation = DrawAtHome(client);
+  } else if (chance_.Chance(nonsense_, 16, "nonsense")) {
+    operation = Nonsense(cluster_, chance_);
+  } else if (chance_.Chance(more_reads_, 16, "read")) {
+    operation = coord::Get(kPaths[chance_.Choose(std::size(kPaths), "path")]);
+  } else {
+    operation = RandomOperation(cluster_);
+  }
+  if (!operation.data.empty() && chance_.Chance(unusual_texts_, 16, "unusual")) {
+    operation.data =
+        chance_.Chance(1, 2, "empty") ? "" : std::string(kUnusualBytes) + operation.data;
+  }
+  if (features_.has_sessions && client != 0 && operation.kind == Kind::kCreate) {
+    operation.ephemeral = chance_.Chance(1, 6, "ephemeral");
+  }
+  operation.watch = features_.has_watches && operation.is_read() && chance_.Chance(7, 8, "watch");
+  return operation;
+}
+
+void Workload::Work(int client, uint64_t most_millis) {
+  constexpr size_t kLongestList = 4;
+  std::vector<coord::Operation> operations = {Draw(client)};
+  while (operations.size() < kLongestList && chance_.Chance(longer_lists_, 16, "more")) {
+    operations.push_back(Draw(client));
+  }
+  cluster_.DoSometime(client, operations);
+  // A clerk may answer by itself, so without this millisecond no time might pass.
+  SleepMillis(1 + static_cast<int64_t>(chance_.Choose(most_millis, "pause")));
+}
+
+void Workload::Begin(int clients, uint64_t most_millis) {
+  for (int client = 0; client < clients; ++client) {
+    cluster_.BeginOnce(client, [this, client, most_millis] {
+      const bool closes = features_.has_sessions && client == 0;
+      if (closes) cluster_.DoSometime(0, {coord::Create(CoordCluster::HomeOf(0), "")});
+      while (!cluster_.is_ending() && !(closes && sim::Now() >= closes_at_)) {
+        Work(client, most_millis);
+      }
+      if (cluster_.is_ending()) return;
+      cluster_.Close(0, kLongerThanAnyRun);
+      Work(0, most_millis);
+    });
+  }
+}
+
 void RunTreeWorkload(sim::World& world, const TreeWorkload& workload) {
   CoordCluster cluster(world, {.clients = kClients,
                                .reliable = !workload.unreliable,
@@ -87,9 +172,15 @@ void RunTreeSwarm(sim::World& world, int64_t max_raft_state) {
                                .max_raft_state = max_raft_state,
                                .slowest_save = forecast.slowest_save});
   Weather weather(cluster.servers(), forecast);
-  BeginClients(cluster);
+  Workload workload(cluster, {});
+  workload.Begin(kClients, 150);
   SleepMillis(10'000);
   weather.End();
+  cluster.EndWork();
+  if (max_raft_state > 0) return;
+  std::string text = cluster.NewText();
+  text.resize(static_cast<size_t>(coord_rules::kAnswers.count()), 'z');
+  cluster.Do(0, coord::Create("/large", text));
 }
 
 }  // namespace tests

@@ -18,6 +18,38 @@ coord::Operation RandomOperation(CoordCluster& cluster);
 // One to three of them at once. A pause may follow.
 void WorkAtRandom(CoordCluster& cluster, int client);
 
+// Random calls of a kind that each seed draws anew: the lengths of lists, the share of reads, unusual
+// texts, and requests that make no sense.
+class Workload {
+ public:
+  struct Features {
+    bool has_sessions =
+        false;  // ephemeral nodes; client 0 makes them at home, and may call Close()
+    bool has_watches = false;
+  };
+  // REQUIRES: the object lives until CoordCluster::EndWork() has returned.
+  Workload(CoordCluster& cluster, const Features& features);
+
+  // One call, and a pause of less than `most_millis`.
+  void Work(int client, uint64_t most_millis);
+  // The clients from 0 on work in the background.
+  void Begin(int clients, uint64_t most_millis);
+
+ private:
+  coord::Operation Draw(int client);
+  coord::Operation DrawAtHome(int client);
+
+  CoordCluster& cluster_;
+  const Features features_;
+  sim::Choices& chance_;
+  // Each is a number of cases in 16.
+  const uint64_t longer_lists_;
+  const uint64_t more_reads_;
+  const uint64_t nonsense_;
+  const uint64_t unusual_texts_;
+  const absl::Time closes_at_;
+};
+
 struct TreeWorkload {
   bool unreliable = false;     // the network loses and delays messages
   bool crashes = false;        // a server loses its power every second, and at the end all do
@@ -27,7 +59,8 @@ struct TreeWorkload {
 // Five clients work for eight seconds.
 void RunTreeWorkload(sim::World& world, const TreeWorkload& workload);
 
-// Five clients work for ten seconds of weather that each seed draws anew (weather.h).
+// Five clients work for ten seconds of weather that each seed draws anew (weather.h). Without
+// snapshots, a text of the largest size follows.
 void RunTreeSwarm(sim::World& world, int64_t max_raft_state);
 
 }  // namespace tests

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -23,19 +24,15 @@ using coord::Event;
 using coord::Operation;
 using EventKind = Event::Kind;
 
-constexpr const char* kEventNames[] = {"kCreated", "kDeleted", "kDataChanged", "kChildrenChanged"};
-
 struct Watch {
   const Operation* read;
-  size_t call;
+  TreePlace place;
   int64_t zxid;
   bool waits_for_node;
   bool may_have_ended = false;  // an event has fitted this watch and another one
 
   bool of_children() const { return read->kind == Operation::Kind::kChildren; }
 };
-
-std::string NameOf(EventKind kind) { return kEventNames[static_cast<size_t>(kind)]; }
 
 // The event that the change causes for the watch.
 std::optional<EventKind> EventOf(const Watch& watch, const TreeChange& change) {
@@ -71,7 +68,7 @@ std::vector<Watch> WatchesOf(const TreeCall& call, size_t index) {
     const bool waits_for_node =
         read.kind == Operation::Kind::kExists && answer.code == Code::kNoNode;
     if (!read.watch || (answer.code != Code::kOk && !waits_for_node)) continue;
-    watches.push_back({&read, index, answer.zxid, waits_for_node});
+    watches.push_back({&read, {index, i}, answer.zxid, waits_for_node});
   }
   return watches;
 }
@@ -88,9 +85,16 @@ bool EndWatches(const Event& event, const TreeCall& call, const std::vector<Tree
   };
   for (Watch& watch : newer) watch.may_have_ended |= fits(watch);
   if (const auto watch = std::ranges::find_if(older, fits); watch != older.end()) {
-    std::erase_if(older, [&event, of_children = watch->of_children()](const Watch& other) {
+    const Watch ended = *watch;
+    const auto is_concerned = [&](const Watch& other) {
       return other.read->path == event.path &&
-             (event.kind == EventKind::kDeleted || other.of_children() == of_children);
+             (event.kind == EventKind::kDeleted || other.of_children() == ended.of_children());
+    };
+    // A later read of the same list may have come after the change. Then its watch may go on.
+    for (Watch& other : older) other.may_have_ended |= is_concerned(other);
+    std::erase_if(older, [&](const Watch& other) {
+      return is_concerned(other) &&
+             (other.place.call != ended.place.call || other.zxid <= ended.zxid);
     });
     return true;
   }
@@ -108,7 +112,47 @@ TreeReport WrongEvent(const sim::Rule& rule, std::vector<size_t> calls, std::str
           &rule};
 }
 
+TreeReport EventWithoutWatch(const std::vector<TreeCall>& calls, size_t index, const Event& event,
+                             std::string_view why) {
+  TreeReport report = WrongEvent(
+      coord_rules::kEventHasWatch, {index},
+      absl::StrFormat("client %d heard %s, but %s", calls[index].client, EventName(event), why));
+  report.event = event;
+  return report;
+}
+
+// True if the write may cause the event, now or at the end of its session.
+bool MayCause(const Operation& write, const Event& event) {
+  using Kind = Operation::Kind;
+  const bool is_node =
+      write.sequential ? event.path.starts_with(write.path) : event.path == write.path;
+  switch (event.kind) {
+    case EventKind::kCreated:
+      return is_node && write.kind == Kind::kCreate;
+    case EventKind::kDeleted:
+      return is_node && (write.kind == Kind::kDelete || write.ephemeral);
+    case EventKind::kDataChanged:
+      return is_node && write.kind == Kind::kSet;
+    case EventKind::kChildrenChanged:
+      return (write.kind == Kind::kCreate || write.kind == Kind::kDelete) &&
+             coord::ParentOf(write.path) == event.path;
+  }
+  return false;
+}
+
 }  // namespace
+
+std::optional<TreeReport> FindImpossibleEvent(const std::vector<TreeCall>& calls, size_t index) {
+  for (const Event& event : calls[index].events) {
+    const auto may_cause = [&event](const TreeCall& call) {
+      return std::ranges::any_of(call.operations,
+                                 [&event](const Operation& one) { return MayCause(one, event); });
+    };
+    if (std::ranges::any_of(calls, may_cause)) continue;
+    return EventWithoutWatch(calls, index, event, "no client has asked for such a change");
+  }
+  return std::nullopt;
+}
 
 std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
                                        const std::vector<TreeChange>& changes) {
@@ -119,10 +163,8 @@ std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
     std::vector<Watch> new_watches = WatchesOf(call, index);
     for (const Event& event : call.events) {
       if (!EndWatches(event, call, changes, watches, new_watches)) {
-        return WrongEvent(coord_rules::kEventHasWatch, {index},
-                          absl::StrFormat("client %d heard of %s of \"%s\", but it has no "
-                                          "watch that such a change would end",
-                                          call.client, NameOf(event.kind), event.path));
+        return EventWithoutWatch(calls, index, event,
+                                 "it has no watch that such a change would end");
       }
     }
     for (size_t i = 0; i < call.answers.size(); ++i) {
@@ -131,14 +173,18 @@ std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
       for (const Watch& open_watch : watches) {
         const TreeChange* missed = Missed(open_watch, changes, answer.zxid);
         if (missed == nullptr || open_watch.may_have_ended) continue;
-        return WrongEvent(
-            coord_rules::kEventFirst, {open_watch.call, index},
+        TreeReport report = WrongEvent(
+            coord_rules::kEventFirst, {open_watch.place.call, index},
             absl::StrFormat("client %d's %s has zxid %d, so it shows that \"%s\" has changed (zxid "
                             "%d). But the client has not heard %s yet, for which its %s had set a "
-                            "watch. An event comes before the answers that show its change",
+                            "watch",
                             call.client, CallText(call.operations[i]), answer.zxid, missed->path,
-                            missed->zxid, NameOf(*EventOf(open_watch, *missed)),
+                            missed->zxid,
+                            EventName({EventOf(open_watch, *missed).value_or(missed->kind),
+                                       open_watch.read->path}),
                             CallText(*open_watch.read)));
+        report.places = {open_watch.place, {index, i}};
+        return report;
       }
     }
     watches.insert(watches.end(), new_watches.begin(), new_watches.end());

@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_TESTS_COORD_WATCH_HISTORY_H_
 #define RAFTLAB_TESTS_COORD_WATCH_HISTORY_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -28,6 +29,9 @@ struct TreeChange {
 // An event may come before the call that sets its watch returns.
 std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
                                        const std::vector<TreeChange>& changes);
+
+// Finds an event of this call for which no client has begun a change. Other calls may be open.
+std::optional<TreeReport> FindImpossibleEvent(const std::vector<TreeCall>& calls, size_t index);
 
 }  // namespace tests
 

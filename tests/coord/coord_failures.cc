@@ -1,0 +1,128 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The part of CoordCluster that ends a run: it collects the facts, and asks for a diagnosis.
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "coord/program.h"
+#include "labgob/labgob.h"
+#include "tests/coord/coord_cluster.h"
+#include "tests/coord/diagnosis.h"
+#include "tests/coord/rules.h"
+#include "tests/coord/tree_text.h"
+#include "tests/coord/watch_history.h"
+
+namespace tests {
+
+void CoordCluster::Fail(const sim::Rule& rule, std::string message) {
+  sim::Fail(rule, std::move(message));
+}
+
+void CoordCluster::Fail(sim::Verdict verdict, std::string message) {
+  sim::Fail(verdict, std::move(message));
+}
+
+bool CoordCluster::Reaches(sim::NodeId one, sim::NodeId other) {
+  const labrpc::Network& network = servers_.network();
+  return servers_.world().up(one) && servers_.world().up(other) && network.LinkUp(one, other) &&
+         network.LinkUp(other, one);
+}
+
+void CoordCluster::Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose) {
+  sim::World& world = servers_.world();
+  // A diagnosis may read the tree, and other clients may fail meanwhile.
+  if (std::exchange(is_failing_, true)) sim::SleepFor(kLongerThanAnyRun);
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  const bool is_late = rule.verdict == sim::Verdict::kLiveness;
+  const RaftHealth health = servers_.Health();
+  if (is_late && health.blocked.has_value()) {
+    failure.diagnosis = *health.blocked;
+  } else {
+    // A quiet run must make the same probes as its repetition.
+    failure.diagnosis =
+        diagnose({{.servers = options_.servers,
+                   .observers = options_.observers,
+                   .session_timeout = absl::ToInt64Nanoseconds(options_.session_timeout),
+                   .now = world.now(),
+                   .leader = health.leader,
+                   .has_committed_in_term = health.has_committed_in_term,
+                   .reaches = std::bind_front(&CoordCluster::Reaches, this)},
+                  traffic_,
+                  calls_});
+    if (!KeepsTraffic() || !traffic_.is_complete()) failure.diagnosis = {};
+    if (is_late) failure.diagnosis.seen.insert(failure.diagnosis.seen.begin(), health.summary);
+  }
+  if (is_late && !failure.diagnosis.servers.empty()) {
+    failure.detail = world.DescribeFibers(failure.diagnosis.servers.front());
+  }
+  sim::Fail(std::move(failure));
+}
+
+std::optional<std::vector<coord::Answer>> CoordCluster::Probe(
+    const std::vector<coord::Operation>& operations, std::optional<int> server) {
+  constexpr absl::Duration kPatience = absl::Seconds(5);
+  ConnectClient(reader(), server.has_value() ? std::vector{*server} : AllServers());
+  const auto bytes = servers_.network().Ask(
+      NodeOf(reader()), "Judge.Operate",
+      labgob::Encode(coord::OperateArgs{.operations = operations}), kPatience);
+  auto reply = labgob::Decode<coord::OperateReply>(bytes.value_or(""));
+  if (!reply.ok() || reply->answers.size() != operations.size()) return std::nullopt;
+  return std::move(reply->answers);
+}
+
+void CoordCluster::FailForLateness(const TreeCall& call) {
+  const sim::Nanos now = servers_.world().now();
+  std::vector<sim::NodeId> helpers = AllServers();
+  std::erase_if(helpers, [&](sim::NodeId server) { return !Reaches(NodeOf(call.client), server); });
+  const ClerkBlock clerk = clerks_.FindBlock(NodeOf(call.client), helpers, now);
+  const auto waited = absl::Trunc(absl::Nanoseconds(now - call.call_ns), absl::Milliseconds(100));
+  Fail(coord_rules::kProgress,
+       absl::StrFormat("client %d's %s has not returned after %s, though a majority of the servers "
+                       "is up and connected",
+                       call.client, CallsText(call.operations), absl::FormatDuration(waited)),
+       [&](const auto& run) { return coord_diagnosis::LateCall(run, call, clerk); });
+}
+
+void CoordCluster::FailForOpenClose(int client) {
+  const sim::Nanos since = closing_.at(client);
+  Fail(coord_rules::kProgress,
+       absl::StrFormat("client %d's Close() has not returned after %s, though all servers are up "
+                       "and connected",
+                       client, coord_rules::kProgress.Shown()),
+       [&](const auto& run) { return coord_diagnosis::OpenAfterClose(run, client, since); });
+}
+
+void CoordCluster::FailForHistory(const TreeReport& report) {
+  accused_ = report;
+  Fail(*report.rule, report.explanation,
+       [&report](const auto& run) { return coord_diagnosis::WrongHistory(run, report); });
+}
+
+void CoordCluster::CheckHistory() {
+  FindEnds();
+  TreeReport report = CheckTree(calls_, ended_);
+  if (report.rule == nullptr) return;
+  // The unknown change may be the end of a session whose client has not asked since.
+  if (report.has_unknown_change && options_.session_timeout < kLongerThanAnyRun) {
+    for (int client = 0; client < reader(); ++client) {
+      if (!ended_.contains(client)) Do(client, coord::Sync());
+    }
+    if (TreeReport told = CheckTree(calls_, ended_); told.rule != nullptr) report = std::move(told);
+  }
+  FailForHistory(report);
+}
+
+void CoordCluster::CheckEvents(size_t call) {
+  if (options_.only_locks) return;  // the judge does not see the lock's own operations
+  if (const std::optional<TreeReport> report = FindImpossibleEvent(calls_, call)) {
+    FailForHistory(*report);
+  }
+}
+
+}  // namespace tests

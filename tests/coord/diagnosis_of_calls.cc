@@ -1,0 +1,165 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The chain of a call: the clerk asks a server -> the server passes a write on -> the leader starts it
+// -> the server applies the entry -> the server replies -> the clerk returns.
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "tests/coord/diagnosis.h"
+
+namespace tests::coord_diagnosis {
+namespace {
+
+constexpr sim::Nanos kRecently = 5'000'000'000;
+
+// The text of a write in the call, or the empty string.
+std::string TextOf(const TreeCall& call) {
+  for (const coord::Operation& operation : call.operations) {
+    if (!operation.data.empty()) return operation.data;
+  }
+  return "";
+}
+
+// Leaves out signs of life and calls for events, if the judge can tell them from the operations.
+Exchanges RequestsOf(const Evidence& run, const TreeCall& call) {
+  const Exchanges all = run.CallsFrom(run.NodeOf(call.client), call.call_ns);
+  Exchanges own = all;
+  std::erase_if(own, [&call](const Exchange* exchange) {
+    return std::ranges::none_of(call.operations, [exchange](const coord::Operation& operation) {
+      return !operation.path.empty() && NamesPath(exchange->args, operation.path);
+    });
+  });
+  return own.empty() ? all : own;
+}
+
+// No entry of the write is committed.
+void FollowToTheLeader(const Evidence& run, const Exchange& request, const std::string& text,
+                       sim::Diagnosis& found) {
+  if (!run.leader.has_value()) return;
+  Exchanges passed = run.CallsFrom(request.to, run.now - kRecently);
+  std::erase_if(passed, [&](const Exchange* one) { return !absl::StrContains(one->args, text); });
+  Exchanges at_leader = passed;
+  std::erase_if(at_leader, [&run](const Exchange* one) { return one->to != run.leader; });
+  const Exchange* const handed = request.to == run.leader ? &request : LastArrived(at_leader);
+  if (handed == nullptr) {
+    found.seen.push_back(
+        absl::StrFormat("In the last 5 s, n%d has passed the write on to %s. The leader is n%d.",
+                        request.to, passed.empty() ? "no server" : Receivers(passed), *run.leader));
+    found.step = absl::StrFormat("n%d's service: passing a write on to the leader", request.to);
+    return;
+  }
+  if (handed != &request) Append(found.seen, Story(*handed));
+  found.servers.insert(found.servers.begin(), *run.leader);
+  found.step = absl::StrFormat("the leader n%d's handler of %s: giving the write to Raft::Start()",
+                               *run.leader, shown::Name(handed->method));
+}
+
+void FollowWrite(const Evidence& run, const TreeCall& call, const Exchange& request,
+                 sim::Diagnosis& found) {
+  const std::string text = TextOf(call);
+  const std::vector<int64_t> entries = run.EntriesWith(text);
+  const int64_t committed = run.CommittedBy(run.now) - run.CommittedBy(call.call_ns);
+  if (entries.empty() && (!text.empty() || committed == 0)) {
+    found.seen.emplace_back("No committed entry has the write.");
+    return FollowToTheLeader(run, request, text, found);
+  }
+  found.seen.push_back(
+      entries.empty()
+          ? absl::StrFormat("%d entries were committed since the call began.", committed)
+          : absl::StrFormat("The write is committed, first at index %d.", entries.front()));
+  found.seen.push_back(run.DescribeCopy(request.to, run.now));
+  found.step = absl::StrFormat(
+      "n%d's service: executing the write's entry, and the handler's wait for the answers",
+      request.to);
+}
+
+void FollowRead(const Evidence& run, const Exchange& request, sim::Diagnosis& found) {
+  found.seen.push_back(run.DescribeCopy(request.to, run.now));
+  if (run.has_committed_in_term) {
+    found.step = absl::StrFormat(
+        "n%d's handler of reads: the comparison of its copy with the zxid that the clerk sends",
+        request.to);
+    return;
+  }
+  found.seen.emplace_back(
+      "The leader has committed no entry of its own term, so it cannot commit older entries.");
+  found.step =
+      "the handler of reads: after a read has waited in vain, it gives Raft an empty command";
+}
+
+// True if the observer takes its entries from the apply channel, and lacks some.
+bool IsBehind(const Evidence& run, sim::NodeId observer) {
+  return run.AppliedBy(observer, run.now).value_or(0) < run.CommittedBy(run.now - kRecently);
+}
+
+}  // namespace
+
+sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer) {
+  sim::Diagnosis found{.seen = {run.DescribeCopy(observer, run.now)}, .servers = {observer}};
+  // Calls that pass a client's request on have its operations.
+  Exchanges fetches = run.CallsFrom(observer, run.now - kRecently);
+  std::erase_if(fetches,
+                [](const Exchange* one) { return absl::StrContains(one->args, "sequential"); });
+  const Exchange* const last = LastArrived(fetches);
+  if (fetches.empty()) {
+    found.seen.emplace_back("In the last 5 s, the observer has asked no server for entries.");
+    found.step = "the observer's loop that asks the servers for entries";
+  } else if (last == nullptr) {
+    found.seen.push_back(absl::StrFormat(
+        "In the last 5 s, the observer has asked only %s for entries, and no request has arrived.",
+        Receivers(fetches)));
+    found.step = "the observer's loop that asks for entries: going on to another server";
+  } else {
+    Append(found.seen, Story(*last));
+    found.servers.push_back(last->to);
+    found.step = absl::StrFormat("the handler of %s, and the observer's loop that calls it",
+                                 shown::Name(last->method));
+  }
+  return found;
+}
+
+sim::Diagnosis LateCall(const Evidence& run, const TreeCall& call, const ClerkBlock& clerk) {
+  const sim::NodeId node = run.NodeOf(call.client);
+  if (clerk.is_of_clerk()) {
+    return {.seen = {clerk.sentence + "."},
+            .step = clerk.step == ClerkBlock::Step::kSkipsServer
+                        ? "the clerk: going on to the next server after a failed call"
+                        : "the clerk: its loop of calls, and everything that the loop waits for",
+            .servers = {node}};
+  }
+  const Exchanges requests = RequestsOf(run, call);
+  Exchanges answered = requests;
+  std::erase_if(answered, [](const Exchange* one) { return one->received == sim::kNever; });
+  const Exchange* request = LastArrived(requests);
+  if (request == nullptr) return {};
+  if (run.now - request->arrived < kRecently && !answered.empty()) request = answered.back();
+
+  sim::Diagnosis found{.seen = Story(*request), .servers = {request->to, node}};
+  if (request->received != sim::kNever &&
+      AnswersIn(request->reply).size() == call.operations.size()) {
+    found.step = "the clerk: accepting a reply that has the answers";
+    found.servers = {node};
+    return found;
+  }
+  if (run.IsObserver(request->to) && IsBehind(run, request->to)) {
+    return LateObserver(run, request->to);
+  }
+  if (std::ranges::all_of(call.operations, &coord::Operation::is_read)) {
+    FollowRead(run, *request, found);
+  } else {
+    FollowWrite(run, call, *request, found);
+  }
+  if (request->answered == sim::kNever && run.now - request->arrived >= kRecently) {
+    found.step = absl::StrFormat("n%d's handler of %s: it waits without a time limit%s%s",
+                                 request->to, shown::Name(request->method),
+                                 found.step.empty() ? "" : ". Then: ", found.step);
+  }
+  return found;
+}
+
+}  // namespace tests::coord_diagnosis

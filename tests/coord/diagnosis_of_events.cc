@@ -1,0 +1,152 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The chain of an event: the clerk asks with its watch -> a server with a new copy has the request ->
+// the reply has the event -> the clerk tells the client.
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "tests/coord/diagnosis.h"
+#include "tests/coord/tree_text.h"
+
+namespace tests::coord_diagnosis {
+namespace {
+
+const std::string& PathAt(const Evidence& run, const TreePlace& place) {
+  return run.calls[place.call].operations[place.operation].path;
+}
+
+std::string DescribeWatch(const Evidence& run, const TreePlace& watch) {
+  const TreeCall& call = run.calls[watch.call];
+  const coord::Operation& read = call.operations[watch.operation];
+  const coord::Answer& answer = call.answers[watch.operation];
+  return absl::StrFormat("Client %d's %s returned %s with zxid %d at %s.", call.client,
+                         CallText(read), AnswerText(read, answer), answer.zxid,
+                         shown::Time(call.return_ns.value_or(0)));
+}
+
+// The reply to this request should have had the event.
+void FollowReply(const Exchange& exchange, const std::string& path, sim::Diagnosis& found) {
+  Append(found.seen, Story(exchange));
+  const bool has_event =
+      NamesPath(exchange.reply, path) &&
+      std::ranges::count(AnswersIn(exchange.reply), path, &coord::Answer::path) == 0;
+  found.servers = {exchange.to, exchange.from};
+  if (has_event && exchange.received != sim::kNever) {
+    found.seen.push_back(absl::StrFormat("The reply names \"%s\".", path));
+    found.step = "the clerk: telling the client of the events in a reply";
+    std::ranges::reverse(found.servers);
+  } else if (NamesPath(exchange.args, path)) {
+    found.seen.push_back(absl::StrFormat("The request names \"%s\", and no reply does.", path));
+    found.step = absl::StrFormat(
+        "if the request has the watch with its zxid: the server's comparison of watch and tree, "
+        "for "
+        "the reply to %s. Otherwise: the clerk's record of the watch",
+        shown::Name(exchange.method));
+  } else {
+    found.seen.push_back(absl::StrFormat("Neither request nor reply names \"%s\".", path));
+    found.step = "setting and keeping the watch: the clerk or the server must still have it";
+  }
+}
+
+}  // namespace
+
+sim::Diagnosis LateEvent(const Evidence& run, const TreePlace& watch, sim::Nanos changed) {
+  const TreeCall& call = run.calls[watch.call];
+  const std::string& path = PathAt(run, watch);
+  const sim::NodeId node = run.NodeOf(call.client);
+  sim::Diagnosis found{
+      .seen = {DescribeWatch(run, watch),
+               absl::StrFormat("The change was committed by %s.", shown::Time(changed))},
+      .servers = {node}};
+  Exchanges asking = run.CallsFrom(node, call.return_ns.value_or(0));
+  std::erase_if(asking, [&path](const Exchange* one) {
+    return !NamesPath(one->args, path) && !NamesPath(one->reply, path);
+  });
+  if (asking.empty()) {
+    found.seen.push_back(absl::StrFormat(
+        "Since the read, no call of the clerk and no reply has named \"%s\".", path));
+    found.step =
+        "the clerk: setting the watch after this answer, and asking a server for its event";
+    return found;
+  }
+  const auto reply = std::ranges::find_if(asking, [&](const Exchange* one) {
+    return one->received != sim::kNever && NamesPath(one->reply, path);
+  });
+  Exchanges after = asking;
+  std::erase_if(after, [&](const Exchange* one) {
+    return one->answered == sim::kNever || one->answered < changed;
+  });
+  const Exchange* const last = reply != asking.end() ? *reply : LastArrived(after);
+  if (last != nullptr && (reply != asking.end() || last->sent > changed)) {
+    found.seen.push_back(run.DescribeCopy(last->to, last->answered));
+    FollowReply(*last, path, found);
+    return found;
+  }
+  const Exchange& open = *asking.back();
+  Append(found.seen, Story(open));
+  const std::optional<Evidence::Load> load = run.LastLoad(open.to, run.now);
+  if (open.arrived != sim::kNever && open.answered == sim::kNever && run.reaches(node, open.to) &&
+      !(load.has_value() && load->at > open.arrived)) {
+    found.servers = {open.to, node};
+    found.step =
+        absl::StrFormat("n%d's handler of %s: waking up after a change, and its time limit",
+                        open.to, shown::Name(open.method));
+    return found;
+  }
+  found.seen.push_back(absl::StrFormat("That is the clerk's last call with this path. It %s n%d.",
+                                       run.reaches(node, open.to) ? "reaches" : "cannot reach",
+                                       open.to));
+  found.step = "the clerk's loop that asks for events: asking again, also at another server";
+  return found;
+}
+
+sim::Diagnosis EventAfterAnswer(const Evidence& run, const TreePlace& watch,
+                                const TreePlace& answer) {
+  sim::Diagnosis found{.seen = {DescribeWatch(run, watch)}};
+  if (const Exchange* source = run.SourceOf(answer))
+    FollowReply(*source, PathAt(run, watch), found);
+  return found;
+}
+
+sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event& event) {
+  const TreeCall& call = run.calls[index];
+  sim::Diagnosis found;
+  sim::Nanos since = 0;  // the client has heard the event after this moment
+  int64_t events = 0, watches = 0;
+  for (size_t i = 0; i <= index; ++i) {
+    if (run.calls[i].client != call.client) continue;
+    if (i < index) since = run.calls[i].return_ns.value_or(since);
+    events += std::ranges::count(run.calls[i].events, event.path, &coord::Event::path);
+    for (size_t j = 0; j < run.calls[i].answers.size(); ++j) {
+      if (!run.calls[i].operations[j].watch || PathAt(run, {i, j}) != event.path) continue;
+      found.seen = {DescribeWatch(run, {i, j})};
+      ++watches;
+    }
+  }
+  found.seen.push_back(absl::StrFormat(
+      "For this path, the client has made %d watched reads and heard %d events.", watches, events));
+  found.step = "the clerk's list of watches: an event ends all watches that its change concerns";
+  for (const Exchange* one : run.CallsFrom(run.NodeOf(call.client), 0)) {
+    if (one->received < since || one->received > call.return_ns) continue;
+    if (!NamesPath(one->reply, event.path)) continue;
+    Append(found.seen, Story(*one));
+    found.seen.push_back(run.DescribeCopy(one->to, one->answered));
+    found.servers = {one->to, one->from};
+    if (run.AppliedBy(one->to, one->answered).value_or(0) < run.CommittedBy(one->sent) &&
+        std::ranges::count(call.events, event.path, &coord::Event::path) == events) {
+      found.step =
+          "a copy that is older than the watch reports no event. The request must carry "
+          "the clerk's largest zxid, and the server must compare its copy with it";
+    } else {
+      found.step += "; or the server's comparison of watch and tree";
+    }
+    break;
+  }
+  return found;
+}
+
+}  // namespace tests::coord_diagnosis

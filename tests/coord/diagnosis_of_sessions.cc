@@ -1,0 +1,171 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The chain of a session: the clerk sends signs of life -> they reach the leader -> the leader's clock
+// proposes the end -> all servers execute it.
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "tests/coord/diagnosis.h"
+
+namespace tests::coord_diagnosis {
+namespace {
+
+bool HasRefusal(const std::vector<coord::Answer>& answers) {
+  return std::ranges::count(answers, coord::Code::kSessionEnded, &coord::Answer::code) > 0;
+}
+
+// The session was alive at `alive`, and had ended by `ended`.
+struct LastPhase {
+  sim::Nanos alive = 0;
+  sim::Nanos ended = 0;
+};
+
+LastPhase LastPhaseOf(const Evidence& run, int client) {
+  LastPhase phase{.ended = run.now};
+  for (const TreeCall& call : run.calls) {
+    if (call.client != client || call.is_open()) continue;
+    if (HasRefusal(call.answers)) {
+      phase.ended = std::min(phase.ended, call.return_ns.value_or(run.now));
+    } else if (!std::ranges::all_of(call.operations, &coord::Operation::is_read)) {
+      phase.alive = call.call_ns;
+    }
+  }
+  for (const Exchange* call : run.CallsFrom(run.NodeOf(client), phase.alive)) {
+    if (HasRefusal(AnswersIn(call->reply))) phase.ended = std::min(phase.ended, call->answered);
+  }
+  return phase;
+}
+
+// The last server that had begun to lead by then.
+std::optional<ServerMoment> LeaderAt(const Evidence& run, sim::Nanos at) {
+  std::optional<ServerMoment> leader;
+  for (const ServerMoment& moment : run.traffic.leaders) {
+    if (moment.at <= at) leader = moment;
+  }
+  return leader;
+}
+
+std::string LastHeard(int client, const Exchange* call) {
+  if (call == nullptr) return absl::StrFormat("No server has heard client %d.", client);
+  return absl::StrFormat("Client %d was last heard at %s, by n%d (%s).", client,
+                         shown::Time(call->arrived), call->to, shown::Name(call->method));
+}
+
+// Returns a diagnosis if no server has heard the client for a whole timeout.
+std::optional<sim::Diagnosis> FindSilence(const Evidence& run, int client, const LastPhase& phase,
+                                          const Exchanges& calls) {
+  std::vector<sim::Nanos> heard = {phase.ended};
+  for (const Exchange* call : calls) heard.push_back(std::min(call->arrived, phase.ended));
+  std::ranges::sort(heard);
+  for (size_t i = 1; i < heard.size(); ++i) {
+    if (heard[i] - heard[i - 1] < run.session_timeout) continue;
+    Exchanges before = calls, lost = calls;
+    std::erase_if(before, [&](const Exchange* call) { return call->arrived > heard[i - 1]; });
+    std::erase_if(lost, [&](const Exchange* call) {
+      return call->sent <= heard[i - 1] || call->arrived != sim::kNever || call->sent >= heard[i];
+    });
+    return sim::Diagnosis{
+        .seen = {LastHeard(client, LastArrived(before)),
+                 absl::StrFormat(
+                     "Then no server heard it until %s. Its clerk called %s.",
+                     shown::Time(heard[i]),
+                     lost.empty() ? "nobody" : "only " + Receivers(lost) + ", in vain")},
+        .step = lost.empty() ? "the clerk's signs of life: several in each timeout"
+                             : "the clerk's signs of life: finding a server that it reaches",
+        .servers = {run.NodeOf(client)}};
+  }
+  return std::nullopt;
+}
+
+// True if the clerk has sent all these calls while the client was in a read or write of its own.
+bool AreAllForOperations(const Evidence& run, int client, const Exchanges& calls) {
+  return std::ranges::all_of(calls, [&](const Exchange* one) {
+    return std::ranges::any_of(run.calls, [&](const TreeCall& call) {
+      return call.client == client && call.call_ns <= one->sent && one->sent <= call.return_ns;
+    });
+  });
+}
+
+}  // namespace
+
+sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
+  const LastPhase phase = LastPhaseOf(run, client);
+  const std::string ended =
+      absl::StrFormat("The timeout is %s. Client %d's session had ended by %s.",
+                      shown::Time(run.session_timeout), client, shown::Time(phase.ended));
+  Exchanges calls = run.CallsFrom(run.NodeOf(client), phase.alive);
+  std::erase_if(calls, [&phase](const Exchange* call) { return call->sent > phase.ended; });
+  if (std::optional<sim::Diagnosis> silence = FindSilence(run, client, phase, calls)) {
+    silence->seen.push_back(ended);
+    return *silence;
+  }
+  std::erase_if(calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
+  const Exchange* const last = LastArrived(calls);
+  sim::Diagnosis found{.seen = {ended, LastHeard(client, last)}};
+  const std::optional<ServerMoment> leader = LeaderAt(run, phase.ended);
+  if (!leader.has_value()) return found;
+  found.servers = {leader->server, run.NodeOf(client)};
+  found.seen.push_back(
+      absl::StrFormat("n%d had led since %s.", leader->server, shown::Time(leader->at)));
+  if (leader->at > phase.alive && phase.ended - leader->at < run.session_timeout) {
+    found.step = "the leader's clock for sessions: a new leader gives each client its full time";
+    return found;
+  }
+  if (phase.ended - phase.alive >= run.session_timeout && AreAllForOperations(run, client, calls)) {
+    found.seen.push_back(absl::StrFormat(
+        "Since the client's last write at %s, the clerk has called only for the client's reads.",
+        shown::Time(phase.alive)));
+    found.step = "the clerk's signs of life: it must send them, unless a read counts as one";
+    return found;
+  }
+  const sim::Nanos from = std::max<sim::Nanos>(phase.ended - run.session_timeout, 0);
+  std::erase_if(calls, [from](const Exchange* call) { return call->arrived < from; });
+  found.seen.push_back(absl::StrFormat(
+      "In the last timeout before that, the clerk made %d calls, and %d entries were committed.",
+      calls.size(), run.CommittedBy(phase.ended) - run.CommittedBy(from)));
+  if (last != nullptr) Append(found.seen, Story(*last));
+  found.step = "the leader's clock for sessions: each sign of life must reach it, and restart it";
+  return found;
+}
+
+sim::Diagnosis LateEnd(const Evidence& run, int client, bool is_gone_at_leader) {
+  const Exchange* const last = LastArrived(run.CallsFrom(run.NodeOf(client), 0));
+  sim::Diagnosis found{.seen = {LastHeard(client, last)}};
+  const std::optional<ServerMoment> leader = LeaderAt(run, run.now);
+  if (!leader.has_value()) return found;
+  found.servers = {leader->server};
+  found.seen.push_back(absl::StrFormat("The timeout is %s. n%d has led since %s.",
+                                       shown::Time(run.session_timeout), leader->server,
+                                       shown::Time(leader->at)));
+  if (is_gone_at_leader) {
+    found.seen.emplace_back("The leader's own copy lacks the nodes, but another copy has them.");
+    found.step = "the end of a session: it is an entry of the log, and every server executes it";
+    return found;
+  }
+  found.step =
+      "the leader's clock that proposes the end of a silent session, and executing that entry";
+  const std::optional<Evidence::Load> load = run.LastLoad(leader->server, run.now);
+  if (last != nullptr && load.has_value() && load->is_snapshot && load->at > last->arrived) {
+    found.seen.push_back("After the client's last call, " + load->sentence);
+    found.step = "the sessions and their timeouts in a snapshot; or " + found.step;
+  }
+  return found;
+}
+
+sim::Diagnosis OpenAfterClose(const Evidence& run, int client, sim::Nanos since) {
+  const Exchange* const last = LastArrived(run.CallsFrom(run.NodeOf(client), since));
+  if (last == nullptr) {
+    return {.seen = {"No server has heard the clerk since Close() began."},
+            .step = "the clerk's Close(): it asks the servers to end the session, and waits",
+            .servers = {run.NodeOf(client)}};
+  }
+  return {.seen = Story(*last),
+          .step = "the request of Close(), and executing the end of a session",
+          .servers = {last->to, last->from}};
+}
+
+}  // namespace tests::coord_diagnosis

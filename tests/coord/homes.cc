@@ -1,0 +1,56 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/coord/homes.h"
+
+#include <string>
+
+#include "absl/strings/str_format.h"
+#include "tests/coord/diagnosis.h"
+#include "tests/coord/rules.h"
+
+namespace tests {
+
+absl::Duration LongestSilence(absl::Duration timeout) {
+  return coord_rules::kSessionEnds.count() * timeout + coord_rules::kSessionEnds.time(1);
+}
+
+coord::Operation NewEphemeral(CoordCluster& cluster, int client) {
+  const std::string text = cluster.NewText();  // compilers evaluate arguments in different orders
+  return coord::Ephemeral(coord::Create(cluster.NewPath(client), text));
+}
+
+void MoveIn(CoordCluster& cluster, int client, int nodes) {
+  cluster.Do(client, coord::Create(CoordCluster::HomeOf(client), cluster.NewText()));
+  for (int i = 0; i < nodes; ++i) cluster.Do(client, NewEphemeral(cluster, client));
+}
+
+size_t NodesAtHome(CoordCluster& cluster, int reader, int client) {
+  const coord::Operation read = coord::Children(CoordCluster::HomeOf(client));
+  return cluster.Do(reader, {coord::Sync(), read})[1].children.size();
+}
+
+void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout) {
+  const auto diagnose = [&](const coord_diagnosis::Evidence& run) {
+    const auto answers = cluster.Probe({coord::Children(CoordCluster::HomeOf(client))}, run.leader);
+    const bool is_gone = run.leader.has_value() && answers.has_value() &&
+                         answers->front().code == coord::Code::kOk &&
+                         answers->front().children.empty();
+    return coord_diagnosis::LateEnd(run, client, is_gone);
+  };
+  const absl::Duration limit = LongestSilence(timeout);
+  const absl::Time end = sim::Now() + limit;
+  while (true) {
+    const bool is_late = sim::Now() > end;  // an earlier question may show an earlier tree
+    if (NodesAtHome(cluster, reader, client) == 0) return;
+    if (is_late) {
+      cluster.Fail(coord_rules::kSessionEnds,
+                   absl::StrFormat("client %d has been silent for %s, and its ephemeral nodes are "
+                                   "still there",
+                                   client, absl::FormatDuration(limit)),
+                   diagnose);
+    }
+    SleepMillis(100);
+  }
+}
+
+}  // namespace tests
