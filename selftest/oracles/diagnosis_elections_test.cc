@@ -120,6 +120,17 @@ TEST_F(Elections, ALeaderSendsNoHeartbeat) {
   EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The way to a heartbeat on n0"));
 }
 
+TEST_F(Elections, ALostHeartbeatIsNotTheFaultOfItsLeader) {
+  Stand(0, 1, true);
+  Beat({}, {}, 4);
+  Wait(100);
+  Call(0, 1, Rpc::kAppend, raft::AppendEntriesArgs{.term = 1}, raft::AppendEntriesReply{},
+       labrpc::Call::State::kRequestSent);
+  Wait(300);
+  Stand(1, 2, true);
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), testing::Not(HasSubstr("heartbeats")));
+}
+
 TEST_F(Elections, ALeaderStands) {
   Stand(0, 1, true);
   Beat({}, {}, 4);

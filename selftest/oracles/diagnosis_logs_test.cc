@@ -34,6 +34,13 @@ TEST_F(Logs, ABusyClusterIsNotBlocked) {
             "n1, 48 on n2.");
 }
 
+TEST_F(Logs, OneRefusalIsNormal) {
+  CommitOnAll();
+  Beat(calm_, calm_);
+  Append(2, {.previous = 6, .reply = {.term = 1}});
+  EXPECT_EQ(Told(), "");
+}
+
 TEST_F(Logs, ASilentServerIsNoLeader) {
   CommitOnAll();
   EXPECT_EQ(HealthOf(scene()).leader, 0);

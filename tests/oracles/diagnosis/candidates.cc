@@ -12,6 +12,9 @@ namespace {
 
 using absl::StrFormat;
 
+// A test that waits for a leader gives up a little later.
+constexpr Nanos kLongestTimeout = 4400 * kMilli;
+
 const char* FirstRequest(const Scene& scene) { return scene.steady ? "PreVote" : "RequestVote"; }
 
 Nanos LastRequestOf(const Round& round) {
@@ -23,7 +26,8 @@ Nanos LastRequestOf(const Round& round) {
 // The last moment at which the server had a reason to restart its election timer.
 Nanos LastReasonToWait(const Scene& scene, NodeId node) {
   const Life& life = scene.journal[node];
-  Nanos last = std::max({life.booted, life.heard.at, life.office.last_call, life.own_call});
+  Nanos last =
+      std::max({life.booted, life.heard.at, life.office.last_call, life.own_call, life.unread});
   for (const Round& round : scene.journal.rounds()) {
     if (round.candidate == node) last = std::max(last, LastRequestOf(round));
     const auto asked = round.asked.find(node);
@@ -66,19 +70,20 @@ bool IsAsked(const Scene& scene, NodeId node) {
 
 void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
   const Life& life = scene.journal[node];
-  if (!scene.journal.has_seen_call() && life.term == 0) {
+  if (!scene.journal.has_seen_call() && scene.IsMajority({node})) {
+    found->seen = {
+        StrFormat("n%d is a majority by itself, and has reached term %d.", node, life.term)};
+    found->step += " Its own vote is enough, and no reply will come.";
+  } else if (!scene.journal.has_seen_call() && life.term == 0) {
     found->seen = {"No server has sent any message, and all terms are 0."};
+    if (scene.steady || scene.has_service || life.booted > 0) return;
     found->step +=
-        " If you have written nothing yet, begin with this timer, RequestVote() and "
-        "GetState().";
+        " If you have written nothing yet, begin with this timer, RequestVote() and GetState().";
   } else if (!scene.journal.has_seen_call()) {
     found->seen = {
         StrFormat("No server has sent any message, but n%d has reached term %d.", node, life.term)};
-    found->step = scene.IsMajority({node})
-                      ? "The start of an election: the server's own vote is a majority, and no "
-                        "reply will come."
-                      : StrFormat("The start of an election: it must send %s to all other servers.",
-                                  FirstRequest(scene));
+    found->step = StrFormat("The start of an election: it must send %s to all other servers.",
+                            FirstRequest(scene));
   } else if (IsAsked(scene, node)) {
     found->seen.push_back(
         StrFormat("Requests of other candidates kept arriving at n%d. Only a granted "
@@ -108,7 +113,7 @@ Found FindMissingCandidate(const Scene& scene) {
   Nanos idle = scene.now;
   for (const NodeId node : scene.Running()) {
     const Nanos own = scene.CalmFor(LastReasonToWait(scene, node));
-    if (own < kLongOverdue || !scene.IsVoter(node) || !scene.ReachesMajority(node)) continue;
+    if (own < kLongestTimeout || !scene.IsVoter(node) || !scene.ReachesMajority(node)) continue;
     sleepers.push_back(node);
     idle = std::min(idle, own);
   }

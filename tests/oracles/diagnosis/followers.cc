@@ -77,6 +77,10 @@ class StuckLane {
     const auto refusal =
         std::ranges::find_if(tries_, [&](const Exchange* call) { return is_refusal(*call); });
     if (refusal == tries_.end()) return Successes();
+    // One refusal is normal, and so is a newer term that the leader has only just learned.
+    const auto refusals =
+        std::ranges::count_if(tries_, [&](const Exchange* call) { return is_refusal(*call); });
+    if (refusals < 2 || last().reply.term > last().term) return std::nullopt;
     if (Found found = WrongRefusal(**refusal)) return found;
     return Refusals(**refusal, All(is_refusal));
   }
@@ -115,6 +119,7 @@ class StuckLane {
   }
 
   Found Successes() const {
+    if (last().through >= life_.office.log_end.Before(last().sent - kOverdue)) return std::nullopt;
     if (!All([](const Exchange& call) { return call.through < call.log_end; })) return std::nullopt;
     const std::string lacks = StrFormat(
         "The log of the leader n%d reaches index %d. n%d has acknowledged it only through index "

@@ -123,11 +123,12 @@ struct Round {
   Position log_end = {};
   Nanos began = 0;
   std::map<NodeId, Exchange> asked = {};
-  Nanos led = kNotYet;      // its first call as leader of this term
-  Nanos denied = kNotYet;   // its last word that it does not lead this term
-  Nanos claimed = kNotYet;  // its last word that it does
-  Heard heard = {};         // by the candidate, before the round
-  int64_t own_term = 0;     // the last term that the candidate has led, and its last call then
+  Nanos led = kNotYet;            // its first call as leader of this term
+  Nanos denied = kNotYet;         // its last word that it does not lead this term
+  Nanos claimed = kNotYet;        // its last word that it does
+  Heard heard = {};               // by the candidate, before the round
+  Nanos leader_called = kNotYet;  // the last request of that leader to the candidate has left
+  int64_t own_term = 0;  // the last term that the candidate has led, and its last call then
   Nanos own_last_call = kNotYet;
 };
 
@@ -155,6 +156,7 @@ struct Life {
   Heard heard;
   Nanos heard_old_leader = kNotYet;  // the last request of a leader of an older term
   Nanos ordered = kNotYet;           // the last TimeoutNow
+  Nanos unread = kNotYet;  // the last request that was a duplicate, or too old for the journal
   Office office;
   Nanos claimed = kNotYet;  // GetState() or Start() has last said that it leads `term`
   Streak denials;           // of GetState(), in `term`

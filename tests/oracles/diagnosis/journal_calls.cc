@@ -115,6 +115,12 @@ void Journal::VoteLeft(Exchange call, const SeenVote& vote) {
               .heard = life.heard,
               .own_term = life.office.term,
               .own_last_call = life.office.last_call};
+  if (life.heard.at != kNotYet) {
+    const Office& office = lives_[life.heard.leader].office;
+    const auto lane = office.lanes.find(call.from);
+    if (office.term == life.heard.term && lane != office.lanes.end())
+      round.leader_called = lane->second.calls.back().sent;
+  }
   if (rounds_.size() == kMostRounds) rounds_.pop_front();
   rounds_.push_back(std::move(round));
 }
@@ -177,7 +183,10 @@ void Journal::Arrived(const labrpc::Call& call, Rpc rpc, Nanos now) {
   Life& life = lives_[call.to];
   life.unanswered[static_cast<size_t>(rpc)].Add(now);
   Exchange* exchange = Find(call, rpc);
-  if (exchange == nullptr) return;
+  if (exchange == nullptr) {
+    life.unread = now;
+    return;
+  }
   exchange->arrived = now;
   if (IsElection(rpc)) return;
   lives_[call.from].office.lanes[call.to].Keep(*exchange);

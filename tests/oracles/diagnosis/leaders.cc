@@ -73,7 +73,7 @@ Found FindAbdication(const Scene& scene, NodeId leader) {
   const Life& life = scene.journal[leader];
   const Office& office = life.office;
   if (office.last_call <= scene.calm_since || life.transfer.has_value()) return std::nullopt;
-  if (!scene.IsVoter(leader) || scene.now - office.last_call < 3 * kPrompt) return std::nullopt;
+  if (!scene.IsVoter(leader)) return std::nullopt;
   const auto election = std::ranges::find_if(scene.journal.rounds(), [&](const Round& round) {
     return round.candidate == leader && round.term == office.term && round.rpc != Rpc::kPreVote;
   });
@@ -127,14 +127,9 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
             NameOf(heard.rpc), round.candidate),
         .servers = {round.candidate, heard.leader}};
   }
+  // The leader is not to blame for a request that got lost.
+  if (round.leader_called == kNotYet || round.leader_called > heard.at) return std::nullopt;
   const Office& office = scene.journal[heard.leader].office;
-  const auto lane = office.lanes.find(round.candidate);
-  if (office.term == heard.term && lane != office.lanes.end()) {
-    const bool was_lost = std::ranges::any_of(lane->second.calls, [&](const Exchange& call) {
-      return call.sent > heard.at && call.sent < round.began - 30 * kMilli;
-    });
-    if (was_lost) return std::nullopt;
-  }
   Diagnosis found = ExplainSilence(scene, heard.leader, round.candidate, heard.at, round.began);
   found.seen.insert(found.seen.begin(), stood);
   if (pace > kShortestTimeout) {
@@ -208,7 +203,7 @@ Found FindDeposedLeader(const Scene& scene) {
     if (heard.at <= scene.calm_since || heard.term != round.term - 1) continue;
     if (!scene.runs(heard.leader) || !scene.link(heard.leader, round.candidate)) continue;
     if (!scene.ReachesMajority(heard.leader) || !scene.IsVoter(round.candidate)) continue;
-    return ExplainChallenge(scene, round);
+    if (Found found = ExplainChallenge(scene, round)) return found;
   }
   return std::nullopt;
 }

@@ -119,6 +119,9 @@ constexpr StepRow kSteps[] = {
     {kPreVoteFirst,
      "The handling of replies to PreVote: which replies it counts. Each round must begin a new "
      "count, and the election timer must start a round first."},
+    {kSteadyLeader,
+     "The check for a current leader in the handlers of RequestVote and PreVote, also on the "
+     "leader itself. Then the leader's check that a majority still answers it."},
     {kPreVoteKeepsTerm, "The handler of PreVote."},
     {kPreVoteTimer, "The handler of PreVote: it must not restart the election timer."},
     {kStepDown,

@@ -141,15 +141,12 @@ std::string StepOfLogs(const sim::Rule& rule, const std::optional<Act>& act, con
                       boot);
 }
 
-// Snapshots and changing members give some rules further ways to break.
-std::string FurtherSteps(const Scene& scene, const sim::Rule& rule, const Life* life) {
+// Snapshots give some rules further ways to break.
+std::string FurtherSteps(const sim::Rule& rule, const Life* life) {
   const auto is_among = [&rule](std::initializer_list<std::string_view> ids) {
     return std::ranges::count(ids, rule.id) > 0;
   };
-  if (scene.members.has_value() && is_among({kPreVoteFirst.id, kMajorityVote.id, kOneLeader.id})) {
-    return " The members can change here. So look first at the search for the latest members, and "
-           "at the majority among their voters.";
-  }
+
   if (life == nullptr || !is_among({kKeepEntries.id, kSaveEntries.id, kAppendOnly.id,
                                     kLogMatching.id, kSameEntry.id, kGivenCommands.id}))
     return "";
@@ -185,9 +182,18 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
     found.servers = {*in_step};
     if (act.has_value()) found.servers.push_back(act->other);
   }
+  if (found.step.empty() && scene.members.has_value() &&
+      (rule.id == kPreVoteFirst.id || rule.id == kMajorityVote.id)) {
+    found.seen = {
+        "The members can change in this test. The judge counts the latest voters in the "
+        "candidate's log."};
+    found.step =
+        "The search for the latest members in the log and the snapshot, and the majority among "
+        "their voters. Then the count of the replies.";
+  }
   if (found.step.empty()) found.step = StepsThatCanBreak(rule);
   if (found.step.empty()) return std::nullopt;
-  found.step += FurtherSteps(scene, rule, in_step.has_value() ? &scene.journal[*in_step] : nullptr);
+  found.step += FurtherSteps(rule, in_step.has_value() ? &scene.journal[*in_step] : nullptr);
   return found;
 }
 
