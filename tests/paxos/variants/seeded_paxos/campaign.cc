@@ -1,0 +1,42 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "paxos/campaign.h"
+
+#include "sim/sim.h"
+
+namespace paxos {
+
+void Campaign::Run() {
+  seat_.replica.AwaitSaved();
+  if (IsOpen()) TakePromise(seat_.me, seat_.replica.Report(args_.first));
+  while (IsOpen()) {
+    for (int peer = 0; peer < std::ssize(seat_.peers); ++peer) {
+      if (promisers_.contains(peer)) continue;
+      sim::Go("prepare", [peer, self = shared_from_this()] { self->Ask(peer); });
+    }
+    if (!seat_.choices.repeats_prepare) return;
+    sim::SleepFor(2 * seat_.choices.heartbeat);
+  }
+}
+
+bool Campaign::IsOpen() const {
+  return seat_.replica.promised() == args_.ballot && 2 * promisers_.size() <= seat_.peers.size();
+}
+
+void Campaign::Ask(int peer) {
+  const auto reply = seat_.peers[peer].Call<PrepareLogReply>("PaxosLog.Prepare", args_);
+  if (!reply.has_value()) return;
+  if (reply->promised > seat_.replica.promised()) seat_.on_higher_ballot(reply->promised);
+  if (reply->ok && IsOpen()) TakePromise(peer, *reply);
+}
+
+void Campaign::TakePromise(int acceptor, const PrepareLogReply& promise) {
+  promisers_.insert(acceptor);
+  if (promise.forgotten.through > seat_.replica.chosen()) seat_.replica.Forget(promise.forgotten);
+  for (const auto& [slot, entry] : promise.accepted) {
+    if (entry.ballot > named_[slot].ballot) named_[slot] = entry;
+  }
+  if (!IsOpen()) on_victory_(named_);
+}
+
+}  // namespace paxos

@@ -1,0 +1,108 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The choices of one draw.
+
+#ifndef RAFTLAB_PAXOS_CHOICES_H_
+#define RAFTLAB_PAXOS_CHOICES_H_
+
+#include <cstdint>
+
+#include "absl/time/time.h"
+#include "paxos/freedoms.h"
+
+namespace paxos {
+
+inline absl::Duration DrawMillis(const tests::Freedom& freedom, const char* name, int64_t low,
+                                 int64_t high) {
+  return absl::Milliseconds(freedom.Between(name, low, high));
+}
+
+// PA and PB.
+struct SlotChoices {
+  enum class Asking : uint8_t { kAll, kInTurn, kMajority };
+  enum class Own : uint8_t { kFirst, kLast, kByMessage };
+  enum class Learning : uint8_t { kLearn, kPassOn, kAcceptorsTell };
+
+  Asking asking = kAsking.OneOf("whom", {Asking::kAll, Asking::kInTurn, Asking::kMajority});
+  bool shuffles = kAsking.Flag("random order");
+  bool accept_to_promisers = kAsking.Flag("Accept only after a promise");
+
+  absl::Duration patience = DrawMillis(kWaiting, "patience", 100, 500);
+  bool waits_for_all = kWaiting.Flag("for all answers");
+  int repeats = kWaiting.OneOf("repeats", {0, 2});
+
+  Own own = kOwnAcceptor.OneOf("how", {Own::kFirst, Own::kLast, Own::kByMessage});
+
+  bool accepts_unpromised = kAccepting.Flag("unpromised ballot");
+  bool promises_twice = kAccepting.Flag("equal ballot");
+
+  bool gives_up_at_once = kRefusals.Flag("gives up");
+  bool promises_refusals = kRefusals.Flag("promises the named ballot");
+  bool rounds_by_slot = kRefusals.Flag("rounds by slot");
+  int64_t round_step = kRefusals.OneOf("step", {1, 1, 2, 1000});
+  absl::Duration first_pause = DrawMillis(kRefusals, "first pause", 1, 100);
+  absl::Duration longest_pause = DrawMillis(kRefusals, "longest pause", 100, 1000);
+
+  bool skips_phase_2 = kShortCuts.Flag("promises show a chosen value");
+  bool answers_with_learn = kShortCuts.Flag("acceptor knows the decision");
+  bool starts_locally = kShortCuts.Flag("Start of a decided slot");
+
+  Learning learning =
+      kLearning.OneOf("who", {Learning::kLearn, Learning::kPassOn, Learning::kAcceptorsTell});
+
+  // Nobody repeats the word of an acceptor, so such learners must ask.
+  bool asks_for_news = kLostNews.Flag("asks") || learning == Learning::kAcceptorsTell;
+  absl::Duration learn_pause = DrawMillis(kLostNews, "pause", 50, 1000);
+  bool finishes_slots = kLostNews.Flag("acceptor proposes");
+
+  bool decides_again = kDecisions.Flag("again");
+  absl::Duration decision_delay = absl::Milliseconds(kDecisions.OneOf("delay", {0, 0, 20}));
+
+  absl::Duration save_delay = absl::Milliseconds(kSaves.OneOf("delay", {0, 0, 2}));
+  bool saves_refusals = kSaves.Flag("without a change");
+  bool saves_round = kUsedBallots.Flag("counter") || own != Own::kFirst;
+  bool saves_decisions = kSavedDecisions.Flag("saved");
+  bool decides_at_boot = kBootDecisions.Flag("to the service");
+  bool teaches_at_boot = kBootDecisions.Flag("to the servers");
+  // A Learn that is sent only once may be lost, and acceptors that tell send none.
+  bool done_with_learn = kDoneNews.Flag("with Learn") && learning != Learning::kAcceptorsTell;
+  absl::Duration forget_delay = absl::Milliseconds(kForgetting.OneOf("delay", {0, 0, 50, 1000}));
+};
+
+// PC.
+struct LogChoices {
+  absl::Duration heartbeat = DrawMillis(kTimers, "heartbeat", 50, 200);
+  // A timeout lasts between this time and twice as long.
+  absl::Duration timeout =
+      DrawMillis(kTimers, "timeout", 3 * absl::ToInt64Milliseconds(heartbeat), 1000);
+
+  bool repeats_prepare = kPhase1.Flag("repeats");
+  bool promises_twice = kPhase1.Flag("equal ballot") || repeats_prepare;
+  bool promises_refusals = kPhase1.Flag("promises the named ballot");
+  int64_t round_step = kPhase1.OneOf("step", {1, 1, 2, 1000});
+
+  bool steps_down = kSteadyLeaders.Flag("steps down");
+  // Otherwise a leader that hears nobody would prevent all other leaders.
+  bool stays_loyal = kSteadyLeaders.Flag("refuses Prepare") && steps_down;
+
+  absl::Duration hole_wait = absl::Milliseconds(kHoles.OneOf("wait", {0, 0, 20, 1000}));
+  bool first_noop = kHoles.Flag("no-op of a new leader");
+
+  size_t batch = kBatches.OneOf("slots", {1, 8, 64, 1 << 20});
+  int window = kBatches.Flag("pipelining") || batch < 64 ? 64 : 1;
+
+  bool repeats_to_silent = kRepeats.Flag("to a silent follower");
+  // Small batches overtake each other, and most of them would be refused.
+  bool refuses_gaps = kGaps.Flag("refused") && batch >= 64;
+
+  bool counts_requests = kChosenSlots.Flag("counts the slots of a request");
+  bool tells_at_once = kChosenSlots.Flag("extra Accept");
+
+  absl::Duration save_delay = absl::Milliseconds(kLogSaves.OneOf("delay", {0, 0, 2}));
+  bool sends_while_saving = kLogSaves.Flag("leader sends at once");
+  bool saves_chosen = kLogSaves.Flag("chosen slots");
+};
+
+}  // namespace paxos
+
+#endif  // RAFTLAB_PAXOS_CHOICES_H_
