@@ -120,6 +120,8 @@ class BasicCluster {
     return *std::move(reply);
   }
   int64_t TotalReceivedRpcs() const;
+  // The last time at which a link changed, or a server crashed, booted, paused or resumed.
+  sim::Nanos calm_since() const { return calm_since_; }
 
   // Fails the run.
   [[noreturn]] void Fail(sim::Failure failure);
@@ -153,8 +155,6 @@ class BasicCluster {
   static size_t Index(int server) { return static_cast<size_t>(server); }
   // The words before the cluster's failure messages (sim::FailureContext).
   std::string Context() const { return name().empty() ? "" : name() + ": "; }
-  // The last time at which a link changed, or a server crashed, booted, paused or resumed.
-  sim::Nanos calm_since() const { return calm_since_; }
   // "n3", or "n3 n4".
   std::string NameOf(int server) const;
   std::string NamesOf(const std::vector<int>& servers) const;

@@ -384,6 +384,7 @@ void MessageOracles::TookCommand(NodeId node, int64_t term, int64_t index, Momen
                                  const std::string& command) {
   recorder_.Took(node, term, index, command, asked);
   if (other_ == nullptr) Watch([&] { commits_.TookCommand(node, term, index, asked); });
+  if (other_ != nullptr) other_->TookCommand(node, index);
   if (steady_.has_value()) steady_->TookCommand(node, term, index);
   CheckElected(term, node);
 }

@@ -34,6 +34,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "labrpc/network.h"
@@ -55,6 +56,10 @@
 
 namespace tests {
 
+namespace diagnosis {
+struct Scene;
+}  // namespace diagnosis
+
 // The state of a server, as its messages show it.
 struct Standing {
   int64_t term = 0;
@@ -74,8 +79,14 @@ class OtherRules {
   virtual void Applied(sim::NodeId node, const raft::ApplyMsg& msg) = 0;
   virtual void CheckElected(int64_t term, sim::NodeId node) = 0;
   virtual Standing StandingOf(sim::NodeId node, int64_t seen) const = 0;
-  // For failures of liveness: the first step that does not happen, if the messages show it.
-  virtual std::optional<sim::Diagnosis> FindBlockedStep() const { return std::nullopt; }
+  virtual void TookCommand(sim::NodeId /*node*/, int64_t /*index*/) {}
+  // The step that has caused the failure, if the messages show it. Without a failure, the first step
+  // that does not happen. `applied` has the last index of each server.
+  virtual std::optional<sim::Diagnosis> Diagnose(const diagnosis::Scene& /*scene*/,
+                                                 const std::vector<int64_t>& /*applied*/,
+                                                 const sim::Failure* /*failure*/) const {
+    return std::nullopt;
+  }
 };
 
 class MessageOracles {

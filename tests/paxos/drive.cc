@@ -3,6 +3,8 @@
 #include "tests/paxos/drive.h"
 
 #include <algorithm>
+#include <span>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 
@@ -10,6 +12,19 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
+
+// True if the acceptor has accepted the proposal. For `may_refuse`, any answer is enough, and so is
+// a later ballot of the proposer: it may send Accept only to the servers that have promised.
+bool HasPlayedItsPart(std::span<const Call> calls, const Round& round, int acceptor,
+                      const paxos::Ballot& ballot) {
+  const bool may_refuse = acceptor == round.may_refuse;
+  return std::ranges::any_of(calls, [&](const Call& call) {
+    if (call.from != round.proposer) return false;
+    if (may_refuse && IsRequest(call, kPrepare)) return BallotOf(call) > ballot;
+    return call.to == acceptor && IsReply(call, kAccept) && (may_refuse || SaysYes(call)) &&
+           BallotOf(call) == ballot;
+  });
+}
 
 }  // namespace
 
@@ -33,25 +48,19 @@ paxos::Proposal Drive(PaxosCluster& cluster, Director& director, const Round& ro
     return travels ? Fate::kDeliver : Fate::kLose;
   });
   cluster.StartOnce(round.proposer, kSlot);
-  const auto has_accepted = [&](int acceptor, const paxos::Ballot& ballot) {
-    return std::any_of(director.sent().begin() + static_cast<ptrdiff_t>(before),
-                       director.sent().end(), [&](const Call& call) {
-                         return call.from == round.proposer && call.to == acceptor &&
-                                IsReply(call, kAccept) &&
-                                (SaysYes(call) || acceptor == round.may_refuse) &&
-                                BallotOf(call) == ballot;
-                       });
-  };
   paxos::Proposal proposal;
+  size_t seen = 0;
   director.Await(
       [&] {
-        const Call* const last = director.LastSent([&](const Call& call) {
-          return call.from == round.proposer && IsRequest(call, kAccept);
+        const std::span calls = std::span(director.sent()).subspan(before);
+        if (std::exchange(seen, calls.size()) == calls.size()) return false;
+        return std::ranges::any_of(calls.rbegin(), calls.rend(), [&](const Call& call) {
+          if (call.from != round.proposer || !IsReply(call, kAccept)) return false;
+          proposal = ReadMessage<paxos::AcceptArgs>(call.args).proposal;
+          return std::ranges::all_of(round.acceptors, [&](int acceptor) {
+            return HasPlayedItsPart(calls, round, acceptor, proposal.ballot);
+          });
         });
-        if (last == nullptr) return false;
-        proposal = ReadMessage<paxos::AcceptArgs>(last->args).proposal;
-        return std::ranges::all_of(round.acceptors,
-                                   [&](int node) { return has_accepted(node, proposal.ballot); });
       },
       absl::StrFormat("n%d got a proposal accepted by the chosen servers", round.proposer));
   director.LoseAll();

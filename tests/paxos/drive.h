@@ -30,7 +30,7 @@ struct Round {
   int proposer = 0;
   std::vector<int> voters;     // get its Prepare
   std::vector<int> acceptors;  // get its Accept
-  int may_refuse = -1;         // one of the acceptors: any answer of it is enough
+  int may_refuse = -1;         // one of the acceptors: it need not accept, and need not be asked
 };
 
 // Starts the slot at the proposer, if this is its first round. Lets only the messages of this round

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/world/diagnoser.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/rules.h"
 
@@ -30,6 +31,7 @@ constexpr char kAcceptLog[] = "PaxosLog.Accept";
 void MultiPaxosOracle::Moved(const Call& call) {
   picture_.Moved(call);
   if (call.method != kPrepareLog && call.method != kAcceptLog) return;
+  transcript_.Moved(call, world_.now());
   const Moment now = Now();
   switch (call.state) {
     case Call::State::kRequestSent:
@@ -84,6 +86,7 @@ void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
   }
   for (const auto& [slot, command] : message.commands) {
     const auto [known, is_new] = campaign.commands.emplace(slot, command);
+    last_slot_ = slot;
     if (is_new) CheckCommand(message.ballot, campaign, slot, command);
     if (known->second == command) continue;
     FailForMessage(paxos_rules::kOneProposal, {},
@@ -168,6 +171,8 @@ void MultiPaxosOracle::ReplyArrived(const Call& call, Moment now) {
 }
 
 void MultiPaxosOracle::CheckElected(int64_t /*term*/, NodeId node) {
+  transcript_.Interrupt();
+  claims_[node].led = world_.now();
   const bool may_lead = std::ranges::any_of(campaigns_, [&](const auto& pair) {
     return pair.second.proposer == node && pair.second.promises.size() + 1 >= majority();
   });
@@ -182,12 +187,12 @@ void MultiPaxosOracle::CheckElected(int64_t /*term*/, NodeId node) {
 
 void MultiPaxosOracle::RequestArrived(const Call& call, Moment now) {
   SeenAcceptor& acceptor = acceptors_[call.to];
-  requests_[call.id] = {.arrived = now, .promised = acceptor.promised};
+  Request& request = requests_[call.id] = {.arrived = now, .promised = acceptor.promised};
   if (call.method == kPrepareLog) {
     acceptor.asked.emplace(ReadMessage<PrepareLogArgs>(call.args).ballot, now);
     return;
   }
-  const auto message = ReadMessage<AcceptLogArgs>(call.args);
+  const AcceptLogArgs& message = request.accept = ReadMessage<AcceptLogArgs>(call.args);
   acceptor.asked.emplace(message.ballot, now);
   for (const auto& [slot, command] : message.commands) {
     if (message.ballot >= acceptor.promised)
@@ -244,7 +249,7 @@ void MultiPaxosOracle::PrepareAnswered(const Call& call, const Request& request,
 
 void MultiPaxosOracle::AcceptAnswered(const Call& call, const Request& request, Moment now) {
   if (!ReadMessage<AcceptLogReply>(call.reply).ok) return;
-  const auto message = ReadMessage<AcceptLogArgs>(call.args);
+  const AcceptLogArgs& message = request.accept;
   SeenAcceptor& acceptor = acceptors_[call.to];
   Moment asked = acceptor.asked.at(message.ballot);
   for (const auto& [slot, command] : message.commands) {
@@ -263,6 +268,8 @@ void MultiPaxosOracle::AcceptAnswered(const Call& call, const Request& request, 
 // ---- Learners. ----
 
 void MultiPaxosOracle::Applied(NodeId node, const raft::ApplyMsg& msg) {
+  transcript_.Interrupt();
+  last_slot_ = msg.index;
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) return;
   Chosen chosen{.node = node, .at = Now()};
   if (msg.kind == raft::ApplyMsg::Kind::kCommand) chosen.command = msg.data;
@@ -300,6 +307,33 @@ size_t MultiPaxosOracle::CountAcceptors(const Campaign& campaign, int64_t slot) 
 }
 
 // ---- Reports. ----
+
+void MultiPaxosOracle::TookCommand(NodeId node, int64_t index) {
+  claims_[node].taken = index;
+  claims_[node].taken_at = world_.now();
+}
+
+std::optional<sim::Diagnosis> MultiPaxosOracle::Diagnose(const diagnosis::Scene& scene,
+                                                         const std::vector<int64_t>& applied,
+                                                         const sim::Failure* failure) const {
+  const paxos_diagnosis::View view{.transcript = transcript_,
+                                   .servers = servers_,
+                                   .now = scene.now,
+                                   .calm_since = scene.calm_since,
+                                   .runs = scene.runs,
+                                   .link = scene.link,
+                                   .life = [this](NodeId node) { return world_.incarnation(node); },
+                                   .long_waits = scene.long_waits};
+  if (failure != nullptr && failure->verdict != sim::Verdict::kLiveness) {
+    return FindLogStep(view, failure->rule, sim::NodeInStep::node(),
+                       failure->index > 0 ? failure->index : last_slot_);
+  }
+  paxos_diagnosis::LogView log{.claims = claims_};
+  for (int server = 0; server < servers_.count; ++server) {
+    log.applied[servers_.first + server] = applied[server];
+  }
+  return FindBlockedLog(view, log, failure == nullptr ? nullptr : failure->rule);
+}
 
 Standing MultiPaxosOracle::StandingOf(NodeId node, int64_t seen) const {
   Standing standing{.term = seen};

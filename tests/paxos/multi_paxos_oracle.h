@@ -13,7 +13,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
+#include <vector>
 
 #include "labrpc/network.h"
 #include "paxos/log_messages.h"
@@ -23,6 +25,7 @@
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/servers.h"
 #include "tests/oracles/term_oracle.h"
+#include "tests/paxos/log_diagnosis.h"
 #include "tests/paxos/paxos_picture.h"
 
 namespace tests {
@@ -36,7 +39,11 @@ class MultiPaxosOracle : public OtherRules {
   void Saved(sim::NodeId node) override { saves_.Saved(node, Now()); }
   void Applied(sim::NodeId node, const raft::ApplyMsg& msg) override;
   void CheckElected(int64_t term, sim::NodeId node) override;
+  void TookCommand(sim::NodeId node, int64_t index) override;
   Standing StandingOf(sim::NodeId node, int64_t seen) const override;
+  std::optional<sim::Diagnosis> Diagnose(const diagnosis::Scene& scene,
+                                         const std::vector<int64_t>& applied,
+                                         const sim::Failure* failure) const override;
 
  private:
   using Ballot = paxos::Ballot;
@@ -65,7 +72,8 @@ class MultiPaxosOracle : public OtherRules {
   // A request that has arrived and has no reply yet.
   struct Request {
     Moment arrived;
-    Ballot promised;  // SeenAcceptor::promised at that moment
+    Ballot promised;                   // SeenAcceptor::promised at that moment
+    paxos::AcceptLogArgs accept = {};  // the request, if it is an Accept
   };
   struct Chosen {
     paxos::Command command;
@@ -107,6 +115,11 @@ class MultiPaxosOracle : public OtherRules {
   std::map<uint64_t, Request> requests_;  // by call id
   std::map<int64_t, Chosen> chosen_;      // by slot: what services have applied
   int64_t told_through_ = 0;              // some leader has said that these slots are chosen
+
+  // For reports.
+  paxos_diagnosis::Transcript transcript_{/*most_calls=*/1'000};
+  std::map<sim::NodeId, paxos_diagnosis::Claims> claims_;
+  int64_t last_slot_ = 0;  // of the last check of a proposal or an applied command
 };
 
 }  // namespace tests

@@ -58,6 +58,7 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
   }
   if (event == "save") oracle_.Saved(server);
   if (event != "decide") return;
+  transcript_.Interrupt();
   const auto decision = labgob::Decode<paxos::Decision>(bytes);
   if (!decision.ok()) {
     servers_.Fail(
@@ -82,7 +83,7 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
 }
 
 void PaxosCluster::HandleMessage(const labrpc::Call& call) {
-  ++messages_;
+  transcript_.Moved(call, servers_.world().now());
   picture_.Moved(call);
   oracle_.Moved(call);
 }
@@ -131,24 +132,23 @@ int64_t PaxosCluster::Min(int server) {
 void PaxosCluster::CheckKept(int server, int64_t slot, std::string_view why) {
   const int64_t min = Min(server);
   if (min <= slot) return;
-  servers_.Fail(
-      paxos_rules::kKeepSlots,
-      absl::StrFormat("Min() of n%d returns %d, so the slots before are forgotten. But slot "
-                      "%d is still needed, because %s",
-                      server, min, slot, why));
+  FailForMin(paxos_rules::kKeepSlots, server, min,
+             absl::StrFormat("Min() of n%d returns %d, so the slots before are forgotten. But slot "
+                             "%d is still needed, because %s",
+                             server, min, slot, why));
 }
 
 void PaxosCluster::AwaitForgotten(int64_t slot, int64_t next) {
   const absl::Time end = sim::Now() + paxos_rules::kForgetSlots.time();
   for (const int server : All()) {
-    while (Min(server) != slot) {
+    for (int64_t min = Min(server); min != slot; min = Min(server)) {
+      if (min > slot) CheckKept(server, slot, "a service has not called Done() for it");
       if (sim::Now() >= end) {
-        servers_.Fail(
-            paxos_rules::kForgetSlots,
-            absl::StrFormat("Min() of n%d returns %d after %s with new slots; it should be "
-                            "%d, 1 more than the least slot for which a service has called "
-                            "Done(). Does every server hear of the calls on the others?",
-                            server, Min(server), paxos_rules::kForgetSlots.Shown(), slot));
+        FailForMin(paxos_rules::kForgetSlots, server, min,
+                   absl::StrFormat("Min() of n%d returns %d after %s with new slots; it should be "
+                                   "%d, 1 more than the least slot for which a service has called "
+                                   "Done()",
+                                   server, min, paxos_rules::kForgetSlots.Shown(), slot));
       }
       for (const int proposer : All()) Start(proposer, next++);
       SleepMillis(300);
@@ -180,28 +180,6 @@ void PaxosCluster::AwaitFirstDecision(int64_t slot) {
   AwaitDecision(slot, All());
 }
 
-void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slot,
-                                  absl::Duration waited) {
-  std::string hint =
-      "Does a proposer go on with higher ballots until a value is chosen, and pause for a random "
-      "time "
-      "in between (section 2.4)?";
-  for (int other = 0; other < size(); ++other) {
-    if (!HasDecided(other, slot)) continue;
-    hint = absl::StrFormat("n%d's service has. Is a lost Learn repeated, or asked for?", other);
-    break;
-  }
-  if (messages_ == 0) {
-    hint =
-        "No server has sent a message. If you have written nothing yet, begin with Start() in "
-        "paxos/paxos.cc";
-  }
-  servers_.Fail(rule,
-                absl::StrFormat("n%d's service has not heard of a chosen value for slot %d in %s, "
-                                "though a majority of the servers is up and connected. %s",
-                                server, slot, absl::FormatDuration(waited), hint));
-}
-
 void PaxosCluster::CheckOpen(int64_t slot, std::string_view why) {
   for (int server = 0; server < size(); ++server) {
     if (!HasDecided(server, slot)) continue;
@@ -220,29 +198,6 @@ void PaxosCluster::CheckDecision(int server, int64_t slot, const std::string& va
                 absl::StrFormat("n%d's service heard that %s is chosen for slot %d. It must be %s, "
                                 "because %s",
                                 server, ShownValue(decided), slot, ShownValue(value), why));
-}
-
-std::vector<std::string> PaxosCluster::DescribeServers() const {
-  const int64_t slot = oracle_.last_slot();
-  std::vector<std::string> lines = {absl::StrFormat("%-6s %-12s %-10s %-20s %s",
-                                                    absl::StrCat("slot ", slot), "", "promised",
-                                                    "accepted", "decided")};
-  for (int server = 0; server < size(); ++server) {
-    const char* const state = !servers_.up(server)         ? "down"
-                              : servers_.paused(server)    ? "stands still"
-                              : servers_.connected(server) ? "connected"
-                                                           : "cut off";
-    const paxos::Ballot promised = oracle_.PromisedBy(server);
-    const paxos::Proposal accepted = oracle_.AcceptedBy(server);
-    const std::string* const decision = DecisionOf(server, slot);
-    lines.push_back(absl::StrFormat(
-        "n%-5d %-12s %-10s %-20s %s", server, state, promised.round > 0 ? Shown(promised) : "-",
-        accepted.ballot.round > 0
-            ? absl::StrCat(ShownValue(accepted.value), " with ", Shown(accepted.ballot))
-            : "-",
-        decision != nullptr ? ShownValue(*decision) : "-"));
-  }
-  return lines;
 }
 
 }  // namespace tests

@@ -7,7 +7,9 @@
 #define RAFTLAB_TESTS_PAXOS_PAXOS_CLUSTER_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,9 +17,11 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "sim/world/diagnoser.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/paxos_picture.h"
 #include "tests/paxos/rules.h"
+#include "tests/paxos/slot_diagnosis.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -88,15 +92,21 @@ class PaxosCluster {
   [[noreturn]] void FailForSilence(const sim::Rule& rule, int server, int64_t slot,
                                    absl::Duration waited);
   std::vector<std::string> DescribeServers() const;
+  paxos_diagnosis::View ViewNow() const;
+  paxos_diagnosis::SlotView ViewOf(int64_t slot) const;
+  [[noreturn]] void FailForMin(const sim::Rule& rule, int server, int64_t min, std::string message);
+  std::optional<sim::Diagnosis> Diagnose(const sim::Failure& failure,
+                                         std::optional<sim::NodeId> in_step) const;
 
   PaxosOracle oracle_;
   PaxosPicture picture_;
   std::vector<std::map<int64_t, std::string>> decisions_;  // by server, since its last boot
   std::vector<int64_t> done_;                              // by server
   std::set<std::pair<int, int64_t>> started_;              // servers and slots, since the last boot
-  int64_t messages_ = 0;
+  paxos_diagnosis::Transcript transcript_{/*most_calls=*/20'000};
   int64_t values_ = 0;
   Cluster servers_;
+  const sim::Diagnoser diagnoser_{std::bind_front(&PaxosCluster::Diagnose, this)};
 };
 
 }  // namespace tests

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
@@ -32,8 +33,9 @@ std::string Shown(const Ballot& ballot) {
 }
 
 std::string ShownValue(const std::string& value) {
-  if (value.size() <= 30) return "\"" + value + "\"";
-  return absl::StrFormat("\"%s...\" (%d bytes)", value.substr(0, 12), value.size());
+  if (value.size() <= 30) return "\"" + absl::CHexEscape(value) + "\"";
+  return absl::StrFormat("\"%s...\" (%d bytes)", absl::CHexEscape(value.substr(0, 12)),
+                         value.size());
 }
 
 std::string ShownCommand(const paxos::Command& command) {
@@ -86,8 +88,7 @@ void PaxosOracle::Check(const Call& call) {
                 absl::StrFormat("n%d told n%d that %s is chosen for slot %d", call.from, call.to,
                                 ShownValue(args.value), args.slot),
                 now);
-  } else if (call.method.starts_with("Paxos.") && call.method != "Paxos.Learn") {
-    has_own_messages_ = true;
+  } else if (call.method != "Paxos.Learn" && own_methods_.insert(call.method).second) {
     world_.Remark(
         absl::StrFormat("%s is none of the messages in paxos/messages.h. So the tests "
                         "assume that it tells others what a server has accepted",
@@ -284,7 +285,7 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
   const std::string yes = absl::StrFormat("n%d promised ballot %s to n%d for slot %d", call.to,
                                           Shown(args.ballot), call.from, args.slot);
   // Messages of the students' own may have told the acceptor of this ballot at any time.
-  const Moment asked = has_own_messages_ ? Moment{} : acceptor.asked.at(args.ballot);
+  const Moment asked = own_methods_.empty() ? acceptor.asked.at(args.ballot) : Moment{};
   CheckYes(call.to, acceptor, request.mapped(), args.ballot, asked, yes);
   const Ballot& named = reply.accepted.ballot;
   const Ballot& accepted = request.mapped().accepted;
@@ -315,17 +316,23 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
                                      "has proposed that to n%d (section 2.2, phase 1(b))",
                                      yes, ShownValue(reply.accepted.value), Shown(named), call.to));
     }
+    // A crash may have stopped the reply to the Accept.
+    round->second.acceptances.emplace(call.to, now);
   }
   acceptor.promised.emplace(args.ballot, now);
 }
 
 void PaxosOracle::AcceptAnswered(const Call& call, Moment now) {
   const auto request = requests_.extract(call.id);
-  if (!ReadMessage<paxos::AcceptReply>(call.reply).ok || request.empty()) return;
+  if (request.empty()) return;
   const auto args = ReadMessage<paxos::AcceptArgs>(call.args);
   const auto& [ballot, value] = args.proposal;
   Slot& slot = slots_[args.slot];
   SeenAcceptor& acceptor = slot.acceptors[call.to];
+  if (!ReadMessage<paxos::AcceptReply>(call.reply).ok) {
+    acceptor.refused.emplace(ballot, now);
+    return;
+  }
   CheckYes(call.to, acceptor, request.mapped(), ballot, acceptor.offered.at(ballot),
            absl::StrFormat("n%d accepted %s from n%d with ballot %s for slot %d", call.to,
                            ShownValue(value), call.from, Shown(ballot), args.slot));
@@ -338,13 +345,24 @@ void PaxosOracle::AcceptAnswered(const Call& call, Moment now) {
 
 size_t PaxosOracle::MayHaveAccepted(const Slot& slot, const Ballot& ballot,
                                     const Round& round) const {
-  if (has_own_messages_) {
+  if (!own_methods_.empty()) {
     // They may tell of an acceptance before the reply to the Accept leaves.
     return 1 + static_cast<size_t>(std::ranges::count_if(slot.acceptors, [&](const auto& acceptor) {
              return acceptor.first != round.proposer && acceptor.second.offered.contains(ballot);
            }));
   }
-  const size_t visible = round.acceptances.size();
+  // A later proposer may have heard of its own acceptance, whose reply a crash has stopped.
+  std::set<NodeId> known;
+  for (const auto& [node, moment] : round.acceptances) known.insert(node);
+  for (auto later = slot.rounds.upper_bound(ballot); later != slot.rounds.end(); ++later) {
+    const NodeId node = later->second.proposer;
+    const auto own = slot.acceptors.find(node);
+    if (node != round.proposer && own != slot.acceptors.end() &&
+        own->second.offered.contains(ballot) && !own->second.refused.contains(ballot)) {
+      known.insert(node);
+    }
+  }
+  const size_t visible = known.size();
   if (round.acceptances.contains(round.proposer) || !round.had_majority.has_value()) return visible;
   // The proposer's own acceptor needs no message. It accepts nothing if it had promised a higher
   // ballot before phase 2 could begin.
@@ -404,6 +422,7 @@ void PaxosOracle::Decided(NodeId node, const paxos::Decision& decision) {
   const std::string told = absl::StrFormat("n%d's service heard that %s is chosen for slot %d",
                                            node, ShownValue(value), number);
   const Moment now = Now();
+  last_slot_ = number;
   Watch([&] { CheckChosen(number, value, told, now); });
   std::optional<Chosen>& first = slots_[number].decided;
   if (!first.has_value()) first = {value, kNone, told, now};

@@ -18,9 +18,9 @@
 // Correct servers may do the following, so the oracle allows it:
 //
 // - An acceptor refuses any request. It promises the same ballot twice. It promises a ballot that
-// its
-//   proposer has only heard of in a refusal.
+//   its proposer has only heard of in a refusal.
 // - A proposer asks only some servers, or stops at any majority of the promises.
+// - A proposer skips phase 2 if a majority of the promises names the same proposal.
 // - Any server tells others what is chosen.
 
 #ifndef RAFTLAB_TESTS_PAXOS_PAXOS_ORACLE_H_
@@ -84,8 +84,9 @@ class PaxosOracle {
   // REQUIRES: called for every decision that a service receives.
   void Decided(sim::NodeId node, const paxos::Decision& decision);
 
-  // For reports: the slot of the last message, and what the messages show of a server's acceptor.
+  // For reports: the slot of the last event, and what the messages show of a server's acceptor.
   int64_t last_slot() const { return last_slot_; }
+  void set_last_slot(int64_t slot) { last_slot_ = slot; }
   Ballot PromisedBy(sim::NodeId node) const;
   paxos::Proposal AcceptedBy(sim::NodeId node) const;
 
@@ -112,6 +113,7 @@ class PaxosOracle {
     Moments offered;   // the same for its proposal
     Moments promised;  // when the first yes to this ballot left
     Moments accepted;  // the same for its proposal
+    Moments refused;   // when the first no to this proposal left
   };
   struct Chosen {
     std::string value;
@@ -181,7 +183,7 @@ class PaxosOracle {
   sim::World& world_;
   const int servers_;
   bool is_silent_ = false;
-  bool has_own_messages_ = false;  // the servers send others than those of paxos/messages.h
+  std::set<std::string> own_methods_;  // the servers' RPCs besides those of paxos/messages.h
   uint64_t events_ = 1;
   Saves saves_;
   std::map<int64_t, Slot> slots_;

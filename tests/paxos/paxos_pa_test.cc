@@ -102,17 +102,17 @@ LAB_TEST(PaxosPA, RpcCount, 5, "A proposer without rivals needs few messages") {
     cluster.AwaitDecision(slot, cluster.All());
   }
   SleepMillis(2000);
-  // Two phases and Learn, to three servers, and ten calls a second for other purposes.
+  // Two phases with three servers, and each server may tell each server of the decision.
   const sim::Rule& rule = paxos_rules::kSlotCalls;
   const int64_t most = rule.count() * kSlots +
                        rule.count(1) * absl::ToInt64Seconds(sim::Now() - began) + rule.count(2);
   const int64_t calls = cluster.servers().network().rpcs();
   if (calls > most) {
     cluster.servers().Fail(
-        rule,
-        absl::StrFormat("%d slots with a single proposer took %d calls; at most %d are allowed. "
-                        "Prepare, Accept and Learn go once to each server, if no message is lost",
-                        kSlots, calls, most));
+        rule, absl::StrFormat(
+                  "%d slots with a single proposer and no lost message took %d calls; at most "
+                  "%d are allowed",
+                  kSlots, calls, most));
   }
 }
 

@@ -122,7 +122,7 @@ LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots take no room on the disks") {
       paxos_rules::kFreeDisk,
       absl::StrFormat(
           "a disk still has %d of %d bytes, though all services are done with the slots "
-          "that fill it. Remove all that the server knows of a forgotten slot, and save",
+          "that fill it",
           after, before));
 }
 

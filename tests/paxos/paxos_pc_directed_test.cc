@@ -2,7 +2,10 @@
 //
 // Lab PC: schedules with a hole, with an old proposal, and with forgotten slots.
 
+#include <algorithm>
+#include <functional>
 #include <optional>
+#include <span>
 
 #include "absl/strings/str_format.h"
 #include "paxos/log_messages.h"
@@ -26,16 +29,16 @@ bool IsAbout(const Call& call, int64_t slot) {
          ReadMessage<paxos::AcceptLogArgs>(call.args).commands.contains(slot);
 }
 
-// Waits until a server has said yes to a proposal for this slot.
-void AwaitAccepted(Director& director, int64_t slot, std::string_view what) {
-  director.Await(
-      [&] {
-        return director.LastSent([&](const Call& call) {
-          return IsReply(call, kAcceptLog) && IsAbout(call, slot) &&
-                 ReadMessage<paxos::AcceptLogReply>(call.reply).ok;
-        }) != nullptr;
-      },
-      what);
+// Returns a condition for a wait: a server has said yes to a proposal for this slot.
+std::function<bool()> IsAccepted(const Director& director, int64_t slot) {
+  return [&director, slot, seen = size_t{0}]() mutable {
+    const std::span calls = std::span(director.sent()).subspan(seen);
+    seen += calls.size();
+    return std::ranges::any_of(calls, [slot](const Call& call) {
+      return IsReply(call, kAcceptLog) && IsAbout(call, slot) &&
+             ReadMessage<paxos::AcceptLogReply>(call.reply).ok;
+    });
+  };
 }
 
 LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
@@ -53,7 +56,8 @@ LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
     });
     const std::optional<Director::Taken> later = director.Give(leader);
     if (!later.has_value()) return false;
-    AwaitAccepted(director, later->index, "a server accepted a command after a hole");
+    // No hole arises if the leader always sends both slots together, or if followers refuse gaps.
+    director.TryAwait(IsAccepted(director, later->index), absl::Seconds(2));
     cluster.Crash(leader);
     return true;
   });
@@ -68,10 +72,9 @@ LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
   if (cluster.last_committed() < lost->index) {
     cluster.Fail(
         paxos_rules::kFillHoles,
-        absl::StrFormat("slot %d is a hole: its proposal was lost with the old leader, but "
-                        "there is one for a later slot. In %s, no server has applied "
-                        "any of them. A new leader fills each hole with a no-op "
-                        "(section 3)",
+        absl::StrFormat("the proposal for slot %d was lost with the old leader, which had also "
+                        "proposed a later slot. In %s with new commands, no server has applied "
+                        "that slot",
                         lost->index, paxos_rules::kFillHoles.Shown()));
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
@@ -90,7 +93,7 @@ LAB_TEST(PaxosPC, OldProposal, 8, "A follower does not apply the proposal of an 
     });
     const std::optional<Director::Taken> old = director.Give(leader);
     if (!old.has_value()) return false;
-    AwaitAccepted(director, old->index, "a single follower accepted a command");
+    director.Await(IsAccepted(director, old->index), "a single follower accepted a command");
     cluster.Disconnect(leader);
     return true;
   });

@@ -52,7 +52,7 @@ inline constexpr Rule kDuel{"paxos.duel", kBudget, "PA", "Paxos Made Simple, 2.4
     {3'000, absl::Seconds(10)}};
 inline constexpr Rule kSlotCalls{"paxos.slot-calls", kBudget, "PA", "this lab",
     "Three servers with a single proposer make at most {0} calls for each slot. They may add {1} "
-    "calls a second, and {2} more.", {9, 10, 10}};
+    "calls a second, and {2} more.", {15, 10, 10}};
 
 inline constexpr Rule kSaveFirst{"paxos.save-first", kSafety, "PB", "Paxos Made Simple, 2.5",
     "An acceptor saves its promises and accepted proposals before it answers.",
@@ -66,7 +66,7 @@ inline constexpr Rule kFreeDisk{"paxos.free-disk", kBudget, "PB", "this lab",
     "After its large slots are forgotten, a disk has at most {0} percent of its size.", {50}};
 
 inline constexpr Rule kFillHoles{"paxos.fill-holes", kLiveness, "PC", "Paxos Made Simple, 3",
-    "A new leader fills each hole with a no-op, so that later slots are applied within {0}.",
+    "A new leader fills each hole. While new commands come, the hole is applied within {0}.",
     {absl::Seconds(10)}};
 inline constexpr Rule kPrepareOnce{"paxos.prepare-once", kBudget, "PC", "Paxos Made Simple, 3",
     "A leader sends no further Prepare while nothing fails."};

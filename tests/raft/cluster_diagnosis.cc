@@ -34,7 +34,7 @@ RaftHealth Cluster::Health() const {
   }
   health.summary =
       absl::StrFormat("The last index that any server has applied is %d.", health.committed);
-  if (other != nullptr) health.blocked = other->FindBlockedStep();
+  if (other != nullptr) health.blocked = other->Diagnose(SceneNow(), health.applied, nullptr);
   return health;
 }
 
@@ -43,7 +43,7 @@ std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
   const bool is_of_another = !failure.context.empty() && failure.context != Context();
   if (journal_ == nullptr || options_.service_states || is_of_another) return std::nullopt;
   if (const OtherRules* const other = messages_.other_rules()) {
-    return failure.verdict == sim::Verdict::kLiveness ? other->FindBlockedStep() : std::nullopt;
+    return other->Diagnose(SceneNow(), Health().applied, &failure);
   }
   return diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
 }

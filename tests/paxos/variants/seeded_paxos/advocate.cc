@@ -14,10 +14,14 @@ namespace paxos {
 void Advocate::Begin(int64_t slot, const std::string& value) {
   if (!busy_.insert(slot).second) return;
   sim::Go("advocate", [this, slot, value] {
-    for (absl::Duration pause = choices_.first_pause; !ledger_.IsForgotten(slot);
-         pause = std::min(2 * pause, choices_.longest_pause)) {
+    for (absl::Duration pause = choices_.first_pause; !ledger_.IsForgotten(slot); pause *= 2) {
+      const absl::Time began = sim::Now();
       if (const auto chosen = TryBallot(slot, value)) herald_.Proclaim(slot, *chosen);
-      if (!ledger_.IsDecided(slot)) sim::SleepFor(sim::Random::Duration(pause / 2, pause));
+      if (ledger_.IsDecided(slot)) break;
+      // A rival needs about as long for its ballot, and must fit into the pause.
+      const absl::Duration length = sim::Now() - began;
+      pause = std::clamp(pause, length, std::max(choices_.longest_pause, 4 * length));
+      sim::SleepFor(sim::Random::Duration(absl::ZeroDuration(), pause));
       if (ledger_.IsDecided(slot)) break;
     }
     busy_.erase(slot);
@@ -55,19 +59,20 @@ std::optional<Advocate::Promises> Advocate::CollectPromises(const PrepareArgs& a
   std::optional<PrepareReply> own;
   if (choices_.own == SlotChoices::Own::kFirst) own = ledger_.Promise(args);
   ledger_.AwaitSaved();
-  Poll poll(choices_, AcceptorsInOrder(), majority(), [=, this](int acceptor) -> std::optional<bool> {
-    std::optional<PrepareReply> reply;
-    if (IsLocal(acceptor)) {
-      reply = own.has_value() ? *own : ledger_.Promise(args);
-      ledger_.AwaitSaved();
-    } else {
-      reply = peers_[acceptor].Call<PrepareReply>("Paxos.Prepare", args);
-    }
-    if (!reply.has_value()) return std::nullopt;
-    if (reply->ok) (*promises)[acceptor] = reply->accepted;
-    if (reply->promised > args.ballot) NoteRival(args.slot, reply->promised);
-    return reply->ok;
-  });
+  Poll poll(choices_, AcceptorsInOrder(), majority(),
+            [=, this](int acceptor) -> std::optional<bool> {
+              std::optional<PrepareReply> reply;
+              if (IsLocal(acceptor)) {
+                reply = own.has_value() ? *own : ledger_.Promise(args);
+                ledger_.AwaitSaved();
+              } else {
+                reply = peers_[acceptor].Call<PrepareReply>("Paxos.Prepare", args);
+              }
+              if (!reply.has_value()) return std::nullopt;
+              if (reply->ok) (*promises)[acceptor] = reply->accepted;
+              if (reply->promised > args.ballot) NoteRival(args.slot, reply->promised);
+              return reply->ok;
+            });
   const std::optional<std::set<int>> counted = poll.Run();
   if (!counted.has_value()) return std::nullopt;
   Promises result;

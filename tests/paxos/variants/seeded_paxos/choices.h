@@ -27,7 +27,10 @@ struct SlotChoices {
   bool shuffles = kAsking.Flag("random order");
   bool accept_to_promisers = kAsking.Flag("Accept only after a promise");
 
-  absl::Duration patience = DrawMillis(kWaiting, "patience", 100, 500);
+  // Without a timer, a proposer waits until the call fails.
+  bool has_timer = kWaiting.OneOf("timer", {true, true, false});
+  absl::Duration patience =
+      has_timer ? DrawMillis(kWaiting, "patience", 100, 500) : absl::InfiniteDuration();
   bool waits_for_all = kWaiting.Flag("for all answers");
   int repeats = kWaiting.OneOf("repeats", {0, 2});
 
@@ -64,7 +67,7 @@ struct SlotChoices {
   bool saves_decisions = kSavedDecisions.Flag("saved");
   bool decides_at_boot = kBootDecisions.Flag("to the service");
   bool teaches_at_boot = kBootDecisions.Flag("to the servers");
-  // A Learn that is sent only once may be lost, and acceptors that tell send none.
+  // If the acceptors tell the learners, nobody sends Learn.
   bool done_with_learn = kDoneNews.Flag("with Learn") && learning != Learning::kAcceptorsTell;
   absl::Duration forget_delay = absl::Milliseconds(kForgetting.OneOf("delay", {0, 0, 50, 1000}));
 };
@@ -85,7 +88,7 @@ struct LogChoices {
   // Otherwise a leader that hears nobody would prevent all other leaders.
   bool stays_loyal = kSteadyLeaders.Flag("refuses Prepare") && steps_down;
 
-  absl::Duration hole_wait = absl::Milliseconds(kHoles.OneOf("wait", {0, 0, 20, 1000}));
+  absl::Duration hole_wait = absl::Milliseconds(kHoles.OneOf("wait", {0, 0, 20, 1'000'000}));
   bool first_noop = kHoles.Flag("no-op of a new leader");
 
   size_t batch = kBatches.OneOf("slots", {1, 8, 64, 1 << 20});

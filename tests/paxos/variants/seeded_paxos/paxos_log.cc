@@ -40,8 +40,8 @@ void PaxosLog::Snapshot(int64_t index, std::string snapshot) {
 PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
   PrepareLogReply reply{.promised = replica_.promised()};
   const bool is_loyal = choices_.stays_loyal && sim::Now() - leader_heard_ < choices_.timeout;
-  const bool is_high = args.ballot > reply.promised ||
-                       (choices_.promises_twice && args.ballot == reply.promised);
+  const bool is_high =
+      args.ballot > reply.promised || (choices_.promises_twice && args.ballot == reply.promised);
   if (is_high && !is_loyal) {
     if (args.ballot > reply.promised) Postpone();
     replica_.Promise(args.ballot);
@@ -60,9 +60,9 @@ AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
     if (args.forgotten.through > replica_.CompleteThrough()) replica_.Forget(args.forgotten);
     reply.ok = !choices_.refuses_gaps || args.commands.empty() ||
                args.commands.begin()->first <= replica_.CompleteThrough() + 1;
-  }
-  if (reply.ok) {
-    for (const auto& [slot, command] : args.commands) replica_.Accept(slot, command);
+    for (const auto& [slot, command] : args.commands) {
+      if (reply.ok) replica_.Accept(slot, command);
+    }
     reply.accepted_through = replica_.CompleteThrough();
     replica_.Choose(std::min(args.chosen_through, reply.accepted_through));
   }

@@ -26,9 +26,9 @@ std::optional<std::set<int>> Poll::Run() {
       continue;
     }
     answered_.insert(answer->acceptor);
-    if (answer->yes) yes_.insert(answer->acceptor);
-    if (!answer->yes && choices_.gives_up_at_once) break;
-    if (!IsOver() && (choices_.asking == kInTurn || !answer->yes)) AskMore(1);
+    if (answer->yes == true) yes_.insert(answer->acceptor);
+    if (answer->yes == false && choices_.gives_up_at_once) break;
+    if (!IsOver() && (choices_.asking == kInTurn || answer->yes != true)) AskMore(1);
   }
   if (yes_.size() < majority_) return std::nullopt;
   return yes_;
@@ -57,9 +57,11 @@ void Poll::AskMore(size_t count) {
 }
 
 void Poll::Ask(int acceptor) {
-  sim::Go("question", [acceptor, question = question_, answers = answers_] {
-    if (const auto yes = question(acceptor)) answers->Send({.acceptor = acceptor, .yes = *yes});
-  });
+  sim::Go("question",
+          [acceptor, question = question_, answers = answers_, has_timer = choices_.has_timer] {
+            const std::optional<bool> yes = question(acceptor);
+            if (yes.has_value() || !has_timer) answers->Send({.acceptor = acceptor, .yes = yes});
+          });
 }
 
 }  // namespace paxos

@@ -29,7 +29,7 @@ class Poll {
  private:
   struct Answer {
     int acceptor = 0;
-    bool yes = false;
+    std::optional<bool> yes;  // nothing: the call has failed
   };
 
   void Ask(int acceptor);

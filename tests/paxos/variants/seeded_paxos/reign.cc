@@ -113,7 +113,7 @@ void Reign::TakeReply(int peer, const AcceptLogArgs& args, const AcceptLogReply&
   follower.answers = true;
   follower.heard = sim::Now();
   follower.open_calls = std::max(0, follower.open_calls - 1);
-  if (!reply.ok) return;
+  if (!reply.ok) return SendBatch(peer, 0);  // the answer will show where the gap begins
   const bool is_first = !follower.complete.has_value();
   // The number falls when a follower has restarted and forgotten which slots are chosen.
   const bool has_fallen = args.commands.empty() && reply.accepted_through < follower.complete;
@@ -133,8 +133,8 @@ bool Reign::IsChosen(int64_t slot) const {
   size_t acceptors = 0;
   for (int peer = 0; peer < std::ssize(followers_); ++peer) {
     const bool by_slot = peer == seat_.me || seat_.choices.counts_requests;
-    acceptors += followers_[peer].complete >= slot ||
-                 (by_slot && followers_[peer].accepted.contains(slot));
+    acceptors +=
+        followers_[peer].complete >= slot || (by_slot && followers_[peer].accepted.contains(slot));
   }
   return 2 * acceptors > followers_.size();
 }

@@ -1,0 +1,145 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The steps that can break a rule about ballots and promises, for single slots and for the log.
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "tests/paxos/ballot_diagnosis.h"
+#include "tests/paxos/paxos_oracle.h"
+#include "tests/paxos/rules.h"
+
+namespace tests::paxos_diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+Diagnosis BlameRestart(NodeId node, const Exchange& before, const char* lost) {
+  return {.seen = {StrFormat("n%d has restarted since the %s with ballot %s at %s.", node,
+                             before.name(), Shown(before.ballot), At(before.call->sent))},
+          .step = StrFormat("The saving of %s on n%d, and the reading of the saved state at boot.",
+                            lost, node)};
+}
+
+// The acceptor's earlier yes with the highest ballot, or null.
+const Exchange* HighestYes(const Exchanges& exchanges, const Exchange& now, bool only_accepts) {
+  const Exchange* highest = nullptr;
+  for (const Exchange& one : exchanges) {
+    if (one.call == now.call || one.call->to != now.call->to || !one.ok) continue;
+    if (only_accepts && !one.is_accept) continue;
+    if (highest == nullptr || one.ballot > highest->ballot) highest = &one;
+  }
+  return highest;
+}
+
+Diagnosis BlameBrokenPromise(const Exchanges& exchanges, const Exchange& now) {
+  const NodeId node = now.call->to;
+  const Exchange* const before = HighestYes(exchanges, now, /*only_accepts=*/false);
+  if (before == nullptr || before->ballot <= now.ballot) {
+    return {.step = StrFormat("The handler of %s on n%d: its comparison of the ballots. Then each "
+                              "place that accepts a proposal: it must raise the promise.",
+                              now.name(), node)};
+  }
+  if (before->call->to_life != now.call->to_life) return BlameRestart(node, *before, "a promise");
+  Diagnosis found{.seen = {StrFormat("The earlier yes was to a %s, and named %s as promised.",
+                                     before->name(), Shown(before->promised))}};
+  const bool has_proposed_lower = std::ranges::any_of(exchanges, [&](const Exchange& one) {
+    return one.call->from == node && !one.is_accept && one.ballot < before->ballot &&
+           one.call->sent > *before->call->answered + kOverdue / 20;
+  });
+  if (before->promised < before->ballot) {
+    found.step = StrFormat("The handler of %s on n%d: a yes must raise the promised ballot.",
+                           before->name(), node);
+  } else if (has_proposed_lower) {
+    found.seen.push_back(StrFormat("After that, n%d itself has used a lower ballot.", node));
+    found.step =
+        StrFormat("The choice of a new ballot on n%d: it may not lower the promise.", node);
+  } else {
+    found.step = StrFormat("The handler of %s on n%d: its comparison with the promised ballot.",
+                           now.name(), node);
+  }
+  return found;
+}
+
+Diagnosis BlameWrongPromise(const Exchanges& exchanges, const Exchange& now) {
+  const NodeId node = now.call->to;
+  const Exchange* const before = HighestYes(exchanges, now, /*only_accepts=*/true);
+  Diagnosis found{.step = StrFormat("The handler of Prepare on n%d, which fills the promise. Then "
+                                    "the handler of Accept, which stores the proposal.",
+                                    node)};
+  if (before == nullptr || before->call->to_life == now.call->to_life) return found;
+  return BlameRestart(node, *before, "an accepted proposal");
+}
+
+Diagnosis BlameSecondProposal(const Exchanges& exchanges, const Exchange& now) {
+  const NodeId node = now.call->from;
+  const auto first = std::ranges::find(exchanges, now.ballot, &Exchange::ballot);
+  if (first->call->from_life != now.call->from_life) {
+    Diagnosis found = BlameRestart(node, *first, "a ballot");
+    found.step = StrFormat(
+        "The choice of a new ballot on n%d: the ballot must be on the disk "
+        "before Prepare leaves. Then the reading of the saved state at boot.",
+        node);
+    return found;
+  }
+  const auto prepares = std::ranges::count_if(exchanges, [&](const Exchange& one) {
+    return !one.is_accept && one.ballot == now.ballot && one.call->to == first->call->to;
+  });
+  if (prepares < 2) return {};
+  return {
+      .seen = {StrFormat("n%d has sent Prepare with this ballot %d times.", node, prepares)},
+      .step = StrFormat("The choice of a new ballot on n%d: each try needs a higher one.", node)};
+}
+
+Diagnosis BlameEarlyAccept(const View& view, const Exchanges& exchanges, const Exchange& now) {
+  const NodeId node = now.call->from;
+  const std::vector<Attempt> attempts = AttemptsOf(view, exchanges, node);
+  const auto attempt = std::ranges::find(attempts, now.ballot, &Attempt::ballot);
+  if (attempt == attempts.end()) return {};
+  if (attempt->asked.empty()) {
+    return {.seen = {StrFormat("n%d has sent no Prepare with ballot %s.", node, Shown(now.ballot))},
+            .step = StrFormat("The ballot that n%d puts into an Accept, and its reaction to a "
+                              "higher ballot: a new ballot begins with phase 1.",
+                              node)};
+  }
+  return {.seen = {StrFormat("For ballot %s, n%d has promises of %s, and %d refusals. It has used "
+                             "%d earlier ballots.",
+                             Shown(now.ballot), node, NamesOf(attempt->promised), attempt->refusals,
+                             attempt - attempts.begin())},
+          .step = StrFormat("The count of the promises on n%d: which replies to Prepare count, and "
+                            "how many make a majority.",
+                            node)};
+}
+
+Diagnosis StepOf(const View& view, const Exchanges& exchanges, const Exchange& now,
+                 const sim::Rule* rule) {
+  namespace rules = paxos_rules;
+  if (now.call->answered.has_value()) {
+    if (Is(rule, rules::kKeepPromise)) return BlameBrokenPromise(exchanges, now);
+    if (Is(rule, rules::kPromiseNames)) return BlameWrongPromise(exchanges, now);
+    if (!Is(rule, rules::kSaveFirst)) return {};
+    return {.step = StrFormat("The handler of %s on n%d: it must save each change before it "
+                              "returns. Then the function that saves.",
+                              now.name(), now.call->to)};
+  }
+  if (Is(rule, rules::kOneProposal)) return BlameSecondProposal(exchanges, now);
+  if (Is(rule, rules::kPromisesFirst)) return BlameEarlyAccept(view, exchanges, now);
+  if (!Is(rule, rules::kOwnBallot) && !Is(rule, rules::kMessageFields)) return {};
+  return {.step = StrFormat(now.is_accept ? "The ballot that n%d puts into an Accept: it may "
+                                            "propose only with a ballot of its own."
+                                          : "The choice of a new ballot on n%d, and the making of "
+                                            "its Prepare.",
+                            now.call->from)};
+}
+
+}  // namespace
+
+Found FindBallotStep(const View& view, const Exchanges& exchanges, const sim::Rule* rule) {
+  const auto now = std::ranges::find(exchanges, view.transcript.leaving(), &Exchange::call);
+  if (now == exchanges.end()) return std::nullopt;
+  Diagnosis found = StepOf(view, exchanges, *now, rule);
+  found.servers = {now->call->from, now->call->to};
+  return found.empty() ? std::nullopt : Found(found);
+}
+
+}  // namespace tests::paxos_diagnosis

@@ -1,0 +1,195 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The steps that can break the rules of PC about values, chosen slots and snapshots.
+
+#include <string_view>
+
+#include "absl/strings/str_format.h"
+#include "tests/paxos/log_diagnosis.h"
+#include "tests/paxos/paxos_oracle.h"
+#include "tests/paxos/rules.h"
+
+namespace tests::paxos_diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+struct LogStep {
+  const sim::Rule& rule;
+  std::string_view step;
+};
+
+// clang-format off
+constexpr LogStep kLogSteps[] = {
+    {paxos_rules::kPromisesFirst, "The count of the promises, and the role that GetState() and Start() read."},
+    {paxos_rules::kOneProposal, "The slot that Start() gives a command, and the proposals of a new leader: each slot is proposed once."},
+    {paxos_rules::kCommandCalls, "Each place that sends an Accept: Start(), the heartbeats, and the handling of a reply."},
+    {raft_rules::kOneLeader, "GetState() and Start(): the term and the role. A promise to another server must end the role of leader."},
+    {raft_rules::kStartAppends, "Start(): the slot that it gives a command, and its proposal."},
+    {raft_rules::kStartIndex, "The slot that Start() gives a command. It must follow all slots that the promises have named or forgotten."},
+    {raft_rules::kGivenCommands, "The way of a command: the proposal of Start(), the storing of proposals, and the kind and data of the ApplyMsg."},
+    {raft_rules::kApplyOrder, "The delivery of chosen slots to the service: its choice of the next slot, also after a snapshot."},
+    {raft_rules::kSnapshotOrder, "The installation of a received snapshot, which must ignore an old one. Then its delivery to the service."},
+    {raft_rules::kSnapshotContent, "The saving of a snapshot with its last slot, in Snapshot() and after a received one. Then the field forgotten of each message."},
+    {raft_rules::kLogSize, "Snapshot(), and the installation of a received snapshot: both must remove the covered slots, and save."},
+    {raft_rules::kCommitMajority, "The leader's count of the acceptors of a slot."},
+    {raft_rules::kBytes, "The leader's choice of the slots for an Accept, and its note of each reply's accepted_through."},
+    {raft_rules::kBytesAfterElection, "The field first of a Prepare, the slots that a promise names, and the first slots that a new leader sends."},
+    {raft_rules::kElectionRpcs, "The timer that begins phase 1, and the pause between heartbeats."},
+    {raft_rules::kCommandRpcs, "Each place that sends an Accept: Start(), the heartbeats, and the handling of a reply."},
+    {raft_rules::kIdleRpcs, "The pause between heartbeats, and each reply that causes another Accept at once."},
+    {raft_rules::kRpcBudget, "The pause between heartbeats, and each reply that causes another request at once."},
+};
+// clang-format on
+
+// The leader proposes a value that is not allowed in this slot.
+Diagnosis BlameCommand(const View& view, const SeenCall& accept, int64_t slot) {
+  const NodeId node = accept.from;
+  const Ballot ballot = Peek<paxos::AcceptLogArgs>(accept.args).ballot;
+  std::vector<NodeId> restarted;
+  for (const auto& [id, call] : view.transcript.calls()) {
+    if (call.method != "PaxosLog.Prepare" || !call.returned.has_value()) continue;
+    const auto args = Peek<paxos::PrepareLogArgs>(call.args);
+    const auto reply = Peek<paxos::PrepareLogReply>(call.reply);
+    if (args.ballot != ballot || !reply.ok) continue;
+    if (slot < args.first) {
+      return {.seen = {StrFormat("Its Prepare asked only for the slots from %d on.", args.first)},
+              .step = StrFormat("The field first of the Prepare of n%d: only chosen slots may come "
+                                "before it. Then the slots that it proposes as leader.",
+                                node)};
+    }
+    if (slot <= reply.forgotten.through) {
+      return {.seen = {StrFormat("The promise of n%d says that the slots up to %d are forgotten.",
+                                 call.to, reply.forgotten.through)},
+              .step = StrFormat("The handling of a promise on n%d: it must install the snapshot. A "
+                                "forgotten slot is no hole.",
+                                node)};
+    }
+    if (const auto named = reply.accepted.find(slot); named != reply.accepted.end()) {
+      return {
+          .seen = {StrFormat("The promise of n%d names %s with ballot %s for this slot.", call.to,
+                             ShownCommand(named->second.command), Shown(named->second.ballot))},
+          .step = StrFormat("The merging of the promises on n%d, with its own proposals. Then "
+                            "the values that it proposes when it becomes leader.",
+                            node)};
+    }
+    if (view.HasRestarted(call.to)) restarted.push_back(call.to);
+  }
+  if (view.HasRestarted(node)) restarted.push_back(node);
+  Diagnosis found{.seen = {"No promise of another server names this slot, or calls it forgotten."},
+                  .step = StrFormat("The own proposals of n%d, which count as a promise. Then the "
+                                    "handler of Prepare, which fills the others' promises.",
+                                    node)};
+  if (restarted.empty()) return found;
+  found.seen.push_back(StrFormat("Of these servers, %s restarted.", Names(restarted)));
+  found.step += " Then a leader's saving of its own proposals, and the reading at boot.";
+  return found;
+}
+
+// The leader has taken a slot for chosen. An acceptor may have misled it.
+Diagnosis BlameCount(const View& view, const std::vector<Offer>& offers, const Offer& last,
+                     int64_t slot) {
+  for (const Offer& claim : offers) {
+    if (claim.args.ballot != last.args.ballot || !claim.reply.ok) continue;
+    if (claim.reply.accepted_through < slot || !view.transcript.Covers(0)) continue;
+    const NodeId node = claim.call->to;
+    const bool may_have_it = std::ranges::any_of(offers, [&](const Offer& one) {
+      const bool is_known = one.args.chosen_through >= slot && one.call->sent < claim.call->sent;
+      return one.call->to == node && one.call->arrived.has_value() &&
+             (is_known || (one.args.ballot == last.args.ballot && one.Brings(slot)));
+    });
+    if (may_have_it) continue;
+    return {
+        .seen = {StrFormat("n%d answered accepted_through %d at %s, but no Accept with ballot %s "
+                           "has brought it slot %d.",
+                           node, claim.reply.accepted_through, At(*claim.call->answered),
+                           Shown(last.args.ballot), slot)},
+        .step = StrFormat("The accepted_through that n%d computes: it ends before a hole, and "
+                          "before a proposal of an older ballot.",
+                          node)};
+  }
+  return {
+      .seen = {StrFormat("The leader n%d has taken slot %d for chosen.", last.call->from, slot)},
+      .step =
+          "The leader's count of the acceptors: which replies to Accept it notes, how many "
+          "make a majority, and the numbers with which a new leader begins."};
+}
+
+// The server has applied a value that is not chosen.
+Diagnosis BlameApply(const View& view, NodeId node, int64_t slot) {
+  const std::vector<Offer> offers = OffersOf(view);
+  const Offer* last = nullptr;
+  for (const Offer& one : offers) {
+    const bool is_heard = one.call->to == node && one.call->arrived.has_value();
+    if (!is_heard && one.call->from != node) continue;
+    if (last == nullptr || one.args.ballot >= last->args.ballot) last = &one;
+  }
+  if (last == nullptr) return {.step = "The leader's count of the acceptors of a slot."};
+  if (last->call->from == node) return BlameCount(view, offers, *last, slot);
+  const std::string handler = StrFormat("The handler of Accept on n%d", node);
+  if (last->args.chosen_through < slot) {
+    return {.seen = {StrFormat("The last Accept for n%d has chosen_through %d.", node,
+                               last->args.chosen_through)},
+            .step = handler +
+                    ": the slots that it takes for chosen. Then the delivery of chosen "
+                    "slots to the service."};
+  }
+  const auto brings = [&](const Offer& one) {
+    return one.call->to == node && one.call->arrived.has_value() &&
+           one.args.ballot == last->args.ballot && one.args.commands.contains(slot);
+  };
+  const auto brought = std::find_if(offers.rbegin(), offers.rend(), brings);
+  if (brought == offers.rend()) {
+    return {
+        .seen = {StrFormat("An Accept with ballot %s says that slot %d is chosen. But no Accept "
+                           "with this ballot has brought n%d that slot.",
+                           Shown(last->args.ballot), slot, node)},
+        .step = handler +
+                ": the slots that it takes for chosen. They end before a hole, and "
+                "before a proposal of an older ballot."};
+  }
+  return {
+      .seen = {StrFormat("The leader n%d has sent %s for this slot, and says that it is chosen.",
+                         last->call->from, ShownCommand(brought->args.commands.at(slot)))},
+      .step = handler +
+              ": its storing of proposals. Then the making of the ApplyMsg, and the "
+              "leader's count of the acceptors."};
+}
+
+Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
+                    int64_t slot) {
+  const SeenCall* const leaving = view.transcript.leaving();
+  if ((Is(rule, paxos_rules::kOneValue) || Is(rule, paxos_rules::kHighestBallot)) &&
+      leaving != nullptr) {
+    return BlameCommand(view, *leaving, slot);
+  }
+  if ((Is(rule, paxos_rules::kChosenByMajority) || Is(rule, raft_rules::kSameEntry)) &&
+      node.has_value()) {
+    return BlameApply(view, *node, slot);
+  }
+  Diagnosis found = rule->verdict == sim::Verdict::kBudget && !Is(rule, raft_rules::kLogSize)
+                        ? DescribeTraffic(view)
+                        : Diagnosis{};
+  for (const LogStep& row : kLogSteps) {
+    if (Is(rule, row.rule)) found.step = row.step;
+  }
+  if (!found.step.empty() && node.has_value() && view.HasRestarted(*node)) {
+    found.step += StrFormat(" n%d has restarted, so also the state with which it boots.", *node);
+  }
+  return found;
+}
+
+}  // namespace
+
+Found FindLogStep(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
+                  int64_t slot) {
+  if (rule == nullptr) return std::nullopt;
+  const Exchanges exchanges = ExchangesOfLog(view);
+  if (Found found = FindBallotStep(view, exchanges, rule)) return found;
+  if (Is(rule, paxos_rules::kPrepareOnce)) return FindDeposedLeader(view, exchanges);
+  Diagnosis found = StepOfLog(view, rule, node, slot);
+  if (node.has_value()) found.servers = {*node};
+  return found.empty() ? std::nullopt : Found(found);
+}
+
+}  // namespace tests::paxos_diagnosis
