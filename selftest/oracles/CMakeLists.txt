@@ -9,6 +9,9 @@ raftlab_unit_test(shard_oracles_test
   SOURCES shard_oracles_test.cc ${shardkv_tests}/config_oracle.cc ${shardkv_tests}/owner_oracle.cc
   DEPS shardkv)
 raftlab_unit_test(persister_test SOURCES persister_test.cc DEPS raft)
+set(paxos_diagnosis ballot_diagnosis ballot_steps log_diagnosis log_slots log_steps paxos_oracle slot_diagnosis slot_steps transcript)
+list(TRANSFORM paxos_diagnosis REPLACE ".+" ${PROJECT_SOURCE_DIR}/tests/paxos/\\0.cc)
+raftlab_unit_test(paxos_diagnosis_test SOURCES paxos_diagnosis_test.cc ${paxos_diagnosis} DEPS test_oracles)
 
 # Rare runs in which a correct server looks wrong.
 raftlab_check(only_voter_after_a_crash COMMAND raft_tests --gtest_filter=Raft2F.Swarm --seed 1501 --strategy random)

@@ -57,6 +57,7 @@ struct Exchange {
   Ballot promised;
 
   const char* name() const { return is_accept ? "Accept" : "Prepare"; }
+  const char* with_article() const { return is_accept ? "an Accept" : "a Prepare"; }
   bool is_refused() const { return call->answered.has_value() && !ok; }
 };
 using Exchanges = std::vector<Exchange>;

@@ -40,14 +40,21 @@ Diagnosis BlameBrokenPromise(const Exchanges& exchanges, const Exchange& now) {
                               "place that accepts a proposal: it must raise the promise.",
                               now.name(), node)};
   }
-  if (before->call->to_life != now.call->to_life) return BlameRestart(node, *before, "a promise");
-  Diagnosis found{.seen = {StrFormat("The earlier yes was to a %s, and named %s as promised.",
-                                     before->name(), Shown(before->promised))}};
+  Diagnosis found{
+      .seen = {StrFormat("The earlier yes was to %s, and named %s as promised.",
+                         before->with_article(),
+                         before->promised == Ballot{} ? "nothing" : Shown(before->promised))}};
   const bool has_proposed_lower = std::ranges::any_of(exchanges, [&](const Exchange& one) {
     return one.call->from == node && !one.is_accept && one.ballot < before->ballot &&
-           one.call->sent > *before->call->answered + kOverdue / 20;
+           (one.call->from_life > before->call->to_life ||
+            one.call->sent > *before->call->answered + kOverdue / 20);
   });
-  if (before->promised < before->ballot) {
+  if (before->call->to_life != now.call->to_life) {
+    found = BlameRestart(node, *before, "a promise");
+    if (!has_proposed_lower) return found;
+    found.seen.push_back(StrFormat("Since then, n%d itself has used a lower ballot.", node));
+    found.step += " Also its choice of a new ballot, which may not lower the saved promise.";
+  } else if (before->promised < before->ballot) {
     found.step = StrFormat("The handler of %s on n%d: a yes must raise the promised ballot.",
                            before->name(), node);
   } else if (has_proposed_lower) {

@@ -51,9 +51,9 @@ Diagnosis BlameTimer(const View& view, const Exchanges& exchanges,
   if (last == nullptr) return found;
   const SeenCall& call = *last->call;
   found.seen.push_back(
-      StrFormat("The last request for them was a %s of n%d with ballot %s, which "
+      StrFormat("The last request for them was %s of n%d with ballot %s, which "
                 "n%d %s at %s.",
-                last->name(), call.from, Shown(last->ballot), call.to,
+                last->with_article(), call.from, Shown(last->ballot), call.to,
                 last->ok ? "granted" : "refused", At(*call.answered)));
   if (!last->ok && view.now - *call.answered < kOverdue) {
     found.step =
@@ -143,8 +143,8 @@ Found FindDeposedLeader(const View& view, const Exchanges& exchanges) {
     const NodeId rival = prepare->call->from;
     const Nanos at = prepare->call->sent;
     const Exchange* const beat = LastOf(exchanges, [&](const Exchange& one) {
-      return one.is_accept && one.ok && one.ballot < prepare->ballot && *one.call->answered <= at &&
-             (one.call->to == rival || one.call->from == rival);
+      return one.is_accept && one.ok && one.ballot <= prepare->ballot &&
+             *one.call->answered <= at && (one.call->to == rival || one.call->from == rival);
     });
     if (beat == nullptr || beat->call->sent < view.calm_since) continue;
     const NodeId leader = beat->call->from;

@@ -20,6 +20,11 @@ class SeenReign {
   SeenReign(const View& view, const LogView& log, NodeId leader, const Ballot& ballot)
       : view_(view), log_(log), leader_(leader), ballot_(ballot), offers_(OffersOf(view)) {
     std::erase_if(offers_, [&](const Offer& offer) { return offer.args.ballot != ballot; });
+    // A loop without a pause fills the transcript in a moment, and chooses nothing.
+    if (!view.transcript.Covers(std::max<Nanos>(0, view.now - 2 * kOverdue)) && !offers_.empty() &&
+        offers_.front().args.chosen_through == offers_.back().args.chosen_through) {
+      overdue_ = (view.now - view.transcript.calls().begin()->second.sent) / 2;
+    }
     for (const Offer& offer : offers_) {
       told_ = std::max(told_, Sane(offer.args.chosen_through));
       if (!IsOld(offer.call->sent)) continue;
@@ -51,7 +56,7 @@ class SeenReign {
  private:
   static int64_t Sane(int64_t slot) { return std::clamp<int64_t>(slot, 0, kLargestIndex); }
   bool IsOld(Nanos moment) const {
-    return view_.now - std::max(moment, view_.calm_since) >= kOverdue;
+    return view_.now - std::max(moment, view_.calm_since) >= overdue_;
   }
   template <class Matches>
   const Offer* Last(Matches matches) const {
@@ -117,6 +122,7 @@ class SeenReign {
   Found FindStuckFollower(NodeId node) const {
     const Offer* const sent = Last([node](const Offer& one) { return one.call->to == node; });
     if (sent == nullptr || IsOld(sent->call->sent)) {
+      if (overdue_ < kOverdue) return std::nullopt;
       return Diagnosis{.seen = {StrFormat("It sends no Accept to the connected server n%d.", node)},
                        .step = "The leader's loop of heartbeats, which must reach each server."};
     }
@@ -208,6 +214,7 @@ class SeenReign {
   const NodeId leader_;
   const Ballot ballot_;
   std::vector<Offer> offers_;
+  Nanos overdue_ = kOverdue;
   int64_t told_ = 0;      // the highest chosen_through
   int64_t old_told_ = 0;  // the same, a while ago
   int64_t proposed_ = 0;  // the highest proposed slot, a while ago

@@ -23,6 +23,7 @@ struct LogStep {
 constexpr LogStep kLogSteps[] = {
     {paxos_rules::kPromisesFirst, "The count of the promises, and the role that GetState() and Start() read."},
     {paxos_rules::kOneProposal, "The slot that Start() gives a command, and the proposals of a new leader: each slot is proposed once."},
+    {paxos_rules::kSaveFirst, "The leader's saving of its own proposals: when it becomes leader, and in Start()."},
     {paxos_rules::kCommandCalls, "Each place that sends an Accept: Start(), the heartbeats, and the handling of a reply."},
     {raft_rules::kOneLeader, "GetState() and Start(): the term and the role. A promise to another server must end the role of leader."},
     {raft_rules::kStartAppends, "Start(): the slot that it gives a command, and its proposal."},
@@ -80,9 +81,16 @@ Diagnosis BlameCommand(const View& view, const SeenCall& accept, int64_t slot) {
                   .step = StrFormat("The own proposals of n%d, which count as a promise. Then the "
                                     "handler of Prepare, which fills the others' promises.",
                                     node)};
-  if (restarted.empty()) return found;
-  found.seen.push_back(StrFormat("Of these servers, %s restarted.", Names(restarted)));
-  found.step += " Then a leader's saving of its own proposals, and the reading at boot.";
+  for (const Offer& offer : OffersOf(view)) {
+    const SeenCall& call = *offer.call;
+    if (!offer.args.commands.contains(slot) || call.from_life == view.life(call.from)) continue;
+    if (std::ranges::count(restarted, call.from) == 0) continue;
+    found.seen.push_back(StrFormat("n%d had proposed the slot at %s, and has restarted since.",
+                                   call.from, At(call.sent)));
+    found.step = "A leader's saving of its own proposals, and the reading at boot. " + found.step;
+    return found;
+  }
+  if (!restarted.empty()) found.step += " Then the saved state, and its reading at boot.";
   return found;
 }
 

@@ -167,7 +167,9 @@ void MultiPaxosOracle::ReplyArrived(const Call& call, Moment now) {
   acceptors_[call.from].asked.emplace(reply.promised, now);
   if (!reply.ok || call.from == call.to) return;
   const Ballot ballot = ReadMessage<PrepareLogArgs>(call.args).ballot;
-  campaigns_[ballot].promises[call.to] = std::move(reply);
+  Campaign& campaign = campaigns_[ballot];
+  if (campaign.promises.size() + 1 < majority()) campaign.won_at = now.at;
+  campaign.promises[call.to] = std::move(reply);
 }
 
 void MultiPaxosOracle::CheckElected(int64_t /*term*/, NodeId node) {
@@ -184,6 +186,11 @@ void MultiPaxosOracle::CheckElected(int64_t /*term*/, NodeId node) {
 }
 
 // ---- Acceptors. ----
+
+void MultiPaxosOracle::Saved(NodeId node) {
+  saves_.Saved(node, Now());
+  saved_at_[node] = world_.now();
+}
 
 void MultiPaxosOracle::RequestArrived(const Call& call, Moment now) {
   SeenAcceptor& acceptor = acceptors_[call.to];
@@ -276,14 +283,28 @@ void MultiPaxosOracle::Applied(NodeId node, const raft::ApplyMsg& msg) {
   picture_.Decided(node, msg.index, chosen.command);
   if (chosen_.contains(msg.index)) return;  // ApplyOracle compares the services
   size_t most = 0;
+  const Campaign* unsaved = nullptr;  // its majority needs a leader that has not saved the proposal
+  bool is_saved = false;
   for (const auto& [ballot, campaign] : campaigns_) {
     const auto proposed = campaign.commands.find(msg.index);
     if (proposed == campaign.commands.end() || proposed->second != chosen.command) continue;
     const size_t count = CountAcceptors(campaign, msg.index);
     if (count >= majority()) chosen.ballot = ballot;
     most = std::max(most, count);
+    const bool lacks_save = saved_at_[campaign.proposer] < campaign.won_at;
+    if (count == majority() && lacks_save) unsaved = &campaign;
+    is_saved = is_saved || count - (lacks_save ? 1 : 0) >= majority();
   }
   chosen_[msg.index] = chosen;
+  if (unsaved != nullptr && !is_saved) {
+    FailForMessage(
+        paxos_rules::kSaveFirst, {},
+        absl::StrFormat("n%d applied %s from slot %d. Its majority needs the leader n%d, which has "
+                        "saved nothing since phase 1 ended at %.3f s. A leader counts its own "
+                        "acceptance only after a save (section 2.5)",
+                        node, ShownCommand(chosen.command), msg.index, unsaved->proposer,
+                        Seconds(unsaved->won_at)));
+  }
   if (most >= majority() || majority() == 1) return;
   FailForMessage(
       paxos_rules::kChosenByMajority, {},

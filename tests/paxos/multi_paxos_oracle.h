@@ -36,7 +36,7 @@ class MultiPaxosOracle : public OtherRules {
       : world_(world), servers_(servers), saves_(servers), acceptors_(servers) {}
 
   void Moved(const labrpc::Call& call) override;
-  void Saved(sim::NodeId node) override { saves_.Saved(node, Now()); }
+  void Saved(sim::NodeId node) override;
   void Applied(sim::NodeId node, const raft::ApplyMsg& msg) override;
   void CheckElected(int64_t term, sim::NodeId node) override;
   void TookCommand(sim::NodeId node, int64_t index) override;
@@ -52,7 +52,8 @@ class MultiPaxosOracle : public OtherRules {
   struct Campaign {
     sim::NodeId proposer = -1;
     Moment began;
-    int64_t first = 0;  // phase 1 is for the slots from here on
+    sim::Nanos won_at = 0;  // it had promises of a majority from then on
+    int64_t first = 0;      // phase 1 is for the slots from here on
     std::map<sim::NodeId, paxos::PrepareLogReply> promises;  // of others, which have arrived
     std::map<int64_t, paxos::Command> commands;              // proposed, by slot
     std::map<int64_t, std::set<sim::NodeId>> acceptors;      // that may have accepted
@@ -112,9 +113,10 @@ class MultiPaxosOracle : public OtherRules {
   Saves saves_;
   std::map<Ballot, Campaign> campaigns_;
   PerServer<SeenAcceptor> acceptors_;
-  std::map<uint64_t, Request> requests_;  // by call id
-  std::map<int64_t, Chosen> chosen_;      // by slot: what services have applied
-  int64_t told_through_ = 0;              // some leader has said that these slots are chosen
+  std::map<uint64_t, Request> requests_;        // by call id
+  std::map<sim::NodeId, sim::Nanos> saved_at_;  // the last save
+  std::map<int64_t, Chosen> chosen_;            // by slot: what services have applied
+  int64_t told_through_ = 0;                    // some leader has said that these slots are chosen
 
   // For reports.
   paxos_diagnosis::Transcript transcript_{/*most_calls=*/1'000};

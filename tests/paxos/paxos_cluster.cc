@@ -21,6 +21,7 @@ PaxosCluster::PaxosCluster(sim::World& world, const Options& options)
       picture_(world),
       decisions_(static_cast<size_t>(options.servers)),
       done_(static_cast<size_t>(options.servers)),
+      has_unusual_values_(options.unusual_values),
       servers_(
           world,
           {.servers = options.servers,
@@ -90,7 +91,22 @@ void PaxosCluster::HandleMessage(const labrpc::Call& call) {
 
 // ---- Calls of the service. ----
 
-std::string PaxosCluster::NewValue() { return absl::StrCat("v", ++values_); }
+std::string PaxosCluster::NewValue() {
+  std::string value = absl::StrCat("v", ++values_);
+  if (!has_unusual_values_) return value;
+  switch (servers_.world().choices("values").Choose(12, "kind")) {
+    case 0:
+      return "";
+    case 1:
+      return "equal";
+    case 2:
+      return value.insert(0, kUnusualBytes);
+    case 3:
+      return value.insert(0, 300, 'x');
+    default:
+      return value;
+  }
+}
 
 std::string PaxosCluster::Start(int server, int64_t slot) {
   const std::string value = NewValue();
@@ -126,6 +142,7 @@ int64_t PaxosCluster::Min(int server) {
   if (!answer.has_value()) return 0;
   const auto reply = labgob::Decode<paxos::MinReply>(*answer);
   if (reply.ok()) picture_.Keeps(server, reply->slot);
+  if (reply.ok()) oracle_.Keeps(server, reply->slot);
   return reply.ok() ? reply->slot : 0;
 }
 

@@ -32,6 +32,7 @@ class PaxosCluster {
     int servers = 3;
     bool reliable = true;
     absl::Duration slowest_save = absl::ZeroDuration();  // the longest time of a save
+    bool unusual_values = false;  // some values are empty, long, equal, or have any bytes
   };
 
   // Boots and connects all servers.
@@ -48,7 +49,7 @@ class PaxosCluster {
 
   // --- Calls of the service. A server that is down or paused does not get them. ---
 
-  // Returns a new value at each call.
+  // Returns a new value at each call. With Options::unusual_values, some are not new.
   std::string NewValue();
   // Starts the slot with a new value, and returns this value.
   std::string Start(int server, int64_t slot);
@@ -57,6 +58,8 @@ class PaxosCluster {
   void StartOnce(int server, int64_t slot);
   // The service needs no slot up to this one any more.
   void Done(int server, int64_t slot);
+  // Returns 0 if the server gives no answer.
+  int64_t Min(int server);
   // Checks that Min() of a server that is up returns at most this slot.
   void CheckKept(int server, int64_t slot, std::string_view why);
   // Waits until Min() returns this slot on all servers. Meanwhile each server starts new slots,
@@ -86,7 +89,6 @@ class PaxosCluster {
   void CheckDecision(int server, int64_t slot, const std::string& value, std::string_view why);
 
  private:
-  int64_t Min(int server);
   void HandleEvent(int server, const std::string& event, const std::string& bytes);
   void HandleMessage(const labrpc::Call& call);
   [[noreturn]] void FailForSilence(const sim::Rule& rule, int server, int64_t slot,
@@ -104,6 +106,7 @@ class PaxosCluster {
   std::vector<int64_t> done_;                              // by server
   std::set<std::pair<int, int64_t>> started_;              // servers and slots, since the last boot
   paxos_diagnosis::Transcript transcript_{/*most_calls=*/20'000};
+  const bool has_unusual_values_;
   int64_t values_ = 0;
   Cluster servers_;
   const sim::Diagnoser diagnoser_{std::bind_front(&PaxosCluster::Diagnose, this)};

@@ -96,6 +96,18 @@ void PaxosOracle::Check(const Call& call) {
   }
 }
 
+void PaxosOracle::Keeps(NodeId node, int64_t min) {
+  Kept& kept = kept_[node];
+  const int life = world_.incarnation(node);
+  if (life != kept.life || min > kept.min) kept = {.life = life, .min = min, .said = Now()};
+}
+
+const PaxosOracle::Kept* PaxosOracle::ForgottenBy(NodeId node, int64_t slot) const {
+  const auto kept = kept_.find(node);
+  if (kept == kept_.end() || kept->second.life != world_.incarnation(node)) return nullptr;
+  return slot < kept->second.min ? &kept->second : nullptr;
+}
+
 // ---- Proposers. ----
 
 PaxosOracle::Round& PaxosOracle::Use(NodeId proposer, int64_t slot, const Ballot& ballot,
@@ -110,6 +122,15 @@ PaxosOracle::Round& PaxosOracle::Use(NodeId proposer, int64_t slot, const Ballot
   if (round.proposer == -1) {
     round.proposer = proposer;
     round.began = now;
+    const Kept* const kept = ForgottenBy(proposer, slot);
+    if (kept != nullptr &&
+        absl::Nanoseconds(now.at - kept->said.at) > paxos_rules::kRefuseForgotten.time()) {
+      FailForMessage(
+          paxos_rules::kRefuseForgotten, {kept->said},
+          absl::StrFormat("n%d begins ballot %s for slot %d, but its Min() returned %d at "
+                          "%.3f s. A server proposes nothing for a forgotten slot",
+                          proposer, Shown(ballot), slot, kept->min, Seconds(kept->said)));
+    }
   }
   if (round.proposer == proposer) return round;
   FailForMessage(
@@ -250,11 +271,20 @@ void PaxosOracle::RequestArrived(const Call& call, int64_t slot, const Ballot& b
   if (offers) acceptor.offered.emplace(ballot, now);
   requests_[call.id] = {.arrived = now,
                         .promised = Highest(acceptor.promised),
-                        .accepted = Highest(acceptor.accepted)};
+                        .accepted = Highest(acceptor.accepted),
+                        .is_forgotten = ForgottenBy(call.to, slot) != nullptr};
 }
 
 void PaxosOracle::CheckYes(NodeId node, const SeenAcceptor& acceptor, const Request& request,
                            const Ballot& ballot, Moment asked, const std::string& yes) const {
+  if (request.is_forgotten) {
+    const Kept& kept = kept_.at(node);
+    FailForMessage(
+        paxos_rules::kRefuseForgotten, {kept.said},
+        absl::StrFormat("%s, but its Min() returned %d at %.3f s. A forgotten slot is not "
+                        "an empty one, so an acceptor refuses it",
+                        yes, kept.min, Seconds(kept.said)));
+  }
   if (ballot < request.promised) {
     const Moment promised = acceptor.promised.at(request.promised);
     FailForMessage(

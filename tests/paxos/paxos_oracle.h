@@ -6,7 +6,7 @@
 //
 //   Ballots    A ballot belongs to one proposer, and has one value in a slot.
 //   Promises   An acceptor refuses all ballots below its promise. Its promises name the proposal
-//              that it has accepted. It saves both before it answers.
+//              that it has accepted. It saves both before it answers. It refuses forgotten slots.
 //   Phase 2    A proposal needs promises of a majority, and the value that they leave to it.
 //   Choice     A value is chosen if a majority has accepted it in one proposal. It stays chosen.
 //
@@ -81,6 +81,8 @@ class PaxosOracle {
   void Saved(sim::NodeId node) { saves_.Saved(node, Now()); }
   // Start() is about to be called with this value.
   void Given(int64_t slot, const std::string& value) { slots_[slot].given.insert(value); }
+  // Min() of the server has returned this slot.
+  void Keeps(sim::NodeId node, int64_t min);
   // REQUIRES: called for every decision that a service receives.
   void Decided(sim::NodeId node, const paxos::Decision& decision);
 
@@ -135,12 +137,21 @@ class PaxosOracle {
     // none.
     Ballot promised;
     Ballot accepted;
+    bool is_forgotten = false;  // the slot was below the acceptor's Min()
+  };
+  // The highest result of Min() in one life of a server.
+  struct Kept {
+    int life = 0;
+    int64_t min = 0;
+    Moment said;
   };
 
   Moment Now() { return MomentNow(world_, events_++); }
   // Ends all checks of messages after the first broken rule, if the run looks only for symptoms.
   void Watch(absl::FunctionRef<void()> check);
   void Check(const labrpc::Call& call);
+  // Null unless the server has said since its boot that the slot is forgotten.
+  const Kept* ForgottenBy(sim::NodeId node, int64_t slot) const;
   size_t majority() const { return static_cast<size_t>(servers_) / 2 + 1; }
 
   // --- Proposers. ---
@@ -187,6 +198,7 @@ class PaxosOracle {
   uint64_t events_ = 1;
   Saves saves_;
   std::map<int64_t, Slot> slots_;
+  std::map<sim::NodeId, Kept> kept_;
   std::map<uint64_t, Request> requests_;  // by call id
   int64_t last_slot_ = 0;                 // of the last message
 };

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -91,6 +92,32 @@ LAB_TEST(PaxosPA, Latecomer, 6, "A later proposer finds the chosen value") {
   cluster.Start(4, 1);
   cluster.AwaitDecision(1, {4});
   cluster.CheckDecision(4, 1, value, "three of five servers had accepted this value before");
+}
+
+LAB_TEST(PaxosPA, UnusualValues, 3, "Values that are empty, large, equal, or have any bytes") {
+  PaxosCluster cluster(world, {});
+  // The first server's value is chosen. A later proposer must find it in a promise.
+  const std::vector<std::pair<std::string, std::string>> rivals = {
+      {"", "late"},
+      {"early", ""},
+      {"equal", "equal"},
+      {"equal", "late"},
+      {std::string(kUnusualBytes), "late"},
+      {std::string(paxos_rules::kGivenValue.count(), 'x'), "late"}};
+  cluster.servers().Disconnect(2);
+  int64_t slot = 0;
+  for (const auto& [early, late] : rivals) {
+    cluster.Start(0, ++slot, early);
+    cluster.AwaitDecision(slot, {0, 1});
+  }
+  cluster.servers().Disconnect(0);
+  cluster.servers().Connect(2);
+  slot = 0;
+  for (const auto& [early, late] : rivals) {
+    cluster.Start(2, ++slot, late);
+    cluster.AwaitDecision(slot, {2});
+    cluster.CheckDecision(2, slot, early, "two of three servers had accepted this value before");
+  }
 }
 
 LAB_TEST(PaxosPA, RpcCount, 5, "A proposer without rivals needs few messages") {

@@ -24,8 +24,25 @@ void CrashAll(PaxosCluster& cluster) {
   for (const int server : cluster.All()) cluster.servers().RestartAndConnect(server);
 }
 
+// Ends a test. On half of the seeds, all servers lose their power, and must decide these slots
+// again. The oracle compares the values. REQUIRES: a service still needs the slot `first`.
+void MayRestartAndCheck(PaxosCluster& cluster, int64_t first, int64_t last) {
+  if (!cluster.chance().Chance(1, 2, "last restart")) return;
+  CrashAll(cluster);
+  for (const int server : cluster.All()) {
+    cluster.CheckKept(server, first, "a service has not called Done() for it");
+  }
+  for (int64_t slot = first; slot <= last; ++slot) {
+    for (const int server : cluster.servers().Shuffled()) {
+      cluster.Start(server, slot);
+      cluster.AwaitDecision(slot, {server});
+    }
+  }
+}
+
 LAB_TEST(PaxosPB, Restart, 12, "A chosen value survives a power cut") {
-  PaxosCluster cluster(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3});
+  PaxosCluster cluster(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
+                               .unusual_values = true});
   for (int64_t slot = 1; slot <= 5; ++slot) {
     const int proposer = static_cast<int>(cluster.chance().Choose(3, "proposer"));
     cluster.Start(proposer, slot);
@@ -44,7 +61,8 @@ LAB_TEST(PaxosPB, Restart, 12, "A chosen value survives a power cut") {
 void SweepCrashes(PaxosCluster& cluster, int victim, Point point) {
   constexpr int kMost = 12;
   cluster.AwaitFirstDecision(kMost + 1);
-  for (int k = 1; k <= kMost; ++k) {
+  int k = 1;
+  for (; k <= kMost; ++k) {
     cluster.servers().CrashAfter(victim, point, k);
     cluster.Start(0, k);
     for (int look = 0; look < 100 && cluster.servers().up(victim); ++look) SleepMillis(1);
@@ -61,6 +79,7 @@ void SweepCrashes(PaxosCluster& cluster, int victim, Point point) {
     cluster.Start(away, k);
     cluster.AwaitDecision(k, cluster.All());
   }
+  MayRestartAndCheck(cluster, 1, k - 1);
 }
 
 LAB_TEST(PaxosPB, CrashSweepProposer, 14, "A proposer crashes after each message and each save") {
@@ -85,7 +104,9 @@ LAB_TEST(PaxosPB, Forget, 10, "A slot is forgotten when no service needs it") {
     cluster.CheckKept(server, 1, "the service of n4 has not called Done()");
   }
   cluster.Done(4, 9);
+  cluster.Done(4, 3);                     // changes nothing
   cluster.AwaitForgotten(8, kSlots + 6);  // n3 is done with slot 7
+  MayRestartAndCheck(cluster, 8, 9);
 }
 
 LAB_TEST(PaxosPB, ForgetOneAway, 12, "A server that is away still needs its slots") {
@@ -104,13 +125,14 @@ LAB_TEST(PaxosPB, ForgetOneAway, 12, "A server that is away still needs its slot
   cluster.servers().HealAll();
   for (int64_t slot = 1; slot <= kSlots; ++slot) cluster.Start(2, slot);
   AwaitSlots(cluster, kSlots);
+  MayRestartAndCheck(cluster, 1, 3);
 }
 
 LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots take no room on the disks") {
   PaxosCluster cluster(world, {});
   constexpr int64_t kSlots = 10;
   for (int64_t slot = 1; slot <= kSlots; ++slot) {
-    cluster.Start(0, slot, cluster.NewValue() + std::string(50'000, 'x'));
+    cluster.Start(0, slot, cluster.NewValue() + std::string(5'000, 'x'));
   }
   AwaitSlots(cluster, kSlots);
   const int64_t before = cluster.servers().LogSize();
@@ -142,7 +164,11 @@ LAB_TEST(PaxosPB, ForgottenStays, 14, "A forgotten slot is not an empty one") {
   cluster.AwaitForgotten(kSlots + 1, kSlots + 1);
   for (const labrpc::Call& call : old) network.Repeat(call);
   SleepMillis(100);
-  if (cluster.chance().Chance(1, 2, "restart")) CrashAll(cluster);
+  if (cluster.chance().Chance(1, 2, "restart")) {
+    CrashAll(cluster);
+    for (const int server : cluster.All()) cluster.Min(server);  // the oracle notes the answer
+    for (const labrpc::Call& call : old) network.RepeatAfterRestart(call);
+  }
   for (int64_t slot = 1; slot <= kSlots; ++slot) {
     for (const int server : cluster.All()) cluster.Start(server, slot);
   }

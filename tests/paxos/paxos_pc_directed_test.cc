@@ -1,10 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Lab PC: schedules with a hole, with an old proposal, and with forgotten slots.
+// Lab PC: schedules with a hole, a lost proposer, an old proposal, and forgotten slots.
 
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <set>
 #include <span>
 
 #include "absl/strings/str_format.h"
@@ -77,6 +78,27 @@ LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
                         "that slot",
                         lost->index, paxos_rules::kFillHoles.Shown()));
   }
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+}
+
+LAB_TEST(PaxosPC, LostProposer, 4, "A promise does not stop the timer") {
+  Cluster cluster(world, {.servers = 3});
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  Director director(cluster);
+  // Only the Prepares of the first proposer arrive. It hears no answer, so it never leads.
+  int proposer = -1;
+  std::set<int> answered;
+  director.SetRule([&](const Call& call) {
+    if (call.method != "PaxosLog.Prepare") return Fate::kLose;
+    if (proposer == -1) proposer = call.from;
+    if (call.from != proposer) return Fate::kLose;
+    if (IsReply(call)) answered.insert(call.to);
+    return IsRequest(call) ? Fate::kDeliver : Fate::kLose;
+  });
+  director.TryAwait([&] { return answered.size() == 2; }, absl::Seconds(5));
+  if (proposer != -1) cluster.Crash(proposer);
+  director.Heal();
+  cluster.AwaitOneLeader();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
 }
 

@@ -33,7 +33,8 @@ inline constexpr Rule kPromiseNames{"paxos.promise-names", kSafety, "PA", "Paxos
     "A promise names the accepted proposal with the highest ballot, and no proposal that the "
     "acceptor never got."};
 inline constexpr Rule kGivenValue{"paxos.given-value", kSafety, "PA", "Paxos Made Simple, 2.1",
-    "Only a value that was given to Start() for a slot is proposed or chosen there."};
+    "Only a value that was given to Start() for a slot is proposed or chosen there. A value has "
+    "any bytes, from none to {0}.", {100'000}};
 inline constexpr Rule kChosenByMajority{
     "paxos.chosen-by-majority", kSafety, "PA", "Paxos Made Simple, 2.2",
     "A value is chosen only when a majority has accepted it with the same ballot."};
@@ -55,10 +56,14 @@ inline constexpr Rule kSlotCalls{"paxos.slot-calls", kBudget, "PA", "this lab",
     "calls a second, and {2} more.", {15, 10, 10}};
 
 inline constexpr Rule kSaveFirst{"paxos.save-first", kSafety, "PB", "Paxos Made Simple, 2.5",
-    "An acceptor saves its promises and accepted proposals before it answers.",
+    "An acceptor saves its promises and accepted proposals before it answers. A proposer counts "
+    "its own acceptor only after the save.",
     {}, Rule::kAboutSaves};
 inline constexpr Rule kKeepSlots{"paxos.keep-slots", kSafety, "PB", "this lab",
     "A server forgets a slot only after all services have called Done() for it."};
+inline constexpr Rule kRefuseForgotten{"paxos.refuse-forgotten", kSafety, "PB", "this lab",
+    "A server refuses each Prepare and Accept for a slot below its Min(). After {0}, it also "
+    "begins no new ballot for such a slot.", {absl::Seconds(1)}};
 inline constexpr Rule kForgetSlots{"paxos.forget-slots", kLiveness, "PB", "this lab",
     "While new slots begin, each server forgets the slots that all services are done with, "
     "within {0}.", {absl::Seconds(12)}};

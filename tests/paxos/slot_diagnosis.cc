@@ -42,6 +42,10 @@ Found FindKeptDecision(const View& view, const SlotView& slot, NodeId waiter) {
         Peek<paxos::LearnArgs>(call.args).slot != slot.slot) {
       continue;
     }
+    if (call.answered.has_value() && call.to != waiter && !slot.decided.contains(call.to) &&
+        call.to_life == view.life(call.to) && slot.slot > slot.done[call.to]) {
+      return FindKeptDecision(view, slot, call.to);
+    }
     return Diagnosis{
         .seen = {StrFormat("n%d knows the decision: it sent a Learn for this slot at %s.", waiter,
                            At(call.sent))},

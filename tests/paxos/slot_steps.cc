@@ -46,8 +46,8 @@ Diagnosis BlameDecision(const View& view, int64_t slot, const Exchanges& exchang
   });
   if (attempts.empty() && last != exchanges.rend() && !HasOwnCalls(view)) {
     return {.seen = {StrFormat("n%d has proposed nothing for this slot, and has got no Learn. Its "
-                               "last request was a %s of n%d.",
-                               node, last->name(), last->call->from)},
+                               "last request was %s of n%d.",
+                               node, last->with_article(), last->call->from)},
             .step = StrFormat("The handler of %s on n%d: an acceptor does not know which value is "
                               "chosen.",
                               last->name(), node)};
@@ -55,6 +55,14 @@ Diagnosis BlameDecision(const View& view, int64_t slot, const Exchanges& exchang
   if (attempts.empty())
     return {.step = StrFormat("The place where n%d takes a slot for decided.", node)};
   const Attempt& own = attempts.back();
+  if (own.accepted.empty() && own.refusals == 0) {
+    return {.seen = {StrFormat(
+                "n%d has no answer to an Accept with its last ballot %s, and has got no Learn.",
+                node, Shown(own.ballot))},
+            .step = StrFormat("Each place where n%d takes a slot for decided: the handler of "
+                              "Accept, if its own acceptor does so, and the end of phase 2.",
+                              node)};
+  }
   return {
       .seen = {StrFormat("For its last ballot %s, n%d has heard promises of %s, acceptances of "
                          "%s, and %d refusals.",
@@ -145,11 +153,21 @@ Found FindSlotStep(const View& view, const SlotView& slot, const sim::Rule* rule
                                           : "");
     return found;
   }
+  const SeenCall* const leaving = view.transcript.leaving();
+  if (Is(rule, rules::kRefuseForgotten) && leaving != nullptr) {
+    return Diagnosis{
+        .step =
+            leaving->answered.has_value()
+                ? StrFormat("The handler of %s on n%d: its check for a forgotten slot.",
+                            leaving->method, node)
+                : StrFormat("The choice of a new ballot on n%d: its check for a forgotten slot.",
+                            node),
+        .servers = {node}};
+  }
   const bool is_about_value = Is(rule, rules::kHighestBallot) || Is(rule, rules::kOneValue) ||
                               Is(rule, rules::kGivenValue) || Is(rule, rules::kChosenByMajority) ||
                               Is(rule, rules::kOneProposal);
   if (!is_about_value) return std::nullopt;
-  const SeenCall* const leaving = view.transcript.leaving();
   Diagnosis found = leaving != nullptr && leaving->method == "Paxos.Accept"
                         ? BlameProposal(view, rule, node)
                         : BlameDecision(view, slot.slot, exchanges, node);

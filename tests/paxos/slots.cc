@@ -19,7 +19,8 @@ void FinishKnownSlots(PaxosCluster& cluster, int server) {
 void RunSlotSwarm(sim::World& world, const Climate& climate, bool forgets) {
   const Forecast forecast = DrawForecast(world, climate);
   PaxosCluster cluster(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
-                               .slowest_save = forecast.slowest_save});
+                               .slowest_save = forecast.slowest_save,
+                               .unusual_values = world.choices("values").Chance(1, 2, "unusual")});
   sim::Choices& chance = cluster.chance();
   Weather weather(cluster.servers(), forecast);
   constexpr int64_t kSlots = 25;
