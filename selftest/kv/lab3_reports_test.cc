@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "kvraft/kv_messages.h"
+#include "kvraft/program.h"
 #include "labgob/labgob.h"
 #include "selftest/kv/made_up_calls.h"
 #include "tests/kvraft/early_answer.h"
@@ -128,6 +129,12 @@ TEST_F(Lab3ReportsTest, AReadDoesNotWait) {
   Write("x1y");
   Boot("");
   EXPECT_THAT(StepForGet("", /*is_logged=*/false), HasSubstr("the handler of Get"));
+}
+
+TEST_F(Lab3ReportsTest, AGetTakesAnotherEntryForItsOwn) {
+  Commit(labgob::Encode(kvraft::OperateArgs{.kind = kvraft::OperationKind::kGet}));
+  Write("x1y");
+  EXPECT_THAT(StepForGet(""), HasSubstr("the match of applied entries"));
 }
 
 TEST_F(Lab3ReportsTest, APutAppends) {

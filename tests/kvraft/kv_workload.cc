@@ -247,12 +247,14 @@ void RunKvSpeed(sim::World& world, int64_t max_raft_state) {
   cluster.Get(0, "k");
   const absl::Time began = sim::Now();
   std::string wanted;
-  for (int i = 0; i < kOperations; ++i) {
+  int done = 0;
+  // A slow solution has used up the time of all operations before the run gets too long.
+  for (; done < kOperations && sim::Now() - began <= kOperations * kLongest; ++done) {
     const std::string text = cluster.NewText();
     cluster.Append(0, "k", text);
     wanted += text;
   }
-  const absl::Duration each = (sim::Now() - began) / kOperations;
+  const absl::Duration each = (sim::Now() - began) / done;
   cluster.CheckValue(1, "k", wanted);
   if (each <= kLongest) return;
   cluster.FailForSpeed(

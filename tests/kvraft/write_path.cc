@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
@@ -18,6 +19,7 @@
 namespace tests {
 namespace {
 
+using linearizability::KvHistory;
 using linearizability::KvInput;
 
 // The values of an encoded struct, without its texts. The judge does not know the names of the fields.
@@ -51,6 +53,40 @@ bool HasOtherKind(const PlainValues& values, KvInput::Kind kind) {
 }
 
 }  // namespace
+
+std::vector<LoggedWrite> WritesOf(const KvTrail& trail, const KvHistory& history,
+                                  const std::string& key) {
+  constexpr size_t kMostCopies = 20;
+  std::vector<LoggedWrite> writes;
+  for (size_t i = 0; i < history.size(); ++i) {
+    const KvInput& input = history[i].input;
+    if (input.key != key || input.kind == KvInput::Kind::kGet) continue;
+    if (input.kind == KvInput::Kind::kAppend && input.value.empty()) continue;
+    std::vector<int64_t> indices =
+        trail.EntriesOf(history[i], input.value.empty() ? 1 : kMostCopies);
+    if (!indices.empty()) writes.push_back({&history[i], i, std::move(indices)});
+  }
+  std::ranges::stable_sort(writes, {}, [&trail](const LoggedWrite& write) {
+    return std::pair(write.index(), trail.log().at(write.index()).command.find(write.text()));
+  });
+  return writes;
+}
+
+std::string ValueAfter(std::span<const LoggedWrite> writes) {
+  std::string value;
+  for (const LoggedWrite& write : writes) {
+    if (write.is_put()) value.clear();
+    value += write.text();
+  }
+  return value;
+}
+
+bool HasEntryOfGet(const KvTrail& trail, sim::Nanos since, int64_t through) {
+  return std::ranges::any_of(trail.log(), [&](const auto& entry) {
+    return entry.first <= through && entry.second.applied_at >= since &&
+           PlainValuesOf(entry.second.command).words.contains("kGet");
+  });
+}
 
 std::optional<sim::Diagnosis> FindChangeOnTheWay(const KvTrail& trail,
                                                  const linearizability::KvHistory& history,

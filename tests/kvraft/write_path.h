@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Compares the three forms of a write in lab 3: the operation, the clerk's request and the command.
+// Finds the writes of lab 3 in the committed log. A write has three forms on its way there: the
+// operation, the clerk's request and the command.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_WRITE_PATH_H_
 #define RAFTLAB_TESTS_KVRAFT_WRITE_PATH_H_
@@ -8,12 +9,32 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
+#include <string>
+#include <vector>
 
 #include "linearizability/kv_model.h"
 #include "sim/failure.h"
 #include "tests/kvraft/kv_trail.h"
 
 namespace tests {
+
+struct LoggedWrite {
+  const linearizability::KvOperation* operation;
+  size_t number;                 // in the history
+  std::vector<int64_t> indices;  // of its first entry, and of the entries of its retries
+
+  const std::string& text() const { return operation->input.value; }
+  bool is_put() const { return operation->input.kind == linearizability::KvInput::Kind::kPut; }
+  int64_t index() const { return indices.front(); }
+};
+
+// The committed writes of a key, in the order of the log.
+std::vector<LoggedWrite> WritesOf(const KvTrail& trail, const linearizability::KvHistory& history,
+                                  const std::string& key);
+std::string ValueAfter(std::span<const LoggedWrite> writes);
+// True if a command through this index has a field kGet, and was first applied at `since` or later.
+bool HasEntryOfGet(const KvTrail& trail, sim::Nanos since, int64_t through);
 
 // The step that has changed or dropped a part of the write on its way to the entry at `index`.
 // Nothing if there is none, or if the solution has messages of its own design.

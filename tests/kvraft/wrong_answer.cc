@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <span>
 #include <utility>
@@ -24,44 +25,6 @@ using linearizability::KvHistory;
 using linearizability::KvInput;
 using linearizability::KvOperation;
 using linearizability::Quoted;
-
-struct LoggedWrite {
-  const KvOperation* operation;
-  size_t number;                 // in the history
-  std::vector<int64_t> indices;  // of its first entry, and of the entries of its retries
-
-  const std::string& text() const { return operation->input.value; }
-  bool is_put() const { return operation->input.kind == KvInput::Kind::kPut; }
-  int64_t index() const { return indices.front(); }
-};
-
-// The committed writes of a key, in the order of the log.
-std::vector<LoggedWrite> WritesOf(const KvTrail& trail, const KvHistory& history,
-                                  const std::string& key) {
-  constexpr size_t kMostCopies = 20;
-  std::vector<LoggedWrite> writes;
-  for (size_t i = 0; i < history.size(); ++i) {
-    const KvInput& input = history[i].input;
-    if (input.key != key || input.kind == KvInput::Kind::kGet) continue;
-    if (input.kind == KvInput::Kind::kAppend && input.value.empty()) continue;
-    std::vector<int64_t> indices =
-        trail.EntriesOf(history[i], input.value.empty() ? 1 : kMostCopies);
-    if (!indices.empty()) writes.push_back({&history[i], i, std::move(indices)});
-  }
-  std::ranges::stable_sort(writes, {}, [&trail](const LoggedWrite& write) {
-    return std::pair(write.index(), trail.log().at(write.index()).command.find(write.text()));
-  });
-  return writes;
-}
-
-std::string ValueAfter(std::span<const LoggedWrite> writes) {
-  std::string value;
-  for (const LoggedWrite& write : writes) {
-    if (write.is_put()) value.clear();
-    value += write.text();
-  }
-  return value;
-}
 
 std::string ShowLoad(const KvTrail::Load& load) {
   return absl::StrFormat("At %s, n%d %s a snapshot through index %d.", shown::Time(load.at),
@@ -98,6 +61,7 @@ class WrongGet {
   bool Shows(const LoggedWrite& write) const {
     return !write.text().empty() && absl::StrContains(value_, write.text());
   }
+  bool HasOwnEntry() const { return HasEntryOfGet(trail_, get_.call_ns, reply_.progress.applied); }
   const KvTrail::Load* load() const {
     return reply_.progress.load.has_value() ? &trail_.loads()[*reply_.progress.load] : nullptr;
   }
@@ -123,6 +87,14 @@ class WrongGet {
     }
     if (!due_.empty() && reply_.progress.applied < due_.back().index())
       return ExplainStale(due_.back());
+    const bool logs_gets = HasEntryOfGet(trail_, 0, std::numeric_limits<int64_t>::max());
+    if (logs_gets && !HasOwnEntry()) {
+      See(absl::StrFormat(
+          "n%d had applied no entry of this Get. Its last step before the answer was %s.",
+          reply_.server, trail_.ShowEntry(reply_.progress.applied)));
+      return "the match of applied entries to waiting requests: only the Get's own entry may end "
+             "its wait";
+    }
     if (const LoggedWrite* twice = FindRepeated()) return ExplainRepeated(*twice);
     // The value consists of the last Put and the writes after it.
     size_t first = writes_.size();
@@ -252,6 +224,10 @@ class WrongGet {
       return "the execution of a write in the state machine, with its check for duplicates";
     See(absl::StrFormat("The last step before the answer was %s.",
                         trail_.ShowEntry(reply_.progress.applied)));
+    if (!HasOwnEntry()) {
+      return "the match of applied entries to waiting requests, if each Get should have its own "
+             "entry. Otherwise the execution of commands in the state machine";
+    }
     return "the execution of this write in the state machine, with its check for duplicates. Or "
            "else the Get: its command, its execution, and the way of its result into the reply";
   }

@@ -266,8 +266,12 @@ void KvService::FailForLateness(const sim::Rule& rule, int client, std::string m
   if (is_of_lock && !is_silent) Fail(rule, std::move(message), DiagnoseEndlessLock(log_, client));
   sim::Diagnosis diagnosis{.seen = {block.sentence + "."},
                            .step = FunctionOf(kind) + ": its loop and its pauses"};
-  if (block.step == ClerkBlock::Step::kNoAnswer)
-    diagnosis.step = "the server's handler of this request";
+  if (block.step == ClerkBlock::Step::kNoAnswer) {
+    const bool has_handler = !world_.DescribeFibers(kServer).empty();
+    diagnosis.step = has_handler ? "the server's handler of this request"
+                                 : "the server's constructor: no fiber handles the request, so "
+                                   "labrpc::Serve() was not called";
+  }
   if (is_silent)
     AddWaits(world_, block.step == ClerkBlock::Step::kNoAnswer ? kServer : NodeOf(client),
              &diagnosis);

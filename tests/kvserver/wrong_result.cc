@@ -65,11 +65,9 @@ std::optional<sim::Diagnosis> CheckAnswer(const Exchange& call, const Exchange* 
   } else {
     if (call.error == Error::kOk && call.value == written->value && call.version == version)
       return std::nullopt;
-    diagnosis.step = call.error == Error::kOk
-                         ? "the server's handler of Put, which stores value and version, or else "
-                           "its handler of Get, which returns them"
-                         : "the server's handler of Get, which looks the key up, or else its "
-                           "handler of Put, which stores the key";
+    diagnosis.step =
+        "the server's handler of Put, which stores value and version, or else its handler of Get, "
+        "which returns them";
   }
   return diagnosis;
 }
