@@ -39,9 +39,11 @@ bool Administrator::AskAnyone(const Question& question) {
     const auto reply = question(asked);
     if (!reply.has_value() || !reply->is_leader) continue;
     leader_ = asked;
+    refusals_ = reply->index > 0 ? 0 : refusals_ + 1;
     if (reply->index > 0) return true;
     // The leader may need a command, because it first commits an entry of its own term.
-    cluster_.Start(asked, cluster_.NewCommand());
+    // But a steady stream of commands can keep learners behind for ever, so the stream gets thin.
+    if (refusals_ < 100 || refusals_ % 20 == 0) cluster_.Start(asked, cluster_.NewCommand());
     return false;
   }
   return false;

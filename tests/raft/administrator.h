@@ -71,7 +71,8 @@ class Administrator {
   bool AreAlone(const std::set<int>& voters) const;
 
   Cluster& cluster_;
-  int leader_ = 0;  // the last one that was seen
+  int refusals_ = 0;  // in a row
+  int leader_ = 0;    // the last one that was seen
 };
 
 // Gives a command to each server ten times a second, as long as the test runs.

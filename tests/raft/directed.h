@@ -118,6 +118,9 @@ class Director {
 
   // --- Situations. Each function sets its own rule, which stays until the next rule. ---
 
+  // Waits for a leader, and for one more heartbeat. Then all logs have its no-op, if there is one.
+  // This function sets no rule.
+  int AwaitSettledLeader();
   // Delivers requests of `leader` to `followers`, and the replies. Delivers requests of `followers`
   // to `leader`, but no replies. Loses all other messages. `except` can overrule this.
   using Exception = std::function<std::optional<Fate>(const labrpc::Call&)>;

@@ -24,6 +24,12 @@ bool Contains(const std::vector<int>& servers, int server) {
 
 }  // namespace
 
+int Director::AwaitSettledLeader() {
+  const int leader = cluster_.AwaitOneLeader();
+  SleepMillis(250);
+  return leader;
+}
+
 void Director::LoseAll() {
   SetRule([](const Call&) { return Fate::kLose; });
 }

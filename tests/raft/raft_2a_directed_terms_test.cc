@@ -181,7 +181,7 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
   constexpr int64_t kAhead = 5;
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
-  const int third = cluster.AwaitOneLeader();
+  const int third = director.AwaitSettledLeader();
   const int behind = cluster.After(third);
   const int ahead = cluster.After(behind);
   // Only the third server gives pre-votes, because its replies do not tell of the new terms.

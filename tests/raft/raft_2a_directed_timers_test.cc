@@ -134,7 +134,7 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
   constexpr absl::Duration kGap = raft_rules::kVoteResetsTimer.time();
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
-  const int voter = cluster.AwaitOneLeader();
+  const int voter = director.AwaitSettledLeader();
   const auto is_vote = [=](const Call& call) {
     return call.to == voter && IsReply(call, kRequestVote) && ReadVoteReply(call).vote_granted;
   };

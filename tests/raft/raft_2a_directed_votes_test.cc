@@ -100,7 +100,7 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
-    const int voter = cluster.AwaitOneLeader();
+    const int voter = director.AwaitSettledLeader();
     // A leader may disregard both candidates (section 6).
     if (round % 2 == 1) {
       director.Depose(voter, cluster.After(voter));

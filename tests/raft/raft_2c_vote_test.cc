@@ -182,7 +182,7 @@ const labrpc::Call* NewestVote(const Director& director, int voter) {
 LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
-  const int voter = cluster.AwaitOneLeader();
+  const int voter = director.AwaitSettledLeader();
   int delivered = 0;
   bool has_voted = false;
   for (const auto& [term, request] : director.GatherRequests(voter)) {

@@ -16,7 +16,8 @@ void DrawElections(const Options& options, Design& design) {
   // A fiber that looks at the clock is up to one tick late.
   const int64_t tick = kStructure.OneOf("tick", {0, 0, 0, 10});
   const int64_t heartbeat = kTimers.Between("heartbeat", 50, 200 - tick);
-  const int64_t shortest = kTimers.Between("shortest", 3 * (heartbeat + tick), 1000);
+  const int64_t shortest =
+      kTimers.Between("shortest", 3 * (heartbeat + tick), (2000 - tick) * 2 / 3);
   const int64_t longest = kTimers.Between("longest", shortest * 3 / 2, 2000 - tick);
   design.tick = Milliseconds(tick);
   design.heartbeat_interval = Milliseconds(heartbeat);
@@ -83,6 +84,7 @@ void DrawMembersAndReads(const Options& options, Design& design) {
   design.hands_over_when_removed = kRemovedLeader.Flag("hands over");
   design.always_joint = kChangesOfOneVoter.Flag("joint");
   design.repeats_joint_members = kLeaderInJointPhase.Flag("members");
+  design.reads_during_transfer = kReadsDuringTransfer.Flag("accepts");
   design.shares_rounds = kRounds.Flag("shared");
   design.read_index = kReadIndex.OneOf("index", {kCommitAtStart, kCommitAtEnd, kEndOfLog});
   design.answers_after_entries = kOrderOfAnswers.Flag("after entries");

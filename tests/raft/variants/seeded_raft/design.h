@@ -72,6 +72,7 @@ struct Design {
   bool repeats_joint_members = false;
 
   // Reads.
+  bool reads_during_transfer = false;
   bool shares_rounds = false;
   ReadIndex read_index = ReadIndex::kCommitAtStart;
   bool answers_after_entries = false;

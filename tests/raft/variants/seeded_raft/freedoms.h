@@ -51,6 +51,7 @@ inline constexpr tests::Freedom kLeaderInJointPhase{"2G", "A new leader in a joi
 inline constexpr tests::Freedom kRounds{"2H", "Rounds"};
 inline constexpr tests::Freedom kReadIndex{"2H", "The read index"};
 inline constexpr tests::Freedom kOrderOfAnswers{"2H", "The order of answers"};
+inline constexpr tests::Freedom kReadsDuringTransfer{"2H", "Reads during a transfer"};
 inline constexpr tests::Freedom kFirstEntry{"2H", "The first entry of a term"};
 
 }  // namespace raft

@@ -69,6 +69,7 @@ Raft::StartResult Raft::ReplaceVoters(const std::set<int>& voters) {
 bool Raft::StartRead(std::string id) {
   sim::MutexLock lock(&node_.mutex);
   if (node_.leader() == nullptr) return false;
+  if (node_.leader()->is_handing_over() && !node_.design.reads_during_transfer) return false;
   node_.leader()->Read(
       [this, id = std::move(id)](int64_t index) { courier_.AnswerRead(id, index); });
   node_.Drive();
