@@ -69,10 +69,11 @@ class TransactionGraph {
   // Nothing if the values do not show the order of the writes.
   std::optional<Report> Check(bool wants_order) {
     if (!ReadWrites() || !ReadAnswers()) return std::nullopt;
-    if (!illegal_) AddEdges();
     if (illegal_) return illegal_;
+    AddEdges();
+    if (illegal_) return ReportLostWrite().value_or(*illegal_);
     const std::vector<uint32_t> order = graph_.Order();
-    if (order.empty() && graph_.nodes() > 0) return ReportCycle();
+    if (order.empty() && graph_.nodes() > 0) return ReportLostWrite().value_or(ReportCycle());
     Report report;
     for (const uint32_t node : order) {
       if (wants_order && node < history_.size() && has_happened_[node])
@@ -238,7 +239,7 @@ class TransactionGraph {
     std::vector<Piece> pieces;
     const std::string_view value = key.longest.text;
     std::vector<std::string_view> texts;  // of the last piece
-    absl::flat_hash_map<size_t, bool> is_complete;
+    absl::flat_hash_set<const Tokens::Token*> matched;
     const auto finish = [&] {
       if (pieces.empty()) return true;
       const TransactionOperation& op = history_[pieces.back().by];
@@ -246,12 +247,13 @@ class TransactionGraph {
       for (const TransactionStep& step : op.input.steps) {
         if (step.kind == Kind::kAppend && step.key == key.name) wanted.push_back(step.value);
       }
-      return texts == wanted && is_complete.emplace(pieces.back().by, true).second;
+      return texts == wanted;
     };
     for (size_t at = 0; at < value.size();) {
       const Tokens::Token* token = key.appended.Match(value.substr(at));
       if (token == nullptr) return BlameUnwritten(key, key.longest, at), std::nullopt;
       at += token->text.size();
+      if (!matched.insert(token).second) return BlameTwice(key, *token), std::nullopt;
       if (pieces.empty() || pieces.back().by != token->writer) {
         if (!finish()) return BlameTorn(key, pieces.back().by, key.longest.by), std::nullopt;
         pieces.push_back({.by = token->writer});
@@ -375,8 +377,9 @@ class TransactionGraph {
     const auto wrote_it = [&](const TransactionStep& step) {
       const std::string_view rest = read.text.substr(at);
       if (step.key != key.name || step.value.empty()) return false;
-      return (step.kind == Kind::kPut && rest == step.value) ||
-             (step.kind == Kind::kAppend && rest.starts_with(step.value));
+      if (step.kind == Kind::kAppend && !key.has_appends && rest.ends_with(step.value)) return true;
+      return (step.kind == Kind::kPut || step.kind == Kind::kAppend) &&
+             rest.starts_with(step.value);
     };
     for (size_t i = 0; i < history_.size(); ++i) {
       const TransactionOperation& op = history_[i];
@@ -399,6 +402,41 @@ class TransactionGraph {
   }
   void BlameTorn(const Key& key, size_t writer, size_t reader) {
     Blame(key, writer, reader, "the reader did not find all appended texts of the writer together");
+  }
+
+  void BlameTwice(const Key& key, const Tokens::Token& token) {
+    Blame(key, token.writer, key.longest.by,
+          absl::StrCat("a read found the text ", Quoted(token.text),
+                       " twice, but it was appended once"));
+  }
+
+  // A lost write also breaks the order of other transactions, but it is the better explanation.
+  std::optional<Report> ReportLostWrite() const {
+    for (const Key& key : keys_) {
+      if (key.reads.empty()) continue;
+      const Read last = std::ranges::max(
+          key.reads, {}, [this](const Read& read) { return history_[read.by].call_ns; });
+      absl::flat_hash_set<size_t> writers;
+      std::string_view rest = last.text;
+      while (const Tokens::Token* token =
+                 key.has_appends && !rest.empty() ? key.appended.Match(rest) : nullptr) {
+        writers.insert(token->writer);
+        rest.remove_prefix(token->text.size());
+      }
+      for (const size_t i : key.appenders) {
+        const bool is_earlier =
+            history_[i].return_ns.value_or(INT64_MAX) < history_[last.by].call_ns;
+        if (!rest.empty() || !is_earlier || writers.contains(i)) continue;
+        const std::string text =
+            absl::StrCat("A write to ", Quoted(key.name),
+                         " is lost:\n  T1: ", Describe(TransactionModel(), history_[i]),
+                         "\n  T2: ", Describe(TransactionModel(), history_[last.by]),
+                         "\nT1 had returned before T2 began.\nT2 is the last read of the key, but "
+                         "the text of T1 is missing.\n");
+        return Report{.verdict = Verdict::kIllegal, .explanation = text, .witness = {i, last.by}};
+      }
+    }
+    return std::nullopt;
   }
 
   Report ReportCycle() {

@@ -66,6 +66,41 @@ TEST(Transactions, ALostWriteIsCalledMissing) {
   EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("but the text of T1 is missing"));
 }
 
+// The reads contradict each other, and the second text has the place of the first one.
+TEST(Transactions, AWriteThatWasSeenAndVanishesIsCalledLost) {
+  const Report report =
+      CheckTransactions({Done(1, {Append("x", "1;")}), Done(20, {Get("x")}, {"1;"}),
+                         Done(40, {Append("x", "22;")}), Done(60, {Get("x")}, {"22;"})});
+  EXPECT_THAT(report.explanation, HasSubstr("A write to \"x\" is lost"));
+  EXPECT_THAT(report.witness, ElementsAre(0, 3));
+}
+
+TEST(Transactions, AWriteThatComesLateIsNotCalledLost) {
+  const Report report = CheckTransactions(
+      {Done(1, {Append("x", "1;")}), Done(20, {Get("x")}, {""}), Done(40, {Get("x")}, {"1;"})});
+  EXPECT_THAT(report.explanation, HasSubstr("T2 did not see what T1 wrote"));
+}
+
+TEST(Transactions, ARepeatedWriteIsCalledThat) {
+  const TransactionHistory history = {Done(1, {Append("x", "1;")}), Done(20, {Get("x")}, {"1;1;"})};
+  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("found the text \"1;\" twice"));
+}
+
+TEST(Transactions, TheWriteOfARefusedTransactionIsNamedAmongOtherTexts) {
+  const auto refused = [](const TransactionStep& write) {
+    TransactionOperation operation = Done(20, {write, Check("y", "other")}, {""});
+    operation.output.refused_by = 1;
+    return operation;
+  };
+  for (const TransactionHistory& history : std::vector<TransactionHistory>{
+           {refused(Put("x", "1;")), Done(40, {Append("x", "2;")}), Done(60, {Get("x")}, {"1;2;"})},
+           {Done(1, {Check("x", ""), Put("x", "1;")}), refused(Append("x", "2;")),
+            Done(60, {Get("x")}, {"1;2;"})}}) {
+    EXPECT_THAT(CheckTransactions(history).explanation,
+                HasSubstr("the text of a refused transaction"));
+  }
+}
+
 TEST(Transactions, TheWriteOfARefusedTransactionIsNamed) {
   for (const TransactionStep& write : {Append("x", "1;"), Put("x", "1;")}) {
     TransactionOperation refused = Done(1, {write, Check("y", "other")}, {""});
