@@ -15,11 +15,13 @@ constexpr size_t kMostRequests = 100;
 
 }  // namespace
 
-GroupMail::GroupMail(ShardCluster& cluster) : cluster_(cluster) {
-  cluster_.network().Hold([this](const Call& call) {
+GroupMail::GroupMail(ShardCluster& cluster, Senders senders) : cluster_(cluster) {
+  cluster_.network().Hold([this, senders](const Call& call) {
     const int from = cluster_.GroupOf(call.from);
     const int to = cluster_.GroupOf(call.to);
-    if (from < 0 || to < 0 || from == to) return false;
+    const bool is_of_clerk =
+        senders == Senders::kGroupsAndClerks && cluster_.IsCallToFurtherGroup(call);
+    if (!is_of_clerk && (from < 0 || to < 0 || from == to)) return false;
     if (call.state == Call::State::kRequestSent) Remember(call);
     return filter_ && filter_(call);
   });

@@ -24,8 +24,12 @@ namespace tests {
 
 class GroupMail {
  public:
+  // A clerk may coordinate a transaction. Then its calls to further groups take the place of the
+  // messages between groups (ShardCluster::IsCallToFurtherGroup).
+  enum class Senders : uint8_t { kGroups, kGroupsAndClerks };
+
   // Create only one for each cluster.
-  explicit GroupMail(ShardCluster& cluster);
+  explicit GroupMail(ShardCluster& cluster, Senders senders = Senders::kGroups);
   GroupMail(const GroupMail&) = delete;
   GroupMail& operator=(const GroupMail&) = delete;
   ~GroupMail() { cluster_.network().Hold({}); }

@@ -96,6 +96,9 @@ inline constexpr Rule kLeaveUnderLoad{"shard.leave-under-load", kLiveness, "4D",
 inline constexpr Rule kNoStarvation{"shard.no-starvation", kLiveness, "4D", "this lab",
     "A transaction returns within {0}, even if younger transactions need its keys all the time.",
     {absl::Seconds(20)}};
+inline constexpr Rule kOtherKeys{"shard.other-keys", kLiveness, "4D", "this lab",
+    "A transaction that waits for a key holds up no transaction on other shards. That one returns "
+    "within {0}.", {absl::Seconds(20)}};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

@@ -47,10 +47,11 @@ class PendingJoin {
     const int64_t looks = shardkv_rules::kControlProgressSoon.time() / absl::Milliseconds(10);
     for (int look = 0; look < looks && !done_; ++look) SleepMillis(10);
     if (done_) return;
-    cluster.Fail(shardkv_rules::kControlProgressSoon,
-                 absl::StrFormat("the Join of group %d has not returned after %s, though all "
-                                 "servers of the controller are connected again",
-                                 gid_, shardkv_rules::kControlProgressSoon.Shown()));
+    cluster.FailForLateControl(
+        shardkv_rules::kControlProgressSoon,
+        absl::StrFormat("the Join of group %d has not returned after %s, though all "
+                        "servers of the controller are connected again",
+                        gid_, shardkv_rules::kControlProgressSoon.Shown()));
   }
 
  private:
@@ -75,6 +76,9 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
   for (Gid gid = 1; gid <= kCalls; ++gid) cluster.JoinGids({{gid, {1}}});
   const absl::Duration each = (sim::Now() - began) / kCalls;
   CheckNumber(cluster, kCalls, "on a single server");
+  // This server leads again after its restart, so it takes every old request.
+  cluster.RestartAndRepeatRequests(cluster.controller());
+  CheckNumber(cluster, kCalls, "with copies of their requests after a restart");
   if (each < shardkv_rules::kSingleController.time()) return;
   cluster.Fail(
       shardkv_rules::kSingleController,

@@ -173,15 +173,15 @@ LAB_TEST(Shard4B, RivalMoves, 1, "One shard is moved to different groups at once
        ++looks)
     SleepMillis(50);
   if (working > 0) {
-    cluster.controller().Fail(shardkv_rules::kControlProgress,
-                              "a Move has not returned after " +
-                                  shardkv_rules::kControlProgress.Shown() +
-                                  ", though all of the controller's "
-                                  "servers are up and connected");
+    cluster.FailForLateControl(shardkv_rules::kControlProgress,
+                               "a Move has not returned after " +
+                                   shardkv_rules::kControlProgress.Shown() +
+                                   ", though all of the controller's "
+                                   "servers are up and connected");
   }
   const int64_t made = cluster.Query().number - 1;
   if (made < returned || made > begun) {
-    cluster.controller().Fail(
+    cluster.Fail(
         shardkv_rules::kChangeOnce,
         absl::StrFormat("%d Moves began, %d of them returned, and there are %d new configurations. "
                         "Each returned Move makes exactly one, and any other Move at most one",
@@ -271,13 +271,14 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
       cluster.Put(kMain, stays[static_cast<size_t>(old_owner)], cluster.NewText());
     }
     if (largest() <= kMost) continue;
-    cluster.group(old_owner).Fail(
+    cluster.Fail(
         shardkv_rules::kDeleteEverywhere,
-        absl::StrFormat("servers have up to %d bytes on their disks, %s after %d shards of %d "
-                        "bytes have moved away; wanted less than %d. All servers of the old owner "
-                        "must delete a shard, through the log, like every change of the state",
-                        largest(), shardkv_rules::kDeleteEverywhere.Shown(), large.size(), kLarge,
-                        kMost));
+        absl::StrFormat(
+            "servers of group %d have up to %d bytes on their disks, %s after %d shards of %d "
+            "bytes have moved away; wanted less than %d. All servers of the old owner "
+            "must delete a shard, through the log, like every change of the state",
+            ShardCluster::GidOf(old_owner), largest(), shardkv_rules::kDeleteEverywhere.Shown(),
+            large.size(), kLarge, kMost));
   }
   check();
 }

@@ -172,6 +172,8 @@ LAB_TEST(Shard4B, AnySize, 1, "Groups of any size") {
   cluster.Join({0});
   cluster.Leave({2});
   keys.CheckAndAppend();
+  // The single server leads again after its restart, so it takes every old request.
+  cluster.RestartAndRepeatRequests(cluster.group(0));
   keys.Check();
 }
 

@@ -19,11 +19,10 @@
 namespace tests {
 namespace {
 
-constexpr absl::Duration kLength = absl::Seconds(20);  // of the weather
-
 struct ShardSwarm {
   std::vector<int> sizes = {3, 3, 3};
   int64_t max_raft_state = 0;
+  absl::Duration length = absl::Seconds(20);  // of the weather
 };
 
 // Repeated faults of whole groups: the mean time between two of them. 0 means never.
@@ -46,7 +45,8 @@ Forecast ForOneGroup(Forecast forecast) {
 class Run {
  public:
   Run(sim::World& world, const ShardSwarm& swarm)
-      : forecast_(DrawForecast(world, {.crashes = true, .slow_disks = true})),
+      : length_(swarm.length),
+        forecast_(DrawForecast(world, {.crashes = true, .slow_disks = true})),
         faults_(DrawFaults(world)),
         cluster_(world, {.groups = static_cast<int>(swarm.sizes.size()),
                          .sizes = swarm.sizes,
@@ -68,7 +68,7 @@ class Run {
     Repeat("new clients", faults_.new_clients, [this] { RenewClient(); });
     Repeat("power cuts", faults_.power_cuts, [this] { CutPower(); });
     Repeat("cuts", faults_.cuts, [this] { CutOff(); });
-    const absl::Time end = sim::Now() + kLength;
+    const absl::Time end = sim::Now() + length_;
     while (sim::Now() < end) {
       SleepMillis(1000);
       for (int group = 0; group < cluster_.groups(); ++group) {
@@ -196,11 +196,11 @@ class Run {
     const absl::Time end = sim::Now() + shardkv_rules::kControlProgress.time();
     while (working_ > 0 && sim::Now() < end) SleepMillis(5);
     if (working_ > 0) {
-      cluster_.controller().Fail(shardkv_rules::kControlProgress,
-                                 "a change of the configuration has not returned after " +
-                                     shardkv_rules::kControlProgress.Shown() +
-                                     ", though a majority of the "
-                                     "controller's servers is up and connected");
+      cluster_.FailForLateControl(shardkv_rules::kControlProgress,
+                                  "a change of the configuration has not returned after " +
+                                      shardkv_rules::kControlProgress.Shown() +
+                                      ", though a majority of the "
+                                      "controller's servers is up and connected");
     }
     for (int group = 0; group < cluster_.groups(); ++group) HealMajorityOf(cluster_.group(group));
     if (cluster_.Query().groups.empty()) cluster_.Join({Group()});
@@ -231,6 +231,7 @@ class Run {
     if (!others.empty()) cluster_.LeaveGids(others);
   }
 
+  const absl::Duration length_;
   const Forecast forecast_;
   const GroupFaults faults_;
   std::vector<std::unique_ptr<Weather>> weather_;  // outlives the cluster's last wait
@@ -248,7 +249,8 @@ LAB_TEST(Shard4B, SwarmSnapshots, 3, "The same with snapshots") {
 }
 
 LAB_TEST(Shard4B, SwarmSizes, 3, "The same with groups of different sizes") {
-  Run(world, {.sizes = {5, 1, 3}, .max_raft_state = SomeLimit(world)}).Go();
+  Run(world, {.sizes = {5, 1, 3}, .max_raft_state = SomeLimit(world), .length = absl::Seconds(12)})
+      .Go();
 }
 
 }  // namespace

@@ -274,8 +274,7 @@ LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
   const int64_t stored = cluster.StoredBytes();
   if (stored > kMost) {
     cluster.Fail(shardkv_rules::kDeleteMoved,
-                 absl::StrFormat("the nine servers have %d bytes on their disks, and %d would do: "
-                                 "does the old owner delete a shard when the new owner has it?",
+                 absl::StrFormat("the nine servers have %d bytes on their disks, and %d would do",
                                  stored, kMost));
   }
   keys.Check();

@@ -153,7 +153,7 @@ LAB_TEST(Shard4C, UnheardAnswer, 2, "The client does not hear that its transacti
 
 LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much later") {
   Service service(world, {.groups = 3, .clients = 5, .max_raft_state = 1000});
-  GroupMail mail(service.cluster);
+  GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
   {
     const Meanwhile late([&] {
       SleepUpTo(service.cluster, 400);
@@ -169,7 +169,7 @@ LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much l
 // The client loses its call and tries again, while the votes of its first try are still on their way.
 LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive when the next attempt has begun") {
   Service service(world, {.groups = 2, .clients = 2, .max_raft_state = 1000});
-  GroupMail mail(service.cluster);
+  GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
   for (int round = 0; round < 4; ++round) {
     service.transactions.Run(1, service.Work({0, 1}));
     mail.Hold(
@@ -195,7 +195,7 @@ LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive when the next attempt has begun") 
 
 LAB_TEST(Shard4C, LateDecision, 2, "A group misses the decision, and the client goes on") {
   Service service(world, {.groups = 2, .clients = 2, .max_raft_state = 1000});
-  GroupMail mail(service.cluster);
+  GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
   service.transactions.Run(1, service.Work({0, 1}));
   for (int calls = 1; calls <= 3; ++calls) {
     // Only the first calls between the groups get through.
@@ -246,6 +246,7 @@ LAB_TEST(Shard4C, InDoubt, 2, "Two groups cannot reach each other, and leaders c
         absl::Microseconds(static_cast<int64_t>(service.cluster.chance().Choose(6000, "moment"))));
     const int other = 1 + static_cast<int>(service.cluster.chance().Choose(2, "other"));
     service.cluster.SetLinks(0, other, false);
+    service.cluster.SetClientLinks(1, other, false);  // the clerk may coordinate
     const int changes = service.cluster.chance().Chance(1, 2, "coordinator") ? 0 : other;
     SleepUpTo(service.cluster, 300);
     const int leader = service.cluster.AwaitLeaderOf(changes);
@@ -253,6 +254,7 @@ LAB_TEST(Shard4C, InDoubt, 2, "Two groups cannot reach each other, and leaders c
     SleepUpTo(service.cluster, 3000);
     service.cluster.group(changes).RestartAndConnect(leader);
     service.cluster.SetLinks(0, other, true);
+    service.cluster.SetClientLinks(1, other, true);
     service.transactions.Run(2, service.Work({0, 1, 2}));
     service.transactions.AwaitClient(1, kAllUpAgain);
   }
@@ -270,6 +272,23 @@ LAB_TEST(Shard4C, Restart, 2, "All servers lose power during transactions") {
     for (int group = 0; group < 3; ++group) service.cluster.RestartGroup(group);
   }
   service.transactions.End(shardkv_rules::kTransactionProgress, kAllUpAgain);
+  service.transactions.CheckAll(0);
+}
+
+// A group of one server leads again after its restart, so it takes every old request.
+LAB_TEST(Shard4C, RepeatedAfterRestart, 2, "Old requests arrive after a restart") {
+  Service service(world,
+                  {.groups = 2, .sizes = {1, 1}, .clients = 3, .max_raft_state = SomeLimit(world)});
+  for (int i = 0; i < 4; ++i) service.transactions.Run(1, service.Work({i % 2, 1 - i % 2}));
+  // This client still needs its results after the restart.
+  for (int group = 0; group < 2; ++group) service.cluster.SetHears(2, group, false);
+  service.transactions.Start(2, service.Work({0, 1}));
+  SleepMillis(200);
+  for (int group = 0; group < 2; ++group) {
+    service.cluster.RestartAndRepeatRequests(service.cluster.group(group));
+  }
+  for (int group = 0; group < 2; ++group) service.cluster.SetHears(2, group, true);
+  service.transactions.AwaitClient(2, "it hears all servers again");
   service.transactions.CheckAll(0);
 }
 

@@ -2,6 +2,7 @@
 //
 // Lab 4C: transactions on keys of several groups.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
@@ -43,7 +45,9 @@ LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes at two groups, and anoth
   const std::string text = two.cluster.NewText();
   two.transactions.Run(0, {Append(two.x, text), Append(two.y, text), Get(two.x)});
   two.transactions.Run(0, {Get(two.x), Get(two.y)});
-  // A group alone needs no other one.
+  // A group alone needs no other one. A client may hear a decision before the groups do, so the
+  // first write waits until the key is free.
+  two.transactions.Run(0, {Append(two.x, two.cluster.NewText())});
   two.cluster.CrashGroup(1);
   two.transactions.Run(0, {Get(two.x), Append(two.x, two.cluster.NewText())});
   two.cluster.RestartGroup(1);
@@ -73,6 +77,85 @@ LAB_TEST(Shard4C, WriteSkew, 2, "Two clients read each other's key") {
     }
   }
   two.transactions.CheckAll(0);
+}
+
+// Client 1 only looks at x, and writes y. The test holds up its step on y. Meanwhile client 2 writes
+// x and looks at y: in one transaction, or in two plain operations. One must see the other's write.
+// The bits of `round` choose the kinds of the steps.
+void RunSkew(Two& two, GroupMail& mail, int round) {
+  const bool checks = (round & 1) != 0;
+  const bool keys_exist = (round & 2) != 0;
+  const bool is_plain = round >= 4;
+  const bool puts = round >= 8;
+  const std::string x = absl::StrCat(two.x, round);
+  const std::string y = absl::StrCat(two.y, round);
+  const std::string old = keys_exist ? two.cluster.NewText() : "";
+  if (keys_exist) two.transactions.Run(0, {Append(x, old), Append(y, old)});
+  const auto look = [&](const std::string& key) { return checks ? Check(key, old) : Get(key); };
+  const shardkv::Step write_x = (puts ? Put : Append)(x, two.cluster.NewText());
+  mail.Hold([](const labrpc::Call&) { return true; });
+  two.transactions.Start(1, {look(x), Append(y, two.cluster.NewText())});
+  if (is_plain) {
+    SleepMillis(10);
+    two.transactions.StartOperations(2, {write_x, Get(y)});
+  } else {
+    two.transactions.Start(2, {look(y), write_x});
+  }
+  SleepMillis(15);
+  mail.StopHolding();
+  mail.Deliver();
+  for (const int client : {1, 2}) {
+    two.transactions.AwaitClient(client, "all servers are up and connected");
+  }
+}
+
+LAB_TEST(Shard4C, UnwrittenKeys, 2, "Keys that are only read or checked, also missing ones") {
+  Two two(world, 3);
+  GroupMail mail(two.cluster, GroupMail::Senders::kGroupsAndClerks);
+  for (const int client : {1, 2}) two.transactions.Run(client, {Get(two.x), Get(two.y)});
+  // Only a search decides a history with a plain Put, so such a history must be short.
+  const bool puts = two.cluster.chance().Chance(1, 3, "plain-put");
+  const int first =
+      puts ? 8 + 2 * static_cast<int>(two.cluster.chance().Choose(2, "keys-exist")) : 0;
+  for (int round = first; round < first + (puts ? 2 : 8); ++round) RunSkew(two, mail, round);
+  two.transactions.CheckHistory();
+}
+
+using Table = std::map<std::string, std::string>;
+
+// Draws any steps on these keys. Most checks hold. Changes the table as the transaction must.
+Steps AnySteps(ShardCluster& cluster, const std::vector<std::string>& keys, Table& table) {
+  sim::Choices& chance = cluster.chance();
+  Steps steps;
+  Table after = table;
+  bool is_refused = false;
+  for (size_t left = 1 + chance.Choose(8, "steps"); left > 0; --left) {
+    const std::string& key = keys[chance.Choose(keys.size(), "key")];
+    const auto kind = static_cast<shardkv::Step::Kind>(chance.Choose(4, "kind"));
+    std::string text = chance.Chance(1, 4, "empty") ? "" : cluster.NewText();
+    if (kind == shardkv::Step::Kind::kGet) text = "";
+    if (kind == shardkv::Step::Kind::kPut) after[key] = text;
+    if (kind == shardkv::Step::Kind::kAppend) after[key] += text;
+    if (kind == shardkv::Step::Kind::kCheck) {
+      if (chance.Chance(3, 4, "holds")) text = after[key];
+      is_refused |= text != after[key];
+    }
+    steps.push_back({kind, key, text});
+  }
+  if (!is_refused) table = after;
+  return steps;
+}
+
+LAB_TEST(Shard4C, AnySteps, 2, "One client: any steps, empty texts and missing keys") {
+  Two two(world, 1);
+  Table table;
+  for (int i = 0; i < 15; ++i) {
+    // New keys come again and again. Two of them share a shard.
+    const std::string age = absl::StrCat(i / 5);
+    const std::vector<std::string> keys = {two.x + age, two.x + age + "b", two.y + age};
+    two.transactions.RunAlone(0, AnySteps(two.cluster, keys, table));
+    if (i % 5 == 4) two.transactions.RunAlone(0, {Get(keys[0]), Get(keys[1]), Get(keys[2])});
+  }
 }
 
 LAB_TEST(Shard4C, Refused, 2, "A check that does not hold") {
@@ -125,8 +208,10 @@ LAB_TEST(Shard4C, HalfDone, 2, "One group has finished a transaction, and anothe
     sim::SleepFor(
         absl::Microseconds(static_cast<int64_t>(two.cluster.chance().Choose(4000, "moment"))));
     two.cluster.SetLinks(0, 1, false);
+    two.cluster.SetClientLinks(1, 1, false);  // the clerk may coordinate
     SleepMillis(20);
     two.cluster.SetLinks(0, 1, true);
+    two.cluster.SetClientLinks(1, 1, true);
     two.transactions.AwaitClient(1, kConnected);
   }
   two.transactions.End(shardkv_rules::kTransactionsEnd, kConnected);

@@ -164,6 +164,36 @@ LAB_TEST(Shard4D, Elder, 2, "One client needs all keys, and others need few") {
   moving.transactions.CheckAll(0);
 }
 
+// Client 1 leaves a key of group 101 locked, and group 100 loses power before the decision. Client 2
+// asks for that key again and again. It is older than client 3, but does not need its keys.
+LAB_TEST(Shard4D, OtherKeys, 2, "A transaction that waits holds up only its own keys") {
+  Moving moving(world, 4);
+  GroupMail mail(moving.cluster, GroupMail::Senders::kGroupsAndClerks);
+  std::vector<std::string> others = KeysOf(moving.cluster, 1);
+  const std::string locked = others[others.size() / 2];
+  std::erase(others, locked);
+  const std::string first = KeysOf(moving.cluster, 0).front();
+  const auto append = [&](const std::string& key) { return Append(key, moving.cluster.NewText()); };
+  moving.transactions.Run(1, {append(first), append(locked)});
+  mail.Hold([](const labrpc::Call& call) { return call.state == labrpc::Call::State::kReplySent; });
+  moving.transactions.Start(1, {append(first), append(locked)});
+  SleepMillis(30);
+  moving.cluster.NewClerk(1);
+  moving.cluster.CrashGroup(0);
+  mail.StopHolding();
+  moving.transactions.Start(2, {append(locked)});
+  SleepMillis(300);
+  for (const std::string& key : others) {
+    moving.transactions.Start(3, {append(key)});
+    moving.transactions.AwaitClient(3, "no other transaction needs its shard",
+                                    shardkv_rules::kOtherKeys);
+  }
+  moving.cluster.RestartGroup(0);
+  mail.Deliver();
+  moving.transactions.AwaitClient(2, "all servers are up and connected again");
+  moving.transactions.CheckAll(0);
+}
+
 LAB_TEST(Shard4D, ClientGone, 2, "Clients that wait for locked keys go away") {
   Moving moving(world, 5);
   moving.BeginWork(1, 3, 1);

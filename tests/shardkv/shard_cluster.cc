@@ -23,14 +23,10 @@ using shardkv::Role;
 // The deadline for a call to the controller while its servers are up and connected.
 constexpr absl::Duration kLongestControl = shardkv_rules::kControlProgress.time();
 
-constexpr KvClients::Words kWords = {
-    .clerk = "shardkv/shard_clerk.cc",
-    .server = "shardkv/shard_server.cc",
-    .program = "shardkv/program.cc",
-    .if_late =
-        "Which group has the key's shard, and does it have the data? Does a group's new leader "
-        "resume each unfinished move? Does the clerk ask the controller again when a group refuses "
-        "or does not reply?"};
+constexpr KvClients::Words kWords = {.clerk = "shardkv/shard_clerk.cc",
+                                     .server = "shardkv/shard_server.cc",
+                                     .program = "shardkv/program.cc",
+                                     .if_late = ""};
 
 const char* NameOf(ControlKind kind) {
   switch (kind) {
@@ -44,6 +40,17 @@ const char* NameOf(ControlKind kind) {
       return "Query";
   }
   return "?";
+}
+
+// Such as "the Join of 100 101".
+std::string NameOf(const ControlArgs& args) {
+  if (args.kind == ControlKind::kMove) {
+    return absl::StrCat("the Move of shard ", args.shard, " to ", args.gid);
+  }
+  std::string name = absl::StrCat("the ", NameOf(args.kind), " of");
+  for (const auto& [gid, servers] : args.groups) absl::StrAppend(&name, " ", gid);
+  for (const Gid gid : args.gids) absl::StrAppend(&name, " ", gid);
+  return name;
 }
 
 ControlArgs MoveArgs(int64_t shard, Gid gid) {
@@ -78,6 +85,7 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
   for (int group = 0; group < options.groups; ++group) {
     config.peers = NodesOf(group);
     config.gid = GidOf(group);
+    for (const int node : config.peers) journal_.SetParty(node, config.gid);
     auto events = [this, first = FirstNodeOf(group)](int server, const std::string& event,
                                                      const std::string& bytes) {
       HandleEvent(first + server, event, bytes);
@@ -108,11 +116,18 @@ std::unique_ptr<Cluster> ShardCluster::MakeController(const std::string& name, s
   ProgramConfig config{.role = Role::kController, .shards = options_.shards};
   config.peers = Controllers(first);
   config.controllers = config.peers;
+  for (const int node : config.peers) {
+    journal_.SetParty(node, first == 0 ? kControllers : kOtherControllers);
+  }
+  auto events = [this, first](int server, const std::string& event, const std::string& bytes) {
+    if (event != "adopt") HandleEvent(first + server, event, bytes);
+  };
   return std::make_unique<Cluster>(machines_, first,
                                    Cluster::Options{.name = name,
                                                     .servers = options_.controllers,
                                                     .reliable = options_.reliable,
-                                                    .service_config = labgob::Encode(config)});
+                                                    .service_config = labgob::Encode(config),
+                                                    .service_event = std::move(events)});
 }
 
 void ShardCluster::BootControl(sim::NodeId node) {
@@ -175,7 +190,10 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
                          const auto text = labgob::Describe(labgob::Encode(args));
                          return absl::StrCat(NameOf(args.kind), " ", text.ok() ? *text : "");
                        });
+  clerks_.Begin(node, world.now());
+  open_controls_[node] = world.now();
   const auto answer = network().Ask(node, "Judge.Control", labgob::Encode(args), limit);
+  if (answer.has_value() || limit == kLongerThanAnyRun) open_controls_.erase(node);
   if (!answer.has_value()) return std::nullopt;
   auto reply = labgob::Decode<shardkv::ControlReply>(*answer);
   if (!reply.ok()) {
@@ -199,14 +217,21 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
                                             absl::Duration limit) {
   if (control == MisledControl()) return AskClerk(ControlNode(control), args, limit);
   const bool is_query = args.kind == ControlKind::kQuery;
-  if (!is_query) owners_.ChangeBegins(controller_->world().now());
+  const size_t change = changes_.size();
+  if (!is_query) {
+    owners_.ChangeBegins(world().now());
+    changes_.push_back(
+        {.name = NameOf(args), .node = ControlNode(control), .began = world().now()});
+  }
   const int64_t before = controller_->last_committed();
   std::optional<Config> config = AskClerk(ControlNode(control), args, limit);
+  if (!is_query && config.has_value()) changes_[change].returned = world().now();
   const bool is_logged = controller_->MayBeCommittedThrough() > before;
   if (!is_query && config.has_value() && !is_logged) ++unlogged_changes_;
   if (is_query && config.has_value()) {
     CheckNumber(*config);
     configs_.Published(*config);
+    journal_.Learn(*config);
   }
   return config;
 }
@@ -236,7 +261,7 @@ Config ShardCluster::AskClerkNow(sim::NodeId node, const ControlArgs& args) {
 }
 
 void ShardCluster::FailForLateness(ControlKind kind) {
-  controller_->Fail(
+  FailForLateControl(
       shardkv_rules::kControlProgress,
       absl::StrFormat("a %s has not returned after %s, though a majority of the controller's "
                       "servers is up and connected",
@@ -302,11 +327,18 @@ Config ShardCluster::Query(int64_t number, int control) {
 
 void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
                                const std::string& bytes) {
-  sim::World& world = controller_->world();
-  if (event == "boot") configs_.Booted(node, !world.disk(node).snapshot.empty());
+  sim::World& world = machines_.world();
+  using Kind = Journal::Event::Kind;
+  if (event == "boot") {
+    const bool has_snapshot = !world.disk(node).snapshot.empty();
+    configs_.Booted(node, has_snapshot);
+    const Kind kind = has_snapshot ? Kind::kRestartFromSnapshot : Kind::kRestart;
+    if (!world.disk(node).state.empty()) journal_.Add({kind, node, world.now()});
+  }
   if (event == "apply") {
-    const auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
+    auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
     if (msg.ok() && msg->kind == raft::ApplyMsg::Kind::kSnapshot) configs_.LoadedSnapshot(node);
+    if (msg.ok()) journal_.Applied(node, *std::move(msg), world.now());
   }
   if (event != "adopt") return;
   const auto config = labgob::Decode<Config>(bytes);
@@ -324,13 +356,33 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
                        absl::StrCat("adopts configuration ", config->number));
   }
   configs_.Adopted(node, *config);
+  journal_.Learn(*config);
+  journal_.Add({Kind::kAdoption, node, world.now(), config->number});
 }
 
 void ShardCluster::HandleMessage(const labrpc::Call& call) {
+  journal_.Observe(call, world().now());
+  if (call.from < ControlNode(0)) return;
+  clerks_.Observe(call, world().now());
   const int client = call.from - NodeOf(0);
   if (client < 0 || client >= clients()) return;
   const int group = GroupOf(call.to);
-  if (group >= 0) owners_.Moved(client, GidOf(group), call);
+  if (group < 0) return;
+  owners_.Moved(client, GidOf(group), call);
+  if (!call.duplicate && call.state == labrpc::Call::State::kRequestSent) {
+    first_groups_.try_emplace(call.from, group);
+  }
+}
+
+void ShardCluster::Begins(int client) {
+  owners_.Begins(client);
+  clerks_.Begin(NodeOf(client), world().now());
+  first_groups_.erase(NodeOf(client));
+}
+
+bool ShardCluster::IsCallToFurtherGroup(const labrpc::Call& call) const {
+  const auto first = first_groups_.find(call.from);
+  return first != first_groups_.end() && GroupOf(call.to) >= 0 && GroupOf(call.to) != first->second;
 }
 
 void ShardCluster::Returns(int client, const std::string& key) {

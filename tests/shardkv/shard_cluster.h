@@ -9,6 +9,7 @@
 #define RAFTLAB_TESTS_SHARDKV_SHARD_CLUSTER_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,11 +18,14 @@
 #include "absl/time/time.h"
 #include "shardkv/config.h"
 #include "shardkv/program.h"
+#include "tests/cluster/clerk_watch.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
 #include "tests/raft/cluster.h"
 #include "tests/shardkv/config_oracle.h"
+#include "tests/shardkv/journal.h"
 #include "tests/shardkv/owner_oracle.h"
+#include "tests/shardkv/scene.h"
 
 namespace tests {
 
@@ -104,6 +108,10 @@ class ShardCluster : public KvClients {
   void SetControllerLinks(int group, bool up);
   // Sets whether the client gets replies from the group. Its requests always arrive.
   void SetHears(int client, int group, bool hears);
+  // Cuts or restores the links between the client and the group.
+  void SetClientLinks(int client, int group, bool up);
+  // Restarts a cluster of one server. Then copies of the last requests to it arrive.
+  void RestartAndRepeatRequests(Cluster& single);
   // True if some group gets the client's requests, and the client gets no replies.
   bool IsDeaf(int client);
 
@@ -115,6 +123,22 @@ class ShardCluster : public KvClients {
   // The bytes on the disk of one server, or on the disks of all groups.
   int64_t StoredBytes(int group, int server);
   int64_t StoredBytes();
+
+  // --- Reports. ---
+
+  // Fails the run. The rules about configurations and about disks get a diagnosis.
+  using KvClients::Fail;
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis);
+  // The same for the oldest open call to the controller.
+  [[noreturn]] void FailForLateControl(const sim::Rule& rule, std::string message);
+  // The run up to now, with this history.
+  Scene SceneOf(std::vector<ClientWork> work);
+  // An operation or a transaction of the client begins.
+  void Begins(int client) override;
+  // True for a clerk's call to another group than the first one that it has called since Begins().
+  // A clerk that coordinates a transaction makes such calls.
+  bool IsCallToFurtherGroup(const labrpc::Call& call) const;
 
  private:
   static int SizeOf(const Options& options, int group);
@@ -145,9 +169,9 @@ class ShardCluster : public KvClients {
   // A server of a group has booted or reports an event.
   void HandleEvent(sim::NodeId node, const std::string& event, const std::string& bytes);
   void HandleMessage(const labrpc::Call& call);
-  void Begins(int client) override { owners_.Begins(client); }
   void Returns(int client, const std::string& key) override;
   std::vector<const Cluster*> CarriedOutBy(int client) override;
+  sim::Diagnosis Diagnose(Symptom symptom, const std::vector<size_t>& operations) override;
   // Fails the run if some of the configurations cannot be in the controller's log.
   void CheckLogged(const Config& newest);
   // Reads all configurations, and uses them to check the run.
@@ -159,6 +183,11 @@ class ShardCluster : public KvClients {
   const Options options_;
   ConfigOracle configs_;
   OwnerOracle owners_;
+  Journal journal_{static_cast<size_t>(options_.shards)};
+  ClerkWatch clerks_;
+  std::vector<ClientWork> changes_;
+  std::map<sim::NodeId, sim::Nanos> open_controls_;  // when each open call to the controller began
+  std::map<sim::NodeId, int> first_groups_;          // of each clerk since Begins()
   Machines machines_;
   std::unique_ptr<Cluster> controller_;
   std::unique_ptr<Cluster> other_controller_;  // only if clients are misled

@@ -2,6 +2,7 @@
 //
 // Faults of the machines of a ShardCluster, and checks of their disks.
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -78,6 +79,31 @@ void ShardCluster::SetHears(int client, int group, bool hears) {
   sim::Log(sim::Topic::kTest, "client %d %s group %d", client, hears ? "hears" : "does not hear",
            GidOf(group));
   for (const int node : NodesOf(group)) network().SetLink(node, NodeOf(client), hears);
+}
+
+void ShardCluster::SetClientLinks(int client, int group, bool up) {
+  SetLinks({NodeOf(client)}, NodesOf(group), up);
+}
+
+void ShardCluster::RestartAndRepeatRequests(Cluster& single) {
+  constexpr size_t kMostRequests = 30;
+  std::vector<labrpc::Call> requests;
+  const Journal::Exchanges all = journal_.Find(0, [&](const Journal::Exchange& exchange) {
+    return exchange.call.to == single.NodeOf(0) && exchange.is_answered();
+  });
+  for (size_t i = all.size(); i > 0 && requests.size() < kMostRequests; --i) {
+    const labrpc::Call& call = all[i - 1]->call;
+    if (std::ranges::count(requests, call.args, &labrpc::Call::args) == 0) requests.push_back(call);
+  }
+  std::ranges::reverse(requests);
+  single.RestartAndConnect(0);
+  single.AwaitOneLeader();
+  sim::Log(sim::Topic::kTest, "copies of %d old requests reach n%d", requests.size(),
+           single.NodeOf(0));
+  for (const labrpc::Call& request : requests) {
+    network().RepeatAfterRestart(request);
+    SleepMillis(2);
+  }
 }
 
 bool ShardCluster::IsDeaf(int client) {

@@ -8,11 +8,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
+#include "linearizability/kv_model.h"
 #include "linearizability/transactions/transaction_check.h"
 #include "sim/rules.h"
 #include "tests/kvraft/rules.h"
+#include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -29,15 +32,44 @@ using sim::Verdict;
 // While no server is faulty. Clients that disturb each other try again, after pauses.
 constexpr absl::Duration kLongest = shardkv_rules::kTransactionProgress.time();
 
+constexpr sim::Nanos kCallDelay = 1;
+// Some short histories need a search. The picture of a run must not take long for that.
+constexpr uint64_t kMostStepsForPicture = 100'000;
+
 static_assert(static_cast<int>(Step::Kind::kCheck) ==
               static_cast<int>(TransactionStep::Kind::kCheck));
 
 void RecordOrder(const TransactionHistory& history, viewer::Recording& recording) {
-  const linearizability::Report report =
-      linearizability::CheckTransactions(history, {.wants_order = true});
+  const linearizability::Report report = linearizability::CheckTransactions(
+      history, {.max_explain_steps = kMostStepsForPicture, .wants_order = true});
   recording.Add("order", report.order);
   if (report.verdict != linearizability::Verdict::kIllegal) return;
   recording.Accuse(report.culprit ? static_cast<int64_t>(*report.culprit) : -1, report.witness);
+}
+
+ClientWork WorkOf(const TransactionOperation& operation, bool is_transaction) {
+  using Kind = TransactionStep::Kind;
+  const auto& [refused_by, seen] = operation.output;
+  ClientWork work{.name = absl::StrCat("client ", operation.client, "'s ",
+                                       is_transaction ? "transaction " : "plain operation ",
+                                       TransactionModel().Call(operation.input)),
+                  .began = operation.call_ns - kCallDelay,
+                  .returned = operation.return_ns.value_or(sim::kNever),
+                  .is_transaction = is_transaction,
+                  .is_refused = refused_by.has_value()};
+  size_t results = 0;
+  for (const TransactionStep& step : operation.input.steps) {
+    const bool reads = refused_by ? *refused_by == work.keys.size() : step.kind == Kind::kGet;
+    if (reads && results < seen.size()) work.reads.push_back({step.key, seen[results++]});
+    if (step.kind == Kind::kCheck && !refused_by && !work.is_open()) {
+      work.reads.push_back({step.key, step.value});
+    }
+    if (step.kind == Kind::kPut || step.kind == Kind::kAppend) {
+      work.writes.push_back({step.key, step.value, step.kind == Kind::kPut});
+    }
+    work.keys.push_back(step.key);
+  }
+  return work;
 }
 
 }  // namespace
@@ -51,7 +83,9 @@ Transactions::Transactions(ShardCluster& cluster)
 // ---- One transaction. ----
 
 size_t Transactions::Add(int client, const Steps& steps) {
-  TransactionOperation operation{.client = client, .call_ns = world_.now()};
+  // A client begins at the very moment at which its last transaction returns. Those two must not
+  // count as concurrent, and no message is as fast as this.
+  TransactionOperation operation{.client = client, .call_ns = world_.now() + kCallDelay};
   for (const Step& step : steps) {
     operation.input.steps.push_back(
         {static_cast<TransactionStep::Kind>(step.kind), step.key, step.value});
@@ -63,6 +97,7 @@ size_t Transactions::Add(int client, const Steps& steps) {
   if (viewer::Recording* recording = world_.recording()) {
     recording->Began(node, call, std::ssize(*history_));
   }
+  cluster_.Begins(client);
   history_->push_back(std::move(operation));
   return history_->size() - 1;
 }
@@ -141,12 +176,35 @@ Outcome Transactions::Run(int client, const Steps& steps) {
   std::optional<Outcome> outcome = Await(number, kLongest);
   if (!outcome.has_value())
     FailForLateness(shardkv_rules::kTransactionProgress, number,
-                    "all servers are up and connected");
+                    "the groups that it needs are up and connected");
   return *std::move(outcome);
+}
+
+void Transactions::RunAlone(int client, const Steps& steps) {
+  const TransactionModel model;
+  TransactionModel::State state;
+  for (const TransactionOperation& earlier : *history_) {
+    state = model.Step(state, earlier.input, nullptr).value_or(state);
+  }
+  Run(client, steps);
+  const TransactionOperation& done = history_->back();
+  if (model.Step(state, done.input, &done.output)) return;
+  std::set<std::string> texts;
+  for (const Step& step : steps) {
+    texts.insert(absl::StrCat(linearizability::Quoted(step.key), " was ",
+                              linearizability::Quoted(state[step.key])));
+  }
+  cluster_.Fail(shardkv_rules::kSerializable,
+                absl::StrCat(linearizability::Describe(model, done), ". That is wrong: before it, ",
+                             absl::StrJoin(texts, ", ")),
+                {.seen = {"Only one client works, and there is no fault."},
+                 .step = "the execution of the steps, and the order of their results: each step "
+                         "sees the earlier ones, and a refused transaction writes nothing"});
 }
 
 void Transactions::Operate(int client, const Step& step) {
   const size_t number = Add(client, {step});
+  plain_.insert(number);
   const kvraft::OperateArgs args{
       .kind = static_cast<OperationKind>(step.kind), .key = step.key, .value = step.value};
   const auto answer = cluster_.network().Ask(cluster_.NodeOf(client), "Judge.Operate",
@@ -159,23 +217,30 @@ void Transactions::Operate(int client, const Step& step) {
 }
 
 void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::string_view because) {
-  const TransactionOperation& late = (*history_)[number];
-  std::string reason(because);
-  for (const TransactionOperation& other : *history_) {
-    if (!other.is_open() || other.client == late.client) continue;
-    if (!cluster_.IsDeaf(static_cast<int>(other.client))) continue;
-    absl::StrAppendFormat(&reason,
-                          ". Client %d hears no replies, but its open transaction must not hold up "
-                          "other clients",
-                          other.client);
-    break;
+  const Scene scene = MakeScene();
+  const ClientWork& late = scene.work[number];
+  cluster_.Fail(
+      rule,
+      absl::StrFormat("%s has not returned after %s; it should, because %s", late.name,
+                      absl::FormatDuration(absl::Nanoseconds(world_.now() - late.began)), because),
+      DiagnoseLateWork(scene, late));
+}
+
+Scene Transactions::MakeScene() {
+  std::vector<ClientWork> work;
+  for (const TransactionOperation& operation : *history_) {
+    const auto client = static_cast<int>(operation.client);
+    work.push_back(WorkOf(operation, !plain_.contains(work.size())));
+    work.back().node = cluster_.NodeOf(client);
+    work.back().is_deaf = cluster_.IsDeaf(client);
   }
-  Fail(rule, absl::StrFormat(
-                 "client %d's transaction %s has not returned after %s; it should, because "
-                 "%s. Which group waits for whom? Who decides if the coordinator fails, and "
-                 "who frees the locks?",
-                 late.client, TransactionModel().Call(late.input),
-                 absl::FormatDuration(absl::Nanoseconds(world_.now() - late.call_ns)), reason));
+  return cluster_.SceneOf(std::move(work));
+}
+
+void Transactions::StartOperations(int client, const Steps& steps) {
+  sim::Go(absl::StrCat("client ", client), [this, client, steps] {
+    for (const Step& step : steps) Operate(client, step);
+  });
 }
 
 void Transactions::Start(int client, const Steps& steps) {
@@ -240,7 +305,8 @@ void Transactions::CheckHistory() {
     Fail(Verdict::kFrameworkFault,
          "the history of the transactions is not decided: " + report.explanation);
   }
-  Fail(shardkv_rules::kSerializable, report.explanation);
+  cluster_.Fail(shardkv_rules::kSerializable, report.explanation,
+                DiagnoseWrongAnswer(MakeScene(), report.witness));
 }
 
 }  // namespace tests

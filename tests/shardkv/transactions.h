@@ -48,10 +48,14 @@ class Transactions {
 
   // Waits until the transaction has returned, and fails the run if that takes too long.
   shardkv::Outcome Run(int client, const Steps& steps);
-  // The same without a time limit. Returns nothing if the client goes away meanwhile.
+  // The same while no other client has ever worked. So the outcome is checked at once.
+  void RunAlone(int client, const Steps& steps);
+  // Like Run(), but without a time limit. Returns nothing if the client goes away meanwhile.
   std::optional<shardkv::Outcome> Try(int client, const Steps& steps);
   // A Get, Put or Append outside of transactions. Waits in the same way.
   void Operate(int client, const shardkv::Step& step);
+  // The same in the background: the client does these operations one after the other.
+  void StartOperations(int client, const Steps& steps);
 
   // Begins a transaction in the background.
   void Start(int client, const Steps& steps);
@@ -72,6 +76,7 @@ class Transactions {
 
   // Reads all keys, and checks the history. Call it at the end, when all servers are up.
   void CheckAll(int client);
+  void CheckHistory();
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message) {
     cluster_.Fail(rule, std::move(message));
   }
@@ -87,13 +92,14 @@ class Transactions {
   void CheckShape(size_t number, const shardkv::Outcome& outcome);
   std::optional<shardkv::Outcome> Await(size_t number, absl::Duration limit);
   [[noreturn]] void FailForLateness(const sim::Rule& rule, size_t number, std::string_view because);
-  void CheckHistory();
+  Scene MakeScene();
 
   ShardCluster& cluster_;
   sim::World& world_;
   // The recording needs it after this object's end.
   const std::shared_ptr<linearizability::TransactionHistory> history_ =
       std::make_shared<linearizability::TransactionHistory>();
+  std::set<size_t> plain_;  // the operations outside of transactions
   std::set<int64_t> workers_;
   int working_ = 0;
   bool is_ending_ = false;

@@ -1,0 +1,54 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Explains a failure of lab 4. For work that does not return, a diagnosis names the first step of
+// these chains that does not happen:
+//
+//   clerk:         learns the configuration -> asks the owner -> the owner commits and answers
+//   configuration: the leader asks for it -> gets it -> proposes it -> the group adopts it
+//   shard:         one group calls the other -> gets a yes -> records it -> takes the next step
+//   transaction:   each group prepares -> the keys are free -> it is decided -> each group finishes
+//
+// For a wrong answer, it follows a written text through messages and logs.
+
+#ifndef RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_H_
+#define RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_H_
+
+#include <string>
+#include <vector>
+
+#include "sim/failure.h"
+#include "sim/rule.h"
+#include "tests/shardkv/scene.h"
+
+namespace tests {
+
+// Each Find function adds to the diagnosis, and returns true if it has found the blocked step.
+
+// The group does not get the shard.
+bool FindBlockedShard(const Scene& scene, Party group, size_t shard, sim::Diagnosis& diagnosis);
+// The group does not get to the newest configuration.
+bool FindBlockedAdoption(const Scene& scene, Party group, sim::Diagnosis& diagnosis);
+// The last move between two groups, for a test that finds its shard on the old owner's disks.
+sim::Diagnosis DiagnoseKeptShards(const Scene& scene);
+
+// An operation or a transaction has not returned.
+sim::Diagnosis DiagnoseLateWork(const Scene& scene, const ClientWork& late);
+// No order explains these elements of Scene::work.
+sim::Diagnosis DiagnoseWrongAnswer(const Scene& scene, const std::vector<size_t>& witness);
+// A write has returned without a committed entry.
+sim::Diagnosis DiagnoseEarlyReturn(const Scene& scene, const ClientWork& write);
+
+// A call to the controller, from this machine, has not returned.
+sim::Diagnosis DiagnoseLateControl(const Scene& scene, sim::NodeId clerk);
+// A rule about the controller's results is broken. The diagnosis of any other rule is empty.
+sim::Diagnosis DiagnoseWrongControl(const Scene& scene, const sim::Rule& rule);
+
+// The step of a clerk that ClerkWatch has found. REQUIRES: block.is_of_clerk().
+std::string StepOfClerk(const ClerkBlock& block, const std::string& clerk);
+// A leader has a request, and answers it with no success, or not at all.
+void BlameRequest(const Scene& scene, Party party, const ClerkBlock& block,
+                  sim::Diagnosis& diagnosis);
+
+}  // namespace tests
+
+#endif  // RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_H_

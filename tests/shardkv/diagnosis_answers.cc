@@ -1,0 +1,358 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Follows a write that a read has missed or found twice. The diagnosis says whether a retry, a move,
+// a snapshot or a restart lay between the two.
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "linearizability/kv_model.h"
+#include "tests/cluster/shown.h"
+#include "tests/shardkv/diagnosis.h"
+#include "tests/shardkv/message_reading.h"
+
+namespace tests {
+namespace {
+
+using Exchange = Journal::Exchange;
+using linearizability::Quoted;
+
+struct Anomaly {
+  enum class Kind : uint8_t { kTwice, kRefused, kMissing, kOther };
+  Kind kind = Kind::kOther;
+  const ClientWork* writer = nullptr;
+  const ClientWork* reader = nullptr;
+  ClientWork::Text write;
+};
+
+// True if a Put may have replaced the write before the read.
+bool MayBeReplaced(const Scene& scene, const Anomaly& pair, const std::string& found) {
+  return std::ranges::any_of(scene.work, [&](const ClientWork& work) {
+    if (work.is_refused || work.returned < pair.writer->began) return false;
+    return std::ranges::any_of(work.writes, [&](const ClientWork::Text& put) {
+      return put.is_whole && put.key == pair.write.key && put.text != pair.write.text &&
+             work.began <= pair.reader->returned && found.starts_with(put.text);
+    });
+  });
+}
+
+Anomaly::Kind KindOf(const Scene& scene, const Anomaly& pair, const std::string& found) {
+  const size_t first = found.find(pair.write.text);
+  if (first == std::string::npos) {
+    const bool must_see = !pair.writer->is_refused && pair.writer->returned <= pair.reader->began;
+    return must_see && !MayBeReplaced(scene, pair, found) ? Anomaly::Kind::kMissing
+                                                          : Anomaly::Kind::kOther;
+  }
+  if (pair.writer->is_refused) return Anomaly::Kind::kRefused;
+  const bool is_twice = found.find(pair.write.text, first + 1) != std::string::npos;
+  return is_twice ? Anomaly::Kind::kTwice : Anomaly::Kind::kOther;
+}
+
+// Returns the clearest pair of a write and a read among the witnesses.
+std::optional<Anomaly> FindAnomaly(const Scene& scene, const std::vector<size_t>& witness) {
+  constexpr size_t kMostWitnesses = 20;
+  std::optional<Anomaly> best;
+  const size_t count = std::min(witness.size(), kMostWitnesses);
+  for (size_t i = 0; i < count * count; ++i) {
+    const ClientWork& writer = scene.work[witness[i / count]];
+    const ClientWork& reader = scene.work[witness[i % count]];
+    for (const ClientWork::Text& write : writer.writes) {
+      for (const ClientWork::Text& read : reader.reads) {
+        if (read.key != write.key || write.text.empty()) continue;
+        Anomaly pair{.writer = &writer, .reader = &reader, .write = write};
+        pair.kind = KindOf(scene, pair, read.text);
+        if (!best || pair.kind < best->kind) best = pair;
+      }
+    }
+  }
+  return best;
+}
+
+// The last answer of a group that the client has heard.
+const Exchange* AnswerTo(const Scene& scene, const ClientWork& work) {
+  const Journal::Exchanges answers = scene.journal.Find(work.began, [&](const Exchange& e) {
+    return e.call.from == work.node && e.to > 0 && e.is_heard && e.answered_at <= work.returned;
+  });
+  const auto agreed = std::ranges::find_if(answers.rbegin(), answers.rend(), [](const Exchange* e) {
+    return Agrees(e->call.reply) != false;
+  });
+  if (agreed != answers.rend()) return *agreed;
+  return answers.empty() ? nullptr : answers.back();
+}
+
+class TextTrail {
+ public:
+  // `has_plain` is true if a plain operation is among the witnesses.
+  TextTrail(const Scene& scene, const Anomaly& anomaly, bool has_plain)
+      : scene_(scene), anomaly_(anomaly), has_plain_(has_plain) {}
+
+  sim::Diagnosis Follow() && {
+    const std::string text = Quoted(anomaly_.write.text);
+    if (anomaly_.kind == Anomaly::Kind::kMissing) {
+      Say(absl::StrFormat("The write of %s %s: it returned at %s, and a read at %s misses it.",
+                          text, IsSeenLater() ? "is seen too late" : "is lost",
+                          shown::Time(writer_.returned), shown::Time(reader_.returned)));
+    }
+    if (anomaly_.kind == Anomaly::Kind::kTwice)
+      Say("The write of " + text + " was executed twice.");
+    SayRequests();
+    SayEntries();
+    SayMoves();
+    SayRecoveries();
+    std::vector<std::string> absent;
+    if (requests_.size() < 2) absent.emplace_back("no retry");
+    if (moves_.empty()) absent.emplace_back("no move of the shard");
+    if (!has_recovery_)
+      absent.emplace_back("no restart or loaded snapshot at a server that answered");
+    if (!absent.empty())
+      Say(absl::StrCat("In between, there was ", absl::StrJoin(absent, ", "), "."));
+    if (writer_.is_transaction) SayProtocol();
+    if (!BlameAnswer())
+      out_.step = writer_.is_transaction || reader_.is_transaction ? StepOfTransaction()
+                                                                   : StepOfOperation();
+    return std::move(out_);
+  }
+
+ private:
+  void Say(std::string sentence) { out_.seen.push_back(std::move(sentence)); }
+  bool HasText(const std::string& bytes) const {
+    return absl::StrContains(bytes, anomaly_.write.text);
+  }
+
+  bool IsSeenLater() const {
+    return std::ranges::any_of(scene_.work, [&](const ClientWork& work) {
+      return work.returned > reader_.returned &&
+             std::ranges::any_of(work.reads, [&](const ClientWork::Text& read) {
+               return read.key == anomaly_.write.key && HasText(read.text);
+             });
+    });
+  }
+
+  // The state of a follower does not matter as long as it only refuses.
+  bool HasAnsweredAfter(const Journal::Event& event) const {
+    return !scene_.journal
+                .Find(event.at,
+                      [&](const Exchange& e) {
+                        return e.call.to == event.node && e.answered_at <= end_ &&
+                               Agrees(e.call.reply) != false;
+                      })
+                .empty();
+  }
+
+  // A follower's refusal makes no retry that matters.
+  void SayRequests() {
+    requests_ = scene_.journal.Find(writer_.began, [&](const Exchange& e) {
+      return e.call.from == writer_.node && HasText(e.call.args) && e.call.sent_at <= end_ &&
+             !(e.is_heard && HasValueLike(e.call.reply, "Leader"));
+    });
+    if (requests_.size() < 2) return;
+    const std::string& first = requests_.front()->call.args;
+    const std::string& last = requests_.back()->call.args;
+    Say(absl::StrCat("The clerk sent the write ", ShowTimes(requests_.size()),
+                     first == last ? ", with equal bytes."
+                                   : absl::StrCat(": first ", ShowMessage(first), ", and last ",
+                                                  ShowMessage(last), ".")));
+  }
+
+  void SayEntries() {
+    constexpr size_t kMostEntries = 4;
+    for (const auto& [group, health] : scene_.health) {
+      std::vector<std::string> places;
+      for (const Journal::Entry* entry : scene_.journal.EntriesOf(group, writer_.began, end_)) {
+        if (!HasText(entry->step.data) || places.size() == kMostEntries) continue;
+        places.push_back(
+            absl::StrFormat("%s at %s", KindOfMessage(entry->step.data), shown::Time(entry->at)));
+      }
+      if (places.empty()) continue;
+      Say(absl::StrCat("Entries of ", NameOf(group),
+                       " with this text: ", absl::StrJoin(places, ", "), "."));
+    }
+  }
+
+  // A move lies in between unless the writer's group had the shard from it, or it began too late.
+  void SayMoves() {
+    const Exchange* done = AnswerTo(scene_, writer_);
+    for (const ShardMove& move : scene_.Moves()) {
+      if (move.shard != scene_.ShardOf(anomaly_.write.key) || move.from == shardkv::kNobody)
+        continue;
+      const Journal::Event* cut = scene_.AdoptionOf(move.from, move.number);
+      const sim::Nanos begin = scene_.BeginOf(move.number);
+      const bool is_at_old_owner = done != nullptr && done->to == move.from &&
+                                   !writer_.is_transaction && !HasLaterMove(move, writer_.returned);
+      const bool is_over = (cut != nullptr ? cut->at : begin) < writer_.began && !is_at_old_owner;
+      if (begin <= end_ && !is_over) moves_.push_back(move);
+    }
+    if (moves_.empty()) return;
+    const ShardMove& move = moves_.front();
+    Say(absl::StrFormat("Configuration %d moves the key's shard, %d, from %s to %s.%s", move.number,
+                        move.shard, NameOf(move.from), NameOf(move.to),
+                        moves_.size() > 1 ? " More moves follow." : ""));
+    if (const Journal::Event* cut = scene_.AdoptionOf(move.from, move.number)) {
+      Say(absl::StrFormat("The old owner adopted it at %s.", shown::Time(cut->at)));
+    }
+    if (writer_.is_transaction) return;
+    const Journal::Exchanges carriers = scene_.journal.Find(0, [&](const Exchange& e) {
+      return e.is_between_groups() && e.call.sent_at <= end_ &&
+             (HasText(e.call.args) || HasText(e.call.reply));
+    });
+    has_travelled_ = !carriers.empty();
+    Say(has_travelled_ ? absl::StrFormat("The text went between the groups in %s at %s.",
+                                         shown::Name(carriers[0]->call.method),
+                                         shown::Time(carriers[0]->call.sent_at))
+                       : "No message between the groups has carried the text.");
+  }
+
+  bool HasLaterMove(const ShardMove& move, sim::Nanos before) const {
+    return std::ranges::any_of(scene_.Moves(), [&](const ShardMove& later) {
+      return later.shard == move.shard && later.number > move.number && later.to == move.from &&
+             scene_.BeginOf(later.number) < before;
+    });
+  }
+
+  void SayRecoveries() {
+    std::set<Party> groups = {scene_.OwnerOf(anomaly_.write.key)};
+    for (const ShardMove& move : moves_) groups.insert({move.from, move.to});
+    for (const Exchange* request : requests_) groups.insert(request->to);
+    if (const Exchange* read = AnswerTo(scene_, reader_)) groups.insert(read->to);
+    const Journal::Event* recovery = nullptr;  // the first one, with a snapshot if possible
+    for (const Journal::Event& event : scene_.journal.events()) {
+      if (event.kind == Journal::Event::Kind::kAdoption || event.at < writer_.began ||
+          event.at > end_ || !groups.contains(scene_.journal.PartyOf(event.node)) ||
+          has_snapshot_) {
+        continue;
+      }
+      if (!HasAnsweredAfter(event)) continue;
+      has_snapshot_ = event.kind != Journal::Event::Kind::kRestart;
+      if (recovery == nullptr || has_snapshot_) recovery = &event;
+    }
+    has_recovery_ = recovery != nullptr;
+    if (has_recovery_) Say(Describe(*recovery));
+  }
+
+  // What the groups of the writer have done while it was open.
+  void SayProtocol() {
+    std::set<Party> groups;
+    for (const std::string& key : writer_.keys) groups.insert(scene_.OwnerOf(key));
+    groups.erase(shardkv::kNobody);
+    for (const Party group : groups) {
+      Say(scene_.DescribeLog(group, writer_.began, std::min(writer_.returned, end_)));
+    }
+  }
+
+  // Returns true if a clerk has taken a refusal for an answer, or a read has no entry.
+  bool BlameAnswer() {
+    for (const ClientWork* work : {&writer_, &reader_}) {
+      const Exchange* answer = AnswerTo(scene_, *work);
+      if (answer == nullptr || work->is_open() || work->is_transaction) continue;
+      if (Agrees(answer->call.reply) == false) {
+        Say(absl::StrCat(Capitalized(work->name), " returned after the answer ",
+                         ShowMessage(answer->call.reply), "."));
+        out_.step = "the clerk: it must not take a refusal for a result";
+        return true;
+      }
+      if (scene_.journal.EntriesOf(answer->to, work->began, work->returned).empty()) {
+        Say(absl::StrFormat("n%d answered %s, though %s committed no entry meanwhile.",
+                            answer->call.to, work->name, NameOf(answer->to)));
+        out_.step = "the handler of the clerk's request: it answers without the log";
+        return true;
+      }
+    }
+    return false;
+  }
+
+  std::string OrSnapshot(const char* what) const {
+    return has_snapshot_ ? absl::StrCat("; or ", what, " in the snapshot") : "";
+  }
+
+  std::string StepOfOperation() const {
+    if (anomaly_.kind == Anomaly::Kind::kTwice) {
+      if (requests_.size() > 1 && requests_.front()->call.args != requests_.back()->call.args) {
+        return "the clerk: all retries of a write need the same number";
+      }
+      return absl::StrCat("the check for duplicates",
+                          moves_.empty() ? "" : "; or the clients' numbers that move with a shard",
+                          OrSnapshot("these numbers"));
+    }
+    if (moves_.empty()) {
+      return "the execution of a write or read, with its check for duplicates; or an entry that "
+             "installs or deletes the shard again" +
+             OrSnapshot("the shard");
+    }
+    if (anomaly_.kind != Anomaly::Kind::kMissing)
+      return "the move of the shard" + OrSnapshot("the shard");
+    return (has_travelled_
+                ? "the new owner: it must install the data once, and serve only after that"
+                : "the hand-over: the old owner must stop serving before it gives the "
+                  "data away, and the new owner must wait for the data") +
+           OrSnapshot("the shard");
+  }
+
+  std::string StepOfTransaction() const {
+    const std::string or_move = moves_.empty() ? "" : "; or the move of a shard, with its ";
+    switch (anomaly_.kind) {
+      case Anomaly::Kind::kTwice:
+        return "the record that a transaction is done, which a repeated request must find; or the "
+               "writes of an attempt that was given up" +
+               (moves_.empty() ? "" : or_move + "records") + OrSnapshot("the records");
+      case Anomaly::Kind::kRefused:
+        return "the end of a refused transaction: no group may carry out its writes";
+      case Anomaly::Kind::kMissing:
+        return "the way of the decision to each group, and the finishing there; the keys stay "
+               "locked until then" +
+               (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
+      default:
+        return (has_plain_ ? "the check of the locks in plain operations; or " : std::string()) +
+               "the locks: each key that a transaction reads or writes must stay locked from its "
+               "step until the group has finished" +
+               (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
+    }
+  }
+
+  const Scene& scene_;
+  const Anomaly& anomaly_;
+  const bool has_plain_;
+  const ClientWork& writer_ = *anomaly_.writer;
+  const ClientWork& reader_ = *anomaly_.reader;
+  const sim::Nanos end_ = std::min(reader_.returned, scene_.now);
+  sim::Diagnosis out_;
+  Journal::Exchanges requests_;
+  std::vector<ShardMove> moves_;
+  bool has_travelled_ = false;
+  bool has_recovery_ = false;
+  bool has_snapshot_ = false;
+};
+
+}  // namespace
+
+sim::Diagnosis DiagnoseWrongAnswer(const Scene& scene, const std::vector<size_t>& witness) {
+  const std::optional<Anomaly> anomaly = FindAnomaly(scene, witness);
+  const auto is_plain = [&](size_t i) { return !scene.work[i].is_transaction; };
+  const bool is_alone = witness.size() == 1 && !is_plain(witness[0]);
+  if (is_alone && (!anomaly || anomaly->kind == Anomaly::Kind::kOther)) {
+    return {.step = "the execution of a transaction's steps, and the order of their results"};
+  }
+  if (!anomaly) return {};
+  return TextTrail(scene, *anomaly, std::ranges::any_of(witness, is_plain)).Follow();
+}
+
+sim::Diagnosis DiagnoseEarlyReturn(const Scene& scene, const ClientWork& write) {
+  const Exchange* answer = AnswerTo(scene, write);
+  if (answer == nullptr) {
+    return {.seen = {"No answer of a group has reached the clerk."},
+            .step = "the clerk: it must try again until it succeeds"};
+  }
+  return {.seen = {absl::StrFormat("The clerk returned after n%d had answered %s.", answer->call.to,
+                                   ShowMessage(answer->call.reply)),
+                   scene.DescribeLog(answer->to, write.began, write.returned)},
+          .step = Agrees(answer->call.reply) == false
+                      ? "the clerk: it must not take a refusal for a result"
+                      : "the way of a request through Raft: the server may answer only when its "
+                        "own entry is applied",
+          .servers = {write.node, answer->call.to}};
+}
+
+}  // namespace tests

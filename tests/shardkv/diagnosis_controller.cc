@@ -1,0 +1,185 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The chain of a call to the controller, and the causes of its wrong results.
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "tests/shardkv/diagnosis.h"
+#include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/rules.h"
+
+namespace tests {
+namespace {
+
+using Exchange = Journal::Exchange;
+
+Journal::Exchanges CallsOf(const Scene& scene, const ClientWork& change) {
+  return scene.journal.Find(change.began, [&](const Exchange& e) {
+    return e.call.from == change.node && e.call.sent_at < change.returned;
+  });
+}
+
+// Returns true if the retries of some change differ from its first request.
+bool FindChangedRetry(const Scene& scene, sim::Diagnosis& diagnosis) {
+  for (const ClientWork& change : scene.changes) {
+    const Journal::Exchanges calls = CallsOf(scene, change);
+    if (change.is_open() || calls.empty() || calls.front()->call.args == calls.back()->call.args) {
+      continue;
+    }
+    diagnosis.seen.push_back(absl::StrFormat("For %s, the clerk first sent %s, and later %s.",
+                                             change.name, ShowMessage(calls.front()->call.args),
+                                             ShowMessage(calls.back()->call.args)));
+    diagnosis.step = "the controller's clerk: all retries of a change need the same number";
+    return true;
+  }
+  return false;
+}
+
+// Returns true if the log has some change twice.
+bool FindRepeatedEntry(const Scene& scene, sim::Diagnosis& diagnosis) {
+  const auto entries = scene.journal.EntriesOf(kControllers, 0);
+  for (const ClientWork& change : scene.changes) {
+    const Journal::Exchanges calls = CallsOf(scene, change);
+    if (calls.empty()) continue;
+    const std::string& request = calls.back()->call.args;
+    const auto copies = static_cast<size_t>(std::ranges::count(
+        entries, request, [](const Journal::Entry* entry) { return entry->step.data; }));
+    if (copies < 2) continue;
+    diagnosis.seen.push_back(absl::StrFormat("%s is in the log %s, with equal bytes: %s.",
+                                             Capitalized(change.name), ShowTimes(copies),
+                                             ShowMessage(request)));
+    return true;
+  }
+  return false;
+}
+
+// Looks for fewer configurations than changes that have returned.
+void FindLostChange(const Scene& scene, sim::Diagnosis& diagnosis) {
+  const Journal::Exchanges queries = scene.journal.Find(0, [](const Exchange& e) {
+    return e.to == kControllers && NumberIn(e.call.args) == -1 && ConfigIn(e.call.reply);
+  });
+  if (queries.empty()) return;
+  const Exchange& query = *queries.back();
+  const int64_t newest = ConfigIn(query.call.reply).value_or(shardkv::Config{}).number;
+  const auto returned = std::ranges::count_if(scene.changes, [&](const ClientWork& change) {
+    return change.returned <= query.call.sent_at;
+  });
+  if (newest >= returned || scene.journal.EntriesOf(kControllers, query.call.sent_at).empty())
+    return;
+  diagnosis.seen.push_back(
+      absl::StrFormat("%d changes had returned when a Query gave configuration %d as the newest.",
+                      returned, newest));
+  for (const ClientWork* change : {&scene.changes.front(), &scene.changes.back()}) {
+    const Journal::Exchanges calls = CallsOf(scene, *change);
+    if (calls.empty()) continue;
+    diagnosis.seen.push_back(
+        absl::StrFormat("n%d sent %s.", change->node, ShowMessage(calls.back()->call.args)));
+  }
+  diagnosis.step =
+      "the way of a change: the clerk's identity and number, the check for "
+      "duplicates, and the making of the next configuration";
+}
+
+void SayLastAnswer(const Scene& scene, sim::Diagnosis& diagnosis) {
+  const Journal::Exchanges answers = scene.journal.Find(0, [](const Exchange& e) {
+    return e.from == kClients && e.to == kControllers && e.is_heard &&
+           Agrees(e.call.reply) != false;
+  });
+  if (answers.empty()) return;
+  const Exchange& last = *answers.back();
+  const bool has_entry =
+      !scene.journal.EntriesOf(kControllers, last.call.sent_at, last.answered_at).empty();
+  diagnosis.seen.push_back(
+      absl::StrFormat("n%d gave the last answer, to %s. Between that request and its answer, %s "
+                      "entry was committed.",
+                      last.call.to, ShowMessage(last.call.args), has_entry ? "an" : "no"));
+  if (diagnosis.step.empty()) {
+    diagnosis.step = absl::StrCat(has_entry ? "" : "the answer to a Query without an entry; or ",
+                                  "the execution of a Join, Leave, Move or Query");
+  }
+  if (const Journal::Event* recovery = scene.LastRecovery(last.call.to, 0, scene.now)) {
+    diagnosis.seen.push_back(Describe(*recovery));
+  }
+  if (std::ranges::any_of(answers, [&](const Exchange* e) { return e->call.to != last.call.to; })) {
+    diagnosis.seen.emplace_back("Another server gave some of the earlier answers.");
+  }
+}
+
+}  // namespace
+
+std::string StepOfClerk(const ClerkBlock& block, const std::string& clerk) {
+  switch (block.step) {
+    case ClerkBlock::Step::kNoCall:
+      return clerk + ": it must call a server";
+    case ClerkBlock::Step::kSkipsServer:
+      return clerk + ": its choice of the next server";
+    case ClerkBlock::Step::kIgnoresAnswer:
+      return clerk + ": it must return after a successful answer";
+    default:
+      return clerk + ": it must try again until it succeeds";
+  }
+}
+
+void BlameRequest(const Scene& scene, Party party, const ClerkBlock& block,
+                  sim::Diagnosis& diagnosis) {
+  const sim::Nanos since = block.step == ClerkBlock::Step::kNoAnswer
+                               ? std::min(block.since, scene.lately())
+                               : scene.lately();
+  diagnosis.seen.push_back(scene.HealthOf(party).summary);
+  diagnosis.seen.push_back(scene.DescribeLog(party, since));
+  diagnosis.step =
+      scene.journal.EntriesOf(party, since).empty()
+          ? absl::StrCat("the way of a request to Raft::Start() in ", NameOf(party))
+          : absl::StrCat("the way of a result from the applied entry to the waiting request, in ",
+                         NameOf(party));
+}
+
+sim::Diagnosis DiagnoseLateControl(const Scene& scene, sim::NodeId clerk) {
+  sim::Diagnosis diagnosis;
+  if (BlameRaft(scene, kControllers, diagnosis)) return diagnosis;
+  const std::optional<sim::NodeId> leader = scene.HealthOf(kControllers).leader;
+  const ClerkBlock block = scene.clerks.FindBlock(
+      clerk, leader ? std::vector{*leader} : std::vector<sim::NodeId>(), scene.now);
+  if (!block.sentence.empty()) diagnosis.seen.push_back(block.sentence + ".");
+  const std::vector<Talk> talks = scene.TalksOf(scene.journal.Find(
+      scene.lately(), [&](const Exchange& e) { return e.call.from == clerk && e.to < 0; }));
+  if (block.is_of_clerk()) {
+    diagnosis.step = StepOfClerk(block, "the controller's clerk");
+  } else if (!talks.empty() && talks.back().agrees() == true) {
+    diagnosis.step =
+        StepOfClerk({.step = ClerkBlock::Step::kIgnoresAnswer}, "the controller's clerk");
+  } else if (block.step != ClerkBlock::Step::kUnknown) {
+    BlameRequest(scene, kControllers, block, diagnosis);
+  }
+  return diagnosis;
+}
+
+sim::Diagnosis DiagnoseWrongControl(const Scene& scene, const sim::Rule& rule) {
+  namespace rules = shardkv_rules;
+  sim::Diagnosis diagnosis;
+  if (&rule == &rules::kBalance || &rule == &rules::kFewestMoves) {
+    diagnosis.step = "the division of the shards after a Join or Leave";
+    return diagnosis;
+  }
+  if (&rule != &rules::kChangeOnce && &rule != &rules::kConfigurations && &rule != &rules::kQuery &&
+      &rule != &rules::kSameConfiguration) {
+    return diagnosis;
+  }
+  if (!scene.changes.empty()) {
+    diagnosis.seen.push_back(
+        absl::StrFormat("The clients have asked for a change %s. The last is %s.",
+                        ShowTimes(scene.changes.size()), scene.changes.back().name));
+  }
+  if (&rule == &rules::kChangeOnce && FindChangedRetry(scene, diagnosis)) return diagnosis;
+  if (&rule == &rules::kChangeOnce && FindRepeatedEntry(scene, diagnosis)) {
+    diagnosis.step = "the controller's check for duplicates, when it executes an entry";
+  }
+  FindLostChange(scene, diagnosis);
+  SayLastAnswer(scene, diagnosis);
+  return diagnosis;
+}
+
+}  // namespace tests

@@ -1,0 +1,308 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The chains of a configuration and of a shard.
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "tests/shardkv/diagnosis.h"
+#include "tests/shardkv/message_reading.h"
+
+namespace tests {
+namespace {
+
+using Exchange = Journal::Exchange;
+
+class MoveChain {
+ public:
+  MoveChain(const Scene& scene, sim::Diagnosis& diagnosis) : scene_(scene), out_(diagnosis) {}
+
+  bool IsBehind(Party group, int64_t number) const {
+    return scene_.NumberOf(group).value_or(number) < number;
+  }
+
+  // The group adopts no further configuration.
+  void FollowAdoption(Party group) {
+    if (!waiting_.insert(group).second) {
+      return Blame(absl::StrCat("the condition on which ", NameOf(group), " adopts the next ",
+                                "configuration: the groups wait for each other"));
+    }
+    Say(scene_.DescribeAdoption(group));
+    if (BlameRaft(scene_, group, out_) || BlameIdleLeader(group)) return;
+    const std::vector<Talk> polls =
+        scene_.TalksOf(scene_.journal.Find(scene_.lately(), [&](const Exchange& e) {
+          return e.from == group && e.to == kControllers;
+        }));
+    const int64_t number = scene_.NumberOf(group).value_or(0);
+    const std::optional<ShardMove> move = LeastAdvancedMove(group, number);
+    if (!polls.empty() && !(move && IsUnderWay(*move))) return FollowPoll(group, polls.back());
+    if (!scene_.HealthOf(group).has_majority) {
+      Say("The test has switched it off. It should have finished its moves before that.");
+    } else if (polls.empty()) {
+      Say(
+          absl::StrFormat("It has not asked the controller in the last 5 s, so it does not get "
+                          "configuration %d.",
+                          number + 1));
+    }
+    if (move) return FollowMove(*move);
+    SayRecovery(group, 0);
+    Blame("the leader's loop that asks the controller for the next configuration");
+  }
+
+  // Returns the calls about the move.
+  std::vector<Talk> SayMove(const ShardMove& move) {
+    Say(absl::StrFormat("Configuration %d moves shard %d from %s to %s.", move.number, move.shard,
+                        NameOf(move.from), NameOf(move.to)));
+    std::vector<Talk> talks = TalksAbout(move);
+    const size_t first = talks.size() - std::min<size_t>(talks.size(), 3);
+    for (size_t i = first; i < talks.size(); ++i) Say(scene_.Describe(talks[i]));
+    return talks;
+  }
+
+  void FollowMove(const ShardMove& move) {
+    const std::vector<Talk> talks = SayMove(move);
+    if (talks.empty()) return FollowSilence(move);
+    const Talk& talk = talks.back();
+    const Party caller = talk.last().from;
+    const Party called = talk.last().to;
+    out_.servers = {talk.last().call.from, talk.last().call.to};
+    if (called != (caller == move.to ? move.from : move.to)) {
+      SayRecovery(caller, scene_.BeginOf(move.number));
+      return Blame(absl::StrCat("the servers to which ", NameOf(caller), " sends ", talk.method(),
+                                ": they are not the other group of this move"));
+    }
+    if (BlameRaft(scene_, caller, out_) || BlameRaft(scene_, called, out_)) return;
+    if (talk.agrees() != false) return FollowAnswer(move, talk);
+    if (talk.last().call.sent_at >= scene_.lately()) return FollowRefusal(move, talk);
+    Say("The call has not succeeded, and nobody repeats it.");
+    if (BlameIdleLeader(caller)) return;
+    Blame(absl::StrCat("the leader's loop that repeats ", talk.method(), " until it succeeds",
+                       OrSnapshot(caller, scene_.BeginOf(move.number))));
+  }
+
+  bool IsUnderWay(const ShardMove& move) const {
+    const std::vector<Talk> talks = TalksAbout(move);
+    return !talks.empty() && talks.back().last().call.sent_at >= scene_.lately();
+  }
+
+  // True if the calls have ended with a yes, and the new owner has gone on.
+  bool IsOver(const ShardMove& move) const {
+    const std::vector<Talk> talks = TalksAbout(move);
+    return !talks.empty() && talks.back().agrees() != false && !IsUnderWay(move) &&
+           scene_.NumberOf(move.to) > move.number;
+  }
+
+ private:
+  void Say(std::string sentence) {
+    if (std::ranges::count(out_.seen, sentence) == 0) out_.seen.push_back(std::move(sentence));
+  }
+  void Blame(std::string step) { out_.step = std::move(step); }
+
+  // Returns true if the group's leader may have lost some of its state with a snapshot.
+  bool SayRecovery(Party group, sim::Nanos since) {
+    const std::optional<sim::NodeId> leader = scene_.HealthOf(group).leader;
+    const Journal::Event* event =
+        leader ? scene_.LastRecovery(*leader, since, scene_.now) : nullptr;
+    if (event == nullptr) return false;
+    Say(absl::StrCat(Describe(*event), " It leads ", NameOf(group), "."));
+    return event->kind != Journal::Event::Kind::kRestart;
+  }
+  std::string OrSnapshot(Party group, sim::Nanos since) {
+    return SayRecovery(group, since) ? "; or the state in the snapshot" : "";
+  }
+
+  bool BlameIdleLeader(Party group) {
+    const RaftHealth health = scene_.HealthOf(group);
+    if (!health.has_majority || !health.leader || health.has_committed_in_term) return false;
+    // With an empty log, a leader lacks nothing.
+    if (scene_.journal.EntriesOf(group, 0).empty()) return false;
+    Say(
+        absl::StrFormat("n%d leads %s in term %d, and has committed no entry of that term. So it "
+                        "may not have executed all older entries.",
+                        *health.leader, NameOf(group), health.term));
+    out_.servers = {*health.leader};
+    Blame("a new leader's first entry: the service must propose one by itself");
+    return true;
+  }
+
+  void FollowPoll(Party group, const Talk& poll) {
+    Say(scene_.Describe(poll));
+    out_.servers = {poll.last().call.from};
+    const int64_t next = scene_.NumberOf(group).value_or(0) + 1;
+    const std::optional<int64_t> asked = NumberIn(poll.last().call.args);
+    if (poll.agrees() == false) {
+      return BlameRequest(scene_, kControllers, {.step = ClerkBlock::Step::kRefusal}, out_);
+    }
+    const auto config = ConfigIn(poll.answer->call.reply);
+    if (asked && *asked != next && config && config->number != next) {
+      return Blame(absl::StrCat("the number that the leader asks the controller for: it needs ",
+                                next, OrSnapshot(group, 0)));
+    }
+    if (config && config->number != next) {
+      return Blame(absl::StrCat("the controller's Query: it does not return configuration ", next));
+    }
+    Say(scene_.DescribeLog(group, scene_.lately()));
+    const auto entries = scene_.journal.EntriesOf(group, scene_.lately());
+    const auto has_config = [](const Journal::Entry* entry) {
+      return ConfigIn(entry->step.data).has_value();
+    };
+    const std::string execution =
+        "the execution of the entry with the configuration: the "
+        "conditions on which the group adopts it";
+    if (std::ranges::any_of(entries, has_config)) return Blame(execution);
+    Blame("the leader's step that proposes the next configuration" +
+          (entries.empty() ? "" : "; or " + execution));
+  }
+
+  void FollowSilence(const ShardMove& move) {
+    Say("Neither group has called the other one about this shard.");
+    for (const Party group : {move.to, move.from}) {
+      if (IsBehind(group, move.number)) return FollowAdoption(group);
+    }
+    if (BlameIdleLeader(move.to) || BlameIdleLeader(move.from)) return;
+    Say(scene_.DescribeAdoption(move.to));
+    Blame(
+        "the start of a move: adopting the configuration marks the shard, and then a leader's "
+        "loop fetches or sends it" +
+        OrSnapshot(move.to, scene_.BeginOf(move.number)));
+  }
+
+  void FollowRefusal(const ShardMove& move, const Talk& talk) {
+    const Party called = talk.last().to;
+    if (IsBehind(called, move.number)) return FollowAdoption(called);
+    Say(scene_.DescribeAdoption(called));
+    if (!scene_.HealthOf(called).has_majority) {
+      Say("The test has switched that group off. The move had enough time before that.");
+      return Blame("the speed of a move: each shard must move without waiting for another one");
+    }
+    if (BlameIdleLeader(called)) return;
+    Say(scene_.DescribeLog(called, scene_.BeginOf(move.number)));
+    std::string step = absl::StrCat("the handler of ", talk.method(), " in ", NameOf(called),
+                                    ", and the state of the shard that it looks at");
+    if (scene_.NumberOf(called) > move.number) {
+      step += "; or the condition on which the group went on to a later configuration";
+    }
+    Blame(step + OrSnapshot(called, scene_.BeginOf(move.number)));
+  }
+
+  // The last call was answered, and the answer is a yes or cannot be read.
+  void FollowAnswer(const ShardMove& move, const Talk& talk) {
+    const Party caller = talk.last().from;
+    if (!talk.agrees() && IsBehind(talk.last().to, move.number)) {
+      return FollowAdoption(talk.last().to);
+    }
+    if (BlameIdleLeader(caller) || BlameIdleLeader(talk.last().to)) return;
+    const sim::Nanos since = talk.calls.front()->call.sent_at;
+    Say(scene_.DescribeLog(caller, since));
+    Say(scene_.DescribeLog(talk.last().to, since));
+    const bool repeats = talk.last().call.sent_at >= scene_.lately();
+    Say(repeats ? "The call is repeated for ever." : "No call about this shard has followed.");
+    const std::string or_snapshot = OrSnapshot(repeats ? caller : move.from, since);
+    if (repeats) {
+      return Blame(absl::StrCat(talk.agrees() ? "" : "the handler of " + talk.method() + "; or ",
+                                "the entry in which ", NameOf(caller), " records the answer to ",
+                                talk.method(), ", and its execution", or_snapshot));
+    }
+    Blame(absl::StrCat("the end of the move after ", talk.method(),
+                       ": each group needs a committed ",
+                       "entry that installs, deletes or confirms the shard", or_snapshot));
+  }
+
+  // The calls that name the shard. If no call names any shard, all calls between the two groups.
+  std::vector<Talk> TalksAbout(const ShardMove& move) const {
+    const auto is_in = [&](Party party) { return party == move.from || party == move.to; };
+    const auto is_about = [&](const Exchange& e) {
+      if (!e.is_between_groups() || !is_in(e.from)) return false;
+      const std::optional<int64_t> shard = ShardIn(e.call.args);
+      if (!shard) return is_in(e.to) && e.from != e.to;
+      const int64_t number = NumberIn(e.call.args).value_or(move.number);
+      return shard == move.shard && (number == move.number || !IsMove(move.shard, number));
+    };
+    return scene_.TalksOf(scene_.journal.Find(scene_.BeginOf(move.number), is_about));
+  }
+
+  bool IsMove(size_t shard, int64_t number) const {
+    return std::ranges::any_of(moves_, [&](const ShardMove& move) {
+      return move.shard == shard && move.number == number && move.from != shardkv::kNobody;
+    });
+  }
+
+  std::optional<ShardMove> LeastAdvancedMove(Party group, int64_t number) const {
+    std::optional<ShardMove> least;
+    std::pair<bool, int64_t> least_rank;
+    for (const ShardMove& move : moves_) {
+      if (move.number != number || move.from == shardkv::kNobody) continue;
+      if (move.from != group && move.to != group) continue;
+      const std::pair<bool, int64_t> rank(
+          !IsUnderWay(move), std::ranges::count(TalksAbout(move), true, &Talk::agrees));
+      if (!least || rank < least_rank) std::tie(least, least_rank) = std::pair(move, rank);
+    }
+    return least;
+  }
+
+  const Scene& scene_;
+  sim::Diagnosis& out_;
+  const std::vector<ShardMove> moves_ = scene_.Moves();
+  std::set<Party> waiting_;  // the groups that the chain has passed
+};
+
+// True if some client has used the shard at its new owner.
+bool WasServedAfter(const Scene& scene, const ShardMove& move) {
+  const Journal::Event* adoption = scene.AdoptionOf(move.from, move.number);
+  if (adoption == nullptr) return false;
+  return std::ranges::any_of(scene.work, [&](const ClientWork& work) {
+    const auto is_in_shard = [&](const std::string& key) {
+      return scene.ShardOf(key) == move.shard;
+    };
+    return work.began > adoption->at && !work.is_open() &&
+           std::ranges::any_of(work.keys, is_in_shard);
+  });
+}
+
+}  // namespace
+
+bool FindBlockedShard(const Scene& scene, Party group, size_t shard, sim::Diagnosis& diagnosis) {
+  std::optional<ShardMove> last;
+  for (const ShardMove& move : scene.Moves()) {
+    if (move.shard == shard) last = move;
+  }
+  if (!last || last->to != group) return false;
+  MoveChain chain(scene, diagnosis);
+  const bool never_asks =
+      scene.journal
+          .Find(0, [&](const Exchange& e) { return e.from == group && e.to == kControllers; })
+          .empty();
+  if (never_asks || chain.IsBehind(group, last->number)) {
+    chain.FollowAdoption(group);
+    return true;
+  }
+  if (last->from == shardkv::kNobody || chain.IsOver(*last) || WasServedAfter(scene, *last))
+    return false;
+  chain.FollowMove(*last);
+  return true;
+}
+
+bool FindBlockedAdoption(const Scene& scene, Party group, sim::Diagnosis& diagnosis) {
+  MoveChain chain(scene, diagnosis);
+  if (scene.configs.empty() || !chain.IsBehind(group, scene.configs.rbegin()->first)) return false;
+  chain.FollowAdoption(group);
+  return true;
+}
+
+sim::Diagnosis DiagnoseKeptShards(const Scene& scene) {
+  sim::Diagnosis diagnosis;
+  const std::vector<ShardMove> moves = scene.Moves();
+  if (moves.empty() || moves.back().from == shardkv::kNobody) return diagnosis;
+  const ShardMove& move = moves.back();
+  MoveChain(scene, diagnosis).SayMove(move);
+  diagnosis.seen.push_back(scene.DescribeLog(move.from, scene.BeginOf(move.number)));
+  diagnosis.step =
+      "the deletion of a moved shard: the old owner's entry for it, and its "
+      "execution on each server; or the making of snapshots";
+  return diagnosis;
+}
+
+}  // namespace tests

@@ -1,0 +1,88 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/shardkv/journal.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "tests/shardkv/message_reading.h"
+
+namespace tests {
+namespace {
+
+// A usual run needs a tenth of this.
+constexpr size_t kMostBytes = size_t{48} << 20;
+
+}  // namespace
+
+void Journal::Observe(const labrpc::Call& call, sim::Nanos now) {
+  using enum labrpc::Call::State;
+  if (call.method.starts_with("Raft.") || call.duplicate || call.state == kHandling) return;
+  if (call.state == kRequestSent) {
+    if (!Reserve(sizeof(Exchange) + call.method.size() + call.args.size())) return;
+    exchanges_.push_back({.call = call, .from = PartyOf(call.from), .to = PartyOf(call.to)});
+    return;
+  }
+  const auto exchange = std::ranges::lower_bound(exchanges_, call.id, {},
+                                                 [](const Exchange& old) { return old.call.id; });
+  if (exchange == exchanges_.end() || exchange->call.id != call.id) return;
+  if (call.state == kReplied) exchange->is_heard = true;
+  if (call.state != kReplySent || !Reserve(call.reply.size())) return;
+  exchange->call.reply = call.reply;
+  exchange->answered_at = now;
+}
+
+void Journal::Applied(sim::NodeId node, raft::ApplyMsg step, sim::Nanos now) {
+  if (step.kind == raft::ApplyMsg::Kind::kSnapshot) Add({Event::Kind::kSnapshot, node, now});
+  if (step.kind != raft::ApplyMsg::Kind::kCommand) return;
+  std::deque<Entry>& log = logs_[PartyOf(node)];
+  if (!log.empty() && step.index <= log.back().step.index) return;
+  if (Reserve(sizeof(Entry) + step.data.size())) log.push_back({std::move(step), now});
+}
+
+void Journal::Learn(const shardkv::Config& config) {
+  if (config.shards.size() == shards_) configs_.try_emplace(config.number, config);
+}
+
+Party Journal::PartyOf(sim::NodeId node) const {
+  const auto party = parties_.find(node);
+  return party == parties_.end() ? kClients : party->second;
+}
+
+Journal::Exchanges Journal::Find(sim::Nanos since,
+                                 const std::function<bool(const Exchange&)>& matches) const {
+  Exchanges found;
+  for (const Exchange& exchange : exchanges_) {
+    if (exchange.call.sent_at >= since && matches(exchange)) found.push_back(&exchange);
+  }
+  return found;
+}
+
+std::vector<const Journal::Entry*> Journal::EntriesOf(Party party, sim::Nanos since,
+                                                      sim::Nanos until) const {
+  std::vector<const Entry*> found;
+  const auto log = logs_.find(party);
+  if (log == logs_.end()) return found;
+  for (const Entry& entry : log->second) {
+    if (entry.at >= since && entry.at <= until) found.push_back(&entry);
+  }
+  return found;
+}
+
+std::map<int64_t, shardkv::Config> Journal::Configs() const {
+  std::map<int64_t, shardkv::Config> configs = configs_;
+  for (const Exchange& exchange : exchanges_) {
+    if (exchange.to != kControllers) continue;
+    const std::optional<shardkv::Config> config = ConfigIn(exchange.call.reply);
+    if (config && config->shards.size() == shards_) configs.try_emplace(config->number, *config);
+  }
+  return configs;
+}
+
+bool Journal::Reserve(size_t bytes) {
+  bytes_ += bytes;
+  is_complete_ = bytes_ <= kMostBytes;
+  return is_complete_;
+}
+
+}  // namespace tests

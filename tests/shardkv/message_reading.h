@@ -1,0 +1,35 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Reads what it can of a student's message or entry, by usual names of fields. Students design these
+// types, so every function may find nothing. Only reports may use the results.
+
+#ifndef RAFTLAB_TESTS_SHARDKV_MESSAGE_READING_H_
+#define RAFTLAB_TESTS_SHARDKV_MESSAGE_READING_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "shardkv/config.h"
+
+namespace tests {
+
+// The field `config`, `shard` or `number`.
+std::optional<shardkv::Config> ConfigIn(std::string_view bytes);
+std::optional<int64_t> ShardIn(std::string_view bytes);
+std::optional<int64_t> NumberIn(std::string_view bytes);
+
+// The field `ok`, `done` or `ready`, or whether the field `error` is kOk.
+std::optional<bool> Agrees(std::string_view reply);
+// True if the name of an enum's value has this part, such as "Lock" in kLocked.
+bool HasValueLike(std::string_view bytes, std::string_view part);
+
+// The message in one short line, without its empty parts.
+std::string ShowMessage(std::string_view bytes);
+// The names of its first two enum values, such as "kKey kPut", or else the name of its type.
+std::string KindOfMessage(std::string_view bytes);
+
+}  // namespace tests
+
+#endif  // RAFTLAB_TESTS_SHARDKV_MESSAGE_READING_H_

@@ -1,0 +1,190 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/shardkv/scene.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "tests/cluster/shown.h"
+#include "tests/shardkv/message_reading.h"
+
+namespace tests {
+namespace {
+
+using Kind = Journal::Event::Kind;
+
+// Followers refuse most requests. So a success counts most, and then the leader's answer.
+const Journal::Exchange* ChooseAnswer(const Journal::Exchanges& calls,
+                                      std::optional<sim::NodeId> leader) {
+  constexpr size_t kLastRound = 5;
+  const Journal::Exchange* best = nullptr;
+  int best_rank = -1;
+  size_t answers = 0;
+  for (size_t i = calls.size(); i > 0 && answers < kLastRound; --i) {
+    const Journal::Exchange* exchange = calls[i - 1];
+    if (!exchange->is_answered()) continue;
+    ++answers;
+    const int rank = Agrees(exchange->call.reply) == true ? 2 : exchange->call.to == leader;
+    if (rank > best_rank) std::tie(best, best_rank) = std::pair(exchange, rank);
+  }
+  return best;
+}
+
+}  // namespace
+
+std::optional<bool> Talk::agrees() const {
+  return answer == nullptr ? std::optional(false) : Agrees(answer->call.reply);
+}
+
+std::string Talk::method() const { return shown::Name(last().call.method); }
+
+RaftHealth Scene::HealthOf(Party party) const {
+  const auto found = health.find(party);
+  return found == health.end() ? RaftHealth{} : found->second;
+}
+
+Party Scene::OwnerOf(const std::string& key) const {
+  if (configs.empty()) return shardkv::kNobody;
+  const Party owner = configs.rbegin()->second.shards[ShardOf(key)];
+  return owner > 0 && health.contains(owner) ? owner : shardkv::kNobody;
+}
+
+std::vector<ShardMove> Scene::Moves() const {
+  std::vector<ShardMove> moves;
+  std::vector<Party> keepers(journal.shards(), shardkv::kNobody);
+  for (int64_t number = 1; configs.contains(number); ++number) {
+    for (size_t shard = 0; shard < keepers.size(); ++shard) {
+      const Party owner = configs.at(number).shards[shard];
+      if (owner <= 0 || owner == keepers[shard]) continue;
+      moves.push_back({shard, number, std::exchange(keepers[shard], owner), owner});
+    }
+  }
+  return moves;
+}
+
+sim::Nanos Scene::BeginOf(int64_t number) const {
+  if (number < 1 || number > std::ssize(changes)) return 0;
+  return changes[static_cast<size_t>(number - 1)].began;
+}
+
+const Journal::Event* Scene::AdoptionOf(Party group, std::optional<int64_t> number) const {
+  const Journal::Event* best = nullptr;
+  for (const Journal::Event& event : journal.events()) {
+    if (event.kind != Kind::kAdoption || journal.PartyOf(event.node) != group) continue;
+    if (event.number != number.value_or(event.number)) continue;
+    if (best == nullptr || event.number > best->number) best = &event;
+  }
+  return best;
+}
+
+std::optional<int64_t> Scene::NumberOf(Party group) const {
+  if (const Journal::Event* adoption = AdoptionOf(group)) return adoption->number;
+  const bool reports = std::ranges::count(journal.events(), Kind::kAdoption, &Journal::Event::kind);
+  return reports ? std::optional<int64_t>(0) : std::nullopt;
+}
+
+const Journal::Event* Scene::LastRecovery(sim::NodeId server, sim::Nanos since,
+                                          sim::Nanos until) const {
+  const Journal::Event* last = nullptr;
+  for (const Journal::Event& event : journal.events()) {
+    if (event.kind == Kind::kAdoption || event.node != server) continue;
+    if (event.at >= since && event.at <= until) last = &event;
+  }
+  return last;
+}
+
+std::vector<Talk> Scene::TalksOf(const Journal::Exchanges& calls) const {
+  std::map<std::tuple<Party, Party, std::string, std::optional<int64_t>>, Talk> by_subject;
+  for (const Journal::Exchange* exchange : calls) {
+    const labrpc::Call& call = exchange->call;
+    by_subject[{exchange->from, exchange->to, call.method, ShardIn(call.args)}].calls.push_back(
+        exchange);
+  }
+  std::vector<Talk> talks;
+  for (auto& [subject, talk] : by_subject) {
+    talk.answer = ChooseAnswer(talk.calls, HealthOf(talk.last().to).leader);
+    talks.push_back(std::move(talk));
+  }
+  std::ranges::sort(talks, {}, [](const Talk& talk) { return talk.last().call.id; });
+  return talks;
+}
+
+std::string Scene::Describe(const Talk& talk) const {
+  const Journal::Exchange& last = talk.last();
+  const labrpc::Call& call = (talk.answer != nullptr ? *talk.answer : last).call;
+  const std::string calls = absl::StrFormat(
+      "%s has sent %s to %s %s, last at %s: %s.", Capitalized(NameOf(last.from)), talk.method(),
+      last.from == last.to ? "itself" : NameOf(last.to), ShowTimes(talk.calls.size()),
+      shown::Time(last.call.sent_at), ShowMessage(call.args));
+  if (talk.answer == nullptr) return calls + " No server has answered.";
+  const bool is_old = talk.answer->answered_at < lately() && last.call.sent_at >= lately();
+  return absl::StrFormat("%s n%d answered %s%s%s.", calls, call.to, ShowMessage(call.reply),
+                         is_old ? " at " + shown::Time(talk.answer->answered_at) : "",
+                         talk.answer->is_heard ? "" : ", but this answer did not arrive");
+}
+
+std::string Scene::DescribeAdoption(Party group) const {
+  const std::string name = Capitalized(NameOf(group));
+  const Journal::Event* adoption = AdoptionOf(group);
+  if (adoption == nullptr) return name + " has reported no configuration with ReportAdopted().";
+  return absl::StrFormat("%s has been at configuration %d since %s.", name, adoption->number,
+                         shown::Time(adoption->at));
+}
+
+std::string Scene::DescribeLog(Party party, sim::Nanos since, sim::Nanos until) const {
+  constexpr size_t kMostKinds = 8;
+  std::vector<std::pair<std::string, size_t>> kinds;  // in the order of their first entries
+  for (const Journal::Entry* entry : journal.EntriesOf(party, since, until)) {
+    const std::string kind = KindOfMessage(entry->step.data);
+    const auto known = std::ranges::find(kinds, kind, &std::pair<std::string, size_t>::first);
+    if (known != kinds.end()) {
+      ++known->second;
+    } else if (kinds.size() < kMostKinds) {
+      kinds.emplace_back(kind, 1);
+    }
+  }
+  const std::string when =
+      until == sim::kNever ? "Since " + shown::Time(std::max<sim::Nanos>(since, 0))
+                           : absl::StrCat("From ", shown::Time(since), " to ", shown::Time(until));
+  const std::string list = absl::StrJoin(kinds, ", ", [](std::string* out, const auto& kind) {
+    absl::StrAppend(out, kind.first, " (", kind.second, ")");
+  });
+  return absl::StrFormat("%s, %s has committed %s.", when, NameOf(party),
+                         kinds.empty() ? "no command" : "these commands: " + list);
+}
+
+std::string Describe(const Journal::Event& recovery) {
+  const char* const what = recovery.kind == Kind::kSnapshot  ? "loaded a snapshot of its leader"
+                           : recovery.kind == Kind::kRestart ? "restarted without a snapshot"
+                                                             : "restarted from a snapshot";
+  return absl::StrFormat("n%d %s at %s.", recovery.node, what, shown::Time(recovery.at));
+}
+
+std::string NameOf(Party party) {
+  if (party > 0) return absl::StrCat("group ", party);
+  return party == kClients ? "the clerk" : "the controller";
+}
+
+std::string ShowTimes(size_t count) { return count == 1 ? "once" : absl::StrCat(count, " times"); }
+
+std::string Capitalized(std::string text) {
+  if (!text.empty()) text[0] = absl::ascii_toupper(static_cast<unsigned char>(text[0]));
+  return text;
+}
+
+bool BlameRaft(const Scene& scene, Party party, sim::Diagnosis& diagnosis) {
+  const RaftHealth health = scene.HealthOf(party);
+  if (!health.has_majority || !health.blocked) return false;
+  diagnosis.seen.push_back(absl::StrCat("The Raft of ", NameOf(party), " makes no progress."));
+  diagnosis.seen.insert(diagnosis.seen.end(), health.blocked->seen.begin(),
+                        health.blocked->seen.end());
+  diagnosis.step = health.blocked->step;
+  diagnosis.servers = health.blocked->servers;
+  return true;
+}
+
+}  // namespace tests
