@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <initializer_list>
-#include <ranges>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -75,7 +74,7 @@ std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
 }
 
 Found FindLeaderWithoutHeartbeats(const Scene& scene) {
-  for (const Round& round : std::views::reverse(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.journal.rounds())) {
     if (round.claimed == kNotYet || round.began <= scene.calm_since) continue;
     return FindUncountedVotes(scene, round);
   }

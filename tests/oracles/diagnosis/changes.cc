@@ -3,7 +3,6 @@
 // Transfers of the leadership (2E) and changes of the members (2F, 2G) that do not end.
 
 #include <algorithm>
-#include <ranges>
 
 #include "absl/strings/str_format.h"
 #include "tests/oracles/diagnosis/scene.h"

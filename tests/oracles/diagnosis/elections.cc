@@ -3,7 +3,6 @@
 // A cluster without a leader: no candidate, votes that are refused, or votes that are not counted.
 
 #include <algorithm>
-#include <ranges>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -22,7 +21,7 @@ Rounds RecentRounds(const Scene& scene) {
     if (scene.ReachesMajority(node)) since = std::max(since, scene.journal[node].office.last_call);
   }
   Rounds rounds;
-  for (const Round& round : std::views::reverse(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.journal.rounds())) {
     if (round.began >= since && scene.ReachesMajority(round.candidate)) rounds.push_back(&round);
   }
   return rounds;

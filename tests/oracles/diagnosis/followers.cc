@@ -3,7 +3,6 @@
 // A follower whose log does not grow: it gets no entries, refuses them, or lacks a snapshot.
 
 #include <algorithm>
-#include <ranges>
 
 #include <boost/describe.hpp>
 
@@ -32,7 +31,7 @@ constexpr size_t kTries = 6;
 // each reply when it made the next request.
 Tries LastTries(const Lane& lane, Nanos since) {
   Tries tries;
-  for (const Exchange& call : std::views::reverse(lane.calls)) {
+  for (const Exchange& call : Backwards(lane.calls)) {
     if (call.sent < since || tries.size() == kTries) break;
     const bool is_prompt = call.returned != kNotYet && call.returned - call.sent < kPrompt;
     if (!is_prompt || call.rpc == Rpc::kTimeoutNow) continue;
@@ -50,7 +49,7 @@ std::optional<int64_t> ConflictIndexOf(const Exchange& call) {
 
 std::string Story(const Tries& tries) {
   std::vector<std::string> parts;
-  for (const Exchange* call : std::views::reverse(tries)) {
+  for (const Exchange* call : Backwards(tries)) {
     parts.push_back(call->rpc == Rpc::kSnapshot
                         ? absl::StrCat("a snapshot through ", call->through)
                         : absl::StrCat("prevLogIndex ", call->position.index,

@@ -5,7 +5,6 @@
 #include "tests/oracles/diagnosis/journal.h"
 
 #include <algorithm>
-#include <ranges>
 
 namespace tests::diagnosis {
 
@@ -29,7 +28,7 @@ void Rise::Raise(int64_t value, Nanos now) {
 
 int64_t Rise::Before(Nanos moment) const {
   if (at_ <= moment) return value_;
-  for (const auto& [at, value] : std::views::reverse(earlier_)) {
+  for (const auto& [at, value] : Backwards(earlier_)) {
     if (at <= moment) return value;
   }
   return 0;
@@ -103,7 +102,7 @@ void Journal::Changed(NodeId node, const raft::StartReply& reply, Nanos now) {
 }
 
 Round* Journal::ElectionOf(NodeId candidate, int64_t term) {
-  for (Round& round : std::views::reverse(rounds_)) {
+  for (Round& round : Backwards(rounds_)) {
     if (round.candidate != candidate || round.rpc == Rpc::kPreVote) continue;
     if (round.term <= term) return round.term == term ? &round : nullptr;
   }

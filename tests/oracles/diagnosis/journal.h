@@ -33,6 +33,17 @@ using sim::NodeId;
 inline constexpr Nanos kNotYet = -1;
 inline constexpr Nanos kMilli = 1'000'000;
 
+// For a loop from the last element to the first. Clang 14 cannot compile std::views::reverse.
+template <class Container>
+auto Backwards(Container& container) {
+  struct Range {
+    Container& all;
+    auto begin() const { return all.rbegin(); }
+    auto end() const { return all.rend(); }
+  };
+  return Range{container};
+}
+
 enum class Rpc : uint8_t { kPreVote, kVote, kVoteNow, kAppend, kSnapshot, kTimeoutNow };
 inline constexpr size_t kRpcs = 6;
 const char* NameOf(Rpc rpc);

@@ -3,7 +3,6 @@
 // The journal's notes on calls between servers.
 
 #include <algorithm>
-#include <ranges>
 #include <string_view>
 
 #include "tests/oracles/diagnosis/journal.h"
@@ -96,7 +95,7 @@ void Journal::VoteLeft(Exchange call, const SeenVote& vote) {
   call.term = vote.term;
   call.position = {.index = vote.last_log_index, .term = vote.last_log_term};
   if (call.rpc != Rpc::kPreVote) Reaches(call.from, call.term);
-  for (Round& round : std::views::reverse(rounds_)) {
+  for (Round& round : Backwards(rounds_)) {
     if (round.candidate != call.from || round.rpc != call.rpc) continue;
     if (round.term != call.term) break;
     const auto [earlier, is_new] = round.asked.emplace(call.to, call);
@@ -163,7 +162,7 @@ void Journal::LeaderCalled(Exchange call) {
 
 Exchange* Journal::Find(const labrpc::Call& call, Rpc rpc) {
   if (IsElection(rpc)) {
-    for (Round& round : std::views::reverse(rounds_)) {
+    for (Round& round : Backwards(rounds_)) {
       if (round.candidate != call.from) continue;
       const auto asked = round.asked.find(call.to);
       if (asked != round.asked.end() && asked->second.id == call.id) return &asked->second;
@@ -173,7 +172,7 @@ Exchange* Journal::Find(const labrpc::Call& call, Rpc rpc) {
   std::map<NodeId, Lane>& lanes = lives_[call.from].office.lanes;
   const auto lane = lanes.find(call.to);
   if (lane == lanes.end()) return nullptr;
-  for (Exchange& exchange : std::views::reverse(lane->second.calls)) {
+  for (Exchange& exchange : Backwards(lane->second.calls)) {
     if (exchange.id <= call.id) return exchange.id == call.id ? &exchange : nullptr;
   }
   return nullptr;

@@ -3,7 +3,6 @@
 // Leaders that do not do their work, and leaders that lose their term though nothing has failed.
 
 #include <algorithm>
-#include <ranges>
 
 #include "absl/strings/str_format.h"
 #include "tests/oracles/diagnosis/scene.h"
@@ -181,7 +180,7 @@ Found FindDeposedLeader(const Scene& scene) {
   for (const NodeId node : scene.Running()) {
     if (Found found = FindAbdication(scene, node)) return found;
   }
-  for (const Round& round : std::views::reverse(rounds)) {
+  for (const Round& round : Backwards(rounds)) {
     if (round.rpc == Rpc::kVoteNow) return std::nullopt;  // a transfer
     const auto follows = [&](const Round& other) {
       return other.term == round.term && other.began < round.began &&

@@ -4,7 +4,6 @@
 // another server, it hears a leader, or its log is more up-to-date. Its own requests show its log.
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -20,7 +19,7 @@ std::optional<Position> LogOfVoter(const Scene& scene, NodeId voter, Nanos momen
   const Life& life = scene.journal[voter];
   const Nanos changed = std::max(life.heard.at, life.office.last_call);
   if (changed > moment) return std::nullopt;
-  for (const Round& round : std::views::reverse(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.journal.rounds())) {
     if (round.candidate == voter && round.began > std::max(changed, life.booted))
       return round.log_end;
   }
