@@ -187,6 +187,14 @@ TEST_F(PaxosDiagnosis, FindsTheTimerThatDeposesALeader) {
   EXPECT_THAT(BlockedLog(&raft_rules::kLeaderStays), HasSubstr("timer of a follower"));
 }
 
+TEST_F(PaxosDiagnosis, ALeaderThatHasPromisedOwesNoHeartbeats) {
+  Lead({kLow}, 0);
+  PrepareLog(0, kHigh, {true, kHigh});
+  view_.runs = [](int node) { return node != kHigh.server; };
+  Wait();
+  EXPECT_THAT(BlockedLog(), HasSubstr("must run after a promise"));
+}
+
 TEST_F(PaxosDiagnosis, TellsAWrongCountFromAWrongAnswer) {
   Lead({kLow}, 0, 1);
   EXPECT_THAT(BrokenLog(paxos_rules::kChosenByMajority, 0), HasSubstr("leader's count"));

@@ -20,17 +20,22 @@ const Exchange* LastOf(const Exchanges& exchanges, Matches matches) {
   return found == exchanges.rend() ? nullptr : &*found;
 }
 
-// The attempt of a server that reaches a majority, and whose Accepts a majority has not left.
+// The highest ballot of the servers that reach a majority, if a majority has accepted it.
 std::optional<Attempt> FindLeader(const View& view, const Exchanges& exchanges) {
   std::optional<Attempt> leader;
-  Ballot highest;  // of all Prepares that have reached a majority's server
+  Ballot highest;
   for (NodeId node = view.servers.first; node < view.servers.end(); ++node) {
     if (view.GroupOf(node).size() < view.majority()) continue;
     const std::vector<Attempt> attempts = AttemptsOf(view, exchanges, node);
     if (attempts.empty() || attempts.back().ballot < highest) continue;
     const Attempt& last = attempts.back();
     highest = last.ballot;
-    const bool leads = last.WithOwn(last.accepted) >= view.majority() && !last.offered.empty();
+    const bool has_yielded = std::ranges::any_of(exchanges, [&](const Exchange& one) {
+      return one.call->to == node && one.ok && one.ballot > last.ballot &&
+             *one.call->answered > last.last_sent - kOverdue;
+    });
+    const bool leads =
+        last.WithOwn(last.accepted) >= view.majority() && !last.offered.empty() && !has_yielded;
     leader = leads ? std::optional(last) : std::nullopt;
   }
   return leader;
