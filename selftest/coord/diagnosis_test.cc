@@ -186,6 +186,10 @@ TEST_F(CoordDiagnosis, FindsTheOldCopyBehindAFalseEvent) {
   const coord::Event event{coord::Event::Kind::kDeleted, "/a"};
   calls_.push_back({.events = {event}, .return_ns = 300 * kMillisecond});
   EXPECT_THAT(FalseEvent(Facts(), 1, event).step, HasSubstr("older than the watch"));
+  Apply(150, 2, 1, "x1y");
+  EXPECT_THAT(FalseEvent(Facts(), 1, event).step, HasSubstr("which has made this event"));
+  calls_.back().events.push_back(event);
+  EXPECT_THAT(FalseEvent(Facts(), 1, event).step, HasSubstr("an event ends all watches"));
 }
 
 TEST_F(CoordDiagnosis, FindsTheNodeInTheWayOfAWaiter) {

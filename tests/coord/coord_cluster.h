@@ -38,6 +38,9 @@ namespace tests {
 
 class CoordCluster {
  public:
+  // The time limit of a call while no server is faulty. It allows for several elections.
+  static constexpr absl::Duration kLongestCall = coord_rules::kProgress.time();
+
   struct Options {
     int servers = 5;
     int observers = 0;  // 5D: their numbers follow those of the servers
@@ -82,7 +85,7 @@ class CoordCluster {
   // Boots a client's machine again. It has a new session.
   void Restart(int client);
   // Ends the client's session by Clerk::Close.
-  void Close(int client, absl::Duration limit = coord_rules::kProgress.time());
+  void Close(int client, absl::Duration limit = kLongestCall);
 
   // The path of the client's home, and that of a new node in it.
   static std::string HomeOf(int client) { return absl::StrCat("/home", client); }

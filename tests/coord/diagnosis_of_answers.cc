@@ -180,9 +180,10 @@ sim::Diagnosis BackInTime(const Evidence& run, const TreeReport& report) {
 }  // namespace
 
 sim::Diagnosis EarlyAnswer(const Evidence& run, const TreePlace& write) {
-  return Behind(run, write,
-                "the server's handler of a write or Sync: it replies only after the entry of this "
-                "request is applied");
+  return Behind(
+      run, write,
+      "the clerk's request: it must count as a new write, and not as a read or a retry. If it "
+      "does: the server's handler, which replies only after the request's entry is applied");
 }
 
 sim::Diagnosis WrongCount(const Evidence& run, const TreeCall& call) {

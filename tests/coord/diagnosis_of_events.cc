@@ -116,6 +116,7 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
   const TreeCall& call = run.calls[index];
   sim::Diagnosis found;
   sim::Nanos since = 0;  // the client has heard the event after this moment
+  sim::Nanos watched_at = 0;
   int64_t events = 0, watches = 0;
   for (size_t i = 0; i <= index; ++i) {
     if (run.calls[i].client != call.client) continue;
@@ -124,6 +125,7 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
     for (size_t j = 0; j < run.calls[i].answers.size(); ++j) {
       if (!run.calls[i].operations[j].watch || PathAt(run, {i, j}) != event.path) continue;
       found.seen = {DescribeWatch(run, {i, j})};
+      watched_at = run.calls[i].call_ns;
       ++watches;
     }
   }
@@ -136,13 +138,15 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
     Append(found.seen, Story(*one));
     found.seen.push_back(run.DescribeCopy(one->to, one->answered));
     found.servers = {one->to, one->from};
-    if (run.AppliedBy(one->to, one->answered).value_or(0) < run.CommittedBy(one->sent) &&
-        std::ranges::count(call.events, event.path, &coord::Event::path) == events) {
+    if (events <= watches &&
+        run.AppliedBy(one->to, one->answered).value_or(0) < run.CommittedBy(watched_at)) {
       found.step =
           "a copy that is older than the watch reports no event. The request must carry "
           "the clerk's largest zxid, and the server must compare its copy with it";
-    } else {
-      found.step += "; or the server's comparison of watch and tree";
+    } else if (events <= watches) {
+      found.step =
+          "the server's comparison of watch and tree, which has made this event. If the "
+          "request should not have this watch any more: the clerk's list of watches";
     }
     break;
   }
