@@ -131,6 +131,13 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
   }
   found.seen.push_back(absl::StrFormat(
       "For this path, the client has made %d watched reads and heard %d events.", watches, events));
+  const auto is_same = [&event](const coord::Event& other) {
+    return other.kind == event.kind && other.path == event.path;
+  };
+  const bool is_repeated = events > watches || std::ranges::count_if(call.events, is_same) > 1;
+  if (is_repeated)
+    found.seen.emplace_back(
+        "The client has heard several events without a new watch between them.");
   found.step = "the clerk's list of watches: an event ends all watches that its change concerns";
   for (const Exchange* one : run.CallsFrom(run.NodeOf(call.client), 0)) {
     if (one->received < since || one->received > call.return_ns) continue;
@@ -138,12 +145,12 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
     Append(found.seen, Story(*one));
     found.seen.push_back(run.DescribeCopy(one->to, one->answered));
     found.servers = {one->to, one->from};
-    if (events <= watches &&
-        run.AppliedBy(one->to, one->answered).value_or(0) < run.CommittedBy(watched_at)) {
+    if (is_repeated) break;
+    if (run.AppliedBy(one->to, one->answered).value_or(0) < run.CommittedBy(watched_at)) {
       found.step =
           "a copy that is older than the watch reports no event. The request must carry "
           "the clerk's largest zxid, and the server must compare its copy with it";
-    } else if (events <= watches) {
+    } else {
       found.step =
           "the server's comparison of watch and tree, which has made this event. If the "
           "request should not have this watch any more: the clerk's list of watches";

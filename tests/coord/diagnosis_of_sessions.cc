@@ -129,6 +129,9 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
       calls.size(), run.CommittedBy(phase.ended) - run.CommittedBy(from)));
   if (last != nullptr) Append(found.seen, Story(*last));
   found.step = "the leader's clock for sessions: each sign of life must reach it, and restart it";
+  if (run.CommittedBy(phase.ended) == run.CommittedBy(from)) {
+    found.step = "the end of a session: only an entry of the log ends it; or " + found.step;
+  }
   return found;
 }
 
