@@ -89,6 +89,9 @@ class ClientChain {
       leaders.push_back(*scene_.HealthOf(owner->last().to).leader);
     }
     block_ = scene_.clerks.FindBlock(late_.node, leaders, scene_.now);
+    if (owner && owner->is_refused() && block_.step == ClerkBlock::Step::kUnknown) {
+      block_ = {.step = ClerkBlock::Step::kRefusal, .server = owner->answer->call.to};
+    }
     // A clerk that coordinates gets many a kOk before it may return.
     if (late_.is_transaction && block_.step == ClerkBlock::Step::kIgnoresAnswer)
       block_.step = ClerkBlock::Step::kUnknown;

@@ -151,7 +151,8 @@ sim::Diagnosis DiagnoseLateControl(const Scene& scene, sim::NodeId clerk) {
   } else if (!talks.empty() && talks.back().agrees() == true) {
     diagnosis.step =
         StepOfClerk({.step = ClerkBlock::Step::kIgnoresAnswer}, "the controller's clerk");
-  } else if (block.step != ClerkBlock::Step::kUnknown) {
+  } else if (block.step != ClerkBlock::Step::kUnknown ||
+             (!talks.empty() && talks.back().is_refused())) {
     BlameRequest(scene, kControllers, block, diagnosis);
   }
   return diagnosis;

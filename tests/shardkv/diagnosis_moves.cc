@@ -32,10 +32,7 @@ class MoveChain {
     }
     Say(scene_.DescribeAdoption(group));
     if (BlameRaft(scene_, group, out_) || BlameIdleLeader(group)) return;
-    const std::vector<Talk> polls =
-        scene_.TalksOf(scene_.journal.Find(scene_.lately(), [&](const Exchange& e) {
-          return e.from == group && e.to == kControllers;
-        }));
+    const std::vector<Talk> polls = PollsOf(group);
     const int64_t number = scene_.NumberOf(group).value_or(0);
     const std::optional<ShardMove> move = LeastAdvancedMove(group, number);
     if (!polls.empty() && !(move && IsUnderWay(*move))) return FollowPoll(group, polls.back());
@@ -91,8 +88,8 @@ class MoveChain {
   // True if the calls have ended with a yes, and the new owner has gone on.
   bool IsOver(const ShardMove& move) const {
     const std::vector<Talk> talks = TalksAbout(move);
-    return !talks.empty() && talks.back().agrees() != false && !IsUnderWay(move) &&
-           scene_.NumberOf(move.to) > move.number;
+    if (talks.empty() || talks.back().agrees() == false || IsUnderWay(move)) return false;
+    return scene_.NumberOf(move.to) > move.number || !PollsOf(move.to).empty();
   }
 
  private:
@@ -100,6 +97,12 @@ class MoveChain {
     if (std::ranges::count(out_.seen, sentence) == 0) out_.seen.push_back(std::move(sentence));
   }
   void Blame(std::string step) { out_.step = std::move(step); }
+
+  std::vector<Talk> PollsOf(Party group) const {
+    return scene_.TalksOf(scene_.journal.Find(scene_.lately(), [&](const Exchange& e) {
+      return e.from == group && e.to == kControllers;
+    }));
+  }
 
   // Returns true if the group's leader may have lost some of its state with a snapshot.
   bool SayRecovery(Party group, sim::Nanos since) {
@@ -272,6 +275,7 @@ bool FindBlockedShard(const Scene& scene, Party group, size_t shard, sim::Diagno
   if (!last || last->to != group) return false;
   MoveChain chain(scene, diagnosis);
   const bool never_asks =
+      scene.AdoptionOf(group) == nullptr &&
       scene.journal
           .Find(0, [&](const Exchange& e) { return e.from == group && e.to == kControllers; })
           .empty();

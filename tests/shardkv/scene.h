@@ -47,7 +47,8 @@ struct Talk {
   const Journal::Exchange* answer = nullptr;  // the most telling one of the last answers
 
   const Journal::Exchange& last() const { return *calls.back(); }
-  std::optional<bool> agrees() const;
+  std::optional<bool> agrees() const;  // false if there is no answer
+  bool is_refused() const { return answer != nullptr && agrees() == false; }
   std::string method() const;
 };
 
