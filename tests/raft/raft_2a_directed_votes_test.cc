@@ -99,10 +99,12 @@ LAB_TEST(Raft2A, VoteOutlastsHeartbeat, 4, "A heartbeat does not clear a vote") 
 LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the same moment") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
-  for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
+  // With pre-votes, two candidates seldom meet in other tests. So this one plays more rounds.
+  const auto rounds = [&] { return director.has_pre_votes() ? 30 : 10; };
+  for (int round = 0; round < rounds() && director.HasTimeForRound(); ++round) {
     const int voter = director.AwaitSettledLeader();
     // A leader may disregard both candidates (section 6).
-    if (round % 2 == 1) {
+    if (round % 2 == 1 || round >= 10) {
       director.Depose(voter, cluster.After(voter));
       director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
     }
