@@ -4,6 +4,7 @@
 // in 5A.
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -130,12 +131,13 @@ LAB_TEST(Coord5B, LateCreate, 12, "A request that comes after the end of its ses
   cluster.MayEnd(0);
   labrpc::Network& network = cluster.servers().network();
   // The request waits on its way to a server, or between that server and the leader.
-  const bool reaches_server = cluster.chance().Chance(1, 2, "reaches");
+  // Its retries wait, too: they might count as signs of life.
+  bool reaches_server = cluster.chance().Chance(1, 2, "reaches");
   const std::string text = cluster.NewText();
-  network.Hold([&cluster, reaches_server, text](const labrpc::Call& call) {
+  network.Hold([&cluster, &reaches_server, text](const labrpc::Call& call) {
     if (call.state != labrpc::Call::State::kRequestSent) return false;
     const bool is_create = call.args.find(text) != call.args.npos;
-    if (call.from == cluster.NodeOf(0)) return !reaches_server || !is_create;
+    if (call.from == cluster.NodeOf(0)) return !is_create || !std::exchange(reaches_server, false);
     return is_create && !call.method.starts_with("Raft.");
   });
   cluster.Begin(0, {Ephemeral(Create(cluster.NewPath(0), text))});

@@ -2,6 +2,7 @@
 
 #include "tests/coord/homes.h"
 
+#include <iterator>
 #include <string>
 
 #include "absl/strings/str_format.h"
@@ -30,12 +31,15 @@ size_t NodesAtHome(CoordCluster& cluster, int reader, int client) {
 }
 
 void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout) {
+  const auto count_at = [&](int server) {
+    const auto answers =
+        cluster.Probe({coord::Sync(), coord::Children(CoordCluster::HomeOf(client))}, server);
+    return answers.has_value() ? std::ssize(answers->back().children) : -1;
+  };
   const auto diagnose = [&](const coord_diagnosis::Evidence& run) {
-    const auto answers = cluster.Probe({coord::Children(CoordCluster::HomeOf(client))}, run.leader);
-    const bool is_gone = run.leader.has_value() && answers.has_value() &&
-                         answers->front().code == coord::Code::kOk &&
-                         answers->front().children.empty();
-    return coord_diagnosis::LateEnd(run, client, is_gone);
+    const bool is_gone_only_at_leader = run.leader.has_value() && count_at(*run.leader) == 0 &&
+                                        count_at(cluster.servers().After(*run.leader)) > 0;
+    return coord_diagnosis::LateEnd(run, client, is_gone_only_at_leader);
   };
   const absl::Duration limit = LongestSilence(timeout);
   const absl::Time end = sim::Now() + limit;

@@ -29,9 +29,22 @@ Standing Leadership::standing() const {
   return {.leads = state.is_leader, .term = state.term};
 }
 
-Standing Leadership::Propose(const Batch& batch) {
+bool Leadership::IsStarted(const Command& command, int64_t term) {
+  sim::MutexLock lock(&mu_);
+  std::pair<int64_t, int64_t>& newest = started_[{command.session, command.kind}];
+  if (std::pair(term, command.number) <= newest) return true;
+  newest = {term, command.number};
+  return false;
+}
+
+Standing Leadership::Propose(const Batch& proposed) {
   const Standing now = standing();
   if (!now.leads) return now;
+  Batch batch;
+  for (const Command& command : proposed.commands) {
+    if (!IsStarted(command, now.term)) batch.commands.push_back(command);
+  }
+  if (batch.commands.empty() && !proposed.commands.empty()) return now;
   const absl::Duration pause = absl::Milliseconds(kBatches.OneOf("pause", {0, 0, 2, 20}));
   if (pause == absl::ZeroDuration() || batch.commands.empty()) {
     raft_->Start(labgob::Encode(batch));

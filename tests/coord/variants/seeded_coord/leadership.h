@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <utility>
 
 #include "absl/time/time.h"
 #include "coord/messages.h"
@@ -23,7 +24,7 @@ class Leadership {
 
   Standing standing() const;
   // Gives the commands to Raft soon, if this server leads.
-  Standing Propose(const Batch& batch);
+  Standing Propose(const Batch& proposed);
   // Notes a sign of life that does not go through the log.
   Standing Hear(const Command& command);
 
@@ -32,6 +33,8 @@ class Leadership {
     int64_t last_index = 0;
     absl::Time at;
   };
+  // True if Raft has got the command in this term. Another copy would only fill the log.
+  bool IsStarted(const Command& command, int64_t term);
   void Flush();
   void WatchTheClock();
   Batch Expired(absl::Time leads_since);
@@ -40,6 +43,8 @@ class Leadership {
   Replica* const replica_;
   sim::Mutex mu_;  // guards the fields below
   Batch collected_;
+  // The term and the number of the newest command, by session and kind.
+  std::map<std::pair<int64_t, Command::Kind>, std::pair<int64_t, int64_t>> started_;
   std::map<int64_t, News> news_;  // by session
 };
 

@@ -31,8 +31,9 @@ void Pulse::Begin() {
         sim::SleepUntil(due);
         continue;
       }
-      sim::Go("beat", [this] { Beat(); });
-      sim::SleepFor(pause);
+      const absl::Time next = sim::Now() + pause;
+      Beat();
+      if (sim::Now() < next) sim::SleepUntil(next);
     }
   });
 }
