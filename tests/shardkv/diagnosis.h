@@ -43,6 +43,11 @@ sim::Diagnosis DiagnoseLateControl(const Scene& scene, sim::NodeId clerk);
 // A rule about the controller's results is broken. The diagnosis of any other rule is empty.
 sim::Diagnosis DiagnoseWrongControl(const Scene& scene, const sim::Rule& rule);
 
+// The clerk has done its part of the transaction; `block` is the result of ClerkWatch.
+void FollowTransaction(const Scene& scene, const ClientWork& late, const ClerkBlock& block,
+                       sim::Diagnosis& diagnosis);
+// A group answers again and again that a key is locked.
+void BlameLock(const Scene& scene, const ClientWork& late, sim::Diagnosis& diagnosis);
 // The step of a clerk that ClerkWatch has found. REQUIRES: block.is_of_clerk().
 std::string StepOfClerk(const ClerkBlock& block, const std::string& clerk);
 // A leader has a request, and answers it with no success, or not at all.

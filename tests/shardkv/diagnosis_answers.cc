@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
+#include "tests/shardkv/anomaly.h"
 #include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/message_reading.h"
 
@@ -20,69 +21,6 @@ namespace {
 
 using Exchange = Journal::Exchange;
 using linearizability::Quoted;
-
-struct Anomaly {
-  enum class Kind : uint8_t { kTwice, kRefused, kMissing, kOther };
-  Kind kind = Kind::kOther;
-  const ClientWork* writer = nullptr;
-  const ClientWork* reader = nullptr;
-  ClientWork::Text write;
-};
-
-// True if a Put may have replaced the write before the read.
-bool MayBeReplaced(const Scene& scene, const Anomaly& pair, const std::string& found) {
-  return std::ranges::any_of(scene.work, [&](const ClientWork& work) {
-    if (work.is_refused || work.returned < pair.writer->began) return false;
-    return std::ranges::any_of(work.writes, [&](const ClientWork::Text& put) {
-      return put.is_whole && put.key == pair.write.key && put.text != pair.write.text &&
-             work.began <= pair.reader->returned && found.starts_with(put.text);
-    });
-  });
-}
-
-Anomaly::Kind KindOf(const Scene& scene, const Anomaly& pair, const std::string& found) {
-  const size_t first = found.find(pair.write.text);
-  if (first == std::string::npos) {
-    const bool must_see = !pair.writer->is_refused && pair.writer->returned <= pair.reader->began;
-    return must_see && !MayBeReplaced(scene, pair, found) ? Anomaly::Kind::kMissing
-                                                          : Anomaly::Kind::kOther;
-  }
-  if (pair.writer->is_refused) return Anomaly::Kind::kRefused;
-  const bool is_twice = found.find(pair.write.text, first + 1) != std::string::npos;
-  return is_twice ? Anomaly::Kind::kTwice : Anomaly::Kind::kOther;
-}
-
-// Returns the clearest pair of a write and a read among the witnesses.
-std::optional<Anomaly> FindAnomaly(const Scene& scene, const std::vector<size_t>& witness) {
-  constexpr size_t kMostWitnesses = 20;
-  std::optional<Anomaly> best;
-  const size_t count = std::min(witness.size(), kMostWitnesses);
-  for (size_t i = 0; i < count * count; ++i) {
-    const ClientWork& writer = scene.work[witness[i / count]];
-    const ClientWork& reader = scene.work[witness[i % count]];
-    for (const ClientWork::Text& write : writer.writes) {
-      for (const ClientWork::Text& read : reader.reads) {
-        if (read.key != write.key || write.text.empty()) continue;
-        Anomaly pair{.writer = &writer, .reader = &reader, .write = write};
-        pair.kind = KindOf(scene, pair, read.text);
-        if (!best || pair.kind < best->kind) best = pair;
-      }
-    }
-  }
-  return best;
-}
-
-// The last answer of a group that the client has heard.
-const Exchange* AnswerTo(const Scene& scene, const ClientWork& work) {
-  const Journal::Exchanges answers = scene.journal.Find(work.began, [&](const Exchange& e) {
-    return e.call.from == work.node && e.to > 0 && e.is_heard && e.answered_at <= work.returned;
-  });
-  const auto agreed = std::ranges::find_if(answers.rbegin(), answers.rend(), [](const Exchange* e) {
-    return Agrees(e->call.reply) != false;
-  });
-  if (agreed != answers.rend()) return *agreed;
-  return answers.empty() ? nullptr : answers.back();
-}
 
 class TextTrail {
  public:
@@ -175,7 +113,7 @@ class TextTrail {
 
   // A move lies in between unless the writer's group had the shard from it, or it began too late.
   void SayMoves() {
-    const Exchange* done = AnswerTo(scene_, writer_);
+    const Exchange* done = scene_.AnswerTo(writer_);
     for (const ShardMove& move : scene_.Moves()) {
       if (move.shard != scene_.ShardOf(anomaly_.write.key) || move.from == shardkv::kNobody)
         continue;
@@ -217,7 +155,7 @@ class TextTrail {
     std::set<Party> groups = {scene_.OwnerOf(anomaly_.write.key)};
     for (const ShardMove& move : moves_) groups.insert({move.from, move.to});
     for (const Exchange* request : requests_) groups.insert(request->to);
-    if (const Exchange* read = AnswerTo(scene_, reader_)) groups.insert(read->to);
+    if (const Exchange* read = scene_.AnswerTo(reader_)) groups.insert(read->to);
     const Journal::Event* recovery = nullptr;  // the first one, with a snapshot if possible
     for (const Journal::Event& event : scene_.journal.events()) {
       if (event.kind == Journal::Event::Kind::kAdoption || event.at < writer_.began ||
@@ -233,7 +171,7 @@ class TextTrail {
     if (has_recovery_) Say(Describe(*recovery));
   }
 
-  // What the groups of the writer have done while it was open.
+  // Counts the entries of the writer's groups while the writer was open.
   void SayProtocol() {
     std::set<Party> groups;
     for (const std::string& key : writer_.keys) groups.insert(scene_.OwnerOf(key));
@@ -246,7 +184,7 @@ class TextTrail {
   // Returns true if a clerk has taken a refusal for an answer, or a read has no entry.
   bool BlameAnswer() {
     for (const ClientWork* work : {&writer_, &reader_}) {
-      const Exchange* answer = AnswerTo(scene_, *work);
+      const Exchange* answer = scene_.AnswerTo(*work);
       if (answer == nullptr || work->is_open() || work->is_transaction) continue;
       if (Agrees(answer->call.reply) == false) {
         Say(absl::StrCat(Capitalized(work->name), " returned after the answer ",
@@ -337,22 +275,6 @@ sim::Diagnosis DiagnoseWrongAnswer(const Scene& scene, const std::vector<size_t>
   }
   if (!anomaly) return {};
   return TextTrail(scene, *anomaly, std::ranges::any_of(witness, is_plain)).Follow();
-}
-
-sim::Diagnosis DiagnoseEarlyReturn(const Scene& scene, const ClientWork& write) {
-  const Exchange* answer = AnswerTo(scene, write);
-  if (answer == nullptr) {
-    return {.seen = {"No answer of a group has reached the clerk."},
-            .step = "the clerk: it must try again until it succeeds"};
-  }
-  return {.seen = {absl::StrFormat("The clerk returned after n%d had answered %s.", answer->call.to,
-                                   ShowMessage(answer->call.reply)),
-                   scene.DescribeLog(answer->to, write.began, write.returned)},
-          .step = Agrees(answer->call.reply) == false
-                      ? "the clerk: it must not take a refusal for a result"
-                      : "the way of a request through Raft: the server may answer only when its "
-                        "own entry is applied",
-          .servers = {write.node, answer->call.to}};
 }
 
 }  // namespace tests

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <set>
-#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/move_progress.h"
 
 namespace tests {
 namespace {
@@ -20,10 +20,6 @@ class MoveChain {
  public:
   MoveChain(const Scene& scene, sim::Diagnosis& diagnosis) : scene_(scene), out_(diagnosis) {}
 
-  bool IsBehind(Party group, int64_t number) const {
-    return scene_.NumberOf(group).value_or(number) < number;
-  }
-
   // The group adopts no further configuration.
   void FollowAdoption(Party group) {
     if (!waiting_.insert(group).second) {
@@ -32,10 +28,11 @@ class MoveChain {
     }
     Say(scene_.DescribeAdoption(group));
     if (BlameRaft(scene_, group, out_) || BlameIdleLeader(group)) return;
-    const std::vector<Talk> polls = PollsOf(group);
+    const std::vector<Talk> polls = progress_.PollsOf(group);
     const int64_t number = scene_.NumberOf(group).value_or(0);
-    const std::optional<ShardMove> move = LeastAdvancedMove(group, number);
-    if (!polls.empty() && !(move && IsUnderWay(*move))) return FollowPoll(group, polls.back());
+    const std::optional<ShardMove> move = progress_.LeastAdvancedMove(group, number);
+    if (!polls.empty() && !(move && progress_.IsUnderWay(*move)))
+      return FollowPoll(group, polls.back());
     if (!scene_.HealthOf(group).has_majority) {
       Say("The test has switched it off. It should have finished its moves before that.");
     } else if (polls.empty()) {
@@ -53,7 +50,7 @@ class MoveChain {
   std::vector<Talk> SayMove(const ShardMove& move) {
     Say(absl::StrFormat("Configuration %d moves shard %d from %s to %s.", move.number, move.shard,
                         NameOf(move.from), NameOf(move.to)));
-    std::vector<Talk> talks = TalksAbout(move);
+    std::vector<Talk> talks = progress_.TalksAbout(move);
     const size_t first = talks.size() - std::min<size_t>(talks.size(), 3);
     for (size_t i = first; i < talks.size(); ++i) Say(scene_.Describe(talks[i]));
     return talks;
@@ -80,29 +77,11 @@ class MoveChain {
                        OrSnapshot(caller, scene_.BeginOf(move.number))));
   }
 
-  bool IsUnderWay(const ShardMove& move) const {
-    const std::vector<Talk> talks = TalksAbout(move);
-    return !talks.empty() && talks.back().last().call.sent_at >= scene_.lately();
-  }
-
-  // True if the calls have ended with a yes, and the new owner has gone on.
-  bool IsOver(const ShardMove& move) const {
-    const std::vector<Talk> talks = TalksAbout(move);
-    if (talks.empty() || talks.back().agrees() == false || IsUnderWay(move)) return false;
-    return scene_.NumberOf(move.to) > move.number || !PollsOf(move.to).empty();
-  }
-
  private:
   void Say(std::string sentence) {
     if (std::ranges::count(out_.seen, sentence) == 0) out_.seen.push_back(std::move(sentence));
   }
   void Blame(std::string step) { out_.step = std::move(step); }
-
-  std::vector<Talk> PollsOf(Party group) const {
-    return scene_.TalksOf(scene_.journal.Find(scene_.lately(), [&](const Exchange& e) {
-      return e.from == group && e.to == kControllers;
-    }));
-  }
 
   // Returns true if the group's leader may have lost some of its state with a snapshot.
   bool SayRecovery(Party group, sim::Nanos since) {
@@ -163,7 +142,7 @@ class MoveChain {
   void FollowSilence(const ShardMove& move) {
     Say("Neither group has called the other one about this shard.");
     for (const Party group : {move.to, move.from}) {
-      if (IsBehind(group, move.number)) return FollowAdoption(group);
+      if (progress_.IsBehind(group, move.number)) return FollowAdoption(group);
     }
     if (BlameIdleLeader(move.to) || BlameIdleLeader(move.from)) return;
     Say(scene_.DescribeAdoption(move.to));
@@ -175,7 +154,7 @@ class MoveChain {
 
   void FollowRefusal(const ShardMove& move, const Talk& talk) {
     const Party called = talk.last().to;
-    if (IsBehind(called, move.number)) return FollowAdoption(called);
+    if (progress_.IsBehind(called, move.number)) return FollowAdoption(called);
     Say(scene_.DescribeAdoption(called));
     if (!scene_.HealthOf(called).has_majority) {
       Say("The test has switched that group off. The move had enough time before that.");
@@ -194,7 +173,7 @@ class MoveChain {
   // The last call was answered, and the answer is a yes or cannot be read.
   void FollowAnswer(const ShardMove& move, const Talk& talk) {
     const Party caller = talk.last().from;
-    if (!talk.agrees() && IsBehind(talk.last().to, move.number)) {
+    if (!talk.agrees() && progress_.IsBehind(talk.last().to, move.number)) {
       return FollowAdoption(talk.last().to);
     }
     if (BlameIdleLeader(caller) || BlameIdleLeader(talk.last().to)) return;
@@ -214,56 +193,11 @@ class MoveChain {
                        "entry that installs, deletes or confirms the shard", or_snapshot));
   }
 
-  // The calls that name the shard. If no call names any shard, all calls between the two groups.
-  std::vector<Talk> TalksAbout(const ShardMove& move) const {
-    const auto is_in = [&](Party party) { return party == move.from || party == move.to; };
-    const auto is_about = [&](const Exchange& e) {
-      if (!e.is_between_groups() || !is_in(e.from)) return false;
-      const std::optional<int64_t> shard = ShardIn(e.call.args);
-      if (!shard) return is_in(e.to) && e.from != e.to;
-      const int64_t number = NumberIn(e.call.args).value_or(move.number);
-      return shard == move.shard && (number == move.number || !IsMove(move.shard, number));
-    };
-    return scene_.TalksOf(scene_.journal.Find(scene_.BeginOf(move.number), is_about));
-  }
-
-  bool IsMove(size_t shard, int64_t number) const {
-    return std::ranges::any_of(moves_, [&](const ShardMove& move) {
-      return move.shard == shard && move.number == number && move.from != shardkv::kNobody;
-    });
-  }
-
-  std::optional<ShardMove> LeastAdvancedMove(Party group, int64_t number) const {
-    std::optional<ShardMove> least;
-    std::pair<bool, int64_t> least_rank;
-    for (const ShardMove& move : moves_) {
-      if (move.number != number || move.from == shardkv::kNobody) continue;
-      if (move.from != group && move.to != group) continue;
-      const std::pair<bool, int64_t> rank(
-          !IsUnderWay(move), std::ranges::count(TalksAbout(move), true, &Talk::agrees));
-      if (!least || rank < least_rank) std::tie(least, least_rank) = std::pair(move, rank);
-    }
-    return least;
-  }
-
   const Scene& scene_;
   sim::Diagnosis& out_;
-  const std::vector<ShardMove> moves_ = scene_.Moves();
+  const MoveProgress progress_{scene_};
   std::set<Party> waiting_;  // the groups that the chain has passed
 };
-
-// True if some client has used the shard at its new owner.
-bool WasServedAfter(const Scene& scene, const ShardMove& move) {
-  const Journal::Event* adoption = scene.AdoptionOf(move.from, move.number);
-  if (adoption == nullptr) return false;
-  return std::ranges::any_of(scene.work, [&](const ClientWork& work) {
-    const auto is_in_shard = [&](const std::string& key) {
-      return scene.ShardOf(key) == move.shard;
-    };
-    return work.began > adoption->at && !work.is_open() &&
-           std::ranges::any_of(work.keys, is_in_shard);
-  });
-}
 
 }  // namespace
 
@@ -274,24 +208,27 @@ bool FindBlockedShard(const Scene& scene, Party group, size_t shard, sim::Diagno
   }
   if (!last || last->to != group) return false;
   MoveChain chain(scene, diagnosis);
+  const MoveProgress progress(scene);
   const bool never_asks =
       scene.AdoptionOf(group) == nullptr &&
       scene.journal
           .Find(0, [&](const Exchange& e) { return e.from == group && e.to == kControllers; })
           .empty();
-  if (never_asks || chain.IsBehind(group, last->number)) {
+  if (never_asks || progress.IsBehind(group, last->number)) {
     chain.FollowAdoption(group);
     return true;
   }
-  if (last->from == shardkv::kNobody || chain.IsOver(*last) || WasServedAfter(scene, *last))
+  if (last->from == shardkv::kNobody || progress.IsOver(*last) || progress.WasServedAfter(*last)) {
     return false;
+  }
   chain.FollowMove(*last);
   return true;
 }
 
 bool FindBlockedAdoption(const Scene& scene, Party group, sim::Diagnosis& diagnosis) {
   MoveChain chain(scene, diagnosis);
-  if (scene.configs.empty() || !chain.IsBehind(group, scene.configs.rbegin()->first)) return false;
+  if (scene.configs.empty() || !MoveProgress(scene).IsBehind(group, scene.configs.rbegin()->first))
+    return false;
   chain.FollowAdoption(group);
   return true;
 }

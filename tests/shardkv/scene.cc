@@ -40,6 +40,10 @@ std::optional<bool> Talk::agrees() const {
   return answer == nullptr ? std::optional(false) : Agrees(answer->call.reply);
 }
 
+bool Talk::says_locked() const {
+  return answer != nullptr && HasValueLike(answer->call.reply, "Lock");
+}
+
 std::string Talk::method() const { return shown::Name(last().call.method); }
 
 RaftHealth Scene::HealthOf(Party party) const {
@@ -97,6 +101,17 @@ const Journal::Event* Scene::LastRecovery(sim::NodeId server, sim::Nanos since,
   return last;
 }
 
+const Journal::Exchange* Scene::AnswerTo(const ClientWork& work) const {
+  const Journal::Exchanges answers = journal.Find(work.began, [&](const Journal::Exchange& e) {
+    return e.call.from == work.node && e.to > 0 && e.is_heard && e.answered_at <= work.returned;
+  });
+  const auto agreed = std::ranges::find_if(
+      answers.rbegin(), answers.rend(),
+      [](const Journal::Exchange* e) { return Agrees(e->call.reply) != false; });
+  if (agreed != answers.rend()) return *agreed;
+  return answers.empty() ? nullptr : answers.back();
+}
+
 std::vector<Talk> Scene::TalksOf(const Journal::Exchanges& calls) const {
   std::map<std::tuple<Party, Party, std::string, std::optional<int64_t>>, Talk> by_subject;
   for (const Journal::Exchange* exchange : calls) {
@@ -111,6 +126,11 @@ std::vector<Talk> Scene::TalksOf(const Journal::Exchanges& calls) const {
   }
   std::ranges::sort(talks, {}, [](const Talk& talk) { return talk.last().call.id; });
   return talks;
+}
+
+std::vector<Talk> Scene::RecentTalks(
+    const ClientWork& work, const std::function<bool(const Journal::Exchange&)>& matches) const {
+  return TalksOf(journal.Find(std::max(lately(), work.began), matches));
 }
 
 std::string Scene::Describe(const Talk& talk) const {

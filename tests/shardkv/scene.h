@@ -6,6 +6,7 @@
 #define RAFTLAB_TESTS_SHARDKV_SCENE_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -49,6 +50,7 @@ struct Talk {
   const Journal::Exchange& last() const { return *calls.back(); }
   std::optional<bool> agrees() const;  // false if there is no answer
   bool is_refused() const { return answer != nullptr && agrees() == false; }
+  bool says_locked() const;
   std::string method() const;
 };
 
@@ -84,8 +86,13 @@ struct Scene {
   std::optional<int64_t> NumberOf(Party group) const;
   // The last restart or loaded snapshot of the server between these moments, or null.
   const Journal::Event* LastRecovery(sim::NodeId server, sim::Nanos since, sim::Nanos until) const;
+  // The last answer of a group that the client has heard, a success if possible; or null.
+  const Journal::Exchange* AnswerTo(const ClientWork& work) const;
   // The talk with the latest call comes last.
   std::vector<Talk> TalksOf(const Journal::Exchanges& calls) const;
+  // The same for the matching calls of the last seconds, while the work was open.
+  std::vector<Talk> RecentTalks(const ClientWork& work,
+                                const std::function<bool(const Journal::Exchange&)>& matches) const;
 
   // Whole sentences.
   std::string Describe(const Talk& talk) const;

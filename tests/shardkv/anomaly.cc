@@ -1,0 +1,55 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/shardkv/anomaly.h"
+
+#include <algorithm>
+#include <string>
+
+namespace tests {
+namespace {
+
+// True if a Put may have replaced the write before the read.
+bool MayBeReplaced(const Scene& scene, const Anomaly& pair, const std::string& found) {
+  return std::ranges::any_of(scene.work, [&](const ClientWork& work) {
+    if (work.is_refused || work.returned < pair.writer->began) return false;
+    return std::ranges::any_of(work.writes, [&](const ClientWork::Text& put) {
+      return put.is_whole && put.key == pair.write.key && put.text != pair.write.text &&
+             work.began <= pair.reader->returned && found.starts_with(put.text);
+    });
+  });
+}
+
+Anomaly::Kind KindOf(const Scene& scene, const Anomaly& pair, const std::string& found) {
+  const size_t first = found.find(pair.write.text);
+  if (first == std::string::npos) {
+    const bool must_see = !pair.writer->is_refused && pair.writer->returned <= pair.reader->began;
+    return must_see && !MayBeReplaced(scene, pair, found) ? Anomaly::Kind::kMissing
+                                                          : Anomaly::Kind::kOther;
+  }
+  if (pair.writer->is_refused) return Anomaly::Kind::kRefused;
+  const bool is_twice = found.find(pair.write.text, first + 1) != std::string::npos;
+  return is_twice ? Anomaly::Kind::kTwice : Anomaly::Kind::kOther;
+}
+
+}  // namespace
+
+std::optional<Anomaly> FindAnomaly(const Scene& scene, const std::vector<size_t>& witness) {
+  constexpr size_t kMostWitnesses = 20;
+  std::optional<Anomaly> best;
+  const size_t count = std::min(witness.size(), kMostWitnesses);
+  for (size_t i = 0; i < count * count; ++i) {
+    const ClientWork& writer = scene.work[witness[i / count]];
+    const ClientWork& reader = scene.work[witness[i % count]];
+    for (const ClientWork::Text& write : writer.writes) {
+      for (const ClientWork::Text& read : reader.reads) {
+        if (read.key != write.key || write.text.empty()) continue;
+        Anomaly pair{.writer = &writer, .reader = &reader, .write = write};
+        pair.kind = KindOf(scene, pair, read.text);
+        if (!best || pair.kind < best->kind) best = pair;
+      }
+    }
+  }
+  return best;
+}
+
+}  // namespace tests

@@ -1,0 +1,194 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The chain of a transaction, behind its clerk.
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "linearizability/kv_model.h"
+#include "tests/cluster/shown.h"
+#include "tests/shardkv/diagnosis.h"
+
+namespace tests {
+namespace {
+
+using Exchange = Journal::Exchange;
+
+class TransactionChain {
+ public:
+  TransactionChain(const Scene& scene, const ClientWork& late, ClerkBlock block,
+                   sim::Diagnosis& diagnosis)
+      : scene_(scene), late_(late), block_(std::move(block)), out_(diagnosis) {
+    for (const std::string& key : late.keys) owners_.insert(scene.OwnerOf(key));
+    owners_.erase(shardkv::kNobody);
+  }
+
+  void Follow() {
+    for (const Party group : owners_) {
+      if (FindBlockedAdoption(scene_, group, out_)) return;
+    }
+    const auto takes_part = [&](const Exchange& e) {
+      if (e.from == kClients) return e.call.from == late_.node && e.to > 0;
+      return e.is_between_groups() && (owners_.contains(e.from) || owners_.contains(e.to));
+    };
+    std::vector<Talk> talks = scene_.RecentTalks(late_, takes_part);
+    if (const auto locked = std::ranges::find_if(talks, &Talk::says_locked);
+        locked != talks.end()) {
+      SayTalks({*locked});
+      SayMethods(talks);
+      return FollowLock();
+    }
+    for (const std::string& key : late_.keys) {
+      if (FindBlockedShard(scene_, scene_.OwnerOf(key), scene_.ShardOf(key), out_)) return;
+    }
+    if (block_.step == ClerkBlock::Step::kNoAnswer)
+      talks = scene_.TalksOf(scene_.journal.Find(late_.began, takes_part));
+    SayTalks(talks);
+    for (const Party group : owners_) Say(scene_.DescribeLog(group, late_.began));
+
+    if (FindUnpreparedGroup() || FindRefusedCall(talks)) return;
+    Blame(block_.step == ClerkBlock::Step::kNoAnswer
+              ? "the coordinator: it waits for ever for a vote, or for a group to finish"
+              : "the votes above, and the coordinator's decision on them: attempts end, but the "
+                "transaction does not");
+  }
+
+  void FollowLock() {
+    const ClientWork* rival = nullptr;  // the last one that has begun, or else that has returned
+    size_t passed = 0;
+    for (const ClientWork& work : scene_.work) {
+      if (&work == &late_ || std::ranges::find_first_of(work.keys, late_.keys) == work.keys.end()) {
+        continue;
+      }
+      passed += work.began > late_.began && !work.is_open() && work.returned >= scene_.lately();
+      if (!work.is_transaction) continue;
+      if (rival == nullptr || !rival->is_open() || work.is_open()) rival = &work;
+    }
+    if (passed > 1) {
+      Say(
+          absl::StrFormat("A key is locked each time. In the last 5 s, %d younger transactions on "
+                          "these keys have returned.",
+                          passed));
+      Blame(
+          "the rule that lets a refused transaction through: its age, and the keys that a group "
+          "keeps for it");
+      return;
+    }
+    Say("A key stays locked, although no transaction on these keys gets through.");
+    Say(rival == nullptr ? "No other transaction has named one of these keys."
+                         : absl::StrCat("The last other one with such a key is ", rival->name,
+                                        ", which ", FateOf(*rival), "."));
+    Blame(rival == nullptr
+              ? "the check whether a key is locked, or kept for another transaction; or the end of "
+                "this transaction's earlier attempts"
+              : "the freeing of keys: a group must hear the decision or ask for it, and then "
+                "finish. It must not keep keys for a transaction that does not come back");
+  }
+
+ private:
+  void Say(std::string sentence) { out_.seen.push_back(std::move(sentence)); }
+  bool Blame(std::string step) {
+    out_.step = std::move(step);
+    return true;
+  }
+
+  bool HasText(const std::string& bytes) const {
+    return std::ranges::any_of(late_.writes, [&](const ClientWork::Text& write) {
+      return absl::StrContains(bytes, write.text);
+    });
+  }
+
+  void SayTalks(const std::vector<Talk>& talks) {
+    constexpr size_t kMostTalks = 4;
+    size_t said = 0;
+    for (size_t i = talks.size(); i > 0 && said < kMostTalks; --i) {
+      const std::string sentence = scene_.Describe(talks[i - 1]);
+      if (std::ranges::count(out_.seen, sentence) > 0) continue;
+      Say(sentence);
+      ++said;
+    }
+  }
+
+  void SayMethods(const std::vector<Talk>& talks) {
+    std::set<std::string> methods;
+    for (const Talk& talk : talks) {
+      if (talk.last().is_between_groups() && methods.size() < 8) methods.insert(talk.method());
+    }
+    if (methods.empty()) return Say("In the last 5 s, no group has called a group.");
+    Say("In the last 5 s, the groups have called only " + absl::StrJoin(methods, ", ") + ".");
+  }
+
+  bool FindUnpreparedGroup() {
+    for (const ClientWork::Text& write : late_.writes) {
+      const Party group = scene_.OwnerOf(write.key);
+      const auto has_text = [&](const std::string& bytes) {
+        return absl::StrContains(bytes, write.text);
+      };
+      const auto entries = scene_.journal.EntriesOf(group, late_.began);
+      if (group == shardkv::kNobody || std::ranges::any_of(entries, [&](const auto* entry) {
+            return has_text(entry->step.data);
+          })) {
+        continue;
+      }
+      const auto calls = scene_.journal.Find(
+          late_.began, [&](const Exchange& e) { return e.to == group && has_text(e.call.args); });
+      Say(absl::StrFormat("No entry of %s has the text %s, so that group has never prepared.",
+                          NameOf(group), linearizability::Quoted(write.text)));
+      if (calls.empty()) return Blame("the coordinator: it must ask each group with a key");
+      return Blame(absl::StrCat("the handler of ", shown::Name(calls.back()->call.method), " in ",
+                                NameOf(group), ": it gets the steps, but they reach no entry"));
+    }
+    return false;
+  }
+
+  bool FindRefusedCall(const std::vector<Talk>& talks) {
+    for (const Talk& talk : talks) {
+      if (!talk.last().is_between_groups() || talk.agrees() != false) continue;
+      // A coordinator that is still at work refuses questions about its decision.
+      if (block_.step == ClerkBlock::Step::kNoAnswer &&
+          scene_.journal.PartyOf(block_.server) == talk.last().to &&
+          !HasText(talk.last().call.args)) {
+        continue;
+      }
+      if (!scene_.HealthOf(talk.last().to).has_majority) {
+        Say(Capitalized(NameOf(talk.last().to)) +
+            " is down, and the transaction does not need it.");
+        return Blame("the step that waits for the answer to " + talk.method());
+      }
+      return Blame(absl::StrCat("the handler of ", talk.method(), " in ", NameOf(talk.last().to),
+                                ", and the servers that it is sent to: it does not succeed"));
+    }
+    return false;
+  }
+
+  std::string FateOf(const ClientWork& work) const {
+    if (!work.is_open()) return "returned at " + shown::Time(work.returned);
+    const bool is_silent =
+        scene_.RecentTalks(late_, [&](const Exchange& e) { return e.call.from == work.node; })
+            .empty();
+    return is_silent ? "has not returned; its clerk has stopped calling" : "has not returned";
+  }
+
+  const Scene& scene_;
+  const ClientWork& late_;
+  const ClerkBlock block_;
+  sim::Diagnosis& out_;
+  std::set<Party> owners_;
+};
+
+}  // namespace
+
+void FollowTransaction(const Scene& scene, const ClientWork& late, const ClerkBlock& block,
+                       sim::Diagnosis& diagnosis) {
+  TransactionChain(scene, late, block, diagnosis).Follow();
+}
+
+void BlameLock(const Scene& scene, const ClientWork& late, sim::Diagnosis& diagnosis) {
+  TransactionChain(scene, late, {}, diagnosis).FollowLock();
+}
+
+}  // namespace tests
