@@ -28,10 +28,10 @@ bool IsSure(const MutantResult& result) {
                              &MutantTest::uncertain);
 }
 
-Fate FateOfControl(const Mutant& control, const MutantResult& result) {
+Fate FateOfControl(const MutantResult& result) {
   if (AnyKill(result)) return Fate::kFailed;
   if (!IsSure(result)) return Fate::kFault;
-  return SkippedTests(result).size() > MostSkippedTests(control) ? Fate::kSkips : Fate::kKilled;
+  return SkippedTests(result).empty() ? Fate::kKilled : Fate::kSkips;
 }
 
 bool IsKilledByItsStage(const Mutant& mutant, const MutantResult& result) {
@@ -180,7 +180,7 @@ std::optional<Kill> ShownKill(const Mutant& mutant, const MutantResult& result) 
 Fate FateOf(const Mutant& mutant, const MutantResult& result) {
   if (!result.problem.empty()) return mutant.generated() ? Fate::kDropped : Fate::kBroken;
   if (!result.fault.empty()) return Fate::kFault;
-  if (mutant.control) return FateOfControl(mutant, result);
+  if (mutant.control) return FateOfControl(result);
   if (mutant.generated()) return AnyKill(result) ? Fate::kKilled : Fate::kSurvived;
   const Fate killed = NamesTheRule(mutant, result) == false ? Fate::kMisnamed : Fate::kKilled;
   if (result.witness.killed()) return killed;

@@ -29,11 +29,6 @@ inline constexpr uint64_t kEveryTest = 20;
 inline constexpr double kEnoughCpuSeconds = 30;
 // Students and graders run this many seeds by default.
 inline constexpr uint64_t kUsualSeeds = 10;
-// A skipped test checks nothing, and a person must decide its points. So a control may skip only
-// this many tests: none for a file NAME.variant or a draw, and two for a folder or a patch.
-inline size_t MostSkippedTests(const Mutant& control) {
-  return control.path.ends_with(".variant") || control.draw > 0 ? 0 : 2;
-}
 
 // The runs of one test on one mutant.
 struct MutantTest {
@@ -135,7 +130,7 @@ enum class Fate {
   kBroken,     // nothing to run: the patch does not apply, or the code does not compile
   kDropped,    // a generated edit that does not compile
   kFailed,     // a control failed
-  kSkips,      // a control skipped more than MostSkippedTests()
+  kSkips,      // a control skipped so many runs of a test that its points would stay open
   kFault,      // a fault of the framework
 };
 Fate FateOf(const Mutant& mutant, const MutantResult& result);

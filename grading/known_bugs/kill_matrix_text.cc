@@ -41,7 +41,7 @@ std::string Details(const ZooEntry& entry) {
   }
   if (FateOf(mutant, result) == Fate::kSkips) {
     absl::StrAppend(&text, "  it skips most runs of ", absl::StrJoin(SkippedTests(result), ", "),
-                    "; this control may skip ", Plural(MostSkippedTests(mutant), "test"), "\n");
+                    ", so these points would stay open\n");
   }
   if (FateOf(mutant, result) == Fate::kOpen) {
     absl::StrAppend(&text, "  it is still alive: run it with --seeds ", SeedsToKill(mutant), "\n");

@@ -217,23 +217,39 @@ TEST(KillMatrixTest, AControlMustPass) {
             Fate::kFault);
 }
 
-TEST(KillMatrixTest, AControlMaySkipTwoTests) {
+TEST(KillMatrixTest, AControlMustEarnAllPoints) {
   const Mutant control{.name = "odd", .control = true};
   const Failing skip{1, Verdict::kSkip};
-  const Failures two = {{"Raft2A.A", skip}, {"Raft2A.B", skip}};
   const Failures three = {{"Raft2A.A", skip}, {"Raft2A.B", skip}, {"Raft2B.C", skip}};
   MutantPlan plan = Plan();
   plan.seeds = 1;
-  EXPECT_EQ(FateOf(control, RunAll(plan, control, two)), Fate::kKilled);
-  EXPECT_EQ(FateOf(control, RunAll(plan, control, three)), Fate::kSkips);
-  const Mutant strict{.name = "odd", .path = "odd.variant", .control = true};
-  EXPECT_EQ(FateOf(strict, RunAll(plan, strict, {{"Raft2A.A", skip}})), Fate::kSkips);
+  EXPECT_EQ(FateOf(control, RunAll(plan, control, {{"Raft2A.A", skip}})), Fate::kSkips);
   EXPECT_TRUE(IsBad(Fate::kSkips));
   // Rare skips leave enough runs for a grade. The summary still lists them.
   plan.seeds = 5;
   const MutantResult rare = RunAll(plan, control, three);
   EXPECT_EQ(FateOf(control, rare), Fate::kKilled);
   EXPECT_THAT(ZooSummary(plan, {{control, rare}}), HasSubstr("odd: Raft2B.C, 1 of 5; seed 1: "));
+}
+
+TEST(KillMatrixTest, ADrawRunsMoreSeedsOnlyAfterASkip) {
+  const Mutant draw{.name = "seeded", .control = true, .draw = 17};
+  const MutantResult result = RunAll(Plan(), draw, {{"Raft2A.A", {1, Verdict::kSkip}}});
+  EXPECT_EQ(result.tests.front().seeds(), kUsualSeeds);
+  EXPECT_EQ(result.tests.back().seeds(), 1);
+  EXPECT_EQ(FateOf(draw, result), Fate::kKilled);
+  const MutantResult failed = RunAll(Plan(), draw, {{"Raft2A.A", {1, Verdict::kSafety}}});
+  EXPECT_THAT(MutantLine({draw, failed}, 0), HasSubstr("Raft2A.A seed 17,"));
+}
+
+TEST(KillMatrixTest, AnyTestMayKillAGeneratedEdit) {
+  Mutant edit = Bug(2);
+  edit.kind = "generated";
+  for (const char* test : {"Raft2A.A", "Raft2B.C"}) {
+    EXPECT_EQ(FateOf(edit, RunAll(Plan(), edit, {{test, {3, Verdict::kSafety}}})), Fate::kKilled);
+  }
+  EXPECT_EQ(FateOf(edit, RunAll(Plan(), edit, {})), Fate::kSurvived);
+  EXPECT_FALSE(IsBad(FateOf(edit, {.problem = "does not compile"})));
 }
 
 TEST(KillMatrixTest, WhatCannotBeBuiltIsBroken) {

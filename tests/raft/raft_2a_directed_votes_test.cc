@@ -126,8 +126,8 @@ LAB_TEST(Raft2A, SplitVote, 2, "Two candidates that voted for themselves try aga
   director.Heal();
   AwaitElected(
       cluster,
-      "Two of three servers can reach each other, and both had voted for themselves. Does a "
-      "candidate begin a new term after each timeout? (Figure 2, Rules for Candidates, rule 4)");
+      "Two of three servers can reach each other, and both had voted for themselves. A candidate "
+      "begins a new term after each timeout (Figure 2, Rules for Candidates, rule 4)");
 }
 
 // Figure 2, Rules for Candidates, rule 4. With pre-votes, an election rarely fails by chance.

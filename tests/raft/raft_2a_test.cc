@@ -25,9 +25,7 @@ LAB_TEST(Raft2A, InitialElection, 9, "One leader is elected and stays") {
   SleepMillis(2000);
   const int64_t later = cluster.CheckTerms();
   if (later != term) {
-    world.Warn(sim::kJudge,
-               "the term changed though nothing failed: are heartbeats frequent enough, and "
-               "election timeouts long enough?");
+    world.Warn(sim::kJudge, "the term changed though nothing failed");
   }
   cluster.AwaitOneLeader();
 }

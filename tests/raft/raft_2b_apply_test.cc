@@ -149,9 +149,9 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
         cluster.Fail(raft_rules::kApplyEach,
                      absl::StrFormat(
                          "n%d knew at %.3f s that index %d is committed, but has not applied it. "
-                         "Was a wake-up lost? Before each wait, the fiber that applies entries "
-                         "must look at the commit index again, under the same lock. Or does "
-                         "lastApplied jump over entries? (Figure 2, Rules for All Servers, rule 1)",
+                         "Before each wait, the fiber that applies entries "
+                         "must look at the commit index again, under the same lock. lastApplied "
+                         "must not jump over entries (Figure 2, Rules for All Servers, rule 1)",
                          server, known_at, index));
       }
     }

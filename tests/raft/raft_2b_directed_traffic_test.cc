@@ -19,10 +19,9 @@ LAB_TEST(Raft2B, CountAfterElections, 1, "A leader's earlier terms cause no hear
     director.Elect(leader, {cluster.After(leader), cluster.After(leader, 2)});
   }
   SleepMillis(1000);
-  cluster.CheckIdle(
-      absl::StrFormat("n%d has led several terms. Does each fiber that sends "
-                      "heartbeats end with its term?",
-                      leader));
+  cluster.CheckIdle(absl::StrFormat(
+      "n%d has led several terms. Each fiber that sends heartbeats must end with its term",
+      leader));
 }
 
 }  // namespace

@@ -32,8 +32,8 @@ LAB_TEST(Raft2B, RPCBytes, 3, "Each command is sent to each peer once") {
     cluster.Fail(
         raft_rules::kBytes,
         absl::StrFormat("%d bytes were sent for %d commands of %d bytes to 2 followers; wanted at "
-                        "most %d, about one copy per follower. Does the leader send an entry again "
-                        "before a reply can arrive, or the whole log each time?",
+                        "most %d, about one copy per follower. A leader should not send an entry "
+                        "again before a reply can arrive",
                         sent, kCommands, kSize, allowed));
   }
 }

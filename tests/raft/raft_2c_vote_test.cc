@@ -199,12 +199,13 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
     has_voted |= vote != nullptr;
     if (vote == nullptr) SleepMillis(1000);  // a server may refuse all votes soon after its boot
     if (vote == nullptr || saved >= ReadVoteRequest(*vote).term) continue;
-    cluster.Fail(raft_rules::kSaveVote,
-                 absl::StrFormat(
-                     "n%d voted for n%d in term %d, crashed, and is back in term %d. Has a save "
-                     "of older state come last? Encode and save under the same lock. currentTerm "
-                     "and votedFor are persistent state (Figure 2)",
-                     voter, vote->from, ReadVoteRequest(*vote).term, saved));
+    cluster.Fail(
+        raft_rules::kSaveVote,
+        absl::StrFormat(
+            "n%d voted for n%d in term %d, crashed, and is back in term %d. Encode and save under "
+            "the same lock, or a save of older state may come last. currentTerm "
+            "and votedFor are persistent state (Figure 2)",
+            voter, vote->from, ReadVoteRequest(*vote).term, saved));
   }
   if (!has_voted) Skip(absl::StrFormat("n%d granted none of %d votes", voter, delivered));
 }

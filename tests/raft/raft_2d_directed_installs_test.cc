@@ -209,8 +209,8 @@ LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,
     cluster.Fail(
         raft_rules::kLeaderStays,
         absl::StrFormat("n%d lost its lead of term %d, though it could always reach n%d. Only n%d "
-                        "was cut off, and needed a snapshot. Does that snapshot delay the "
-                        "heartbeats to other followers? (Figure 2, Rules for Leaders, rule 1)",
+                        "was cut off, and needed a snapshot. A snapshot must not delay the "
+                        "heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
                         leader, term, present, absent));
   }
 }

@@ -219,8 +219,8 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
     cluster.Fail(
         raft_rules::kInstallApplies,
         absl::StrFormat("n%d accepted a snapshot through index %d from n%d, but its service "
-                        "has not got it after %s. Does InstallSnapshot() wake the fiber "
-                        "that applies entries? No later entry may come (Figure 13, rule 8)",
+                        "has not got it after %s. The service needs it even if no later entry "
+                        "comes (Figure 13, rule 8)",
                         follower, index, leader, raft_rules::kInstallApplies.Shown()));
   });
 }

@@ -45,8 +45,7 @@ LAB_TEST(Raft2D, FreesMemory, 1, "Compacted entries take no memory") {
         raft_rules::kFreeMemory,
         absl::StrFormat("the memory of n%d has grown by more than %d KB during %d commands "
                         "of %d KB, though snapshots have replaced them. A snapshot frees "
-                        "its entries (section 7). Does the log, a queue or a waiting fiber "
-                        "still hold them?",
+                        "its entries (section 7). No log, queue or waiting fiber may keep them",
                         server, kMostGrowth / 1000, kCommands, kLargeCommandBytes / 1000));
   }
 }

@@ -58,8 +58,8 @@ LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
   if (millis > most) {
     reads.cluster().Fail(
         raft_rules::kReadSpeed,
-        absl::StrFormat("a read takes %d ms on average; wanted at most %d. Do heartbeats leave at "
-                        "once for a read? Do their replies wake the read?",
+        absl::StrFormat("a read takes %d ms on average; wanted at most %d. Heartbeats must leave "
+                        "at once for a read, and their replies must wake the read",
                         millis, most));
   }
   CheckReadsNeedNoEntries(reads);

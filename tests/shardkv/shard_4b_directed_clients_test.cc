@@ -216,7 +216,7 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
         shardkv_rules::kServedMeanwhile,
         absl::StrFormat("%d operations on a shard that does not move took %s, while group 101 "
                         "waited for a shard from group 100, which is down; wanted less than %s. "
-                        "Do requests of clients wait for another group?",
+                        "Such requests must not wait for another group",
                         kOperations, absl::FormatDuration(took),
                         shardkv_rules::kServedMeanwhile.Shown()));
   }

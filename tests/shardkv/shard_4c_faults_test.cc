@@ -313,8 +313,8 @@ LAB_TEST(Shard4C, Forgets, 1, "Old transactions take no room on the disks") {
     service.transactions.Fail(
         shardkv_rules::kForgetTransactions,
         absl::StrFormat("after 30 transactions, the groups had %d bytes on their disks, and after "
-                        "300 they have %d, though the keys have the same short texts. When may a "
-                        "group forget a transaction?",
+                        "300 they have %d, though the keys have the same short texts. A group must "
+                        "forget a finished transaction",
                         before, after));
   }
   service.transactions.CheckAll(0);
@@ -331,8 +331,8 @@ LAB_TEST(Shard4C, Speed, 1, "Transactions are fast while nobody disturbs them") 
     service.transactions.Fail(
         shardkv_rules::kTransactionSpeed,
         absl::StrFormat("a transaction took %.0f ms in the mean, though no other client was there. "
-                        "A few messages and saves need less than 10 ms; %s are allowed. Does "
-                        "somebody wait for a timer?",
+                        "A few messages and saves need less than 10 ms; %s are allowed. No step of "
+                        "a transaction may wait for a timer",
                         millis, shardkv_rules::kTransactionSpeed.Shown()));
   }
   service.transactions.CheckAll(0);
