@@ -129,12 +129,12 @@ Found FindStaleBallot(const View& view, const Exchanges& exchanges, NodeId propo
                            Shown(one.promised)),
                  StrFormat("At %s, n%d still sent a Prepare with the lower ballot %s.",
                            At(last->call->sent), proposer, Shown(last->ballot))},
-        .step = StrFormat(
-            last->ballot == one.ballot
-                ? "The choice of a new ballot on n%d: it uses the same ballot again."
-                : "The handling of a refusal on n%d, which must note the named ballot. Then its "
-                  "choice of the next ballot.",
-            proposer),
+        .step = last->ballot == one.ballot
+                    ? StrFormat("The choice of a new ballot on n%d: it uses the same ballot again.",
+                                proposer)
+                    : StrFormat("The handling of a refusal on n%d, which must note the named "
+                                "ballot. Then its choice of the next ballot.",
+                                proposer),
         .servers = {proposer}};
   }
   return std::nullopt;

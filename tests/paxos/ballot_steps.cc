@@ -132,11 +132,13 @@ Diagnosis StepOf(const View& view, const Exchanges& exchanges, const Exchange& n
   if (Is(rule, rules::kOneProposal)) return BlameSecondProposal(exchanges, now);
   if (Is(rule, rules::kPromisesFirst)) return BlameEarlyAccept(view, exchanges, now);
   if (!Is(rule, rules::kOwnBallot) && !Is(rule, rules::kMessageFields)) return {};
-  return {.step = StrFormat(now.is_accept ? "The ballot that n%d puts into an Accept: it may "
-                                            "propose only with a ballot of its own."
-                                          : "The choice of a new ballot on n%d, and the making of "
-                                            "its Prepare.",
-                            now.call->from)};
+  return {.step =
+              now.is_accept
+                  ? StrFormat("The ballot that n%d puts into an Accept: it may propose only with a "
+                              "ballot of its own.",
+                              now.call->from)
+                  : StrFormat("The choice of a new ballot on n%d, and the making of its Prepare.",
+                              now.call->from)};
 }
 
 }  // namespace
