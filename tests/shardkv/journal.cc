@@ -35,9 +35,9 @@ void Journal::Observe(const labrpc::Call& call, sim::Nanos now) {
 void Journal::Applied(sim::NodeId node, raft::ApplyMsg step, sim::Nanos now) {
   if (step.kind == raft::ApplyMsg::Kind::kSnapshot) Add({Event::Kind::kSnapshot, node, now});
   if (step.kind != raft::ApplyMsg::Kind::kCommand) return;
-  std::deque<Entry>& log = logs_[PartyOf(node)];
-  if (!log.empty() && step.index <= log.back().step.index) return;
-  if (Reserve(sizeof(Entry) + step.data.size())) log.push_back({std::move(step), now});
+  const Party party = PartyOf(node);
+  if (step.index <= last_index(party) || !Reserve(sizeof(Entry) + step.data.size())) return;
+  logs_[party].push_back({std::move(step), now});
 }
 
 void Journal::Learn(const shardkv::Config& config) {
@@ -47,6 +47,11 @@ void Journal::Learn(const shardkv::Config& config) {
 Party Journal::PartyOf(sim::NodeId node) const {
   const auto party = parties_.find(node);
   return party == parties_.end() ? kClients : party->second;
+}
+
+int64_t Journal::last_index(Party party) const {
+  const auto log = logs_.find(party);
+  return log == logs_.end() ? 0 : log->second.back().step.index;
 }
 
 Journal::Exchanges Journal::Find(sim::Nanos since,
@@ -79,10 +84,11 @@ std::map<int64_t, shardkv::Config> Journal::Configs() const {
   return configs;
 }
 
+bool Journal::is_complete() const { return bytes_ <= kMostBytes; }
+
 bool Journal::Reserve(size_t bytes) {
   bytes_ += bytes;
-  is_complete_ = bytes_ <= kMostBytes;
-  return is_complete_;
+  return is_complete();
 }
 
 }  // namespace tests

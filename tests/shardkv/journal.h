@@ -66,10 +66,12 @@ class Journal {
 
   size_t shards() const { return shards_; }
   Party PartyOf(sim::NodeId node) const;
+  // False if the run had more bytes than the journal keeps. Then it lacks the end of the run.
+  bool is_complete() const;
   // The calls that were sent at `since` or later, and match.
   Exchanges Find(sim::Nanos since, const std::function<bool(const Exchange&)>& matches) const;
-  // False if old calls or entries were dropped to save memory.
-  bool is_complete() const { return is_complete_; }
+  // Of the last command in the party's log.
+  int64_t last_index(Party party) const;
   std::vector<const Entry*> EntriesOf(Party party, sim::Nanos since,
                                       sim::Nanos until = sim::kNever) const;
   const std::vector<Event>& events() const { return events_; }
@@ -87,7 +89,6 @@ class Journal {
   std::vector<Event> events_;
   std::map<int64_t, shardkv::Config> configs_;
   size_t bytes_ = 0;
-  bool is_complete_ = true;
 };
 
 }  // namespace tests

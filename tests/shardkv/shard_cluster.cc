@@ -325,6 +325,15 @@ Config ShardCluster::Query(int64_t number, int control) {
 
 // ---- Events for the oracles. ----
 
+// Most applied entries are known from another server, and decoding them again is expensive.
+bool ShardCluster::MayBeNews(sim::NodeId node) {
+  const Party party = journal_.PartyOf(node);
+  if (party == kOtherControllers) return false;
+  const Cluster& servers = party == kControllers ? *controller_ : group(GroupOf(node));
+  return servers.last_committed() > journal_.last_index(party) ||
+         !world().disk(node).snapshot.empty() || servers.installs() > 0;
+}
+
 void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
                                const std::string& bytes) {
   sim::World& world = machines_.world();
@@ -335,7 +344,7 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
     const Kind kind = has_snapshot ? Kind::kRestartFromSnapshot : Kind::kRestart;
     if (!world.disk(node).state.empty()) journal_.Add({kind, node, world.now()});
   }
-  if (event == "apply") {
+  if (event == "apply" && MayBeNews(node)) {
     auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
     if (msg.ok() && msg->kind == raft::ApplyMsg::Kind::kSnapshot) configs_.LoadedSnapshot(node);
     if (msg.ok()) journal_.Applied(node, *std::move(msg), world.now());

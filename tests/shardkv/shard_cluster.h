@@ -168,6 +168,8 @@ class ShardCluster : public KvClients {
   void SetLinks(const std::vector<int>& nodes, const std::vector<int>& others, bool up);
   // A server of a group has booted or reports an event.
   void HandleEvent(sim::NodeId node, const std::string& event, const std::string& bytes);
+  // False if the step that the server has just applied is a known entry, and no snapshot.
+  bool MayBeNews(sim::NodeId node);
   void HandleMessage(const labrpc::Call& call);
   void Returns(int client, const std::string& key) override;
   std::vector<const Cluster*> CarriedOutBy(int client) override;

@@ -40,7 +40,7 @@ Scene ShardCluster::SceneOf(std::vector<ClientWork> work) {
 }
 
 sim::Diagnosis ShardCluster::Diagnose(Symptom symptom, const std::vector<size_t>& operations) {
-  if (operations.empty()) return {};
+  if (operations.empty() || !journal_.is_complete()) return {};
   std::vector<ClientWork> work;
   for (const linearizability::KvOperation& operation : history()) {
     work.push_back(WorkOf(operation));
@@ -64,7 +64,7 @@ void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
 
 void ShardCluster::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  failure.diagnosis = std::move(diagnosis);
+  if (journal_.is_complete()) failure.diagnosis = std::move(diagnosis);
   sim::Fail(std::move(failure));
 }
 
