@@ -158,7 +158,7 @@ std::string Shown(const std::string& message) {
     const size_t end = text.find('}', at);
     text.erase(at, end == std::string::npos ? end : end + 1 - at);
   }
-  if (text.size() > kMostChars) text.replace(kMostChars, std::string::npos, "..");
+  if (text.size() > kMostChars) text = text.substr(0, kMostChars) + "..";
   std::ranges::replace_if(
       text, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
   return text;
