@@ -65,11 +65,13 @@ bool Disk::Flush() {
 }
 
 void Disk::Await(int64_t change) {
+  mutex_.AssertHeld();
   if (saved_ < change) Flush();
   while (saved_ < change) save_ended_.Wait(&mutex_);
 }
 
 void Disk::SaveNextChanges() {
+  mutex_.AssertHeld();
   while (saved_ == changes_) changed_.Wait(&mutex_);
   Save();
   save_ended_.WakeAll();
