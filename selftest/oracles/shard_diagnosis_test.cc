@@ -22,7 +22,7 @@ using shardkv::Config;
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
-using Kind = Journal::Event::Kind;
+using Kind = ShardJournal::Event::Kind;
 
 enum class Error : uint8_t { kOk, kWrongGroup, kLocked };
 struct Request {
@@ -100,7 +100,7 @@ class ShardDiagnosis : public testing::Test {
     Call(kClient, server, "Do", Request{"x1y"}, Reply{error});
   }
 
-  Scene MakeScene() const { return {journal_, clerks_, now_, health_, work_, changes_}; }
+  ShardScene MakeScene() const { return {journal_, clerks_, now_, health_, work_, changes_}; }
   static std::string Text(const sim::Diagnosis& diagnosis) {
     return absl::StrJoin(diagnosis.seen, " ") + " STEP " + diagnosis.step;
   }
@@ -112,7 +112,7 @@ class ShardDiagnosis : public testing::Test {
                      .keys = {kKey},
                      .writes = {{kKey, "x1y", false}},
                      .is_transaction = is_transaction});
-    const Scene scene = MakeScene();
+    const ShardScene scene = MakeScene();
     return Text(DiagnoseLateWork(scene, scene.work.back()));
   }
   // The client writes at this server.
@@ -134,7 +134,7 @@ class ShardDiagnosis : public testing::Test {
     return Text(DiagnoseWrongAnswer(MakeScene(), {0, 1}));
   }
 
-  Journal journal_{2};
+  ShardJournal journal_{2};
   ClerkWatch clerks_;
   std::map<Party, RaftHealth> health_;
   std::vector<ClientWork> work_;

@@ -9,7 +9,7 @@ namespace tests {
 namespace {
 
 // True if a Put may have replaced the write before the read.
-bool MayBeReplaced(const Scene& scene, const Anomaly& pair, const std::string& found) {
+bool MayBeReplaced(const ShardScene& scene, const Anomaly& pair, const std::string& found) {
   return std::ranges::any_of(scene.work, [&](const ClientWork& work) {
     if (work.is_refused || work.returned < pair.writer->began) return false;
     return std::ranges::any_of(work.writes, [&](const ClientWork::Text& put) {
@@ -19,7 +19,7 @@ bool MayBeReplaced(const Scene& scene, const Anomaly& pair, const std::string& f
   });
 }
 
-Anomaly::Kind KindOf(const Scene& scene, const Anomaly& pair, const std::string& found) {
+Anomaly::Kind KindOf(const ShardScene& scene, const Anomaly& pair, const std::string& found) {
   const size_t first = found.find(pair.write.text);
   if (first == std::string::npos) {
     const bool must_see = !pair.writer->is_refused && pair.writer->returned <= pair.reader->began;
@@ -33,7 +33,7 @@ Anomaly::Kind KindOf(const Scene& scene, const Anomaly& pair, const std::string&
 
 }  // namespace
 
-std::optional<Anomaly> FindAnomaly(const Scene& scene, const std::vector<size_t>& witness) {
+std::optional<Anomaly> FindAnomaly(const ShardScene& scene, const std::vector<size_t>& witness) {
   constexpr size_t kMostWitnesses = 20;
   std::optional<Anomaly> best;
   const size_t count = std::min(witness.size(), kMostWitnesses);

@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "tests/shardkv/scene.h"
+#include "tests/shardkv/shard_scene.h"
 
 namespace tests {
 
@@ -21,8 +21,8 @@ struct Anomaly {
   ClientWork::Text write;
 };
 
-// Returns the clearest pair of a write and a read among these elements of Scene::work.
-std::optional<Anomaly> FindAnomaly(const Scene& scene, const std::vector<size_t>& witness);
+// Returns the clearest pair of a write and a read among these elements of ShardScene::work.
+std::optional<Anomaly> FindAnomaly(const ShardScene& scene, const std::vector<size_t>& witness);
 
 }  // namespace tests
 

@@ -18,40 +18,41 @@
 
 #include "sim/failure.h"
 #include "sim/rule.h"
-#include "tests/shardkv/scene.h"
+#include "tests/shardkv/shard_scene.h"
 
 namespace tests {
 
 // Each Find function adds to the diagnosis, and returns true if it has found the blocked step.
 
 // The group does not get the shard.
-bool FindBlockedShard(const Scene& scene, Party group, size_t shard, sim::Diagnosis& diagnosis);
+bool FindBlockedShard(const ShardScene& scene, Party group, size_t shard,
+                      sim::Diagnosis& diagnosis);
 // The group does not get to the newest configuration.
-bool FindBlockedAdoption(const Scene& scene, Party group, sim::Diagnosis& diagnosis);
+bool FindBlockedAdoption(const ShardScene& scene, Party group, sim::Diagnosis& diagnosis);
 // The last move between two groups, for a test that finds its shard on the old owner's disks.
-sim::Diagnosis DiagnoseKeptShards(const Scene& scene);
+sim::Diagnosis DiagnoseKeptShards(const ShardScene& scene);
 
 // An operation or a transaction has not returned.
-sim::Diagnosis DiagnoseLateWork(const Scene& scene, const ClientWork& late);
-// No order explains these elements of Scene::work.
-sim::Diagnosis DiagnoseWrongAnswer(const Scene& scene, const std::vector<size_t>& witness);
+sim::Diagnosis DiagnoseLateWork(const ShardScene& scene, const ClientWork& late);
+// No order explains these elements of ShardScene::work.
+sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<size_t>& witness);
 // A write has returned without a committed entry.
-sim::Diagnosis DiagnoseEarlyReturn(const Scene& scene, const ClientWork& write);
+sim::Diagnosis DiagnoseEarlyReturn(const ShardScene& scene, const ClientWork& write);
 
 // A call to the controller, from this machine, has not returned.
-sim::Diagnosis DiagnoseLateControl(const Scene& scene, sim::NodeId clerk);
+sim::Diagnosis DiagnoseLateControl(const ShardScene& scene, sim::NodeId clerk);
 // A rule about the controller's results is broken. The diagnosis of any other rule is empty.
-sim::Diagnosis DiagnoseWrongControl(const Scene& scene, const sim::Rule& rule);
+sim::Diagnosis DiagnoseWrongControl(const ShardScene& scene, const sim::Rule& rule);
 
 // The clerk has done its part of the transaction; `block` is the result of ClerkWatch.
-void FollowTransaction(const Scene& scene, const ClientWork& late, const ClerkBlock& block,
+void FollowTransaction(const ShardScene& scene, const ClientWork& late, const ClerkBlock& block,
                        sim::Diagnosis& diagnosis);
 // A group answers again and again that a key is locked.
-void BlameLock(const Scene& scene, const ClientWork& late, sim::Diagnosis& diagnosis);
+void BlameLock(const ShardScene& scene, const ClientWork& late, sim::Diagnosis& diagnosis);
 // The step of a clerk that ClerkWatch has found. REQUIRES: block.is_of_clerk().
 std::string StepOfClerk(const ClerkBlock& block, const std::string& clerk);
 // A leader has a request, and answers it with no success, or not at all.
-void BlameRequest(const Scene& scene, Party party, const ClerkBlock& block,
+void BlameRequest(const ShardScene& scene, Party party, const ClerkBlock& block,
                   sim::Diagnosis& diagnosis);
 
 }  // namespace tests

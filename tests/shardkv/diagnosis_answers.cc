@@ -19,13 +19,13 @@
 namespace tests {
 namespace {
 
-using Exchange = Journal::Exchange;
+using Exchange = ShardJournal::Exchange;
 using linearizability::Quoted;
 
 class TextTrail {
  public:
   // `has_plain` is true if a plain operation is among the witnesses.
-  TextTrail(const Scene& scene, const Anomaly& anomaly, bool has_plain)
+  TextTrail(const ShardScene& scene, const Anomaly& anomaly, bool has_plain)
       : scene_(scene), anomaly_(anomaly), has_plain_(has_plain) {}
 
   sim::Diagnosis Follow() && {
@@ -71,7 +71,7 @@ class TextTrail {
   }
 
   // The state of a follower does not matter as long as it only refuses.
-  bool HasAnsweredAfter(const Journal::Event& event) const {
+  bool HasAnsweredAfter(const ShardJournal::Event& event) const {
     return !scene_.journal
                 .Find(event.at,
                       [&](const Exchange& e) {
@@ -100,7 +100,8 @@ class TextTrail {
     constexpr size_t kMostEntries = 4;
     for (const auto& [group, health] : scene_.health) {
       std::vector<std::string> places;
-      for (const Journal::Entry* entry : scene_.journal.EntriesOf(group, writer_.began, end_)) {
+      for (const ShardJournal::Entry* entry :
+           scene_.journal.EntriesOf(group, writer_.began, end_)) {
         if (!HasText(entry->step.data) || places.size() == kMostEntries) continue;
         places.push_back(
             absl::StrFormat("%s at %s", KindOfMessage(entry->step.data), shown::Time(entry->at)));
@@ -117,7 +118,7 @@ class TextTrail {
     for (const ShardMove& move : scene_.Moves()) {
       if (move.shard != scene_.ShardOf(anomaly_.write.key) || move.from == shardkv::kNobody)
         continue;
-      const Journal::Event* cut = scene_.AdoptionOf(move.from, move.number);
+      const ShardJournal::Event* cut = scene_.AdoptionOf(move.from, move.number);
       const sim::Nanos begin = scene_.BeginOf(move.number);
       const bool is_at_old_owner = done != nullptr && done->to == move.from &&
                                    !writer_.is_transaction && !HasLaterMove(move, writer_.returned);
@@ -129,11 +130,11 @@ class TextTrail {
     Say(absl::StrFormat("Configuration %d moves the key's shard, %d, from %s to %s.%s", move.number,
                         move.shard, NameOf(move.from), NameOf(move.to),
                         moves_.size() > 1 ? " More moves follow." : ""));
-    if (const Journal::Event* cut = scene_.AdoptionOf(move.from, move.number)) {
+    if (const ShardJournal::Event* cut = scene_.AdoptionOf(move.from, move.number)) {
       Say(absl::StrFormat("The old owner adopted it at %s.", shown::Time(cut->at)));
     }
     if (writer_.is_transaction) return;
-    const Journal::Exchanges carriers = scene_.journal.Find(0, [&](const Exchange& e) {
+    const ShardJournal::Exchanges carriers = scene_.journal.Find(0, [&](const Exchange& e) {
       return e.is_between_groups() && e.call.sent_at <= end_ &&
              (HasText(e.call.args) || HasText(e.call.reply));
     });
@@ -156,15 +157,15 @@ class TextTrail {
     for (const ShardMove& move : moves_) groups.insert({move.from, move.to});
     for (const Exchange* request : requests_) groups.insert(request->to);
     if (const Exchange* read = scene_.AnswerTo(reader_)) groups.insert(read->to);
-    const Journal::Event* recovery = nullptr;  // the first one, with a snapshot if possible
-    for (const Journal::Event& event : scene_.journal.events()) {
-      if (event.kind == Journal::Event::Kind::kAdoption || event.at < writer_.began ||
+    const ShardJournal::Event* recovery = nullptr;  // the first one, with a snapshot if possible
+    for (const ShardJournal::Event& event : scene_.journal.events()) {
+      if (event.kind == ShardJournal::Event::Kind::kAdoption || event.at < writer_.began ||
           event.at > end_ || !groups.contains(scene_.journal.PartyOf(event.node)) ||
           has_snapshot_) {
         continue;
       }
       if (!HasAnsweredAfter(event)) continue;
-      has_snapshot_ = event.kind != Journal::Event::Kind::kRestart;
+      has_snapshot_ = event.kind != ShardJournal::Event::Kind::kRestart;
       if (recovery == nullptr || has_snapshot_) recovery = &event;
     }
     has_recovery_ = recovery != nullptr;
@@ -250,14 +251,14 @@ class TextTrail {
     }
   }
 
-  const Scene& scene_;
+  const ShardScene& scene_;
   const Anomaly& anomaly_;
   const bool has_plain_;
   const ClientWork& writer_ = *anomaly_.writer;
   const ClientWork& reader_ = *anomaly_.reader;
   const sim::Nanos end_ = std::min(reader_.returned, scene_.now);
   sim::Diagnosis out_;
-  Journal::Exchanges requests_;
+  ShardJournal::Exchanges requests_;
   std::vector<ShardMove> moves_;
   bool has_travelled_ = false;
   bool has_recovery_ = false;
@@ -266,7 +267,7 @@ class TextTrail {
 
 }  // namespace
 
-sim::Diagnosis DiagnoseWrongAnswer(const Scene& scene, const std::vector<size_t>& witness) {
+sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<size_t>& witness) {
   const std::optional<Anomaly> anomaly = FindAnomaly(scene, witness);
   const auto is_plain = [&](size_t i) { return !scene.work[i].is_transaction; };
   const bool is_alone = witness.size() == 1 && !is_plain(witness[0]);

@@ -15,11 +15,11 @@
 namespace tests {
 namespace {
 
-using Exchange = Journal::Exchange;
+using Exchange = ShardJournal::Exchange;
 
 class ClientChain {
  public:
-  ClientChain(const Scene& scene, const ClientWork& late) : scene_(scene), late_(late) {}
+  ClientChain(const ShardScene& scene, const ClientWork& late) : scene_(scene), late_(late) {}
 
   sim::Diagnosis Follow() && {
     SayDeafClients();
@@ -136,17 +136,17 @@ class ClientChain {
     Say(scene_.DescribeAdoption(group));
     Say(scene_.DescribeLog(group, scene_.lately()));
     Say("The group does not have to wait for this shard.");
-    const Journal::Event* recovery = scene_.LastRecovery(block_.server, 0, scene_.now);
+    const ShardJournal::Event* recovery = scene_.LastRecovery(block_.server, 0, scene_.now);
     if (recovery != nullptr) Say(Describe(*recovery));
     const bool has_snapshot =
-        recovery != nullptr && recovery->kind != Journal::Event::Kind::kRestart;
+        recovery != nullptr && recovery->kind != ShardJournal::Event::Kind::kRestart;
     Blame(
         absl::StrCat("the check whether the group serves the shard, and the state that adopting "
                      "a configuration gives to the shard",
                      has_snapshot ? "; or the state in the snapshot" : ""));
   }
 
-  const Scene& scene_;
+  const ShardScene& scene_;
   const ClientWork& late_;
   sim::Diagnosis out_;
   std::set<Party> owners_;
@@ -155,11 +155,11 @@ class ClientChain {
 
 }  // namespace
 
-sim::Diagnosis DiagnoseLateWork(const Scene& scene, const ClientWork& late) {
+sim::Diagnosis DiagnoseLateWork(const ShardScene& scene, const ClientWork& late) {
   return ClientChain(scene, late).Follow();
 }
 
-sim::Diagnosis DiagnoseEarlyReturn(const Scene& scene, const ClientWork& write) {
+sim::Diagnosis DiagnoseEarlyReturn(const ShardScene& scene, const ClientWork& write) {
   const Exchange* answer = scene.AnswerTo(write);
   if (answer == nullptr) {
     return {.seen = {"No answer of a group has reached the clerk."},

@@ -14,18 +14,18 @@
 namespace tests {
 namespace {
 
-using Exchange = Journal::Exchange;
+using Exchange = ShardJournal::Exchange;
 
-Journal::Exchanges CallsOf(const Scene& scene, const ClientWork& change) {
+ShardJournal::Exchanges CallsOf(const ShardScene& scene, const ClientWork& change) {
   return scene.journal.Find(change.began, [&](const Exchange& e) {
     return e.call.from == change.node && e.call.sent_at < change.returned;
   });
 }
 
 // Returns true if the retries of some change differ from its first request.
-bool FindChangedRetry(const Scene& scene, sim::Diagnosis& diagnosis) {
+bool FindChangedRetry(const ShardScene& scene, sim::Diagnosis& diagnosis) {
   for (const ClientWork& change : scene.changes) {
-    const Journal::Exchanges calls = CallsOf(scene, change);
+    const ShardJournal::Exchanges calls = CallsOf(scene, change);
     if (change.is_open() || calls.empty() || calls.front()->call.args == calls.back()->call.args) {
       continue;
     }
@@ -39,14 +39,14 @@ bool FindChangedRetry(const Scene& scene, sim::Diagnosis& diagnosis) {
 }
 
 // Returns true if the log has some change twice.
-bool FindRepeatedEntry(const Scene& scene, sim::Diagnosis& diagnosis) {
+bool FindRepeatedEntry(const ShardScene& scene, sim::Diagnosis& diagnosis) {
   const auto entries = scene.journal.EntriesOf(kControllers, 0);
   for (const ClientWork& change : scene.changes) {
-    const Journal::Exchanges calls = CallsOf(scene, change);
+    const ShardJournal::Exchanges calls = CallsOf(scene, change);
     if (calls.empty()) continue;
     const std::string& request = calls.back()->call.args;
     const auto copies = static_cast<size_t>(std::ranges::count(
-        entries, request, [](const Journal::Entry* entry) { return entry->step.data; }));
+        entries, request, [](const ShardJournal::Entry* entry) { return entry->step.data; }));
     if (copies < 2) continue;
     diagnosis.seen.push_back(absl::StrFormat("%s is in the log %s, with equal bytes: %s.",
                                              Capitalized(change.name), ShowTimes(copies),
@@ -57,8 +57,8 @@ bool FindRepeatedEntry(const Scene& scene, sim::Diagnosis& diagnosis) {
 }
 
 // Looks for fewer configurations than changes that have returned.
-void FindLostChange(const Scene& scene, sim::Diagnosis& diagnosis) {
-  const Journal::Exchanges queries = scene.journal.Find(0, [](const Exchange& e) {
+void FindLostChange(const ShardScene& scene, sim::Diagnosis& diagnosis) {
+  const ShardJournal::Exchanges queries = scene.journal.Find(0, [](const Exchange& e) {
     return e.to == kControllers && NumberIn(e.call.args) == -1 && ConfigIn(e.call.reply);
   });
   if (queries.empty()) return;
@@ -73,7 +73,7 @@ void FindLostChange(const Scene& scene, sim::Diagnosis& diagnosis) {
       absl::StrFormat("%d changes had returned when a Query gave configuration %d as the newest.",
                       returned, newest));
   for (const ClientWork* change : {&scene.changes.front(), &scene.changes.back()}) {
-    const Journal::Exchanges calls = CallsOf(scene, *change);
+    const ShardJournal::Exchanges calls = CallsOf(scene, *change);
     if (calls.empty()) continue;
     diagnosis.seen.push_back(
         absl::StrFormat("n%d sent %s.", change->node, ShowMessage(calls.back()->call.args)));
@@ -83,8 +83,8 @@ void FindLostChange(const Scene& scene, sim::Diagnosis& diagnosis) {
       "duplicates, and the making of the next configuration";
 }
 
-void SayLastAnswer(const Scene& scene, sim::Diagnosis& diagnosis) {
-  const Journal::Exchanges answers = scene.journal.Find(0, [](const Exchange& e) {
+void SayLastAnswer(const ShardScene& scene, sim::Diagnosis& diagnosis) {
+  const ShardJournal::Exchanges answers = scene.journal.Find(0, [](const Exchange& e) {
     return e.from == kClients && e.to == kControllers && e.is_heard &&
            Agrees(e.call.reply) != false;
   });
@@ -100,7 +100,7 @@ void SayLastAnswer(const Scene& scene, sim::Diagnosis& diagnosis) {
     diagnosis.step = absl::StrCat(has_entry ? "" : "the answer to a Query without an entry; or ",
                                   "the execution of a Join, Leave, Move or Query");
   }
-  if (const Journal::Event* recovery = scene.LastRecovery(last.call.to, 0, scene.now)) {
+  if (const ShardJournal::Event* recovery = scene.LastRecovery(last.call.to, 0, scene.now)) {
     diagnosis.seen.push_back(Describe(*recovery));
   }
   if (std::ranges::any_of(answers, [&](const Exchange* e) { return e->call.to != last.call.to; })) {
@@ -123,7 +123,7 @@ std::string StepOfClerk(const ClerkBlock& block, const std::string& clerk) {
   }
 }
 
-void BlameRequest(const Scene& scene, Party party, const ClerkBlock& block,
+void BlameRequest(const ShardScene& scene, Party party, const ClerkBlock& block,
                   sim::Diagnosis& diagnosis) {
   const sim::Nanos since = block.step == ClerkBlock::Step::kNoAnswer
                                ? std::min(block.since, scene.lately())
@@ -137,7 +137,7 @@ void BlameRequest(const Scene& scene, Party party, const ClerkBlock& block,
                          NameOf(party));
 }
 
-sim::Diagnosis DiagnoseLateControl(const Scene& scene, sim::NodeId clerk) {
+sim::Diagnosis DiagnoseLateControl(const ShardScene& scene, sim::NodeId clerk) {
   sim::Diagnosis diagnosis;
   if (BlameRaft(scene, kControllers, diagnosis)) return diagnosis;
   const std::optional<sim::NodeId> leader = scene.HealthOf(kControllers).leader;
@@ -158,7 +158,7 @@ sim::Diagnosis DiagnoseLateControl(const Scene& scene, sim::NodeId clerk) {
   return diagnosis;
 }
 
-sim::Diagnosis DiagnoseWrongControl(const Scene& scene, const sim::Rule& rule) {
+sim::Diagnosis DiagnoseWrongControl(const ShardScene& scene, const sim::Rule& rule) {
   namespace rules = shardkv_rules;
   sim::Diagnosis diagnosis;
   if (&rule == &rules::kBalance || &rule == &rules::kFewestMoves) {

@@ -14,11 +14,11 @@
 namespace tests {
 namespace {
 
-using Exchange = Journal::Exchange;
+using Exchange = ShardJournal::Exchange;
 
 class MoveChain {
  public:
-  MoveChain(const Scene& scene, sim::Diagnosis& diagnosis) : scene_(scene), out_(diagnosis) {}
+  MoveChain(const ShardScene& scene, sim::Diagnosis& diagnosis) : scene_(scene), out_(diagnosis) {}
 
   // The group adopts no further configuration.
   void FollowAdoption(Party group) {
@@ -86,11 +86,11 @@ class MoveChain {
   // Returns true if the group's leader may have lost some of its state with a snapshot.
   bool SayRecovery(Party group, sim::Nanos since) {
     const std::optional<sim::NodeId> leader = scene_.HealthOf(group).leader;
-    const Journal::Event* event =
+    const ShardJournal::Event* event =
         leader ? scene_.LastRecovery(*leader, since, scene_.now) : nullptr;
     if (event == nullptr) return false;
     Say(absl::StrCat(Describe(*event), " It leads ", NameOf(group), "."));
-    return event->kind != Journal::Event::Kind::kRestart;
+    return event->kind != ShardJournal::Event::Kind::kRestart;
   }
   std::string OrSnapshot(Party group, sim::Nanos since) {
     return SayRecovery(group, since) ? "; or the state in the snapshot" : "";
@@ -128,7 +128,7 @@ class MoveChain {
     }
     Say(scene_.DescribeLog(group, scene_.lately()));
     const auto entries = scene_.journal.EntriesOf(group, scene_.lately());
-    const auto has_config = [](const Journal::Entry* entry) {
+    const auto has_config = [](const ShardJournal::Entry* entry) {
       return ConfigIn(entry->step.data).has_value();
     };
     const std::string execution =
@@ -193,7 +193,7 @@ class MoveChain {
                        "entry that installs, deletes or confirms the shard", or_snapshot));
   }
 
-  const Scene& scene_;
+  const ShardScene& scene_;
   sim::Diagnosis& out_;
   const MoveProgress progress_{scene_};
   std::set<Party> waiting_;  // the groups that the chain has passed
@@ -201,7 +201,8 @@ class MoveChain {
 
 }  // namespace
 
-bool FindBlockedShard(const Scene& scene, Party group, size_t shard, sim::Diagnosis& diagnosis) {
+bool FindBlockedShard(const ShardScene& scene, Party group, size_t shard,
+                      sim::Diagnosis& diagnosis) {
   std::optional<ShardMove> last;
   for (const ShardMove& move : scene.Moves()) {
     if (move.shard == shard) last = move;
@@ -225,7 +226,7 @@ bool FindBlockedShard(const Scene& scene, Party group, size_t shard, sim::Diagno
   return true;
 }
 
-bool FindBlockedAdoption(const Scene& scene, Party group, sim::Diagnosis& diagnosis) {
+bool FindBlockedAdoption(const ShardScene& scene, Party group, sim::Diagnosis& diagnosis) {
   MoveChain chain(scene, diagnosis);
   if (scene.configs.empty() || !MoveProgress(scene).IsBehind(group, scene.configs.rbegin()->first))
     return false;
@@ -233,7 +234,7 @@ bool FindBlockedAdoption(const Scene& scene, Party group, sim::Diagnosis& diagno
   return true;
 }
 
-sim::Diagnosis DiagnoseKeptShards(const Scene& scene) {
+sim::Diagnosis DiagnoseKeptShards(const ShardScene& scene) {
   sim::Diagnosis diagnosis;
   const std::vector<ShardMove> moves = scene.Moves();
   if (moves.empty() || moves.back().from == shardkv::kNobody) return diagnosis;

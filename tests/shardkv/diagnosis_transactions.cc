@@ -16,11 +16,11 @@
 namespace tests {
 namespace {
 
-using Exchange = Journal::Exchange;
+using Exchange = ShardJournal::Exchange;
 
 class TransactionChain {
  public:
-  TransactionChain(const Scene& scene, const ClientWork& late, ClerkBlock block,
+  TransactionChain(const ShardScene& scene, const ClientWork& late, ClerkBlock block,
                    sim::Diagnosis& diagnosis)
       : scene_(scene), late_(late), block_(std::move(block)), out_(diagnosis) {
     for (const std::string& key : late.keys) owners_.insert(scene.OwnerOf(key));
@@ -173,7 +173,7 @@ class TransactionChain {
     return is_silent ? "has not returned; its clerk has stopped calling" : "has not returned";
   }
 
-  const Scene& scene_;
+  const ShardScene& scene_;
   const ClientWork& late_;
   const ClerkBlock block_;
   sim::Diagnosis& out_;
@@ -182,12 +182,12 @@ class TransactionChain {
 
 }  // namespace
 
-void FollowTransaction(const Scene& scene, const ClientWork& late, const ClerkBlock& block,
+void FollowTransaction(const ShardScene& scene, const ClientWork& late, const ClerkBlock& block,
                        sim::Diagnosis& diagnosis) {
   TransactionChain(scene, late, block, diagnosis).Follow();
 }
 
-void BlameLock(const Scene& scene, const ClientWork& late, sim::Diagnosis& diagnosis) {
+void BlameLock(const ShardScene& scene, const ClientWork& late, sim::Diagnosis& diagnosis) {
   TransactionChain(scene, late, {}, diagnosis).FollowLock();
 }
 

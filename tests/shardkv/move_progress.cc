@@ -14,14 +14,14 @@ bool MoveProgress::IsBehind(Party group, int64_t number) const {
 }
 
 std::vector<Talk> MoveProgress::PollsOf(Party group) const {
-  return scene_.TalksOf(scene_.journal.Find(scene_.lately(), [&](const Journal::Exchange& e) {
+  return scene_.TalksOf(scene_.journal.Find(scene_.lately(), [&](const ShardJournal::Exchange& e) {
     return e.from == group && e.to == kControllers;
   }));
 }
 
 std::vector<Talk> MoveProgress::TalksAbout(const ShardMove& move) const {
   const auto is_in = [&](Party party) { return party == move.from || party == move.to; };
-  const auto is_about = [&](const Journal::Exchange& e) {
+  const auto is_about = [&](const ShardJournal::Exchange& e) {
     if (!e.is_between_groups() || !is_in(e.from)) return false;
     const std::optional<int64_t> shard = ShardIn(e.call.args);
     if (!shard) return is_in(e.to) && e.from != e.to;
@@ -56,7 +56,7 @@ std::optional<ShardMove> MoveProgress::LeastAdvancedMove(Party group, int64_t nu
 }
 
 bool MoveProgress::WasServedAfter(const ShardMove& move) const {
-  const Journal::Event* adoption = scene_.AdoptionOf(move.from, move.number);
+  const ShardJournal::Event* adoption = scene_.AdoptionOf(move.from, move.number);
   if (adoption == nullptr) return false;
   return std::ranges::any_of(scene_.work, [&](const ClientWork& work) {
     const auto is_in_shard = [&](const std::string& key) {

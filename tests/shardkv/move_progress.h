@@ -9,13 +9,13 @@
 #include <optional>
 #include <vector>
 
-#include "tests/shardkv/scene.h"
+#include "tests/shardkv/shard_scene.h"
 
 namespace tests {
 
 class MoveProgress {
  public:
-  explicit MoveProgress(const Scene& scene) : scene_(scene) {}
+  explicit MoveProgress(const ShardScene& scene) : scene_(scene) {}
 
   // False if the solution does not report its configurations.
   bool IsBehind(Party group, int64_t number) const;
@@ -34,7 +34,7 @@ class MoveProgress {
  private:
   bool IsMove(size_t shard, int64_t number) const;
 
-  const Scene& scene_;
+  const ShardScene& scene_;
   const std::vector<ShardMove> moves_ = scene_.Moves();
 };
 

@@ -337,7 +337,7 @@ bool ShardCluster::MayBeNews(sim::NodeId node) {
 void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
                                const std::string& bytes) {
   sim::World& world = machines_.world();
-  using Kind = Journal::Event::Kind;
+  using Kind = ShardJournal::Event::Kind;
   if (event == "boot") {
     const bool has_snapshot = !world.disk(node).snapshot.empty();
     configs_.Booted(node, has_snapshot);

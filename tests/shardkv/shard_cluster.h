@@ -23,9 +23,9 @@
 #include "tests/kvraft/kv_clients.h"
 #include "tests/raft/cluster.h"
 #include "tests/shardkv/config_oracle.h"
-#include "tests/shardkv/journal.h"
 #include "tests/shardkv/owner_oracle.h"
-#include "tests/shardkv/scene.h"
+#include "tests/shardkv/shard_journal.h"
+#include "tests/shardkv/shard_scene.h"
 
 namespace tests {
 
@@ -133,7 +133,7 @@ class ShardCluster : public KvClients {
   // The same for the oldest open call to the controller.
   [[noreturn]] void FailForLateControl(const sim::Rule& rule, std::string message);
   // The run up to now, with this history.
-  Scene SceneOf(std::vector<ClientWork> work);
+  ShardScene SceneOf(std::vector<ClientWork> work);
   // An operation or a transaction of the client begins.
   void Begins(int client) override;
   // True for a clerk's call to another group than the first one that it has called since Begins().
@@ -185,7 +185,7 @@ class ShardCluster : public KvClients {
   const Options options_;
   ConfigOracle configs_;
   OwnerOracle owners_;
-  Journal journal_{static_cast<size_t>(options_.shards)};
+  ShardJournal journal_{static_cast<size_t>(options_.shards)};
   ClerkWatch clerks_;
   std::vector<ClientWork> changes_;
   std::map<sim::NodeId, sim::Nanos> open_controls_;  // when each open call to the controller began

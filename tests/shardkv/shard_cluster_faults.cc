@@ -88,7 +88,7 @@ void ShardCluster::SetClientLinks(int client, int group, bool up) {
 void ShardCluster::RestartAndRepeatRequests(Cluster& single) {
   constexpr size_t kMostRequests = 30;
   std::vector<labrpc::Call> requests;
-  const Journal::Exchanges all = journal_.Find(0, [&](const Journal::Exchange& exchange) {
+  const ShardJournal::Exchanges all = journal_.Find(0, [&](const ShardJournal::Exchange& exchange) {
     return exchange.call.to == single.NodeOf(0) && exchange.is_answered();
   });
   for (size_t i = all.size(); i > 0 && requests.size() < kMostRequests; --i) {

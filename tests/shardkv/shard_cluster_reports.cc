@@ -33,7 +33,7 @@ ClientWork WorkOf(const linearizability::KvOperation& operation) {
 
 }  // namespace
 
-Scene ShardCluster::SceneOf(std::vector<ClientWork> work) {
+ShardScene ShardCluster::SceneOf(std::vector<ClientWork> work) {
   std::map<Party, RaftHealth> health = {{kControllers, controller_->Health()}};
   for (int number = 0; number < groups(); ++number) health[GidOf(number)] = group(number).Health();
   return {journal_, clerks_, world().now(), std::move(health), std::move(work), changes_};
@@ -47,7 +47,7 @@ sim::Diagnosis ShardCluster::Diagnose(Symptom symptom, const std::vector<size_t>
     work.back().node = NodeOf(static_cast<int>(operation.client));
     work.back().is_deaf = IsDeaf(static_cast<int>(operation.client));
   }
-  const Scene scene = SceneOf(std::move(work));
+  const ShardScene scene = SceneOf(std::move(work));
   if (symptom == Symptom::kWrongAnswer) return DiagnoseWrongAnswer(scene, operations);
   const ClientWork& subject = scene.work[operations.front()];
   return symptom == Symptom::kLate ? DiagnoseLateWork(scene, subject)
@@ -55,7 +55,7 @@ sim::Diagnosis ShardCluster::Diagnose(Symptom symptom, const std::vector<size_t>
 }
 
 void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
-  const Scene scene = SceneOf({});
+  const ShardScene scene = SceneOf({});
   const bool is_about_disks =
       &rule == &shardkv_rules::kDeleteMoved || &rule == &shardkv_rules::kDeleteEverywhere;
   Fail(rule, std::move(message),

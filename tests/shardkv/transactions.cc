@@ -217,7 +217,7 @@ void Transactions::Operate(int client, const Step& step) {
 }
 
 void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::string_view because) {
-  const Scene scene = MakeScene();
+  const ShardScene scene = MakeScene();
   const ClientWork& late = scene.work[number];
   cluster_.Fail(
       rule,
@@ -226,7 +226,7 @@ void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::st
       DiagnoseLateWork(scene, late));
 }
 
-Scene Transactions::MakeScene() {
+ShardScene Transactions::MakeScene() {
   std::vector<ClientWork> work;
   for (const TransactionOperation& operation : *history_) {
     const auto client = static_cast<int>(operation.client);

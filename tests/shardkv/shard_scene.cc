@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/shardkv/scene.h"
+#include "tests/shardkv/shard_scene.h"
 
 #include <algorithm>
 #include <tuple>
@@ -15,17 +15,17 @@
 namespace tests {
 namespace {
 
-using Kind = Journal::Event::Kind;
+using Kind = ShardJournal::Event::Kind;
 
 // Followers refuse most requests. So a success counts most, and then the leader's answer.
-const Journal::Exchange* ChooseAnswer(const Journal::Exchanges& calls,
-                                      std::optional<sim::NodeId> leader) {
+const ShardJournal::Exchange* ChooseAnswer(const ShardJournal::Exchanges& calls,
+                                           std::optional<sim::NodeId> leader) {
   constexpr size_t kLastRound = 5;
-  const Journal::Exchange* best = nullptr;
+  const ShardJournal::Exchange* best = nullptr;
   int best_rank = -1;
   size_t answers = 0;
   for (size_t i = calls.size(); i > 0 && answers < kLastRound; --i) {
-    const Journal::Exchange* exchange = calls[i - 1];
+    const ShardJournal::Exchange* exchange = calls[i - 1];
     if (!exchange->is_answered()) continue;
     ++answers;
     const int rank = Agrees(exchange->call.reply) == true ? 2 : exchange->call.to == leader;
@@ -46,18 +46,18 @@ bool Talk::says_locked() const {
 
 std::string Talk::method() const { return shown::Name(last().call.method); }
 
-RaftHealth Scene::HealthOf(Party party) const {
+RaftHealth ShardScene::HealthOf(Party party) const {
   const auto found = health.find(party);
   return found == health.end() ? RaftHealth{} : found->second;
 }
 
-Party Scene::OwnerOf(const std::string& key) const {
+Party ShardScene::OwnerOf(const std::string& key) const {
   if (configs.empty()) return shardkv::kNobody;
   const Party owner = configs.rbegin()->second.shards[ShardOf(key)];
   return owner > 0 && health.contains(owner) ? owner : shardkv::kNobody;
 }
 
-std::vector<ShardMove> Scene::Moves() const {
+std::vector<ShardMove> ShardScene::Moves() const {
   std::vector<ShardMove> moves;
   std::vector<Party> keepers(journal.shards(), shardkv::kNobody);
   for (int64_t number = 1; configs.contains(number); ++number) {
@@ -70,14 +70,15 @@ std::vector<ShardMove> Scene::Moves() const {
   return moves;
 }
 
-sim::Nanos Scene::BeginOf(int64_t number) const {
+sim::Nanos ShardScene::BeginOf(int64_t number) const {
   if (number < 1 || number > std::ssize(changes)) return 0;
   return changes[static_cast<size_t>(number - 1)].began;
 }
 
-const Journal::Event* Scene::AdoptionOf(Party group, std::optional<int64_t> number) const {
-  const Journal::Event* best = nullptr;
-  for (const Journal::Event& event : journal.events()) {
+const ShardJournal::Event* ShardScene::AdoptionOf(Party group,
+                                                  std::optional<int64_t> number) const {
+  const ShardJournal::Event* best = nullptr;
+  for (const ShardJournal::Event& event : journal.events()) {
     if (event.kind != Kind::kAdoption || journal.PartyOf(event.node) != group) continue;
     if (event.number != number.value_or(event.number)) continue;
     if (best == nullptr || event.number > best->number) best = &event;
@@ -85,36 +86,38 @@ const Journal::Event* Scene::AdoptionOf(Party group, std::optional<int64_t> numb
   return best;
 }
 
-std::optional<int64_t> Scene::NumberOf(Party group) const {
-  if (const Journal::Event* adoption = AdoptionOf(group)) return adoption->number;
-  const bool reports = std::ranges::count(journal.events(), Kind::kAdoption, &Journal::Event::kind);
+std::optional<int64_t> ShardScene::NumberOf(Party group) const {
+  if (const ShardJournal::Event* adoption = AdoptionOf(group)) return adoption->number;
+  const bool reports =
+      std::ranges::count(journal.events(), Kind::kAdoption, &ShardJournal::Event::kind);
   return reports ? std::optional<int64_t>(0) : std::nullopt;
 }
 
-const Journal::Event* Scene::LastRecovery(sim::NodeId server, sim::Nanos since,
-                                          sim::Nanos until) const {
-  const Journal::Event* last = nullptr;
-  for (const Journal::Event& event : journal.events()) {
+const ShardJournal::Event* ShardScene::LastRecovery(sim::NodeId server, sim::Nanos since,
+                                                    sim::Nanos until) const {
+  const ShardJournal::Event* last = nullptr;
+  for (const ShardJournal::Event& event : journal.events()) {
     if (event.kind == Kind::kAdoption || event.node != server) continue;
     if (event.at >= since && event.at <= until) last = &event;
   }
   return last;
 }
 
-const Journal::Exchange* Scene::AnswerTo(const ClientWork& work) const {
-  const Journal::Exchanges answers = journal.Find(work.began, [&](const Journal::Exchange& e) {
-    return e.call.from == work.node && e.to > 0 && e.is_heard && e.answered_at <= work.returned;
-  });
+const ShardJournal::Exchange* ShardScene::AnswerTo(const ClientWork& work) const {
+  const ShardJournal::Exchanges answers =
+      journal.Find(work.began, [&](const ShardJournal::Exchange& e) {
+        return e.call.from == work.node && e.to > 0 && e.is_heard && e.answered_at <= work.returned;
+      });
   const auto agreed = std::ranges::find_if(
       answers.rbegin(), answers.rend(),
-      [](const Journal::Exchange* e) { return Agrees(e->call.reply) != false; });
+      [](const ShardJournal::Exchange* e) { return Agrees(e->call.reply) != false; });
   if (agreed != answers.rend()) return *agreed;
   return answers.empty() ? nullptr : answers.back();
 }
 
-std::vector<Talk> Scene::TalksOf(const Journal::Exchanges& calls) const {
+std::vector<Talk> ShardScene::TalksOf(const ShardJournal::Exchanges& calls) const {
   std::map<std::tuple<Party, Party, std::string, std::optional<int64_t>>, Talk> by_subject;
-  for (const Journal::Exchange* exchange : calls) {
+  for (const ShardJournal::Exchange* exchange : calls) {
     const labrpc::Call& call = exchange->call;
     by_subject[{exchange->from, exchange->to, call.method, ShardIn(call.args)}].calls.push_back(
         exchange);
@@ -128,13 +131,14 @@ std::vector<Talk> Scene::TalksOf(const Journal::Exchanges& calls) const {
   return talks;
 }
 
-std::vector<Talk> Scene::RecentTalks(
-    const ClientWork& work, const std::function<bool(const Journal::Exchange&)>& matches) const {
+std::vector<Talk> ShardScene::RecentTalks(
+    const ClientWork& work,
+    const std::function<bool(const ShardJournal::Exchange&)>& matches) const {
   return TalksOf(journal.Find(std::max(lately(), work.began), matches));
 }
 
-std::string Scene::Describe(const Talk& talk) const {
-  const Journal::Exchange& last = talk.last();
+std::string ShardScene::Describe(const Talk& talk) const {
+  const ShardJournal::Exchange& last = talk.last();
   const labrpc::Call& call = (talk.answer != nullptr ? *talk.answer : last).call;
   const std::string calls = absl::StrFormat(
       "%s has sent %s to %s %s, last at %s: %s.", Capitalized(NameOf(last.from)), talk.method(),
@@ -147,18 +151,18 @@ std::string Scene::Describe(const Talk& talk) const {
                          talk.answer->is_heard ? "" : ", but this answer did not arrive");
 }
 
-std::string Scene::DescribeAdoption(Party group) const {
+std::string ShardScene::DescribeAdoption(Party group) const {
   const std::string name = Capitalized(NameOf(group));
-  const Journal::Event* adoption = AdoptionOf(group);
+  const ShardJournal::Event* adoption = AdoptionOf(group);
   if (adoption == nullptr) return name + " has reported no configuration with ReportAdopted().";
   return absl::StrFormat("%s has been at configuration %d since %s.", name, adoption->number,
                          shown::Time(adoption->at));
 }
 
-std::string Scene::DescribeLog(Party party, sim::Nanos since, sim::Nanos until) const {
+std::string ShardScene::DescribeLog(Party party, sim::Nanos since, sim::Nanos until) const {
   constexpr size_t kMostKinds = 8;
   std::vector<std::pair<std::string, size_t>> kinds;  // in the order of their first entries
-  for (const Journal::Entry* entry : journal.EntriesOf(party, since, until)) {
+  for (const ShardJournal::Entry* entry : journal.EntriesOf(party, since, until)) {
     const std::string kind = KindOfMessage(entry->step.data);
     const auto known = std::ranges::find(kinds, kind, &std::pair<std::string, size_t>::first);
     if (known != kinds.end()) {
@@ -177,7 +181,7 @@ std::string Scene::DescribeLog(Party party, sim::Nanos since, sim::Nanos until) 
                          kinds.empty() ? "no command" : "these commands: " + list);
 }
 
-std::string Describe(const Journal::Event& recovery) {
+std::string Describe(const ShardJournal::Event& recovery) {
   const char* const what = recovery.kind == Kind::kSnapshot  ? "loaded a snapshot of its leader"
                            : recovery.kind == Kind::kRestart ? "restarted without a snapshot"
                                                              : "restarted from a snapshot";
@@ -196,7 +200,7 @@ std::string Capitalized(std::string text) {
   return text;
 }
 
-bool BlameRaft(const Scene& scene, Party party, sim::Diagnosis& diagnosis) {
+bool BlameRaft(const ShardScene& scene, Party party, sim::Diagnosis& diagnosis) {
   const RaftHealth health = scene.HealthOf(party);
   if (!health.has_majority || !health.blocked) return false;
   diagnosis.seen.push_back(absl::StrCat("The Raft of ", NameOf(party), " makes no progress."));

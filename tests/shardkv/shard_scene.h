@@ -2,8 +2,8 @@
 //
 // A failed run of lab 4, with the questions and sentences that its diagnoses share.
 
-#ifndef RAFTLAB_TESTS_SHARDKV_SCENE_H_
-#define RAFTLAB_TESTS_SHARDKV_SCENE_H_
+#ifndef RAFTLAB_TESTS_SHARDKV_SHARD_SCENE_H_
+#define RAFTLAB_TESTS_SHARDKV_SHARD_SCENE_H_
 
 #include <cstdint>
 #include <functional>
@@ -17,7 +17,7 @@
 #include "sim/failure.h"
 #include "tests/cluster/clerk_watch.h"
 #include "tests/oracles/diagnosis/health.h"
-#include "tests/shardkv/journal.h"
+#include "tests/shardkv/shard_journal.h"
 
 namespace tests {
 
@@ -44,10 +44,10 @@ struct ClientWork {
 
 // The calls of one method from one party to another one. Each shard has its own talk.
 struct Talk {
-  Journal::Exchanges calls;
-  const Journal::Exchange* answer = nullptr;  // the most telling one of the last answers
+  ShardJournal::Exchanges calls;
+  const ShardJournal::Exchange* answer = nullptr;  // the most telling one of the last answers
 
-  const Journal::Exchange& last() const { return *calls.back(); }
+  const ShardJournal::Exchange& last() const { return *calls.back(); }
   std::optional<bool> agrees() const;  // false if there is no answer
   bool is_refused() const { return answer != nullptr && agrees() == false; }
   bool says_locked() const;
@@ -61,8 +61,8 @@ struct ShardMove {
   Party to = shardkv::kNobody;
 };
 
-struct Scene {
-  const Journal& journal;
+struct ShardScene {
+  const ShardJournal& journal;
   const ClerkWatch& clerks;
   sim::Nanos now = 0;
   std::map<Party, RaftHealth> health;
@@ -81,18 +81,20 @@ struct Scene {
   // No message about this configuration is older.
   sim::Nanos BeginOf(int64_t number) const;
   // The group's first report of its newest configuration, or of this one. Null if there is none.
-  const Journal::Event* AdoptionOf(Party group, std::optional<int64_t> number = {}) const;
+  const ShardJournal::Event* AdoptionOf(Party group, std::optional<int64_t> number = {}) const;
   // The group's newest configuration. Nothing if the solution does not call ReportAdopted().
   std::optional<int64_t> NumberOf(Party group) const;
   // The last restart or loaded snapshot of the server between these moments, or null.
-  const Journal::Event* LastRecovery(sim::NodeId server, sim::Nanos since, sim::Nanos until) const;
+  const ShardJournal::Event* LastRecovery(sim::NodeId server, sim::Nanos since,
+                                          sim::Nanos until) const;
   // The last answer of a group that the client has heard, a success if possible; or null.
-  const Journal::Exchange* AnswerTo(const ClientWork& work) const;
+  const ShardJournal::Exchange* AnswerTo(const ClientWork& work) const;
   // The talk with the latest call comes last.
-  std::vector<Talk> TalksOf(const Journal::Exchanges& calls) const;
+  std::vector<Talk> TalksOf(const ShardJournal::Exchanges& calls) const;
   // The same for the matching calls of the last seconds, while the work was open.
-  std::vector<Talk> RecentTalks(const ClientWork& work,
-                                const std::function<bool(const Journal::Exchange&)>& matches) const;
+  std::vector<Talk> RecentTalks(
+      const ClientWork& work,
+      const std::function<bool(const ShardJournal::Exchange&)>& matches) const;
 
   // Whole sentences.
   std::string Describe(const Talk& talk) const;
@@ -101,7 +103,7 @@ struct Scene {
   std::string DescribeLog(Party party, sim::Nanos since, sim::Nanos until = sim::kNever) const;
 };
 
-std::string Describe(const Journal::Event& recovery);
+std::string Describe(const ShardJournal::Event& recovery);
 std::string NameOf(Party party);
 
 // "once", "3 times"
@@ -109,8 +111,8 @@ std::string ShowTimes(size_t count);
 std::string Capitalized(std::string text);
 
 // Takes over the diagnosis of the party's Raft. Returns false if that Raft is not blocked.
-bool BlameRaft(const Scene& scene, Party party, sim::Diagnosis& diagnosis);
+bool BlameRaft(const ShardScene& scene, Party party, sim::Diagnosis& diagnosis);
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_SHARDKV_SCENE_H_
+#endif  // RAFTLAB_TESTS_SHARDKV_SHARD_SCENE_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/shardkv/journal.h"
+#include "tests/shardkv/shard_journal.h"
 
 #include <algorithm>
 #include <utility>
@@ -15,7 +15,7 @@ constexpr size_t kMostBytes = size_t{48} << 20;
 
 }  // namespace
 
-void Journal::Observe(const labrpc::Call& call, sim::Nanos now) {
+void ShardJournal::Observe(const labrpc::Call& call, sim::Nanos now) {
   using enum labrpc::Call::State;
   if (call.method.starts_with("Raft.") || call.duplicate || call.state == kHandling) return;
   if (call.state == kRequestSent) {
@@ -32,7 +32,7 @@ void Journal::Observe(const labrpc::Call& call, sim::Nanos now) {
   exchange->answered_at = now;
 }
 
-void Journal::Applied(sim::NodeId node, raft::ApplyMsg step, sim::Nanos now) {
+void ShardJournal::Applied(sim::NodeId node, raft::ApplyMsg step, sim::Nanos now) {
   if (step.kind == raft::ApplyMsg::Kind::kSnapshot) Add({Event::Kind::kSnapshot, node, now});
   if (step.kind != raft::ApplyMsg::Kind::kCommand) return;
   const Party party = PartyOf(node);
@@ -40,22 +40,22 @@ void Journal::Applied(sim::NodeId node, raft::ApplyMsg step, sim::Nanos now) {
   logs_[party].push_back({std::move(step), now});
 }
 
-void Journal::Learn(const shardkv::Config& config) {
+void ShardJournal::Learn(const shardkv::Config& config) {
   if (config.shards.size() == shards_) configs_.try_emplace(config.number, config);
 }
 
-Party Journal::PartyOf(sim::NodeId node) const {
+Party ShardJournal::PartyOf(sim::NodeId node) const {
   const auto party = parties_.find(node);
   return party == parties_.end() ? kClients : party->second;
 }
 
-int64_t Journal::last_index(Party party) const {
+int64_t ShardJournal::last_index(Party party) const {
   const auto log = logs_.find(party);
   return log == logs_.end() ? 0 : log->second.back().step.index;
 }
 
-Journal::Exchanges Journal::Find(sim::Nanos since,
-                                 const std::function<bool(const Exchange&)>& matches) const {
+ShardJournal::Exchanges ShardJournal::Find(
+    sim::Nanos since, const std::function<bool(const Exchange&)>& matches) const {
   Exchanges found;
   for (const Exchange& exchange : exchanges_) {
     if (exchange.call.sent_at >= since && matches(exchange)) found.push_back(&exchange);
@@ -63,8 +63,8 @@ Journal::Exchanges Journal::Find(sim::Nanos since,
   return found;
 }
 
-std::vector<const Journal::Entry*> Journal::EntriesOf(Party party, sim::Nanos since,
-                                                      sim::Nanos until) const {
+std::vector<const ShardJournal::Entry*> ShardJournal::EntriesOf(Party party, sim::Nanos since,
+                                                                sim::Nanos until) const {
   std::vector<const Entry*> found;
   const auto log = logs_.find(party);
   if (log == logs_.end()) return found;
@@ -74,7 +74,7 @@ std::vector<const Journal::Entry*> Journal::EntriesOf(Party party, sim::Nanos si
   return found;
 }
 
-std::map<int64_t, shardkv::Config> Journal::Configs() const {
+std::map<int64_t, shardkv::Config> ShardJournal::Configs() const {
   std::map<int64_t, shardkv::Config> configs = configs_;
   for (const Exchange& exchange : exchanges_) {
     if (exchange.to != kControllers) continue;
@@ -84,9 +84,9 @@ std::map<int64_t, shardkv::Config> Journal::Configs() const {
   return configs;
 }
 
-bool Journal::is_complete() const { return bytes_ <= kMostBytes; }
+bool ShardJournal::is_complete() const { return bytes_ <= kMostBytes; }
 
-bool Journal::Reserve(size_t bytes) {
+bool ShardJournal::Reserve(size_t bytes) {
   bytes_ += bytes;
   return is_complete();
 }

@@ -3,8 +3,8 @@
 // All that the judge has seen of a run of lab 4, above Raft: calls, committed entries, restarts and
 // configurations. Recording only copies bytes. They are read when the run fails (diagnosis.h).
 
-#ifndef RAFTLAB_TESTS_SHARDKV_JOURNAL_H_
-#define RAFTLAB_TESTS_SHARDKV_JOURNAL_H_
+#ifndef RAFTLAB_TESTS_SHARDKV_SHARD_JOURNAL_H_
+#define RAFTLAB_TESTS_SHARDKV_SHARD_JOURNAL_H_
 
 #include <cstdint>
 #include <deque>
@@ -26,7 +26,7 @@ inline constexpr Party kClients = 0;
 inline constexpr Party kControllers = -1;
 inline constexpr Party kOtherControllers = -2;
 
-class Journal {
+class ShardJournal {
  public:
   struct Exchange {
     labrpc::Call call;
@@ -51,7 +51,7 @@ class Journal {
     int64_t number = 0;  // of the adopted configuration
   };
 
-  explicit Journal(size_t shards) : shards_(shards) {}
+  explicit ShardJournal(size_t shards) : shards_(shards) {}
 
   // --- Recording. ---
 
@@ -93,4 +93,4 @@ class Journal {
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_SHARDKV_JOURNAL_H_
+#endif  // RAFTLAB_TESTS_SHARDKV_SHARD_JOURNAL_H_
