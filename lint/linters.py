@@ -10,6 +10,7 @@ import compilation
 from sources import Language, Tree, is_test
 
 SKELETONS = "handout/skeletons"
+VARIANTS = "tests/*/variants"
 SETTINGS = Path(__file__).resolve().parent
 
 
@@ -24,6 +25,19 @@ class Job:
     @property
     def program(self) -> str:
         return self.command[0]
+
+
+def _as_lab(variant: Path, build: Path) -> Path:
+    """Returns a folder in which the variant has the name of its lab, as its includes expect."""
+    link = build / "lint/variants" / variant.name / variant.parents[1].name
+    link.parent.mkdir(parents=True, exist_ok=True)
+    link.unlink(missing_ok=True)
+    link.symlink_to(variant)
+    return link.parent
+
+
+def _as_included(path: Path) -> Path:
+    return Path(path.parents[2].name, path.name) if path.match(f"{VARIANTS}/*/*") else path
 
 
 def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
@@ -41,11 +55,13 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
             # A skeleton has headers of its own, beside the given ones. Its stubs use nothing yet.
             options = [f"-I{file.parents[1]}", f"-I{file.parents[3]}", *options]
             checks = ["--checks=-clang-diagnostic-unused-*"]
+        elif file.parents[1].match(VARIANTS):
+            options = [f"-I{_as_lab(file.parent, build)}", f"-I{tree.root}", *options]
         headers = compilation.headers_of(file, options)
         linted = sorted(headers.intersection(files))
         covered.update(linted)
         paths = [path.relative_to(tree.root) for path in [file, *linted]]
-        header_filter = "|".join(f"/{path}$" for path in paths)
+        header_filter = "|".join(f"/{_as_included(path)}$" for path in paths)
         yield Job(["clang-tidy", "--quiet", f"--config-file={settings}", *checks,
                    f"--header-filter={header_filter}", str(file), "--", "-xc++", *options],
                   paths, [settings, *sorted(headers)])
