@@ -64,6 +64,13 @@ plant code/new_test.py F821 'print(never_defined)'
 plant code/new.py no-untyped-def 'def twice(n):' '    return 2 * n'
 plant code/new.js no-undef 'neverDefined();'
 
+# A variant includes its headers by the name of its lab.
+mkdir -p tests/code/variants/odd
+printf '%s\n' '#include "code/old.h"' >tests/code/variants/odd/odd.cc
+echo 'int Twice(int n) { return 2 * n; }' >tests/code/variants/odd/old.h
+expect 1 'odd/code/old.h.*definitions-in-headers'
+rm -r tests
+
 # Tests need no types.
 printf '%s\n' 'def twice(n):' '    return 2 * n' >code/untyped_test.py
 expect 0 'flake8: passed'
