@@ -241,10 +241,13 @@ LAB_TEST(Coord5D, WaiterDies, 6, "Two clients in the queue lose their sessions")
   cluster.ConnectClient(cut_off, {});
   sim::SleepFor(LongestSilence(kLockTimeout));
   cluster.ConnectClient(cut_off, {0, 1, 2});
-  locks.AwaitRefusal(cut_off);
+  locks.NoteEnd(cut_off);
+  SleepMillis(500);
   locks.CheckKeeps(0);
   locks.Close(0);
-  locks.AwaitOther(0, kLongestGap, "client 0 has closed its session, and another one waits");
+  locks.Close(
+      locks.AwaitOther(0, kLongestGap, "client 0 has closed its session, and another one waits"));
+  locks.AwaitRefusal(cut_off);
 }
 
 LAB_TEST(Coord5D, Election, 6, "All clients can ask who leads") {

@@ -257,15 +257,17 @@ int LockClients::AwaitOther(int client, absl::Duration limit, const std::string&
   return *owner_;
 }
 
+void LockClients::NoteEnd(int client) { ended_[client] = cluster_.servers().world().now(); }
+
 void LockClients::AwaitRefusal(int client) {
-  const sim::Nanos back_at = ended_[client] = cluster_.servers().world().now();
+  const sim::Nanos back_at = ended_.at(client);
   const absl::Time end = sim::Now() + coord_rules::kWaiterEnds.time();
   while (IsWaiting(client)) {
     if (sim::Now() > end) {
       cluster_.Fail(
           coord_rules::kWaiterEnds,
-          absl::StrFormat("client %d's session has ended, and it has reached all servers for %s. "
-                          "But its Acquire() still waits",
+          absl::StrFormat("client %d's session has ended, and it reaches all servers. The lock has "
+                          "been free for %s, but its Acquire() still waits",
                           client, coord_rules::kWaiterEnds.Shown()),
           [&](const auto& run) { return coord_diagnosis::UnnoticedEnd(run, client, back_at); });
     }
@@ -276,7 +278,7 @@ void LockClients::AwaitRefusal(int client) {
 void LockClients::Close(int client) {
   if (owner_ == client) owner_.reset();
   cluster_.Close(client);
-  ended_[client] = cluster_.servers().world().now();
+  NoteEnd(client);
   if (Holds(client)) {
     cluster_.Fail(
         coord_rules::kLockResults,

@@ -59,8 +59,10 @@ class LockClients {
   // has got the lock for 9s, though ...".
   int AwaitOther(int client, absl::Duration limit, const std::string& why);
 
-  // Waits until the client's open Acquire() has returned false. REQUIRES: its session has ended, and it
-  // reaches all servers.
+  // The client's session has certainly ended, so it must not get the lock.
+  void NoteEnd(int client);
+  // Waits until the client's open Acquire() has returned false. REQUIRES: NoteEnd(client), the client
+  // reaches all servers, and the lock is free.
   void AwaitRefusal(int client);
   // Closes the holder's session. Then it does not hold the lock, and cannot get it.
   void Close(int client);

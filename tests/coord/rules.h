@@ -70,8 +70,8 @@ inline constexpr Rule kLockResults{"coord.lock-results", kContract, "5D", "coord
     "Acquire() returns false if the session has ended, and only then. After Release() or Close(), "
     "Holds() is false."};
 inline constexpr Rule kWaiterEnds{"coord.waiter-ends", kLiveness, "5D", "this lab",
-    "If the session of a waiting client has ended, its Acquire() returns within {0} after it "
-    "reaches the servers again. Another client may keep the lock meanwhile.", {absl::Seconds(10)}};
+    "If the session of a waiting client has ended, its Acquire() returns within {0} once the "
+    "client reaches the servers and the lock is free.", {absl::Seconds(10)}};
 inline constexpr Rule kHoldsAtOnce{"coord.holds-at-once", kContract, "5D", "coord/lock.h",
     "Holds() returns within {0}, and calls no server.", {absl::Milliseconds(100)}};
 inline constexpr Rule kLockStays{"coord.lock-stays", kLiveness, "5D", "this lab",
