@@ -153,7 +153,7 @@ LAB_TEST(Shard4C, UnheardAnswer, 2, "The client does not hear that its transacti
 
 LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much later") {
   Service service(world, {.groups = 3, .clients = 5, .max_raft_state = 1000});
-  GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
+  GroupMail mail(service.cluster);
   {
     const Meanwhile late([&] {
       SleepUpTo(service.cluster, 400);

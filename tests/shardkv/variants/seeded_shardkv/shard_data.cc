@@ -33,7 +33,14 @@ Result ShardData::Peek(const Part& part) const {
 Result ShardData::Prepare(const Part& part, int64_t now) {
   if (!promises.contains(part.attempt)) {
     if (HasEnded(part.attempt)) return {Status::kRefused};
-    if (ObstacleOf(part, now) != Obstacle::kNone) return {Status::kLocked};
+    if (ObstacleOf(part, now) != Obstacle::kNone) {
+      // An attempt that waits for many keys takes long, so it cannot wait for its end to claim them.
+      if (now - part.born / 1000 > absl::ToInt64Milliseconds(design::kClaimLife)) {
+        SetClaim(part.attempt.client, Claim{.born = part.born, .keys = Evaluate(part, now).keys},
+                 now);
+      }
+      return {Status::kLocked};
+    }
     for (const auto& [key, value] : part.expected) {
       if (ValueOf(key) != value) return {Status::kRefused};
     }
