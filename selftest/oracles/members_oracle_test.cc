@@ -174,5 +174,26 @@ TEST(MembersOracle, AJointPhaseElectsWithBothMajorities) {
   EXPECT_THAT(VerdictWith({0, 1, 2}, elect({2, 3})), HasSubstr("only 1 of the 3 new voters"));
 }
 
+// n1 may have ended the joint phase in an entry that it has not sent yet.
+TEST(MembersOracle, ANewLeaderMayKnowThatTheJointPhaseIsCommitted) {
+  const auto commit_with_new_voters = [](bool is_known) {
+    return [is_known](OracleScript& run) {
+      Begin(run);
+      for (const int holder : {3, 4}) run.Accept(run.Append(0, holder, 1, {.terms = {1}}), 1);
+      for (const int holder : {1, 3, 4})
+        run.Accept(run.AppendMembers(0, holder, 1, 1, 1, kJoint), 1);
+      if (is_known) run.Append(0, 1, 1, {.prev_index = 2, .prev_term = 1, .commit = 2});
+      run.Elect(1, 2, {2, 3, 4}, 2, 1);
+      for (const int holder : {3, 4}) {
+        run.Accept(run.Append(1, holder, 2, {.prev_index = 2, .prev_term = 1, .terms = {2}}), 2);
+      }
+      run.Append(1, 3, 2, {.prev_index = 3, .prev_term = 2, .commit = 3});
+    };
+  };
+  EXPECT_THAT(VerdictWith({0, 1, 2}, commit_with_new_voters(true)), IsEmpty());
+  EXPECT_THAT(VerdictWith({0, 1, 2}, commit_with_new_voters(false)),
+              HasSubstr("no leader can have committed it"));
+}
+
 }  // namespace
 }  // namespace tests

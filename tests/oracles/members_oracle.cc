@@ -286,7 +286,12 @@ bool MembersOracle::MayCommit(const Reign& reign, int64_t index) const {
   // The leader may have ended a joint phase, and no message has shown it yet.
   const Change& last = reign.changes.back();
   const int64_t first = std::max(last.index, reign.begin);
-  if (IsJoint(last.members) && first > 0 && IsMajority(reign, last.members, first) &&
+  const auto is_committed_joint = [&](const auto& entry) {  // perhaps by an earlier leader
+    return entry.first.index <= known_committed_ && entry.second == last.members;
+  };
+  if (IsJoint(last.members) &&
+      ((first > 0 && IsMajority(reign, last.members, first)) ||
+       (last.index == 0 && std::ranges::any_of(entries_, is_committed_joint))) &&
       IsMajority(reign, {.voters = last.members.voters, .learners = {}, .old_voters = {}}, index)) {
     return true;
   }

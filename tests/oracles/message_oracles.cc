@@ -278,6 +278,7 @@ void MessageOracles::Led(const Call& call, int64_t term, Moment now) {
 void MessageOracles::AppendReplyLeft(const Call& call, const Request& request, Moment now) {
   const SeenReply reply = reader_.AppendReply(call.reply);
   const SeenAppend& append = *request.append;
+  Of(call.to).leader_at = now.at;  // a paused server hears the request only when it resumes
   Answered(call, request, append.term, reply.term, /*may_disregard=*/false, now);
   if (reply.yes && request.term.term > append.term) {
     FailForMessage(
@@ -344,6 +345,7 @@ void MessageOracles::SnapshotRequestLeft(const Call& call, Moment now) {
 void MessageOracles::SnapshotReplyLeft(const Call& call, const Request& request, Moment now) {
   const SeenSnapshot& snapshot = *request.snapshot;
   const int64_t term = reader_.SnapshotReply(call.reply).term;
+  Of(call.to).leader_at = now.at;
   Answered(call, request, snapshot.term, term, /*may_disregard=*/false, now);
   if (!steady_.has_value() || term > snapshot.term) return;
   steady_->HeardLeader(call.to, call.from, snapshot.term, request.arrived, now);

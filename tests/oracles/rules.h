@@ -84,7 +84,7 @@ inline constexpr Rule kGivenCommands{"raft.given-commands", kSafety, "2B", "Raft
     "Each applied command was given to Start(), with the same bytes, and at least as often. An "
     "entry of Raft's own is applied as kNoop."};
 inline constexpr Rule kAnyCommand{"raft.any-command", kContract, "2B", "this lab",
-    "A command has 0 to {0} bytes of any value. It is applied as kCommand, even if it is empty.",
+    "A command has 1 to {0} bytes of any value.",
     {200'000}};
 inline constexpr Rule kCommitMajority{"raft.commit-majority", kSafety, "2B", "Raft paper, 5.3",
     "An entry is committed only when a majority has acknowledged it. A success counts only for "

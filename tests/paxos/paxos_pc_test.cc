@@ -3,9 +3,7 @@
 // Lab PC: the leader of Multi-Paxos. See section 3 of "Paxos Made Simple".
 
 #include <cstdint>
-#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -66,31 +64,6 @@ LAB_TEST(PaxosPC, TwoLeaders, 10, "An old leader wakes up and follows") {
     for (int i = 0; i < 3; ++i) cluster.Start(old_leader, cluster.NewCommand());
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
-}
-
-LAB_TEST(PaxosPC, UnusualCommands, 3, "An empty command is not a no-op") {
-  std::set<int64_t> noops;
-  const auto note = [&noops](int, const std::string& event, const std::string& bytes) {
-    if (event != "apply") return;
-    const auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
-    if (msg.ok() && msg->kind == raft::ApplyMsg::Kind::kNoop) noops.insert(msg->index);
-  };
-  Cluster cluster(world, {.servers = 3, .service_event = note});
-  const int away = cluster.After(cluster.AwaitOneLeader());
-  cluster.Crash(away);
-  for (const std::string_view command : {std::string_view(), kUnusualBytes, kUnusualBytes}) {
-    const int64_t index = cluster.AwaitAgreement(std::string(command), {.expected = 2});
-    if (!noops.contains(index)) continue;
-    cluster.Fail(raft_rules::kGivenCommands,
-                 absl::StrFormat("Start() gave slot %d to an empty command, but the slot was "
-                                 "applied as a no-op. Only std::nullopt is a no-op",
-                                 index));
-  }
-  // The next leader finds the commands on a disk or in a promise.
-  cluster.Crash(cluster.After(away));
-  cluster.RestartAndConnect(cluster.After(away, 2));
-  cluster.RestartAndConnect(away);
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
 }
 
 LAB_TEST(PaxosPC, DeafLeader, 8, "The heartbeats of an old leader keep nobody quiet") {

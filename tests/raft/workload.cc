@@ -21,7 +21,7 @@ std::string CommandOfSize(Cluster& cluster, int64_t bytes) {
 
 std::string DrawCommand(Cluster& cluster, int64_t most_bytes) {
   const uint64_t magnitudes = std::bit_width(static_cast<uint64_t>(most_bytes));
-  const uint64_t halvings = cluster.chance().Choose(magnitudes + 1, "size");
+  const uint64_t halvings = cluster.chance().Choose(magnitudes, "size");
   return CommandOfSize(cluster, most_bytes >> halvings);
 }
 

@@ -15,7 +15,7 @@ namespace tests {
 // Returns a new command of this size. Its filling has bytes of all values.
 std::string CommandOfSize(Cluster& cluster, int64_t bytes);
 
-// Returns a command of 0 to `most_bytes` bytes. Each order of magnitude is equally likely.
+// Returns a command of 1 to `most_bytes` bytes. Each order of magnitude is equally likely.
 std::string DrawCommand(Cluster& cluster, int64_t most_bytes);
 
 // Gives `leader` two to five drawn commands at the same moment. Returns the largest index that they

@@ -11,12 +11,14 @@
 #include <string_view>
 #include <vector>
 
+#include "freedoms.h"
 #include "messages.h"
 #include "raft/members.h"
 
 namespace raft {
 
-inline constexpr std::string_view kNothing = "\x01nothing";  // the command of a no-op
+// The command of a no-op.
+inline const std::string_view kNothing = kNoop.Flag("empty") ? "" : "\x01nothing";
 
 struct Position {
   int64_t term = 0;
