@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
-#   lab_pages_test.sh RAFTLAB_STAFF BUILD
+#   lab_pictures_test.sh RAFTLAB_STAFF BUILD
 #
 # Tests the facts that labs put into the picture of a run (viewer/facts.h), in a headless browser.
 set -uo pipefail
