@@ -43,7 +43,9 @@ class MoveChain {
     }
     if (move) return FollowMove(*move);
     SayRecovery(group, 0);
-    Blame("the leader's loop that asks the controller for the next configuration");
+    Blame(
+        "the leader's loop that asks the controller for the next configuration, and its check that "
+        "all shards have settled");
   }
 
   // Returns the calls about the move.

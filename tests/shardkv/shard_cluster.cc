@@ -206,9 +206,13 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
     controller_->Fail(
         shardkv_rules::kConfigurations,
         absl::StrFormat("a Query returned a configuration of %d shards; each configuration has %d, "
-                        "even if no group owns them. Write the clerk first "
-                        "(shardkv/ctrl_clerk.cc), then the service (shardkv/ctrl_server.cc)",
-                        reply->config.shards.size(), options_.shards));
+                        "even if no group owns them. %s",
+                        reply->config.shards.size(), options_.shards,
+                        network().sent(node) == 0
+                            ? "Write the clerk first (shardkv/ctrl_clerk.cc), then the service "
+                              "(shardkv/ctrl_server.cc)"
+                            : "The clerk has called a server. Look at the handler's reply, at "
+                              "configuration 0, and at the clerk's result"));
   }
   return std::move(reply->config);
 }

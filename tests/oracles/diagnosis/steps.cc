@@ -126,6 +126,12 @@ std::string StepOfLogs(const sim::Rule& rule, const std::optional<Act>& act, con
           ? ""
           : " The server has restarted, so also its saves of the log, and their reading at boot.";
 
+  if (rule.id == kSnapshotMembers.id && life.is_first && life.compacted == 0 &&
+      life.installed.value() == 0) {
+    return "The leader's choice between entries and a snapshot, and the nextIndex that it reads. "
+           "This "
+           "server has no snapshot.";
+  }
   if (rule.id == kSaveEntries.id) {
     return act.has_value() && act->is_reply
                ? "The handler of AppendEntries: it must notice each change of the log, and save it "
@@ -194,6 +200,10 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   if (found.step.empty()) found.step = StepsThatCanBreak(rule);
   if (found.step.empty()) return std::nullopt;
   found.step += FurtherSteps(rule, in_step.has_value() ? &scene.journal[*in_step] : nullptr);
+  if (rule.id == kSaveTerm.id || rule.id == kSaveVote.id || rule.id == kSaveEntries.id) {
+    found.step +=
+        " If the save is there, look for a handler or a timer that runs without the lock.";
+  }
   return found;
 }
 

@@ -75,6 +75,13 @@ Found ExplainFalseLeader(const Scene& scene) {
       found.seen.push_back(StrFormat("It got a TimeoutNow at %s.", At(life.ordered)));
       found.step =
           StrFormat("The handler of TimeoutNow on n%d, and the election that it starts.", node);
+    } else if (has_won && life.office.term != life.term) {
+      found.seen.push_back(
+          "It has led an earlier term. In this term, it has sent nothing as a leader.");
+      found.step = StrFormat(
+          "GetState() and Start() on n%d: they must read role and term under the lock. Then the "
+          "adoption of a newer term, which must also make the server a follower.",
+          node);
     } else if (has_won) {
       found.seen.push_back("It has led an earlier term.");
       found.step = StrFormat(
