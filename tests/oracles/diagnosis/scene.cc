@@ -50,9 +50,8 @@ std::vector<NodeId> Scene::PeersOf(NodeId node) const {
 
 bool Scene::IsMajority(const std::set<NodeId>& some) const {
   const auto has_most_of = [&](const std::set<int>& voters) {
-    const auto present = std::ranges::count_if(
-        some, [&](NodeId node) { return voters.contains(node - servers.first); });
-    return 2 * present > std::ssize(voters);
+    const auto is_voter = [&](NodeId node) { return voters.contains(node - servers.first); };
+    return std::ranges::count_if(some, is_voter) > std::ssize(voters) / 2;
   };
   return std::ranges::all_of(MembersThatMayCount(*this), [&](const raft::Members& one) {
     return has_most_of(one.voters) && (one.old_voters.empty() || has_most_of(one.old_voters));
