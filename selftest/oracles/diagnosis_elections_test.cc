@@ -152,7 +152,8 @@ TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   journal_.Says(0, 2, /*leads=*/true, now_);
-  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> The adoption of a newer term on n0"));
+  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> GetState() and Start() on n0"));
+  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("Then the adoption of a newer term"));
 }
 
 TEST_F(Elections, ABrokenRuleNamesTheHandlerThatWasReplying) {
