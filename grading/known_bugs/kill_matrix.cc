@@ -58,8 +58,8 @@ MutantPlan PlanFor(const MutantPlan& plan, const Mutant& mutant) {
     return is_later || FolderOf(test.program) != mutant.folder;
   });
   if (mutant.generated()) {
-    std::ranges::stable_partition(own.tests,
-                                  [&](const Test& test) { return test.stage == mutant.stage; });
+    std::stable_partition(own.tests.begin(), own.tests.end(),
+                          [&](const Test& test) { return test.stage == mutant.stage; });
   }
   return own;
 }
