@@ -84,7 +84,7 @@ bool Advocate::CollectAccepts(const AcceptArgs& args, const Promises& promises) 
   std::vector<int> acceptors = AcceptorsInOrder();
   const auto rest = std::stable_partition(acceptors.begin(), acceptors.end(),
                                           [&](int one) { return promises.contains(one); });
-  if (choices_.accept_to_promisers) acceptors.erase(rest.begin(), rest.end());
+  if (choices_.accept_to_promisers) acceptors.erase(rest, acceptors.end());
   Poll poll(choices_, acceptors, majority(), [=, this](int acceptor) -> std::optional<bool> {
     std::optional<AcceptReply> reply;
     if (IsLocal(acceptor)) {
