@@ -61,13 +61,13 @@ def tree_of(commit: Commit, edition: Edition) -> Files:
 
 
 def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
-    """Subfolders of a lab and of its tests stay out. So do hidden tests, and tests with a later stage in their name."""
+    """Subfolders of a lab, known bugs and variants stay out. So do hidden tests, and tests with a later stage in their name."""
     labs = [lab for lab, _ in labs_until(edition.stage, commit.labs)]
     wanted = _EVERYWHERE + [rf"handout/pages/({stage}\.md|figures/{stage}-.*)" for stage in stages]
     wanted += ["tests/explain/.*"] if edition.has_explain else []
     for lab in labs:
         wanted += [rf"(tests/)?{re.escape(lab.folder)}/[^/]*|serve/labs/{re.escape(lab.folder)}\.cc"]
-        wanted += [_WITH_LAB.get(lab.folder, "")]
+        wanted += [rf"tests/{re.escape(lab.folder)}/(diagnosis|situations)/[^/]*", _WITH_LAB.get(lab.folder, "")]
     later = [re.escape(stage.lower()) + "(_.*)?" for stage in stages_of(commit.labs) if stage not in stages]
     unwanted = rf".*_({'|'.join(['hidden', *later])})_test\.cc"
     return [path for path in commit.paths if re.fullmatch("|".join(wanted), path) and not re.fullmatch(unwanted, path)

@@ -11,6 +11,7 @@
 #include "sim/failure.h"
 #include "sim/fiber.h"
 #include "sim/rules.h"
+#include "sim/world/situation.h"
 
 namespace labrpc {
 namespace {
@@ -18,6 +19,7 @@ namespace {
 using sim::Input;
 using sim::Output;
 using sim::Topic;
+namespace faults = sim::faults;
 
 constexpr Nanos kMillisecond = 1'000'000;
 constexpr Nanos kMicrosecond = 1'000;
@@ -140,6 +142,8 @@ void Network::SendRequest(Call call, Nanos at) {
     FailCallAt(id, at, "request lost");
     return;
   }
+  faults::kCutLink.ReachIf(!LinkUp(sent.from, sent.to));
+  faults::kOneWayLink.ReachIf(LinkUp(sent.from, sent.to) != LinkUp(sent.to, sent.from));
   if (!LinkUp(sent.from, sent.to) || !Alive(sent)) {
     sent.args = {};  // nobody will read them, and there may be many such calls
     const uint64_t millis =
@@ -151,6 +155,7 @@ void Network::SendRequest(Call call, Nanos at) {
   if (!reliable_) {
     when += Millis(choices_.Choose(model_.unreliable_request_millis, "request-late"));
     if (choices_.Chance(model_.loss_per_thousand, 1000, "request-lost")) {
+      faults::kLoss.Reach();
       FailCallAt(id, when, "request lost");
       return;
     }
@@ -180,6 +185,7 @@ void Network::ArriveRequest(uint64_t id) {
     FailCall(id, "the server is down");
     return;
   }
+  faults::kDuplicate.ReachIf(call.duplicate);
   call.state = Call::State::kHandling;
   call.handed_over_at = world_.now();
   ++received_[static_cast<size_t>(call.to)];
@@ -238,10 +244,12 @@ void Network::SendReply(uint64_t id, Nanos at) {
   }
   Nanos when = at + TravelTime("reply-delay");
   if (!reliable_ && choices_.Chance(model_.loss_per_thousand, 1000, "reply-lost")) {
+    faults::kLoss.Reach();
     FailCallAt(id, when, "reply lost");
     return;
   }
   if (long_reordering_ && choices_.Chance(model_.reorder_of_three, 3, "reply-late")) {
+    faults::kLateMessage.Reach();
     const uint64_t span = 1 + choices_.Choose(model_.reorder_span_millis, "late-span");
     when += Millis(model_.reorder_base_millis + choices_.Choose(span, "late-by"));
   }
@@ -321,6 +329,8 @@ std::vector<Call> Network::Held() const {
 bool Network::Release(uint64_t id) {
   const auto it = held_.find(id);
   if (it == held_.end()) return false;
+  faults::kLateMessage.ReachIf(world_.now() - it->second.sent_at >
+                               Millis(model_.reorder_base_millis));
   const bool is_reply = it->second.state == Call::State::kReplySent;
   calls_.emplace(id, std::move(it->second));
   held_.erase(it);
@@ -333,6 +343,7 @@ bool Network::Lose(uint64_t id) {
   if (it == held_.end()) return false;
   calls_.emplace(id, std::move(it->second));
   held_.erase(it);
+  faults::kLoss.Reach();
   FailCallAt(id, world_.now(), "lost by the test");
   return true;
 }

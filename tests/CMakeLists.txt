@@ -11,7 +11,7 @@ raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim_isolation)
 file(GLOB cluster CONFIGURE_DEPENDS cluster/*.cc)
 raftlab_library(test_cluster SOURCES ${cluster} DEPS test_harness)
 if(TARGET raft)  # a handout of an earlier lab has none
-  file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc oracles/diagnosis/*.cc)
+  file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc oracles/diagnosis/*.cc oracles/situations/*.cc)
   raftlab_library(test_oracles SOURCES ${oracles} DEPS labrpc labgob sim)
 endif()
 
@@ -32,7 +32,7 @@ raftlab_loads_servers(node_host)
 
 # raftlab_included_by(RESULT LAB): the libraries whose headers the lab's tests include. Students wait for no others.
 function(raftlab_included_by result lab)
-  file(GLOB files ${lab}/*.h ${lab}/*.cc)
+  file(GLOB files ${lab}/*.h ${lab}/*.cc ${lab}/diagnosis/* ${lab}/situations/*)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
   set(libraries)
   foreach(file ${files})
@@ -51,7 +51,7 @@ endfunction()
 # tests of later labs may use as well.
 function(raftlab_test_program lab)
   raftlab_included_by(libraries ${lab})
-  file(GLOB support CONFIGURE_DEPENDS ${lab}/*.cc)
+  file(GLOB support CONFIGURE_DEPENDS ${lab}/*.cc ${lab}/diagnosis/*.cc ${lab}/situations/*.cc)
   list(FILTER support EXCLUDE REGEX "_test[.]cc$")
   if(support)
     raftlab_library(${lab}_test_support SOURCES ${support} DEPS ${libraries})
@@ -69,6 +69,15 @@ function(raftlab_test_program lab)
   # With the servers in the run's own process, for development...
   add_executable(${lab}_tests $<TARGET_OBJECTS:local_host> ${raftlab_explain})
   target_link_libraries(${lab}_tests PRIVATE ${lab}_test_objects ${lab}_program)
+
+  # ...the same with a counter for each line of the lab, for ./lab test --coverage...
+  raftlab_lab_sources(sources ${lab})
+  raftlab_objects(${lab}_covered SOURCES ${sources} ${PROJECT_SOURCE_DIR}/${lab}/program.cc DEPS ${lab})
+  target_compile_options(${lab}_covered PRIVATE --coverage ${raftlab_quick_to_compile})
+  add_executable(${lab}_tests_covered $<TARGET_OBJECTS:local_host>)
+  target_link_libraries(${lab}_tests_covered PRIVATE ${lab}_covered ${lab}_test_objects --coverage -Wl,-u,__gcov_dump)
+  set_target_properties(${lab}_covered ${lab}_tests_covered PROPERTIES
+                        EXCLUDE_FROM_ALL ON UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
 
   # ...and with each in a locked-down process, for grading: the judge has no line of a student's code.
   add_executable(${lab}_judge $<TARGET_OBJECTS:remote_host>)

@@ -31,8 +31,12 @@
 #include "sim/world/processor.h"
 #include "sim/world/report.h"
 #include "sim/world/signals.h"
+#include "sim/world/situation.h"
 #include "sim/world/symbolize.h"
 #include "viewer/story.h"
+
+// Only programs for `./lab test --coverage` have this function of the compiler's library.
+extern "C" [[gnu::weak]] void SaveLineCounts() asm("__gcov_dump");
 
 namespace sim {
 namespace {
@@ -194,6 +198,7 @@ class Child {
     }
     const int code = at_end_();
     std::fflush(stdout);
+    if (&SaveLineCounts != nullptr) SaveLineCounts();
     _exit(code);
   }
 
@@ -234,6 +239,9 @@ class Child {
       AddRecord(&out, "hash", absl::StrCat(world->trace().hash()));
       AddRecord(&out, "events", absl::StrCat(world->trace().events()));
       AddRecord(&out, "virtual", absl::StrCat(world->now()));
+    }
+    for (const Situation* situation : Situation::All()) {
+      if (situation->reached()) AddRecord(&out, "situation", situation->id);
     }
     if (options_.record_tape) AddRecord(&out, "tape", recorded_.ToText());
     AddRecord(&out, "index", absl::StrCat(failure.index));
@@ -350,6 +358,7 @@ void ReadResultInto(RunResult* result, std::string_view bytes) {
     if (name == "last") result->last_lines.push_back(value);
     if (name == "warning") result->warnings.push_back(value);
     if (name == "remark") result->remarks.push_back(value);
+    if (name == "situation") result->situations.push_back(value);
     if (name == "tape") result->tape = value;
     if (name == "index") result->index = static_cast<int64_t>(number_and_rest().first);
     if (name == "is_contradiction") result->is_contradiction = true;

@@ -74,6 +74,7 @@ struct RunResult {
   int64_t waited_micros = 0;
   int64_t peak_kilobytes = 0;
   std::map<std::string, int64_t> stats;
+  std::vector<std::string> situations;  // the ids of those that the run has reached
   std::string tape;
   int64_t index = 0;                // of the log entry that the failure is about, if any
   bool is_contradiction = false;    // events contradict each other, whatever the test expects

@@ -14,6 +14,7 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/situation.h"
 
 namespace sim {
 namespace {
@@ -212,6 +213,7 @@ bool World::HandleOutput(NodeId id, Output& output) {
   if (!node.up || node.incarnation != incarnation) return false;
   if (node.crash_countdown > 0 && kind == node.crash_kind && --node.crash_countdown == 0) {
     const std::function<void()> then = std::exchange(node.after_crash, {});
+    faults::kCrashInStep.Reach();
     Crash(id);
     if (then) then();
     return false;
@@ -274,6 +276,7 @@ void World::Boot(NodeId id, int servers, std::string config) {
   node.up = true;
   node.paused = false;
   ++node.incarnation;
+  faults::kRestart.ReachIf(node.incarnation > 1);
   trace_.Record(now(), id, Topic::kBoot,
                 {node.incarnation, static_cast<int64_t>(node.disk.state.size()),
                  static_cast<int64_t>(node.disk.snapshot.size())},
@@ -318,6 +321,7 @@ void World::CrashAfter(NodeId id, Output::Kind kind, int k, std::function<void()
 
 void World::Pause(NodeId id) {
   at(id).paused = true;
+  faults::kPause.Reach();
   trace_.Record(now(), id, Topic::kTest, {0}, "", [] { return std::string("paused"); });
   if (recording() != nullptr) recording()->Changed(id, viewer::Change::kPause, "is paused", 1);
 }

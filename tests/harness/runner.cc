@@ -225,6 +225,7 @@ int Main(int argc, char** argv) {
     return std::find(arguments.begin(), arguments.end(), flag) != arguments.end();
   };
   if (has("--list")) return ListTests();
+  if (has("--list-situations")) return ListSituations();
   if (const std::string complaint = PrepareHosts(&arguments); !complaint.empty()) {
     std::cerr << complaint << "\n";
     return 3;

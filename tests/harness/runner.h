@@ -4,7 +4,7 @@
 //
 //   raft_tests [GoogleTest's flags] [--seeds N | --seed S] [--strategy NAME]
 //       A GoogleTest program, for ctest and editors. It runs seeds 1 to N (default 1), or seed S.
-//   raft_tests --list | --worker --jobs J
+//   raft_tests --list | --list-situations | --worker --jobs J
 //       The program that ./lab uses (worker.h).
 //   raft_tests --replay Suite.Test --seed S ...
 //       One run with its log (replay.h).

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <deque>
+#include <fstream>
 #include <iostream>
 #include <map>
 #include <poll.h>
@@ -19,12 +20,15 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "labgob/json.h"
 #include "sim/world/processor.h"
 #include "sim/world/run.h"
+#include "sim/world/situation.h"
 #include "tests/harness/host.h"
 #include "tests/harness/registry.h"
 #include "tests/harness/runner.h"
+#include "tests/harness/situation_record.h"
 
 namespace tests {
 namespace {
@@ -118,8 +122,8 @@ void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
   running->emplace(started.run.pid(), std::move(started));
 }
 
-// Answers every job whose first run has ended; does not wait.
-void FinishEnded(std::map<pid_t, StartedJob>* running) {
+// Answers every job whose first run has ended; does not wait. `reached` may be empty.
+void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* running) {
   while (true) {
     siginfo_t info{};
     if (waitid(P_ALL, 0, &info, WEXITED | WNOWAIT | WNOHANG) != 0 || info.si_pid == 0) return;
@@ -131,6 +135,10 @@ void FinishEnded(std::map<pid_t, StartedJob>* running) {
     StartedJob started = std::move(it->second);
     running->erase(it);
     const ConfirmedRun run = Confirm(*started.test, started.options, started.run.Collect());
+    if (!reached.empty()) {
+      std::ofstream(reached, std::ios::app) << labgob::ToLine(ReachedSituations{
+          .test = started.job.test, .seed = started.job.seed, .ids = run.result.situations});
+    }
     Print({.id = started.job.id, .run = RecordOf(started, run)});
   }
 }
@@ -174,6 +182,18 @@ int ListTests() {
   return 0;
 }
 
+int ListSituations() {
+  for (const sim::Situation* situation : sim::Situation::All()) {
+    std::cout << labgob::ToLine(
+        ListedSituation{.id = Text(situation->id),
+                        .stage = Text(situation->stage),
+                        .sentence = Text(situation->sentence),
+                        .tests = absl::StrSplit(Text(situation->tests), ' ', absl::SkipEmpty()),
+                        .is_feature = situation->kind == sim::Situation::kFeature});
+  }
+  return 0;
+}
+
 int ServeJobs(const std::vector<std::string>& arguments) {
   size_t jobs = 1;
   const auto flag = std::find(arguments.begin(), arguments.end(), "--jobs");
@@ -182,6 +202,8 @@ int ServeJobs(const std::vector<std::string>& arguments) {
     std::cerr << "--jobs needs a number of at least 1\n";
     return 2;
   }
+  const auto file = std::find(arguments.begin(), arguments.end(), "--reached");
+  const std::string reached = arguments.end() - file > 1 ? *(file + 1) : "";
   // A descriptor becomes readable when a child ends, so that one poll waits for children and jobs.
   sigset_t child_ended;
   sigemptyset(&child_ended);
@@ -199,7 +221,7 @@ int ServeJobs(const std::vector<std::string>& arguments) {
     signalfd_siginfo signal;
     while (read(children, &signal, sizeof(signal)) > 0) {
     }
-    FinishEnded(&running);
+    FinishEnded(reached, &running);
     if (wait[1].revents != 0) lines.Read();
   }
   return 0;

@@ -12,6 +12,7 @@ namespace tests {
 
 // Each returns the program's exit code: 0, or 2 if the arguments are no good.
 int ListTests();
+int ListSituations();
 int ServeJobs(const std::vector<std::string>& arguments);
 
 }  // namespace tests

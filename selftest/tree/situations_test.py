@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""usage: situations_test.py LAB TEST_PROGRAM [--all]
+
+The reference's runs reach the situations of a lab (sim/world/situation.h). Also lists the pairs of features that no
+run has. A stage gets further seeds only while something is missing. With --all, it gets all default seeds, and the
+output has the number of runs for each situation.
+"""
+
+import itertools
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from collections import Counter, namedtuple
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+DEFAULT_SEEDS = range(1, 11)
+SITUATIONS = range(30, 61)  # in one lab
+# These faults cannot meet a lab, because its page rules them out.
+RULED_OUT = {"kvserver": {"fault.restart", "fault.crash-in-step"}}
+
+Run = namedtuple("Run", "test stage seed verdict reached")
+
+
+def lines_of(*command, given=""):
+    output = subprocess.run(command, input=given, stdout=subprocess.PIPE, text=True, check=True).stdout
+    return [json.loads(line) for line in output.splitlines()]
+
+
+def run_tests(program, tests, seed):
+    jobs = "".join(json.dumps({"id": i, "test": test["name"], "seed": seed, "strategy": "mix", "log": False}) + "\n"
+                   for i, test in enumerate(tests))
+    with tempfile.NamedTemporaryFile("r") as file:
+        answers = lines_of(program, "--worker", "--reached", file.name, given=jobs)
+        reached = {row["test"]: set(row["ids"]) for row in map(json.loads, file)}
+    return [Run(test["name"], test["stage"], seed, answer["run"]["verdict"], reached[test["name"]])
+            for answer in answers for test in [tests[answer["id"]]]]
+
+
+def directed_tests(lab):
+    return {".".join(test) for path in (ROOT / "tests" / lab).glob("*_directed*_test.cc")
+            for test in re.findall(r"^LAB_TEST\(\s*(\w+),\s*(\w+)", path.read_text(), re.MULTILINE)}
+
+
+def faults_of_table(lab, situations, tests):
+    own = [situation for situation in situations if situation["stage"]]
+    if len(own) not in SITUATIONS:
+        yield f"the lab has {len(own)} situations, and needs {SITUATIONS[0]} to {SITUATIONS[-1]}"
+    yield from (f"two situations have the id {id}" for id, n in Counter(s["id"] for s in situations).items() if n > 1)
+    aiming = {test for situation in own for test in situation["tests"]}
+    names = {test["name"] for test in tests}
+    yield from (f"a situation names {test}, which is no test" for test in sorted(aiming - names))
+    yield from (f"no situation names the directed test {test}" for test in sorted(directed_tests(lab) & names - aiming))
+
+
+def missed_aims(situations, runs):
+    for situation in situations:
+        for test in situation["tests"]:
+            missed = [run.seed for run in runs
+                      if run.test == test and run.verdict == "pass" and situation["id"] not in run.reached]
+            if missed:
+                yield f"{test} passes without reaching {situation['id']}, with the seeds {missed}"
+
+
+def unreached(situations, runs):
+    return [situation for situation in situations
+            if not any(situation["id"] in run.reached and situation["stage"] in ("", run.stage) for run in runs)]
+
+
+def pairs_apart(situations, runs):
+    features = [situation["id"] for situation in situations if situation["is_feature"]]
+    return [pair for pair in itertools.combinations(features, 2) if not any(set(pair) <= run.reached for run in runs)]
+
+
+def main(lab, program, *flags):
+    tests = lines_of(program, "--list")
+    stages = {test["stage"] for test in tests}
+    situations = [situation for situation in lines_of(program, "--list-situations")
+                  if situation["stage"] in stages | {""} and situation["id"] not in RULED_OUT.get(lab, ())]
+    runs = []
+    for seed in DEFAULT_SEEDS:
+        wanted = stages if "--all" in flags or not runs else {s["stage"] for s in unreached(situations, runs)}
+        runs += run_tests(program, [test for test in tests if wanted & {"", test["stage"]}], seed)
+
+    if "--all" in flags:
+        for situation in situations:
+            reaching = [run for run in runs if situation["id"] in run.reached and situation["stage"] in ("", run.stage)]
+            print(f"{situation['stage']:2} {situation['id']}: {len(reaching)} runs of {len({r.test for r in reaching})} tests")
+    print(f"{len(situations)} situations, {len(runs)} runs")
+    for first, second in pairs_apart(situations, runs):
+        print(f"none of these runs has both {first} and {second}")
+    faults = [*faults_of_table(lab, situations, tests), *missed_aims(situations, runs),
+              *(f"{run.test} fails with seed {run.seed}" for run in runs if run.verdict not in ("pass", "skip")),
+              *(f"no test of {situation['stage'] or 'the lab'} reaches {situation['id']} with the default seeds"
+                for situation in unreached(situations, runs))]
+    for fault in faults:
+        print("FAULT:", fault)
+    return 1 if faults else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))
