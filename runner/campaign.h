@@ -29,6 +29,7 @@ struct CampaignOptions {
   std::string jobs;
   std::string strategy;
   bool isolated = false;
+  bool coverage = false;
   std::string json;
   std::string junit;
 };

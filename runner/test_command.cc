@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "runner/commands.h"
+#include "runner/coverage/coverage.h"
 #include "runner/isolation.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
@@ -49,6 +50,10 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   for (const auto& [program, isolation] : isolations) {
     campaign->launches[program] = JudgeOf(site, program, isolation);
   }
+  if (options.coverage) {
+    const absl::Status prepared = PrepareCoverage(site, &*campaign);
+    if (!prepared.ok()) return Complain(prepared);
+  }
   absl::StatusOr<ReportFiles> files = ReportFiles::Open(options);
   if (!files.ok()) return Complain(files.status());
   const auto costs = LoadCosts(site);
@@ -59,6 +64,11 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   NameSuspect(results, site);
   const absl::Status written = files->Write(results, catalog->stages, nullptr);
   if (!written.ok()) return Complain(written);
+  if (options.coverage) {
+    const absl::StatusOr<std::string> text = CoverageText(site, *catalog, *campaign);
+    if (!text.ok()) return Complain(text.status());
+    Print(*text);
+  }
   return ExitCodeOf(results);
 }
 

@@ -3,8 +3,8 @@
 """usage: situations_test.py LAB TEST_PROGRAM [--all]
 
 The reference's runs reach the situations of a lab (sim/world/situation.h). Also lists the pairs of features that no
-run has. A stage gets further seeds only while something is missing. With --all, it gets all default seeds, and the
-output has the number of runs for each situation.
+run has. A test gets further seeds only while they may bring something that is missing. With --all, each test gets all
+default seeds, and the output has the number of runs for each situation.
 """
 
 import itertools
@@ -19,6 +19,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 DEFAULT_SEEDS = range(1, 11)
 SITUATIONS = range(30, 61)  # in one lab
+MIXERS = 8
 # These faults cannot meet a lab, because its page rules them out.
 RULED_OUT = {"kvserver": {"fault.restart", "fault.crash-in-step"}}
 
@@ -75,6 +76,15 @@ def pairs_apart(situations, runs):
     return [pair for pair in itertools.combinations(features, 2) if not any(set(pair) <= run.reached for run in runs)]
 
 
+def worth_another_seed(situations, tests, runs):
+    """Returns the tests of stages with an unreached situation. The tests with the most features may combine more."""
+    stages = {situation["stage"] for situation in unreached(situations, runs)}
+    features = {situation["id"] for situation in situations if situation["is_feature"]}
+    richest = list(dict.fromkeys(run.test for run in sorted(runs, key=lambda run: -len(run.reached & features))))
+    mixers = richest[:MIXERS] if pairs_apart(situations, runs) else []
+    return [test for test in tests if stages & {"", test["stage"]} or test["name"] in mixers]
+
+
 def main(lab, program, *flags):
     tests = lines_of(program, "--list")
     stages = {test["stage"] for test in tests}
@@ -82,8 +92,7 @@ def main(lab, program, *flags):
                   if situation["stage"] in stages | {""} and situation["id"] not in RULED_OUT.get(lab, ())]
     runs = []
     for seed in DEFAULT_SEEDS:
-        wanted = stages if "--all" in flags or not runs else {s["stage"] for s in unreached(situations, runs)}
-        runs += run_tests(program, [test for test in tests if wanted & {"", test["stage"]}], seed)
+        runs += run_tests(program, tests if "--all" in flags or not runs else worth_another_seed(situations, tests, runs), seed)
 
     if "--all" in flags:
         for situation in situations:

@@ -1,0 +1,60 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/coverage/coverage.h"
+
+#include <cstdio>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "runner/coverage/lines.h"
+#include "runner/coverage/situations.h"
+
+namespace grading {
+namespace {
+
+// tests/CMakeLists.txt makes this folder.
+std::string CountedObjects(const Site& site, const std::string& program) {
+  return absl::StrCat(site.build, "/tests/CMakeFiles/", FolderOf(program), "_covered.dir");
+}
+
+std::string ReachedFile(const Site& site, const std::string& program) {
+  return CountedObjects(site, program) + "/reached.jsonl";
+}
+
+}  // namespace
+
+absl::Status PrepareCoverage(const Site& site, Campaign* campaign) {
+  for (const std::string& program : ProgramsOf(campaign->tests)) {
+    absl::Status reset = ResetCounters(CountedObjects(site, program));
+    if (!reset.ok()) return reset;
+    std::remove(ReachedFile(site, program).c_str());
+    campaign->launches[program] = {.path = site.ProgramPath(program) + "_covered",
+                                   .arguments = {"--reached", ReachedFile(site, program)}};
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> CoverageText(const Site& site, const Catalog& catalog,
+                                         const Campaign& campaign) {
+  std::string text;
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    std::set<std::string> stages;
+    for (const Test& test : campaign.tests) {
+      if (test.program == program) stages.insert(test.stage);
+    }
+    const auto situations = ListSituations(site.ProgramPath(program));
+    if (!situations.ok()) return situations.status();
+    const auto reached = ReadReached(ReachedFile(site, program));
+    if (!reached.ok()) return reached.status();
+    const auto lines = ReadCounters(CountedObjects(site, program));
+    if (!lines.ok()) return lines.status();
+    const Lab& lab = LabOf(catalog.labs, program);
+    absl::StrAppend(&text, "\n", SituationsText(*situations, stages, *reached),
+                    LinesText(*lines, site.root, lab.SolutionPaths(site.root)));
+  }
+  return text +
+         "Coverage costs no points. Your design may rule out a situation, and a line may belong\n"
+         "to another stage. Otherwise, a bug can hide there: try more seeds.\n";
+}
+
+}  // namespace grading

@@ -1,0 +1,126 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/coverage/lines.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
+#include "labgob/json.h"
+#include "runner/system/plain_text.h"
+#include "runner/system/process.h"
+
+namespace grading {
+namespace {
+
+constexpr size_t kMostLinesOfBlock = 3;  // a longer block shows only its beginning
+
+std::vector<std::string> CounterFilesIn(const std::string& folder) {
+  std::vector<std::string> paths;
+  std::error_code missing;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder, missing)) {
+    if (entry.path().extension() == ".gcda") paths.push_back(entry.path());
+  }
+  return paths;
+}
+
+// An inline function has counters in several objects. It has run if one of them says so.
+void AddCounters(const nlohmann::json& object, LinesOfFiles* lines) {
+  for (const auto& file : object.value("files", nlohmann::json::array())) {
+    std::error_code ignored;
+    LinesOfFile& of_file =
+        (*lines)[std::filesystem::weakly_canonical(file.value("file", ""), ignored)];
+    for (const auto& line : file.value("lines", nlohmann::json::array())) {
+      of_file[line.value("line_number", 0)] |= line.value("count", int64_t{0}) != 0;
+    }
+  }
+}
+
+struct SourceLine {
+  int number = 0;
+  std::string text;
+  bool has_run = false;
+};
+
+// Leaves out lines such as "});". Their code mostly cleans up after an exception.
+std::vector<SourceLine> CountedLinesOf(const std::string& path, const LinesOfFile& counted) {
+  std::vector<SourceLine> lines;
+  std::ifstream file(path);
+  std::string text;
+  for (int number = 1; std::getline(file, text); ++number) {
+    const auto line = counted.find(number);
+    if (line == counted.end() || std::ranges::none_of(text, absl::ascii_isalnum)) continue;
+    absl::StripAsciiWhitespace(&text);
+    lines.push_back({number, PlainText(text), line->second});
+  }
+  return lines;
+}
+
+// A block is a row of counted lines that have not run.
+std::string BlocksText(const std::string& path, const std::vector<SourceLine>& lines) {
+  std::string text;
+  size_t in_block = 0;
+  for (size_t i = 0; i < lines.size(); ++i) {
+    in_block = lines[i].has_run ? 0 : in_block + 1;
+    if (in_block == 0) continue;
+    if (in_block <= kMostLinesOfBlock) {
+      absl::StrAppendFormat(&text, "  %s:%d: %s\n", path, lines[i].number, lines[i].text);
+    } else if (i + 1 == lines.size() || lines[i + 1].has_run) {
+      absl::StrAppendFormat(&text, "    ... and all lines up to %d\n", lines[i].number);
+    }
+  }
+  return text;
+}
+
+}  // namespace
+
+absl::Status ResetCounters(const std::string& objects) {
+  for (const std::string& path : CounterFilesIn(objects)) {
+    std::error_code error;
+    std::filesystem::remove(path, error);
+    if (error)
+      return absl::InternalError(absl::StrCat("cannot remove ", path, ": ", error.message(), "."));
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<LinesOfFiles> ReadCounters(const std::string& objects) {
+  LinesOfFiles lines;
+  for (const std::string& path : CounterFilesIn(objects)) {
+    const auto output =
+        OutputOf({RAFTLAB_GCOV, "--json-format", "--stdout", path}, absl::Minutes(1));
+    const auto object = output.ok() ? labgob::ParseJson(*output) : output.status();
+    if (!object.ok() || !object->is_object()) {
+      return absl::FailedPreconditionError(absl::StrCat(
+          "gcov cannot read ", path, ". Counting lines needs a build with g++, and its gcov."));
+    }
+    AddCounters(*object, &lines);
+  }
+  return lines;
+}
+
+std::string LinesText(const LinesOfFiles& lines, const std::string& root,
+                      const std::vector<std::string>& paths) {
+  size_t all = 0;
+  ptrdiff_t have_run = 0;
+  std::string blocks;
+  for (const std::string& path : paths) {
+    std::error_code ignored;
+    const auto file =
+        lines.find(std::filesystem::weakly_canonical(absl::StrCat(root, "/", path), ignored));
+    if (file == lines.end()) continue;
+    const std::vector<SourceLine> counted = CountedLinesOf(file->first, file->second);
+    all += counted.size();
+    have_run += std::ranges::count(counted, true, &SourceLine::has_run);
+    blocks += BlocksText(path, counted);
+  }
+  return absl::StrFormat("Lines of your code: the runs executed %d of %d.%s\n%s", have_run, all,
+                         blocks.empty() ? "" : " These never ran:", blocks);
+}
+
+}  // namespace grading

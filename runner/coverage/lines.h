@@ -1,0 +1,32 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The lines of a solution that never ran. The compiler's own tool, gcov, reads the counters.
+
+#ifndef RAFTLAB_RUNNER_COVERAGE_LINES_H_
+#define RAFTLAB_RUNNER_COVERAGE_LINES_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+namespace grading {
+
+// For each line with code, by its number: has it run?
+using LinesOfFile = std::map<int, bool>;
+// By the file's path, as the compiler got it.
+using LinesOfFiles = std::map<std::string, LinesOfFile>;
+
+// `objects` is the folder in which the compiler has put the objects with counters.
+absl::Status ResetCounters(const std::string& objects);
+absl::StatusOr<LinesOfFiles> ReadCounters(const std::string& objects);
+
+// Says how many lines have run, and shows the others. `paths` begin at `root`.
+std::string LinesText(const LinesOfFiles& lines, const std::string& root,
+                      const std::vector<std::string>& paths);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_COVERAGE_LINES_H_
