@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/world/situation.h"
 #include "tests/cluster/basic_cluster.h"
 
 namespace tests {
@@ -149,6 +150,7 @@ void BasicCluster::CrashAfter(int server, CrashPoint point, int k) {
 void BasicCluster::CountTowardsCrash(int server, CrashPoint point) {
   if (planned_crash_.server != server || planned_crash_.point != point) return;
   if (--planned_crash_.left > 0) return;
+  sim::faults::kCrashInStep.Reach();
   CancelCrash();
   CutPower(server);
 }

@@ -44,7 +44,34 @@ std::string Shown(const ApplyMsg& msg) {
 
 }  // namespace
 
-void ApplyOracle::Booted(NodeId node, int64_t index) { servers_[node] = {.last = index}; }
+void ApplyOracle::Booted(NodeId node, int64_t index) {
+  servers_[node] = {.last = index};
+  // A single server may lead a term again, if it has crashed before it has saved that term.
+  std::erase_if(places_, [node](const auto& place) { return place.second.by == node; });
+}
+
+void ApplyOracle::Placed(NodeId node, int64_t index, int64_t term,
+                         std::optional<std::string> command) {
+  Place place{.by = node, .command = std::move(command)};
+  if (index > last_committed()) {
+    places_.insert_or_assign({index, term}, std::move(place));
+  } else if (index > 0 && committed_[static_cast<size_t>(index - 1)].msg.term == term) {
+    CheckPlace(committed_[static_cast<size_t>(index - 1)].msg, place);
+  }
+}
+
+void ApplyOracle::CheckPlace(const ApplyMsg& msg, const Place& place) const {
+  const bool is_change = !place.command.has_value();
+  if (is_change ? msg.kind == ApplyMsg::Kind::kNoop : msg.data == place.command) return;
+  FailSafety(raft_rules::kStartIndex, {},
+             absl::StrFormat("n%d returned index %d and term %d for %s. But the entry with this "
+                             "index and term was applied as %s",
+                             place.by, msg.index, msg.term,
+                             is_change ? "a change of the members"
+                                       : "Start() of " + Shown({.data = *place.command}),
+                             Shown(msg)),
+             msg.index);
+}
 
 void ApplyOracle::Applied(NodeId node, const ApplyMsg& msg) {
   world_.trace().Record(world_.now(), node, sim::Topic::kAply,
@@ -131,6 +158,10 @@ void ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   server.last = msg.index;
   if (msg.index > last_committed()) {
     CheckGiven(node, msg);
+    if (const auto place = places_.find({msg.index, msg.term}); place != places_.end()) {
+      CheckPlace(msg, place->second);
+    }
+    places_.erase(places_.begin(), places_.lower_bound({msg.index + 1, 0}));
     committed_.push_back({msg, node, MomentNow(world_, 0)});
     return;
   }

@@ -7,6 +7,7 @@
 #define RAFTLAB_TESTS_ORACLES_APPLY_ORACLE_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -36,6 +37,8 @@ class ApplyOracle {
   }
   // A server is about to be given a command. The command may then be committed once.
   void Given(const std::string& command) { ++commands_[command].given; }
+  // A leader has returned this place for a command, or without one for a change of the members.
+  void Placed(sim::NodeId node, int64_t index, int64_t term, std::optional<std::string> command);
   // REQUIRES: called for every message of every apply channel, in order.
   void Applied(sim::NodeId node, const raft::ApplyMsg& msg);
   // Fails the run if two servers have applied one index with different terms, or `index` with
@@ -78,6 +81,12 @@ class ApplyOracle {
     int committed = 0;
   };
 
+  struct Place {
+    sim::NodeId by;
+    std::optional<std::string> command;
+  };
+
+  void CheckPlace(const raft::ApplyMsg& msg, const Place& place) const;
   void AppliedSnapshot(sim::NodeId node, const raft::ApplyMsg& msg);
   void AppliedEntry(sim::NodeId node, const raft::ApplyMsg& msg);
   void NoteTerm(sim::NodeId node, const raft::ApplyMsg& msg);
@@ -88,6 +97,7 @@ class ApplyOracle {
   PerServer<Server> servers_;
   std::vector<Committed> committed_;  // by index - 1
   std::unordered_map<std::string, Command> commands_;
+  std::map<std::pair<int64_t, int64_t>, Place> places_;  // by index and term; not applied yet
   std::string other_term_;  // describes the first index that was applied with two terms
 };
 

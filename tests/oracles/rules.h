@@ -73,7 +73,7 @@ inline constexpr Rule kStartAppends{"raft.start-appends", kContract, "2B", "Raft
     "in a row get consecutive indices."};
 inline constexpr Rule kStartIndex{"raft.start-index", kSafety, "2B", "Raft paper, Figure 2",
     "A new command gets an index after all committed entries. It stays there while the leader's "
-    "term lasts."};
+    "term lasts. No other entry is applied with this index and term."};
 inline constexpr Rule kApplyOrder{"raft.apply-order", kContract, "2B", "Raft paper, Figure 2",
     "A server applies entries in the order of the log, each once."};
 inline constexpr Rule kApplyTerm{"raft.apply-term", kContract, "2B", "raft/apply.h",
@@ -215,6 +215,9 @@ inline constexpr Rule kTransferToLaggard{
     "raft.transfer-to-laggard", kLiveness, "2E", "dissertation, 3.10",
     "A successor that lacks {1} entries leads within {0}, if the leader is asked once a second.",
     {absl::Seconds(15), 300}};
+inline constexpr Rule kOnlyLeaderTransfers{
+    "raft.only-leader-transfers", kContract, "2E", "raft/raft.h",
+    "TransferLeadership() returns false on a server that does not lead."};
 inline constexpr Rule kTransferEnds{"raft.transfer-ends", kLiveness, "2E", "dissertation, 3.10",
     "If its successor is down, a leader takes commands again within {0}.", {absl::Seconds(5)}};
 
@@ -232,8 +235,13 @@ inline constexpr Rule kSnapshotMembers{"raft.snapshot-members", kSafety, "2F", "
 inline constexpr Rule kChangeEnds{"raft.change-ends", kLiveness, "2F", "dissertation, 4.1",
     "A change is committed within {0}, if the leader is asked again and again. Its entry is "
     "applied as kNoop, with the members.", {absl::Seconds(20)}};
+inline constexpr Rule kSenselessChange{"raft.senseless-change", kContract, "2F", "raft/raft.h",
+    "ChangeMembers() returns index 0 if it is asked to add a member, to promote a server that is "
+    "no learner, or to remove a server that is no member."};
+inline constexpr Rule kSuccessorVotes{"raft.successor-votes", kContract, "2F", "this lab",
+    "TransferLeadership() returns false if the successor is no voter."};
 inline constexpr Rule kLearnerFirst{"raft.learner-first", kLiveness, "2F", "dissertation, 4.2.1",
-    "A learner becomes a voter only if it has caught up, and has answered in the last {0}.",
+    "A learner becomes a voter only if it has all committed entries, and has answered in the last {0}.",
     {absl::Seconds(5)}};
 inline constexpr Rule kRemovedLeader{"raft.removed-leader", kLiveness, "2F", "dissertation, 4.2.2",
     "A leader steps down when its removal is committed. A voter leads within {0}.",
@@ -242,6 +250,9 @@ inline constexpr Rule kRemovedLeader{"raft.removed-leader", kLiveness, "2F", "di
 inline constexpr Rule kJointPhase{"raft.joint-phase", kSafety, "2G", "Raft paper, 6",
     "A joint phase has the old and the new voters, and needs a majority of each. It ends with "
     "the new voters, after its entry is committed."};
+inline constexpr Rule kSenselessVoters{"raft.senseless-voters", kContract, "2G", "raft/raft.h",
+    "ReplaceVoters() returns index 0 for an empty set, and for a set with a server that is no "
+    "member."};
 inline constexpr Rule kJointPhaseEnds{"raft.joint-phase-ends", kLiveness, "2G", "dissertation, 4.3",
     "Any leader ends a joint phase without being asked, within {0}.", {absl::Seconds(10)}};
 

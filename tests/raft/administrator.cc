@@ -142,13 +142,16 @@ std::vector<int> Administrator::LeaveVoters(int count, int leader) {
 }
 
 void Administrator::AddDeadLearner(int server) {
-  const bool catches_up = cluster_.world().options().seed % 2 == 0;
-  if (!catches_up) cluster_.Crash(server);
+  enum Death : uint8_t { kLongAgo, kAtOnce, kBeforeCommits };
+  const uint64_t death = cluster_.world().options().seed % 3;
+  if (death == kAtOnce) cluster_.Crash(server);
   Await(Change::kAddLearner, server);
-  if (!catches_up) return;
+  if (death == kAtOnce) return;
   AwaitAgreement(static_cast<int>(voters().size()) + 1);
   cluster_.Crash(server);
-  sim::SleepFor(raft_rules::kLearnerFirst.time());
+  if (death == kLongAgo) return sim::SleepFor(raft_rules::kLearnerFirst.time());
+  for (int i = 0; i < 50; ++i) cluster_.Start(leader_, cluster_.NewCommand());
+  AwaitAgreement(1);
 }
 
 void Administrator::CheckStaysLearner(int server, const std::function<bool()>& ask) {
@@ -156,10 +159,11 @@ void Administrator::CheckStaysLearner(int server, const std::function<bool()>& a
     if (ask()) {
       cluster_.Fail(
           raft_rules::kLearnerFirst,
-          absl::StrFormat("n%d is down, and has not answered as a learner in the last %s, but a "
-                          "leader has begun to make it a voter. A learner is ready only if "
-                          "it answers and has caught up (section 4.2.1 of the dissertation)",
-                          server, raft_rules::kLearnerFirst.Shown()));
+          absl::StrFormat(
+              "n%d is down. It lacks committed entries, or has not answered in the last %s. But a "
+              "leader has begun to make it a voter. A learner is ready only if "
+              "it answers and has caught up (section 4.2.1 of the dissertation)",
+              server, raft_rules::kLearnerFirst.Shown()));
     }
     SleepMillis(100);
   }

@@ -51,8 +51,8 @@ class Administrator {
 
   // Cuts off random voters, but not `leader`, so that this many are left. Returns the others.
   std::vector<int> LeaveVoters(int count, int leader);
-  // Makes `server` a learner that is not ready: it is down. On every other seed it has caught up before,
-  // and nothing is committed after its crash.
+  // Makes `server` a learner that is not ready: it is down. By the seed, it has never answered, or
+  // has all entries but has been silent for long, or has answered lately but lacks entries.
   void AddDeadLearner(int server);
   // Checks for 2 s that no leader makes the dead learner a voter. `ask` is Ask() or AskToReplace().
   void CheckStaysLearner(int server, const std::function<bool()>& ask);

@@ -13,6 +13,7 @@
 #include "labgob/labgob.h"
 #include "tests/oracles/diagnosis/journal.h"
 #include "tests/oracles/rules.h"
+#include "tests/oracles/situations/watch.h"
 #include "tests/raft/wire.h"
 
 namespace tests {
@@ -51,6 +52,7 @@ Cluster::Cluster(Machines& machines, int first_node, const Options& options)
 
 void Cluster::Begin() {
   journal_ = std::make_unique<diagnosis::Journal>(servers_, options_.steady);
+  situations_ = std::make_unique<SituationWatch>(servers_, options_.steady, options_.founders);
   network().SetLongDelays(!options_.service_config.has_value());  // clerks try all servers in turn
   SwitchOn();
 }
@@ -91,6 +93,7 @@ void Cluster::AwaitProgressOfMajority() {
 
 void Cluster::ResetOracles() {
   MakeAnew(*journal_, servers_, options_.steady);
+  MakeAnew(*situations_, servers_, options_.steady, options_.founders);
   MakeAnew(messages_, world(), servers_, options_.steady, options_.founders);
   MakeAnew(applies_, world(), servers_, options_.service_config.has_value());
 }
@@ -110,7 +113,10 @@ void Cluster::HandleOutput(int server, sim::Output& output) {
 
 void Cluster::HandleMessage(const labrpc::Call& call) {
   installs_ += IsRequest(call, kInstallSnapshot);
-  if (messages_.other_rules() == nullptr) journal_->Moved(call, messages_.reader(), world().now());
+  if (messages_.other_rules() == nullptr) {
+    journal_->Moved(call, messages_.reader(), world().now());
+    if (!options_.service_config.has_value()) situations_->Moved(call, messages_.reader());
+  }
   messages_.Moved(call);
   if (options_.service_message) options_.service_message(call);
 }
@@ -126,6 +132,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   applies_.Applied(node, *msg);
   messages_.Applied(node, *msg);
   journal_->Applied(node, *msg, world().now());
+  situations_->Applied(node, *msg);
   if (options_.service_config.has_value()) return messages_.Offered(node, msg->index);
   const int64_t interval = SnapshotInterval(server);
   const bool snapshot_due = interval > 0 && msg->kind != raft::ApplyMsg::Kind::kSnapshot &&
@@ -142,6 +149,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
                [this, server] { Resume(server); });
   }
   journal_->Compacted(node, msg->index);
+  situations_->Compacted(node, msg->index);
   messages_.Compacted(node, msg->index, msg->term);
   network().Tell(node, "Judge.Snapshot",
                  labgob::Encode(raft::SnapshotArgs{.index = msg->index,
@@ -174,6 +182,7 @@ void Cluster::Boot(int server) {
   }
   applies_.Booted(node, CheckSnapshotOnDisk(server));
   journal_->Booted(node, applies_.last_applied(node), world().now());
+  situations_->Booted(node);
   raft::ServerConfig config{
       .snapshot_interval = SnapshotInterval(server),
       .slowest_save_micros = absl::ToInt64Microseconds(options_.slowest_save),
@@ -206,10 +215,13 @@ std::optional<raft::StartReply> Cluster::Start(int server, const std::string& co
                                 : absl::StrFormat("%s refused, not the leader", Shown(command));
       });
   journal_->Started(NodeOf(server), *reply, world().now());
+  situations_->Started(NodeOf(server), *reply);
   if (reply->is_leader) {
     ++starts_;
     const sim::FailureContext context(Context());
     messages_.TookCommand(NodeOf(server), reply->term, reply->index, asked, Shown(command));
+    if (messages_.other_rules() == nullptr)
+      applies_.Placed(NodeOf(server), reply->index, reply->term, command);
   }
   return *reply;
 }
@@ -260,8 +272,16 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
     FailForBytes(server, absl::StrCat("its answer to ", method, "()"), reply.status());
   const sim::FailureContext context(Context());
   journal_->Changed(NodeOf(server), *reply, world().now());
+  situations_->Changed(NodeOf(server), *reply);
   messages_.AnsweredChange(NodeOf(server), *reply, asked);
+  if (reply->is_leader) applies_.Placed(NodeOf(server), reply->index, reply->term, std::nullopt);
   return *reply;
+}
+
+bool Cluster::StartRead(int server, const std::string& id) {
+  const bool has_begun = Ask<bool>(server, "StartRead", id).value_or(false);
+  if (has_begun) situations_->BeganRead(NodeOf(server));
+  return has_begun;
 }
 
 raft::Members Cluster::CommittedMembers() const {
@@ -289,6 +309,7 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
              NodeOf(server), newest_before, reply->term));
   }
   journal_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
+  situations_->Says(NodeOf(server), reply->term, reply->is_leader);
   messages_.Says(NodeOf(server), reply->term, reply->is_leader);
   int64_t& newest = newest_term_[Index(server)];
   newest = std::max(newest, reply->term);

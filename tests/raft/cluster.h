@@ -44,6 +44,7 @@ namespace diagnosis {
 class Journal;
 struct Scene;
 }  // namespace diagnosis
+class SituationWatch;
 
 // The time that tests allow for an election (MIT's RaftElectionTimeout).
 inline constexpr absl::Duration kElectionTimeout = absl::Seconds(1);
@@ -110,6 +111,8 @@ class Cluster : public BasicCluster {
   // Asks a server to change the members. The index of the reply is 0 if it has not begun.
   std::optional<raft::StartReply> ChangeMembers(int server, raft::Change change, int about);
   std::optional<raft::StartReply> ReplaceVoters(int server, const std::set<int>& voters);
+  // Asks a server to begin a read. True if it has begun.
+  bool StartRead(int server, const std::string& id);
   // The members in the last entry about them that a server has applied; at first the founders.
   raft::Members CommittedMembers() const;
   // The number of servers that have applied `index`. Stores the entry's command in `command`; the
@@ -220,6 +223,7 @@ class Cluster : public BasicCluster {
   int64_t commands_made_ = 0;
   int next_to_ask_ = 0;
   std::unique_ptr<diagnosis::Journal> journal_;
+  std::unique_ptr<SituationWatch> situations_;
   const sim::Diagnoser diagnoser_{std::bind_front(&Cluster::Diagnose, this)};
 };
 

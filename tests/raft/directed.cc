@@ -253,6 +253,14 @@ void Director::Retry(const std::function<bool()>& schedule) {
   Skip(absl::StrFormat("in %d tries the servers never kept their roles for long enough", tries));
 }
 
+void Director::MaybeRestartAll() {
+  if (cluster_.world().options().seed % 2 == 0 || !HasTimeForRound()) return;
+  for (int server = 0; server < cluster_.size(); ++server) cluster_.Crash(server);
+  Heal();
+  cluster_.HealAll();
+  cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = 1, .retry = true});
+}
+
 void Director::KeepSignsOfLife(int leader, int follower) {
   constexpr int kPlainTries = 3;
   if (most_tries_ <= kPlainTries) return;

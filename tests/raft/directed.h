@@ -104,6 +104,9 @@ class Director {
   // Runs a schedule until it returns true, twelve times at most or until the run gets too long, and
   // then skips the run. A retry begins without a rule, without held messages, and with an empty sent().
   void Retry(const std::function<bool()>& schedule);
+  // Ends a test of a stage with persistence. On every other seed, all servers lose power at once.
+  // They must agree again, and the oracles compare their disks with their earlier promises.
+  void MaybeRestartAll();
   // Some leaders send only heartbeats to a silent follower, as etcd does. If the schedule has failed
   // several times, this holds back some replies of the follower. They arrive one by one during later
   // waits, so the follower does not look silent. It may remove the rule.

@@ -160,17 +160,18 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   const int leader = cluster.AwaitOneLeader();
   const int follower = cluster.After(leader), other = cluster.After(leader, 2),
             third = cluster.After(leader, 3), fourth = cluster.After(leader, 4);
-  director.LoseAll();
+  // No request to the follower is lost, because a leader without a majority may step down soon.
   std::optional<Director::Taken> last;
-  for (int i = 0; i < 10; ++i) last = director.Give(leader);
-  if (!last.has_value()) return false;
-  const auto has_all = [=](const Call& call) {
-    return IsBetween(call, leader, follower) && IsReply(call, kAppendEntries) &&
+  const auto has_all = [&last, leader, follower](const Call& call) {
+    return last.has_value() && IsBetween(call, leader, follower) && IsReply(call, kAppendEntries) &&
            ReadAppendReply(call).success && ReadAppendRequest(call).last_index() >= last->index;
   };
   director.Follow(leader, {follower}, [=](const Call& call) {
     return is_late && has_all(call) ? std::optional(Fate::kHold) : std::nullopt;
   });
+  for (int i = 0; i < 9; ++i) director.Give(leader);
+  last = director.Give(leader);
+  if (!last.has_value()) return false;
   if (!director.TryAwait([&] { return director.LastSent(has_all) != nullptr; }, absl::Seconds(5))) {
     return false;
   }

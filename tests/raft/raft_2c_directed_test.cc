@@ -24,6 +24,7 @@ LAB_TEST(Raft2C, RemovedEntriesStayRemoved, 4, "Removed entries stay removed ove
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 }  // namespace

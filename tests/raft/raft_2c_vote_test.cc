@@ -130,6 +130,7 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
   }
   cluster.CancelCrash();
   director.Retry([&] { return AskWithCopies(cluster, director); });
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlasts a crash") {
@@ -143,6 +144,7 @@ LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlast
     cluster.network().RepeatAfterRestart(request);
     SleepMillis(30);
   }
+  director.MaybeRestartAll();
 }
 
 // A server has voted, and crashes at its first save for the next term. The disk must then have the
@@ -164,6 +166,7 @@ LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next te
     SleepMillis(30);  // the oracles check the reply
     director.Heal();
   }
+  director.MaybeRestartAll();
 }
 
 // Returns the reply with the newest vote that `voter` has granted, or null.
@@ -208,6 +211,7 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
             voter, vote->from, ReadVoteRequest(*vote).term, saved));
   }
   if (!has_voted) Skip(absl::StrFormat("n%d granted none of %d votes", voter, delivered));
+  director.MaybeRestartAll();
 }
 
 }  // namespace

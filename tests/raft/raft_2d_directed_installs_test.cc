@@ -101,6 +101,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     CheckCatchesUp(cluster, director);
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a reply to a snapshot") {
@@ -124,6 +125,7 @@ LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a rep
     director.CheckAdopts(refusal);
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not reset the timer") {
@@ -153,6 +155,7 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
                                  follower, term, raft_rules::kTimerRuns.Shown(), leader,
                                  ReadInstallRequest(snapshot).term));
   });
+  director.MaybeRestartAll();
 }
 
 // The leader gets no reply to its snapshot, so it sends the snapshot again and again. If it also sends
@@ -189,6 +192,7 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
                                  "resets the election timer, even a duplicate (Figure 13, caption)",
                                  follower, leader, term));
   });
+  director.MaybeRestartAll();
 }
 
 // One follower is cut off and needs a snapshot. The other follower must still hear of the leader.
@@ -250,6 +254,7 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     director.StandsDespite(requests[1]);
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
@@ -272,6 +277,7 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
       return true;
     });
   }
+  director.MaybeRestartAll();
 }
 
 // The follower's service has made a snapshot. Its Raft gets this snapshot at the same moment as a
@@ -310,6 +316,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
       return true;
     });
   }
+  director.MaybeRestartAll();
 }
 
 // The leader's service has made a snapshot. Its Raft gets this snapshot at the moment when it sends
@@ -338,6 +345,7 @@ LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it
       return true;
     });
   }
+  director.MaybeRestartAll();
 }
 
 // Each service decides when to make a snapshot. Here the follower has made one. The leader has its
@@ -367,9 +375,11 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
     if (!director.TryAwait([&] { return cluster.CountApplied(wanted) == 3; }, absl::Seconds(3))) {
       return false;
     }
+    SleepMillis(250);  // the leader sends the old entries once more
     CheckCatchesUp(cluster, director);
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 }  // namespace

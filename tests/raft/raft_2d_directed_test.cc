@@ -122,8 +122,11 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
   } else {
     director.KeepSignsOfLife(leader, follower);
     director.SetRule([=](const Call& call) {
-      return IsBetween(call, leader, follower) && IsRequest(call, kAppendEntries) ? Fate::kDeliver
-                                                                                  : Fate::kLose;
+      if (call.from != leader || call.method != kAppendEntries) return Fate::kLose;
+      // The third server answers empty heartbeats, so that the leader keeps its majority.
+      const bool travels =
+          call.to == follower ? IsRequest(call) : ReadAppendRequest(call).entries.empty();
+      return travels ? Fate::kDeliver : Fate::kLose;
     });
   }
   if (!GiveUpTo(director, leader, kBeyondTwoSnapshots)) return false;
@@ -165,6 +168,7 @@ LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that 
   // Some correct leaders never send a snapshot in this situation, so one try is enough.
   director.Forget();
   KeepsWhatFollows(cluster, director, /*in_new_term=*/true);
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2D, AppliedTerms, 1, "The service gets a snapshot with the term of its last entry") {
@@ -174,6 +178,7 @@ LAB_TEST(Raft2D, AppliedTerms, 1, "The service gets a snapshot with the term of 
     cluster.StartOver();
     return director.CheckAppliedTerms(/*entries=*/11);
   });
+  director.MaybeRestartAll();
 }
 
 // Waits until `follower` has a snapshot of `leader`. It gets no entries, because they would change
@@ -223,6 +228,7 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
                         "comes (Figure 13, rule 8)",
                         follower, index, leader, raft_rules::kInstallApplies.Shown()));
   });
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contradicts it") {
@@ -262,6 +268,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapshot") {
@@ -312,6 +319,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is compacted") {
@@ -350,6 +358,7 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 }  // namespace

@@ -36,6 +36,7 @@ LAB_TEST(Raft2E, OnlyHeartbeatsLost, 3, "A follower hears everything but the hea
       absl::StrFormat("n%d gets no heartbeat, but n%d does, and so says no to a PreVote. The "
                       "leader says no as well",
                       follower, cluster.After(follower)));
+  director.MaybeRestartAll();
 }
 
 // One server was away for three terms, and its own questions are lost, so nobody tells it of them. The
@@ -63,6 +64,7 @@ LAB_TEST(Raft2E, HelpFromTheOldTerm, 4, "A server three terms behind says yes") 
                             "yes counts: it would adopt the new term",
                             reign.leader == first ? other : first, away));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2E, LongLogOldTerm, 4, "One server has the longer log, another one the newer term") {
@@ -118,6 +120,7 @@ LAB_TEST(Raft2E, LostCandidate, 4, "A lost candidate finds its way back") {
                                "of the old term with its newer term, and the leader steps down "
                                "(Figure 2, AppendEntries, rule 1)",
                                candidate, raft_rules::kLostCandidate.Shown()));
+  director.MaybeRestartAll();
 }
 
 // The newest RequestVote of `from` to `to` that is held.
@@ -180,6 +183,7 @@ LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 // n0 and n1 stand in the same term, and n2 votes for n0. The requests of n1 reach n2 after a PreVote
@@ -225,6 +229,7 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     return true;
   });
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election timer") {
@@ -255,6 +260,7 @@ LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election t
   }
   director.Heal();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no command") {
@@ -280,6 +286,7 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no 
   }
   director.Heal();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow of an earlier leader changes nothing") {
@@ -299,6 +306,7 @@ LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow of an earlier leader changes no
       absl::StrFormat("n%d has got a TimeoutNow of term %d again. A message of an older term "
                       "is ignored (section 5.1)",
                       second.leader, first.term));
+  director.MaybeRestartAll();
 }
 
 }  // namespace

@@ -37,6 +37,17 @@ void BeginEcho(Cluster& cluster, const Director& director, int leader, int serve
   });
 }
 
+// The follower has led before, and is asked when its own transfer is long over.
+void CheckFollowerRefuses(Cluster& cluster, int follower, int successor) {
+  SleepMillis(1000);
+  const auto before = cluster.GetState(follower);
+  if (!before.has_value() || before->is_leader || !cluster.Transfer(follower, successor)) return;
+  if (cluster.GetState(follower).value_or(*before).is_leader) return;
+  cluster.Fail(raft_rules::kOnlyLeaderTransfers,
+               absl::StrFormat("n%d does not lead, but its TransferLeadership(%d) returned true",
+                               follower, successor));
+}
+
 LAB_TEST(Raft2E, Transfer, 7, "A leader hands over to a chosen server") {
   const auto slowest_save = absl::Milliseconds(world.options().seed % 2 * 8);
   Cluster cluster(world, {.servers = 5, .slowest_save = slowest_save, .steady = true});
@@ -50,7 +61,9 @@ LAB_TEST(Raft2E, Transfer, 7, "A leader hands over to a chosen server") {
     } else {
       for (int i = 0; i < 5; ++i) cluster.Start(reign.leader, cluster.NewCommand());
     }
+    const int old = reign.leader;
     reign = AwaitTransfer(cluster, reign, successor);
+    if (round % 5 == 4) CheckFollowerRefuses(cluster, old, reign.leader);
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
 }

@@ -67,6 +67,7 @@ LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same members") {
   director.SetRule({});
   administrator.Remove(first);
   administrator.AwaitAgreement();  // `first` may have led again, and committed its change, too
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2F, OneAtATime, 6, "A second change is asked for before the first is committed") {
@@ -91,6 +92,7 @@ LAB_TEST(Raft2F, OneAtATime, 6, "A second change is asked for before the first i
   administrator.Remove(one);
   administrator.Remove(other);
   administrator.AwaitAgreement(3);
+  director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2F, TakenBack, 7, "A conflict removes a change from the log") {
@@ -163,6 +165,7 @@ LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that takes itself for a learner must 
                       "(section 4.1 of the dissertation)",
                       other));
   administrator.AwaitAgreement(2);
+  director.MaybeRestartAll();
 }
 
 // n2 was away when n3 joined. Now n3 alone has the best log, and needs the vote of n2.
@@ -193,6 +196,7 @@ LAB_TEST(Raft2F, StrangerWins, 6, "A server votes for a candidate that it does n
       "Only n3 has the longest log, and needs the vote of n2. A server votes for candidates "
       "that are not among its own members, too (section 4.1 of the dissertation)");
   administrator.AwaitAgreement(3);
+  director.MaybeRestartAll();
 }
 
 // Figure 4.7 of the dissertation. The leader has removed a server, and nobody else has received the
@@ -236,6 +240,7 @@ LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has as good a log as all other
   director.Heal();
   administrator.Remove(removed);
   administrator.AwaitAgreement(3);
+  director.MaybeRestartAll();
 }
 
 // n0, n1 and n2 were the voters, and n3 joins. The entries reach two of now four voters.
@@ -263,6 +268,7 @@ LAB_TEST(Raft2F, NewMajority, 7, "The new members commit their own entry") {
       raft_rules::kVotersCommit);
   director.SetRule({});
   administrator.Await(kPromote, 3);
+  director.MaybeRestartAll();
 }
 
 // A server crashes at each moment of a change. n0 leads, and n3 joins or leaves.

@@ -6,11 +6,14 @@
 #include <set>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/requests.h"
 #include "tests/raft/steady.h"
 #include "tests/raft/weather.h"
 
@@ -135,6 +138,34 @@ LAB_TEST(Raft2F, DownToOne, 5, "One of two servers fails, and the other goes on 
   administrator.AwaitAgreement(1);
 }
 
+// REQUIRES: n0 to n2 are voters, n3 is a learner, and n6 is no member.
+void CheckRefusesNonsense(Cluster& cluster, int leader) {
+  struct Nonsense {
+    raft::Change change;
+    int server;
+    const char* what;
+  };
+  const int voter = (leader + 1) % 3;
+  SleepMillis(500);  // the learner catches up
+  for (const Nonsense& asked : {Nonsense{kAddLearner, voter, "add the voter n%d as a learner"},
+                                {kAddLearner, 3, "add the learner n%d again"},
+                                {kPromote, voter, "promote the voter n%d"},
+                                {kPromote, 6, "promote n%d, which is no member"},
+                                {kRemove, 6, "remove n%d, which is no member"}}) {
+    const auto reply = cluster.ChangeMembers(leader, asked.change, asked.server);
+    if (!reply.has_value() || reply->index == 0) continue;
+    cluster.Fail(
+        raft_rules::kSenselessChange,
+        absl::StrFormat(
+            "n%d was asked to %s. Its ChangeMembers() returned index %d, and not 0", leader,
+            absl::StrReplaceAll(asked.what, {{"%d", absl::StrCat(asked.server)}}), reply->index));
+  }
+  if (!cluster.Transfer(leader, 3)) return;
+  cluster.Fail(raft_rules::kSuccessorVotes,
+               absl::StrFormat(
+                   "n3 is only a learner, but TransferLeadership(3) of n%d returned true", leader));
+}
+
 LAB_TEST(Raft2F, PatientNewcomers, 5, "Newcomers wait, and count in no majority") {
   Cluster cluster(world, {.servers = 7, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
@@ -151,11 +182,12 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "Newcomers wait, and count in no majority"
   }
   // As learners, they keep no leader in its office.
   std::vector<int> side = {reign.leader};
-  const int learners = 1 + static_cast<int>(cluster.chance().Choose(4, "learners"));
+  const int learners = 1 + static_cast<int>(cluster.chance().Choose(3, "learners"));
   for (int learner = 3; learner < 3 + learners; ++learner) {
     administrator.Await(kAddLearner, learner);
     side.push_back(learner);
   }
+  CheckRefusesNonsense(cluster, reign.leader);
   cluster.Partition(side);
   AwaitStepDown(cluster, reign);
 }
@@ -234,23 +266,6 @@ LAB_TEST(Raft2F, Unreliable, 5, "Changes on an unreliable network") {
   administrator.AwaitAgreement(3);
 }
 
-// Gives commands, and asks for random changes. Aims the weather at the leader.
-void WorkOnce(Cluster& cluster, Administrator& administrator, Weather& weather) {
-  const std::string command = cluster.NewCommand();
-  for (int server = 0; server < cluster.size(); ++server) {
-    const auto reply = cluster.Start(server, command);
-    if (reply.has_value() && reply->is_leader) weather.Aim(server);
-  }
-  if (!cluster.chance().Chance(1, 3, "change")) return;
-  const int server = static_cast<int>(cluster.chance().Choose(6, "about"));
-  const raft::Members members = cluster.CommittedMembers();
-  if (members.learners.contains(server)) {
-    administrator.Ask(kPromote, server);
-  } else {
-    administrator.Ask(members.voters.contains(server) ? kRemove : kAddLearner, server);
-  }
-}
-
 LAB_TEST(Raft2F, Swarm, 8, "Random changes under changing faults") {
   const Forecast forecast =
       DrawForecast(world, {.crashes = true, .slow_disks = true, .pairs_apart = true});
@@ -261,11 +276,7 @@ LAB_TEST(Raft2F, Swarm, 8, "Random changes under changing faults") {
                           .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
   Weather weather(cluster, forecast);
-  const absl::Time end = sim::Now() + absl::Seconds(20);
-  while (sim::Now() < end) {
-    WorkOnce(cluster, administrator, weather);
-    SleepMillis(5 + static_cast<int64_t>(cluster.chance().Choose(200, "pause")));
-  }
+  Requests(cluster, weather, {.transfers = true, .changes = true}).MakeFor(absl::Seconds(20));
   weather.End();
   // A change may need the majorities of old and new members, so all servers come back.
   cluster.HealAll();

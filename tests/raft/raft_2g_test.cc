@@ -7,12 +7,14 @@
 #include <set>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/requests.h"
 #include "tests/raft/weather.h"
 
 namespace tests {
@@ -71,8 +73,17 @@ LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters 
 }
 
 LAB_TEST(Raft2G, NotReady, 5, "A learner that is down replaces nobody") {
-  Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2}});
+  Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
+  const int leader = administrator.AwaitCalm().leader;
+  for (const std::set<int>& voters : {std::set<int>(), std::set{0, 1, 4}}) {
+    const auto reply = cluster.ReplaceVoters(leader, voters);
+    if (!reply.has_value() || reply->index == 0) continue;
+    cluster.Fail(raft_rules::kSenselessVoters,
+                 absl::StrFormat("the members are {0 1 2}, without learners. ReplaceVoters({%s}) "
+                                 "of n%d returned index %d, and not 0",
+                                 absl::StrJoin(voters, " "), leader, reply->index));
+  }
   administrator.AddDeadLearner(3);
   administrator.CheckStaysLearner(3, [&] { return administrator.AskToReplace({0, 1, 3}); });
   administrator.Replace({0, 1});
@@ -164,24 +175,8 @@ LAB_TEST(Raft2G, Swarm, 8, "Random voters replace the others under changing faul
   Administrator administrator(cluster);
   AddLearners(administrator, 3, 6);
   Weather weather(cluster, forecast);
-  const absl::Time end = sim::Now() + absl::Seconds(20);
-  while (sim::Now() < end) {
-    const std::string command = cluster.NewCommand();
-    for (int server = 0; server < cluster.size(); ++server) {
-      const auto reply = cluster.Start(server, command);
-      if (reply.has_value() && reply->is_leader) weather.Aim(server);
-    }
-    // Those that have left become learners again, so that each server may return.
-    const raft::Members members = cluster.CommittedMembers();
-    std::set<int> voters;
-    for (int server = 0; server < cluster.size(); ++server) {
-      const bool is_member = members.voters.contains(server) || members.learners.contains(server);
-      if (!is_member) administrator.Ask(kAddLearner, server);
-      if (is_member && cluster.chance().Chance(1, 2, "voter")) voters.insert(server);
-    }
-    if (cluster.chance().Chance(1, 3, "replace")) administrator.AskToReplace(voters);
-    SleepMillis(5 + static_cast<int64_t>(cluster.chance().Choose(200, "pause")));
-  }
+  Requests(cluster, weather, {.transfers = true, .changes = true, .replacements = true})
+      .MakeFor(absl::Seconds(20));
   weather.End();
   cluster.HealAll();
   administrator.AwaitAgreement(1);

@@ -11,6 +11,7 @@
 #include "tests/raft/administrator.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/reads.h"
+#include "tests/raft/requests.h"
 #include "tests/raft/steady.h"
 #include "tests/raft/weather.h"
 
@@ -208,23 +209,19 @@ LAB_TEST(Raft2H, Learners, 1, "Learners confirm no read") {
 LAB_TEST(Raft2H, Swarm, 4, "Reads and writes under changing faults") {
   const Forecast forecast =
       DrawForecast(world, {.crashes = true, .slow_disks = true, .pairs_apart = true});
-  Reads reads(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
+  const bool changes = world.choices("test").Chance(1, 2, "changes");
+  Reads reads(world, {.servers = changes || world.choices("test").Chance(1, 2, "five") ? 5 : 3,
                       .snapshots = true,
-                      .slowest_save = forecast.slowest_save});
+                      .slowest_save = forecast.slowest_save,
+                      .founders = changes ? std::optional(std::set{0, 1, 2}) : std::nullopt});
+  if (changes) reads.AllowOtherVoters();
   Cluster& cluster = reads.cluster();
   Weather weather(cluster, forecast);
-  for (int round = 0; round < 120; ++round) {
-    for (const int server : cluster.Shuffled()) {
-      if (cluster.chance().Chance(1, 3, "write")) cluster.Start(server, cluster.NewCommand());
-      if (!reads.Start(server).has_value()) continue;
-      weather.Aim(server);
-      if (cluster.chance().Chance(1, 16, "hand-over"))
-        cluster.Transfer(server, cluster.After(server));
-    }
-    SleepMillis(static_cast<int64_t>(cluster.chance().Choose(200, "pause")));
-  }
+  const auto read = [&reads](int server) { return reads.Start(server).has_value(); };
+  Requests(cluster, weather, {.transfers = true, .changes = changes, .read = read})
+      .MakeFor(absl::Seconds(15));
   weather.End();
-  cluster.HealMajority();
+  changes ? cluster.HealAll() : void(cluster.HealMajority());
   SleepMillis(3000);  // calls from the time of the faults end
   reads.AwaitRead();
   CheckReadsNeedNoEntries(reads);

@@ -35,7 +35,7 @@ std::optional<std::string> Reads::Start(int server) {
                        [&] { return absl::StrCat("read ", id, " begins"); });
   reads_[id] = {
       .server = server, .began = MomentNow(world, 0), .applied_before = cluster_.last_committed()};
-  if (!cluster_.Ask<bool>(server, "StartRead", id).value_or(false)) return std::nullopt;
+  if (!cluster_.StartRead(server, id)) return std::nullopt;
   return id;
 }
 
@@ -149,7 +149,7 @@ void Reads::Answered(int server, const std::string& bytes) {
                    "the read began at %.3f s. The read is stale (dissertation, section 6.4)",
                    server, answer.data, answer.index, read.applied_before, Seconds(read.began)));
   }
-  CheckConfirmed(answer.data, read);
+  if (!voters_change_) CheckConfirmed(answer.data, read);
   read.index = answer.index;
 }
 

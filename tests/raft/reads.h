@@ -22,10 +22,12 @@ namespace tests {
 
 class Reads {
  public:
-  // REQUIRES: the voters never change.
   Reads(sim::World& world, const Cluster::Options& options);
 
   Cluster& cluster() { return cluster_; }
+
+  // REQUIRES: called before the voters change. From then on, only the first check is made.
+  void AllowOtherVoters() { voters_change_ = true; }
 
   // Calls StartRead(). Returns the id if the server has begun the read.
   std::optional<std::string> Start(int server);
@@ -53,6 +55,7 @@ class Reads {
   void CheckConfirmed(const std::string& id, const Read& read) const;
 
   const std::optional<std::set<int>> voters_;  // if not all servers vote
+  bool voters_change_ = false;
   std::map<std::string, Read> reads_;
   // By caller and callee: the time at which the newest answered request left.
   std::map<std::pair<int, int>, sim::Nanos> answered_;

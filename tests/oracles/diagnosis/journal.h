@@ -47,6 +47,11 @@ auto Backwards(Container& container) {
 enum class Rpc : uint8_t { kPreVote, kVote, kVoteNow, kAppend, kSnapshot, kTimeoutNow };
 inline constexpr size_t kRpcs = 6;
 const char* NameOf(Rpc rpc);
+inline bool IsElection(Rpc rpc) { return rpc <= Rpc::kVoteNow; }
+// Nothing for a student's own RPC. Without `steady`, those of stage 2E count as such.
+std::optional<Rpc> RpcOf(const labrpc::Call& call, bool steady);
+// `asked` is the term of the request.
+SeenReply ReplyIn(const labrpc::Call& call, Rpc rpc, int64_t asked, MessageReader& reader);
 
 // One call with its reply.
 struct Exchange {
@@ -219,7 +224,6 @@ class Journal {
   bool has_seen_call() const { return has_seen_call_; }               // of any method
 
  private:
-  std::optional<Rpc> RpcOf(const labrpc::Call& call) const;
   void RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now);
   void VoteLeft(Exchange call, const SeenVote& vote);
   void AppendLeft(Exchange call, const SeenAppend& append);

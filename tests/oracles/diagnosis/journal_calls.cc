@@ -15,10 +15,10 @@ constexpr size_t kMostCallsOfLane = 64;
 constexpr size_t kMostRounds = 64;
 constexpr size_t kMostMembersEntries = 16;
 
-bool IsElection(Rpc rpc) { return rpc <= Rpc::kVoteNow; }
+}  // namespace
 
-SeenReply ReplyIn(const labrpc::Call& call, const Exchange& request, MessageReader& reader) {
-  switch (request.rpc) {
+SeenReply ReplyIn(const labrpc::Call& call, Rpc rpc, int64_t asked, MessageReader& reader) {
+  switch (rpc) {
     case Rpc::kPreVote:
       return reader.PreVoteReply(call.reply);
     case Rpc::kVote:
@@ -30,27 +30,25 @@ SeenReply ReplyIn(const labrpc::Call& call, const Exchange& request, MessageRead
     case Rpc::kTimeoutNow:
       break;
   }
-  const int64_t term = request.rpc == Rpc::kSnapshot ? reader.SnapshotReply(call.reply).term
-                                                     : reader.TimeoutNowReply(call.reply);
-  return {.term = term, .yes = term <= request.term};
+  const int64_t term = rpc == Rpc::kSnapshot ? reader.SnapshotReply(call.reply).term
+                                             : reader.TimeoutNowReply(call.reply);
+  return {.term = term, .yes = term <= asked};
 }
 
-}  // namespace
-
-std::optional<Rpc> Journal::RpcOf(const labrpc::Call& call) const {
+std::optional<Rpc> RpcOf(const labrpc::Call& call, bool steady) {
   const std::string_view method = call.method;
   if (method == "Raft.AppendEntries") return Rpc::kAppend;
   if (method == "Raft.RequestVote") return Rpc::kVote;
   if (method == "Raft.InstallSnapshot") return Rpc::kSnapshot;
   if (method == "Raft.RequestVoteNow") return Rpc::kVoteNow;
-  if (steady_ && method == "Raft.PreVote") return Rpc::kPreVote;
-  if (steady_ && method == "Raft.TimeoutNow") return Rpc::kTimeoutNow;
+  if (steady && method == "Raft.PreVote") return Rpc::kPreVote;
+  if (steady && method == "Raft.TimeoutNow") return Rpc::kTimeoutNow;
   return std::nullopt;
 }
 
 void Journal::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now) {
   has_seen_call_ = true;
-  const std::optional<Rpc> rpc = RpcOf(call);
+  const std::optional<Rpc> rpc = RpcOf(call, steady_);
   if (!rpc.has_value()) {
     if (call.state != labrpc::Call::State::kRequestSent) return;
     if (call.method.starts_with("Raft.")) lives_[call.from].own_call = now;
@@ -66,7 +64,7 @@ void Journal::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now) 
   last_act_ = {.is_reply = true, .node = call.to, .other = call.from, .rpc = *rpc, .at = now};
   lives_[call.to].unanswered[static_cast<size_t>(*rpc)] = {};
   if (exchange == nullptr) return;
-  exchange->reply = ReplyIn(call, *exchange, reader);
+  exchange->reply = ReplyIn(call, *rpc, exchange->term, reader);
   if (*rpc == Rpc::kAppend && !exchange->reply.yes) exchange->refusal = call.reply;
   Replied(*exchange, now);
 }
