@@ -179,6 +179,16 @@ TEST_F(RemoteNodes, TheCycleCounterIsSwitchedOff) {
   EXPECT_EQ(VerdictName(result.verdict), "contract");
   EXPECT_THAT(result.message, HasSubstr("read the processor's cycle counter"));
 }
+
+TEST_F(RemoteNodes, TheJudgeMayReadTheCycleCounterAndItsCrashIsStillExplained) {
+  const RunResult result = Run("", 1, [](World&) {
+    if (__builtin_ia32_rdtsc() != 0) std::raise(SIGSEGV);
+  });
+  EXPECT_EQ(result.verdict, Verdict::kFrameworkFault);
+  EXPECT_THAT(result.message, HasSubstr("the test's fiber"));
+  EXPECT_EQ(Run("", 1, [](World&) { std::printf("%llu", __builtin_ia32_rdtsc()); }).verdict,
+            Verdict::kPass);
+}
 #endif
 
 TEST_F(RemoteNodes, SignalsAreBlockedButForTheRefusalOfCalls) {

@@ -83,13 +83,13 @@ class NodeHost {
 
  private:
   void StartNode(int cpu, const int* files) {
+    KeepOnProcessor(cpu);  // before the fork, so that the new process need not move
     const pid_t pid = fork();
     if (pid == 0) {
       UnblockSignals();
       dup2(files[2], STDOUT_FILENO);
       dup2(files[2], STDERR_FILENO);
       MoveTo(kFramesIn, kFramesOut, files);
-      KeepOnProcessor(cpu);
       close_range(kFirstFreeFile, ~0U, 0);
       LiveAsNode(library_, &lockdown_);
     }

@@ -25,6 +25,7 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/processor.h"
+#include "sim/world/signals.h"
 
 namespace sim {
 namespace {
@@ -104,6 +105,7 @@ RemoteHost::RemoteHost(const HostOptions& options)
       began_(RealMillis()),
       ended_for_memory_(EndedForMemory()) {
   KeepOnProcessor(cpu_);
+  RestCycleCounter();
   TickWhileWaiting();
   LimitMemory();
 }

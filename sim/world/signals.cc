@@ -12,6 +12,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/time.h>
 #include <ucontext.h>
@@ -45,6 +46,8 @@ int g_still_looks = 0;
 int64_t g_seen_cpu_micros = 0;
 
 const bool* g_node_waits = nullptr;  // set in a node's own process
+bool g_has_handlers = false;
+bool g_counter_rests = false;
 
 // Only code on a node's fiber can be the student's. In a node's own process, all code is.
 bool OnStudentsSide() {
@@ -105,7 +108,15 @@ bool InGuardPage(const void* address) {
   return at < fiber->stack && at >= fiber->stack - kGuardBytes;
 }
 
+void CatchCrash(int number);
+
 void OnCrash(int number, siginfo_t* info, void* context) {
+  if (g_counter_rests && ReadsCycleCounter(info, InstructionOf(context))) {
+    g_counter_rests = false;
+    prctl(PR_SET_TSC, PR_TSC_ENABLE);
+    CatchCrash(number);
+    return;  // the instruction runs again
+  }
   if (g_node_waits != nullptr && ReadsCycleCounter(info, InstructionOf(context))) {
     FailHere(run_rules::kInterface,
              absl::StrCat(WhoRuns(),
@@ -132,6 +143,14 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   }
   FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), " ", what), InstructionOf(context),
            is_wild);
+}
+
+// The handler runs once, so a crash inside it ends the process.
+void CatchCrash(int number) {
+  struct sigaction action {};
+  action.sa_sigaction = OnCrash;
+  action.sa_flags = SA_SIGINFO | SA_ONSTACK | static_cast<int>(SA_RESETHAND);
+  sigaction(number, &action, nullptr);
 }
 
 void OnOutputLimit(int) {
@@ -267,6 +286,12 @@ void StartTimer(__itimer_which which, int64_t micros) {
 
 }  // namespace
 
+void RestCycleCounter() {
+#if defined(__x86_64__)  // as in ReadsCycleCounter
+  g_counter_rests = g_has_handlers && prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0;
+#endif
+}
+
 void SetNodeProcess(const bool* waiting) { g_node_waits = waiting; }
 
 void InstallSignalHandlers() {
@@ -276,12 +301,8 @@ void InstallSignalHandlers() {
   alternate.ss_size = sizeof(stack);
   sigaltstack(&alternate, nullptr);
 
-  for (const int number : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) {
-    struct sigaction action {};
-    action.sa_sigaction = OnCrash;
-    action.sa_flags = SA_SIGINFO | SA_ONSTACK | static_cast<int>(SA_RESETHAND);
-    sigaction(number, &action, nullptr);
-  }
+  for (const int number : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) CatchCrash(number);
+  g_has_handlers = true;
   Handle(SIGXFSZ, OnOutputLimit, SA_ONSTACK);
   Handle(SIGXCPU, OnCpuLimit, SA_ONSTACK);
   Handle(SIGVTALRM, OnCpuTick, SA_ONSTACK | SA_RESTART);

@@ -11,6 +11,12 @@ namespace sim {
 // loops and blocked processes. Call once in a run's process, before its world begins.
 void InstallSignalHandlers();
 
+// Switches the processor's cycle counter off in a judge's process, as it is off in the nodes'
+// processes. Otherwise the kernel switches it twice in each step, and a hypervisor makes that slow.
+// The judge's first use switches it on again. Does nothing before InstallSignalHandlers.
+// REQUIRES: the process starts no other program afterwards.
+void RestCycleCounter();
+
 // Marks this process as a node's, so that every error in it counts as the student's.
 // While `*waiting` is true, the process may be blocked.
 void SetNodeProcess(const bool* waiting);
