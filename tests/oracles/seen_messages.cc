@@ -208,8 +208,10 @@ std::shared_ptr<const SeenAppend> MessageReader::Append(std::string_view args) {
 }
 
 SeenReply MessageReader::AppendReply(std::string_view reply) {
+  if (last_append_reply_.has_value() && reply == last_reply_) return *last_append_reply_;
   const auto append = Read<seen::AppendEntriesReply>(append_reply_, reply);
-  return {append.term, append.success};
+  last_reply_ = reply;
+  return last_append_reply_.emplace(SeenReply{append.term, append.success});
 }
 
 SeenSnapshot MessageReader::Snapshot(std::string_view args) {

@@ -137,6 +137,8 @@ class MessageReader {
   Kind timeout_now_reply_{.name = "TimeoutNowReply"};
   std::string last_args_;  // of AppendEntries; a leader often sends the same bytes to all
   std::shared_ptr<const SeenAppend> last_append_;
+  std::string last_reply_;  // to AppendEntries; most replies have the same bytes
+  std::optional<SeenReply> last_append_reply_;
 };
 
 }  // namespace tests
