@@ -105,6 +105,9 @@ class Cluster : public BasicCluster {
 
   // Gives a command to one server. Fails the run if Start does not return at once.
   std::optional<raft::StartReply> Start(int server, const std::string& command);
+  // Like Start, for tests that search for the leader. Spares a server that has refused a moment ago
+  // and has made no call since, as a new leader would.
+  std::optional<raft::StartReply> Offer(int server, const std::string& command);
   std::optional<raft::GetStateReply> GetState(int server);
   // Asks a server to hand its leadership over. True if it says that it has begun to.
   bool Transfer(int server, int successor);
@@ -175,9 +178,16 @@ class Cluster : public BasicCluster {
   // other servers stay disconnected.
   void AwaitProgressOfMajority();
 
- private:
   // The command in quotes, or the beginning of a long one.
   static std::string Shown(const std::string& command);
+
+ private:
+  // A server is spared until this moment, while it has made this number of calls.
+  struct Spared {
+    sim::Nanos until = 0;
+    int64_t calls = 0;
+  };
+
   static Setup SetupOf(const Options& options);
   void Begin();
   void Boot(int server) override;
@@ -222,6 +232,7 @@ class Cluster : public BasicCluster {
   int64_t starts_ = 0;
   int64_t commands_made_ = 0;
   int next_to_ask_ = 0;
+  std::vector<Spared> spared_ = std::vector<Spared>(Index(size()));
   std::unique_ptr<diagnosis::Journal> journal_;
   std::unique_ptr<SituationWatch> situations_;
   const sim::Diagnoser diagnoser_{std::bind_front(&Cluster::Diagnose, this)};

@@ -102,12 +102,22 @@ void Cluster::CheckNothingAppliedFrom(int64_t index, std::string_view why, const
                              Shown(command), index, why));
 }
 
+std::optional<raft::StartReply> Cluster::Offer(int server, const std::string& command) {
+  constexpr sim::Nanos kMoment = 200'000'000;  // a single server leads without any call
+  const int64_t calls = network().sent(NodeOf(server));
+  Spared& spared = spared_[Index(server)];
+  if (world().now() < spared.until && calls == spared.calls) return std::nullopt;
+  const auto reply = Start(server, command);
+  if (reply.has_value() && !reply->is_leader) spared = {world().now() + kMoment, calls};
+  return reply;
+}
+
 std::optional<raft::StartReply> Cluster::StartAnywhere(const std::string& command) {
   for (int tries = 0; tries < size(); ++tries) {
     const int server = next_to_ask_;
     next_to_ask_ = After(next_to_ask_);
     if (!connected(server)) continue;
-    const auto started = Start(server, command);
+    const auto started = Offer(server, command);
     if (started.has_value() && started->is_leader) return started;
   }
   return std::nullopt;

@@ -65,7 +65,7 @@ void CrashSweep::Commit(int commands) {
     Await(absl::Seconds(1), [&] {
       for (int server = 0; server < cluster_.size() && !VictimIsDown(); ++server) {
         if (!cluster_.connected(server)) continue;
-        started = cluster_.Start(server, command);
+        started = cluster_.Offer(server, command);
         if (started.has_value() && started->is_leader) return true;
       }
       return false;

@@ -146,6 +146,14 @@ bool Director::TryAwait(const std::function<bool()>& happened, absl::Duration li
   return true;
 }
 
+void Director::AwaitNews() {
+  const size_t before = sent_.size();
+  // TryAwait counts its looks to give signs of life.
+  for (int left = signs_of_life_.empty() ? 8 : 1; left > 0 && sent_.size() == before; --left) {
+    SleepMillis(9);
+  }
+}
+
 bool Director::HasTimeForRound() const { return cluster_.world().now() < kLatest / 2; }
 
 void Director::Await(const std::function<bool()>& happened, std::string_view what) {

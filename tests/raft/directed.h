@@ -87,6 +87,9 @@ class Director {
 
   // Returns false after `limit`, or when the run gets too long.
   bool TryAwait(const std::function<bool()>& happened, absl::Duration limit = absl::Seconds(30));
+  // The pause between two questions about a server's role or term. These change together with
+  // messages, so the pause is longer while no message is sent.
+  void AwaitNews();
   // Servers with slow timers need long for each round of a test, and so they play fewer rounds.
   bool HasTimeForRound() const;
   void Await(const std::function<bool()>& happened, std::string_view what);

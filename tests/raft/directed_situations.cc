@@ -107,7 +107,7 @@ int64_t Director::Elect(int leader, const std::vector<int>& voters, const Except
   };
   const auto is_elected = [&] {
     if (leads() && std::ranges::all_of(voters, follows)) return true;
-    SleepMillis(9);
+    AwaitNews();
     return false;
   };
   AwaitVotes(leader, voters, is_elected, what);
@@ -144,7 +144,7 @@ void Director::Depose(int leader, int by) {
       [&] {
         const auto state = cluster_.GetState(leader);
         if (state.has_value() && !state->is_leader) return true;
-        SleepMillis(9);
+        AwaitNews();
         return false;
       },
       absl::StrFormat("n%d, cut off from its leader n%d, asked it for its vote in a newer term", by,

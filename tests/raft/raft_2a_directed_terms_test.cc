@@ -262,8 +262,8 @@ Call HoldDecidingVote(Director& director, int candidate, int voter, int rival) {
   return *director.FindHeld(is_vote);
 }
 
-bool IsBeyond(Cluster& cluster, int server, int64_t term) {
-  SleepMillis(9);
+bool IsBeyond(Cluster& cluster, Director& director, int server, int64_t term) {
+  director.AwaitNews();
   return cluster.GetState(server)->term > term;
 }
 
@@ -284,7 +284,7 @@ LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote and a newer term come
     // The voter's own elections would disturb the candidate, but the rival may need its pre-vote.
     if (!director.has_pre_votes()) cluster.Pause(voter);
     director.AwaitVotes(
-        rival, {}, [&] { return IsBeyond(cluster, rival, term); },
+        rival, {}, [&] { return IsBeyond(cluster, director, rival, term); },
         absl::StrFormat("n%d, which hears nothing, began a newer term", rival));
     const std::optional<Call> request = director.FindHeld(
         [&](const Call& call) { return call.to == rival && ReadVoteRequest(call).term == term; });

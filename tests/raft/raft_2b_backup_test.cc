@@ -137,7 +137,7 @@ LAB_TEST(Raft2B, BackupOverLostTerm, 1, "Fast backup over a term that the leader
       return call.method == kAppendEntries ? std::optional(Fate::kLose) : std::nullopt;
     });
     const auto leads = [&] {
-      SleepMillis(9);
+      director.AwaitNews();
       return cluster.GetState(backup.follower)->is_leader;
     };
     director.AwaitVotes(backup.follower, backup.voters, leads,

@@ -2,6 +2,7 @@
 //
 // Lab 2C: persistence and unreliable networks. Figure 2, "Persistent state"; section 5.4.2.
 
+#include <array>
 #include <functional>
 #include <map>
 #include <string>
@@ -11,7 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
-#include "tests/oracles/rules.h"
+#include "tests/raft/churn.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/swarm.h"
@@ -131,7 +132,7 @@ LAB_TEST(Raft2C, Figure8, 10, "Figure 8: entries of earlier terms") {
   for (int round = 0; round < 1000; ++round) {
     int leader = -1;
     for (int server = 0; server < cluster.size(); ++server) {
-      const auto reply = cluster.Start(server, cluster.NewCommand());
+      const auto reply = cluster.Offer(server, cluster.NewCommand());
       if (reply.has_value() && reply->is_leader) leader = server;
     }
     PauseForFigure8(cluster);
@@ -178,12 +179,16 @@ LAB_TEST(Raft2C, Figure8Unreliable, 10, "Figure 8 on an unreliable network") {
   Cluster cluster(world, {.servers = 5, .reliable = false});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
 
+  // A leader that is cut off collects entries that will be replaced: hundreds of them on some seeds.
+  constexpr std::array kGaps = {1, 5, 10, 20};
+  const int gap = kGaps[cluster.chance().Choose(kGaps.size(), "gap")];
   int connected = 5;
   for (int round = 0; round < 1000; ++round) {
     if (round == 200) cluster.network().SetLongReordering(true);
     int leader = -1;
     for (int server = 0; server < cluster.size(); ++server) {
-      const auto reply = cluster.Start(server, cluster.NewCommand());
+      if (!cluster.connected(server) && round % gap != 0) continue;
+      const auto reply = cluster.Offer(server, cluster.NewCommand());
       if (reply.has_value() && reply->is_leader && cluster.connected(server)) leader = server;
     }
     PauseForFigure8(cluster);
@@ -206,94 +211,14 @@ LAB_TEST(Raft2C, Figure8Unreliable, 10, "Figure 8 on an unreliable network") {
   cluster.AwaitProgressOfMajority();
 }
 
-// Gives commands to all servers, and remembers the commands that it saw committed.
-void RunChurnClient(Cluster& cluster, int id, const bool& stop,
-                    std::vector<std::string>& committed) {
-  while (!stop) {
-    const std::string command = cluster.NewCommand();
-    std::optional<int64_t> index;
-    for (int server = 0; server < cluster.size(); ++server) {
-      const auto reply = cluster.Start(server, command);
-      if (reply.has_value() && reply->is_leader) index = reply->index;
-    }
-    if (!index.has_value()) {
-      SleepMillis(79 + id * 17);
-      continue;
-    }
-    for (const int64_t pause : {10, 20, 50, 100, 200}) {
-      std::string applied;
-      if (cluster.CountApplied(*index, &applied) > 0) {
-        if (applied == command) committed.push_back(command);
-        break;
-      }
-      SleepMillis(pause);
-    }
-  }
-}
-
-// Servers come and go while clients work. In the end every log must have every command that a
-// client saw committed.
-void Churn(Cluster& cluster) {
-  constexpr int kClients = 3;
-  bool stop = false;
-  int running = kClients;
-  sim::WaitQueue ended;
-  std::vector<std::string> committed;
-  for (int id = 0; id < kClients; ++id) {
-    sim::Go(absl::StrCat("client ", id), [&, id] {
-      RunChurnClient(cluster, id, stop, committed);
-      --running;
-      ended.WakeAll();
-    });
-  }
-  sim::Choices& chance = cluster.chance();
-  const auto any = [&chance] { return static_cast<int>(chance.Choose(5, "server")); };
-  for (int round = 0; round < 20; ++round) {
-    if (chance.Chance(200, 1000, "churn-cut")) cluster.Disconnect(any());
-    if (chance.Chance(500, 1000, "churn-connect")) {
-      const int server = any();
-      if (!cluster.up(server)) cluster.Restart(server);
-      cluster.Connect(server);
-    }
-    if (chance.Chance(200, 1000, "churn-crash")) cluster.Crash(any());
-    // Some elections take longer than this, so some leaders survive and some do not.
-    SleepMillis(700);
-  }
-  SleepMillis(1000);
-  cluster.network().SetReliable(true);
-  for (int server = 0; server < cluster.size(); ++server) {
-    if (!cluster.up(server)) cluster.Restart(server);
-    cluster.Connect(server);
-  }
-  stop = true;
-  while (running > 0) ended.Wait(sim::WaitKind::kJudge, {__FILE__, __LINE__});
-  SleepMillis(1000);
-
-  const int64_t last = cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
-  std::set<std::string> log;
-  for (int64_t index = 1; index <= last; ++index) {
-    if (const auto command = cluster.AwaitApplied(index, 5)) log.insert(*command);
-  }
-  for (const std::string& command : committed) {
-    if (log.count(command) > 0) continue;
-    cluster.Fail(
-        raft_rules::kLeaderCompleteness,
-        absl::StrFormat("\"%s\" was committed, and a client saw it; now it is in no log. Leader "
-                        "Completeness (Figure 3): a committed entry is in the logs of all later "
-                        "leaders",
-                        command));
-  }
-  cluster.AwaitProgressOfMajority();
-}
-
 LAB_TEST(Raft2C, ReliableChurn, 7, "Churn on a reliable network") {
   Cluster cluster(world, {.servers = 5});
-  Churn(cluster);
+  RunChurn(cluster, /*long_log=*/2100);
 }
 
 LAB_TEST(Raft2C, UnreliableChurn, 7, "Churn on an unreliable network") {
   Cluster cluster(world, {.servers = 5, .reliable = false});
-  Churn(cluster);
+  RunChurn(cluster, /*long_log=*/600);
 }
 
 LAB_TEST(Raft2C, Swarm, 7, "Faults that change, with crashes and slow disks") {

@@ -30,7 +30,7 @@ void GoOn(Cluster& cluster, bool commands) {
     for (uint64_t left = commands ? 1 + cluster.chance().Choose(5, "commands") : 0; left > 0;
          --left) {
       for (int server = 0; server < cluster.size(); ++server) {
-        cluster.Start(server, cluster.NewCommand());
+        cluster.Offer(server, cluster.NewCommand());
       }
     }
     SleepMillis(10 + static_cast<int64_t>(cluster.chance().Choose(100, "gap")));
