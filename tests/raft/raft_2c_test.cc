@@ -2,7 +2,6 @@
 //
 // Lab 2C: persistence and unreliable networks. Figure 2, "Persistent state"; section 5.4.2.
 
-#include <array>
 #include <functional>
 #include <map>
 #include <string>
@@ -175,21 +174,33 @@ LAB_TEST(Raft2C, UnreliableAgree, 5, "Agreement on an unreliable network") {
   cluster.AwaitAgreement("100", {.expected = 5, .retry = true});
 }
 
+// A leader that is cut off collects entries that may be replaced. They come in bursts,
+// because the leader may call all others in vain after each command.
+void FeedLostLeader(Cluster& cluster, int server, int commands) {
+  const auto reply = cluster.Start(server, cluster.NewCommand());
+  if (!reply.has_value() || !reply->is_leader) return;
+  for (int given = 1; given < commands; ++given) {
+    sim::Go("client", [&cluster, server] { cluster.Start(server, cluster.NewCommand()); });
+  }
+}
+
 LAB_TEST(Raft2C, Figure8Unreliable, 10, "Figure 8 on an unreliable network") {
   Cluster cluster(world, {.servers = 5, .reliable = false});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
 
-  // A leader that is cut off collects entries that will be replaced: hundreds of them on some seeds.
-  constexpr std::array kGaps = {1, 5, 10, 20};
-  const int gap = kGaps[cluster.chance().Choose(kGaps.size(), "gap")];
+  constexpr int kRoundsToBurst = 20;
+  const int burst = cluster.chance().Chance(1, 2, "long-logs") ? kRoundsToBurst : 2;
   int connected = 5;
   for (int round = 0; round < 1000; ++round) {
     if (round == 200) cluster.network().SetLongReordering(true);
     int leader = -1;
     for (int server = 0; server < cluster.size(); ++server) {
-      if (!cluster.connected(server) && round % gap != 0) continue;
+      if (!cluster.connected(server)) {
+        if (round % kRoundsToBurst == 0) FeedLostLeader(cluster, server, burst);
+        continue;
+      }
       const auto reply = cluster.Offer(server, cluster.NewCommand());
-      if (reply.has_value() && reply->is_leader && cluster.connected(server)) leader = server;
+      if (reply.has_value() && reply->is_leader) leader = server;
     }
     PauseForFigure8(cluster);
     if (leader != -1 && cluster.chance().Chance(1, 2, "cut-leader")) {
