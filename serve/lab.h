@@ -11,24 +11,16 @@
 #include <string>
 #include <vector>
 
+#include "serve/redis/commands.h"
 #include "serve/server.h"
 
 namespace serve {
-
-using Words = std::vector<std::string>;          // {"SET", "x", "1"}
-using Reply = std::function<void(std::string)>;  // takes a reply in Redis's protocol
-
-struct Command {
-  std::string usage;  // "SET key value"; it says how many words the command has
-  std::function<void(Server* server, const Words& words, Reply reply)> execute;
-};
-using Commands = std::map<std::string, Command>;  // by name
 
 struct Lab {
   std::string folder;
   std::vector<std::string> server_configs;  // sim::BootImage::config of each server
   std::vector<std::string> server_groups;   // of each server, such as "group 100"; may be empty
-  Commands commands;
+  std::function<void(Server* server, Commands* commands)> add_commands;
   std::string example;            // what to type first
   std::vector<Words> begin = {};  // commands for a new cluster
   std::function<void(const std::string& bytes)> on_event =
@@ -40,14 +32,8 @@ using MakeLab = std::function<Lab(int servers)>;
 // By the lab's number.
 std::map<int, MakeLab>& Labs();
 
-// Adds a command. Its name is the first word of `usage`.
-void Add(const std::string& usage, decltype(Command::execute) execute, Commands* commands);
-// Adds GET, SET, APPEND and DEL, for labs whose clerks have "Judge.Operate" (kvraft/program.h).
-// `clerk_config` returns the boot configuration of a clerk beside this server.
-void AddKvCommands(std::function<std::string(const Server&)> clerk_config, Commands* commands);
-// Adds the commands of all labs: INFO, PING, and those for faults.
-void AddCommonCommands(Lab* lab);
-void Execute(const Commands& commands, Server* server, const Words& words, Reply reply);
+// Adds all commands of this server: the lab's own, INFO, those for faults and those for connections.
+void AddCommands(const Lab& lab, Server* server, Commands* commands);
 
 }  // namespace serve
 

@@ -8,7 +8,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <stdexcept>
 #include <utility>
 
 #include <boost/asio/ip/tcp.hpp>
@@ -18,16 +17,12 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
-#include "raft/apply.h"
 #include "serve/events.h"
+#include "serve/live_drawer.h"
 #include "serve/peers.h"
-#include "sim/clock.h"
-#include "sim/failure.h"
 #include "sim/world/world.h"
-#include "tests/oracles/recorder.h"
 #include "viewer/page.h"
 #include "viewer/story.h"
 
@@ -36,233 +31,37 @@ namespace {
 
 namespace asio = boost::asio;
 namespace http = boost::beast::http;
-using Kind = Event::Kind;
-using viewer::Change;
+using HttpRequest = http::request<http::string_body>;
 
 constexpr int64_t kShownNanos = 12'000'000'000;
 constexpr size_t kMostShown = 6'000;  // events
 constexpr size_t kMostEventBytes = 1 << 18;
-
-std::string Readable(const std::string& bytes) {
-  const absl::StatusOr<std::string> text = labgob::Describe(bytes);
-  return text.ok() ? *text : absl::StrCat(bytes.size(), " bytes");
-}
-
-// The judge's code cannot read a message.
-struct Unreadable : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
-
-// The servers of one Raft.
-struct Group {
-  std::string name;
-  tests::Servers servers;
-};
-
-std::vector<Group> GroupsOf(const std::vector<std::string>& names) {
-  std::vector<Group> groups;
-  for (size_t i = 0; i < names.size(); ++i) {
-    if (i == 0 || names[i] != names[i - 1]) {
-      groups.push_back({names[i], {.first = static_cast<int>(i), .count = 0}});
-    }
-    ++groups.back().servers.count;
-  }
-  return groups;
-}
-
-// Adds events to the recording of a world that nobody runs.
-class Drawer {
- public:
-  // Times count from `began`.
-  Drawer(sim::World* world, const std::vector<Group>& groups, int64_t began)
-      : world_(world), groups_(groups), began_(began) {
-    Begin();
-    for (const Group& group : groups_) recorders_.emplace_back(*world_, group.servers);
-  }
-
-  // Begins a new recording, with what is known so far.
-  void Begin() {
-    world_->trace().BeginRecording();
-    Line(0, "TEST", "earlier events are left out");
-    for (size_t i = 0; i < recorders_.size(); ++i) {
-      const auto& [name, servers] = groups_[i];
-      recording().Add("group", name, servers.first, servers.count);
-      recorders_[i].BeginAgain(servers);
-      for (int server = servers.first; server < servers.end(); ++server) {
-        recording().Add("change", server, "power", up_.contains(server), 0);
-        recording().Add("change", server, "pause", stopped_.contains(server), 0);
-        for (const int other : cut_[server]) Link(server, other, false);
-      }
-    }
-    for (auto& [key, call] : std::exchange(calls_, {})) {  // they are on their way
-      const State state = std::exchange(call.state, State::kRequestSent);
-      const uint64_t id = call.id;
-      Sent(key, std::move(call));
-      if (state == State::kRequestSent) continue;
-      calls_[key].state = state;
-      recording().Arrived(id);
-    }
-  }
-
-  void Add(const Event& event) {
-    now_ = event.at - began_;
-    const int server = event.server;
-    tests::Recorder& recorder = RecorderOf(server);
-    switch (event.kind) {
-      case Kind::kBoots:
-        Line(server, "BOOT", absl::StrCat("process ", event.call));
-        up_.insert(server);
-        stopped_.erase(server);
-        for (const int other : std::exchange(cut_[server], {})) Link(server, other, true);
-        recorder.Booted(server);
-        return recording().Changed(server, Change::kPower, "boots from its disk", 1);
-      case Kind::kEnded:
-        Line(server, "CRSH", "its process has ended");
-        up_.erase(server);
-        return recording().Changed(server, Change::kPower, "has ended");
-      case Kind::kStopped:
-      case Kind::kGoesOn: {
-        const bool stops = event.kind == Kind::kStopped;
-        Line(server, "TEST", stops ? "paused" : "continues");
-        stops ? (void)stopped_.insert(server) : (void)stopped_.erase(server);
-        return recording().Changed(server, Change::kPause, stops ? "is paused" : "continues",
-                                   stops ? 1 : 0);
-      }
-      case Kind::kCut:
-        Line(server, "NETW", absl::StrCat("cut off from n", event.peer));
-        cut_[server].insert(event.peer);
-        return Link(server, event.peer, false);
-      case Kind::kHealed:
-        Line(server, "NETW", "its links are mended");
-        for (const int other : std::exchange(cut_[server], {})) Link(server, other, true);
-        return;
-      case Kind::kSaved:
-        Line(server, "DISK", "saved");
-        return recorder.Saved(server);
-      case Kind::kApplied:
-        return Applied(server, event.bytes);
-      default:
-        return Message(event);
-    }
-  }
-
-  viewer::Recording& recording() { return *world_->recording(); }
-
- private:
-  using Key = std::pair<int, uint64_t>;  // the caller, and its number for the call
-  using State = labrpc::Call::State;
-
-  tests::Recorder& RecorderOf(int server) {
-    size_t group = 0;
-    while (groups_[group].servers.end() <= server) ++group;
-    return recorders_[group];
-  }
-  void Line(int server, const char* topic, const std::string& text) {
-    recording().AddLine(now_, server, topic, text);
-  }
-  void Link(int from, int to, bool up) {
-    recording().Add("link", from, to, up);
-    recording().Add("link", to, from, up);
-  }
-
-  void Applied(int server, const std::string& bytes) {
-    const absl::StatusOr<raft::ApplyMsg> msg = labgob::Decode<raft::ApplyMsg>(bytes);
-    if (!msg.ok()) return;  // an event of the lab's service
-    Line(server, "APLY", absl::StrCat(msg->term, "/", msg->index, " ", Readable(msg->data)));
-    recording().Changed(server, Change::kApplied,
-                        absl::StrFormat("applies entry %d of term %d", msg->index, msg->term),
-                        msg->index, msg->term);
-    RecorderOf(server).Applied(server, msg->index);
-  }
-
-  void Message(const Event& event) {
-    if (event.kind == Kind::kSent) {
-      const int count = groups_.back().servers.end();
-      if (event.peer < 0 || event.peer >= count) return;  // nobody has this number
-      labrpc::Call call;
-      call.id = ++last_id_;
-      call.from = event.server;
-      call.to = event.peer;
-      call.method = event.method;
-      call.args = event.bytes;
-      return Sent({event.server, event.call}, std::move(call));
-    }
-    const bool is_callers = event.kind == Kind::kReplied || event.kind == Kind::kLost;
-    const auto found = calls_.find({is_callers ? event.server : event.peer, event.call});
-    if (found == calls_.end()) return;  // of a client, or from before
-    labrpc::Call& call = found->second;
-    const std::string name = absl::StrFormat("#%d %s", call.id, call.method);
-    if (event.kind == Kind::kArrived) {
-      call.state = State::kHandling;
-      Line(call.to, "RECV", absl::StrCat(name, " <- n", call.from));
-      recording().Arrived(call.id);
-    } else if (event.kind == Kind::kAnswered) {
-      call.state = State::kReplySent;
-      call.reply = event.bytes;
-      const std::string reply = Readable(call.reply);
-      Line(call.to, "RPLY", absl::StrCat(name, " to n", call.from, " ", reply));
-      recording().Answered(call.id, reply);
-    } else if (event.kind == Kind::kReplied) {
-      call.state = State::kReplied;
-      Line(call.from, "RPLY", absl::StrCat(name, " -> n", call.to, " ", Readable(call.reply)));
-      recording().Replied(call.id);
-    } else {
-      Line(call.from, "DROP", name);
-      recording().Lost(call.id, "no reply came");
-    }
-    if (event.kind != Kind::kLost) Moved(call);
-    if (is_callers) calls_.erase(found);
-  }
-
-  void Sent(const Key& key, labrpc::Call call) {
-    const std::string args = Readable(call.args);
-    Line(call.from, "SEND",
-         absl::StrFormat("#%d %s -> n%d %s", call.id, call.method, call.to, args));
-    recording().Sent(call.id, call.from, call.to, call.method, "", args.size());
-    Moved(calls_[key] = std::move(call));
-  }
-
-  void Moved(const labrpc::Call& call) {
-    tests::Recorder& recorder = RecorderOf(call.from);
-    if (&recorder != &RecorderOf(call.to)) return;
-    try {
-      recorder.Moved(call);
-    } catch (const Unreadable&) {  // then the picture shows only its words
-    }
-  }
-
-  sim::World* world_;
-  std::vector<Group> groups_;
-  std::vector<tests::Recorder> recorders_;
-  std::set<int> up_;
-  std::set<int> stopped_;
-  std::map<int, std::set<int>> cut_;
-  std::map<Key, labrpc::Call> calls_;
-  uint64_t last_id_ = 0;
-  int64_t began_;
-  int64_t now_ = 0;
-};
+constexpr size_t kMostActionBytes = 1 << 10;
+constexpr size_t kMostSessions = 100;
 
 class Page {
  public:
   Page(asio::io_context* io, const LivePage& options)
       : options_(options),
         world_({.verbose = true}),
-        past_(&world_, GroupsOf(options.server_groups), began_),
+        past_(&world_, options.server_groups, began_),
         events_from_(*io, asio::local::datagram_protocol(), options.events),
         acceptor_(Listen(io, {"127.0.0.1", options.port})) {
-    sim::LeaveWorld();  // its time stands still, and ours does not
-    sim::SetFailureHandler([](const sim::Failure& failure) { throw Unreadable(failure.message); });
     Receive();
     Accept();
   }
 
  private:
+  using Kind = Event::Kind;
   struct Session {
-    explicit Session(const asio::any_io_executor& executor) : socket(executor) {}
+    explicit Session(asio::ip::tcp::socket accepted) : socket(std::move(accepted)) {}
+    void Close() {
+      boost::system::error_code ignored;
+      socket.close(ignored);
+    }
     asio::ip::tcp::socket socket;
     boost::beast::flat_buffer buffer;
-    http::request<http::string_body> request;
+    std::optional<http::request_parser<http::string_body>> parser;
     http::response<http::string_body> response;
   };
 
@@ -333,7 +132,10 @@ class Page {
     if (words[0] == "continue" && tell(SIGCONT)) note(Kind::kGoesOn);
     if (words[0] == "restart") options_.restart(server);
     if (servers.size() < 2) return;
-    if (words[0] == "cut") options_.command(server, absl::StrCat("CUT ", servers[1]));
+    // One end is enough to cut a link, so a server that is down leaves that to the other one.
+    const bool is_up = process != processes_.end();
+    if (words[0] == "cut")
+      Command(servers[is_up ? 0 : 1], absl::StrCat("CUT ", servers[is_up ? 1 : 0]));
     if (words[0] == "mend") {
       Mend(server, servers[1]);
       Mend(servers[1], server);
@@ -344,36 +146,56 @@ class Page {
   void Mend(int server, int other) {
     std::set<int> still = cut_[server];
     if (still.erase(other) == 0) return;
-    options_.command(server, "HEAL");
-    for (const int cut : still) options_.command(server, absl::StrCat("CUT ", cut));
+    std::string commands = "HEAL";  // on one connection, so that they keep their order
+    for (const int cut : still) absl::StrAppend(&commands, "\r\nCUT ", cut);
+    Command(server, commands);
+  }
+
+  void Command(int server, const std::string& command) const {
+    try {
+      options_.command(server, command);
+    } catch (
+        const boost::system::system_error&) {  // the server is down, and comes back without cuts
+    }
   }
 
   // ---- HTTP. ----
 
   void Accept() {
-    auto session = std::make_shared<Session>(acceptor_.get_executor());
-    acceptor_.async_accept(session->socket,
-                           [this, session](const boost::system::error_code& error) {
-                             if (error == asio::error::operation_aborted) return;
-                             if (!error) Read(session);
-                             Accept();
-                           });
+    acceptor_.async_accept(
+        [this](const boost::system::error_code& error, asio::ip::tcp::socket socket) {
+          if (error == asio::error::operation_aborted) return;
+          std::erase_if(sessions_,
+                        [](const std::weak_ptr<Session>& session) { return session.expired(); });
+          if (sessions_.size() >= kMostSessions) {  // a browser connects again by itself
+            sessions_.front().lock()->Close();
+            sessions_.pop_front();
+          }
+          const auto session = std::make_shared<Session>(std::move(socket));
+          sessions_.push_back(session);
+          if (!error) Read(session);
+          Accept();
+        });
   }
 
   void Read(const std::shared_ptr<Session>& session) {
-    session->request = {};
-    http::async_read(session->socket, session->buffer, session->request,
+    session->parser.emplace();
+    session->parser->body_limit(kMostActionBytes);
+    http::async_read(session->socket, session->buffer, *session->parser,
                      [this, session](const boost::system::error_code& error, size_t) {
                        if (!error) Reply(session);
                      });
   }
 
   void Reply(const std::shared_ptr<Session>& session) {
-    const auto& request = session->request;
+    const HttpRequest& request = session->parser->get();
     auto& response = session->response;
     response = {http::status::ok, request.version()};
+    response.set("X-Frame-Options", "DENY");  // another page could trick the user into a click
     const bool is_start = request.method() == http::verb::get && request.target() == "/";
-    if (!is_start && !IsFromThisPage(request)) {
+    // Other pages in the same browser cannot send this header.
+    const bool is_from_script = request.find("X-Raftlab") != request.end();
+    if (!IsForThisPage(request) || (!is_start && !is_from_script)) {
       response.result(http::status::forbidden);
     } else if (request.method() == http::verb::post) {
       Act(request.body());
@@ -389,13 +211,14 @@ class Page {
                       });
   }
 
-  // Other pages in the same browser must not kill servers. They cannot send this header, and a
-  // foreign name for this machine stands in `Host`.
-  bool IsFromThisPage(const http::request<http::string_body>& request) const {
+  // Other pages must neither see values nor kill servers. Their name stands in `Origin`, or in `Host`
+  // if it points to this machine.
+  bool IsForThisPage(const HttpRequest& request) const {
     const std::string host(request[http::field::host]);
-    return request.find("X-Raftlab") != request.end() &&
-           (host == absl::StrCat("127.0.0.1:", options_.port) ||
-            host == absl::StrCat("localhost:", options_.port));
+    const auto origin = request.find(http::field::origin);
+    return (host == absl::StrCat("127.0.0.1:", options_.port) ||
+            host == absl::StrCat("localhost:", options_.port)) &&
+           (origin == request.end() || std::string(origin->value()) == "http://" + host);
   }
 
   const LivePage options_;
@@ -408,6 +231,7 @@ class Page {
   std::string buffer_ = std::string(kMostEventBytes, '\0');
   asio::local::datagram_protocol::socket events_from_;
   asio::ip::tcp::acceptor acceptor_;
+  std::deque<std::weak_ptr<Session>> sessions_;  // the oldest comes first
 };
 
 }  // namespace

@@ -16,7 +16,7 @@ struct LivePage {
   int port = 0;    // on this machine only
   int events = 0;  // the socket at which the servers' events arrive (events.h)
   std::vector<std::string> server_groups;  // Lab::server_groups
-  // Gives a command to a server, and does not wait for its reply.
+  // Gives a command to a server, and does not wait for its reply. Throws if the server is down.
   std::function<void(int server, const std::string& command)> command;
   std::function<void(int server)> restart;
 };

@@ -31,7 +31,7 @@
 #include "serve/events.h"
 #include "serve/lab.h"
 #include "serve/live_page.h"
-#include "serve/redis.h"
+#include "serve/redis/port.h"
 #include "serve/say.h"
 #include "serve/server.h"
 #include "sim/check.h"
@@ -112,9 +112,9 @@ int RunServer(const Options& options, const Lab& lab, int page, bool comes_back)
   try {
     boost::asio::io_context io(1);
     Server server(&io, std::move(given), *std::move(disk));
-    const RedisPort port(&io, clients, [&](const Words& words, Reply reply) {
-      Execute(lab.commands, &server, words, std::move(reply));
-    });
+    Commands commands;
+    AddCommands(lab, &server, &commands);
+    const RedisPort port(Listen(&io, clients), &commands);
     if (comes_back) Say("comes back from its disk.");  // not sooner: clients can connect now
     io.run();
   } catch (const boost::system::system_error& error) {
@@ -277,8 +277,8 @@ class Cluster {
     std::string text = absl::StrCat(
         "\nYour servers run: ", lab_.server_configs.size(), " processes. In another terminal:\n\n",
         line(absl::StrCat("redis-cli -p ", first.port, " ", lab_.example), "any server will do"),
-        line(absl::StrCat("redis-cli -p ", first.port, " info"),
-             "roles and terms; help: all commands"));
+        line(absl::StrCat("redis-cli -p ", first.port, " info"), "roles and terms"),
+        line(absl::StrCat("redis-cli -p ", first.port, " commands"), "all commands"));
     for (const auto& [process, server] : processes_) {
       if (server != leaders.back()) continue;
       text += line(absl::StrCat("kill -9 ", process),
@@ -404,7 +404,6 @@ int Main(int argc, char** argv) {
     return kWrongUse;
   }
   Lab lab = Labs().at(options.lab)(options.servers);
-  AddCommonCommands(&lab);
   for (int server = 0; options.fresh && server < std::ssize(lab.server_configs); ++server) {
     if (IsHere(options, server)) fs::remove_all(FolderOf(options, server), error);
   }

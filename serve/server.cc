@@ -43,32 +43,30 @@ Server::Server(boost::asio::io_context* io, Options options, Disk disk)
 }
 
 int Server::Boot(const std::string& config) {
-  const int machine = static_cast<int>(machines_.size());
+  constexpr int kMostNumbers = 1 << 24;
+  const int machine = next_machine_++;
   const bool is_server = machine == kServer;
   // No other machine of the cluster has the same number.
-  const int node = machine * servers() + options_.self;
-  machines_.push_back(
-      {.node = std::make_unique<Node>(options_.library,
-                                      sim::BootImage{.node = node,
-                                                     .servers = servers(),
-                                                     .state = is_server ? disk_.state() : "",
-                                                     .snapshot = is_server ? disk_.snapshot() : "",
-                                                     .config = config})});
+  const int node = (is_server ? 0 : 1 + (machine - 1) % kMostNumbers) * servers() + options_.self;
+  machines_[machine].node = std::make_unique<Node>(
+      options_.library, sim::BootImage{.node = node,
+                                       .servers = servers(),
+                                       .state = is_server ? disk_.state() : "",
+                                       .snapshot = is_server ? disk_.snapshot() : "",
+                                       .config = config});
   Schedule();
   return machine;
 }
 
-void Server::CallClerk(const std::string& config, std::string method, std::string args,
-                       Answer answer) {
-  std::vector<int>& idle = idle_clerks_[config];
-  if (idle.empty()) idle.push_back(Boot(config));
-  const int clerk = idle.back();
-  idle.pop_back();
-  Ask(clerk, std::move(method), std::move(args),
-      [clerk, &idle, answer = std::move(answer)](std::optional<std::string> reply) {
-        idle.push_back(clerk);
-        answer(std::move(reply));
-      });
+void Server::CallClerk(int clerk, std::string method, std::string args, Answer answer) {
+  if (machines_.contains(clerk)) Ask(clerk, std::move(method), std::move(args), std::move(answer));
+}
+
+void Server::EndClerk(int clerk, sim::Nanos delay) {
+  const auto found = machines_.find(clerk);
+  if (found == machines_.end()) return;
+  found->second.ends_at = std::min(found->second.ends_at, RealNow() + delay);
+  Schedule();
 }
 
 void Server::CallServer(int to, std::string method, std::string args, Answer answer) {
@@ -98,7 +96,7 @@ void Server::Heal() {
 }
 
 void Server::Ask(int machine, std::string method, std::string args, Answer answer) {
-  Machine& asked = machines_[static_cast<size_t>(machine)];
+  Machine& asked = machines_.at(machine);
   const uint64_t id = ++asked.last_id;
   asked.asked[id] = std::move(answer);
   Deliver(machine, {.kind = Input::Kind::kRequest,
@@ -108,7 +106,9 @@ void Server::Ask(int machine, std::string method, std::string args, Answer answe
 }
 
 void Server::Deliver(int machine, Input input) {
-  machines_[static_cast<size_t>(machine)].inbox.push_back(std::move(input));
+  const auto found = machines_.find(machine);
+  if (found == machines_.end()) return;  // a late reply for a clerk that has ended
+  found->second.inbox.push_back(std::move(input));
   Schedule();
 }
 
@@ -122,24 +122,34 @@ void Server::Schedule() {
 
 void Server::StepAll() {
   sim::Nanos next = sim::kNever;
-  for (size_t i = 0; i < machines_.size(); ++i) {  // a step may add machines
-    if (!machines_[i].inbox.empty() || machines_[i].next_timer <= RealNow()) {
-      auto result = machines_[i].node->Step(std::exchange(machines_[i].inbox, {}));
-      if (!result.ok()) {
-        Say(absl::StrCat(i == kServer ? "its code has failed: " : "its clerk has failed: ",
-                         result.status().message(), "."));
-        std::exit(1);
-      }
-      machines_[i].next_timer = result->next_timer;
-      for (Output& output : result->outputs) Take(static_cast<int>(i), std::move(output));
+  for (auto it = machines_.begin(); it != machines_.end();) {  // a step may add machines
+    Machine& machine = it->second;
+    const sim::Nanos now = RealNow();
+    if (machine.ends_at <= now) {
+      it = machines_.erase(it);
+      continue;
     }
-    next = std::min(next, machines_[i].next_timer);
+    if (!machine.inbox.empty() || machine.next_timer <= now) Step(it->first, &machine);
+    next = std::min({next, machine.next_timer, machine.ends_at});
+    ++it;
   }
   if (next == sim::kNever) return;
   timer_.expires_after(std::chrono::nanoseconds(std::max<sim::Nanos>(0, next - RealNow())));
   timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error) Schedule();
   });
+}
+
+void Server::Step(int number, Machine* machine) {
+  auto result = machine->node->Step(std::exchange(machine->inbox, {}));
+  if (!result.ok() && machine->ends_at != sim::kNever) return EndClerk(number);
+  if (!result.ok()) {
+    Say(absl::StrCat(number == kServer ? "its code has failed: " : "its clerk has failed: ",
+                     result.status().message(), "."));
+    std::exit(1);
+  }
+  machine->next_timer = result->next_timer;
+  for (Output& output : result->outputs) Take(number, std::move(output));
 }
 
 void Server::Take(int machine, Output output) {
@@ -171,7 +181,7 @@ void Server::Take(int machine, Output output) {
     }
     case Output::Kind::kReply: {
       SyncDisk();
-      auto asked = machines_[static_cast<size_t>(machine)].asked.extract(output.id);
+      auto asked = machines_.at(machine).asked.extract(output.id);
       if (!asked.empty()) asked.mapped()(std::move(output.bytes));
       return;
     }

@@ -38,6 +38,7 @@ class Server {
 
   Server(boost::asio::io_context* io, Options options, Disk disk);
 
+  boost::asio::io_context* io() const { return io_; }
   int self() const { return options_.self; }
   int servers() const { return static_cast<int>(options_.servers.size()); }
   // Calls a server: this one or another.
@@ -47,16 +48,19 @@ class Server {
   void Cut(int server);
   void Heal();
 
-  // Calls a clerk that was booted with this configuration, and that has no other call.
-  void CallClerk(const std::string& config, std::string method, std::string args, Answer answer);
-  // Its clerks that have no call are of no use any more: the next call boots a new one.
-  void DropClerks(const std::string& config) { idle_clerks_[config].clear(); }
+  // Boots a machine for a clerk, and returns its number.
+  int BootClerk(const std::string& config) { return Boot(config); }
+  int clerks() const { return static_cast<int>(machines_.size()) - 1; }
+  void CallClerk(int clerk, std::string method, std::string args, Answer answer);
+  // Ends it after this time. Its open calls get no answer, and it may fail without harm.
+  void EndClerk(int clerk, sim::Nanos delay = 0);
 
  private:
   struct Machine {
     std::unique_ptr<Node> node;
     std::vector<sim::Input> inbox;
     sim::Nanos next_timer = 0;
+    sim::Nanos ends_at = sim::kNever;
     uint64_t last_id = 0;
     std::map<uint64_t, Answer> asked;
   };
@@ -70,6 +74,7 @@ class Server {
   // Lets the machines that have work take a step, soon.
   void Schedule();
   void StepAll();
+  void Step(int number, Machine* machine);
   void Take(int machine, sim::Output output);
   void SyncDisk();
 
@@ -81,8 +86,8 @@ class Server {
   boost::asio::steady_timer timer_;
   bool scheduled_ = false;
   uint64_t last_call_ = 0;
-  std::vector<Machine> machines_;
-  std::map<std::string, std::vector<int>> idle_clerks_;  // by configuration
+  std::map<int, Machine> machines_;  // only StepAll() removes one
+  int next_machine_ = kServer;
 };
 
 }  // namespace serve

@@ -26,7 +26,7 @@ SECONDS = float(sys.argv[3]) if len(sys.argv) > 3 else 60
 SERVERS, CLIENTS, KEYS, PAUSE = 3, 8, 16, 0.01
 PORT = 20000 + os.getpid() % 11000
 end = time.monotonic() + SECONDS
-history, faults = [], []
+history, faults, errors = [], [], []
 
 
 class Client:
@@ -46,6 +46,8 @@ class Client:
             head = self.file.readline()
             if not head:
                 raise OSError("the server is gone")
+            if head[:1] == b"-":
+                errors.append(head)
             if head[:1] != b"$":
                 return head.decode().strip()
             return self.file.read(int(head[1:]) + 2)[:-2].decode() if head != b"$-1\r\n" else ""
@@ -152,6 +154,7 @@ def main():
         slowest = max(line["return"] - line["call"] for line in answered) / 1e9
         print(f"{len(history)} operations, {len(answered)} answered, the slowest after {slowest:.1f} s;",
               ", ".join(f"{faults.count(fault)} times {fault}" for fault in sorted(set(faults))))
+        assert not errors, errors
         assert len(answered) > SECONDS, "nearly nothing was answered"
         path = pathlib.Path(folder) / "history.jsonl"
         lines = [{"schema": "raftlab-history-1", "model": "kv"}, *history]

@@ -90,7 +90,10 @@ wait "$cluster"
 start --lab 5
 next=$(((leader + 1) % 3)) third=$(((leader + 2) % 3))
 [[ $(client "$leader" create /a 1) == /a ]] || fail "CREATE does not say the path"
-[[ $(client "$leader" lock) == OK ]] || fail "nobody has the lock, but n$leader did not get it"
+exec {holder}<>"/dev/tcp/127.0.0.1/$((port + leader))"  # the lock belongs to this connection
+echo LOCK >&"$holder"
+read -rt 60 reply <&"$holder"
+[[ $reply == +OK? ]] || fail "nobody has the lock, but n$leader did not get it"
 client "$next" lock >"$work/locked" &
 waiting=$!
 client "$leader" watch /a >"$work/watched" &

@@ -52,6 +52,7 @@ constexpr std::string_view kFolders[] = {
     "tests/oracles",
     "tests/oracles/diagnosis",
     "tests/LAB",
+    "serve/redis",
     "serve",
     "serve/labs",
     "runner/system",

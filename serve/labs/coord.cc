@@ -1,31 +1,39 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
+#include <algorithm>
+#include <any>
 #include <functional>
-#include <optional>
+#include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "coord/operation.h"
 #include "coord/program.h"
+#include "coord/tree.h"
 #include "labgob/labgob.h"
 #include "serve/lab.h"
-#include "serve/redis.h"
+#include "serve/labs/clerks.h"
+#include "serve/redis/limits.h"
+#include "serve/redis/reply.h"
 
 namespace serve {
 namespace {
 
 using coord::Answer;
 using coord::Operation;
+using LockFunction = coord::LockArgs::Function;
 
 constexpr int64_t kMostRaftState = 1 << 16;   // bytes; then the service makes a snapshot
 constexpr int64_t kTimeoutMillis = 10'000;    // of a clerk's session
 constexpr int64_t kLockTimeoutMillis = 3000;  // for so long, the lock belongs to a dead holder
+constexpr int kMostSessions = 3;              // for one command
 // By coord::Code.
 constexpr const char* kErrors[] = {"",
-                                   "",
+                                   "the session has ended; the next command begins a new one",
                                    "a path begins with a slash, as in /a/b",
                                    "no such node",
                                    "the node exists",
@@ -41,75 +49,211 @@ std::string ClerkConfig(const Server& server, int64_t timeout_millis) {
   return labgob::Encode(config);
 }
 
-// Calls a clerk beside this server. `show` turns what it returns into the reply, or returns nothing if
-// the clerk's session has ended.
-template <class Returned, class Args>
-void AskClerk(Server* server, int64_t timeout_millis, const std::string& method, const Args& args,
-              std::function<std::optional<std::string>(const Returned&)> show, const Reply& reply) {
-  const std::string config = ClerkConfig(*server, timeout_millis);
-  server->CallClerk(config, method, labgob::Encode(args),
-                    [=, show = std::move(show)](const std::optional<std::string>& bytes) {
-                      const auto returned = labgob::Decode<Returned>(bytes.value_or(""));
-                      if (!returned.ok()) return reply(ErrorReply("no answer"));
-                      const std::optional<std::string> shown = show(*returned);
-                      if (shown.has_value()) return reply(*shown);
-                      server->DropClerks(config);
-                      reply(ErrorReply("the session has ended; the next command begins a new one"));
-                    });
+std::string ErrorOf(coord::Code code) {
+  const auto number = static_cast<size_t>(code);
+  return ErrorReply(number < std::size(kErrors) ? kErrors[number]
+                                                : "the clerk has returned an unknown code");
 }
 
-std::optional<std::string> ReplyTo(coord::Code code, const std::string& if_ok) {
-  if (code == coord::Code::kSessionEnded) return std::nullopt;
-  return code == coord::Code::kOk ? if_ok : ErrorReply(kErrors[static_cast<size_t>(code)]);
+// ---- The tree. ----
+
+// Answers with an error, and returns true, if the operation must not reach the service.
+bool Refuses(const Operation& operation, const RequestPtr& request) {
+  if (operation.kind == Operation::Kind::kSync) return false;
+  const bool is_root = operation.kind == Operation::Kind::kDelete && operation.path == "/";
+  const bool is_lock =
+      (operation.path == "/lock" && !operation.sequential) || operation.path.starts_with("/lock/");
+  if (!coord::IsPath(operation.path) || is_root) {
+    request->Reply(is_root ? ErrorReply("the root always stays") : ErrorOf(coord::Code::kBadPath));
+  } else if (is_lock && !operation.is_read()) {
+    request->Reply(ErrorReply("only LOCK and UNLOCK change /lock"));
+  }
+  return request->has_ended();
 }
 
-// Adds a command that is one operation.
-void AddOperation(const std::string& usage, std::function<Operation(const Words&)> operation,
-                  std::function<std::string(const Answer&)> show, Commands* commands) {
-  Add(
-      usage,
-      [operation = std::move(operation), show = std::move(show)](Server* server, const Words& words,
-                                                                 const Reply& reply) {
-        AskClerk<coord::OperateReply>(
-            server, kTimeoutMillis, "Judge.Operate",
-            coord::OperateArgs{.operations = {operation(words)}},
-            [show](const coord::OperateReply& done) -> std::optional<std::string> {
-              if (done.answers.empty()) return ErrorReply("no answer");
-              const Answer& answer = done.answers.front();
-              return ReplyTo(answer.code, show(answer));
-            },
-            reply);
-      },
-      commands);
+// Executes the operation, and gives its answer to `then` if it is a success. A read gets a Sync before
+// it: the clerk is any of a pool, and knows nothing of the connection's earlier writes.
+void Operate(const RequestPtr& request, const ClerkPtr& clerk, const Operation& operation,
+             const std::function<void(const Answer&)>& then, int sessions = 1) {
+  std::vector<Operation> operations = {operation};
+  if (operation.is_read()) operations.insert(operations.begin(), coord::Sync());
+  clerk->Call<coord::OperateReply>(
+      request, "Judge.Operate", coord::OperateArgs{.operations = operations},
+      [=](const coord::OperateReply& done) {
+        if (done.answers.empty()) return request->HangUp();
+        const Answer& answer = done.answers.back();
+        if (answer.code == coord::Code::kSessionEnded) {  // so the operation was not executed (5B)
+          clerk->Reboot();
+          if (sessions == kMostSessions) return request->Reply(ErrorOf(answer.code));
+          return Operate(request, clerk, operation, then, sessions + 1);
+        }
+        answer.code == coord::Code::kOk ? then(answer) : request->Reply(ErrorOf(answer.code));
+      });
 }
 
-// Adds a command for the lock. There is one lock, and each server has a client that may hold it.
-void AddLockCommand(const std::string& usage, coord::LockArgs::Function function,
-                    std::function<std::string(const Server&, const coord::LockReply&)> show,
-                    Commands* commands) {
-  Add(
-      usage,
-      [function, show = std::move(show)](Server* server, const Words&, const Reply& reply) {
-        AskClerk<coord::LockReply>(
-            server, kLockTimeoutMillis, "Judge.UseLock", coord::LockArgs{.function = function},
-            [=](const coord::LockReply& done) -> std::optional<std::string> {
-              const bool has_ended =
-                  function == coord::LockArgs::Function::kAcquire && !done.is_true;
-              if (has_ended) return std::nullopt;
-              return show(*server, done);
-            },
-            reply);
-      },
-      commands);
+std::string ShowResult(Operation::Kind kind, Answer answer) {
+  if (kind == Operation::Kind::kCreate) return TextReply(answer.path);
+  if (kind == Operation::Kind::kGet) return TextReply(answer.data);
+  std::ranges::sort(answer.children);
+  return kind == Operation::Kind::kChildren ? TextReply(absl::StrJoin(answer.children, "\n"))
+                                            : SimpleReply("OK");
 }
+
+void AddTreeCommands(const std::shared_ptr<ClerkPool>& pool, Commands* commands) {
+  const auto add = [&](const char* usage, const char* summary, Operation (*make)(const Words&)) {
+    commands->Add({usage, summary, [pool, make](const RequestPtr& request) {
+                     const Operation operation = make(request->words);
+                     if (Refuses(operation, request)) return;
+                     pool->Borrow(request, [=](const ClerkPtr& clerk) {
+                       Operate(request, clerk, operation,
+                               [request, kind = operation.kind](const Answer& answer) {
+                                 request->Reply(ShowResult(kind, answer));
+                               });
+                     });
+                   }});
+  };
+  add("CREATE path text", "makes a node",
+      [](const Words& words) { return coord::Create(words[1], words[2]); });
+  add("TICKET path text", "makes a node, and adds a number to its path",
+      [](const Words& words) { return coord::Numbered(coord::Create(words[1], words[2])); });
+  add("DELETE path", "removes a node without children",
+      [](const Words& words) { return coord::Delete(words[1]); });
+  add("SET path text", "replaces the text",
+      [](const Words& words) { return coord::Set(words[1], words[2]); });
+  add("GET path", "the text", [](const Words& words) { return coord::Get(words[1]); });
+  add("LS path", "the names of the children",
+      [](const Words& words) { return coord::Children(words[1]); });
+  // A Sync. The command of this name means something else to Redis clients.
+  add("CATCHUP", "waits until the server has all earlier writes",
+      [](const Words&) { return coord::Sync(); });
+}
+
+// Watchers have a pool of their own, so that they cannot hold up the write that they wait for.
+void Watch(ClerkPool* pool, const RequestPtr& request) {
+  if (Refuses(coord::Get(request->words[1]), request)) return;
+  if (pool->is_exhausted()) {
+    return request->Reply(
+        ErrorReply(absl::StrCat("at most ", kMostClerks, " clients may watch at a server")));
+  }
+  request->waits_for_others = true;
+  pool->Borrow(request, [=](const ClerkPtr& clerk) {
+    Operate(request, clerk, coord::Sync(), [=](const Answer&) {
+      clerk->Call<coord::AwaitReply>(
+          request, "Judge.AwaitEvent", coord::AwaitArgs{.path = request->words[1]},
+          [=](const coord::AwaitReply& done) {
+            if (done.code != coord::Code::kOk) return request->Reply(ErrorOf(done.code));
+            const bool is_gone = done.event.kind == coord::Event::Kind::kDeleted;
+            request->Reply(TextReply(is_gone ? "deleted" : "a new text"));
+          });
+    });
+  });
+}
+
+// ---- The lock. ----
+
+// The state of a connection.
+struct Visitor {
+  ClerkPtr lock;  // this clerk holds the lock or waits for it; may be null
+};
+
+Visitor& VisitorOf(const RequestPtr& request) {
+  std::any& state = request->client->of_lab;
+  return state.has_value() ? std::any_cast<Visitor&>(state) : state.emplace<Visitor>();
+}
+
+void UseLock(const RequestPtr& request, const ClerkPtr& clerk, LockFunction function,
+             std::function<void(const coord::LockReply&)> then) {
+  clerk->Call<coord::LockReply>(request, "Judge.UseLock", coord::LockArgs{.function = function},
+                                std::move(then));
+}
+
+// Ends the session of the connection's clerk, and so its lock or its place in the queue.
+void LeaveLock(Visitor* visitor) {
+  if (const ClerkPtr clerk = std::exchange(visitor->lock, nullptr); clerk != nullptr) {
+    clerk->EndAfter("Judge.Close", labgob::Encode(coord::CloseArgs{}));
+  }
+}
+
+// The lock belongs to a connection, which has a clerk of its own for it.
+class Locks {
+ public:
+  explicit Locks(Server* server) : server_(server) {}
+
+  void Lock(const RequestPtr& request) {
+    request->waits_for_others = true;
+    const ClerkPtr clerk = VisitorOf(request).lock;
+    if (clerk == nullptr) return Acquire(request);
+    UseLock(request, clerk, LockFunction::kHolds, [this, request](const coord::LockReply& holds) {
+      holds.is_true ? request->Reply(SimpleReply("OK")) : Acquire(request);
+    });
+  }
+
+  static void Unlock(const RequestPtr& request) {
+    const ClerkPtr clerk = VisitorOf(request).lock;
+    if (clerk == nullptr)
+      return request->Reply(ErrorReply("this connection does not hold the lock"));
+    UseLock(request, clerk, LockFunction::kRelease, [request](const coord::LockReply&) {
+      LeaveLock(&VisitorOf(request));
+      request->Reply(SimpleReply("OK"));
+    });
+  }
+
+ private:
+  void Acquire(const RequestPtr& request) {
+    std::erase_if(clerks_, [](const std::weak_ptr<Clerk>& clerk) { return clerk.expired(); });
+    if (clerks_.size() >= kMostClerks) {
+      return request->Reply(ErrorReply(
+          absl::StrCat("at most ", kMostClerks, " clients may use the lock at a server")));
+    }
+    Visitor* const visitor = &VisitorOf(request);
+    LeaveLock(visitor);
+    visitor->lock = std::make_shared<Clerk>(server_, ClerkConfig(*server_, kLockTimeoutMillis));
+    clerks_.push_back(visitor->lock);
+    request->client->on_leave = [visitor] { LeaveLock(visitor); };
+    UseLock(request, visitor->lock, LockFunction::kAcquire,
+            [request, visitor](const coord::LockReply& got) {
+              if (!got.is_true) LeaveLock(visitor);
+              request->Reply(got.is_true ? SimpleReply("OK") : ErrorOf(coord::Code::kSessionEnded));
+            });
+  }
+
+  Server* const server_;
+  std::vector<std::weak_ptr<Clerk>> clerks_;
+};
 
 // "n4" is a client beside n1, if there are three servers.
-std::string ShowHolder(const Server& server, const coord::LockReply& reply) {
+std::string ShowHolder(int servers, const std::string& holder) {
   int machine = 0;
-  if (reply.holder.empty() || !absl::SimpleAtoi(reply.holder.substr(1), &machine)) {
-    return TextReply("nobody");
-  }
-  return TextReply(absl::StrCat("the client of n", machine % server.servers()));
+  if (holder.empty() || !absl::SimpleAtoi(holder.substr(1), &machine)) return TextReply("nobody");
+  return TextReply(absl::StrCat("the client of n", machine % servers));
+}
+
+// A clerk whose session has ended would answer "nobody". The Sync replaces such a clerk.
+void Holder(ClerkPool* pool, int servers, const RequestPtr& request) {
+  pool->Borrow(request, [=](const ClerkPtr& clerk) {
+    Operate(request, clerk, coord::Sync(), [=](const Answer&) {
+      UseLock(request, clerk, LockFunction::kHolder, [=](const coord::LockReply& done) {
+        request->Reply(ShowHolder(servers, done.holder));
+      });
+    });
+  });
+}
+
+void AddCoordCommands(Server* server, Commands* commands) {
+  const auto pool = std::make_shared<ClerkPool>(server, ClerkConfig(*server, kTimeoutMillis));
+  const auto watchers = std::make_shared<ClerkPool>(server, ClerkConfig(*server, kTimeoutMillis));
+  const auto locks = std::make_shared<Locks>(server);
+  AddTreeCommands(pool, commands);
+  commands->Add({"WATCH path", "waits until the node changes",
+                 [watchers](const RequestPtr& request) { Watch(watchers.get(), request); }});
+  commands->Add({"LOCK", "waits until this connection has the lock",
+                 [locks](const RequestPtr& request) { locks->Lock(request); }});
+  commands->Add(
+      {"UNLOCK", "gives the lock back; so does the end of the connection", Locks::Unlock});
+  commands->Add({"HOLDER", "the server of the client with the lock",
+                 [pool, server](const RequestPtr& request) {
+                   Holder(pool.get(), server->servers(), request);
+                 }});
 }
 
 [[maybe_unused]] const auto added = Labs().emplace(5, [](int servers) {
@@ -118,48 +262,7 @@ std::string ShowHolder(const Server& server, const coord::LockReply& reply) {
                  static_cast<size_t>(servers),
                  labgob::Encode(coord::ProgramConfig{.max_raft_state = kMostRaftState})),
              .example = "create /a 1"};
-  const auto show_done = [](const Answer&) { return SimpleReply("OK"); };
-  const auto show_path = [](const Answer& answer) { return TextReply(answer.path); };
-  AddOperation(
-      "CREATE path text", [](const Words& words) { return coord::Create(words[1], words[2]); },
-      show_path, &lab.commands);
-  AddOperation(
-      "TICKET path text",
-      [](const Words& words) { return coord::Numbered(coord::Create(words[1], words[2])); },
-      show_path, &lab.commands);
-  AddOperation(
-      "DELETE path", [](const Words& words) { return coord::Delete(words[1]); }, show_done,
-      &lab.commands);
-  AddOperation(
-      "SET path text", [](const Words& words) { return coord::Set(words[1], words[2]); }, show_done,
-      &lab.commands);
-  AddOperation(
-      "GET path", [](const Words& words) { return coord::Get(words[1]); },
-      [](const Answer& answer) { return TextReply(answer.data); }, &lab.commands);
-  AddOperation(
-      "LS path", [](const Words& words) { return coord::Children(words[1]); },
-      [](const Answer& answer) { return TextReply(absl::StrJoin(answer.children, "\n")); },
-      &lab.commands);
-  // A Sync. The command of this name means something else to Redis clients.
-  AddOperation(
-      "CATCHUP", [](const Words&) { return coord::Sync(); }, show_done, &lab.commands);
-  Add(
-      "WATCH path",
-      [](Server* server, const Words& words, const Reply& reply) {
-        AskClerk<coord::AwaitReply>(
-            server, kTimeoutMillis, "Judge.AwaitEvent", coord::AwaitArgs{.path = words[1]},
-            [](const coord::AwaitReply& done) {
-              const bool is_gone = done.event.kind == coord::Event::Kind::kDeleted;
-              return ReplyTo(done.code, TextReply(is_gone ? "deleted" : "a new text"));
-            },
-            reply);
-      },
-      &lab.commands);
-  using Function = coord::LockArgs::Function;
-  const auto show_ok = [](const Server&, const coord::LockReply&) { return SimpleReply("OK"); };
-  AddLockCommand("LOCK", Function::kAcquire, show_ok, &lab.commands);
-  AddLockCommand("UNLOCK", Function::kRelease, show_ok, &lab.commands);
-  AddLockCommand("HOLDER", Function::kHolder, ShowHolder, &lab.commands);
+  lab.add_commands = AddCoordCommands;
   return lab;
 });
 

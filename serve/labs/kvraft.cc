@@ -3,6 +3,7 @@
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
 #include "serve/lab.h"
+#include "serve/labs/kv_commands.h"
 
 namespace serve {
 namespace {
@@ -23,7 +24,9 @@ std::string ClerkConfig(const Server& server) {
                  static_cast<size_t>(servers),
                  labgob::Encode(kvraft::ProgramConfig{.max_raft_state = kMostRaftState})),
              .example = "set x 1"};
-  AddKvCommands(ClerkConfig, &lab.commands);
+  lab.add_commands = [](Server* server, Commands* commands) {
+    AddKvCommands(server, ClerkConfig(*server), commands);
+  };
   return lab;
 });
 

@@ -1,13 +1,17 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
 #include <algorithm>
+#include <functional>
+#include <memory>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "serve/lab.h"
-#include "serve/redis.h"
+#include "serve/labs/clerks.h"
+#include "serve/labs/kv_commands.h"
+#include "serve/redis/reply.h"
 #include "shardkv/program.h"
 
 namespace serve {
@@ -15,6 +19,7 @@ namespace {
 
 using shardkv::ControlArgs;
 using shardkv::ControlKind;
+using shardkv::ControlReply;
 using shardkv::Gid;
 using shardkv::ProgramConfig;
 using shardkv::Role;
@@ -43,34 +48,68 @@ std::string TextOf(const shardkv::Config& config) {
   return text;
 }
 
-// Adds a command for the controller, whose words are numbers.
-void AddControl(const std::string& usage, const std::string& clerk,
-                std::function<ControlArgs(const std::vector<int64_t>&)> args, Commands* commands) {
-  Add(
-      usage,
-      [=](Server* server, const Words& words, const Reply& reply) {
-        std::vector<int64_t> numbers;
-        for (size_t i = 1; i < words.size(); ++i) {
-          if (!absl::SimpleAtoi(words[i], &numbers.emplace_back())) {
-            return reply(ErrorReply(words[i] + " is no number"));
+// Returns the error for a change with a shard or a group that does not exist, or an empty string.
+std::string CheckNumbers(ControlKind kind, int64_t shard, Gid gid) {
+  const int64_t shards = ProgramConfig().shards;
+  if (kind == ControlKind::kMove && (shard < 0 || shard >= shards)) {
+    return absl::StrCat("the shards are 0 to ", shards - 1);
+  }
+  if (kind != ControlKind::kQuery && (gid < kFirstGid || gid >= kFirstGid + kGroups)) {
+    return absl::StrCat("the groups are ", kFirstGid, " to ", kFirstGid + kGroups - 1);
+  }
+  return "";
+}
+
+ControlArgs ChangeOf(ControlKind kind, int64_t shard, Gid gid, int servers) {
+  if (kind == ControlKind::kMove) return {.kind = kind, .shard = shard, .gid = gid};
+  if (kind == ControlKind::kLeave) return {.kind = kind, .gids = {gid}};
+  return {.kind = kind, .groups = {{gid, Members(servers, static_cast<int>(gid - kFirstGid) + 1)}}};
+}
+
+// The lab defines a change only if it fits the newest configuration, so each command reads that first.
+void Control(ClerkPool* pool, int servers, ControlKind kind, const RequestPtr& request) {
+  std::vector<int64_t> numbers = {0};
+  for (size_t i = 1; i < request->words.size(); ++i) {
+    if (!absl::SimpleAtoi(request->words[i], &numbers.emplace_back()))
+      return request->Reply(NotANumberReply());
+  }
+  const Gid gid = numbers.back();
+  const int64_t shard = kind == ControlKind::kMove ? numbers[1] : 0;
+  const std::string error = CheckNumbers(kind, shard, gid);
+  if (!error.empty()) return request->Reply(ErrorReply(error));
+  pool->Borrow(request, [=](const ClerkPtr& clerk) {
+    clerk->Call<ControlReply>(
+        request, "Judge.Control", ControlArgs{}, [=](const ControlReply& newest) {
+          if (kind == ControlKind::kQuery) return request->Reply(TextReply(TextOf(newest.config)));
+          const bool has_joined = newest.config.groups.contains(gid);
+          if (kind == ControlKind::kMove && !has_joined) {
+            return request->Reply(ErrorReply(absl::StrCat("group ", gid, " must join first")));
           }
-        }
-        const bool names_group = usage.ends_with("group");
-        if (names_group && (numbers.back() < kFirstGid || numbers.back() >= kFirstGid + kGroups)) {
-          return reply(ErrorReply(
-              absl::StrCat("the groups are ", kFirstGid, " to ", kFirstGid + kGroups - 1)));
-        }
-        const ControlArgs control = args(numbers);
-        server->CallClerk(clerk, "Judge.Control", labgob::Encode(control),
-                          [reply, control](const std::optional<std::string>& bytes) {
-                            const auto result =
-                                labgob::Decode<shardkv::ControlReply>(bytes.value_or(""));
-                            reply(result.ok() && control.kind == ControlKind::kQuery
-                                      ? TextReply(TextOf(result->config))
-                                      : SimpleReply("OK"));
-                          });
-      },
-      commands);
+          if (has_joined == (kind == ControlKind::kJoin))
+            return request->Reply(SimpleReply("OK"));  // it is so already
+          clerk->Call<ControlReply>(
+              request, "Judge.Control", ChangeOf(kind, shard, gid, servers),
+              [request](const ControlReply&) { request->Reply(SimpleReply("OK")); });
+        });
+  });
+}
+
+// `servers` is the size of each group.
+void AddShardCommands(int servers, Server* server, Commands* commands) {
+  const auto config_of = [servers](Role role) {
+    return labgob::Encode(ProgramConfig{.role = role, .controllers = Members(servers, 0)});
+  };
+  AddKvCommands(server, config_of(Role::kShardClerk), commands);
+  const auto pool = std::make_shared<ClerkPool>(server, config_of(Role::kCtrlClerk));
+  const auto control = [=](ControlKind kind) {
+    return [=](const RequestPtr& request) { Control(pool.get(), servers, kind, request); };
+  };
+  commands->Add({"QUERY", "the newest configuration", control(ControlKind::kQuery)});
+  commands->Add(
+      {"JOIN group", "the group gets its share of the shards", control(ControlKind::kJoin)});
+  commands->Add(
+      {"LEAVE group", "the group gives all its shards away", control(ControlKind::kLeave)});
+  commands->Add({"MOVE shard group", "gives one shard to the group", control(ControlKind::kMove)});
 }
 
 [[maybe_unused]] const auto added = Labs().emplace(4, [](int servers) {
@@ -90,35 +129,7 @@ void AddControl(const std::string& usage, const std::string& clerk,
     }
     if (group > 0) lab.begin.push_back({"JOIN", absl::StrCat(gid)});
   }
-  AddKvCommands([clerk = labgob::Encode(
-                     ProgramConfig{.role = Role::kShardClerk, .controllers = controllers})](
-                    const Server&) { return clerk; },
-                &lab.commands);
-  const std::string clerk =
-      labgob::Encode(ProgramConfig{.role = Role::kCtrlClerk, .controllers = controllers});
-  using Numbers = std::vector<int64_t>;
-  AddControl(
-      "QUERY", clerk, [](const Numbers&) { return ControlArgs{}; }, &lab.commands);
-  AddControl(
-      "JOIN group", clerk,
-      [servers](const Numbers& numbers) {
-        const int group = static_cast<int>(numbers[0] - kFirstGid) + 1;
-        return ControlArgs{.kind = ControlKind::kJoin,
-                           .groups = {{numbers[0], Members(servers, group)}}};
-      },
-      &lab.commands);
-  AddControl(
-      "LEAVE group", clerk,
-      [](const Numbers& numbers) {
-        return ControlArgs{.kind = ControlKind::kLeave, .gids = {numbers[0]}};
-      },
-      &lab.commands);
-  AddControl(
-      "MOVE shard group", clerk,
-      [](const Numbers& numbers) {
-        return ControlArgs{.kind = ControlKind::kMove, .shard = numbers[0], .gid = numbers[1]};
-      },
-      &lab.commands);
+  lab.add_commands = std::bind_front(AddShardCommands, servers);
   return lab;
 });
 
