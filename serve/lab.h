@@ -27,8 +27,8 @@ struct Lab {
       {};  // for events of the server's program
 };
 
-// Makes the lab for this number of servers (in each group).
-using MakeLab = std::function<Lab(int servers)>;
+// Makes the lab for this number of servers (in each group), and this limit for the services.
+using MakeLab = std::function<Lab(int servers, int64_t max_raft_state)>;
 // By the lab's number.
 std::map<int, MakeLab>& Labs();
 

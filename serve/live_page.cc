@@ -21,7 +21,7 @@
 #include "labgob/labgob.h"
 #include "serve/events.h"
 #include "serve/live_drawer.h"
-#include "serve/peers.h"
+#include "serve/net/address.h"
 #include "sim/world/world.h"
 #include "viewer/page.h"
 #include "viewer/story.h"

@@ -12,6 +12,8 @@
 #include <boost/asio/post.hpp>
 
 #include "absl/strings/str_cat.h"
+#include "labgob/labgob.h"
+#include "serve/greetings.h"
 #include "serve/say.h"
 
 namespace serve {
@@ -24,7 +26,7 @@ Server::Server(boost::asio::io_context* io, Options options, Disk disk)
       options_(std::move(options)),
       log_(options_.self, options_.page),
       disk_(std::move(disk)),
-      peers_(io, options_.servers, options_.self, options_.interface,
+      peers_(io, options_.servers, options_.self, options_.interface, GreetingsOf(&disk_),
              [this](int from, Call call, Answer answer) {
                log_.Tell({.kind = Event::Kind::kArrived, .peer = from, .call = call.id});
                Ask(kServer, std::move(call.method), std::move(call.args),
@@ -39,21 +41,21 @@ Server::Server(boost::asio::io_context* io, Options options, Disk disk)
              }),
       timer_(*io) {
   log_.Tell({.kind = Event::Kind::kBoots, .call = static_cast<uint64_t>(getpid())});
-  Boot(options_.server_config);
+  Boot(options_.server_config, Process::kOwn);
 }
 
-int Server::Boot(const std::string& config) {
+int Server::Boot(const std::string& config, Process process) {
   constexpr int kMostNumbers = 1 << 24;
   const int machine = next_machine_++;
   const bool is_server = machine == kServer;
   // No other machine of the cluster has the same number.
   const int node = (is_server ? 0 : 1 + (machine - 1) % kMostNumbers) * servers() + options_.self;
-  machines_[machine].node = std::make_unique<Node>(
-      options_.library, sim::BootImage{.node = node,
-                                       .servers = servers(),
-                                       .state = is_server ? disk_.state() : "",
-                                       .snapshot = is_server ? disk_.snapshot() : "",
-                                       .config = config});
+  machines_[machine].node = nodes_.Boot({.node = node,
+                                         .servers = servers(),
+                                         .state = is_server ? disk_.state() : "",
+                                         .snapshot = is_server ? disk_.snapshot() : "",
+                                         .config = config},
+                                        process);
   Schedule();
   return machine;
 }
@@ -121,17 +123,16 @@ void Server::Schedule() {
 }
 
 void Server::StepAll() {
+  const sim::Nanos now = RealNow();
+  std::erase_if(machines_, [now](const auto& entry) { return entry.second.ends_at <= now; });
+  for (auto& [number, machine] : machines_) {
+    if (machine.inbox.empty() && machine.next_timer > now) continue;
+    machine.node->BeginStep(now, std::exchange(machine.inbox, {}));
+  }
   sim::Nanos next = sim::kNever;
-  for (auto it = machines_.begin(); it != machines_.end();) {  // a step may add machines
-    Machine& machine = it->second;
-    const sim::Nanos now = RealNow();
-    if (machine.ends_at <= now) {
-      it = machines_.erase(it);
-      continue;
-    }
-    if (!machine.inbox.empty() || machine.next_timer <= now) Step(it->first, &machine);
+  for (auto& [number, machine] : machines_) {  // a step may add machines
+    if (machine.node->is_in_step()) FinishStep(number, &machine);
     next = std::min({next, machine.next_timer, machine.ends_at});
-    ++it;
   }
   if (next == sim::kNever) return;
   timer_.expires_after(std::chrono::nanoseconds(std::max<sim::Nanos>(0, next - RealNow())));
@@ -140,8 +141,8 @@ void Server::StepAll() {
   });
 }
 
-void Server::Step(int number, Machine* machine) {
-  auto result = machine->node->Step(std::exchange(machine->inbox, {}));
+void Server::FinishStep(int number, Machine* machine) {
+  auto result = machine->node->FinishStep();
   if (!result.ok() && machine->ends_at != sim::kNever) return EndClerk(number);
   if (!result.ok()) {
     Say(absl::StrCat(number == kServer ? "its code has failed: " : "its clerk has failed: ",
@@ -155,8 +156,7 @@ void Server::Step(int number, Machine* machine) {
 void Server::Take(int machine, Output output) {
   switch (output.kind) {
     case Output::Kind::kPersist:
-      disk_.Save(std::move(output.bytes),
-                 output.has_extra ? std::optional(std::move(output.extra)) : std::nullopt);
+      if (machine == kServer) disk_.Save(labgob::Decode<DiskChange>(output.bytes).value());
       return log_.Tell({.kind = Event::Kind::kSaved});
     case Output::Kind::kSend: {
       SyncDisk();

@@ -17,10 +17,10 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "serve/disk.h"
+#include "serve/disk/disk.h"
 #include "serve/events.h"
-#include "serve/node.h"
-#include "serve/peers.h"
+#include "serve/net/peers.h"
+#include "serve/node/node.h"
 
 namespace serve {
 
@@ -49,10 +49,10 @@ class Server {
   void Heal();
 
   // Boots a machine for a clerk, and returns its number.
-  int BootClerk(const std::string& config) { return Boot(config); }
+  int BootClerk(const std::string& config, Process process) { return Boot(config, process); }
   int clerks() const { return static_cast<int>(machines_.size()) - 1; }
   void CallClerk(int clerk, std::string method, std::string args, Answer answer);
-  // Ends it after this time. Its open calls get no answer, and it may fail without harm.
+  // Ends it after this time. Its open calls get no answer. In its own process, it may fail without harm.
   void EndClerk(int clerk, sim::Nanos delay = 0);
 
  private:
@@ -66,7 +66,7 @@ class Server {
   };
   static constexpr int kServer = 0;  // among the machines
 
-  int Boot(const std::string& config);
+  int Boot(const std::string& config, Process process);
   uint64_t NextCall();
   void Send(int to, Call call, Answer answer);
   void Ask(int machine, std::string method, std::string args, Answer answer);
@@ -74,7 +74,7 @@ class Server {
   // Lets the machines that have work take a step, soon.
   void Schedule();
   void StepAll();
-  void Step(int number, Machine* machine);
+  void FinishStep(int number, Machine* machine);
   void Take(int machine, sim::Output output);
   void SyncDisk();
 
@@ -83,6 +83,7 @@ class Server {
   const EventLog log_;
   Disk disk_;
   Peers peers_;
+  Nodes nodes_{options_.library};
   boost::asio::steady_timer timer_;
   bool scheduled_ = false;
   uint64_t last_call_ = 0;

@@ -17,7 +17,7 @@ void Clerk::EndAfter(const std::string& method, std::string args) {
 
 void Clerk::Reboot() {
   End();
-  machine_ = server_->BootClerk(config_);
+  machine_ = server_->BootClerk(config_, process_);
   is_busy_ = false;
 }
 

@@ -28,8 +28,11 @@ namespace serve {
 class Clerk : public std::enable_shared_from_this<Clerk> {
  public:
   // Boots it. `config` is its sim::BootImage::config.
-  Clerk(Server* server, std::string config)
-      : server_(server), config_(std::move(config)), machine_(server->BootClerk(config_)) {}
+  Clerk(Server* server, std::string config, Process process = Process::kShared)
+      : server_(server),
+        config_(std::move(config)),
+        process_(process),
+        machine_(server->BootClerk(config_, process)) {}
 
   // Gives the result to `then`, unless the request has ended meanwhile.
   template <class Returned, class Args>
@@ -50,7 +53,7 @@ class Clerk : public std::enable_shared_from_this<Clerk> {
 
   // Ends it, even in the middle of a call.
   void End() { server_->EndClerk(machine_); }
-  // The same, but it first gets some time for this call.
+  // The same, but it first gets some time for this call. REQUIRES: it has its own process.
   void EndAfter(const std::string& method, std::string args);
   // Replaces it with a new clerk.
   void Reboot();
@@ -60,6 +63,7 @@ class Clerk : public std::enable_shared_from_this<Clerk> {
  private:
   Server* const server_;
   const std::string config_;
+  const Process process_;
   int machine_;
   bool is_busy_ = false;
 };

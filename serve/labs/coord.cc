@@ -27,7 +27,6 @@ using coord::Answer;
 using coord::Operation;
 using LockFunction = coord::LockArgs::Function;
 
-constexpr int64_t kMostRaftState = 1 << 16;   // bytes; then the service makes a snapshot
 constexpr int64_t kTimeoutMillis = 10'000;    // of a clerk's session
 constexpr int64_t kLockTimeoutMillis = 3000;  // for so long, the lock belongs to a dead holder
 constexpr int kMostSessions = 3;              // for one command
@@ -207,7 +206,8 @@ class Locks {
     }
     Visitor* const visitor = &VisitorOf(request);
     LeaveLock(visitor);
-    visitor->lock = std::make_shared<Clerk>(server_, ClerkConfig(*server_, kLockTimeoutMillis));
+    visitor->lock =
+        std::make_shared<Clerk>(server_, ClerkConfig(*server_, kLockTimeoutMillis), Process::kOwn);
     clerks_.push_back(visitor->lock);
     request->client->on_leave = [visitor] { LeaveLock(visitor); };
     UseLock(request, visitor->lock, LockFunction::kAcquire,
@@ -256,11 +256,11 @@ void AddCoordCommands(Server* server, Commands* commands) {
                  }});
 }
 
-[[maybe_unused]] const auto added = Labs().emplace(5, [](int servers) {
+[[maybe_unused]] const auto added = Labs().emplace(5, [](int servers, int64_t max_raft_state) {
   Lab lab = {.folder = "coord",
              .server_configs = std::vector<std::string>(
                  static_cast<size_t>(servers),
-                 labgob::Encode(coord::ProgramConfig{.max_raft_state = kMostRaftState})),
+                 labgob::Encode(coord::ProgramConfig{.max_raft_state = max_raft_state})),
              .example = "create /a 1"};
   lab.add_commands = AddCoordCommands;
   return lab;

@@ -8,8 +8,6 @@
 namespace serve {
 namespace {
 
-constexpr int64_t kMostRaftState = 1 << 16;  // bytes; then the service makes a snapshot
-
 std::string ClerkConfig(const Server& server) {
   kvraft::ProgramConfig config;
   for (int i = 0; i < server.servers(); ++i) {
@@ -18,11 +16,11 @@ std::string ClerkConfig(const Server& server) {
   return labgob::Encode(config);
 }
 
-[[maybe_unused]] const auto added = Labs().emplace(3, [](int servers) {
+[[maybe_unused]] const auto added = Labs().emplace(3, [](int servers, int64_t max_raft_state) {
   Lab lab = {.folder = "kvraft",
              .server_configs = std::vector<std::string>(
                  static_cast<size_t>(servers),
-                 labgob::Encode(kvraft::ProgramConfig{.max_raft_state = kMostRaftState})),
+                 labgob::Encode(kvraft::ProgramConfig{.max_raft_state = max_raft_state})),
              .example = "set x 1"};
   lab.add_commands = [](Server* server, Commands* commands) {
     AddKvCommands(server, ClerkConfig(*server), commands);

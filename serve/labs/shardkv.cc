@@ -26,7 +26,6 @@ using shardkv::Role;
 
 constexpr Gid kFirstGid = 100;
 constexpr int kGroups = 2;
-constexpr int64_t kMostRaftState = 1 << 16;  // bytes; then the service makes a snapshot
 
 // The first servers are the controller's. Then come those of each group.
 std::vector<int> Members(int servers, int group) {
@@ -112,7 +111,7 @@ void AddShardCommands(int servers, Server* server, Commands* commands) {
   commands->Add({"MOVE shard group", "gives one shard to the group", control(ControlKind::kMove)});
 }
 
-[[maybe_unused]] const auto added = Labs().emplace(4, [](int servers) {
+[[maybe_unused]] const auto added = Labs().emplace(4, [](int servers, int64_t max_raft_state) {
   Lab lab = {.folder = "shardkv", .example = "set x 1"};
   const std::vector<int> controllers = Members(servers, 0);
   for (int group = 0; group <= kGroups; ++group) {
@@ -121,7 +120,7 @@ void AddShardCommands(int servers, Server* server, Commands* commands) {
                                   .controllers = controllers,
                                   .peers = Members(servers, group),
                                   .gid = gid,
-                                  .max_raft_state = kMostRaftState};
+                                  .max_raft_state = max_raft_state};
     const std::string name = group == 0 ? "controller" : absl::StrCat("group ", gid);
     for (int i = 0; i < servers; ++i) {
       lab.server_configs.push_back(labgob::Encode(config));

@@ -2,11 +2,15 @@
 //
 // Remote calls between the servers of a real cluster, over TCP. As in the simulated network, a call
 // may get no answer: the caller learns only that, and only after some time.
+//
+// No call passes a connection before both sides have accepted each other's greeting. Other bytes on
+// the port end only their own connection.
 
-#ifndef RAFTLAB_SERVE_PEERS_H_
-#define RAFTLAB_SERVE_PEERS_H_
+#ifndef RAFTLAB_SERVE_NET_PEERS_H_
+#define RAFTLAB_SERVE_NET_PEERS_H_
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -17,7 +21,12 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
+#include "serve/net/address.h"
+
 namespace serve {
+
+// So many connections may wait for their greeting. A further one ends the oldest.
+inline constexpr size_t kMostStrangers = 64;
 
 // Receives the reply. Nothing: there will never be one.
 using Answer = std::function<void(std::optional<std::string> reply)>;
@@ -28,20 +37,23 @@ struct Call {
 };
 using CallHandler = std::function<void(int from, Call call, Answer answer)>;
 
-struct Address {
-  std::string host;
-  int port = 0;
+struct Greetings {
+  std::function<std::string()> make;
+  // Returns the number of the server that has sent this greeting, or nothing to refuse it.
+  std::function<std::optional<int>(const std::string& greeting)> accept;
 };
 
 class Connection;
+class Link;
 
 class Peers {
  public:
   // Server `self` listens at its port on the interface, and gives each call to `handler`.
   Peers(boost::asio::io_context* io, std::vector<Address> addresses, int self,
-        const std::string& interface, CallHandler handler);
+        const std::string& interface, Greetings greetings, CallHandler handler);
   ~Peers();
 
+  // `answer` is called once, and never before this function has returned.
   void Send(int to, Call call, Answer answer);
 
   // From now on, no message passes between this server and that one.
@@ -50,19 +62,21 @@ class Peers {
 
  private:
   void Accept();
+  void Welcome(boost::asio::ip::tcp::socket socket);
+  // Returns the number of the caller, or -1.
+  int Greet(const std::shared_ptr<Connection>& connection, const std::string& greeting);
 
   boost::asio::io_context* const io_;
   const std::vector<Address> addresses_;
-  const int self_;
+  const Greetings greetings_;
   const CallHandler handler_;
   boost::asio::ip::tcp::acceptor acceptor_;
   std::set<int> cut_;
-  std::vector<std::shared_ptr<Connection>> to_;  // to each server; null until the first call
+  std::vector<std::shared_ptr<Link>> to_;        // to each server; null until the first call
+  std::vector<std::weak_ptr<Connection>> from_;  // from each server
+  std::deque<std::shared_ptr<Connection>> strangers_;
 };
-
-// Opens a port. An exception says why that is not possible.
-boost::asio::ip::tcp::acceptor Listen(boost::asio::io_context* io, const Address& address);
 
 }  // namespace serve
 
-#endif  // RAFTLAB_SERVE_PEERS_H_
+#endif  // RAFTLAB_SERVE_NET_PEERS_H_

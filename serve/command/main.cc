@@ -1,0 +1,157 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// `./lab serve`: the student's service as real processes, for real clients.
+
+#include <algorithm>
+#include <filesystem>
+#include <random>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "absl/strings/str_cat.h"
+#include "serve/command/cluster.h"
+#include "serve/command/locks.h"
+#include "serve/command/options.h"
+#include "serve/disk/data_folder.h"
+#include "serve/lab.h"
+#include "serve/say.h"
+
+namespace serve {
+namespace {
+
+std::string LabNumbers() {
+  std::string labs;
+  for (const auto& [number, unused] : Labs())
+    absl::StrAppend(&labs, labs.empty() ? "" : ", ", number);
+  return labs;
+}
+
+void DescribeOptions(CLI::App* app, Options* options) {
+  app->add_option("--lab", options->lab,
+                  absl::StrCat("the lab of the service: ", LabNumbers(), " (default 3)"));
+  app->add_option("--servers", options->servers, "how many (default 3); in lab 4: in each group")
+      ->check(CLI::Range(1, 9));
+  app->add_option("--max-raft-state", options->max_raft_state,
+                  absl::StrCat("the service's limit for Raft's state, in bytes (default ",
+                               options->max_raft_state, ")"))
+      ->check(CLI::NonNegativeNumber);
+  app->add_option("--port", options->port,
+                  "the port of n0 for clients (default 7000); n1 has the next one")
+      ->check(CLI::Range(1, 64'000));
+  app->add_option(
+         "--hosts", options->hosts,
+         "spread the servers over these machines, as in ada,bob,eve; type the same command "
+         "on each of them, with another --self")
+      ->delimiter(',');
+  app->add_option("--self", options->self,
+                  "with --hosts: which of them this machine is, from 0 on");
+  app->add_option("--listen", options->listen,
+                  "with --hosts: listen at this address, and not at that of the own name");
+  app->add_flag("--moved", options->moved, "the disks of the cluster have moved to other hosts");
+  app->add_flag(
+      "--page", options->page,
+      "show the servers in a browser, with buttons that cut links, and pause and kill servers");
+  app->add_option("--restart", options->restart, "bring a server back that has ended, as in 1");
+  app->add_option("--without", options->without, "leave servers down whose disks are lost, as in 1")
+      ->delimiter(',');
+  app->add_flag("--fresh", options->fresh, "forget what an earlier cluster has saved");
+  app->add_option("--data", options->data, "the folder for the servers' disks");
+}
+
+// Returns a sentence if the options contradict each other.
+std::string FindWrongUse(const Options& options) {
+  const auto machines = static_cast<int>(options.hosts.size());
+  if ((machines == 0) != (options.self < 0) || options.self >= std::max(1, machines)) {
+    return "--hosts and --self belong together, as in --hosts ada,bob,eve --self 0.";
+  }
+  if (options.page && machines > 0) {
+    return "--page shows servers on one machine, so it does not go with --hosts.";
+  }
+  if (!options.listen.empty() && machines == 0) return "--listen goes only with --hosts.";
+  if (!Labs().contains(options.lab)) {
+    return absl::StrCat("--lab ", options.lab, ": there are ", LabNumbers(), ".");
+  }
+  if (options.listen.empty() && options.restart < 0 && IsLoopback(options.interface()) &&
+      !std::ranges::all_of(options.hosts, IsLoopback)) {
+    return absl::StrCat("on this machine, ", options.interface(),
+                        " is a loopback address, which the other hosts cannot reach. Give this "
+                        "machine's address in the network with --listen.");
+  }
+  return "";
+}
+
+uint64_t RandomMark() {
+  std::random_device random;
+  return uint64_t{random()} << 32 | random() | 1;
+}
+
+StartPlan PlanOf(const Options& options, int members) {
+  StartPlan plan = {.data = options.data,
+                    .lab = options.lab,
+                    .servers = options.servers,
+                    .members = members,
+                    .hosts = options.hosts,
+                    .port = options.port,
+                    .without = {options.without.begin(), options.without.end()},
+                    .fresh = options.fresh,
+                    .moved = options.moved};
+  for (int server = 0; server < members; ++server) {
+    if (options.IsHere(server)) plan.here.insert(server);
+  }
+  return plan;
+}
+
+absl::Status LockAndPrepare(const StartPlan& plan, DataFolder* data) {
+  if (!std::ranges::includes(plan.here, plan.without)) {
+    return absl::FailedPreconditionError("--without takes numbers of servers on this machine.");
+  }
+  if (plan.here == plan.without) {
+    return absl::FailedPreconditionError("no server is left for this machine.");
+  }
+  Locks locks;
+  absl::Status status = MakeFolders(RealFiles(), plan.data);
+  if (status.ok()) status = Locks::LockData(plan.data);
+  const auto lock_disks = [&] {
+    for (const int server : plan.here) {
+      if (status.ok()) status = locks.LockDisk(data->FolderOf(server));
+    }
+  };
+  lock_disks();
+  if (status.ok()) status = data->Prepare();
+  lock_disks();  // the new ones
+  return status;
+}
+
+int Main(int argc, char** argv) {
+  const std::filesystem::path here = std::filesystem::canonical("/proc/self/exe").parent_path();
+  Options options = {.data = here / "disks", .build = here.parent_path()};
+  CLI::App app("Runs your service as real processes, and real clients talk to it.", "./lab serve");
+  DescribeOptions(&app, &options);
+  CLI11_PARSE(app, argc, argv);
+  if (const std::string wrong = FindWrongUse(options); !wrong.empty()) {
+    Say(wrong);
+    return kWrongUse;
+  }
+  if (options.restart >= 0) {
+    const std::optional<pid_t> cluster = Locks::HolderOf(options.data);
+    if (cluster && AskToRestart(*cluster, options.restart)) return 0;
+    Say("no cluster is running: ./lab serve starts one.");
+    return kWrongUse;
+  }
+  Lab lab = Labs().at(options.lab)(options.servers, options.max_raft_state);
+  const StartPlan plan = PlanOf(options, static_cast<int>(lab.server_configs.size()));
+  DataFolder data(RealFiles(), plan, RandomMark);
+  if (const absl::Status status = LockAndPrepare(plan, &data); !status.ok()) {
+    Say(std::string(status.message()));
+    return absl::IsFailedPrecondition(status) ? kWrongUse : kFault;
+  }
+  return RunCluster(options, lab, data);
+}
+
+}  // namespace
+}  // namespace serve
+
+int main(int argc, char** argv) { return serve::Main(argc, argv); }

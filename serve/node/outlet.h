@@ -1,0 +1,55 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Thins out the outputs of a machine before they leave its process. A student's Raft is written for
+// small tests: it saves its whole log for each entry, and may send its whole snapshot with each
+// heartbeat. Nothing here could not happen with a simulated disk and network, too.
+//
+// Saves. The saves of a step become one, before the first message that depends on any of them. Its
+// `bytes` are an encoded DiskChange (serve/disk/delta.h).
+//
+// Large calls. A large call is lost while another one to the same server is under way. It is also lost
+// while a call from before the last snapshot is under way, because its reply may show that the
+// follower needs no snapshot.
+
+#ifndef RAFTLAB_SERVE_NODE_OUTLET_H_
+#define RAFTLAB_SERVE_NODE_OUTLET_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/border.h"
+
+namespace serve {
+
+inline constexpr size_t kLargeCallBytes = 512 << 10;
+
+class Outlet {
+ public:
+  // The contents of the disk at boot.
+  Outlet(std::string state, std::string snapshot);
+
+  // Call these around each step.
+  void BeforeStep(std::vector<sim::Input>* inputs);
+  void AfterStep(sim::StepResult* result);
+
+ private:
+  struct CallUnderWay {
+    sim::NodeId to = 0;
+    bool holds_back = false;  // large calls to the same server
+  };
+
+  // False if the call is lost.
+  bool LetPass(const sim::Output& call);
+  void JoinSaves(std::vector<sim::Output>* outputs);
+
+  std::string state_;
+  std::string snapshot_;
+  std::map<uint64_t, CallUnderWay> calls_;
+  std::vector<uint64_t> lost_;  // the machine learns of them with its next step
+};
+
+}  // namespace serve
+
+#endif  // RAFTLAB_SERVE_NODE_OUTLET_H_
