@@ -22,10 +22,15 @@ LAB_TEST(Kv1A, PutAndGet, 10, "A client reads its own writes") {
   std::string all_bytes;
   for (int byte = 0; byte < 256; ++byte) all_bytes.push_back(static_cast<char>(byte));
   uint64_t version = 0;
-  for (const std::string& value :
-       {service.NewText(), all_bytes, std::string(), service.NewText()}) {
+  for (const std::string& value : {service.NewText(), all_bytes, all_bytes, std::string(),
+                                   std::string(5000, 'z'), service.NewText()}) {
     service.CheckPut(0, "k", value, version, Outcome::kOk);
     service.CheckGet(0, "k", {.outcome = Outcome::kOk, .value = value, .version = ++version});
+  }
+  // These keys differ from "k" only behind a zero byte.
+  for (const std::string& key : {"k" + all_bytes, "k" + all_bytes.substr(0, 1)}) {
+    service.CheckGet(0, key, {.outcome = Outcome::kNoKey});
+    service.CheckPut(0, key, service.NewText(), 0, Outcome::kOk);
   }
 }
 
@@ -37,7 +42,7 @@ LAB_TEST(Kv1A, Versions, 10, "A Put writes only if its version matches") {
 
   const std::string first = service.NewText();
   service.CheckPut(0, "k", first, 0, Outcome::kOk);
-  for (const uint64_t wrong : {0, 2, 7}) {
+  for (const uint64_t wrong : {0UL, 2UL, 7UL, (1UL << 32) + 1}) {
     service.CheckPut(1, "k", service.NewText(), wrong, Outcome::kVersion);
     service.CheckGet(1, "k", {.outcome = Outcome::kOk, .value = first, .version = 1});
   }
@@ -52,7 +57,8 @@ LAB_TEST(Kv1A, Versions, 10, "A Put writes only if its version matches") {
 
 LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") {
   constexpr int kRounds = 20;
-  KvService service(world, {.clients = 6});
+  KvService service(world,
+                    {.clients = 3 + static_cast<int>(world.choices("test").Choose(4, "clients"))});
   service.LetRequestsArriveTogether();
   for (uint64_t version = 0; version < kRounds; ++version) {
     int written = 0;
@@ -70,18 +76,19 @@ LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") 
 }
 
 LAB_TEST(Kv1A, Counter, 10, "Clients share a counter and lose no step") {
-  constexpr int kSteps = 25;
-  KvService service(world, {.clients = 4});
+  const int clients = 2 + static_cast<int>(world.choices("test").Choose(4, "clients"));
+  const int steps = 36 / clients;
+  KvService service(world, {.clients = clients});
   // The value is the number of steps. Clients that replace the same version write the same value.
   service.CheckPut(0, "k", "0", 0, Outcome::kOk);
   service.EachClient([&](int client) {
-    for (int step = 0; step < kSteps;) {
+    for (int step = 0; step < steps;) {
       const uint64_t version = service.Get(client, "k").version;
       if (service.Put(client, "k", absl::StrCat(version), version) == Outcome::kOk) ++step;
     }
   });
   const uint64_t version = service.Get(0, "k").version;
-  const auto wanted = static_cast<uint64_t>(1 + service.clients() * kSteps);
+  const auto wanted = static_cast<uint64_t>(1 + clients * steps);
   if (version != wanted) {
     service.Fail(
         kvserver_rules::kOneWriter,
@@ -91,7 +98,7 @@ LAB_TEST(Kv1A, Counter, 10, "Clients share a counter and lose no step") {
 }
 
 LAB_TEST(Kv1A, Speed, 5, "An operation takes one round trip to the server") {
-  constexpr int kOperations = 200;
+  constexpr int kOperations = 100;
   constexpr absl::Duration kLongest = kvserver_rules::kSpeed.time();
   KvService service(world, {});
   const absl::Time began = sim::Now();

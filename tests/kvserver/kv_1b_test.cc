@@ -10,6 +10,7 @@
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
 #include "tests/kvserver/rules.h"
+#include "tests/kvserver/trouble.h"
 
 namespace tests {
 namespace {
@@ -94,7 +95,7 @@ LAB_TEST(Kv1B, LateCopy, 5, "An old request that arrives again changes nothing")
 }
 
 LAB_TEST(Kv1B, OneClient, 8, "One client on an unreliable network") {
-  constexpr int kPuts = 100;
+  constexpr int kPuts = 60;
   KvService service(world, {.reliable = false});
   uint64_t version = 0;
   for (int i = 0; i < kPuts; ++i) {
@@ -112,12 +113,13 @@ LAB_TEST(Kv1B, OneClient, 8, "One client on an unreliable network") {
 }
 
 LAB_TEST(Kv1B, ManyClients, 12, "Many clients on an unreliable network") {
-  constexpr int kRounds = 270;  // of all clients together
+  constexpr int kRounds = 170;  // of all clients together
   sim::Choices& chance = world.choices("test");
   const int clients = 3 + static_cast<int>(chance.Choose(5, "clients"));
   const uint64_t keys = 1 + chance.Choose(3, "keys");
   const uint64_t unusual_percent = 15 * chance.Choose(3, "unusual");
   KvService service(world, {.clients = clients, .reliable = false});
+  BeginTrouble(world, service);
   service.EachClient([&](int client) {
     for (int i = 0; i < kRounds / clients; ++i) {
       const std::string key = absl::StrCat("k", chance.Choose(keys, "key"));

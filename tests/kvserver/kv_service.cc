@@ -54,6 +54,7 @@ KvService::KvService(sim::World& world, const Options& options)
     : world_(world),
       clients_(options.clients),
       machines_(world, 1 + options.clients),
+      situations_(options.clients),
       answers_(Index(options.clients)),
       last_puts_(Index(options.clients)) {
   machines_.Add({.first = kServer,
@@ -66,6 +67,7 @@ KvService::KvService(sim::World& world, const Options& options)
     if (client < 0) return;
     log_.Observe(call, world_.now());
     clerks_.Observe(call, world_.now());
+    situations_.Observe(client, call, IsPutOf(client, call), world_.now());
     if (call.state == Message::kReplied) ++answers_[Index(client)];
     if (call.state == Message::kRequestSent && IsPutOf(client, call)) {
       last_puts_[Index(client)] = call;
@@ -108,8 +110,10 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
   Log(client, name);
   log_.Begins(
       NodeOf(client),
-      {.client = client, .args = args, .name = absl::StrFormat("client %d's %s", client, name)});
+      {.client = client, .args = args, .name = absl::StrCat("client ", client, "'s ", name)});
   clerks_.Begin(NodeOf(client), world_.now());
+  situations_.Begins(client, args, world_.now());
+  const uint64_t put_before = LastPut(client).id;
   if (viewer::Recording* recording = world_.recording()) {
     recording->Began(NodeOf(client), name, -1);
   }
@@ -128,6 +132,8 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
                               client, reply.status().message()));
   }
   log_.Returns(NodeOf(client), *reply);
+  situations_.Returns(client, reply->error, world_.now());
+  if (LastPut(client).id != put_before) finished_puts_.push_back(LastPut(client));
   if (answers_[Index(client)] == answers_before) {
     const int64_t calls = clerks_.CountCalls(NodeOf(client));
     Fail(kvserver_rules::kAsksServer,
@@ -159,13 +165,14 @@ KvService::Result KvService::RunInHistory(int client, const VersionedKvInput& in
   const size_t index = history_.size();
   history_.push_back({.client = client, .input = input, .call_ns = world_.now()});
   const bool is_put = input.kind == VersionedKvInput::Kind::kPut;
+  const std::string name = model.Call(input);
   const kvserver::OperateReply reply =
       Operate(client,
               {.kind = is_put ? kvserver::OperationKind::kPut : kvserver::OperationKind::kGet,
                .key = input.key,
                .value = input.value,
                .version = static_cast<int64_t>(input.version)},
-              model.Call(input));
+              name);
   Operation& done = history_[index];
   done.output.outcome = static_cast<Outcome>(reply.error);
   if (!is_put && reply.error == kvserver::Error::kOk) {
@@ -173,7 +180,7 @@ KvService::Result KvService::RunInHistory(int client, const VersionedKvInput& in
     done.output.version = static_cast<uint64_t>(reply.version);
   }
   done.return_ns = world_.now();
-  LogReturn(client, model.Call(input), model.Result(input, done.output));
+  LogReturn(client, name, model.Result(input, done.output));
   return done.output;
 }
 

@@ -25,6 +25,7 @@
 #include "tests/cluster/clerk_watch.h"
 #include "tests/harness/machines.h"
 #include "tests/kvserver/call_log.h"
+#include "tests/kvserver/situations/service_watch.h"
 
 namespace tests {
 
@@ -90,6 +91,8 @@ class KvService {
   uint64_t AwaitHeldPut(Message message);
   // The client's last Put request, as the network has seen it.
   const labrpc::Call& LastPut(int client) const { return last_puts_[Index(client)]; }
+  // The last Put request of each operation that has returned.
+  const std::vector<labrpc::Call>& finished_puts() const { return finished_puts_; }
 
  private:
   using Operation = linearizability::Operation<linearizability::VersionedKvInput, Result>;
@@ -110,8 +113,10 @@ class KvService {
   Machines machines_;
   CallLog log_;
   ClerkWatch clerks_;
+  ServiceWatch situations_;
   std::vector<int64_t> answers_;  // replies that have reached each client
   std::vector<labrpc::Call> last_puts_;
+  std::vector<labrpc::Call> finished_puts_;
   linearizability::HistoryOf<Operation> history_;
   std::map<std::string, int> holders_;  // the client that holds each lock
   int64_t texts_made_ = 0;

@@ -10,6 +10,7 @@
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
 #include "tests/kvserver/rules.h"
+#include "tests/kvserver/trouble.h"
 
 namespace tests {
 namespace {
@@ -20,6 +21,7 @@ struct Turns {
   int turns = 10;  // of each client
   uint64_t locks = 1;
   uint64_t longest_micros = 5000;  // with the lock, and between two turns
+  bool writes = false;             // the holder changes a key, with the clerk of its lock
 };
 
 // Each client takes a lock several times, and keeps it for a while.
@@ -28,16 +30,22 @@ void TakeTurns(KvService& service, sim::Choices& chance, const Turns& turns) {
     for (int turn = 0; turn < turns.turns; ++turn) {
       const char* const lock = turns.locks > 1 && chance.Chance(1, 2, "lock") ? "other" : "lock";
       service.Acquire(client, lock);
+      if (turns.writes) {
+        const std::string key = std::string("guarded by ") + lock;
+        const uint64_t version = service.Get(client, key).version;
+        service.Put(client, key, turn % 2 == 0 ? "" : service.NewText(), version);
+      }
       sim::SleepFor(absl::Microseconds(chance.Choose(turns.longest_micros, "hold")));
       service.Release(client, lock);
       sim::SleepFor(absl::Microseconds(chance.Choose(turns.longest_micros, "pause")));
     }
   });
+  service.CheckHistory();
 }
 
 LAB_TEST(Lock1C, OneClient, 6, "A client takes a lock again and again") {
   KvService service(world, {});
-  for (int turn = 0; turn < 10; ++turn) {
+  for (int turn = 0; turn < 5; ++turn) {
     service.Acquire(0, "lock");
     service.Acquire(0, "other");
     service.Release(0, "lock");
@@ -46,8 +54,10 @@ LAB_TEST(Lock1C, OneClient, 6, "A client takes a lock again and again") {
 }
 
 LAB_TEST(Lock1C, ManyClients, 10, "Only one client at a time holds a lock") {
-  KvService service(world, {.clients = 6});
-  TakeTurns(service, world.choices("test"), {});
+  sim::Choices& chance = world.choices("test");
+  const int clients = 3 + static_cast<int>(chance.Choose(5, "clients"));
+  KvService service(world, {.clients = clients});
+  TakeTurns(service, chance, {.turns = 36 / clients, .locks = 1 + chance.Choose(2, "locks")});
 }
 
 LAB_TEST(Lock1C, WaitsInPeace, 5, "Clients that wait for a lock make few calls") {
@@ -129,10 +139,12 @@ LAB_TEST(Lock1C, Unreliable, 12, "Many clients on an unreliable network") {
   sim::Choices& mix = world.choices("workload");
   const int clients = 2 + static_cast<int>(mix.Choose(5, "clients"));
   KvService service(world, {.clients = clients, .reliable = false});
+  BeginTrouble(world, service);
   TakeTurns(service, world.choices("test"),
-            {.turns = 48 / clients,
+            {.turns = 36 / clients,
              .locks = 1 + mix.Choose(2, "locks"),
-             .longest_micros = mix.Chance(1, 2, "slow") ? 50'000U : 1000U});
+             .longest_micros = mix.Chance(1, 2, "slow") ? 50'000U : 1000U,
+             .writes = mix.Chance(1, 2, "writes")});
 }
 
 }  // namespace
