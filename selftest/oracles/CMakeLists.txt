@@ -8,10 +8,9 @@ set(shardkv_tests ${PROJECT_SOURCE_DIR}/tests/shardkv)
 raftlab_unit_test(shard_oracles_test
   SOURCES shard_oracles_test.cc ${shardkv_tests}/config_oracle.cc ${shardkv_tests}/owner_oracle.cc
   DEPS shardkv)
-file(GLOB shard_diagnoses CONFIGURE_DEPENDS ${shardkv_tests}/diagnosis_*.cc)
+file(GLOB shard_diagnoses CONFIGURE_DEPENDS ${shardkv_tests}/diagnosis/*.cc)
 raftlab_unit_test(shard_diagnosis_test
-  SOURCES shard_diagnosis_test.cc ${shard_diagnoses} ${shardkv_tests}/shard_journal.cc ${shardkv_tests}/message_reading.cc
-          ${shardkv_tests}/anomaly.cc ${shardkv_tests}/move_progress.cc ${shardkv_tests}/shard_scene.cc
+  SOURCES shard_diagnosis_test.cc ${shard_diagnoses} ${shardkv_tests}/shard_journal.cc ${shardkv_tests}/shard_scene.cc
           ${PROJECT_SOURCE_DIR}/tests/cluster/clerk_watch.cc ${PROJECT_SOURCE_DIR}/tests/cluster/shown.cc
   DEPS test_oracles linearizability)
 raftlab_unit_test(persister_test SOURCES persister_test.cc DEPS raft)

@@ -12,7 +12,7 @@
 #include "gtest/gtest.h"
 #include "labgob/labgob.h"
 #include "tests/shardkv/diagnosis.h"
-#include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {

@@ -58,7 +58,8 @@ class TreeTest(unittest.TestCase):
             code = ";".join(statement for statement in statements if name in statement)
             self.assertTrue(re.search(name + r"\b", code), f"no test uses {rule.id}")
             # A function that gets the whole rule reads its limits.
-            is_handed_on = re.search(rf"(Rule& rule = (sim::)?|(AwaitDone|AwaitClient|AwaitDecision|End|Stop)\([^;]*){name}\b(?!\.)", code)
+            takers = r"Rule& rule = (sim::)?|PauseBudget [^;]*|(AwaitDone|AwaitClient|AwaitDecision|End|Stop)\([^;]*"
+            is_handed_on = re.search(rf"({takers}){name}\b(?!\.)", code)
             for limit in range(len(rule.limits)):
                 is_read = re.search(rf"{name}\s*\.(count|time)\({limit or '0?'}\)", code)
                 self.assertTrue(is_read or is_handed_on, f"no test takes the limit {{{limit}}} from {rule.id}")

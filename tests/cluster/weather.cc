@@ -57,7 +57,7 @@ std::string Forecast::ToString() const {
 }
 
 Forecast DrawForecast(sim::World& world, const Climate& climate) {
-  sim::Choices& chance = world.choices("test");
+  sim::Choices& chance = world.choices(climate.stream);
   const auto exists = [&chance] { return chance.Chance(1, 2, "fault-exists"); };
   Forecast forecast;
   if (exists()) forecast.loss_percent = Between(chance, 2, 25, "loss");

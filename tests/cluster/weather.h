@@ -49,6 +49,8 @@ struct Climate {
   bool crashes = false;
   bool slow_disks = false;
   bool pairs_apart = false;
+  // Tests with different streams of chance have different weather in the same seed.
+  std::string stream = "test";
 };
 
 // Draws the faults of a run, logs them, and notes them for the report of a failure.

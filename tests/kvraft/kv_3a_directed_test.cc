@@ -50,7 +50,7 @@ LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
   }
   cluster.CheckValue(1, "k", wanted);
   const absl::Duration each = (sim::Now() - began) / kAppends;
-  if (each < kvraft_rules::kSingleServer.time()) return;
+  if (each < kvraft_rules::kSingleServer.time()) return cluster.RestartAndReadOnSomeSeeds();
   cluster.FailForSpeed(
       kvraft_rules::kSingleServer,
       absl::StrFormat("an operation takes %.1f ms on average on a single server, which commits it "
@@ -71,12 +71,18 @@ LAB_TEST(Kv3A, LateDuplicates, 4, "A late copy of an older write") {
   }
   SleepMillis(1500);  // until the last copies have arrived
   cluster.CheckValue(1, "k", wanted);
+  cluster.RestartAndReadOnSomeSeeds();
 }
 
 // The service must remember each client's last write, however many others write after it.
 LAB_TEST(Kv3A, ManyClients, 3, "A late copy of a write among those of many clients") {
   KvCluster cluster(world, {.servers = 3, .clients = kManyClients});
   RunManyClients(cluster, cluster.network());
+  cluster.RestartAndReadOnSomeSeeds();
+}
+
+LAB_TEST(Kv3A, RepeatedAfterRestart, 2, "Old requests arrive after a restart") {
+  RunRepeatedAfterRestart(world, 0);
 }
 
 LAB_TEST(Kv3A, AnyValues, 2, "Empty values, equal values, and values with any bytes") {
@@ -85,6 +91,7 @@ LAB_TEST(Kv3A, AnyValues, 2, "Empty values, equal values, and values with any by
   const std::string text = cluster.NewText(kLongestText);
   cluster.Append(0, "long", text);
   cluster.CheckValue(1, "long", text);
+  cluster.RestartAndReadOnSomeSeeds();
 }
 
 LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {
@@ -103,10 +110,11 @@ LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {
                           "two of three servers were down. A clerk retries until its operation is "
                           "done, however long that takes");
   }
-  cluster.servers().HealAll();
+  EndOutage(cluster.servers());
   cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");
   cluster.AwaitDone(*get, kvraft_rules::kProgress, "all servers are up and connected");
   cluster.CheckValue(2, "k", before + text);
+  cluster.RestartAndReadOnSomeSeeds();
 }
 
 // No later operation follows that could help these to return.
@@ -115,11 +123,15 @@ LAB_TEST(Kv3A, LastOperationReturns, 3, "An operation ends without a later one")
   std::vector<std::shared_ptr<const KvCluster::Pending>> pending;
   for (int round = 0; round < 3; ++round) {
     pending.clear();
+    for (int client = 0; client < 3; ++client) cluster.Get(client, "k");
+    const int leader = cluster.servers().AwaitOneLeader();
+    const int saves = 1 + static_cast<int>(cluster.chance().Choose(3, "crash-at"));
+    cluster.servers().CrashAfter(leader, Cluster::CrashPoint::kSave, saves);
     for (int client = 0; client < 3; ++client) {
       pending.push_back(cluster.Begin(client, OperationKind::kAppend, "k", cluster.NewText()));
     }
-    SleepMillis(static_cast<int64_t>(cluster.chance().Choose(3, "crash-at")));
-    const int leader = cluster.servers().AwaitOneLeader();
+    SleepMillis(20);
+    cluster.servers().CancelCrash();
     cluster.servers().RestartAndConnect(leader);
     for (const auto& operation : pending) {
       cluster.AwaitDone(*operation, kvraft_rules::kProgressSoon,
@@ -127,6 +139,7 @@ LAB_TEST(Kv3A, LastOperationReturns, 3, "An operation ends without a later one")
     }
     cluster.Get(3, "k");
   }
+  cluster.RestartAndReadOnSomeSeeds();
 }
 
 // Section 8: a new leader does not know yet which of its entries are committed, but a read must see
@@ -170,6 +183,7 @@ LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
     cluster.CheckHistory();
     return false;
   });
+  cluster.RestartAndReadOnSomeSeeds();
 }
 
 // A deposed leader may learn that its old entry is committed. This does not prove that it still
@@ -221,6 +235,7 @@ LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader's read") {
     cluster.CheckHistory();
     return true;
   });
+  cluster.RestartAndReadOnSomeSeeds();
 }
 
 // The Students' Guide calls this re-appearing indices: another leader's entry replaces an entry at
@@ -275,6 +290,7 @@ LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only"
     cluster.CheckValue(1, "k", lost);
     return true;
   });
+  cluster.RestartAndReadOnSomeSeeds();
 }
 
 }  // namespace

@@ -5,11 +5,14 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
+#include "tests/kvraft/kv_workload.h"
+#include "tests/kvraft/rules.h"
 
 namespace tests {
 namespace {
@@ -75,6 +78,62 @@ LAB_TEST(Kv3B, CrashAfterSnapshot, 3, "A busy server crashes right after a snaps
   servers.RestartAndConnect(0);
   cluster.Get(0, "k");
   cluster.CheckHistory();
+}
+
+constexpr int64_t kLimit = 1000;
+
+// Client 0 writes until each connected server has made a snapshot.
+void FillLog(KvCluster& cluster) {
+  for (int i = 0; i < 25; ++i) cluster.Put(0, "filler", cluster.NewText(100));
+}
+
+// Only these servers reach each other, and the clients reach only them.
+void UseOnly(KvCluster& cluster, const std::vector<int>& servers) {
+  cluster.servers().Partition(servers);
+  for (int client = 0; client < cluster.clients(); ++client) cluster.ConnectClient(client, servers);
+}
+
+LAB_TEST(Kv3B, RepeatedAfterRestart, 3, "Old requests arrive after a restart from a snapshot") {
+  RunRepeatedAfterRestart(world, kLimit / 2);
+}
+
+// n2 misses some writes, and gets a snapshot in their place. Then it must lead.
+LAB_TEST(Kv3B, AnyValues, 3, "Empty values and any bytes in the snapshot of another server") {
+  KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kLimit});
+  cluster.Put(0, "emptied", cluster.NewText());
+  SleepMillis(300);  // until all servers have applied it
+  UseOnly(cluster, {0, 1});
+  RunAnyValues(cluster);
+  cluster.Put(0, "emptied", "");
+  cluster.Put(0, std::string("b").append(kUnusualBytes), cluster.NewText().append(kUnusualBytes));
+  FillLog(cluster);
+  UseOnly(cluster, {0, 2});
+  cluster.Put(0, "filler", cluster.NewText());
+  UseOnly(cluster, {1, 2});
+  cluster.ReadAllKeys(1);
+  cluster.RestartAndReadOnSomeSeeds();
+}
+
+// The snapshot covers the indices of the deposed leader's entries, but it has other commands.
+LAB_TEST(Kv3B, SnapshotOverRequest, 3, "Requests wait at a server that gets a snapshot") {
+  KvCluster cluster(world, {.servers = 3, .clients = 3, .max_raft_state = kLimit});
+  Cluster& servers = cluster.servers();
+  for (const int client : {1, 2}) cluster.Append(client, "k", cluster.NewText());
+  const int leader = servers.AwaitOneLeader();
+  UseOnly(cluster, {servers.After(leader), servers.After(leader, 2)});
+  cluster.Append(0, "k", cluster.NewText());
+  FillLog(cluster);
+  for (const int client : {1, 2}) cluster.ConnectClient(client, {leader});
+  const auto append = cluster.Begin(1, OperationKind::kAppend, "k", cluster.NewText());
+  const auto get = cluster.Begin(2, OperationKind::kGet, "k");
+  SleepMillis(10);
+  servers.HealAll();
+  SleepMillis(400);
+  for (const int client : {1, 2}) cluster.ConnectClientToAll(client);
+  cluster.AwaitDone(*append, kvraft_rules::kProgressSoon, "all servers are connected again");
+  cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all servers are connected again");
+  cluster.Get(0, "k");
+  cluster.RestartAndReadOnSomeSeeds();
 }
 
 }  // namespace

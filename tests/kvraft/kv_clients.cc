@@ -3,6 +3,8 @@
 #include "tests/kvraft/kv_clients.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -256,9 +258,15 @@ void KvClients::AwaitDone(const Pending& pending, absl::Duration limit, std::str
 }
 
 void KvClients::FailForOpen(std::string_view because, const sim::Rule& rule) {
-  const auto open = std::ranges::find_if(history_, &KvOperation::is_open);
-  SIM_CHECK(open != history_.end(), "no operation is open");
-  FailForLateness(rule, static_cast<size_t>(open - history_.begin()), because);
+  // An earlier operation of a client is open only if its clerk has crashed.
+  std::map<int64_t, size_t> last;
+  for (size_t i = 0; i < history_.size(); ++i) last[history_[i].client] = i;
+  size_t oldest = history_.size();
+  for (const auto& [client, i] : last) {
+    if (history_[i].is_open()) oldest = std::min(oldest, i);
+  }
+  SIM_CHECK(oldest < history_.size(), "no operation is open");
+  FailForLateness(rule, oldest, because);
 }
 
 std::string KvClients::Get(int client, const std::string& key) {
@@ -281,6 +289,12 @@ void KvClients::CheckValue(int client, const std::string& key, const std::string
                absl::StrFormat("client %d's Get(%s) returned %s; wanted %s", client,
                                linearizability::Quoted(key), linearizability::Quoted(got),
                                linearizability::Quoted(wanted)));
+}
+
+void KvClients::ReadAllKeys(int client) {
+  std::set<std::string> keys;
+  for (const KvOperation& operation : history_) keys.insert(operation.input.key);
+  for (const std::string& key : keys) Get(client, key);
 }
 
 std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {

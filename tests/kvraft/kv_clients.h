@@ -56,6 +56,8 @@ class KvClients {
   void Append(int client, const std::string& key, const std::string& value);
   // Gets the key, and fails the run if its value is not `wanted`.
   void CheckValue(int client, const std::string& key, const std::string& wanted);
+  // Gets each key of the history, so that the check of the history sees its last value.
+  void ReadAllKeys(int client);
 
   // Runs an operation without a time limit. Returns nothing if the client crashes meanwhile.
   std::optional<std::string> Operate(int client, OperationKind kind, const std::string& key,

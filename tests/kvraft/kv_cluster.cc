@@ -8,7 +8,6 @@
 #include "absl/strings/str_format.h"
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
-#include "tests/cluster/calls.h"
 #include "tests/cluster/waits.h"
 #include "tests/kvraft/early_answer.h"
 #include "tests/kvraft/late_answer.h"
@@ -29,6 +28,7 @@ constexpr KvClients::Words kWords = {
 KvCluster::KvCluster(sim::World& world, const Options& options)
     : KvClients(options.clients, kWords),
       options_(options),
+      situations_(world, options.servers),
       machines_(world, options.servers + options.clients),
       servers_(machines_, 0, OptionsOfServers()) {
   machines_.SetWatch(std::bind_front(&KvCluster::HandleMessage, this));
@@ -55,33 +55,44 @@ KvCluster::~KvCluster() { EndHistory(); }
 
 void KvCluster::BootClerk(int client) {
   const kvraft::ProgramConfig config{.servers = servers_.Shuffled()};
+  situations_.BootsClerk(NodeOf(client));
   world().Boot(NodeOf(client), servers_.size(), labgob::Encode(config));
 }
 
 void KvCluster::Begins(int client) {
   trail_.Begins(NodeOf(client), world().now());
   clerks_.Begin(NodeOf(client), world().now());
+  pauses_.Begin(NodeOf(client));
+  situations_.Begins(NodeOf(client), history().back().input);
+}
+
+void KvCluster::Returns(int client, const std::string& /*key*/) {
+  trail_.Returns(NodeOf(client));
+  situations_.Returns(NodeOf(client));
 }
 
 // ---- Reports. ----
 
 void KvCluster::HandleMessage(const labrpc::Call& call) {
+  situations_.Observe(call);
   if (call.from < options_.servers) return;
   trail_.Observe(call, world().now());
   clerks_.Observe(call, world().now());
-  if (IsRequest(call) && clerks_.IsRestless(call.from, world().now())) {
-    world().Warn(call.from,
-                 "a clerk retries without a pause, and this makes every run slow. Let it sleep for "
-                 "at least 10 ms after each round through all servers");
-  }
+  pauses_.Check(call, world().now());
 }
 
 void KvCluster::HandleEvent(int server, const std::string& event, const std::string& bytes) {
-  if (event == "boot") trail_.Boots(server, world().disk(server).snapshot, world().now());
+  if (event == "boot") {
+    trail_.Boots(server, world().disk(server).snapshot, world().now());
+    situations_.Boots(server);
+  }
+  if (event == "save") situations_.Saves(server);
   if (event == "save" && saved_) saved_(server);
   if (event != "apply") return;
   absl::StatusOr<raft::ApplyMsg> step = labgob::Decode<raft::ApplyMsg>(bytes);
-  if (step.ok()) trail_.Applies(server, *std::move(step), world().now());
+  if (!step.ok()) return;
+  situations_.Applies(server, *step);
+  trail_.Applies(server, *std::move(step), world().now());
 }
 
 sim::Diagnosis KvCluster::Diagnose(Symptom symptom, const std::vector<size_t>& operations) {
@@ -128,6 +139,16 @@ void KvCluster::FailForSpeed(const sim::Rule& rule, std::string message) {
 }
 
 // ---- Checks. ----
+
+void KvCluster::RestartAndReadOnSomeSeeds() {
+  if (!chance().Chance(1, 3, "restart-at-end")) return;
+  network().Hold({});
+  for (int server = 0; server < servers_.size(); ++server) servers_.Crash(server);
+  servers_.HealAll();
+  NewClerk(0);
+  ConnectClientToAll(0);
+  ReadAllKeys(0);
+}
 
 void KvCluster::CheckLogSizes() {
   if (options_.max_raft_state == 0) return CheckSnapshotSizes(0);

@@ -13,9 +13,12 @@
 
 #include "absl/time/time.h"
 #include "tests/cluster/clerk_watch.h"
+#include "tests/cluster/pause_budget.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
 #include "tests/kvraft/kv_trail.h"
+#include "tests/kvraft/rules.h"
+#include "tests/kvraft/situations/kv_watch.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -58,6 +61,8 @@ class KvCluster : public KvClients {
 
   // --- Checks. ---
 
+  // Ends a test. On some seeds, all servers restart, and a new clerk of client 0 reads all keys.
+  void RestartAndReadOnSomeSeeds();
   // Fails the run because the operations from the second one on were too slow.
   [[noreturn]] void FailForSpeed(const sim::Rule& rule, std::string message);
   // Checks that no saved Raft state exceeds eight times `max_raft_state`. If that is 0, checks that
@@ -72,7 +77,7 @@ class KvCluster : public KvClients {
   std::vector<const Cluster*> CarriedOutBy(int /*client*/) override { return {&servers_}; }
 
   void Begins(int client) override;
-  void Returns(int client, const std::string& /*key*/) override { trail_.Returns(NodeOf(client)); }
+  void Returns(int client, const std::string& /*key*/) override;
   sim::Diagnosis Diagnose(Symptom symptom, const std::vector<size_t>& operations) override;
   sim::Diagnosis DiagnoseLateness(const linearizability::KvOperation& late);
   void HandleMessage(const labrpc::Call& call);
@@ -84,6 +89,8 @@ class KvCluster : public KvClients {
   std::function<void(int)> saved_;
   KvTrail trail_;
   ClerkWatch clerks_;
+  PauseBudget pauses_{kvraft_rules::kClerkPauses};
+  KvWatch situations_;
   Machines machines_;
   Cluster servers_;
 };

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "tests/cluster/calls.h"
 #include "tests/cluster/weather.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_mix.h"
@@ -18,7 +19,6 @@ namespace tests {
 namespace {
 
 constexpr int kRounds = 3;
-constexpr int kMostLongTexts = 2;
 constexpr absl::Duration kRoundLength = absl::Seconds(5);
 // After the faults have ended, every operation returns within this time.
 constexpr absl::Duration kLongestEnd = kvraft_rules::kProgress.time();
@@ -26,9 +26,11 @@ constexpr absl::Duration kLongestEnd = kvraft_rules::kProgress.time();
 class Workers {
  public:
   Workers(KvCluster& cluster, const KvWorkload& workload, const KvMix& mix)
-      : cluster_(cluster), workload_(workload), mix_(mix) {
-    sim::Log(sim::Topic::kTest, "%s", mix.ToString());
-  }
+      : cluster_(cluster),
+        workload_(workload),
+        mix_(mix),
+        work_(cluster, cluster.chance(), mix,
+              {KeyOf, [](int client) { return absl::StrCat("u", client); }}) {}
 
   // Starts new clerks and their work.
   void Begin() {
@@ -80,45 +82,13 @@ class Workers {
   }
   static std::string KeyOf(int client) { return absl::StrCat("k", client); }
 
-  bool Percent(uint64_t percent, const char* site) {
-    return cluster_.chance().Chance(percent, 100, site);
-  }
-
   // Reads and writes in bursts, with pauses in between.
   void Work(int client) {
     if (mix_.creates_keys)
       cluster_.Operate(client, OperationKind::kPut, KeyOf(client), cluster_.NewText());
     while (!stopped_) {
-      Percent(mix_.unusual_percent, "unusual") ? DoUnusual(client) : DoUsual(client);
+      work_.RunOne(client, client);
       if (Draw(static_cast<uint64_t>(mix_.burst), "burst") == 0) Pause();
-    }
-  }
-
-  void DoUsual(int client) {
-    const std::string key =
-        KeyOf(mix_.shared_keys == 0
-                  ? client
-                  : static_cast<int>(Draw(static_cast<uint64_t>(mix_.shared_keys), "key")));
-    if (Percent(mix_.get_percent, "get")) {
-      cluster_.Operate(client, OperationKind::kGet, key);
-      return;
-    }
-    const bool is_long = long_texts_ < kMostLongTexts && Percent(1, "long");
-    long_texts_ += is_long ? 1 : 0;
-    const std::string text = cluster_.NewText(is_long ? mix_.longest_text : 0);
-    cluster_.Operate(
-        client, Percent(mix_.put_percent, "put") ? OperationKind::kPut : OperationKind::kAppend,
-        key, text);
-  }
-
-  // Empty and equal values make the check of a history search. So only one client uses their key.
-  void DoUnusual(int client) {
-    const std::string own = absl::StrCat("u", client);
-    const auto kind = static_cast<OperationKind>(Draw(3, "kind"));
-    if (kind == OperationKind::kGet) {
-      cluster_.Operate(client, kind, Percent(25, "missing") ? "missing" : own);
-    } else {
-      cluster_.Operate(client, kind, own, Percent(50, "empty") ? "" : "equal");
     }
   }
 
@@ -143,7 +113,7 @@ class Workers {
   KvCluster& cluster_;
   const KvWorkload workload_;
   const KvMix mix_;
-  int long_texts_ = 0;
+  MixedWork work_;
   bool stopped_ = false;
   int working_ = 0;
 };
@@ -184,7 +154,9 @@ void RunKvWorkload(sim::World& world, const KvWorkload& workload) {
 }
 
 void RunKvSwarm(sim::World& world, int64_t max_raft_state) {
-  const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
+  const Forecast forecast = DrawForecast(
+      world,
+      {.crashes = true, .slow_disks = true, .stream = absl::StrCat("weather ", max_raft_state)});
   const KvWorkload workload{.clients = 5, .shared_keys = true, .max_raft_state = max_raft_state};
   const KvMix mix = MixOf(world, workload);
   KvCluster cluster(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
@@ -194,8 +166,10 @@ void RunKvSwarm(sim::World& world, int64_t max_raft_state) {
   Workers workers(cluster, workload, mix);
   Weather weather(cluster.servers(), forecast);
   workers.Begin();
+  const bool crashes_clients = cluster.chance().Chance(1, 2, "fault-exists");
   for (int looks = 0; looks < 15; ++looks) {
     SleepMillis(1000);
+    if (crashes_clients) cluster.NewClerk(looks % mix.clients);
     AimAtLeader(cluster.servers(), weather);
   }
   workers.Stop();
@@ -203,6 +177,43 @@ void RunKvSwarm(sim::World& world, int64_t max_raft_state) {
   cluster.servers().HealAll();
   workers.AwaitEnd();
   cluster.CheckLogSizes();
+}
+
+void RunRepeatedAfterRestart(sim::World& world, int64_t max_raft_state) {
+  KvCluster cluster(world, {.servers = 1, .clients = 3, .max_raft_state = max_raft_state});
+  labrpc::Network& network = cluster.network();
+  std::vector<labrpc::Call> requests;
+  const auto append = [&cluster](int client, int times) {
+    for (int i = 0; i < times; ++i) cluster.Append(client, "k", cluster.NewText());
+  };
+  for (const int client : {0, 1, 2}) cluster.Get(client, "k");
+  network.Hold([&requests](const labrpc::Call& call) {
+    if (IsRequest(call)) requests.push_back(call);
+    return false;
+  });
+  append(0, 3);
+  // This client still needs its answer after the restart.
+  network.SetLink(0, cluster.NodeOf(1), false);
+  const auto unheard = cluster.Begin(1, OperationKind::kAppend, "k", cluster.NewText());
+  SleepMillis(100);
+  network.SetLink(cluster.NodeOf(1), 0, false);
+  append(2, 20 + static_cast<int>(cluster.chance().Choose(20, "appends")));
+  network.Hold({});
+  cluster.servers().RestartAndConnect(0);
+  cluster.servers().AwaitOneLeader();
+  for (const labrpc::Call& request : requests) {
+    if (cluster.chance().Chance(2, 3, "this-one")) network.RepeatAfterRestart(request);
+    SleepMillis(1);
+  }
+  cluster.ConnectClientToAll(1);
+  cluster.AwaitDone(*unheard, kvraft_rules::kProgressSoon, "it hears the server again");
+  cluster.Get(0, "k");
+}
+
+void EndOutage(Cluster& servers) {
+  for (int server = 0; server < servers.size(); ++server) servers.Restart(server);
+  SleepMillis(1000);
+  servers.HealAll();
 }
 
 void RunManyClients(KvClients& clients, labrpc::Network& network) {

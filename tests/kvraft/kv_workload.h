@@ -34,6 +34,13 @@ void RunKvSwarm(sim::World& world, int64_t max_raft_state);
 // a heartbeat.
 void RunKvSpeed(sim::World& world, int64_t max_raft_state);
 
+// A single server restarts. It leads again, so it takes copies of all its old requests.
+void RunRepeatedAfterRestart(sim::World& world, int64_t max_raft_state);
+
+// Restarts all servers, and connects them a second later. Meanwhile each server refuses each request
+// at once, so a clerk without pauses breaks its budget.
+void EndOutage(Cluster& servers);
+
 // The network copies a write of each of the first clients. The other clients get new clerks in
 // waves, and each clerk writes once. So hundreds of clerks write before the copies arrive.
 inline constexpr int kManyClients = 40;

@@ -17,14 +17,30 @@ constexpr size_t kMostRequests = 100;
 
 GroupMail::GroupMail(ShardCluster& cluster, Senders senders) : cluster_(cluster) {
   cluster_.network().Hold([this, senders](const Call& call) {
-    const int from = cluster_.GroupOf(call.from);
-    const int to = cluster_.GroupOf(call.to);
-    const bool is_of_clerk =
-        senders == Senders::kGroupsAndClerks && cluster_.IsCallToFurtherGroup(call);
-    if (!is_of_clerk && (from < 0 || to < 0 || from == to)) return false;
+    if (!IsMail(call, senders)) return false;
+    ++messages_;
     if (call.state == Call::State::kRequestSent) Remember(call);
     return filter_ && filter_(call);
   });
+}
+
+bool GroupMail::IsMail(const Call& call, Senders senders) const {
+  const int from = cluster_.GroupOf(call.from);
+  const int to = cluster_.GroupOf(call.to);
+  if (to < 0) return false;
+  if (senders == Senders::kAll) {
+    return from != to || !(call.method.starts_with("Raft.") || call.method.starts_with("Paxos"));
+  }
+  if (from >= 0) return from != to;
+  return senders == Senders::kGroupsAndClerks && cluster_.IsCallToFurtherGroup(call);
+}
+
+void GroupMail::HoldAfter(uint64_t passing) {
+  Hold([this, last = messages_ + passing](const Call&) { return messages_ > last; });
+}
+
+void GroupMail::Lose() {
+  for (const Call& call : held()) cluster_.network().Lose(call.id);
 }
 
 void GroupMail::Remember(const Call& call) {

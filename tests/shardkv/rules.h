@@ -105,7 +105,7 @@ inline constexpr sim::SharedRule kShared[] = {
     {"4B", kvraft_rules::kLinearizable},   {"4B", kvraft_rules::kClerkCalls},
     {"4B", kvraft_rules::kWriteCommitted}, {"4B", kvraft_rules::kProgress},
     {"4B", kvraft_rules::kProgressSoon},   {"4B", kvraft_rules::kNoSnapshots},
-    {"4B", raft_rules::kServiceCompacts},
+    {"4B", raft_rules::kServiceCompacts},  {"4A", kvraft_rules::kClerkPauses},
 };
 
 }  // namespace tests::shardkv_rules

@@ -104,10 +104,12 @@ LAB_TEST(Shard4A, LateDuplicates, 4, "Late copies of older calls") {
   }
   SleepMillis(1500);  // until the last copies have arrived
   CheckNumber(cluster, calls, "on a network that delivers every request twice");
+  cluster.RestartOnSomeSeeds();
 }
 
 LAB_TEST(Shard4A, ManyClients, 2, "A late copy of a call among those of many clients") {
-  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = kManyClients});
+  ShardCluster cluster(world,
+                       {.groups = 0, .clients = 0, .controls = kManyClients, .controllers = 1});
   cluster.JoinGids({{1, {1}}});
   for (int control = 0; control < kCopiedClients; ++control) cluster.Query(-1, control);
   cluster.network().SetDuplication(1000);
@@ -129,6 +131,7 @@ LAB_TEST(Shard4A, ManyClients, 2, "A late copy of a call among those of many cli
   SleepMillis(1100);  // until the copies have arrived
   CheckNumber(cluster, 1 + kCopiedClients + kWavesOfClerks * (kManyClients - kCopiedClients),
               "with late copies of some calls among the calls of many clients");
+  cluster.RestartOnSomeSeeds();
 }
 
 LAB_TEST(Shard4A, LongOutage, 2, "Half a minute without a majority") {
@@ -143,9 +146,10 @@ LAB_TEST(Shard4A, LongOutage, 2, "Half a minute without a majority") {
                  "a Join returned while two of three servers were down: a clerk retries until its "
                  "call is done, however long that takes");
   }
-  cluster.controller().HealAll();
+  EndOutage(cluster.controller());
   join.AwaitDone(cluster);
   CheckNumber(cluster, 2, "though a Join waited 30 s for a majority");
+  cluster.RestartOnSomeSeeds();
 }
 
 // The Students' Guide calls this "re-appearing indices". Another leader replaces the entry that a
@@ -188,6 +192,7 @@ LAB_TEST(Shard4A, IndexComesAgain, 4, "A call is answered by its own entry") {
     }
     lost.AwaitDone(cluster);
   }
+  cluster.RestartOnSomeSeeds();
 }
 
 // A clerk repeats its call, and the leader accepts it each time. In the end all of these
@@ -211,6 +216,7 @@ LAB_TEST(Shard4A, RepeatedCalls, 4, "A call that waited for a majority is carrie
     SleepMillis(500);
     CheckNumber(cluster, calls, "though each Join waited 4 s for a majority");
   }
+  cluster.RestartOnSomeSeeds();
 }
 
 }  // namespace

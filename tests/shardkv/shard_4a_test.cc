@@ -284,6 +284,7 @@ LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader answers no Query") {
   Cluster& servers = cluster.controller();
   cluster.JoinGids(kOne);
   const int old_leader = servers.AwaitOneLeader();
+  cluster.Query(-1, 1);  // this clerk may remember the leader
   servers.Partition({old_leader});
   cluster.JoinGids(kTwo);
   const Config wanted = cluster.Query();

@@ -19,7 +19,8 @@ using enum Cluster::CrashPoint;
 void SweepMoves(sim::World& world, bool old_owner_crashes) {
   constexpr int kMoves = 12;
   constexpr uint64_t kLastBegin = 20;
-  ShardCluster cluster(world, {.groups = 2, .clients = 2, .max_raft_state = SomeLimit(world)});
+  ShardCluster cluster(
+      world, {.groups = 2, .clients = 2, .controllers = 1, .max_raft_state = SomeLimit(world)});
   sim::Choices& chance = cluster.chance();
   cluster.Join({0, 1});
   Keys keys(cluster, kKeys);

@@ -10,7 +10,6 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
-#include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/wire.h"
 #include "tests/shardkv/rules.h"
@@ -60,6 +59,7 @@ LAB_TEST(Shard4B, OnceAcrossMoves, 2, "A write is done once, even across moves")
     cluster.SetHears(1, 1 - owner, true);
     keys.Check(key);
   }
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // A group remembers the latest writes of each client. When a shard moves in, it brings older
@@ -92,18 +92,7 @@ LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "A new shard does not erase newer reco
     MoveKey(cluster, moves, 1);
     keys.Check(moves);
   }
-}
-
-LAB_TEST(Shard4B, ManyClients, 1, "A late copy of a write among those of many clients") {
-  ShardCluster cluster(world, {.groups = 1, .clients = kManyClients});
-  cluster.Join({0});
-  RunManyClients(cluster, cluster.network());
-}
-
-LAB_TEST(Shard4B, AnyValues, 1, "Empty values, equal values, and values with any bytes") {
-  ShardCluster cluster(world, {.groups = 2, .clients = 2});
-  cluster.Join({0, 1});
-  RunAnyValues(cluster);
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // ---- The controller. ----
@@ -188,6 +177,7 @@ LAB_TEST(Shard4B, RivalMoves, 1, "One shard is moved to different groups at once
                         begun, returned, made));
   }
   workers.Stop(shardkv_rules::kCatchUp);
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // ---- Shards that do not move. ----
@@ -223,6 +213,7 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
   cluster.network().SetLongDelays(false);
   cluster.RestartGroup(0);
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // ---- Shards that have moved. ----
@@ -281,6 +272,7 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
             large.size(), kLarge, kMost));
   }
   check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 }  // namespace

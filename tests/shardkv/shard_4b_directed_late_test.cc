@@ -49,6 +49,7 @@ LAB_TEST(Shard4B, ComesBack, 2, "A shard that comes back") {
     keys.Check(key);
   }
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // A shard goes from group 0 to group 1, back again, and then to group 2. The first move is slow, so
@@ -83,6 +84,7 @@ LAB_TEST(Shard4B, AheadOfTheOwner, 1, "A group is ahead of the shard's old owner
   cluster.AwaitDone(*append, kvraft_rules::kProgress, "all groups are connected again");
   SleepMillis(3000);
   cluster.CheckValue(kMain, key, before + text);
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // A leader calls the other group, is deposed while it waits, and leads again when the request or
@@ -140,13 +142,14 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A leader that leads again") {
   MoveKey(cluster, key, group);
   keys.CheckAndAppend();
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // A leader is paused in the middle of a Get. On resume it learns at once that the Get was
 // committed, that the shard has moved, and that its own copy was deleted.
 LAB_TEST(Shard4B, GetAcrossMove, 2, "A Get during the move of its shard") {
   constexpr int kRounds = 12;
-  ShardCluster cluster(world, {.groups = 2, .clients = 2});
+  ShardCluster cluster(world, {.groups = 2, .clients = 2, .controllers = 1});
   cluster.Join({0, 1});
   Keys keys(cluster, kKeys);
   const std::string key = KeyOf(0);
@@ -175,6 +178,7 @@ LAB_TEST(Shard4B, GetAcrossMove, 2, "A Get during the move of its shard") {
     cluster.AwaitDone(*get, kvraft_rules::kProgress, "all servers are up and connected");
     cluster.CheckHistory();
   }
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // A group that sends requests during a change loses power. Its requests arrive several changes
@@ -207,6 +211,7 @@ LAB_TEST(Shard4B, LateQuestions, 1, "Requests that come much later") {
   SleepMillis(300);
   keys.CheckAndAppend();
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // Half of the messages between the groups are late by different times, while shards move. They
@@ -224,7 +229,7 @@ LAB_TEST(Shard4B, LateAnyway, 1, "Messages between groups in any order") {
   });
   for (int round = 0; round < 6; ++round) {
     const std::string key = KeyOf(static_cast<int>(cluster.chance().Choose(3, "which")));
-    MoveKey(cluster, key, static_cast<int>(cluster.chance().Choose(2, "where")));
+    MoveKey(cluster, key, 1 - OwnerOf(cluster, key));
     SleepUpTo(cluster, 1000);
     if (cluster.chance().Chance(1, 3, "crash")) {
       Cluster& servers = cluster.group(static_cast<int>(cluster.chance().Choose(2, "group")));
@@ -237,6 +242,7 @@ LAB_TEST(Shard4B, LateAnyway, 1, "Messages between groups in any order") {
   mail.Deliver();
   keys.CheckAndAppend();
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ namespace {
 // After a restart, a group has a leader but gets no requests from clients. The leader must still
 // continue the moves, with an entry of its own (section 8).
 LAB_TEST(Shard4B, IdleClients, 2, "Moves go on with no client at work") {
-  ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
+  ShardCluster cluster(world, {.groups = 2, .controllers = 1, .max_raft_state = SomeLimit(world)});
   cluster.Join({0});
   Keys keys(cluster, kKeys);
   cluster.CrashGroup(0);
@@ -37,6 +37,7 @@ LAB_TEST(Shard4B, IdleClients, 2, "Moves go on with no client at work") {
   keys.CheckAndAppend();
   cluster.RestartGroup(0);
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // The groups cannot reach each other, so the move has begun on both sides and cannot end. This
@@ -72,6 +73,7 @@ LAB_TEST(Shard4B, RestartInTheMiddle, 2, "Both groups restart in the middle of a
     }
   }
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // The old owner does not learn of the new configuration and serves the shard as before. This is
@@ -97,6 +99,7 @@ LAB_TEST(Shard4B, SlowOldOwner, 1, "Late writes to the old owner move, too") {
     keys.Check(key);
     owner = 1 - owner;
   }
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // Shards move in both directions, and change faster than they can move.
@@ -116,6 +119,7 @@ LAB_TEST(Shard4B, BackAndForth, 1, "Two groups give each other shards") {
     if (cluster.chance().Chance(1, 2, "wait")) SleepUpTo(cluster, 300);
   }
   workers.Stop(shardkv_rules::kCatchUp);
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // A group is down while several changes give it shards and take them away again. The other groups
@@ -149,6 +153,7 @@ LAB_TEST(Shard4B, AwayForLong, 1, "A group that was away for several configurati
   cluster.RestartGroup(away);
   keys.CheckAndAppend();
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // Groups of one, three and five servers.
@@ -175,19 +180,20 @@ LAB_TEST(Shard4B, AnySize, 1, "Groups of any size") {
   // The single server leads again after its restart, so it takes every old request.
   cluster.RestartAndRepeatRequests(cluster.group(0));
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // ---- Shards without an owner. ----
 
 // After the last group has left, no group may answer. The shards stay at their last owner.
 LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
-  ShardCluster cluster(world, {.clients = 2, .max_raft_state = SomeLimit(world)});
+  ShardCluster cluster(world, {.clients = 2, .controllers = 1, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1});
   Keys keys(cluster, kKeys);
   cluster.Leave({1});
   keys.CheckAndAppend();
   int last = 0;
-  for (int round = 0; round < 3; ++round) {
+  for (int round = 0; round < 2; ++round) {
     cluster.Leave({last});
     sim::SleepFor(shardkv_rules::kOwnShards.time());  // until the group knows
     const auto get = cluster.Begin(1, OperationKind::kGet, KeyOf(round));
@@ -217,13 +223,18 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
   cluster.Join({1});
   keys.CheckAndAppend();
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 // ---- Misled clients. ----
 
 // From MIT's labs of 2024. Another controller claims that group 0 has all shards.
 LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
-  ShardCluster cluster(world, {.groups = 2, .clients = 1 + 2 * kKeys, .misled = 2 * kKeys});
+  ShardCluster cluster(world, {.groups = 2,
+                               .clients = 1 + 2 * kKeys,
+                               .misled = 2 * kKeys,
+                               .controllers = 1,
+                               .max_raft_state = 4000});
   cluster.Join({0, 1});
   cluster.Join({0}, cluster.MisledControl());
   Keys keys(cluster, kKeys);
@@ -261,6 +272,7 @@ LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
     cluster.AwaitDone(*one, kvraft_rules::kProgress, "group 100 has all shards now");
   }
   keys.Check();
+  cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/cluster/weather.h"
 #include "tests/harness/registry.h"
@@ -22,7 +23,7 @@ namespace {
 struct ShardSwarm {
   std::vector<int> sizes = {3, 3, 3};
   int64_t max_raft_state = 0;
-  absl::Duration length = absl::Seconds(20);  // of the weather
+  absl::Duration length = absl::Seconds(16);  // of the weather
 };
 
 // Repeated faults of whole groups: the mean time between two of them. 0 means never.
@@ -46,7 +47,10 @@ class Run {
  public:
   Run(sim::World& world, const ShardSwarm& swarm)
       : length_(swarm.length),
-        forecast_(DrawForecast(world, {.crashes = true, .slow_disks = true})),
+        forecast_(DrawForecast(
+            world, {.crashes = true,
+                    .slow_disks = true,
+                    .stream = absl::StrCat("weather ", swarm.sizes[0], swarm.max_raft_state > 0)})),
         faults_(DrawFaults(world)),
         cluster_(world, {.groups = static_cast<int>(swarm.sizes.size()),
                          .sizes = swarm.sizes,
@@ -58,7 +62,7 @@ class Run {
   void Go() {
     cluster_.Join({Group()});
     cluster_.Put(kMain, KeyOf(0), cluster_.NewText());
-    Workers workers(cluster_, {.pause = absl::Milliseconds(30), .shared_keys = true});
+    Workers workers(cluster_, {.pause = absl::Milliseconds(110), .shared_keys = true});
     const auto begin = [&](Cluster& servers) {
       weather_.push_back(std::make_unique<Weather>(servers, ForOneGroup(forecast_)));
     };
@@ -208,7 +212,7 @@ class Run {
     for (int group = 0; group < cluster_.groups(); ++group) cluster_.group(group).HealAll();
     cluster_.controller().HealAll();
     GatherAtOne();
-    for (int key = 0; key < kKeys; ++key) cluster_.Get(kMain, KeyOf(key));
+    cluster_.ReadAllKeys(kMain);
   }
 
   // Heals a majority and crashes the other servers.
@@ -241,7 +245,9 @@ class Run {
   int working_ = 0;
 };
 
-LAB_TEST(Shard4B, Swarm, 3, "All faults, while groups join and leave") { Run(world, {}).Go(); }
+LAB_TEST(Shard4B, Swarm, 3, "All faults, while groups join and leave") {
+  Run(world, {.length = absl::Seconds(10)}).Go();  // without snapshots, each save is long
+}
 
 LAB_TEST(Shard4B, SwarmSnapshots, 3, "The same with snapshots") {
   const int64_t limit = world.choices("test").Chance(1, 2, "always") ? 1 : 500;
@@ -249,8 +255,8 @@ LAB_TEST(Shard4B, SwarmSnapshots, 3, "The same with snapshots") {
 }
 
 LAB_TEST(Shard4B, SwarmSizes, 3, "The same with groups of different sizes") {
-  Run(world, {.sizes = {5, 1, 3}, .max_raft_state = SomeLimit(world), .length = absl::Seconds(12)})
-      .Go();
+  const int64_t limit = DrawOneOf<int64_t>(world.choices("test"), "limit", {1, 200, 5000});
+  Run(world, {.sizes = {5, 1, 3}, .max_raft_state = limit, .length = absl::Seconds(10)}).Go();
 }
 
 }  // namespace

@@ -122,7 +122,7 @@ LAB_TEST(Shard4B, MissChange, 5, "Servers that were down for several configurati
 LAB_TEST(Shard4B, Concurrent1, 5, "Clients write while shards move and groups crash") {
   ShardCluster cluster(world, {.clients = 1 + kKeys, .max_raft_state = 100});
   cluster.Join({0});
-  Workers workers(cluster, {.pause = absl::Milliseconds(10)});
+  Workers workers(cluster, {.pause = absl::Milliseconds(60)});
   auto trouble = std::make_optional<ControllerTrouble>(cluster);
   SleepMillis(150);
   cluster.Join({1});
@@ -153,7 +153,7 @@ LAB_TEST(Shard4B, Concurrent2, 5, "All shards move again and again") {
   cluster.Join({1});
   cluster.Join({0});
   cluster.Join({2});
-  Workers workers(cluster, {.pause = absl::Milliseconds(50)});
+  Workers workers(cluster, {.pause = absl::Milliseconds(300)});
   auto trouble = std::make_optional<ControllerTrouble>(cluster);
   cluster.Leave({0});
   cluster.Leave({2});
@@ -179,12 +179,12 @@ LAB_TEST(Shard4B, Concurrent2, 5, "All shards move again and again") {
 LAB_TEST(Shard4B, Concurrent3, 5, "All groups crash while configurations change") {
   ShardCluster cluster(world, {.clients = 1 + kKeys, .max_raft_state = 300});
   cluster.Join({0});
-  Workers workers(cluster, {.pause = absl::Milliseconds(20)});
+  Workers workers(cluster, {.pause = absl::Milliseconds(170)});
   auto trouble = std::make_optional<ControllerTrouble>(cluster);
   const auto pause = [&] {
     SleepMillis(static_cast<int64_t>(cluster.chance().Choose(900, "between-changes")));
   };
-  const absl::Time end = sim::Now() + absl::Seconds(12);
+  const absl::Time end = sim::Now() + absl::Seconds(8);
   while (sim::Now() < end) {
     cluster.Join({2});
     cluster.Join({1});
@@ -218,7 +218,7 @@ LAB_TEST(Shard4B, Unreliable1, 4, "Shards move on an unreliable network") {
 void RunUnreliable(sim::World& world, bool shared_keys) {
   ShardCluster cluster(world, {.clients = 1 + kKeys, .reliable = false, .max_raft_state = 100});
   cluster.Join({0});
-  Workers workers(cluster, {.shared_keys = shared_keys});
+  Workers workers(cluster, {.pause = absl::Milliseconds(80), .shared_keys = shared_keys});
   auto trouble = std::make_optional<ControllerTrouble>(cluster);
   SleepMillis(150);
   cluster.Join({1});

@@ -1,67 +1,32 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Lab 4C: servers, groups, clients and links fail during a transaction.
+// Lab 4C: servers, groups, clients and links fail during a transaction. The controller never fails, so
+// it has only one server.
 
-#include <memory>
-#include <numeric>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
-#include "tests/cluster/weather.h"
 #include "tests/harness/registry.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
-#include "tests/shardkv/transactions.h"
+#include "tests/shardkv/transaction_service.h"
 
 namespace tests {
 namespace {
 
 using enum Cluster::CrashPoint;
 
-constexpr char kAllUpAgain[] = "all servers are up and connected again";
 // In bytes. With this limit, a server that restarts applies several transactions again.
 constexpr int64_t kLongLog = 15'000;
 
-// Some groups, and a key of each.
-struct Service {
-  Service(sim::World& world, const ShardCluster::Options& options)
-      : cluster(world, options), transactions(cluster) {
-    std::vector<int> all(static_cast<size_t>(options.groups));
-    std::iota(all.begin(), all.end(), 0);
-    cluster.Join(all);
-    for (const int group : all) keys.push_back(KeysOf(cluster, group).front());
-  }
-  // Reads the keys of these groups, and appends a new text to each.
-  Steps Work(const std::vector<int>& groups) {
-    Steps steps;
-    for (const int group : groups) {
-      const std::string& key = keys[static_cast<size_t>(group)];
-      if (cluster.chance().Chance(1, 2, "read")) steps.push_back(Get(key));
-      steps.push_back(Append(key, cluster.NewText()));
-    }
-    return steps;
-  }
-  // The clients from 1 on work in the background. Each transaction needs two groups.
-  void BeginWork(int clients, uint64_t longest_pause) {
-    transactions.Begin(1, clients, [this, longest_pause](int client) {
-      const auto group = static_cast<int>(cluster.chance().Choose(keys.size(), "group"));
-      transactions.Try(client, Work({group, (group + 1) % cluster.groups()}));
-      SleepUpTo(cluster, longest_pause);
-    });
-  }
-
-  ShardCluster cluster;
-  Transactions transactions;
-  std::vector<std::string> keys;
-};
-
 LAB_TEST(Shard4C, DeadGroup, 2, "A group without power holds up only those who need it") {
-  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 3, .clients = 3, .controllers = 1, .max_raft_state = 1000});
   service.cluster.CrashGroup(2);
   service.transactions.Start(1, service.Work({0, 1, 2}));
   SleepUpTo(service.cluster, 1500);
@@ -73,7 +38,8 @@ LAB_TEST(Shard4C, DeadGroup, 2, "A group without power holds up only those who n
 }
 
 LAB_TEST(Shard4C, DeadCoordinator, 2, "The group that was asked first loses power") {
-  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 3, .clients = 3, .controllers = 1, .max_raft_state = 1000});
   for (int round = 0; round < 3; ++round) {
     service.transactions.Start(1, service.Work({0, 1, 2}));
     SleepUpTo(service.cluster, 15);
@@ -91,7 +57,8 @@ void SweepTransactions(sim::World& world, int group) {
   constexpr int kRounds = 8;
   constexpr uint64_t kLastBegin = 20;
   const int64_t limit = world.choices("test").Chance(1, 3, "long-log") ? kLongLog : 1;
-  Service service(world, {.groups = 2, .clients = 3, .max_raft_state = limit});
+  TransactionService service(
+      world, {.groups = 2, .clients = 3, .controllers = 1, .max_raft_state = limit});
   Cluster& servers = service.cluster.group(group);
   sim::Choices& chance = service.cluster.chance();
   const Cluster::CrashPoint point = chance.Chance(1, 2, "at-save") ? kSave : kMessage;
@@ -126,7 +93,8 @@ LAB_TEST(Shard4C, CrashSweepGroup, 2, "The leader of another group crashes") {
 }
 
 LAB_TEST(Shard4C, ClientGone, 2, "The client crashes during its transaction") {
-  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 3, .clients = 3, .controllers = 1, .max_raft_state = 1000});
   const int first = static_cast<int>(service.cluster.chance().Choose(4, "first-k"));
   for (int k = first; k < first + 6; ++k) {
     // Its first messages may be for the controller.
@@ -139,7 +107,8 @@ LAB_TEST(Shard4C, ClientGone, 2, "The client crashes during its transaction") {
 }
 
 LAB_TEST(Shard4C, UnheardAnswer, 2, "The client does not hear that its transaction is done") {
-  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 0});
+  TransactionService service(world,
+                             {.groups = 3, .clients = 3, .controllers = 1, .max_raft_state = 0});
   for (int round = 0; round < 3; ++round) {
     for (int group = 0; group < 3; ++group) service.cluster.SetHears(1, group, false);
     service.transactions.Start(1, service.Work({0, 1, 2}));
@@ -152,8 +121,9 @@ LAB_TEST(Shard4C, UnheardAnswer, 2, "The client does not hear that its transacti
 }
 
 LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much later") {
-  Service service(world, {.groups = 3, .clients = 5, .max_raft_state = 1000});
-  GroupMail mail(service.cluster);
+  TransactionService service(world,
+                             {.groups = 3, .clients = 5, .controllers = 1, .max_raft_state = 1000});
+  GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
   {
     const Meanwhile late([&] {
       SleepUpTo(service.cluster, 400);
@@ -168,7 +138,8 @@ LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much l
 
 // The client loses its call and tries again, while the votes of its first try are still on their way.
 LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive when the next attempt has begun") {
-  Service service(world, {.groups = 2, .clients = 2, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 2, .clients = 2, .controllers = 1, .max_raft_state = 1000});
   GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
   for (int round = 0; round < 4; ++round) {
     service.transactions.Run(1, service.Work({0, 1}));
@@ -194,7 +165,8 @@ LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive when the next attempt has begun") 
 }
 
 LAB_TEST(Shard4C, LateDecision, 2, "A group misses the decision, and the client goes on") {
-  Service service(world, {.groups = 2, .clients = 2, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 2, .clients = 2, .controllers = 1, .max_raft_state = 1000});
   GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
   service.transactions.Run(1, service.Work({0, 1}));
   for (int calls = 1; calls <= 3; ++calls) {
@@ -217,7 +189,8 @@ LAB_TEST(Shard4C, LateDecision, 2, "A group misses the decision, and the client 
 }
 
 LAB_TEST(Shard4C, DoubleRequests, 2, "Each request of a client arrives twice") {
-  Service service(world, {.groups = 2, .clients = 4, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 2, .clients = 4, .controllers = 1, .max_raft_state = 1000});
   service.transactions.Run(0, service.Work({0, 1}));
   labrpc::Network& network = service.cluster.network();
   std::set<std::pair<sim::NodeId, std::string>> seen;
@@ -239,7 +212,8 @@ LAB_TEST(Shard4C, DoubleRequests, 2, "Each request of a client arrives twice") {
 }
 
 LAB_TEST(Shard4C, InDoubt, 2, "Two groups cannot reach each other, and leaders change") {
-  Service service(world, {.groups = 3, .clients = 3, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 3, .clients = 3, .controllers = 1, .max_raft_state = 1000});
   for (int round = 0; round < 3; ++round) {
     service.transactions.Start(1, service.Work({0, 1, 2}));
     sim::SleepFor(
@@ -262,7 +236,8 @@ LAB_TEST(Shard4C, InDoubt, 2, "Two groups cannot reach each other, and leaders c
 }
 
 LAB_TEST(Shard4C, Restart, 2, "All servers lose power during transactions") {
-  Service service(world, {.groups = 3, .clients = 5, .max_raft_state = 1});
+  TransactionService service(world,
+                             {.groups = 3, .clients = 5, .controllers = 1, .max_raft_state = 1});
   service.BeginWork(4, 100);
   for (int round = 0; round < 3; ++round) {
     for (int group = 0; group < 3; ++group) service.cluster.AwaitLeaderOf(group);
@@ -277,8 +252,11 @@ LAB_TEST(Shard4C, Restart, 2, "All servers lose power during transactions") {
 
 // A group of one server leads again after its restart, so it takes every old request.
 LAB_TEST(Shard4C, RepeatedAfterRestart, 2, "Old requests arrive after a restart") {
-  Service service(world,
-                  {.groups = 2, .sizes = {1, 1}, .clients = 3, .max_raft_state = SomeLimit(world)});
+  TransactionService service(world, {.groups = 2,
+                                     .sizes = {1, 1},
+                                     .clients = 3,
+                                     .controllers = 1,
+                                     .max_raft_state = SomeLimit(world)});
   for (int i = 0; i < 4; ++i) service.transactions.Run(1, service.Work({i % 2, 1 - i % 2}));
   // This client still needs its results after the restart.
   for (int group = 0; group < 2; ++group) service.cluster.SetHears(2, group, false);
@@ -293,7 +271,8 @@ LAB_TEST(Shard4C, RepeatedAfterRestart, 2, "Old requests arrive after a restart"
 }
 
 LAB_TEST(Shard4C, Forgets, 1, "Old transactions take no room on the disks") {
-  Service service(world, {.groups = 2, .clients = 1, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 2, .clients = 1, .controllers = 1, .max_raft_state = 1000});
   std::string x, y;
   const auto work = [&](int count) {
     for (int i = 0; i < count; ++i) {
@@ -322,7 +301,8 @@ LAB_TEST(Shard4C, Forgets, 1, "Old transactions take no room on the disks") {
 
 LAB_TEST(Shard4C, Speed, 1, "Transactions are fast while nobody disturbs them") {
   constexpr int kCount = 30;
-  Service service(world, {.groups = 2, .clients = 1, .max_raft_state = 1000});
+  TransactionService service(world,
+                             {.groups = 2, .clients = 1, .controllers = 1, .max_raft_state = 1000});
   service.transactions.Run(0, service.Work({0, 1}));  // this one may wait for elections
   const absl::Time begin = sim::Now();
   for (int i = 0; i < kCount; ++i) service.transactions.Run(0, service.Work({0, 1}));
@@ -338,33 +318,13 @@ LAB_TEST(Shard4C, Speed, 1, "Transactions are fast while nobody disturbs them") 
   service.transactions.CheckAll(0);
 }
 
-void RunSwarm(sim::World& world, int64_t max_raft_state) {
-  const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
-  std::vector<std::unique_ptr<Weather>> weather;  // outlives the cluster's last wait
-  Service service(world, {.groups = 3,
-                          .clients = 7,
-                          .max_raft_state = max_raft_state,
-                          .slowest_save = forecast.slowest_save});
-  for (int group = 0; group < 3; ++group) {
-    weather.push_back(std::make_unique<Weather>(service.cluster.group(group), forecast));
-  }
-  service.BeginWork(6, 300);
-  for (int second = 0; second < 5; ++second) {
-    SleepMillis(1000);
-    for (int group = 0; group < 3; ++group) {
-      const int leader = service.cluster.LeaderOf(group);
-      if (leader >= 0) weather[static_cast<size_t>(group)]->Aim(leader);
-    }
-  }
-  for (auto& one : weather) one->End();
-  for (int group = 0; group < 3; ++group) service.cluster.group(group).HealAll();
-  service.transactions.End(shardkv_rules::kTransactionsRecover, kAllUpAgain);
-  service.transactions.CheckAll(0);
+LAB_TEST(Shard4C, Swarm, 3, "All faults at once") {
+  RunTransactionSwarm(world, {.max_raft_state = kLongLog});
 }
 
-LAB_TEST(Shard4C, Swarm, 3, "All faults at once") { RunSwarm(world, kLongLog); }
-
-LAB_TEST(Shard4C, SwarmSnapshots, 3, "The same with many snapshots") { RunSwarm(world, 500); }
+LAB_TEST(Shard4C, SwarmSnapshots, 3, "The same with many snapshots") {
+  RunTransactionSwarm(world, {.max_raft_state = 500});
+}
 
 }  // namespace
 }  // namespace tests

@@ -14,6 +14,7 @@
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
+#include "tests/shardkv/transaction_mix.h"
 #include "tests/shardkv/transactions.h"
 
 namespace tests {
@@ -123,21 +124,23 @@ LAB_TEST(Shard4C, UnwrittenKeys, 2, "Keys that are only read or checked, also mi
 
 using Table = std::map<std::string, std::string>;
 
-// Draws any steps on these keys. Most checks hold. Changes the table as the transaction must.
-Steps AnySteps(ShardCluster& cluster, const std::vector<std::string>& keys, Table& table) {
+// Draws `count` steps on these keys. Most transactions are not refused. Changes the table as the transaction must.
+Steps AnySteps(ShardCluster& cluster, const std::vector<std::string>& keys, uint64_t count,
+               Table& table) {
   sim::Choices& chance = cluster.chance();
   Steps steps;
   Table after = table;
   bool is_refused = false;
-  for (size_t left = 1 + chance.Choose(8, "steps"); left > 0; --left) {
+  for (uint64_t left = count; left > 0; --left) {
     const std::string& key = keys[chance.Choose(keys.size(), "key")];
     const auto kind = static_cast<shardkv::Step::Kind>(chance.Choose(4, "kind"));
     std::string text = chance.Chance(1, 4, "empty") ? "" : cluster.NewText();
+    if (chance.Chance(1, 8, "any-bytes")) text += kUnusualBytes;
     if (kind == shardkv::Step::Kind::kGet) text = "";
     if (kind == shardkv::Step::Kind::kPut) after[key] = text;
     if (kind == shardkv::Step::Kind::kAppend) after[key] += text;
     if (kind == shardkv::Step::Kind::kCheck) {
-      if (chance.Chance(3, 4, "holds")) text = after[key];
+      if (!chance.Chance(1, 2 + count / 2, "fails")) text = after[key];
       is_refused |= text != after[key];
     }
     steps.push_back({kind, key, text});
@@ -150,12 +153,19 @@ LAB_TEST(Shard4C, AnySteps, 2, "One client: any steps, empty texts and missing k
   Two two(world, 1);
   Table table;
   for (int i = 0; i < 15; ++i) {
-    // New keys come again and again. Two of them share a shard.
+    // New keys come again and again. Two of them share a shard, and differ only behind a zero byte.
     const std::string age = absl::StrCat(i / 5);
-    const std::vector<std::string> keys = {two.x + age, two.x + age + "b", two.y + age};
-    two.transactions.RunAlone(0, AnySteps(two.cluster, keys, table));
+    std::vector<std::string> keys = {two.x + age, absl::StrCat(two.x, age).append(kUnusualBytes),
+                                     two.y + age};
+    const bool is_large = i % 5 == 3;
+    for (int key = 0; is_large && key < 2 * kKeys; ++key) keys.push_back(KeyOf(key) + "w");
+    const uint64_t count = is_large ? 20 + two.cluster.chance().Choose(60, "steps")
+                                    : 1 + two.cluster.chance().Choose(8, "steps");
+    two.transactions.RunAlone(0, AnySteps(two.cluster, keys, count, table));
     if (i % 5 == 4) two.transactions.RunAlone(0, {Get(keys[0]), Get(keys[1]), Get(keys[2])});
   }
+  two.cluster.RestartOnSomeSeeds();
+  for (const auto& [key, value] : table) two.transactions.RunAlone(0, {Get(key)});
 }
 
 LAB_TEST(Shard4C, Refused, 2, "A check that does not hold") {
@@ -245,24 +255,14 @@ LAB_TEST(Shard4C, Transfers, 2, "Money moves between accounts, and none gets los
   two.transactions.CheckAll(0);
 }
 
-// Writes to some of the keys, in any order.
-Steps SomeSteps(ShardCluster& cluster, const std::vector<std::string>& keys, size_t most) {
-  Steps steps;
-  for (size_t left = 1 + cluster.chance().Choose(most, "steps"); left > 0; --left) {
-    const std::string& key = keys[cluster.chance().Choose(keys.size(), "key")];
-    steps.push_back(cluster.chance().Chance(1, 2, "read") ? Get(key)
-                                                          : Append(key, cluster.NewText()));
-  }
-  return steps;
-}
-
 LAB_TEST(Shard4C, CrossingLocks, 2, "Ten clients lock four keys in any order") {
   Two two(world, 11);
   two.AwaitService();
-  std::vector<std::string> keys = {KeysOf(two.cluster, 0)[0], KeysOf(two.cluster, 0)[1],
-                                   KeysOf(two.cluster, 1)[0], KeysOf(two.cluster, 1)[1]};
+  const std::vector<std::string> keys = {KeysOf(two.cluster, 0)[0], KeysOf(two.cluster, 0)[1],
+                                         KeysOf(two.cluster, 1)[0], KeysOf(two.cluster, 1)[1]};
+  TransactionMix mix(two.cluster, two.transactions, keys);
   two.transactions.Begin(1, 10, [&](int client) {
-    two.transactions.Try(client, SomeSteps(two.cluster, keys, 4));
+    mix.RunOne(client);
     SleepUpTo(two.cluster, 20);
   });
   SleepMillis(kWorkMillis);

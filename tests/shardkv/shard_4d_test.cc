@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
-#include "tests/cluster/weather.h"
 #include "tests/harness/registry.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
-#include "tests/shardkv/transactions.h"
+#include "tests/shardkv/transaction_mix.h"
+#include "tests/shardkv/transaction_service.h"
 
 namespace tests {
 namespace {
@@ -52,10 +52,19 @@ struct Moving {
       SleepUpTo(cluster, longest_pause);
     });
   }
-  // One of the keys of Work moves to one of the groups.
+  // The same on four keys, as the seed draws it (transaction_mix.h).
+  void BeginMixedWork(int clients, uint64_t longest_pause) {
+    const auto mix = std::make_shared<TransactionMix>(
+        cluster, transactions, std::vector{KeyOf(0), KeyOf(1), KeyOf(2), KeyOf(3)});
+    transactions.Begin(1, clients, [this, mix, longest_pause](int client) {
+      mix->RunOne(client);
+      SleepUpTo(cluster, longest_pause);
+    });
+  }
+  // One of the keys of Work moves to the other group.
   void MoveOne() {
     const auto key = static_cast<int>(cluster.chance().Choose(4, "moving-key"));
-    MoveKey(cluster, KeyOf(key), static_cast<int>(cluster.chance().Choose(2, "where")));
+    MoveKey(cluster, KeyOf(key), 1 - OwnerOf(cluster, KeyOf(key)));
   }
 
   ShardCluster cluster;
@@ -64,7 +73,7 @@ struct Moving {
 
 LAB_TEST(Shard4D, Moves, 2, "Shards move while clients work") {
   Moving moving(world, 5);
-  moving.BeginWork(1, 4, 10);
+  moving.BeginMixedWork(4, 25);
   for (int i = 0; i < 7; ++i) {
     moving.MoveOne();
     SleepUpTo(moving.cluster, 200);
@@ -130,13 +139,13 @@ LAB_TEST(Shard4D, UnheardAnswer, 2, "The coordinator loses its shards before the
 
 LAB_TEST(Shard4D, LateMessages, 2, "Messages arrive again when the shards have moved") {
   Moving moving(world, 4);
-  GroupMail mail(moving.cluster);
+  GroupMail mail(moving.cluster, GroupMail::Senders::kGroupsAndClerks);
   {
     const Meanwhile late([&] {
       SleepUpTo(moving.cluster, 300);
       mail.DeliverCopies(30);
     });
-    moving.BeginWork(1, 3, 100);
+    moving.BeginMixedWork(3, 100);
     for (int i = 0; i < 7; ++i) {
       moving.MoveOne();
       SleepUpTo(moving.cluster, 400);
@@ -208,25 +217,9 @@ LAB_TEST(Shard4D, ClientGone, 2, "Clients that wait for locked keys go away") {
 }
 
 LAB_TEST(Shard4D, Swarm, 3, "All faults at once, and shards move") {
-  const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
-  std::vector<std::unique_ptr<Weather>> weather;  // outlives the cluster's last wait
-  Moving moving(world, 6, forecast.slowest_save);
-  for (int group = 0; group < 2; ++group) {
-    weather.push_back(std::make_unique<Weather>(moving.cluster.group(group), forecast));
-  }
-  moving.BeginWork(1, 5, 300);
-  for (int second = 0; second < 8; ++second) {
-    moving.MoveOne();
-    SleepMillis(1000);
-    for (int group = 0; group < 2; ++group) {
-      const int leader = moving.cluster.LeaderOf(group);
-      if (leader >= 0) weather[static_cast<size_t>(group)]->Aim(leader);
-    }
-  }
-  for (auto& one : weather) one->End();
-  for (int group = 0; group < 2; ++group) moving.cluster.group(group).HealAll();
-  moving.transactions.End(shardkv_rules::kTransactionsRecover, kNoMoreMoves);
-  moving.transactions.CheckAll(0);
+  RunTransactionSwarm(
+      world,
+      {.groups = 2, .clients = 5, .seconds = 8, .max_raft_state = 1000, .moves_shards = true});
 }
 
 }  // namespace

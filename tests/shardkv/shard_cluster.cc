@@ -75,7 +75,10 @@ int ShardCluster::MachinesOf(const Options& options) {
 }
 
 ShardCluster::ShardCluster(sim::World& world, const Options& options)
-    : KvClients(options.clients, kWords), options_(options), machines_(world, MachinesOf(options)) {
+    : KvClients(options.clients, kWords),
+      options_(options),
+      situations_(world, journal_, changes_),
+      machines_(world, MachinesOf(options)) {
   controller_ = MakeController("the controller", 0);
   ProgramConfig config{.role = Role::kGroup,
                        .shards = options.shards,
@@ -86,6 +89,7 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
     config.peers = NodesOf(group);
     config.gid = GidOf(group);
     for (const int node : config.peers) journal_.SetParty(node, config.gid);
+    situations_.AddServers(config.gid, FirstNodeOf(group), SizeOf(options, group));
     auto events = [this, first = FirstNodeOf(group)](int server, const std::string& event,
                                                      const std::string& bytes) {
       HandleEvent(first + server, event, bytes);
@@ -116,9 +120,9 @@ std::unique_ptr<Cluster> ShardCluster::MakeController(const std::string& name, s
   ProgramConfig config{.role = Role::kController, .shards = options_.shards};
   config.peers = Controllers(first);
   config.controllers = config.peers;
-  for (const int node : config.peers) {
-    journal_.SetParty(node, first == 0 ? kControllers : kOtherControllers);
-  }
+  const Party party = first == 0 ? kControllers : kOtherControllers;
+  for (const int node : config.peers) journal_.SetParty(node, party);
+  situations_.AddServers(party, first, options_.controllers);
   auto events = [this, first](int server, const std::string& event, const std::string& bytes) {
     if (event != "adopt") HandleEvent(first + server, event, bytes);
   };
@@ -146,10 +150,8 @@ sim::NodeId ShardCluster::FirstNodeOf(int group) const {
 }
 
 int ShardCluster::GroupOf(sim::NodeId node) const {
-  for (int group = 0; group < groups(); ++group) {
-    if (node >= FirstNodeOf(group) && node < FirstNodeOf(group + 1)) return group;
-  }
-  return -1;
+  const Party party = journal_.PartyOf(node);
+  return party > 0 ? static_cast<int>(party - GidOf(0)) : -1;
 }
 
 std::vector<int> ShardCluster::NodesOf(int group) const {
@@ -177,6 +179,7 @@ void ShardCluster::BootClerk(int client) {
   const ProgramConfig clerk{.role = Role::kShardClerk,
                             .shards = options_.shards,
                             .controllers = ShuffledControllers(is_misled ? OtherController() : 0)};
+  situations_.BootsClerk(NodeOf(client));
   world().Boot(NodeOf(client), options_.controllers, labgob::Encode(clerk));
 }
 
@@ -191,10 +194,13 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
                          return absl::StrCat(NameOf(args.kind), " ", text.ok() ? *text : "");
                        });
   clerks_.Begin(node, world.now());
+  pauses_.Begin(node);
+  situations_.ControlBegins(node);
   open_controls_[node] = world.now();
   const auto answer = network().Ask(node, "Judge.Control", labgob::Encode(args), limit);
   if (answer.has_value() || limit == kLongerThanAnyRun) open_controls_.erase(node);
   if (!answer.has_value()) return std::nullopt;
+  situations_.ControlReturns(node);
   auto reply = labgob::Decode<shardkv::ControlReply>(*answer);
   if (!reply.ok()) {
     Fail(sim::run_rules::kGivenReports,
@@ -345,6 +351,7 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
   if (event == "boot") {
     const bool has_snapshot = !world.disk(node).snapshot.empty();
     configs_.Booted(node, has_snapshot);
+    situations_.Boots(node);
     const Kind kind = has_snapshot ? Kind::kRestartFromSnapshot : Kind::kRestart;
     if (!world.disk(node).state.empty()) journal_.Add({kind, node, world.now()});
   }
@@ -375,8 +382,10 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
 
 void ShardCluster::HandleMessage(const labrpc::Call& call) {
   journal_.Observe(call, world().now());
+  situations_.Observe(call);
   if (call.from < ControlNode(0)) return;
   clerks_.Observe(call, world().now());
+  pauses_.Check(call, world().now());
   const int client = call.from - NodeOf(0);
   if (client < 0 || client >= clients()) return;
   const int group = GroupOf(call.to);
@@ -388,6 +397,14 @@ void ShardCluster::HandleMessage(const labrpc::Call& call) {
 }
 
 void ShardCluster::Begins(int client) {
+  const linearizability::KvInput& input = history().back().input;
+  BeginSteps(client, {{static_cast<shardkv::Step::Kind>(input.kind), input.key, input.value}},
+             false);
+}
+
+void ShardCluster::BeginSteps(int client, std::vector<shardkv::Step> steps, bool is_transaction) {
+  situations_.Begins(NodeOf(client), std::move(steps), is_transaction);
+  pauses_.Begin(NodeOf(client));
   owners_.Begins(client);
   clerks_.Begin(NodeOf(client), world().now());
   first_groups_.erase(NodeOf(client));
@@ -400,6 +417,7 @@ bool ShardCluster::IsCallToFurtherGroup(const labrpc::Call& call) const {
 
 void ShardCluster::Returns(int client, const std::string& key) {
   owners_.Returns(client, key, controller_->world().now());
+  EndSteps(client, false);
 }
 
 // The group that answered comes first. Another group may have committed the write, if the shard has
@@ -444,6 +462,7 @@ void ShardCluster::Audit() {
   configs_.CheckAll(configs);
   if (auto wrong = owners_.FindWrongOwner(configs))
     Fail(shardkv_rules::kOneOwner, *std::move(wrong));
+  situations_.End(configs);
 }
 
 }  // namespace tests

@@ -19,6 +19,7 @@
 #include "shardkv/config.h"
 #include "shardkv/program.h"
 #include "tests/cluster/clerk_watch.h"
+#include "tests/cluster/pause_budget.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
 #include "tests/raft/cluster.h"
@@ -26,6 +27,7 @@
 #include "tests/shardkv/owner_oracle.h"
 #include "tests/shardkv/shard_journal.h"
 #include "tests/shardkv/shard_scene.h"
+#include "tests/shardkv/situations/shard_watch.h"
 
 namespace tests {
 
@@ -110,6 +112,15 @@ class ShardCluster : public KvClients {
   void SetHears(int client, int group, bool hears);
   // Cuts or restores the links between the client and the group.
   void SetClientLinks(int client, int group, bool up);
+  // The group's leader keeps only its links to these clients, and they reach no other server of the
+  // group.
+  void IsolateLeader(int group, const std::vector<int>& clients);
+  // Restores all links of the group's servers.
+  void ConnectGroup(int group);
+  // Ends a test. On some seeds all running servers restart, and the result is true.
+  bool RestartOnSomeSeeds();
+  // The same, and after the restart the client reads all keys.
+  void RestartAndReadOnSomeSeeds(int client);
   // Restarts a cluster of one server. Then copies of the last requests to it arrive.
   void RestartAndRepeatRequests(Cluster& single);
   // True if some group gets the client's requests, and the client gets no replies.
@@ -134,9 +145,10 @@ class ShardCluster : public KvClients {
   [[noreturn]] void FailForLateControl(const sim::Rule& rule, std::string message);
   // The run up to now, with this history.
   ShardScene SceneOf(std::vector<ClientWork> work);
-  // An operation or a transaction of the client begins.
-  void Begins(int client) override;
-  // True for a clerk's call to another group than the first one that it has called since Begins().
+  // A transaction of the client begins or returns. A plain operation is one step.
+  void BeginSteps(int client, std::vector<shardkv::Step> steps, bool is_transaction);
+  void EndSteps(int client, bool is_refused) { situations_.Returns(NodeOf(client), is_refused); }
+  // True for a clerk's call to another group than the first one that it has called for its steps.
   // A clerk that coordinates a transaction makes such calls.
   bool IsCallToFurtherGroup(const labrpc::Call& call) const;
 
@@ -171,6 +183,7 @@ class ShardCluster : public KvClients {
   // False if the step that the server has just applied is a known entry, and no snapshot.
   bool MayBeNews(sim::NodeId node);
   void HandleMessage(const labrpc::Call& call);
+  void Begins(int client) override;
   void Returns(int client, const std::string& key) override;
   std::vector<const Cluster*> CarriedOutBy(int client) override;
   sim::Diagnosis Diagnose(Symptom symptom, const std::vector<size_t>& operations) override;
@@ -187,9 +200,11 @@ class ShardCluster : public KvClients {
   OwnerOracle owners_;
   ShardJournal journal_{static_cast<size_t>(options_.shards)};
   ClerkWatch clerks_;
+  PauseBudget pauses_{kvraft_rules::kClerkPauses};
   std::vector<ClientWork> changes_;
+  ShardWatch situations_;
   std::map<sim::NodeId, sim::Nanos> open_controls_;  // when each open call to the controller began
-  std::map<sim::NodeId, int> first_groups_;          // of each clerk since Begins()
+  std::map<sim::NodeId, int> first_groups_;          // of each clerk since BeginSteps()
   Machines machines_;
   std::unique_ptr<Cluster> controller_;
   std::unique_ptr<Cluster> other_controller_;  // only if clients are misled

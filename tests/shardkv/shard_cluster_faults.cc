@@ -85,6 +85,35 @@ void ShardCluster::SetClientLinks(int client, int group, bool up) {
   SetLinks({NodeOf(client)}, NodesOf(group), up);
 }
 
+void ShardCluster::IsolateLeader(int number, const std::vector<int>& clients) {
+  const int leader = AwaitLeaderOf(number);
+  group(number).Partition({leader});
+  SetOutsideLinks(number, leader, false);
+  for (const int client : clients) group(number).ConnectClient(NodeOf(client), {leader});
+}
+
+void ShardCluster::ConnectGroup(int number) {
+  group(number).Partition({});
+  for (int server = 0; server < group(number).size(); ++server)
+    SetOutsideLinks(number, server, true);
+}
+
+bool ShardCluster::RestartOnSomeSeeds() {
+  if (!chance().Chance(1, 4, "restart-at-end")) return false;
+  const auto restart = [](Cluster& servers) {
+    for (int server = 0; server < servers.size(); ++server) {
+      if (servers.up(server)) servers.RestartAndConnect(server);
+    }
+  };
+  restart(*controller_);
+  for (const auto& servers : groups_) restart(*servers);
+  return true;
+}
+
+void ShardCluster::RestartAndReadOnSomeSeeds(int client) {
+  if (RestartOnSomeSeeds()) ReadAllKeys(client);
+}
+
 void ShardCluster::RestartAndRepeatRequests(Cluster& single) {
   constexpr size_t kMostRequests = 30;
   std::vector<labrpc::Call> requests;

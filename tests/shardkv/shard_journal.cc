@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
 
 namespace tests {
 namespace {
@@ -47,6 +47,11 @@ void ShardJournal::Learn(const shardkv::Config& config) {
 Party ShardJournal::PartyOf(sim::NodeId node) const {
   const auto party = parties_.find(node);
   return party == parties_.end() ? kClients : party->second;
+}
+
+int64_t ShardJournal::SizeOf(Party party) const {
+  return std::ranges::count_if(parties_,
+                               [party](const auto& node) { return node.second == party; });
 }
 
 int64_t ShardJournal::last_index(Party party) const {

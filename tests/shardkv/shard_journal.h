@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // All that the judge has seen of a run of lab 4, above Raft: calls, committed entries, restarts and
-// configurations. Recording only copies bytes. They are read when the run fails (diagnosis.h).
+// configurations. Recording only copies bytes. They are read when the run fails (diagnosis.h),
+// and for its situations (situations/course.h).
 
 #ifndef RAFTLAB_TESTS_SHARDKV_SHARD_JOURNAL_H_
 #define RAFTLAB_TESTS_SHARDKV_SHARD_JOURNAL_H_
@@ -49,6 +50,8 @@ class ShardJournal {
     sim::NodeId node = 0;
     sim::Nanos at = 0;
     int64_t number = 0;  // of the adopted configuration
+
+    bool is_restart() const { return kind == Kind::kRestart || kind == Kind::kRestartFromSnapshot; }
   };
 
   explicit ShardJournal(size_t shards) : shards_(shards) {}
@@ -66,6 +69,7 @@ class ShardJournal {
 
   size_t shards() const { return shards_; }
   Party PartyOf(sim::NodeId node) const;
+  int64_t SizeOf(Party party) const;
   // False if the run had more bytes than the journal keeps. Then it lacks the end of the run.
   bool is_complete() const;
   // The calls that were sent at `since` or later, and match.

@@ -10,7 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "tests/cluster/shown.h"
-#include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
 
 namespace tests {
 namespace {
@@ -57,9 +57,9 @@ Party ShardScene::OwnerOf(const std::string& key) const {
   return owner > 0 && health.contains(owner) ? owner : shardkv::kNobody;
 }
 
-std::vector<ShardMove> ShardScene::Moves() const {
+std::vector<ShardMove> MovesOf(const std::map<int64_t, shardkv::Config>& configs, size_t shards) {
   std::vector<ShardMove> moves;
-  std::vector<Party> keepers(journal.shards(), shardkv::kNobody);
+  std::vector<Party> keepers(shards, shardkv::kNobody);
   for (int64_t number = 1; configs.contains(number); ++number) {
     for (size_t shard = 0; shard < keepers.size(); ++shard) {
       const Party owner = configs.at(number).shards[shard];

@@ -61,6 +61,9 @@ struct ShardMove {
   Party to = shardkv::kNobody;
 };
 
+// All moves, also from nobody. The list ends before the first configuration that is not known.
+std::vector<ShardMove> MovesOf(const std::map<int64_t, shardkv::Config>& configs, size_t shards);
+
 struct ShardScene {
   const ShardJournal& journal;
   const ClerkWatch& clerks;
@@ -76,8 +79,7 @@ struct ShardScene {
   RaftHealth HealthOf(Party party) const;
   // By the newest configuration that is known. Nobody, if that is no group of the run.
   Party OwnerOf(const std::string& key) const;
-  // All moves, also from nobody. The list ends before the first configuration that is not known.
-  std::vector<ShardMove> Moves() const;
+  std::vector<ShardMove> Moves() const { return MovesOf(configs, journal.shards()); }
   // No message about this configuration is older.
   sim::Nanos BeginOf(int64_t number) const;
   // The group's first report of its newest configuration, or of this one. Null if there is none.

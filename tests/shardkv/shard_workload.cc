@@ -2,6 +2,7 @@
 
 #include "tests/shardkv/shard_workload.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -11,6 +12,19 @@
 #include "tests/shardkv/rules.h"
 
 namespace tests {
+namespace {
+
+// Moves need operations on several shards, and at all times.
+KvMix DrawMixForMoves(sim::Choices& chance, bool shares_keys) {
+  KvMix mix = DrawKvMix(chance, kKeys, shares_keys, /*has_snapshots=*/true);
+  mix.clients = kKeys;
+  if (shares_keys) mix.shared_keys = mix.shared_keys <= 3 ? 3 : kKeys;
+  mix.burst = std::min<int64_t>(mix.burst, 3);
+  mix.get_percent = std::min<uint64_t>(mix.get_percent, 60);
+  return mix;
+}
+
+}  // namespace
 
 std::string KeyOf(int number) {
   return absl::StrCat(std::string(1, static_cast<char>('0' + number % kKeys)), number / kKeys);
@@ -97,7 +111,10 @@ void Keys::AppendOne(int key) {
 // ---- Workers. ----
 
 Workers::Workers(ShardCluster& cluster, const Options& options)
-    : cluster_(cluster), options_(options) {
+    : cluster_(cluster),
+      options_(options),
+      work_(cluster, cluster.chance(), DrawMixForMoves(cluster.chance(), options.shared_keys),
+            {KeyOf, [](int number) { return KeyOf(number) + "u"; }}) {
   for (int client = 1; client <= kKeys; ++client) {
     ++working_;
     sim::Go(absl::StrCat("client ", client), [this, client] {
@@ -112,32 +129,18 @@ void Workers::Stop(absl::Duration limit, const sim::Rule& rule) {
   const absl::Time end = sim::Now() + limit;
   while (working_ > 0 && sim::Now() < end) SleepMillis(5);
   if (working_ > 0) cluster_.FailForOpen("all groups that have shards are up and connected", rule);
-  for (int key = 0; key < kKeys; ++key) cluster_.Get(kMain, KeyOf(key));
+  cluster_.ReadAllKeys(kMain);
 }
 
+// The pauses grow with the bursts, so all mixes have about the same number of operations.
 void Workers::Work(int client) {
+  const int64_t burst = work_.mix().burst;
   while (!stopped_) {
-    if (options_.shared_keys) {
-      DoAnything(client);
-    } else {
-      cluster_.Operate(client, OperationKind::kAppend, KeyOf(client - 1), cluster_.NewText());
-    }
-    sim::SleepFor(options_.pause);
-    // Clients work in bursts, with pauses in between.
-    if (cluster_.chance().Chance(1, 4, "pause")) {
-      SleepMillis(static_cast<int64_t>(cluster_.chance().Choose(200, "pause-for")));
-    }
-  }
-}
-
-void Workers::DoAnything(int client) {
-  const std::string key = KeyOf(static_cast<int>(cluster_.chance().Choose(kKeys, "key")));
-  const uint64_t what = cluster_.chance().Choose(20, "operation");
-  if (what < 9) {
-    cluster_.Operate(client, OperationKind::kGet, key);
-  } else {
-    cluster_.Operate(client, what == 9 ? OperationKind::kPut : OperationKind::kAppend, key,
-                     cluster_.NewText());
+    work_.RunOne(client, client - 1);
+    if (!cluster_.chance().Chance(1, static_cast<uint64_t>(burst), "pause")) continue;
+    const absl::Duration pause =
+        options_.pause + absl::Milliseconds(cluster_.chance().Choose(50, "pause-for"));
+    sim::SleepFor(pause * burst);
   }
 }
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "tests/kvraft/kv_mix.h"
 #include "tests/kvraft/rules.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -63,12 +64,13 @@ class Keys {
   std::vector<std::string> values_;
 };
 
-// Clients 1 to kKeys work until they are stopped, each on its own key or all on shared keys.
+// Clients 1 to kKeys work until they are stopped, each on its own key or all on shared keys. The
+// seed draws their operations (kv_mix.h).
 class Workers {
  public:
   struct Options {
-    absl::Duration pause = absl::ZeroDuration();  // the shortest time between two operations
-    bool shared_keys = false;                     // with reads and Puts, too
+    absl::Duration pause = absl::ZeroDuration();  // the shortest time between two bursts
+    bool shared_keys = false;
   };
   Workers(ShardCluster& cluster, const Options& options);
   // Waits until all operations have returned, and reads every key once more.
@@ -78,10 +80,10 @@ class Workers {
 
  private:
   void Work(int client);
-  void DoAnything(int client);
 
   ShardCluster& cluster_;
   const Options options_;
+  MixedWork work_;
   bool stopped_ = false;
   int working_ = 0;
 };

@@ -82,7 +82,7 @@ Transactions::Transactions(ShardCluster& cluster)
 
 // ---- One transaction. ----
 
-size_t Transactions::Add(int client, const Steps& steps) {
+size_t Transactions::Add(int client, const Steps& steps, bool is_transaction) {
   // A client begins at the very moment at which its last transaction returns. Those two must not
   // count as concurrent, and no message is as fast as this.
   TransactionOperation operation{.client = client, .call_ns = world_.now() + kCallDelay};
@@ -97,7 +97,8 @@ size_t Transactions::Add(int client, const Steps& steps) {
   if (viewer::Recording* recording = world_.recording()) {
     recording->Began(node, call, std::ssize(*history_));
   }
-  cluster_.Begins(client);
+  cluster_.BeginSteps(client, steps, is_transaction);
+  if (!is_transaction) plain_.insert(history_->size());
   history_->push_back(std::move(operation));
   return history_->size() - 1;
 }
@@ -105,6 +106,7 @@ size_t Transactions::Add(int client, const Steps& steps) {
 void Transactions::Ended(size_t number, const Outcome& outcome) {
   TransactionOperation& operation = (*history_)[number];
   operation.return_ns = world_.now();
+  cluster_.EndSteps(static_cast<int>(operation.client), outcome.refused_by.has_value());
   operation.output.seen = outcome.seen;
   if (outcome.refused_by) operation.output.refused_by = static_cast<size_t>(*outcome.refused_by);
   const std::string call = TransactionModel().Call(operation.input);
@@ -203,8 +205,7 @@ void Transactions::RunAlone(int client, const Steps& steps) {
 }
 
 void Transactions::Operate(int client, const Step& step) {
-  const size_t number = Add(client, {step});
-  plain_.insert(number);
+  const size_t number = Add(client, {step}, false);
   const kvraft::OperateArgs args{
       .kind = static_cast<OperationKind>(step.kind), .key = step.key, .value = step.value};
   const auto answer = cluster_.network().Ask(cluster_.NodeOf(client), "Judge.Operate",
@@ -240,6 +241,12 @@ ShardScene Transactions::MakeScene() {
 void Transactions::StartOperations(int client, const Steps& steps) {
   sim::Go(absl::StrCat("client ", client), [this, client, steps] {
     for (const Step& step : steps) Operate(client, step);
+  });
+}
+
+void Transactions::StartSingleSteps(int client, const Steps& steps) {
+  sim::Go(absl::StrCat("client ", client), [this, client, steps] {
+    for (const Step& step : steps) Try(client, {step});
   });
 }
 
@@ -294,7 +301,9 @@ void Transactions::CheckAll(int client) {
   }
   Steps reads;
   for (const std::string& key : keys) reads.push_back(Get(key));
-  if (!reads.empty()) Run(client, reads);
+  if (reads.empty()) return;
+  Run(client, reads);
+  if (cluster_.RestartOnSomeSeeds()) Run(client, reads);
   CheckHistory();
 }
 

@@ -56,6 +56,8 @@ class Transactions {
   void Operate(int client, const shardkv::Step& step);
   // The same in the background: the client does these operations one after the other.
   void StartOperations(int client, const Steps& steps);
+  // The same with a transaction for each step.
+  void StartSingleSteps(int client, const Steps& steps);
 
   // Begins a transaction in the background.
   void Start(int client, const Steps& steps);
@@ -74,7 +76,8 @@ class Transactions {
            const sim::Rule& rule = shardkv_rules::kTransactionProgress);
   bool is_ending() const { return is_ending_; }
 
-  // Reads all keys, and checks the history. Call it at the end, when all servers are up.
+  // Reads all keys, on some seeds again after a restart, and checks the history. Call it at the end,
+  // when all servers are up.
   void CheckAll(int client);
   void CheckHistory();
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message) {
@@ -85,7 +88,7 @@ class Transactions {
   }
 
  private:
-  size_t Add(int client, const Steps& steps);
+  size_t Add(int client, const Steps& steps, bool is_transaction = true);
   size_t LastOf(int client) const;
   void Ended(size_t number, const shardkv::Outcome& outcome);
   // Fails the run if the outcome does not fit the steps at all.

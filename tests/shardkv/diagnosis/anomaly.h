@@ -2,8 +2,8 @@
 //
 // Finds a write that a read has missed or should not have found, among contradicting operations.
 
-#ifndef RAFTLAB_TESTS_SHARDKV_ANOMALY_H_
-#define RAFTLAB_TESTS_SHARDKV_ANOMALY_H_
+#ifndef RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_ANOMALY_H_
+#define RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_ANOMALY_H_
 
 #include <cstdint>
 #include <optional>
@@ -26,4 +26,4 @@ std::optional<Anomaly> FindAnomaly(const ShardScene& scene, const std::vector<si
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_SHARDKV_ANOMALY_H_
+#endif  // RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_ANOMALY_H_

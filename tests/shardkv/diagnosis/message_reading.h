@@ -3,8 +3,8 @@
 // Reads what it can of a student's message or entry, by usual names of fields. Students design these
 // types, so every function may find nothing. Only reports may use the results.
 
-#ifndef RAFTLAB_TESTS_SHARDKV_MESSAGE_READING_H_
-#define RAFTLAB_TESTS_SHARDKV_MESSAGE_READING_H_
+#ifndef RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_MESSAGE_READING_H_
+#define RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_MESSAGE_READING_H_
 
 #include <cstdint>
 #include <optional>
@@ -32,4 +32,4 @@ std::string KindOfMessage(std::string_view bytes);
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_SHARDKV_MESSAGE_READING_H_
+#endif  // RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_MESSAGE_READING_H_

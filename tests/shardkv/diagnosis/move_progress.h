@@ -2,8 +2,8 @@
 //
 // The progress of the moves in a failed run, as the calls between the groups show it.
 
-#ifndef RAFTLAB_TESTS_SHARDKV_MOVE_PROGRESS_H_
-#define RAFTLAB_TESTS_SHARDKV_MOVE_PROGRESS_H_
+#ifndef RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_MOVE_PROGRESS_H_
+#define RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_MOVE_PROGRESS_H_
 
 #include <cstdint>
 #include <optional>
@@ -40,4 +40,4 @@ class MoveProgress {
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_SHARDKV_MOVE_PROGRESS_H_
+#endif  // RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_MOVE_PROGRESS_H_

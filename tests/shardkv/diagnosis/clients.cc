@@ -10,7 +10,7 @@
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
 #include "tests/shardkv/diagnosis.h"
-#include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
 
 namespace tests {
 namespace {

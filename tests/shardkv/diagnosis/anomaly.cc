@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/shardkv/anomaly.h"
+#include "tests/shardkv/diagnosis/anomaly.h"
 
 #include <algorithm>
 #include <string>

@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/shardkv/move_progress.h"
+#include "tests/shardkv/diagnosis/move_progress.h"
 
 #include <algorithm>
 #include <tuple>
 
-#include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
 
 namespace tests {
 

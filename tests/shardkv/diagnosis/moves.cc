@@ -8,8 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/shardkv/diagnosis.h"
-#include "tests/shardkv/message_reading.h"
-#include "tests/shardkv/move_progress.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
+#include "tests/shardkv/diagnosis/move_progress.h"
 
 namespace tests {
 namespace {

@@ -12,9 +12,9 @@
 #include "absl/strings/str_join.h"
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
-#include "tests/shardkv/anomaly.h"
 #include "tests/shardkv/diagnosis.h"
-#include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/diagnosis/anomaly.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
 
 namespace tests {
 namespace {

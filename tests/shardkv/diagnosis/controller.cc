@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/shardkv/diagnosis.h"
-#include "tests/shardkv/message_reading.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {

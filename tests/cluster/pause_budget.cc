@@ -1,0 +1,41 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/cluster/pause_budget.h"
+
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "absl/time/time.h"
+#include "sim/failure.h"
+#include "tests/cluster/shown.h"
+
+namespace tests {
+
+bool PauseBudget::Spend(const labrpc::Call& call, sim::Nanos now) {
+  const auto found = bursts_.find(call.from);
+  if (found == bursts_.end() || call.duplicate) return true;
+  Burst& burst = found->second;
+  if (call.state == labrpc::Call::State::kReplied) burst.last_message_at = now;
+  if (call.state != labrpc::Call::State::kRequestSent) return true;
+  if (now - burst.last_message_at >= absl::ToInt64Nanoseconds(rule_.time(2)) ||
+      now - burst.began_at > absl::ToInt64Nanoseconds(rule_.time(1))) {
+    burst = {.began_at = now, .calls = {}};
+  }
+  burst.last_message_at = now;
+  return ++burst.calls[call.to] <= rule_.count();
+}
+
+void PauseBudget::Check(const labrpc::Call& call, sim::Nanos now) {
+  if (Spend(call, now)) return;
+  sim::Failure failure = sim::FailureOf(
+      rule_,
+      absl::StrFormat("the clerk on n%d has called n%d more than %d times since %s, without "
+                      "a pause. Let it sleep for at least 10 ms after each round through "
+                      "the servers",
+                      call.from, call.to, rule_.count(), shown::Time(bursts_[call.from].began_at)));
+  failure.diagnosis = {.seen = {"Its last call is " + shown::Name(call.method) + "."},
+                       .step = "the clerk's loop around this call: its pause before the next try"};
+  sim::Fail(std::move(failure));
+}
+
+}  // namespace tests

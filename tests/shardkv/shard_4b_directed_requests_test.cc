@@ -1,0 +1,104 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Lab 4B: the demands of lab 3 on requests and values hold for groups, too, and across moves.
+
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "tests/harness/registry.h"
+#include "tests/kvraft/kv_workload.h"
+#include "tests/kvraft/rules.h"
+#include "tests/shardkv/shard_cluster.h"
+#include "tests/shardkv/shard_workload.h"
+
+namespace tests {
+namespace {
+
+LAB_TEST(Shard4B, ManyClients, 1, "A late copy of a write among those of many clients") {
+  ShardCluster cluster(world, {.groups = 1, .clients = kManyClients, .controllers = 1});
+  cluster.Join({0});
+  RunManyClients(cluster, cluster.network());
+  cluster.RestartAndReadOnSomeSeeds(kMain);
+}
+
+// The shard returns to its first group, which has seen its older values.
+LAB_TEST(Shard4B, AnyValues, 1, "Empty values, equal values, and values with any bytes") {
+  ShardCluster cluster(world, {.groups = 2, .clients = 2, .max_raft_state = SomeLimit(world)});
+  cluster.Join({0, 1});
+  const std::string key = std::string("a").append(kUnusualBytes).append("b");
+  const std::string text = cluster.NewText().append(kUnusualBytes);
+  const int group = OwnerOf(cluster, key);
+  cluster.Put(0, key, text);
+  RunAnyValues(cluster);
+  MoveKey(cluster, key, 1 - group);
+  SleepMillis(500);
+  cluster.ReadAllKeys(1);
+  cluster.Put(0, key, "");
+  MoveKey(cluster, key, group);
+  SleepMillis(500);
+  cluster.ReadAllKeys(1);
+  cluster.RestartAndReadOnSomeSeeds(1);
+}
+
+LAB_TEST(Shard4B, ManyKeys, 1, "A shard with many keys moves") {
+  ShardCluster cluster(world, {.groups = 2, .sizes = {1, 1}, .max_raft_state = 4000});
+  cluster.Join({0});
+  const uint64_t count = 101 + cluster.chance().Choose(200, "keys");
+  for (uint64_t key = 0; key < count; ++key)
+    cluster.Put(kMain, absl::StrCat("k", key), cluster.NewText());
+  cluster.Join({1});
+  cluster.Leave({0});
+  SleepMillis(700);
+  cluster.ReadAllKeys(kMain);
+  cluster.RestartAndReadOnSomeSeeds(kMain);
+}
+
+// A group of one server leads again after its restart, so it takes every old request.
+LAB_TEST(Shard4B, RepeatedAfterRestart, 2, "Old requests arrive after moves and restarts") {
+  ShardCluster cluster(
+      world, {.groups = 2, .sizes = {1, 1}, .clients = 3, .max_raft_state = SomeLimit(world)});
+  cluster.Join({0, 1});
+  const std::string key = KeyOf(0);
+  int group = OwnerOf(cluster, key);
+  for (int round = 0; round < 3; ++round) {
+    // Client 2 writes only before the first move, so its record must travel twice.
+    cluster.Append(round == 0 ? 2 : 1, key, cluster.NewText());
+    cluster.Append(1, key, cluster.NewText());
+    group = 1 - group;
+    MoveKey(cluster, key, group);
+    SleepMillis(500);
+    cluster.Append(kMain, key, cluster.NewText());
+    cluster.RestartAndRepeatRequests(cluster.group(round == 0 ? 1 - group : group));
+    cluster.Get(kMain, key);
+  }
+}
+
+LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader answers no Get") {
+  ShardCluster cluster(world, {.groups = 1, .clients = 2, .max_raft_state = SomeLimit(world)});
+  cluster.Join({0});
+  cluster.Put(1, KeyOf(0), cluster.NewText());
+  cluster.IsolateLeader(0, {1});
+  cluster.Put(kMain, KeyOf(0), cluster.NewText());
+  const auto get = cluster.Begin(1, OperationKind::kGet, KeyOf(0));
+  SleepMillis(500);
+  cluster.ConnectGroup(0);
+  cluster.AwaitDone(*get, kvraft_rules::kProgress, "all servers are connected again");
+  cluster.RestartAndReadOnSomeSeeds(kMain);
+}
+
+LAB_TEST(Shard4B, LongOutage, 1, "Half a minute without the group of a key") {
+  ShardCluster cluster(
+      world, {.groups = 1, .clients = 2, .controllers = 1, .max_raft_state = SomeLimit(world)});
+  cluster.Join({0});
+  cluster.Put(1, KeyOf(0), cluster.NewText());
+  cluster.CrashGroup(0);
+  const auto append = cluster.Begin(1, OperationKind::kAppend, KeyOf(0), cluster.NewText());
+  SleepMillis(30'000);
+  EndOutage(cluster.group(0));
+  cluster.AwaitDone(*append, kvraft_rules::kProgressSoon, "all servers are up and connected");
+  cluster.Get(kMain, KeyOf(0));
+}
+
+}  // namespace
+}  // namespace tests
