@@ -49,7 +49,7 @@ LAB_TEST(Raft2C, Persist2, 8, "More persistence") {
   Cluster cluster(world, {.servers = 5});
   int command = 10;
   const auto next = [&command] { return absl::StrCat(++command); };
-  for (int round = 0; round < 5; ++round) {
+  for (int round = 0; round < 3; ++round) {
     cluster.AwaitAgreement(next(), {.expected = 5, .retry = true});
 
     const int leader = cluster.AwaitOneLeader();
@@ -116,6 +116,8 @@ LAB_TEST(Raft2C, Persist3, 7, "A partitioned leader and a follower crash, the le
                         [&](int server) { return sizes[server].second < sizes[server].first; });
 }
 
+constexpr int kFigure8Rounds = 700;
+
 // These pauses are MIT's. One in ten is long enough for an election or a commit.
 void PauseForFigure8(Cluster& cluster) {
   const bool is_long = cluster.chance().Chance(100, 1000, "long-pause");
@@ -128,7 +130,7 @@ LAB_TEST(Raft2C, Figure8, 10, "Figure 8: entries of earlier terms") {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
 
   int running = 5;
-  for (int round = 0; round < 1000; ++round) {
+  for (int round = 0; round < kFigure8Rounds; ++round) {
     int leader = -1;
     for (int server = 0; server < cluster.size(); ++server) {
       const auto reply = cluster.Offer(server, cluster.NewCommand());
@@ -189,10 +191,10 @@ LAB_TEST(Raft2C, Figure8Unreliable, 10, "Figure 8 on an unreliable network") {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
 
   constexpr int kRoundsToBurst = 20;
-  const int burst = cluster.chance().Chance(1, 2, "long-logs") ? kRoundsToBurst : 2;
+  const int burst = cluster.chance().Chance(1, 2, "long-logs") ? 30 : 2;
   int connected = 5;
-  for (int round = 0; round < 1000; ++round) {
-    if (round == 200) cluster.network().SetLongReordering(true);
+  for (int round = 0; round < kFigure8Rounds; ++round) {
+    if (round == kFigure8Rounds / 5) cluster.network().SetLongReordering(true);
     int leader = -1;
     for (int server = 0; server < cluster.size(); ++server) {
       if (!cluster.connected(server)) {

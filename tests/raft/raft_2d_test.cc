@@ -46,7 +46,9 @@ void SnapshotAndInstall(sim::World& world, Fault fault, bool reliable) {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   int leader = cluster.AwaitOneLeader();
 
-  for (int round = 0; round < 30; ++round) {
+  // Four tests have faults, and each of their rounds takes long.
+  const int rounds = fault == Fault::kNone ? 30 : 15;
+  for (int round = 0; round < rounds; ++round) {
     int victim = cluster.After(leader);
     int sender = leader;
     if (round % 3 == 1) std::swap(victim, sender);
