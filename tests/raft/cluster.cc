@@ -118,7 +118,22 @@ void Cluster::HandleMessage(const labrpc::Call& call) {
     if (!options_.service_config.has_value()) situations_->Moved(call, messages_.reader());
   }
   messages_.Moved(call);
+  if (options_.echoes && options_.slowest_save > absl::ZeroDuration()) Echo(call);
   if (options_.service_message) options_.service_message(call);
+}
+
+void Cluster::Echo(const labrpc::Call& call) {
+  const bool is_request = call.state == labrpc::Call::State::kHandling;
+  const std::optional<diagnosis::Rpc> rpc = diagnosis::RpcOf(call, options_.steady);
+  if (!rpc.has_value() || call.duplicate ||
+      (!is_request && call.state != labrpc::Call::State::kReplied))
+    return;
+  std::optional<labrpc::Call>& last = last_requests_[is_request ? call.to : call.from];
+  if (rpc != diagnosis::Rpc::kAppend && last.has_value()) {
+    constexpr sim::Nanos kBehind = 50'000;
+    world().At(world().now() + kBehind, [this, request = *last] { network().Repeat(request); });
+  }
+  if (is_request && rpc != diagnosis::Rpc::kPreVote) last = call;
 }
 
 int64_t Cluster::SnapshotInterval(int server) const {

@@ -74,6 +74,7 @@ class Cluster : public BasicCluster {
     bool pauses_at_snapshots = false;  // a server may pause when a snapshot is due
     bool service_asks = false;         // lab 2's service is slow, and calls GetState() often
     bool steady = false;               // the rules of stage 2E are in force
+    bool echoes = false;               // see Echo(); for runs with slow disks
     // Stage 2F: the first voters. The members may change, and all other servers wait to join.
     std::optional<std::set<int>> founders = {};
   };
@@ -201,6 +202,9 @@ class Cluster : public BasicCluster {
   int64_t CheckSnapshotOnDisk(int server);
   // Checks that a majority has voted for the server, which says that it leads `term`.
   void CheckElected(int server, int64_t term);
+  // A rare message may cause a save at its receiver. So the last request to that server arrives once
+  // more right behind it, and meets any work that the server does outside its lock.
+  void Echo(const labrpc::Call& call);
   void HandleApplied(int server, const std::string& bytes);
   // Fails the run because these servers lead. Its picture marks where they began to.
   [[noreturn]] void FailForLeaders(const sim::Rule& rule, const std::vector<int>& leaders,
@@ -227,6 +231,7 @@ class Cluster : public BasicCluster {
   ApplyOracle applies_{world(), servers_, options_.service_config.has_value()};
   int pauses_at_snapshot_ = -1;  // no server
   int64_t installs_ = 0;
+  PerServer<std::optional<labrpc::Call>> last_requests_{servers_};  // only with `echoes`
   // From GetState, in the server's current life.
   std::vector<int64_t> newest_term_ = std::vector<int64_t>(Index(size()), 0);
   int64_t starts_ = 0;

@@ -18,6 +18,26 @@ namespace {
 
 using labrpc::Call;
 
+// The rival's last request for a vote reaches the leader, which has won that term.
+void CheckLateRivalDeposesNobody(Cluster& cluster, const Director& director, int rival,
+                                 int leader) {
+  const Call* request = director.LastSent([=](const Call& call) {
+    return call.from == rival && call.to == leader && IsRequest(call, kRequestVote);
+  });
+  const auto before = cluster.GetState(leader);
+  if (request == nullptr || !before.has_value() || !before->is_leader) return;
+  if (ReadVoteRequest(*request).term != before->term) return;
+  cluster.network().Repeat(*request);
+  SleepMillis(20);
+  if (cluster.GetState(leader).value_or(*before).is_leader) return;
+  cluster.Fail(
+      raft_rules::kLeaderStays,
+      absl::StrFormat(
+          "n%d led term %d, and stepped down after a late RequestVote of n%d for the same term. "
+          "Only a newer term deposes a leader (Figure 2, Rules for All Servers, rule 2)",
+          leader, before->term, rival));
+}
+
 LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of its term") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
@@ -67,7 +87,10 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
                    absl::StrFormat("n%d answered an AppendEntries of n%d", candidate, leader));
     if (ReadVoteRequest(*director.LastSent(stands)).term != term) return false;
     const auto again = [&] { return ReadVoteRequest(*director.LastSent(stands)).term != term; };
-    if (!director.TryAwait(again, absl::Seconds(3))) return true;
+    if (!director.TryAwait(again, absl::Seconds(3))) {
+      CheckLateRivalDeposesNobody(cluster, director, candidate, leader);
+      return true;
+    }
     cluster.Fail(
         raft_rules::kTimerReset,
         absl::StrFormat("n%d stood for election in term %d. It then heard n%d, the leader of that "

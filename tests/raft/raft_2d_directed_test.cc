@@ -139,6 +139,12 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
   if (!director.TryAwait(acknowledged, absl::Milliseconds(300))) return false;
   // The third server helps to commit them. Then the leader has only a snapshot for the follower.
   director.SetRule([=](const Call& call) {
+    if (call.to == follower && IsRequest(call, kAppendEntries)) {
+      // Empty heartbeats keep the follower in its term. Only some later tries let them commit.
+      const AppendRequest request = ReadAppendRequest(call);
+      if (request.entries.empty() && (request.prev_log_index < 19 || common > 0))
+        return Fate::kDeliver;
+    }
     const bool snapshot =
         IsBetween(call, leader, follower) && !call.method.ends_with("AppendEntries");
     return snapshot || IsBetween(call, leader, third) ? Fate::kDeliver : Fate::kLose;

@@ -21,8 +21,30 @@ using labrpc::Call;
 
 Fate DeliverAll(const Call&) { return Fate::kDeliver; }
 
+// The follower hears its leader only in a snapshot. A PreVote comes right behind, and the oracles
+// check the answer. Some leaders send no snapshot to a silent follower.
+void AskBehindSnapshot(Cluster& cluster, Director& director, int leader, int follower) {
+  const auto hold = [&](const char* method, Fate otherwise) {
+    const auto is_wanted = [=](const Call& call) {
+      return call.to == follower && IsRequest(call, method);
+    };
+    director.SetRule([=](const Call& call) {
+      return is_wanted(call) ? Fate::kHold : call.to == follower ? Fate::kLose : otherwise;
+    });
+    director.TryAwait([&] { return director.LastSent(is_wanted) != nullptr; }, absl::Seconds(2));
+    return director.FindHeld(is_wanted);
+  };
+  director.Forget();
+  for (int i = 0; i < 12; ++i) cluster.Start(leader, cluster.NewCommand());
+  const std::optional<Call> snapshot = hold(kInstallSnapshot, Fate::kDeliver);
+  const std::optional<Call> question = hold(kPreVote, Fate::kLose);
+  if (!snapshot.has_value() || !question.has_value()) return;
+  director.Deliver(*snapshot);
+  director.Deliver(*question);
+}
+
 LAB_TEST(Raft2E, OnlyHeartbeatsLost, 3, "A follower hears everything but the heartbeats") {
-  Cluster cluster(world, {.servers = 3, .steady = true});
+  Cluster cluster(world, {.servers = 3, .snapshots = true, .steady = true});
   Director director(cluster);
   const Reign reign = AwaitCalm(cluster);
   const int follower = cluster.After(reign.leader);
@@ -36,6 +58,7 @@ LAB_TEST(Raft2E, OnlyHeartbeatsLost, 3, "A follower hears everything but the hea
       absl::StrFormat("n%d gets no heartbeat, but n%d does, and so says no to a PreVote. The "
                       "leader says no as well",
                       follower, cluster.After(follower)));
+  AskBehindSnapshot(cluster, director, reign.leader, follower);
   director.MaybeRestartAll();
 }
 

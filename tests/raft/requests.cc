@@ -54,7 +54,7 @@ bool Requests::Probe(int server) {
   if (!operations_.commands) {
     return cluster_.GetState(server).value_or(raft::GetStateReply()).is_leader;
   }
-  return cluster_.Start(server, NextCommand()).value_or(raft::StartReply()).is_leader;
+  return cluster_.Offer(server, NextCommand()).value_or(raft::StartReply()).is_leader;
 }
 
 void Requests::MakeRequestsOf(int server) {

@@ -52,6 +52,7 @@ void RunRush(sim::World& world, const Rush& rush) {
                              .snapshots = rush.snapshots,
                              .slowest_save = rush.slowest_save,
                              .pauses_at_snapshots = rush.snapshots,
+                             .echoes = world.choices("test").Chance(1, 2, "echoes"),
                          });
   cluster.network().SetLongDelays(false);
   cluster.AwaitOneLeader();
