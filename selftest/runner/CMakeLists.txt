@@ -2,7 +2,7 @@ raftlab_program(fake_tests fake_tests.cc labgob_json)
 target_compile_options(fake_tests PRIVATE ${raftlab_quick_to_compile})
 
 raftlab_unit_test(runner_test
-  SOURCES labs_test.cc linking_test.cc names_test.cc output_file_test.cc plain_text_test.cc points_test.cc
+  SOURCES coverage_test.cc labs_test.cc linking_test.cc names_test.cc output_file_test.cc plain_text_test.cc points_test.cc
           pool_test.cc report_text_test.cc sandbox_test.cc seeds_test.cc
   DEPS runner)
 target_compile_definitions(runner_test PRIVATE FAKE_TESTS="$<TARGET_FILE:fake_tests>"
@@ -17,4 +17,8 @@ raftlab_unit_test(linearize_test
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(lab_command_line COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:raftlab_reference>
                                       $<TARGET_FILE:fake_tests> ${here}/testdata)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)
+  add_custom_target(covered_for_selftest ALL DEPENDS kvserver_tests_covered)
+  raftlab_check(coverage COMMAND ${here}/coverage_test.sh ${tool})
+endif()
 raftlab_check(linearize COMMAND ${here}/linearize_test.sh $<TARGET_FILE:linearize_command>)

@@ -123,17 +123,17 @@ void Cluster::HandleMessage(const labrpc::Call& call) {
 }
 
 void Cluster::Echo(const labrpc::Call& call) {
-  const bool is_request = call.state == labrpc::Call::State::kHandling;
+  using State = labrpc::Call::State;
+  constexpr sim::Nanos kBehind = 50'000;
   const std::optional<diagnosis::Rpc> rpc = diagnosis::RpcOf(call, options_.steady);
-  if (!rpc.has_value() || call.duplicate ||
-      (!is_request && call.state != labrpc::Call::State::kReplied))
+  if (!rpc.has_value() || call.duplicate || call.state == State::kReplySent) return;
+  if (rpc == diagnosis::Rpc::kAppend) {
+    if (call.state == State::kRequestSent) last_appends_[call.to] = call;
     return;
-  std::optional<labrpc::Call>& last = last_requests_[is_request ? call.to : call.from];
-  if (rpc != diagnosis::Rpc::kAppend && last.has_value()) {
-    constexpr sim::Nanos kBehind = 50'000;
-    world().At(world().now() + kBehind, [this, request = *last] { network().Repeat(request); });
   }
-  if (is_request && rpc != diagnosis::Rpc::kPreVote) last = call;
+  const auto& last = last_appends_[call.state == State::kHandling ? call.to : call.from];
+  if (call.state == State::kRequestSent || !last.has_value()) return;
+  world().At(world().now() + kBehind, [this, request = *last] { network().Repeat(request); });
 }
 
 int64_t Cluster::SnapshotInterval(int server) const {

@@ -202,8 +202,8 @@ class Cluster : public BasicCluster {
   int64_t CheckSnapshotOnDisk(int server);
   // Checks that a majority has voted for the server, which says that it leads `term`.
   void CheckElected(int server, int64_t term);
-  // A rare message may cause a save at its receiver. So the last request to that server arrives once
-  // more right behind it, and meets any work that the server does outside its lock.
+  // A rare message may cause a save at its receiver. So a copy of the last AppendEntries for that server
+  // arrives right behind it, and meets any work that the server does outside its lock.
   void Echo(const labrpc::Call& call);
   void HandleApplied(int server, const std::string& bytes);
   // Fails the run because these servers lead. Its picture marks where they began to.
@@ -231,7 +231,7 @@ class Cluster : public BasicCluster {
   ApplyOracle applies_{world(), servers_, options_.service_config.has_value()};
   int pauses_at_snapshot_ = -1;  // no server
   int64_t installs_ = 0;
-  PerServer<std::optional<labrpc::Call>> last_requests_{servers_};  // only with `echoes`
+  PerServer<std::optional<labrpc::Call>> last_appends_{servers_};  // only with `echoes`
   // From GetState, in the server's current life.
   std::vector<int64_t> newest_term_ = std::vector<int64_t>(Index(size()), 0);
   int64_t starts_ = 0;

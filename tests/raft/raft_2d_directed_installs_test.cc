@@ -105,9 +105,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
 }
 
 LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a reply to a snapshot") {
-  const auto slowest_save = absl::Milliseconds(world.options().seed % 2 * 2);
-  Cluster cluster(world,
-                  {.servers = 3, .snapshots = true, .slowest_save = slowest_save, .echoes = true});
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   int tries = 0;
   director.Retry([&] {

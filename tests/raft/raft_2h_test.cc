@@ -166,6 +166,12 @@ void ReadBetweenTwoTerms(Reads& reads, Director& director) {
     return is_old || tells_commit(call) ? Fate::kLose : Fate::kDeliver;
   });
   reads.Start(first);
+  sim::Go("reader", [&reads, first] {  // these reads meet the save of the newer term
+    for (int i = 0; i < 4; ++i) {
+      sim::SleepFor(absl::Microseconds(500));
+      reads.Start(first);
+    }
+  });
   for (const Call& held : cluster.network().Held()) {
     if (held.from == second && IsRequest(held, kAppendEntries) && !tells_commit(held))
       director.Deliver(held);
@@ -175,7 +181,8 @@ void ReadBetweenTwoTerms(Reads& reads, Director& director) {
 }
 
 LAB_TEST(Raft2H, PausedLeader, 2, "A leader wakes up after the election of another one") {
-  Reads reads(world, {.servers = 3});
+  Reads reads(world,
+              {.servers = 3, .slowest_save = absl::Milliseconds(world.options().seed % 2 * 4)});
   Cluster& cluster = reads.cluster();
   const int leader = AwaitCalm(cluster).leader;
   reads.AwaitRead();

@@ -21,7 +21,7 @@ void RunSwarm(sim::World& world, const Swarm& swarm) {
                              .snapshots = swarm.snapshots,
                              .slowest_save = forecast.slowest_save,
                              .steady = swarm.steady,
-                             .echoes = world.choices("test").Chance(1, 2, "echoes"),
+                             .echoes = world.choices("test").Chance(3, 4, "echoes"),
                          });
   if (cluster.chance().Chance(1, 2, "begin-calm")) cluster.AwaitOneLeader();
   Weather weather(cluster, forecast);
