@@ -125,6 +125,8 @@ void Cluster::HandleMessage(const labrpc::Call& call) {
 void Cluster::Echo(const labrpc::Call& call) {
   using State = labrpc::Call::State;
   constexpr sim::Nanos kBehind = 50'000;
+  constexpr sim::Nanos kOldest =
+      1'000'000'000;  // or a dead leader would prevent elections for ever
   const std::optional<diagnosis::Rpc> rpc = diagnosis::RpcOf(call, options_.steady);
   if (!rpc.has_value() || call.duplicate || call.state == State::kReplySent) return;
   if (rpc == diagnosis::Rpc::kAppend) {
@@ -133,6 +135,7 @@ void Cluster::Echo(const labrpc::Call& call) {
   }
   const auto& last = last_appends_[call.state == State::kHandling ? call.to : call.from];
   if (call.state == State::kRequestSent || !last.has_value()) return;
+  if (world().now() - last->sent_at > kOldest) return;
   world().At(world().now() + kBehind, [this, request = *last] { network().Repeat(request); });
 }
 
