@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The content of a file with a history. There are two formats: history_json.h and history_plain.h.
+// The content of a file with a history. The formats are in history_json.h, history_plain.h and
+// jepsen_history.h.
 
 #ifndef RAFTLAB_RUNNER_LINEARIZE_HISTORY_FILE_H_
 #define RAFTLAB_RUNNER_LINEARIZE_HISTORY_FILE_H_
@@ -17,11 +18,16 @@
 
 namespace grading {
 
+// If a file has only an order, its n-th event has the time n * kEventNanos.
+inline constexpr int64_t kEventNanos = 1'000'000;
+
 template <linearizability::Model M>
 struct HistoryFile {
   linearizability::History<M> history;
   std::vector<int> lines;  // the line of each operation, from 1
   std::vector<Band> bands;
+  bool counts_events = false;
+  std::vector<std::string> notes;  // sentences about how the file was read
 };
 
 inline constexpr char kModelNames[] =

@@ -7,6 +7,7 @@
 #include <set>
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -18,6 +19,7 @@
 #include "runner/linearize/history_json.h"
 #include "runner/linearize/history_page.h"
 #include "runner/linearize/history_plain.h"
+#include "runner/linearize/jepsen_events.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -48,12 +50,17 @@ std::string TimeText(int64_t ns) {
   return absl::StrFormat("%s%d.%09d s", sign, ns / kSecond, part < 0 ? -part : part);
 }
 
+template <typename M>
+std::string MomentText(const HistoryFile<M>& file, int64_t ns) {
+  return file.counts_events ? absl::StrCat("event ", ns / kEventNanos) : TimeText(ns);
+}
+
 // Example: `  line 3, 300 ns to 420 ns: Get("x") by client 3 returned ""`.
 template <typename M>
 std::string OperationLine(const M& model, const HistoryFile<M>& file, size_t i) {
   const lin::OperationOf<M>& op = file.history[i];
-  return absl::StrCat("  line ", file.lines[i], ", ", TimeText(op.call_ns), " to ",
-                      op.return_ns ? TimeText(*op.return_ns) : "no answer", ": ",
+  return absl::StrCat("  line ", file.lines[i], ", ", MomentText(file, op.call_ns), " to ",
+                      op.return_ns ? MomentText(file, *op.return_ns) : "no answer", ": ",
                       lin::Describe(model, op), "\n");
 }
 
@@ -76,11 +83,12 @@ std::string IllegalText(const M& model, const HistoryFile<M>& file, const lin::R
   for (size_t i = hidden; i < report.witness.size(); ++i) {
     text += OperationLine(model, file, report.witness[i]);
   }
+  const bool has_keys = std::is_same_v<M, JepsenRegister> ? !report.part.empty() : lin::HasParts<M>;
   const std::string whose =
-      lin::HasParts<M> ? absl::StrCat(" of the operations on ", lin::Quoted(report.part)) : "";
+      has_keys ? absl::StrCat(" of the operations on ", lin::Quoted(report.part)) : "";
   if (report.culprit) {
     absl::StrAppend(&text, "\nThe longest prefix", whose, " that is linearizable ends at ",
-                    TimeText(*file.history[*report.culprit].return_ns),
+                    MomentText(file, *file.history[*report.culprit].return_ns),
                     ", right before this returned:\n", OperationLine(model, file, *report.culprit));
   } else {
     absl::StrAppend(&text, "\nHow long a prefix", whose,
@@ -113,6 +121,8 @@ Linearization LinearizeFile(const M& model, const std::string& name, const Histo
           absl::StrCat(head, "\n", report.explanation, " A larger --max-steps may decide it.\n");
       break;
   }
+  if (!file.notes.empty()) result.text += '\n';
+  for (const std::string& note : file.notes) absl::StrAppend(&result.text, note, "\n");
   std::vector<DrawnOperation> operations;
   for (const lin::OperationOf<M>& op : file.history) {
     operations.push_back({.client = op.client,
@@ -133,18 +143,32 @@ absl::Status NoModel(const std::string& what) {
   return absl::InvalidArgumentError(absl::StrCat(what, " The models are ", kModelNames, "."));
 }
 
-}  // namespace
+absl::Status WrongFile(const std::string& file, const absl::Status& why,
+                       const std::string& format) {
+  return absl::InvalidArgumentError(absl::StrCat(
+      file, ": ", why.message(), "; ./lab linearize --help shows the ", format, " format."));
+}
 
-absl::StatusOr<Linearization> Linearize(const std::string& file, std::string_view history,
-                                        const std::string& format, const std::string& model,
-                                        const lin::Limits& limits) {
-  if (!format.empty() && format != "json" && format != "plain") {
-    return absl::InvalidArgumentError(
-        absl::StrCat("there is no format ", format, "; the formats are json and plain."));
-  }
-  const size_t first = history.find_first_not_of(" \t\r\n");
-  const bool looks_like_json = first != history.npos && history[first] == '{';
-  const bool is_json = format.empty() ? looks_like_json : format == "json";
+absl::StatusOr<Linearization> LinearizeJepsens(const std::string& file,
+                                               const JepsenHistory& history,
+                                               const std::string& model,
+                                               const lin::Limits& limits) {
+  const std::string name = model == "cas-register" ? "register"
+                           : model == "mutex"      ? "lock"
+                                                   : model;  // Knossos's names
+  return std::visit(
+      [&]<typename M>(const ModelAndFile<M>& it) -> absl::StatusOr<Linearization> {
+        if (name.empty() || name == kModelName<M>)
+          return LinearizeFile(it.model, file, it.file, limits);
+        return absl::InvalidArgumentError(absl::StrCat(file, " has the operations of the model ",
+                                                       kModelName<M>, ", not of ", model, "."));
+      },
+      history);
+}
+
+absl::StatusOr<Linearization> LinearizeOurs(const std::string& file, std::string_view history,
+                                            bool is_json, const std::string& model,
+                                            const lin::Limits& limits) {
   std::string name = model;
   if (name.empty()) {
     const auto named = is_json ? ModelOfHistory(history) : ModelOfPlainHistory(history);
@@ -159,13 +183,43 @@ absl::StatusOr<Linearization> Linearize(const std::string& file, std::string_vie
     if (parsed.ok()) {
       result = LinearizeFile(it, file, *parsed, limits);
     } else {
-      result = absl::InvalidArgumentError(absl::StrCat(file, ": ", parsed.status().message(),
-                                                       "; ./lab linearize --help shows the ",
-                                                       is_json ? "json" : "plain", " format."));
+      result = WrongFile(file, parsed.status(), is_json ? "json" : "plain");
     }
   });
   if (!is_known) return NoModel(absl::StrCat("there is no model ", name, "."));
   return *std::move(result);
+}
+
+std::string FormatOf(std::string_view history) {
+  const size_t first = history.find_first_not_of(" \t\r\n");
+  return JepsenFormatOf(history).value_or(first != history.npos && history[first] == '{' ? "json"
+                                                                                         : "plain");
+}
+
+}  // namespace
+
+absl::StatusOr<Linearization> Linearize(const std::string& file, std::string_view history,
+                                        const std::string& format, const std::string& model,
+                                        const lin::Limits& limits, const JepsenOptions& jepsen) {
+  if (history.starts_with("\xFF\xFE") || history.starts_with("\xFE\xFF")) {
+    return absl::InvalidArgumentError(absl::StrCat(file, " is in UTF-16: save it as UTF-8."));
+  }
+  if (history.starts_with("\xEF\xBB\xBF")) history.remove_prefix(3);  // a byte order mark
+  const std::string chosen = format.empty() ? FormatOf(history) : format;
+  if (chosen == "json" || chosen == "plain") {
+    if (jepsen == JepsenOptions())
+      return LinearizeOurs(file, history, chosen == "json", model, limits);
+    return absl::InvalidArgumentError(
+        "--initial and --ignore-nil-reads are only for Jepsen's files.");
+  }
+  if (chosen != "edn" && chosen != "jepsen-log" && chosen != "porcupine-log") {
+    return absl::InvalidArgumentError(
+        absl::StrCat("there is no format ", format,
+                     "; the formats are json, plain, edn, jepsen-log and porcupine-log."));
+  }
+  const absl::StatusOr<JepsenHistory> parsed = ParseJepsenHistory(history, chosen, jepsen);
+  if (!parsed.ok()) return WrongFile(file, parsed.status(), chosen);
+  return LinearizeJepsens(file, *parsed, model, limits);
 }
 
 std::string_view HistoryFormats() {
@@ -199,6 +253,19 @@ After client, call and return comes, in plain text without the names:
                 If the check did not hold: "refused_by": 0, "seen": ["what x was"]
 
 Of an operation without an answer leave out what it returned: output, outcome, version of a get, ok.
+
+The files of Jepsen, Knossos and Porcupine open as they are. An operation is two events there:
+
+  edn            {:process 0, :type :invoke, :f :cas, :value [1 4]}    maps, alone or in one vector or list
+  jepsen-log     0  :ok  :cas  [1 4]                                   as in history.txt or jepsen.log
+  porcupine-log  INFO  jepsen.util - 0  :ok  :cas  [1 4]               if all lines begin like this
+
+The operations choose the model: :read, :write and :cas are a register, or one for each key with values
+like [key value]. :get, :put and :append with a :key are kv. :acquire and :release are a lock.
+Only the order of the events counts, and the picture shows one event in each millisecond. An operation
+with :info has no answer. One with :fail has not happened; in a porcupine-log, a :cas with :fail has
+found another value. The actions of the :nemesis are bands in the picture.
+
 Exit code: 0 linearizable, 1 not, or not known, 2 a wrong command line or file.)";
 }
 

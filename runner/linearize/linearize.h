@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "linearizability/report.h"
+#include "runner/linearize/jepsen_history.h"
 
 namespace grading {
 
@@ -19,13 +20,14 @@ struct Linearization {
   std::string html;
 };
 
-// `file` names the history in messages. An empty `format` is detected (json begins with {),
+// `file` names the history in messages. An empty `format` is detected,
 // and an empty `model` is taken from the history. Errors are InvalidArgument, with a sentence.
 absl::StatusOr<Linearization> Linearize(const std::string& file, std::string_view history,
                                         const std::string& format, const std::string& model,
-                                        const linearizability::Limits& limits);
+                                        const linearizability::Limits& limits,
+                                        const JepsenOptions& jepsen = {});
 
-// Describes the two formats, with examples.
+// Describes the formats, with examples.
 std::string_view HistoryFormats();
 
 }  // namespace grading

@@ -29,6 +29,7 @@ struct LinearizeOptions {
   std::string model;      // empty: named by the file
   std::string html;       // the output file
   std::string max_steps;  // limit of the search
+  JepsenOptions jepsen;
 };
 
 absl::StatusOr<std::string> ReadHistory(const std::string& path) {
@@ -58,7 +59,7 @@ absl::StatusOr<Linearization> LinearizeAsTold(const LinearizeOptions& options) {
     page.emplace(*std::move(opened));
   }
   absl::StatusOr<Linearization> result =
-      Linearize(options.file, *history, options.format, options.model, limits);
+      Linearize(options.file, *history, options.format, options.model, limits, options.jepsen);
   if (result.ok() && page) {
     if (absl::Status status = page->Write(result->html); !status.ok()) return status;
   }
@@ -71,7 +72,11 @@ void AddOptions(CLI::App* linearize, LinearizeOptions* options) {
       "--model", options->model,
       "the object: kv, versioned-kv, register, counter, queue, lock (default: the file names it)");
   linearize->add_option("--format", options->format,
-                        "json or plain (default: json if the file begins with {)");
+                        "json, plain, edn, jepsen-log or porcupine-log (default: detected)");
+  linearize->add_option("--initial", options->jepsen.initial,
+                        "the first value of a register in Jepsen's files (default nil)");
+  linearize->add_flag("--ignore-nil-reads", options->jepsen.ignores_nil_reads,
+                      "in Jepsen's files, let a read of nil pass at any time, as Knossos does");
   linearize->add_option("--html", options->html, "draw the history in this file");
   linearize->add_option("--max-steps", options->max_steps,
                         "search steps where no faster way is known (default 50000000)");

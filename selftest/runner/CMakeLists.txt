@@ -11,7 +11,7 @@ add_dependencies(runner_test fake_tests)
 
 # Histories as text, and what is said of them.
 raftlab_unit_test(linearize_test
-  SOURCES history_json_test.cc linearize_test.cc ALONE history_plain_test.cc
+  SOURCES history_json_test.cc linearize_test.cc ALONE history_plain_test.cc jepsen_history_test.cc
   DEPS linearize)
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})

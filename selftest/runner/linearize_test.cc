@@ -101,7 +101,9 @@ TEST(Linearize, WhatIsWrongIsSaid) {
   EXPECT_EQ(WhyNot("", "", "tree"),
             "there is no model tree. The models are kv, versioned-kv, register, counter, queue, "
             "lock and transactions.");
-  EXPECT_EQ(WhyNot("", "yaml", "kv"), "there is no format yaml; the formats are json and plain.");
+  EXPECT_EQ(
+      WhyNot("", "yaml", "kv"),
+      "there is no format yaml; the formats are json, plain, edn, jepsen-log and porcupine-log.");
 }
 
 }  // namespace

@@ -55,6 +55,15 @@ grep '^model\|^[1-9]\|^band' "$work/examples" >"$work/example.txt"
 linearize 0 '(3 operations by 2 clients, model kv) is linearizable' "$work/example.json"
 linearize 0 '(3 operations by 2 clients, model kv) is linearizable' "$work/example.txt"
 
+cat >"$work/jepsen" <<'END'
+{:process :nemesis, :type :info, :f :start-partition}
+{:process 0, :type :invoke, :f :read, :value nil}
+{:process 0, :type :ok, :f :read, :value 0}
+{:process :nemesis, :type :info, :f :stop-partition}
+END
+linearize 1 'Read() by client 0 returned 0' "$work/jepsen" --html "$work/jepsen.html"
+linearize 0 'model register) is linearizable' "$work/jepsen" --initial 0 --ignore-nil-reads --model cas-register
+
 # ---- The page. ----
 
 if [[ -z $chromium ]]; then
@@ -87,6 +96,10 @@ ask_page "$work/illegal.html" 'document.body.dataset.witness = run.witness; goTo
 safe illegal 'illegal: ' 3
 has illegal 'data-witness="0,1"'
 has illegal 'no order of the operations explains this result'
+
+ask_page "$work/jepsen.html" 'goTo(run.lines.length - 1);'
+safe jepsen 'illegal: ' 3
+has jepsen 'nemesis :start-partition'
 
 # A long history is whole, and opens at the wrong answer.
 {
