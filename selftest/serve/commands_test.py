@@ -147,12 +147,14 @@ class Lab5Pause(LabTest):
     lab = 5
 
     def test_a_holder_that_has_lost_the_lock_cannot_take_it_from_the_next_one(self):
-        paused, going = map(int, re.findall(rb"n(\d): follower", self.cluster.ask(0, "INFO"))[:2])
+        # The others go on, although they still remember the paused server as their leader.
+        paused = int(await_true("one leads", lambda: re.search(rb"n(\d): leader", self.cluster.ask(0, "INFO")))[1])
+        going = (paused + 1) % 3
         client = self.connect(paused)
         self.assertEqual([self.cluster.ask(going, "CREATE", "/a", 1), client("LOCK")], [text("/a"), OK])
         self.cluster.signal(paused, signal.SIGSTOP)
         with self.cluster.client(going) as other:
-            self.assertEqual(other("LOCK"), OK)
+            await_true("a session outlasts the pause", lambda: other("LOCK") == OK)
             self.cluster.signal(paused, signal.SIGCONT)
             self.assertEqual([client("SET", "/a", 2), client("UNLOCK"), client("HOLDER")], [OK, OK, text(f"the client of n{going}")])
         self.assertEqual(client("LOCK"), OK)

@@ -29,19 +29,27 @@ void Lose(boost::asio::io_context* io, Answer answer) {
 }  // namespace
 
 // The calls to one server, over one connection.
+//
+// A server is silent if it has sent nothing during a whole call, as when it is paused or cut off. Then
+// callers learn of a loss soon, as in the simulated network. Otherwise, code that always tries its last
+// leader first could use up its patience there, again and again.
 class Link : public std::enable_shared_from_this<Link> {
  public:
-  explicit Link(boost::asio::io_context* io)
+  Link(boost::asio::io_context* io, bool is_silent)
       : io_(io),
         connection_(std::make_shared<Connection>(io, PeerFrame::Kind::kReply)),
-        clock_(*io) {}
+        clock_(*io),
+        is_silent_(is_silent) {}
 
   bool has_ended() const { return has_ended_; }
+  bool is_silent() const { return is_silent_; }
 
   void Connect(const Address& address, int to, const Greetings& greetings) {
     const auto take = [weak = weak_from_this(), to, accept = greetings.accept](PeerFrame frame) {
       const auto self = weak.lock();
       if (self == nullptr) return;
+      self->heard_at_ = std::chrono::steady_clock::now();
+      self->is_silent_ = false;
       if (frame.kind == PeerFrame::Kind::kReply) return self->End(frame.id, std::move(frame.bytes));
       accept(frame.bytes) == to ? self->SendHeld() : self->connection_->Close();
     };
@@ -68,6 +76,10 @@ class Link : public std::enable_shared_from_this<Link> {
   void Await(uint64_t id, Answer answer) {
     calls_[id] = {std::move(answer), std::chrono::steady_clock::now() + kLongestCall};
     if (!is_watching_) WatchCalls();
+    if (!is_silent_) return;
+    AfterRetryPause(io_, [self = shared_from_this(), id] {
+      if (self->is_silent_) self->End(id, std::nullopt);
+    });
   }
 
  private:
@@ -91,6 +103,8 @@ class Link : public std::enable_shared_from_this<Link> {
       if (!self->is_greeted_) self->connection_->Close();  // a new attempt may be quicker
       const auto now = std::chrono::steady_clock::now();
       while (!self->calls_.empty() && self->calls_.begin()->second.deadline <= now) {
+        if (self->heard_at_ + kLongestCall <= self->calls_.begin()->second.deadline)
+          self->is_silent_ = true;
         self->End(self->calls_.begin()->first, std::nullopt);
       }
       self->WatchCalls();
@@ -111,6 +125,8 @@ class Link : public std::enable_shared_from_this<Link> {
   boost::asio::io_context* const io_;
   const std::shared_ptr<Connection> connection_;
   boost::asio::steady_timer clock_;
+  bool is_silent_;
+  std::chrono::steady_clock::time_point heard_at_;
   bool is_greeted_ = false;
   bool is_watching_ = false;
   bool has_ended_ = false;
@@ -187,7 +203,7 @@ void Peers::Send(int to, Call call, Answer answer) {
     return Lose(io_, std::move(answer));  // there is no such server
   std::shared_ptr<Link>& link = to_[static_cast<size_t>(to)];
   if (link == nullptr || link->has_ended()) {
-    link = std::make_shared<Link>(io_);
+    link = std::make_shared<Link>(io_, link != nullptr && link->is_silent());
     link->Connect(addresses_[static_cast<size_t>(to)], to, greetings_);
   }
   // A message that is cut off is lost on its way, and nobody knows its method.
