@@ -17,7 +17,7 @@
 namespace serve {
 
 struct Command {
-  // "SET key value", "CLIENT ID", "PING [text]" or "INFO [section...]". The words in capitals are the
+  // "SET key value", "CLIENT ID", or "HELLO [protocol] [option...]". The words in capitals are the
   // name. The others say how many words a request has.
   std::string usage;
   std::string summary;

@@ -23,6 +23,9 @@ void ReplyOk(const RequestPtr& request) { request->Reply(SimpleReply("OK")); }
 void Echo(const RequestPtr& request) { request->Reply(TextReply(request->words[1])); }
 
 void Ping(const RequestPtr& request) {
+  // In a transaction, Redis finds this error only at EXEC.
+  if (request->words.size() > 2)
+    return request->Reply(ErrorReply("wrong number of arguments for 'ping' command"));
   if (request->words.size() > 1) return Echo(request);
   request->Reply(SimpleReply("PONG"));
 }
@@ -170,7 +173,7 @@ void AddConnectionCommands(Commands* commands) {
   const auto with_table = [commands](void (*list)(const Commands&, const RequestPtr&)) {
     return [commands, list](const RequestPtr& request) { list(*commands, request); };
   };
-  commands->Add({"PING [text]", "answers PONG, or the text", Ping});
+  commands->Add({"PING [text...]", "answers PONG, or one text", Ping});
   commands->Add({"ECHO text", "answers the text", Echo});
   commands->Add({"QUIT [ignored...]", "closes the connection", Quit});
   commands->Add({"SELECT database", "there is only database 0", Select});
