@@ -20,36 +20,37 @@ std::optional<int> AcceptGreeting(const std::string& greeting, Disk* disk,
   const auto other = labgob::Decode<Identity>(greeting);
   if (!other.ok()) return std::nullopt;
   Identity own = disk->identity();
-  absl::Status status = CheckFellow(own, *other);
+  const absl::Status status = CheckFellow(own, *other);
   if (absl::IsPermissionDenied(status)) {
     const std::string line = absl::StrCat("refuses a server: ", status.message(), ".");
     if (said->insert(line).second) Say(line);
     return std::nullopt;
   }
-  if (status.ok()) {
-    LearnFrom(*other, &own);
-    disk->SetIdentity(std::move(own));
-    status = disk->Sync();
-  } else {
-    status = LostDiskError(
-        own.self, absl::StrCat(disk->folder(), "/", kDiskFile, " ", status.message(), "."));
+  if (!status.ok()) {
+    const std::string sentence =
+        absl::StrCat(disk->folder(), "/", kDiskFile, " ", status.message(), ".");
+    Say(std::string(LostDiskError(own.self, sentence).message()));
+    std::exit(1);
   }
-  if (status.ok()) return other->self;
-  Say(std::string(status.message()));
-  std::exit(1);
+  LearnFrom(*other, &own);
+  disk->SetIdentity(std::move(own));
+  return other->self;
 }
 
 }  // namespace
 
-Greetings GreetingsOf(Disk* disk) {
+Greetings GreetingsOf(DiskThread* disk) {
   const auto make = [disk] {
-    Identity identity = disk->identity();
+    Identity identity;
+    disk->Use([&identity](const Disk* own) { identity = own->identity(); });
     identity.starts.clear();  // only this server needs them, and they have no limit
     return labgob::Encode(identity);
   };
   const auto accept =
       [disk, said = std::make_shared<std::set<std::string>>()](const std::string& greeting) {
-        return AcceptGreeting(greeting, disk, said.get());
+        std::optional<int> from;
+        disk->Use([&](Disk* own) { from = AcceptGreeting(greeting, own, said.get()); });
+        return from;
       };
   return {.make = make, .accept = accept};
 }

@@ -6,14 +6,14 @@
 #ifndef RAFTLAB_SERVE_GREETINGS_H_
 #define RAFTLAB_SERVE_GREETINGS_H_
 
-#include "serve/disk/disk.h"
+#include "serve/disk_thread.h"
 #include "serve/net/peers.h"
 
 namespace serve {
 
 // A greeting may show that this server's own disk is wrong. Then the process says so, and ends.
 // REQUIRES: the disk outlives the result.
-Greetings GreetingsOf(Disk* disk);
+Greetings GreetingsOf(DiskThread* disk);
 
 }  // namespace serve
 

@@ -12,7 +12,6 @@
 #include <boost/asio/post.hpp>
 
 #include "absl/strings/str_cat.h"
-#include "labgob/labgob.h"
 #include "serve/greetings.h"
 #include "serve/say.h"
 
@@ -21,41 +20,64 @@ namespace serve {
 using sim::Input;
 using sim::Output;
 
+namespace {
+
+// A call between the processes of two servers. The student's code never sees it.
+constexpr char kBusyNotice[] = "(the leader is busy)";
+
+}  // namespace
+
 Server::Server(boost::asio::io_context* io, Options options, Disk disk)
     : io_(io),
       options_(std::move(options)),
       log_(options_.self, options_.page),
-      disk_(std::move(disk)),
+      disk_(io, std::move(disk)),
       peers_(io, options_.servers, options_.self, options_.interface, GreetingsOf(&disk_),
              [this](int from, Call call, Answer answer) {
-               log_.Tell({.kind = Event::Kind::kArrived, .peer = from, .call = call.id});
-               Ask(kServer, std::move(call.method), std::move(call.args),
-                   [this, from, id = call.id,
-                    answer = std::move(answer)](std::optional<std::string> reply) {
-                     log_.Tell({.kind = Event::Kind::kAnswered,
-                                .peer = from,
-                                .call = id,
-                                .bytes = reply.value_or("")});
-                     answer(std::move(reply));
-                   });
+               Receive(from, std::move(call), std::move(answer));
              }),
+      server_(io, &nodes_, &disk_,
+              {.node = options_.self, .servers = servers(), .config = options_.server_config},
+              {.take = [this](Output output) { Take(kServer, std::move(output)); },
+               .on_busy = [this] { TellOfBusy(); },
+               .is_receiving = [this] { return peers_.HasLongMessageGrown(); }}),
       timer_(*io) {
   log_.Tell({.kind = Event::Kind::kBoots, .call = static_cast<uint64_t>(getpid())});
-  Boot(options_.server_config, Process::kOwn);
+  machines_[kServer].next_timer = sim::kNever;
 }
 
-int Server::Boot(const std::string& config, Process process) {
+void Server::Receive(int from, Call call, Answer answer) {
+  if (call.method == kBusyNotice) {
+    server_.HoldClock();
+    return answer("");
+  }
+  log_.Tell({.kind = Event::Kind::kArrived, .peer = from, .call = call.id});
+  Ask(kServer, std::move(call.method), std::move(call.args),
+      [this, from, id = call.id, answer = std::move(answer)](std::optional<std::string> reply) {
+        if (log_.is_read()) {
+          log_.Tell({.kind = Event::Kind::kAnswered,
+                     .peer = from,
+                     .call = id,
+                     .bytes = reply.value_or("")});
+        }
+        answer(std::move(reply));
+      });
+}
+
+void Server::TellOfBusy() {
+  const int first = self() - self() % options_.group_size;
+  for (int to = first; to < first + options_.group_size; ++to) {
+    if (to != self()) CallServer(to, kBusyNotice, "", [](const std::optional<std::string>&) {});
+  }
+}
+
+int Server::BootClerk(const std::string& config, Process process) {
   constexpr int kMostNumbers = 1 << 24;
-  const int machine = next_machine_++;
-  const bool is_server = machine == kServer;
+  const int machine = next_clerk_++;
   // No other machine of the cluster has the same number.
-  const int node = (is_server ? 0 : 1 + (machine - 1) % kMostNumbers) * servers() + options_.self;
-  machines_[machine].node = nodes_.Boot({.node = node,
-                                         .servers = servers(),
-                                         .state = is_server ? disk_.state() : "",
-                                         .snapshot = is_server ? disk_.snapshot() : "",
-                                         .config = config},
-                                        process);
+  const int node = (1 + (machine - 1) % kMostNumbers) * servers() + options_.self;
+  machines_[machine].node =
+      nodes_.Boot({.node = node, .servers = servers(), .config = config}, process);
   Schedule();
   return machine;
 }
@@ -108,6 +130,7 @@ void Server::Ask(int machine, std::string method, std::string args, Answer answe
 }
 
 void Server::Deliver(int machine, Input input) {
+  if (machine == kServer) return server_.Deliver(std::move(input));
   const auto found = machines_.find(machine);
   if (found == machines_.end()) return;  // a late reply for a clerk that has ended
   found->second.inbox.push_back(std::move(input));
@@ -118,11 +141,11 @@ void Server::Schedule() {
   if (std::exchange(scheduled_, true)) return;
   boost::asio::post(*io_, [this] {
     scheduled_ = false;
-    StepAll();
+    StepClerks();
   });
 }
 
-void Server::StepAll() {
+void Server::StepClerks() {
   const sim::Nanos now = RealNow();
   std::erase_if(machines_, [now](const auto& entry) { return entry.second.ends_at <= now; });
   for (auto& [number, machine] : machines_) {
@@ -131,7 +154,7 @@ void Server::StepAll() {
   }
   sim::Nanos next = sim::kNever;
   for (auto& [number, machine] : machines_) {  // a step may add machines
-    if (machine.node->is_in_step()) FinishStep(number, &machine);
+    if (number != kServer && machine.node->is_in_step()) FinishStep(number, &machine);
     next = std::min({next, machine.next_timer, machine.ends_at});
   }
   if (next == sim::kNever) return;
@@ -145,8 +168,7 @@ void Server::FinishStep(int number, Machine* machine) {
   auto result = machine->node->FinishStep();
   if (!result.ok() && machine->ends_at != sim::kNever) return EndClerk(number);
   if (!result.ok()) {
-    Say(absl::StrCat(number == kServer ? "its code has failed: " : "its clerk has failed: ",
-                     result.status().message(), "."));
+    Say(absl::StrCat("its clerk has failed: ", result.status().message(), "."));
     std::exit(1);
   }
   machine->next_timer = result->next_timer;
@@ -156,10 +178,8 @@ void Server::FinishStep(int number, Machine* machine) {
 void Server::Take(int machine, Output output) {
   switch (output.kind) {
     case Output::Kind::kPersist:
-      if (machine == kServer) disk_.Save(labgob::Decode<DiskChange>(output.bytes).value());
       return log_.Tell({.kind = Event::Kind::kSaved});
     case Output::Kind::kSend: {
-      SyncDisk();
       Call call = {NextCall(), std::move(output.method), std::move(output.bytes)};
       const bool is_told = log_.is_read() && machine == kServer;
       if (is_told) {
@@ -180,7 +200,6 @@ void Server::Take(int machine, Output output) {
       return Send(output.to, std::move(call), end);
     }
     case Output::Kind::kReply: {
-      SyncDisk();
       auto asked = machines_.at(machine).asked.extract(output.id);
       if (!asked.empty()) asked.mapped()(std::move(output.bytes));
       return;
@@ -194,14 +213,6 @@ void Server::Take(int machine, Output output) {
     case Output::Kind::kLog:
       return;
   }
-}
-
-// No message leaves before the saves on which it depends are safe.
-void Server::SyncDisk() {
-  const absl::Status status = disk_.Sync();
-  if (status.ok()) return;
-  Say(std::string(status.message()));
-  std::exit(1);
 }
 
 }  // namespace serve

@@ -21,6 +21,7 @@
 #include "serve/events.h"
 #include "serve/net/peers.h"
 #include "serve/node/node.h"
+#include "serve/server_node.h"
 
 namespace serve {
 
@@ -29,6 +30,7 @@ class Server {
   struct Options {
     std::string library;  // the shared object with the student's program
     int self = 0;
+    int group_size = 1;  // so many servers in a row are one Raft
     std::vector<Address> servers;
     std::string interface;                                   // the address at which it listens
     std::string server_config;                               // sim::BootImage::config
@@ -49,7 +51,7 @@ class Server {
   void Heal();
 
   // Boots a machine for a clerk, and returns its number.
-  int BootClerk(const std::string& config, Process process) { return Boot(config, process); }
+  int BootClerk(const std::string& config, Process process);
   int clerks() const { return static_cast<int>(machines_.size()) - 1; }
   void CallClerk(int clerk, std::string method, std::string args, Answer answer);
   // Ends it after this time. Its open calls get no answer. In its own process, it may fail without harm.
@@ -57,7 +59,7 @@ class Server {
 
  private:
   struct Machine {
-    std::unique_ptr<Node> node;
+    std::unique_ptr<Node> node;  // of a clerk; `server_` steps the server
     std::vector<sim::Input> inbox;
     sim::Nanos next_timer = 0;
     sim::Nanos ends_at = sim::kNever;
@@ -66,29 +68,30 @@ class Server {
   };
   static constexpr int kServer = 0;  // among the machines
 
-  int Boot(const std::string& config, Process process);
+  void Receive(int from, Call call, Answer answer);
+  void TellOfBusy();
   uint64_t NextCall();
   void Send(int to, Call call, Answer answer);
   void Ask(int machine, std::string method, std::string args, Answer answer);
   void Deliver(int machine, sim::Input input);
-  // Lets the machines that have work take a step, soon.
+  // Lets the clerks that have work take a step, soon.
   void Schedule();
-  void StepAll();
+  void StepClerks();
   void FinishStep(int number, Machine* machine);
   void Take(int machine, sim::Output output);
-  void SyncDisk();
 
   boost::asio::io_context* const io_;
   const Options options_;
   const EventLog log_;
-  Disk disk_;
+  DiskThread disk_;
   Peers peers_;
   Nodes nodes_{options_.library};
+  ServerNode server_;
   boost::asio::steady_timer timer_;
   bool scheduled_ = false;
   uint64_t last_call_ = 0;
-  std::map<int, Machine> machines_;  // only StepAll() removes one
-  int next_machine_ = kServer;
+  std::map<int, Machine> machines_;  // only StepClerks() removes one
+  int next_clerk_ = kServer + 1;
 };
 
 }  // namespace serve

@@ -15,6 +15,7 @@
 #include "sim/memory.h"
 #include "sim/mutex.h"
 #include "sim/rules.h"
+#include "sim/saves.h"
 #include "sim/scheduler.h"
 
 namespace sim {
@@ -24,8 +25,11 @@ namespace {
 constexpr char kInterrupted[] = "(interrupted)";
 
 Machine* g_current = nullptr;
+bool g_frees_replaced_saves = false;
 
 }  // namespace
+
+void FreeReplacedSaves() { g_frees_replaced_saves = true; }
 
 std::string Place::ToString() const {
   // Makes the path begin at the project's folder, in every build directory.
@@ -161,6 +165,11 @@ void Machine::Emit(Output output) {
   constexpr size_t kUsualOutputs = 4;  // of a step
   output.at = clock_;
   large_bytes_ -= LargeBytesOf(output.bytes) + LargeBytesOf(output.extra);
+  if (g_frees_replaced_saves && output.kind == Output::Kind::kPersist) {
+    const auto last =
+        std::ranges::find(outputs_.rbegin(), outputs_.rend(), output.kind, &Output::kind);
+    if (last != outputs_.rend()) std::string().swap(last->bytes);
+  }
   outputs_.reserve(kUsualOutputs);
   outputs_.push_back(std::move(output));
 }

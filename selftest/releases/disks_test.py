@@ -19,13 +19,14 @@ class DisksTest(SampleCase):
     def start(self, *options):
         """Starts a cluster, and waits until it has its leaders."""
         cluster = subprocess.Popen([SERVE, "--port", str(PORT), *options], stderr=subprocess.PIPE, text=True)
-        self.addCleanup(cluster.communicate)
+        self.addCleanup(cluster.stderr.close)
+        self.addCleanup(cluster.wait)
         self.addCleanup(cluster.send_signal, signal.SIGINT)
         said = ""
         for line in cluster.stderr:
             said += line
             if "Your servers run" in line:
-                return
+                return cluster
         self.fail(said)
 
     def ask(self, *words):
@@ -47,10 +48,27 @@ class DisksTest(SampleCase):
 
     def test_lab_5(self):
         self.start("--data", self.unpack("disks-0218729"), "--lab", "5")
-        # In lab 5, a read may see an old state until the client has written.
-        self.assertEqual(self.ask("create", "/new", "1"), "/new")
         self.assertEqual(self.ask("get", "/early"), "in the snapshot")
         self.assertEqual(self.ask("get", "/late"), "in the log")
+
+    def test_all_keys_of_other_cluster_sizes_survive_two_starts(self):
+        for sample in ("disks-89ad6835", "disks-2"):
+            disks = self.unpack(sample)
+            for lab, servers in [(3, 5), (3, 5), (4, 1), (5, 3)]:
+                cluster = self.start("--data", disks, "--lab", str(lab), "--servers", str(servers))
+                wanted = {"early": "in the snapshot", "late": "in the log", **{f"key{i}": f"{i} " * 2000 for i in range(40)}}
+                commands = "".join(f"get {'/' * (lab == 5)}{key}\n" for key in wanted)
+                found = subprocess.check_output(["redis-cli", "-p", str(PORT)], input=commands, text=True, timeout=120)
+                self.assertTrue(found.splitlines() == list(wanted.values()), f"{sample}, lab {lab}: {found[:200]}")
+                cluster.send_signal(signal.SIGINT)
+                cluster.wait()
+
+    def test_other_members_are_refused(self):
+        disks = self.unpack("disks-0218729")
+        before = files_of(disks / "lab3")
+        said = self.expect(2, "timeout", "120", SERVE, "--port", str(PORT), "--data", disks, "--servers", "5")
+        self.assertIn("has disks up to n2", said)
+        self.assertEqual(files_of(disks / "lab3"), before)
 
     def test_an_unknown_format_is_refused_and_untouched(self):
         disks = self.unpack("disks-0218729")
@@ -58,6 +76,7 @@ class DisksTest(SampleCase):
             saved.write_bytes(b"a later format\n" + saved.read_bytes())
         before = files_of(disks / "lab3")
         self.assertIn("saved", self.expect(3, "timeout", "120", SERVE, "--port", str(PORT), "--data", disks))
+        self.assertIn("saved", self.expect(3, "timeout", "120", SERVE, "--port", str(PORT), "--data", disks, "--fresh"))
         self.assertEqual(files_of(disks / "lab3"), before)
 
 

@@ -1,5 +1,6 @@
 raftlab_unit_test(disk_test DEPS serve
-                  SOURCES data_folder_test.cc delta_test.cc disk_test.cc outlet_test.cc peer_frames_test.cc)
+                  SOURCES data_folder_test.cc delta_test.cc disk_test.cc outlet_test.cc peer_frames_test.cc
+                          server_clock_test.cc)
 raftlab_check(serve COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/serve_test.sh $<TARGET_FILE:raftlab_serve>)
 set(faults_test ${CMAKE_CURRENT_SOURCE_DIR}/faults_test.py $<TARGET_FILE:raftlab_serve> $<TARGET_FILE:linearize_command>)
 raftlab_check(serve_some_faults LONG COMMAND ${faults_test} 60)

@@ -6,8 +6,10 @@
 """
 
 import contextlib
+import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import socket
@@ -15,6 +17,7 @@ import struct
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 
 from cluster import OK, PATIENCE, PEER_PORTS, Client, await_true, children, encode, free_port, text
@@ -55,7 +58,7 @@ class Run:
             return client(*words)
 
     def kill(self, server):
-        subprocess.run(["kill", "-9", str(self.servers[server])], check=True)
+        os.kill(self.servers[server], signal.SIGKILL)
         self.await_words(f"n{server} has ended")
 
     def restart(self, server):
@@ -130,6 +133,19 @@ class DataTest(unittest.TestCase):
         run = self.start("--without", "1").ready()  # only n2 has the last write, so it must lead
         for key, value in values.items():
             self.assertTrue(run.ask(0, "GET", key) == text(value), key)
+
+    def test_the_leader_stays_during_a_long_step_but_not_for_ever(self):
+        run = self.start().ready()
+        leader = await_true("a server leads", lambda: re.search(rb"n(\d): leader in term \d+", run.ask(0, "INFO")))
+        follower = (int(leader[1]) + 1) % 3
+        code = children(run.servers[int(leader[1])])[0]  # the process with the leader's Raft
+        self.assertEqual(run.ask(follower, "SET", "x", 1), OK)
+        os.kill(code, signal.SIGSTOP)
+        time.sleep(1.5)  # two election timeouts
+        os.kill(code, signal.SIGCONT)
+        self.assertIn(leader[0], run.ask(follower, "INFO"))
+        os.kill(code, signal.SIGSTOP)
+        self.assertEqual(run.ask(follower, "SET", "x", 2), OK)
 
     def test_garbage_on_the_peer_port_ends_only_its_connection(self):
         run, chance = self.start().ready(), random.Random(1)

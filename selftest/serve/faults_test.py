@@ -2,8 +2,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Clients use a real cluster while its servers are killed, stopped and cut off.
 
-  faults_test.py RAFTLAB_SERVE LINEARIZE_COMMAND [SECONDS]
+  faults_test.py RAFTLAB_SERVE LINEARIZE_COMMAND [SECONDS [PAUSE]]
 
+Each client pauses for PAUSE seconds between its operations. The servers make a snapshot every few dozen of them.
 What the clients saw must be linearizable, so no answered write may be lost. A server that is killed finds a torn write
 at the end of its file, as after a power cut. Sometimes all servers are killed at once.
 """
@@ -23,7 +24,8 @@ import time
 
 SERVE, LINEARIZE = sys.argv[1:3]
 SECONDS = float(sys.argv[3]) if len(sys.argv) > 3 else 60
-SERVERS, CLIENTS, KEYS, PAUSE = 3, 8, 16, 0.01
+PAUSE = float(sys.argv[4]) if len(sys.argv) > 4 else 0.01
+SERVERS, CLIENTS, KEYS = 3, 8, 16
 PORT = 20000 + os.getpid() % 11000
 end = time.monotonic() + SECONDS
 history, faults, errors = [], [], []
@@ -89,11 +91,10 @@ def find_servers():
 
 
 def tear(path, chance):
-    """Appends a write that the disk has not finished: a record that is cut at a random byte, or random bytes."""
-    saved = path.read_bytes()
-    record = saved[saved.rindex(saved[:4]):]  # all records begin with the same mark
+    """Appends a write that the disk has not finished: old bytes of the file, zeros or random bytes."""
+    record = path.read_bytes()[-chance.randrange(1, 500):]
     with open(path, "ab") as file:
-        file.write(chance.choice([record, chance.randbytes(len(record))])[:chance.randrange(len(record))])
+        file.write(chance.choice([record, bytes(len(record)), chance.randbytes(len(record))])[:chance.randrange(len(record))])
 
 
 def disturb(data):
@@ -136,7 +137,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         data = pathlib.Path(folder) / "disks"
         said = open(f"{folder}/said", "w+", encoding="utf-8")
-        cluster = subprocess.Popen([SERVE, "--port", str(PORT), "--data", data], stderr=said)
+        cluster = subprocess.Popen([SERVE, "--port", str(PORT), "--data", data, "--max-raft-state", "8192"], stderr=said)
         while "a leader" not in pathlib.Path(said.name).read_text(encoding="utf-8"):
             time.sleep(0.1)
             assert cluster.poll() is None

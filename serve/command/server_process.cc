@@ -22,6 +22,7 @@ int RunServer(const Options& options, const Lab& lab, const DataFolder& data, Se
   Server::Options given = {
       .library = absl::StrCat(options.build, "/", lab.folder, "/lib", lab.folder, "_server.so"),
       .self = start.server,
+      .group_size = options.servers,
       .interface = options.interface(),
       .server_config = lab.server_configs[static_cast<size_t>(start.server)],
       .page = start.page,

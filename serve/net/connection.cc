@@ -60,6 +60,11 @@ void Connection::Close() {
   if (handlers_.on_close) handlers_.on_close();
 }
 
+bool Connection::HasLongFrameGrown() {
+  const size_t before = std::exchange(partial_bytes_, reader_.partial_bytes());
+  return partial_bytes_ >= received_.size() && partial_bytes_ != before;
+}
+
 void Connection::Read() {
   socket_.async_read_some(
       boost::asio::buffer(received_),

@@ -38,6 +38,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // False if the frame is lost at once: it is too large, too much waits, or the connection is closed.
   bool Send(const PeerFrame& frame);
   void Close();
+  // True if a frame has grown since the last call, and is not whole yet.
+  bool HasLongFrameGrown();
 
  private:
   void Open();
@@ -48,6 +50,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   boost::asio::ip::tcp::socket socket_;
   PeerReader reader_;
   Handlers handlers_;
+  size_t partial_bytes_ = 0;  // at the last HasLongFrameGrown()
   bool is_open_ = false;
   bool is_closed_ = false;
   std::array<char, 1 << 16> received_;

@@ -40,6 +40,8 @@ class PeerReader {
   std::optional<PeerFrame> Next(std::string_view* bytes);
   // The other side does not speak this protocol. No further frame will come.
   bool is_broken() const { return is_broken_; }
+  // The bytes of the frame that is not whole yet.
+  size_t partial_bytes() const { return frame_.bytes.size(); }
 
  private:
   const PeerFrame::Kind later_;

@@ -198,6 +198,14 @@ int Peers::Greet(const std::shared_ptr<Connection>& connection, const std::strin
   return *from;
 }
 
+bool Peers::HasLongMessageGrown() {
+  bool has_grown = false;
+  for (const std::weak_ptr<Connection>& from : from_) {
+    if (const auto connection = from.lock()) has_grown |= connection->HasLongFrameGrown();
+  }
+  return has_grown;
+}
+
 void Peers::Send(int to, Call call, Answer answer) {
   if (to < 0 || to >= std::ssize(to_))
     return Lose(io_, std::move(answer));  // there is no such server

@@ -56,6 +56,9 @@ class Peers {
   // `answer` is called once, and never before this function has returned.
   void Send(int to, Call call, Answer answer);
 
+  // True if a further part of a long call has arrived since the last question, but not its end.
+  bool HasLongMessageGrown();
+
   // From now on, no message passes between this server and that one.
   void Cut(int server) { cut_.insert(server); }
   void Heal() { cut_.clear(); }

@@ -4,9 +4,9 @@
 
 #include <csignal>
 #include <cstdio>
-#include <deque>
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <iterator>
 #include <malloc.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -22,6 +22,7 @@
 #include "sim/isolation/node_process.h"
 #include "sim/machine.h"
 #include "sim/memory.h"
+#include "sim/saves.h"
 #include "sim/world/signals.h"
 
 namespace serve {
@@ -52,7 +53,8 @@ void TuneHeap() {
   sim::GuardMemory();
   mallopt(M_PERTURB, 0);
   mallopt(M_MMAP_THRESHOLD, 32 << 20);
-  mallopt(M_TRIM_THRESHOLD, 32 << 20);
+  mallopt(M_TRIM_THRESHOLD, 128 << 20);
+  sim::FreeReplacedSaves();
 }
 
 [[noreturn]] void ReportFailure(const sim::Failure& failure) {
@@ -83,10 +85,21 @@ std::unique_ptr<HostedMachine> Boot(const sim::Machine::Program& program, Order 
   return hosted;
 }
 
+// Replies come first, in a step of their own. Then the answers that they allow do not wait for the
+// saves of new requests.
 sim::StepResult Step(HostedMachine* hosted, Order order) {
   sim::SetWorldTime(order.now);
   hosted->outlet.BeforeStep(&order.inputs);
-  sim::StepResult result = hosted->machine.Step(order.now, std::move(order.inputs));
+  std::vector<sim::Input> replies;
+  std::vector<sim::Input> requests;
+  for (sim::Input& input : order.inputs) {
+    (input.kind == sim::Input::Kind::kRequest ? requests : replies).push_back(std::move(input));
+  }
+  std::vector<sim::Output> first;
+  if (!replies.empty()) first = hosted->machine.Step(order.now, std::move(replies)).outputs;
+  sim::StepResult result = hosted->machine.Step(order.now, std::move(requests));
+  result.outputs.insert(result.outputs.begin(), std::make_move_iterator(first.begin()),
+                        std::make_move_iterator(first.end()));
   hosted->outlet.AfterStep(&result);
   return result;
 }

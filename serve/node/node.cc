@@ -61,6 +61,7 @@ class NodeProcess {
   }
 
   size_t boots() const { return boots_; }
+  int reports() const { return from_; }
 
   size_t Boot(sim::BootImage image) {
     orders_.push_back(
@@ -80,25 +81,31 @@ class NodeProcess {
     orders_.push_back({.kind = Order::Kind::kEnd, .machine = machine});
   }
 
+  // If the process has failed, its report is still there.
+  void SendOrders() {
+    for (const Order& order : orders_) {
+      if (order.kind == Order::Kind::kStep) stepping_.push_back(order.machine);
+    }
+    WriteToPipe(to_, labgob::Encode(std::exchange(orders_, {})));
+  }
+
   absl::StatusOr<sim::StepResult> ResultOf(size_t machine) {
-    if (status_.ok() && !results_.contains(machine)) status_ = Exchange();
+    if (status_.ok() && !results_.contains(machine)) {
+      if (stepping_.empty()) SendOrders();
+      status_ = ReadReport();
+    }
     if (!status_.ok()) return status_;
     return std::move(results_.extract(machine).mapped());
   }
 
  private:
-  absl::Status Exchange() {
-    const std::vector<Order> orders = std::exchange(orders_, {});
-    WriteToPipe(to_,
-                labgob::Encode(orders));  // if the process has failed, its report is still there
+  absl::Status ReadReport() {
     auto report = labgob::Decode<Report>(ReadFromPipe(from_).value_or(""));
     if (!report.ok()) return absl::UnavailableError("its process has ended");
     if (report->failure) return absl::AbortedError(*report->failure);
-    size_t step = 0;
-    for (const Order& order : orders) {
-      if (order.kind == Order::Kind::kStep)
-        results_[order.machine] = std::move(report->steps.at(step++));
-    }
+    for (size_t i = 0; i < stepping_.size(); ++i)
+      results_[stepping_[i]] = std::move(report->steps.at(i));
+    stepping_.clear();
     return absl::OkStatus();
   }
 
@@ -106,7 +113,8 @@ class NodeProcess {
   int to_ = -1;
   int from_ = -1;
   size_t boots_ = 0;
-  std::vector<Order> orders_;  // not sent yet
+  std::vector<Order> orders_;     // not sent yet
+  std::vector<size_t> stepping_;  // the machines of the next report
   std::map<size_t, sim::StepResult> results_;
   absl::Status status_;
 };
@@ -126,6 +134,10 @@ void Node::BeginStep(sim::Nanos now, std::vector<sim::Input> inputs) {
   SIM_CHECK(!std::exchange(is_in_step_, true), "a node takes one step at a time");
   process_->Step(machine_, now, std::move(inputs));
 }
+
+void Node::SendOrders() { process_->SendOrders(); }
+
+int Node::reports() const { return process_->reports(); }
 
 absl::StatusOr<sim::StepResult> Node::FinishStep() {
   SIM_CHECK(std::exchange(is_in_step_, false), "a step begins before it ends");

@@ -32,6 +32,9 @@ class Node {
   // A step has two halves. Begin the steps of all nodes before you finish the first one.
   void BeginStep(sim::Nanos now, std::vector<sim::Input> inputs);
   bool is_in_step() const { return is_in_step_; }
+  // Lets the process begin now. When this pipe is readable, FinishStep() does not wait.
+  void SendOrders();
+  int reports() const;
   // Waits for the outputs, which have passed an Outlet (outlet.h). An error is the sentence with
   // which the student's code has failed. All nodes of its process are dead then.
   absl::StatusOr<sim::StepResult> FinishStep();

@@ -3,6 +3,7 @@
 #include "serve/node/orders.h"
 
 #include <cerrno>
+#include <poll.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -12,7 +13,12 @@ namespace {
 bool ReadAll(int pipe, void* into, size_t bytes) {
   for (size_t done = 0; done < bytes;) {
     const ssize_t got = read(pipe, static_cast<char*>(into) + done, bytes - done);
-    if (got < 0 && errno == EINTR) continue;
+    if (got < 0 &&
+        (errno == EINTR || errno == EAGAIN)) {  // an event loop makes a pipe non-blocking
+      pollfd readable = {.fd = pipe, .events = POLLIN};
+      poll(&readable, 1, -1);
+      continue;
+    }
     if (got <= 0) return false;
     done += static_cast<size_t>(got);
   }

@@ -91,7 +91,7 @@ class NodeHost {
       dup2(files[2], STDERR_FILENO);
       MoveTo(kFramesIn, kFramesOut, files);
       close_range(kFirstFreeFile, ~0U, 0);
-      LiveAsNode(library_, &lockdown_);
+      LiveAsNode(library_, lockdown_);
     }
     for (const int file : {files[0], files[1], files[2]}) close(file);
     Watch(pid, files[3]);

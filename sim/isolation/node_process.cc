@@ -95,10 +95,8 @@ ProgramFunction* LoadProgram(const std::string& library) {
 // One life of one node.
 class Node {
  public:
-  // `for_real`: no test counts the saves, so a step makes one.
-  Node(const BootFrame& boot, ProgramFunction* program, bool for_real)
-      : for_real_(for_real),
-        machine_(boot.image.node, Strategy(boot.strategy, Choices(boot.schedule)),
+  Node(const BootFrame& boot, ProgramFunction* program)
+      : machine_(boot.image.node, Strategy(boot.strategy, Choices(boot.schedule)),
                  Choices(boot.random)) {
     machine_.set_logging(boot.logging);
     machine_.Boot(program, boot.image);
@@ -122,28 +120,9 @@ class Node {
             {.kind = Output::Kind::kWarning, .at = result.clock, .bytes = std::move(refusal)});
       }
       std::fflush(stdout);
-      if (for_real_) JoinSaves(&result.outputs);
       WriteDone(result, &out_);
     }
     SendFrame(out_);
-  }
-
-  // Makes one save of all, and puts it before the first message that depends on it.
-  static void JoinSaves(std::vector<Output>* outputs) {
-    Output joined{.kind = Output::Kind::kPersist};
-    const auto is_save = [](const Output& it) { return it.kind == Output::Kind::kPersist; };
-    const auto first = std::ranges::find_if(*outputs, is_save);
-    if (first == outputs->end()) return;
-    joined.at = first->at;
-    for (Output& output : *outputs) {
-      if (!is_save(output)) continue;
-      joined.bytes = std::move(output.bytes);
-      if (!output.has_extra) continue;
-      joined.has_extra = true;
-      joined.extra = std::move(output.extra);
-    }
-    *first = std::move(joined);
-    outputs->erase(std::remove_if(first + 1, outputs->end(), is_save), outputs->end());
   }
 
   static void Check(const absl::Status& status) {
@@ -151,25 +130,24 @@ class Node {
   }
 
  private:
-  const bool for_real_;
   Machine machine_;
   std::string out_;
 };
 
 }  // namespace
 
-void LiveAsNode(const std::string& library, const Lockdown* lockdown) {
+void LiveAsNode(const std::string& library, const Lockdown& lockdown) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (lockdown != nullptr) LimitProcess();
+  LimitProcess();
   InstallSignalHandlers();
   SetNodeProcess(&g_waiting);
   SetFailureHandler(SendFailure);
   EnterWorld();
-  if (lockdown != nullptr) PutInForce(lockdown->loading);
+  PutInForce(lockdown.loading);
   ProgramFunction* program = LoadProgram(library);
   // The library may have opened files that reveal the system's clocks or counters.
   close_range(kFramesOut + 1, ~0U, 0);
-  if (lockdown != nullptr) PutInForce(lockdown->running);
+  PutInForce(lockdown.running);
 
   FrameReader frames;
   std::string_view frame;
@@ -177,7 +155,7 @@ void LiveAsNode(const std::string& library, const Lockdown* lockdown) {
   const FrameKind kind = frames.Next(&frame);
   Node::Check(kind == FrameKind::kBoot ? ReadBoot(frame, &boot)
                                        : absl::InvalidArgumentError("the first frame boots"));
-  Node node(boot, program, /*for_real=*/lockdown == nullptr);
+  Node node(boot, program);
   std::string done;
   WriteDone({}, &done);
   SendFrame(done);

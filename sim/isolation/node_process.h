@@ -17,8 +17,7 @@ inline constexpr char kProgramName[] = "raftlab_program";
 
 // Locks the process down, loads `library` and runs one life of a node, as the judge's frames
 // direct. REQUIRES: a fresh child of the node host, with frames on kFramesIn and kFramesOut.
-// Without a lockdown, the code is trusted and has no limits.
-[[noreturn]] void LiveAsNode(const std::string& library, const Lockdown* lockdown);
+[[noreturn]] void LiveAsNode(const std::string& library, const Lockdown& lockdown);
 
 }  // namespace sim
 
