@@ -27,6 +27,15 @@ constexpr char kInterrupted[] = "(interrupted)";
 Machine* g_current = nullptr;
 bool g_frees_replaced_saves = false;
 
+void FreeReplaced(const Output& save, std::vector<Output>* earlier) {
+  for (auto it = earlier->rbegin(); it != earlier->rend(); ++it) {
+    if (it->kind != Output::Kind::kPersist) continue;
+    std::string().swap(it->bytes);
+    if (!save.has_extra) return;
+    if (it->has_extra) return std::string().swap(it->extra);
+  }
+}
+
 }  // namespace
 
 void FreeReplacedSaves() { g_frees_replaced_saves = true; }
@@ -165,11 +174,8 @@ void Machine::Emit(Output output) {
   constexpr size_t kUsualOutputs = 4;  // of a step
   output.at = clock_;
   large_bytes_ -= LargeBytesOf(output.bytes) + LargeBytesOf(output.extra);
-  if (g_frees_replaced_saves && output.kind == Output::Kind::kPersist) {
-    const auto last =
-        std::ranges::find(outputs_.rbegin(), outputs_.rend(), output.kind, &Output::kind);
-    if (last != outputs_.rend()) std::string().swap(last->bytes);
-  }
+  if (g_frees_replaced_saves && output.kind == Output::Kind::kPersist)
+    FreeReplaced(output, &outputs_);
   outputs_.reserve(kUsualOutputs);
   outputs_.push_back(std::move(output));
 }

@@ -5,8 +5,8 @@
 
 namespace sim {
 
-// From now on, a save empties the state of the step's earlier saves. This is for a process that keeps
-// only the last one (serve/node/outlet.h). Their memory is then used again while it is in the cache.
+// From now on, a save empties the parts of the step's earlier saves that it replaces. This is for a
+// process that keeps only the last one (serve/node/outlet.h). Their memory is then used again at once.
 void FreeReplacedSaves();
 
 }  // namespace sim
