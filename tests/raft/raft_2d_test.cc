@@ -139,7 +139,8 @@ LAB_TEST(Raft2D, SnapshotInit, 6, "A snapshot survives more than one restart") {
 }
 
 LAB_TEST(Raft2D, Swarm, 8, "Snapshots under changing faults") {
-  RunSwarm(world, {.snapshots = true, .climate = {.crashes = true, .slow_disks = true}});
+  RunSwarm(world,
+           {.snapshots = true, .climate = {.crashes = true, .slow_disks = true, .stream = "2D"}});
 }
 
 LAB_TEST(Raft2D, AllAtOnce, 3, "Snapshots meet entries and commands") {

@@ -211,9 +211,10 @@ LAB_TEST(Raft2E, AnySize, 4, "Clusters of one to seven servers, and half of them
 }
 
 LAB_TEST(Raft2E, Swarm, 8, "Partial partitions and transfers under changing faults") {
-  RunSwarm(world, {.snapshots = world.choices("test").Chance(1, 2, "snapshots"),
-                   .steady = true,
-                   .climate = {.crashes = true, .slow_disks = true, .pairs_apart = true}});
+  RunSwarm(world,
+           {.snapshots = world.choices("test").Chance(1, 2, "snapshots"),
+            .steady = true,
+            .climate = {.crashes = true, .slow_disks = true, .pairs_apart = true, .stream = "2E"}});
 }
 
 }  // namespace

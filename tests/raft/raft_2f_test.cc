@@ -267,8 +267,8 @@ LAB_TEST(Raft2F, Unreliable, 5, "Changes on an unreliable network") {
 }
 
 LAB_TEST(Raft2F, Swarm, 8, "Random changes under changing faults") {
-  const Forecast forecast =
-      DrawForecast(world, {.crashes = true, .slow_disks = true, .pairs_apart = true});
+  const Forecast forecast = DrawForecast(
+      world, {.crashes = true, .slow_disks = true, .pairs_apart = true, .stream = "2F"});
   Cluster cluster(world, {.servers = 6,
                           .snapshots = Maybe(world, "snapshots"),
                           .slowest_save = forecast.slowest_save,

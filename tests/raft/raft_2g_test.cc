@@ -165,8 +165,8 @@ LAB_TEST(Raft2G, CrashSweep, 7, "Servers crash at each moment of a joint phase")
 }
 
 LAB_TEST(Raft2G, Swarm, 8, "Random voters replace the others under changing faults") {
-  const Forecast forecast =
-      DrawForecast(world, {.crashes = true, .slow_disks = true, .pairs_apart = true});
+  const Forecast forecast = DrawForecast(
+      world, {.crashes = true, .slow_disks = true, .pairs_apart = true, .stream = "2G"});
   Cluster cluster(world, {.servers = 6,
                           .snapshots = world.choices("test").Chance(1, 2, "snapshots"),
                           .slowest_save = forecast.slowest_save,

@@ -214,8 +214,8 @@ LAB_TEST(Raft2H, Learners, 1, "Learners confirm no read") {
 }
 
 LAB_TEST(Raft2H, Swarm, 4, "Reads and writes under changing faults") {
-  const Forecast forecast =
-      DrawForecast(world, {.crashes = true, .slow_disks = true, .pairs_apart = true});
+  const Forecast forecast = DrawForecast(
+      world, {.crashes = true, .slow_disks = true, .pairs_apart = true, .stream = "2H"});
   const bool changes = world.choices("test").Chance(1, 2, "changes");
   Reads reads(world, {.servers = changes || world.choices("test").Chance(1, 2, "five") ? 5 : 3,
                       .snapshots = true,
