@@ -1,7 +1,7 @@
 # The checkers and diagnoses need no cluster.
 set(coord_tests ${PROJECT_SOURCE_DIR}/tests/coord)
-file(GLOB coord_parts CONFIGURE_DEPENDS ${coord_tests}/*_history.cc ${coord_tests}/diagnosis_of_*.cc)
+file(GLOB coord_parts CONFIGURE_DEPENDS ${coord_tests}/*_history.cc ${coord_tests}/diagnosis/*.cc)
 raftlab_unit_test(coord_test
-  SOURCES tree_test.cc watch_history_test.cc diagnosis_test.cc ${coord_parts} ${coord_tests}/evidence.cc
-          ${coord_tests}/traffic.cc ${coord_tests}/tree_text.cc ${PROJECT_SOURCE_DIR}/tests/cluster/shown.cc
+  SOURCES tree_test.cc watch_history_test.cc diagnosis_test.cc ${coord_parts}
+          ${coord_tests}/tree_text.cc ${PROJECT_SOURCE_DIR}/tests/cluster/shown.cc
   DEPS coord linearizability)

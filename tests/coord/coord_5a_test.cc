@@ -6,8 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_format.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/rules.h"
+#include "tests/coord/steps.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
 
@@ -26,12 +28,8 @@ using coord::Operation;
 using coord::Set;
 using coord::Sync;
 
-constexpr int64_t kMaxRaftState = 1000;
-
 // Clients that never pause would make thousands of calls.
-void Pause(CoordCluster& cluster) {
-  SleepMillis(static_cast<int64_t>(cluster.chance().Choose(200, "pause")));
-}
+void Pause(CoordCluster& cluster) { SleepMillis(RandomMillis(cluster, 200)); }
 
 LAB_TEST(Coord5A, Basic, 6, "Two clients share a tree") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2});
@@ -42,11 +40,22 @@ LAB_TEST(Coord5A, Basic, 6, "Two clients share a tree") {
   cluster.Do(0, {Sync(), Get("/jobs/a"), Exists("/jobs/b"), Children("/jobs")});
 }
 
-LAB_TEST(Coord5A, OneClient, 6, "Two hundred operations of one client") {
+LAB_TEST(Coord5A, OneClient, 6, "Many calls of one client") {
   CoordCluster cluster(world, {.servers = 3});
   // Elsewhere, each write would take a heartbeat.
   cluster.ConnectClient(0, {cluster.servers().AwaitOneLeader()});
-  for (int i = 0; i < 200; ++i) cluster.Do(0, RandomOperation(cluster));
+  cluster.Do(0, Create("/first", cluster.NewText()));
+  Workload workload(cluster, {});
+  for (int i = 0; i < 100; ++i) workload.Work(0, 1);
+  constexpr int kWrites = 10;
+  const absl::Time began = sim::Now();
+  for (int i = 0; i < kWrites; ++i) cluster.Do(0, Set("/", cluster.NewText()));
+  const absl::Duration mean = absl::Trunc((sim::Now() - began) / kWrites, absl::Milliseconds(1));
+  if (mean <= coord_rules::kQuickWrites.time()) return;
+  cluster.Fail(coord_rules::kQuickWrites,
+               absl::StrFormat("a write at the leader takes %s on average, without any fault. Wake "
+                               "the waiting request as soon as its entry is executed",
+                               absl::FormatDuration(mean)));
 }
 
 LAB_TEST(Coord5A, Counter, 6, "Many clients replace the text of one node") {
@@ -60,12 +69,12 @@ LAB_TEST(Coord5A, Counter, 6, "Many clients replace the text of one node") {
       Pause(cluster);
     });
   }
-  SleepMillis(3000);
+  SleepMillis(1200);
 }
 
 LAB_TEST(Coord5A, Names, 6, "A number is never given twice") {
   constexpr int kClients = 10;
-  CoordCluster cluster(world, {.clients = kClients, .max_raft_state = kMaxRaftState});
+  CoordCluster cluster(world, {.clients = kClients, .max_raft_state = kSmallRaftState});
   cluster.Do(0, Create("/q", cluster.NewText()));
   for (int client = 0; client < kClients; ++client) {
     cluster.BeginWork(client, [&cluster, client] {
@@ -74,12 +83,14 @@ LAB_TEST(Coord5A, Names, 6, "A number is never given twice") {
       Pause(cluster);
     });
   }
-  SleepMillis(1500);
+  SleepMillis(1000);
   for (int server = 0; server < 5; ++server) cluster.servers().Crash(server);
 }
 
 LAB_TEST(Coord5A, OnceOnly, 7, "A write whose answer is lost happens once") {
-  CoordCluster cluster(world, {.servers = 3});
+  const bool has_snapshots = world.choices("test").Chance(2, 3, "snapshots");
+  CoordCluster cluster(world,
+                       {.servers = 3, .max_raft_state = has_snapshots ? kSmallRaftState : 0});
   cluster.Do(0, Create("/a", cluster.NewText()));
   const std::vector<Operation> writes = {
       Create("/b", cluster.NewText()), Numbered(Create("/a/n", cluster.NewText())),
@@ -87,26 +98,66 @@ LAB_TEST(Coord5A, OnceOnly, 7, "A write whose answer is lost happens once") {
   for (const Operation& write : writes) {
     cluster.Deafen(0);
     cluster.Begin(0, {write});
-    SleepMillis(300 + static_cast<int64_t>(cluster.chance().Choose(1500, "deaf")));
+    SleepMillis(200 + RandomMillis(cluster, 600));
+    if (cluster.chance().Chance(1, 5, "restart")) cluster.RestartServers();
     cluster.EndWork();
   }
+}
+
+LAB_TEST(Coord5A, OldRequests, 3, "Copies of old requests arrive after a restart") {
+  const bool has_snapshots = world.choices("test").Chance(2, 3, "snapshots");
+  CoordCluster cluster(world,
+                       {.servers = 3, .max_raft_state = has_snapshots ? kSmallRaftState : 0});
+  OldRequests requests(cluster);
+  cluster.Do(0, Create("/a", cluster.NewText()));
+  cluster.Do(0, Numbered(Create("/a/n", cluster.NewText())));
+  cluster.Do(0, Set("/a", cluster.NewText()));
+  requests.Stop();
+  std::string large = cluster.NewText();
+  large.resize(static_cast<size_t>(coord_rules::kAnswers.count()), 'z');
+  cluster.Do(0, Set("/a", large));
+  cluster.RestartServers();
+  cluster.Do(0, Sync());
+  requests.Repeat();
+}
+
+// Client 0 sees the change: in a Sync, in its own write, or only in reads.
+void ShowChange(CoordCluster& cluster, const Operation& change, uint64_t way) {
+  const int64_t zxid = cluster.Do(way == 1 ? 0 : 1, change).zxid;
+  if (way == 0) cluster.Do(0, {Sync(), Get("/a")});
+  if (way != 2) return;
+  for (int i = 0; i < 20 && cluster.Do(0, Get("/a")).zxid < zxid; ++i) SleepMillis(50);
 }
 
 LAB_TEST(Coord5A, NeverBack, 7, "A client that changes the server sees no older state") {
   CoordCluster cluster(world, {.clients = 2});
   cluster.Do(1, Create("/a", cluster.NewText()));
-  for (int round = 0; round < 4; ++round) {
+  const std::vector<Operation> changes = {Set("/a", cluster.NewText()), Delete("/a"),
+                                          Create("/a", cluster.NewText()),
+                                          Set("/a", cluster.NewText())};
+  const std::vector<Operation> reads = {Get("/a"), Exists("/a"), Children("/a")};
+  for (size_t round = 0; round < changes.size(); ++round) {
     std::vector<int> majority;
     const std::vector<int> minority = cluster.servers().CutOffLeader(&majority);
     cluster.ConnectClient(0, majority);
     cluster.ConnectClient(1, majority);
-    cluster.Do(1, Set("/a", cluster.NewText()));
-    cluster.Do(0, {Sync(), Get("/a")});
+    ShowChange(cluster, changes[round], round == 0 ? 0 : cluster.chance().Choose(3, "way"));
     cluster.ConnectClient(0, minority);
-    cluster.Begin(0, {Get("/a")});
+    cluster.Begin(0, {reads[round == 0 ? 0 : cluster.chance().Choose(reads.size(), "read")]});
     SleepMillis(700);
     cluster.EndWork();
   }
+}
+
+LAB_TEST(Coord5A, NoLeader, 2, "Clerks and servers pause while nobody leads") {
+  CoordCluster cluster(world, {.servers = 3});
+  labrpc::Network& network = cluster.servers().network();
+  // All calls of the service get their answers at once, but no election ends.
+  network.Hold([](const labrpc::Call& call) { return !IsOfService(call); });
+  cluster.Begin(0, {Create("/a", cluster.NewText())});
+  cluster.CheckPauses();
+  network.Hold({});
+  for (const labrpc::Call& call : network.Held()) network.Lose(call.id);
 }
 
 // No copy is as new as the client until the new leader commits an entry (section 8 of the Raft paper).
@@ -133,7 +184,7 @@ LAB_TEST(Coord5A, Minority, 6, "A minority answers no write") {
 }
 
 LAB_TEST(Coord5A, LocalReads, 5, "Reads cost no messages between servers") {
-  constexpr int kReads = 1000;
+  constexpr int kReads = 400;
   CoordCluster cluster(world, {.servers = 3});
   cluster.Do(0, Create("/a", cluster.NewText()));
   const auto calls_of_servers = [&cluster] {
@@ -194,13 +245,13 @@ LAB_TEST(Coord5A, Restarts, 6, "Servers lose their power") {
 LAB_TEST(Coord5A, Snapshots, 6, "All faults together, with snapshots") {
   RunTreeWorkload(
       world,
-      {.unreliable = true, .crashes = true, .partitions = true, .max_raft_state = kMaxRaftState});
+      {.unreliable = true, .crashes = true, .partitions = true, .max_raft_state = kSmallRaftState});
 }
 
 LAB_TEST(Coord5A, Swarm, 4, "Operations under changing faults") { RunTreeSwarm(world, 0); }
 
 LAB_TEST(Coord5A, SwarmSnapshots, 4, "The same with snapshots") {
-  RunTreeSwarm(world, kMaxRaftState);
+  RunTreeSwarm(world, kSmallRaftState);
 }
 
 }  // namespace

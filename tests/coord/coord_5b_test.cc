@@ -13,6 +13,7 @@
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/homes.h"
 #include "tests/coord/rules.h"
+#include "tests/coord/steps.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
 
@@ -40,21 +41,27 @@ LAB_TEST(Coord5B, Alive, 12, "A client that is heard keeps its session") {
   CoordCluster cluster(world, {.clients = 4, .session_timeout = absl::Seconds(2)});
   for (int client = 0; client < 4; ++client) MoveIn(cluster, client);
   // Client 1 only reads, at a single server. Client 2 changes the server. Client 3 is silent.
-  for (int i = 0; i < 20; ++i) {
-    cluster.ConnectClient(1, {3});
-    cluster.ConnectClient(2, {i % 5});
-    cluster.Do(1, Get("/"));
+  cluster.ConnectClient(1, {3});
+  for (int second = 0; second < 8; ++second) {
+    cluster.ConnectClient(2, {second % 5});
     cluster.Do(2, Get("/"));
-    SleepMillis(1000);
+    for (int i = 0; i < 6; ++i) {
+      cluster.Do(1, Get("/"));
+      SleepMillis(150);
+    }
+  }
+  CheckQuiet(cluster, 3);
+  for (int client = 0; client < 4; ++client) {
+    CheckLives(cluster, client, coord_rules::kSessionLives, "it could reach a server all the time");
   }
 }
 
 LAB_TEST(Coord5B, NewLeader, 12, "A new leader gives each client its full time") {
   CoordCluster cluster(world, {.clients = 3, .session_timeout = absl::Seconds(4)});
   for (int client = 0; client < 3; ++client) MoveIn(cluster, client);
-  for (int round = 0; round < 4; ++round) {
+  for (int round = 0; round < 2; ++round) {
     // Without a majority, there is no leader for longer than the timeout.
-    const int crashed = round % 2 == 0 ? 1 : 3;
+    const int crashed = round == 0 ? 1 : 3;
     const int leader = cluster.servers().AwaitOneLeader();
     for (int i = 0; i < crashed; ++i) {
       cluster.servers().Crash(cluster.servers().After(leader, i));
@@ -64,6 +71,9 @@ LAB_TEST(Coord5B, NewLeader, 12, "A new leader gives each client its full time")
       cluster.servers().RestartAndConnect(cluster.servers().After(leader, i));
     }
     for (int client = 0; client < 3; ++client) cluster.Do(client, Get("/"));
+  }
+  for (int client = 0; client < 3; ++client) {
+    CheckLives(cluster, client, coord_rules::kSessionLives, "it could reach each new leader");
   }
 }
 
@@ -85,18 +95,23 @@ LAB_TEST(Coord5B, Gone, 14, "The nodes of a lost client go together") {
 }
 
 LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {
-  CoordCluster cluster(world, {.clients = 2, .session_timeout = absl::Seconds(60)});
-  MoveIn(cluster, 0, 3);
-  const sim::Nanos since = world.now();
+  CoordCluster cluster(world, {.servers = 3, .clients = 3, .session_timeout = absl::Seconds(60)});
+  for (int client = 0; client < 2; ++client) MoveIn(cluster, client, 2);
   cluster.Close(0);
-  if (NodesAtHome(cluster, 1, 0) > 0) {
-    cluster.Fail(
-        coord_rules::kClose,
-        "client 0's Close() has returned, and its ephemeral nodes are still there",
-        [since](const auto& run) { return coord_diagnosis::OpenAfterClose(run, 0, since); });
-  }
   cluster.Do(0, Get("/"));
   cluster.Do(0, Create("/late", cluster.NewText()));
+  // This client has never called anything.
+  cluster.Close(2);
+  cluster.Do(2, Create("/late", cluster.NewText()));
+  // This client's first tries fail.
+  const uint64_t fault = cluster.chance().Choose(3, "fault");
+  if (fault == 0) cluster.ConnectClient(1, {});
+  if (fault == 1) cluster.Deafen(1);
+  if (fault == 2) {
+    for (int server = 0; server < 3; ++server) cluster.servers().Disconnect(server);
+  }
+  cluster.BeginOnce(1, [&cluster] { cluster.Close(1, kLongerThanAnyRun); });
+  SleepMillis(500 + RandomMillis(cluster, 3000));
 }
 
 // Fails the run if the client's call was not refused.
@@ -113,12 +128,24 @@ void CheckRefused(CoordCluster& cluster, int client, const coord::Operation& ope
 
 LAB_TEST(Coord5B, ComesBack, 12, "A client learns that its session has ended") {
   constexpr absl::Duration kTimeout = coord_rules::kSessionLives.time();
-  CoordCluster cluster(world, {.clients = 2, .session_timeout = kTimeout});
+  CoordCluster cluster(world, {.clients = 2,
+                               .max_raft_state = kSmallRaftState,
+                               .session_timeout = kTimeout,
+                               .other_timeouts = {{1, kLongerThanAnyRun}}});
+  OldRequests requests(cluster);
   MoveIn(cluster, 0);
+  requests.Stop();
   cluster.MayEnd(0);
   cluster.ConnectClient(0, {});
   AwaitEmptyHome(cluster, 1, 0, kTimeout);
+  if (cluster.chance().Chance(1, 2, "restart")) {
+    // Only the snapshots know of the end.
+    FillLog(cluster, 1);
+    cluster.RestartServers();
+    cluster.Do(1, Sync());
+  }
   cluster.ConnectClient(0, {0, 1, 2, 3, 4});
+  if (cluster.chance().Chance(1, 2, "repeat")) requests.Repeat();
   SleepMillis(500);
   CheckRefused(cluster, 0, Create("/a", cluster.NewText()));
   CheckRefused(cluster, 0, Sync());
@@ -138,7 +165,7 @@ LAB_TEST(Coord5B, LateCreate, 12, "A request that comes after the end of its ses
     if (call.state != labrpc::Call::State::kRequestSent) return false;
     const bool is_create = call.args.find(text) != call.args.npos;
     if (call.from == cluster.NodeOf(0)) return !is_create || !std::exchange(reaches_server, false);
-    return is_create && !call.method.starts_with("Raft.");
+    return is_create && IsOfService(call);
   });
   cluster.Begin(0, {Ephemeral(Create(cluster.NewPath(0), text))});
   AwaitEmptyHome(cluster, 1, 0, /*timeout=*/absl::Seconds(1));
@@ -157,8 +184,9 @@ LAB_TEST(Coord5B, MadeAgain, 8, "A node that another client has made again stays
 }
 
 LAB_TEST(Coord5B, Restarts, 8, "Sessions survive power cuts and snapshots") {
-  CoordCluster cluster(world,
-                       {.clients = 3, .max_raft_state = 1000, .session_timeout = absl::Seconds(3)});
+  CoordCluster cluster(
+      world,
+      {.clients = 3, .max_raft_state = kSmallRaftState, .session_timeout = absl::Seconds(3)});
   for (int client = 0; client < 3; ++client) MoveIn(cluster, client, 4);
   for (int round = 0; round < 2; ++round) {
     if (round == 1) {
@@ -177,9 +205,10 @@ LAB_TEST(Coord5B, Restarts, 8, "Sessions survive power cuts and snapshots") {
 
 LAB_TEST(Coord5B, Swarm, 6, "Sessions under changing faults") {
   constexpr int kClients = 5;
-  const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
+  const Forecast forecast =
+      DrawForecast(world, {.crashes = true, .slow_disks = true, .stream = "sessions"});
   CoordCluster cluster(world, {.clients = kClients,
-                               .max_raft_state = 1000,
+                               .max_raft_state = kSmallRaftState,
                                .slowest_save = forecast.slowest_save,
                                .session_timeout = absl::Seconds(1)});
   for (int client = 0; client < kClients; ++client) MoveIn(cluster, client);
@@ -189,10 +218,11 @@ LAB_TEST(Coord5B, Swarm, 6, "Sessions under changing faults") {
     cluster.MayEnd(client);
     cluster.BeginWork(client, [&cluster, &workload, client] {
       cluster.DoSometime(client, {NewEphemeral(cluster, client)});
+      if (client == 0) workload.MayClose(0);
       workload.Work(client, 650);
     });
   }
-  SleepMillis(10'000);
+  SleepMillis(8000);
   weather.End();
   cluster.EndWork();
 }

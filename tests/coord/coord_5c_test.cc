@@ -6,12 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_format.h"
+#include "absl/strings/str_cat.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
-#include "tests/coord/diagnosis.h"
 #include "tests/coord/homes.h"
-#include "tests/coord/rules.h"
+#include "tests/coord/steps.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
 
@@ -28,25 +27,6 @@ using coord::Operation;
 using coord::Set;
 using coord::Sync;
 using coord::Watched;
-
-// Waits until the client hears an event, though it calls nobody. Its watch of `path` has just ended.
-void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, const char* why) {
-  constexpr absl::Duration kLongest = coord_rules::kEventSoon.time();
-  const absl::Time end = sim::Now() + kLongest;
-  const sim::Nanos changed = cluster.servers().world().now();
-  while (!cluster.HearsEvent(client)) {
-    if (sim::Now() > end) {
-      cluster.Fail(coord_rules::kEventSoon,
-                   absl::StrFormat("client %d has heard no event of \"%s\" for %s, though %s",
-                                   client, path, absl::FormatDuration(kLongest), why),
-                   [&](const auto& run) {
-                     return coord_diagnosis::LateEvent(run, cluster.LastWatch(client, path),
-                                                       changed);
-                   });
-    }
-    SleepMillis(50);
-  }
-}
 
 LAB_TEST(Coord5C, Events, 20, "Which change causes which event") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2});
@@ -86,7 +66,7 @@ LAB_TEST(Coord5C, NoGap, 15, "No change between a read and its watch") {
       cluster.Do(client, Get("/"));
     });
   }
-  SleepMillis(3000);
+  SleepMillis(1500);
 }
 
 LAB_TEST(Coord5C, Silent, 15, "A client that calls nobody hears of changes") {
@@ -99,6 +79,9 @@ LAB_TEST(Coord5C, Silent, 15, "A client that calls nobody hears of changes") {
   }
   cluster.Do(1, Create("/b", cluster.NewText()));
   AwaitEvent(cluster, 0, "/b", "the node for which it waits was made");
+  cluster.Do(0, {Watched(Get("/b")), Set("/b", cluster.NewText())});
+  AwaitEvent(cluster, 0, "/b", "the same list has replaced the text after the read");
+  CheckQuiet(cluster, 0);
 }
 
 LAB_TEST(Coord5C, OtherServer, 20, "Watches survive the server") {
@@ -143,9 +126,12 @@ LAB_TEST(Coord5C, SessionEnds, 15, "The end of a session is a change, too") {
 
 LAB_TEST(Coord5C, Swarm, 15, "Watches under changing faults") {
   constexpr int kClients = 5;
-  const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
-  CoordCluster cluster(
-      world, {.clients = kClients, .max_raft_state = 1000, .slowest_save = forecast.slowest_save});
+  const Forecast forecast =
+      DrawForecast(world, {.crashes = true, .slow_disks = true, .stream = "watches"});
+  CoordCluster cluster(world, {.clients = kClients,
+                               .max_raft_state = kSmallRaftState,
+                               .slowest_save = forecast.slowest_save,
+                               .other_timeouts = DrawTimeouts(world)});
   Weather weather(cluster.servers(), forecast);
   Workload workload(cluster, {.has_sessions = true, .has_watches = true});
   workload.Begin(kClients, 200);

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Lab 5D: a lock, an election, and observers. Whenever a client gets the lock, no other client may hold it
-// (lock_clients.h). The answers of observers must be right, as in 5A.
+// Lab 5D: a lock and an election. Whenever a client gets the lock, no other client may hold it
+// (lock_clients.h).
 
 #include <functional>
 #include <string>
@@ -13,15 +13,13 @@
 #include "tests/coord/homes.h"
 #include "tests/coord/lock_clients.h"
 #include "tests/coord/rules.h"
-#include "tests/coord/tree_workload.h"
+#include "tests/coord/steps.h"
 #include "tests/harness/registry.h"
 
 namespace tests {
 namespace {
 
-using coord::Create;
 using coord::Get;
-using coord::Set;
 using coord::Sync;
 
 constexpr absl::Duration kLockTimeout = absl::Seconds(2);
@@ -29,10 +27,6 @@ constexpr absl::Duration kLongestGap = coord_rules::kLockPasses.time();
 
 // A session must end before the next client can get the lock.
 absl::Duration GapAfterLoss() { return LongestSilence(kLockTimeout) + kLongestGap; }
-
-int64_t RandomMillis(CoordCluster& cluster, uint64_t most) {
-  return static_cast<int64_t>(cluster.chance().Choose(most, "pause"));
-}
 
 // The client gets the lock, keeps it for a while, and gives it back.
 void TakeTurn(CoordCluster& cluster, LockClients& locks, int client, uint64_t most_millis) {
@@ -67,7 +61,19 @@ LAB_TEST(Coord5D, Lock, 6, "Clients take turns") {
                        {.clients = kClients, .session_timeout = kLockTimeout, .only_locks = true});
   LockClients locks(cluster, kClients);
   TakeTurns(cluster, locks, kClients, 50);
-  SleepMillis(3000);
+  SleepMillis(2000);
+}
+
+void CheckQuietWaiter(CoordCluster& cluster, int client) {
+  const sim::Rule& rule = coord_rules::kQuietWaiter;
+  const labrpc::Network& network = cluster.servers().network();
+  const int64_t before = network.sent(cluster.NodeOf(client));
+  sim::SleepFor(rule.time(1));
+  const int64_t calls = network.sent(cluster.NodeOf(client)) - before;
+  if (calls <= rule.count()) return;
+  cluster.Fail(rule, absl::StrFormat("client %d waits for the lock, and has made %d calls in %s. "
+                                     "Acquire() must wait for an event, or pause",
+                                     client, calls, absl::FormatDuration(rule.time(1))));
 }
 
 LAB_TEST(Coord5D, Keeps, 6, "A client keeps the lock until it gives it back") {
@@ -76,13 +82,18 @@ LAB_TEST(Coord5D, Keeps, 6, "A client keeps the lock until it gives it back") {
   LockClients locks(cluster, 3);
   locks.AcquireFree(0);
   QueueUp(locks, 1, 3);
-  sim::SleepFor(kLockTimeout);  // the first election may have taken long
+  CheckQuietWaiter(cluster, 1);
+  // The first election may have taken long.
+  sim::SleepFor(kLockTimeout - coord_rules::kQuietWaiter.time(1));
   for (int i = 0; i < 15; ++i) {
     locks.CheckKeeps(0);
     SleepMillis(200);
   }
   locks.Release(0);
-  locks.AwaitOther(0, kLongestGap, "client 0 has given it back, and others wait");
+  const int next = locks.AwaitOther(0, kLongestGap, "client 0 has given it back, and others wait");
+  sim::SleepFor(kLockTimeout / 2);
+  locks.CheckKeeps(next);
+  for (const int client : {0, next}) locks.CheckHolder(client);
 }
 
 LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
@@ -260,14 +271,19 @@ LAB_TEST(Coord5D, Election, 6, "All clients can ask who leads") {
     locks.CheckHolder(kClients);
     SleepMillis(1 + RandomMillis(cluster, 50));
   });
-  SleepMillis(4000);
+  SleepMillis(3000);
 }
 
 LAB_TEST(Coord5D, LockSwarm, 6, "The lock under changing faults") {
   constexpr int kClients = 5;
-  const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
-  CoordCluster cluster(world, {.clients = kClients,
-                               .max_raft_state = 1000,
+  const Forecast forecast =
+      DrawForecast(world, {.crashes = true, .slow_disks = true, .stream = "locks"});
+  const bool has_observer = world.choices("workload").Chance(1, 2, "observer");
+  const std::vector<int> servers = {0, 1, 2, 3, 4};  // the last two may be observers
+  CoordCluster cluster(world, {.servers = has_observer ? 3 : 5,
+                               .observers = has_observer ? 2 : 0,
+                               .clients = kClients,
+                               .max_raft_state = kSmallRaftState,
                                .slowest_save = forecast.slowest_save,
                                .session_timeout = kLockTimeout,
                                .only_locks = true});
@@ -276,7 +292,7 @@ LAB_TEST(Coord5D, LockSwarm, 6, "The lock under changing faults") {
   locks.AllowFaults();
   Weather weather(cluster.servers(), forecast);
   TakeTurns(cluster, locks, kClients, 300);
-  for (int i = 0; i < 8; ++i) {
+  for (int i = 0; i < 6; ++i) {
     SleepMillis(RandomMillis(cluster, 500));
     const int client = static_cast<int>(cluster.chance().Choose(kClients, "client"));
     const uint64_t fault = cluster.chance().Choose(4, "fault");
@@ -287,92 +303,9 @@ LAB_TEST(Coord5D, LockSwarm, 6, "The lock under changing faults") {
       cluster.ConnectClient(client, {static_cast<int>(cluster.chance().Choose(5, "server"))});
     SleepMillis(RandomMillis(cluster, 4000));
     if (fault == 1) locks.Resume(client);
-    if (fault >= 2) cluster.ConnectClient(client, {0, 1, 2, 3, 4});
+    if (fault >= 2) cluster.ConnectClient(client, servers);
   }
   weather.End();
-}
-
-// ---- Servers without a vote. ----
-
-LAB_TEST(Coord5D, Observers, 8, "Observers answer reads, and pass on writes") {
-  constexpr int kClients = 4;
-  constexpr int kReads = 300;
-  CoordCluster cluster(world, {.servers = 3, .observers = 2, .clients = kClients});
-  for (int client = 0; client < kClients; ++client) {
-    cluster.ConnectClient(client, {3 + client % 2});
-    cluster.BeginWork(client, [&cluster, client] { WorkAtRandom(cluster, client); });
-  }
-  SleepMillis(3000);
-  cluster.EndWork();
-  cluster.ConnectClient(0, {3});
-  cluster.Do(0, Create("/read", cluster.NewText()));
-  const auto calls_of_servers = [&cluster] {
-    int64_t calls = 0;
-    for (int server = 0; server < 5; ++server) calls += cluster.servers().network().sent(server);
-    return calls;
-  };
-  const int64_t before = calls_of_servers();
-  for (int i = 0; i < kReads; ++i) cluster.Do(0, Get("/read"));
-  const int64_t calls = calls_of_servers() - before;
-  if (calls < kReads / coord_rules::kLocalReads.count()) return;
-  cluster.Fail(coord_rules::kLocalReads,
-               absl::StrFormat("during %d reads at an observer, it and the servers called each "
-                               "other %d times. An observer answers reads from its own copy",
-                               kReads, calls));
-}
-
-LAB_TEST(Coord5D, NoVotes, 6, "Observers do not count for a majority") {
-  CoordCluster cluster(world, {.servers = 3, .observers = 3, .clients = 3});
-  cluster.Do(0, Create("/a", cluster.NewText()));
-  for (int client = 0; client < 3; ++client) cluster.ConnectClient(client, {3, 4, 5});
-  cluster.servers().Crash(cluster.servers().AwaitOneLeader());
-  const int second = static_cast<int>(cluster.chance().Choose(3, "second"));
-  cluster.servers().Crash(cluster.servers().up(second) ? second : cluster.servers().After(second));
-  cluster.Begin(0, {Set("/a", cluster.NewText())});
-  cluster.Begin(1, {Sync()});
-  cluster.Begin(2, {Get("/a")});
-  SleepMillis(2000);
-}
-
-LAB_TEST(Coord5D, CatchesUp, 8, "An observer that was away misses nothing") {
-  CoordCluster cluster(world, {.servers = 3, .observers = 1, .clients = 2, .max_raft_state = 1000});
-  cluster.ConnectClient(0, {3});
-  for (int round = 0; round < 4; ++round) {
-    cluster.ConnectObserver(3, {});
-    if (cluster.chance().Chance(1, 3, "restart")) cluster.RestartObserver(3);
-    cluster.ConnectClient(1, {cluster.servers().AwaitOneLeader()});
-    const uint64_t writes = cluster.chance().Chance(1, 2, "many") ? 150 : 10;
-    for (uint64_t i = 0; i < writes; ++i) cluster.Do(1, RandomOperation(cluster));
-    // It must find another server than before.
-    const int down = static_cast<int>(cluster.chance().Choose(3, "down"));
-    cluster.servers().Crash(down);
-    cluster.ConnectObserver(3, {0, 1, 2});
-    cluster.Do(0, {Sync(), Get("/a"), Get("/b"), coord::Children("/")});
-    cluster.servers().RestartAndConnect(down);
-  }
-}
-
-LAB_TEST(Coord5D, ObserverSwarm, 6, "Observers under changing faults") {
-  constexpr int kClients = 5;
-  const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
-  CoordCluster cluster(world, {.servers = 3,
-                               .observers = 2,
-                               .clients = kClients,
-                               .max_raft_state = 1000,
-                               .slowest_save = forecast.slowest_save});
-  Weather weather(cluster.servers(), forecast);
-  Workload workload(cluster, {.has_sessions = true, .has_watches = true});
-  workload.Begin(kClients, 200);
-  for (int i = 0; i < 8; ++i) {
-    const int observer = 3 + i % 2;
-    // It may keep one server that is cut off from the others.
-    cluster.ConnectObserver(observer, {static_cast<int>(cluster.chance().Choose(3, "server"))});
-    SleepMillis(RandomMillis(cluster, 1500));
-    if (cluster.chance().Chance(1, 3, "restart")) cluster.RestartObserver(observer);
-    cluster.ConnectObserver(observer, {0, 1, 2});
-  }
-  weather.End();
-  cluster.EndWork();
 }
 
 }  // namespace

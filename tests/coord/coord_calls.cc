@@ -63,6 +63,7 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   calls_.push_back({.client = client, .operations = operations, .call_ns = world.now()});
   Record(calls_[index]);
   clerks_.Begin(node, world.now());
+  situations_.Began(node, calls_[index]);
 
   const auto bytes = network.Ask(
       node, "Judge.Operate", labgob::Encode(coord::OperateArgs{.operations = operations}), limit);
@@ -94,6 +95,7 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   if (std::ranges::any_of(operations, &Operation::watch)) watching_.insert(client);
   call.return_ns = world.now();
   Record(call);
+  situations_.Returned(node, call);
   CheckReplicated(index);
   CheckEvents(index);
   if (closed_.contains(client)) CheckClosed(index);
@@ -146,8 +148,18 @@ bool CoordCluster::HearsEvent(int client) {
   if (events.empty()) return false;
   const int64_t now = servers_.world().now();
   calls_.push_back({.client = client, .events = events, .call_ns = now, .return_ns = now});
+  situations_.Returned(NodeOf(client), calls_.back());
   CheckEvents(calls_.size() - 1);
   return true;
+}
+
+bool CoordCluster::HasHeard(int client, const std::string& path) {
+  HearsEvent(client);
+  for (size_t call = LastWatch(client, path).call; call < calls_.size(); ++call) {
+    if (calls_[call].client != client) continue;
+    if (std::ranges::count(calls_[call].events, path, &coord::Event::path) > 0) return true;
+  }
+  return false;
 }
 
 TreePlace CoordCluster::LastPlace(int client) const {

@@ -8,16 +8,17 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "coord/program.h"
 #include "labgob/labgob.h"
+#include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
+#include "tests/coord/situations/history_watch.h"
 #include "tests/coord/tree_picture.h"
 
 namespace tests {
 namespace {
 
-using coord::Answer;
-using coord::Code;
 using coord::Operation;
 using linearizability::Report;
 
@@ -39,8 +40,9 @@ Cluster::Options CoordCluster::OptionsOfServers() {
   const auto note = [this](int server, const std::string& event, const std::string& bytes) {
     sim::World& world = machines_.world();
     if (event == "apply" && KeepsTraffic()) traffic_.NoteApplied(server, bytes, world.now());
-    if (event == "boot")
-      traffic_.NoteBoot(server, !world.disk(server).snapshot.empty(), world.now());
+    if (event != "boot") return;
+    traffic_.NoteBoot(server, !world.disk(server).snapshot.empty(), world.now());
+    situations_.Booted(server);
   };
   return {.servers = options_.servers,
           .reliable = options_.reliable,
@@ -52,13 +54,15 @@ Cluster::Options CoordCluster::OptionsOfServers() {
 CoordCluster::CoordCluster(sim::World& world, const Options& options)
     : options_(options),
       machines_(world, all_servers() + options.clients + 1),
+      situations_(world, &servers_, all_servers(), options.session_timeout),
       servers_(machines_, 0, OptionsOfServers()) {
-  if (KeepsTraffic()) {
-    machines_.SetWatch([this, &world](const labrpc::Call& call) {
-      traffic_.Observe(call, world.now());
-      clerks_.Observe(call, world.now());
-    });
-  }
+  machines_.SetWatch([this, &world, keeps_traffic = KeepsTraffic()](const labrpc::Call& call) {
+    situations_.Observe(call);
+    CheckPause(call);
+    if (!keeps_traffic) return;
+    traffic_.Observe(call, world.now());
+    clerks_.Observe(call, world.now());
+  });
   machines_.Add({.first = options.servers,
                  .count = options.observers,
                  .output =
@@ -90,43 +94,19 @@ CoordCluster::~CoordCluster() {
   EndWork();
   if (is_failing_) sim::SleepFor(kLongerThanAnyRun);  // another fiber is about to end the run
   if (options_.only_locks) return;
+  sim::World& world = servers_.world();
+  if (world.choices("end").Chance(1, 4, "restart")) RestartServers();
   Do(reader(), coord::Sync());
-  ReadTree("/");
+  ReadTree();
   for (const int client : watching_) Do(client, coord::Sync());  // now it has heard all events
-  if (options_.max_raft_state > 0) servers_.CheckCompacts(options_.max_raft_state);
+  ReadHomes();
+  CheckSnapshots();
   claims_.Check();
   CheckHistory();
-  sim::World& world = servers_.world();
+  coord_situations::FindInHistory(calls_, {ended_, closed_, options_.session_timeout});
   world.stats()["operations"] = std::ssize(calls_);
   world.SetLastRows([calls = std::move(calls_), ended = std::move(ended_)](
                         viewer::Recording& recording) { RecordOrder(calls, ended, recording); });
-}
-
-void CoordCluster::FindEnds() {
-  for (auto& [client, zxid] : ended_) {
-    // The last change of the home's children that a client has made, and the last one of all.
-    const std::string home = HomeOf(client);
-    int64_t known = 0, last = 0;
-    for (const TreeCall& call : calls_) {
-      for (size_t i = 0; i < call.answers.size(); ++i) {
-        const Operation& operation = call.operations[i];
-        const Answer& answer = call.answers[i];
-        if (answer.code != Code::kOk) continue;
-        if (operation.path == home) last = std::max(last, answer.stat.pzxid);
-        const bool is_change = operation.kind == Operation::Kind::kCreate ||
-                               operation.kind == Operation::Kind::kDelete;
-        if (is_change && operation.path.starts_with(home)) known = std::max(known, answer.zxid);
-      }
-    }
-    if (last > known) zxid = last;
-  }
-}
-
-void CoordCluster::ReadTree(const std::string& path) {
-  const std::vector<Answer> answers = Do(reader(), {coord::Children(path), coord::Get(path)});
-  for (const std::string& name : answers[0].children) {
-    ReadTree(absl::StrCat(path == "/" ? "" : path, "/", name));
-  }
 }
 
 std::string CoordCluster::NewText() { return absl::StrCat("x", ++texts_made_, "y"); }
@@ -149,6 +129,11 @@ void CoordCluster::BootObserver(int observer) {
   traffic_.NoteBoot(observer, false, servers_.world().now());
   servers_.world().Boot(observer, options_.servers,
                         labgob::Encode(coord::ProgramConfig{.observes = true}));
+}
+
+void CoordCluster::RestartServers() {
+  for (int server = 0; server < options_.servers; ++server) servers_.Crash(server);
+  for (int server = 0; server < options_.servers; ++server) servers_.RestartAndConnect(server);
 }
 
 void CoordCluster::RestartObserver(int observer) {
@@ -178,7 +163,8 @@ void CoordCluster::Restart(int client) {
   for (int observer = options_.servers; observer < all_servers(); ++observer) {
     servers.insert(servers.begin() + 1, observer);
   }
-  const absl::Duration timeout = client == reader() ? kLongerThanAnyRun : options_.session_timeout;
+  absl::Duration timeout = client == reader() ? kLongerThanAnyRun : options_.session_timeout;
+  if (options_.other_timeouts.contains(client)) timeout = options_.other_timeouts.at(client);
   const coord::ProgramConfig config{.servers = servers,
                                     .session_timeout_millis = absl::ToInt64Milliseconds(timeout)};
   servers_.world().Boot(NodeOf(client), options_.servers, labgob::Encode(config));
@@ -187,12 +173,19 @@ void CoordCluster::Restart(int client) {
 void CoordCluster::Close(int client, absl::Duration limit) {
   RecordClose(servers_.world(), NodeOf(client));
   MayEnd(client);
-  closing_[client] = servers_.world().now();
+  const sim::Nanos since = closing_[client] = servers_.world().now();
   const auto reply = servers_.network().Ask(NodeOf(client), "Judge.Close",
                                             labgob::Encode(coord::CloseArgs{}), limit);
   if (!reply.has_value()) FailForOpenClose(client);
   closing_.erase(client);
   closed_.insert(client);
+  if (options_.only_locks) return;
+  const std::vector<Operation> look = {coord::Sync(), coord::Children(HomeOf(client))};
+  if (Call(reader(), look, limit).back().children.empty()) return;
+  Fail(coord_rules::kClose,
+       absl::StrFormat("client %d's Close() has returned, and its ephemeral nodes are still there",
+                       client),
+       [&](const auto& run) { return coord_diagnosis::OpenAfterClose(run, client, since); });
 }
 
 // ---- Work in the background. ----

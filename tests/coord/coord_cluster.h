@@ -3,8 +3,8 @@
 // Lab 5 as a test sees it: a cluster of servers (cluster.h), and clients. Each client's clerk begins at a
 // server of its own.
 //
-// At the end of a test all faults end. A last client then syncs and reads the whole tree, and all
-// answers of the test must be right (tree_history.h). Tests write only texts of NewText.
+// At the end of a test all faults end, and on some seeds all servers restart. A last client then syncs and
+// reads the whole tree, and all answers of the test must be right (tree_history.h). Tests write only texts of NewText.
 //
 // The judge must know when a session has ended. So a client whose session may end has a home, a node of
 // its own, and makes its ephemeral nodes only there. The home's Stat names the last change of its children.
@@ -26,9 +26,11 @@
 #include "absl/time/time.h"
 #include "coord/operation.h"
 #include "tests/cluster/clerk_watch.h"
-#include "tests/coord/evidence.h"
+#include "tests/cluster/pause_budget.h"
+#include "tests/coord/diagnosis/evidence.h"
+#include "tests/coord/diagnosis/traffic.h"
 #include "tests/coord/rules.h"
-#include "tests/coord/traffic.h"
+#include "tests/coord/situations/message_watch.h"
 #include "tests/coord/tree_history.h"
 #include "tests/harness/machines.h"
 #include "tests/raft/claims.h"
@@ -51,6 +53,7 @@ class CoordCluster {
     absl::Duration session_timeout = kLongerThanAnyRun;
     // 5D: the clients use the lock, which changes the tree in its own way. So nobody checks the tree.
     bool only_locks = false;
+    std::map<int, absl::Duration> other_timeouts = {};  // by client, in place of `session_timeout`
   };
 
   // Boots all servers, and a clerk for each client. All can reach each other.
@@ -74,6 +77,8 @@ class CoordCluster {
   void ConnectObserver(int observer, const std::vector<int>& servers) {
     Connect(observer, servers);
   }
+  // All servers lose their power, and boot again.
+  void RestartServers();
   // The observer loses its power, and boots again.
   void RestartObserver(int observer);
   // The client's requests arrive, but it hears no server.
@@ -84,7 +89,8 @@ class CoordCluster {
   void Crash(int client);
   // Boots a client's machine again. It has a new session.
   void Restart(int client);
-  // Ends the client's session by Clerk::Close.
+  // Ends the client's session by Clerk::Close. Its home must be empty then. Only one client at a
+  // time may do this.
   void Close(int client, absl::Duration limit = kLongestCall);
 
   // The path of the client's home, and that of a new node in it.
@@ -101,7 +107,9 @@ class CoordCluster {
 
   // True if the client has heard an event since its last call. It calls nobody now.
   bool HearsEvent(int client);
-  // The same, but returns the events, and leaves them out of the history.
+  // The same for an event of this path, since the client's last watched read of it.
+  bool HasHeard(int client, const std::string& path);
+  // The same as HearsEvent, but returns the events, and leaves them out of the history.
   std::vector<coord::Event> TakeEvents(int client);
   // The last operation of this client. REQUIRES: it has made a call.
   TreePlace LastPlace(int client) const;
@@ -119,6 +127,9 @@ class CoordCluster {
   bool is_ending() const { return is_ending_; }
   // Clients that wait for each other need more time: EndWork() begins its wait again.
   void NoteProgress() { progress_at_ = sim::Now(); }
+
+  // Waits for the time of coord_rules::kPauses. Meanwhile, all machines must pause between their tries.
+  void CheckPauses();
 
   // Fails the run.
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
@@ -141,6 +152,8 @@ class CoordCluster {
                                   absl::Duration limit);
   void CheckReplicated(size_t call);
   void CheckEvents(size_t call);
+  void CheckSnapshots();
+  void CheckPause(const labrpc::Call& call);
   void CheckClosed(size_t call);
   // REQUIRES: no call is open, and the whole tree was read.
   void CheckHistory();
@@ -152,8 +165,9 @@ class CoordCluster {
   Cluster::Options OptionsOfServers();
   [[noreturn]] void FailForLateness(const TreeCall& call);
   void Record(const TreeCall& call);
-  // Reads the node and all below it.
-  void ReadTree(const std::string& path);
+  void ReadTree();
+  // A session may end while the tree is read. So the homes are read last.
+  void ReadHomes();
   // Finds the changes that ended sessions, after the whole tree was read.
   void FindEnds();
 
@@ -161,6 +175,8 @@ class CoordCluster {
   Machines machines_;
   Traffic traffic_;
   ClerkWatch clerks_;
+  PauseBudget* pauses_ = nullptr;  // during CheckPauses()
+  coord_situations::MessageWatch situations_;
   Cluster servers_;
   std::vector<TreeCall> calls_;
   EndedSessions ended_;

@@ -12,9 +12,11 @@
 #include "absl/strings/str_format.h"
 #include "coord/program.h"
 #include "labgob/labgob.h"
+#include "tests/cluster/shown.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
+#include "tests/coord/steps.h"
 #include "tests/coord/tree_text.h"
 #include "tests/coord/watch_history.h"
 
@@ -116,6 +118,25 @@ void CoordCluster::CheckHistory() {
     if (TreeReport told = CheckTree(calls_, ended_); told.rule != nullptr) report = std::move(told);
   }
   FailForHistory(report);
+}
+
+void CoordCluster::CheckPauses() {
+  PauseBudget budget(coord_rules::kPauses);
+  for (sim::NodeId node = 0; node <= NodeOf(reader()); ++node) budget.Begin(node);
+  pauses_ = &budget;
+  sim::SleepFor(coord_rules::kPauses.time(1));
+  pauses_ = nullptr;
+}
+
+void CoordCluster::CheckPause(const labrpc::Call& call) {
+  if (pauses_ == nullptr || !IsOfService(call)) return;
+  if (pauses_->Spend(call, machines_.world().now())) return;
+  Fail(coord_rules::kPauses,
+       absl::StrFormat(
+           "the %s on n%d has called %s of n%d more than %d times without a pause, while "
+           "no server leads. Let it sleep after each round through the servers",
+           call.from < all_servers() ? "server" : "clerk", call.from, shown::Name(call.method),
+           call.to, coord_rules::kPauses.count()));
 }
 
 void CoordCluster::CheckEvents(size_t call) {

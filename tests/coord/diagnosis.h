@@ -14,19 +14,19 @@
 
 #include "sim/failure.h"
 #include "tests/cluster/clerk_watch.h"
-#include "tests/coord/evidence.h"
+#include "tests/coord/diagnosis/evidence.h"
 #include "tests/coord/tree_history.h"
 
 namespace tests::coord_diagnosis {
 
-// --- diagnosis_of_calls.cc ---
+// --- diagnosis/calls.cc ---
 
 // The call has not returned. `clerk` is the clerk's part of the chain.
 sim::Diagnosis LateCall(const Evidence& run, const TreeCall& call, const ClerkBlock& clerk);
 // The observer's copy is old.
 sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer);
 
-// --- diagnosis_of_answers.cc ---
+// --- diagnosis/answers.cc ---
 
 // REQUIRES: the report is illegal.
 sim::Diagnosis WrongHistory(const Evidence& run, const TreeReport& report);
@@ -37,7 +37,7 @@ sim::Diagnosis WrongCount(const Evidence& run, const TreeCall& call);
 // The operation was carried out after the end of its session.
 sim::Diagnosis AnswerAfterEnd(const Evidence& run, const TreePlace& place);
 
-// --- diagnosis_of_sessions.cc ---
+// --- diagnosis/sessions.cc ---
 
 // The client's session has ended, although no fault allows that.
 sim::Diagnosis EarlyEnd(const Evidence& run, int client);
@@ -46,7 +46,7 @@ sim::Diagnosis LateEnd(const Evidence& run, int client, bool is_gone_at_leader);
 // The client has called Close() at `since`, and its nodes are still there.
 sim::Diagnosis OpenAfterClose(const Evidence& run, int client, sim::Nanos since);
 
-// --- diagnosis_of_events.cc ---
+// --- diagnosis/events.cc ---
 
 // The watch of this read has had no event, although the change was committed by `changed`.
 sim::Diagnosis LateEvent(const Evidence& run, const TreePlace& watch, sim::Nanos changed);
@@ -56,7 +56,7 @@ sim::Diagnosis EventAfterAnswer(const Evidence& run, const TreePlace& watch,
 // The client has heard the event before this call returned.
 sim::Diagnosis FalseEvent(const Evidence& run, size_t call, const coord::Event& event);
 
-// --- diagnosis_of_locks.cc ---
+// --- diagnosis/locks.cc ---
 
 struct LockScene {
   struct Node {

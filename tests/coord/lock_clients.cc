@@ -9,6 +9,7 @@
 #include "labgob/labgob.h"
 #include "sim/rules.h"
 #include "tests/coord/rules.h"
+#include "tests/coord/situations.h"
 
 namespace tests {
 namespace {
@@ -46,6 +47,15 @@ LockClients::~LockClients() {
 }
 
 void LockClients::FailForLateness(int client) {
+  if (open_.at(client) == Function::kHolder) {
+    cluster_.Fail(coord_rules::kLockProgress,
+                  absl::StrFormat("client %d's Holder() has not returned after %s, though all "
+                                  "servers are up and connected",
+                                  client, absl::FormatDuration(kLongestTurn)),
+                  [](const auto&) {
+                    return sim::Diagnosis{.step = "Holder(): it does not wait for a release"};
+                  });
+  }
   FailForStuckLock(
       coord_rules::kLockProgress,
       absl::StrFormat("client %d's %s has not returned after %s, though all servers are "
@@ -103,10 +113,13 @@ std::optional<LockReply> LockClients::Ask(int client, Function function, absl::D
 
 bool LockClients::Acquire(int client, absl::Duration limit) {
   if (restarted_.contains(client)) restarted_[client] = true;
+  coord_situations::kWaits.ReachIf(owner_.value_or(client) != client);
+  calls_before_[client] = CallsOf(client);
   const std::optional<LockReply> reply = Use(client, Function::kAcquire, limit);
   if (!reply.has_value()) return false;
   if (!reply->is_true) {
     CheckEnded(client);
+    coord_situations::kWaiterRefused.Reach();
     return false;
   }
   if (ended_.contains(client)) {
@@ -117,7 +130,12 @@ bool LockClients::Acquire(int client, absl::Duration limit) {
           return coord_diagnosis::UnnoticedEnd(run, client, ended_[client]);
         });
   }
+  if (owner_.value_or(client) != client) {
+    coord_situations::kLockTaken.Reach();
+    coord_situations::kTimeout.Reach();
+  }
   holding_.insert(client);
+  doubting_.erase(client);
   owner_ = client;
   ++turns_;
   cluster_.NoteProgress();
@@ -147,8 +165,25 @@ void LockClients::CheckEnded(int client) {
                 [client](const auto& run) { return coord_diagnosis::EarlyEnd(run, client); });
 }
 
+int64_t LockClients::CallsOf(int client) {
+  return cluster_.servers().network().sent(cluster_.NodeOf(client));
+}
+
+void LockClients::NoteRelease(int client) {
+  constexpr int64_t kFirstCalls = 3;
+  coord_situations::kReleaseInDoubt.ReachIf(doubting_.contains(client));
+  int waiters = 0;
+  for (const auto& [other, function] : open_) {
+    if (function != Function::kAcquire) continue;
+    coord_situations::kLongQueue.ReachIf(++waiters >= 10);
+    coord_situations::kReleaseDuringAcquire.ReachIf(CallsOf(other) - calls_before_[other] <=
+                                                    kFirstCalls);
+  }
+}
+
 void LockClients::Release(int client) {
   if (holding_.erase(client) == 0) return;
+  NoteRelease(client);
   if (owner_ == client) owner_.reset();
   const std::optional<LockReply> reply = Use(client, Function::kRelease, LimitOfShortCalls());
   if (reply.has_value() && Holds(client)) {
@@ -165,7 +200,10 @@ bool LockClients::Holds(int client) {
   const int life = world.incarnation(node);
   const std::optional<LockReply> reply =
       Ask(client, Function::kHolds, coord_rules::kHoldsAtOnce.time());
-  if (reply.has_value()) return reply->is_true;
+  if (reply.has_value()) {
+    if (!reply->is_true && owner_ == client) doubting_.insert(client);
+    return reply->is_true;
+  }
   if (world.incarnation(node) == life && world.up(node) && !paused_.contains(client)) {
     cluster_.Fail(coord_rules::kHoldsAtOnce,
                   absl::StrFormat("client %d's Holds() has not returned after %s. It calls no "
@@ -207,6 +245,7 @@ void LockClients::CheckHolder(int client) {
   if (!reply.has_value() || !has_owner || turns_ != turns || owner_ != owner || !Holds(*owner)) {
     return;
   }
+  coord_situations::kHolderAsked.Reach();
   const std::string name = NameOfClient(*owner);
   if (reply->holder == name) return;
   cluster_.Fail(coord_rules::kHolderName,
@@ -278,6 +317,7 @@ void LockClients::AwaitRefusal(int client) {
 void LockClients::Close(int client) {
   if (owner_ == client) owner_.reset();
   cluster_.Close(client);
+  coord_situations::kClose.Reach();
   NoteEnd(client);
   if (Holds(client)) {
     cluster_.Fail(
@@ -296,10 +336,15 @@ void LockClients::Pause(int client) {
 void LockClients::Resume(int client) {
   cluster_.servers().world().Resume(cluster_.NodeOf(client));
   paused_.erase(client);
-  if (owner_.has_value() && *owner_ != client) CheckAlone(*owner_);
+  if (!owner_.has_value() || *owner_ == client) return;
+  coord_situations::kHolderResumes.ReachIf(holding_.contains(client));
+  CheckAlone(*owner_);
 }
 
 void LockClients::Restart(int client) {
+  coord_situations::kHolderCrashes.ReachIf(owner_ == client);
+  coord_situations::kWaiterCrashes.ReachIf(open_.contains(client) &&
+                                           open_[client] == Function::kAcquire);
   open_.erase(client);
   ended_.erase(client);
   restarted_[client] = false;

@@ -88,6 +88,9 @@ class LockClients {
   // REQUIRES: no client has the lock, or wants it.
   void CheckNoHolder();
   absl::Duration LimitOfShortCalls() const;
+  // For situations.h.
+  int64_t CallsOf(int client);
+  void NoteRelease(int client);
 
   // --- lock_failures.cc ---
   std::string NameOfClient(int client) const;
@@ -108,6 +111,9 @@ class LockClients {
   std::set<int> holding_;            // between Acquire and Release, even if they have lost the lock
   std::optional<int> owner_;  // the last client that got the lock, until it begins to release it
   int64_t turns_ = 0;         // how often a client has got the lock
+  // For situations.h:
+  std::map<int, int64_t> calls_before_;  // by client: the calls before its last Acquire()
+  std::set<int> doubting_;               // Holds() was false since the client has got the lock
 };
 
 }  // namespace tests

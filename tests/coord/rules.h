@@ -34,12 +34,22 @@ inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",
 inline constexpr Rule kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
     "Reads are answered from the local copy. The servers make less than one call for every {0} "
     "reads.", {2}};
+inline constexpr Rule kPauses{"coord.pauses", kBudget, "5A", "this lab",
+    "While one client waits and no server leads, a clerk or server calls a server at most {0} times "
+    "within {1} if it makes no pause of {2} or more. Raft's calls do not count.",
+    {150, absl::Seconds(1), absl::Milliseconds(1)}};
+inline constexpr Rule kQuickWrites{"coord.quick-writes", kBudget, "5A", "this lab",
+    "Without faults, a write at the leader takes at most {0} on average.",
+    {absl::Milliseconds(300)}};
+inline constexpr Rule kNoSnapshots{"coord.no-snapshots", kBudget, "5A", "coord/coord_server.h",
+    "A server makes no snapshot if it has no limit for Raft's state."};
 
 inline constexpr Rule kSessionLives{"coord.session-lives", kLinearizability, "5B", "this lab",
     "A session does not end while its clerk reaches a working server. Timeouts are {0} or longer.",
     {absl::Seconds(1)}};
 inline constexpr Rule kSessionTimeout{"coord.session-timeout", kSafety, "5B", "this lab",
-    "Ephemeral nodes stay for at least the session's timeout after the client's last write."};
+    "Ephemeral nodes stay for at least the session's timeout after the client's last write. "
+    "A new leader gives each client its full timeout."};
 inline constexpr Rule kSessionEnds{"coord.session-ends", kLiveness, "5B", "this lab",
     "The ephemeral nodes of a silent client are gone after {0} times the session's timeout, plus "
     "{1}.", {2, absl::Seconds(5)}};
@@ -52,6 +62,12 @@ inline constexpr Rule kToldOfEnd{"coord.told-of-end", kSafety, "5B", "this lab",
 inline constexpr Rule kSessionStaysEnded{
     "coord.session-stays-ended", kLinearizability, "5B", "this lab",
     "After the answer kSessionEnded, no operation of that client is carried out."};
+inline constexpr Rule kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this lab",
+    "A clerk makes at most {0} calls a second while its client calls nothing and has no watch.",
+    {150}};
+inline constexpr Rule kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
+    "Ended sessions cause no work. While clients call nothing, and only sessions with long "
+    "timeouts are left, the log grows by at most {0} entries a second.", {25}};
 
 inline constexpr Rule kEventHasWatch{"coord.event-has-watch", kLinearizability, "5C", "this lab",
     "A client hears only of changes that end one of its watches."};
@@ -80,8 +96,12 @@ inline constexpr Rule kLockPasses{"coord.lock-passes", kLiveness, "5D", "this la
     "A waiting client gets the lock within {0} after the holder has released it. If a holder or "
     "waiter has crashed or is cut off, the time of coord.session-ends is added.", {absl::Seconds(10)}};
 inline constexpr Rule kLockProgress{"coord.lock-progress", kLiveness, "5D", "this lab",
-    "Each function of a free lock returns within {0} while all servers are connected.",
+    "Each function of a free lock returns within {0} while all servers are connected. So does "
+    "Holder() while a client holds the lock.",
     {absl::Seconds(20)}};
+inline constexpr Rule kQuietWaiter{"coord.quiet-waiter", kBudget, "5D", "this lab",
+    "While another client keeps the lock, a waiting client makes at most {0} calls in {1}.",
+    {100, absl::Milliseconds(200)}};
 inline constexpr Rule kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
     "A release wakes one client. On average, the other waiting clients make at most one more "
     "call for every {0} releases than in an equally long time without a release.", {2}};

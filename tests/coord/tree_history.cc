@@ -218,13 +218,17 @@ class Replay {
     return std::nullopt;
   }
 
-  // The service chooses the number of a session, but only once.
+  // The service chooses the number of a session, but only once, and not for two sessions.
   std::string DifferenceOfOwners(const Answer& given, const Answer& right) {
     if (right.stat.ephemeral_owner == 0) return "";
     const int64_t owner = given.stat.ephemeral_owner;
     const int64_t first = owners_.try_emplace(right.stat.ephemeral_owner, owner).first->second;
-    if (owner == first) return "";
-    return absl::StrFormat("stat.ephemeral_owner %d, and not %d as before", owner, first);
+    if (owner != first) {
+      return absl::StrFormat("stat.ephemeral_owner %d, and not %d as before", owner, first);
+    }
+    const auto has_it = [owner](const auto& session) { return session.second == owner; };
+    if (std::ranges::count_if(owners_, has_it) == 1) return "";
+    return absl::StrFormat("stat.ephemeral_owner %d, which another session has, too", owner);
   }
 
   TreeReport WrongAnswer(const Step& step, const std::string& difference) const {

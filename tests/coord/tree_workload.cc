@@ -2,10 +2,12 @@
 
 #include "tests/coord/tree_workload.h"
 
+#include <algorithm>
 #include <array>
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/homes.h"
 #include "tests/coord/rules.h"
@@ -15,12 +17,6 @@ namespace {
 
 constexpr int kClients = 5;
 constexpr const char* kPaths[] = {"/a", "/b", "/a/c", "/a/d", "/b/c", "/a/c/e"};
-
-void BeginClients(CoordCluster& cluster) {
-  for (int client = 0; client < kClients; ++client) {
-    cluster.BeginWork(client, [&cluster, client] { WorkAtRandom(cluster, client); });
-  }
-}
 
 uint64_t DrawShare(sim::Choices& chance, const std::array<uint64_t, 3>& shares) {
   return shares[chance.Choose(shares.size(), "share")];
@@ -83,12 +79,13 @@ void WorkAtRandom(CoordCluster& cluster, int client) {
 Workload::Workload(CoordCluster& cluster, const Features& features)
     : cluster_(cluster),
       features_(features),
-      chance_(cluster.servers().world().choices("workload")),
-      longer_lists_(DrawShare(chance_, {0, 4, 8})),
+      chance_(cluster.servers().world().choices("workload " + features.name)),
+      longer_lists_(DrawShare(chance_, {0, 4, 10})),
       more_reads_(DrawShare(chance_, {0, 0, 4})),
       nonsense_(DrawShare(chance_, {0, 1, 3})),
       unusual_texts_(DrawShare(chance_, {0, 2, 8})),
-      closes_at_(sim::Now() + absl::Seconds(2 + chance_.Choose(12, "close"))) {}
+      longest_list_(DrawShare(chance_, {2, 4, 12})),
+      closes_at_(sim::Now() + absl::Seconds(2 + chance_.Choose(10, "close"))) {}
 
 // Client 0 makes ephemeral nodes at home, and the others read the home.
 coord::Operation Workload::DrawAtHome(int client) {
@@ -120,9 +117,8 @@ coord::Operation Workload::Draw(int client) {
 }
 
 void Workload::Work(int client, uint64_t most_millis) {
-  constexpr size_t kLongestList = 4;
   std::vector<coord::Operation> operations = {Draw(client)};
-  while (operations.size() < kLongestList && chance_.Chance(longer_lists_, 16, "more")) {
+  while (operations.size() < longest_list_ && chance_.Chance(longer_lists_, 16, "more")) {
     operations.push_back(Draw(client));
   }
   cluster_.DoSometime(client, operations);
@@ -130,19 +126,34 @@ void Workload::Work(int client, uint64_t most_millis) {
   SleepMillis(1 + static_cast<int64_t>(chance_.Choose(most_millis, "pause")));
 }
 
+void Workload::MayClose(int client) {
+  if (sim::Now() < closes_at_) return;
+  closes_at_ = absl::InfiniteFuture();
+  cluster_.Close(client, kLongerThanAnyRun);
+  cluster_.DoSometime(client, {coord::Sync()});
+}
+
 void Workload::Begin(int clients, uint64_t most_millis) {
+  if (chance_.Chance(1, 4, "few clients")) clients = std::min(clients, 2);
   for (int client = 0; client < clients; ++client) {
     cluster_.BeginOnce(client, [this, client, most_millis] {
-      const bool closes = features_.has_sessions && client == 0;
-      if (closes) cluster_.DoSometime(0, {coord::Create(CoordCluster::HomeOf(0), "")});
-      while (!cluster_.is_ending() && !(closes && sim::Now() >= closes_at_)) {
+      const bool may_end = features_.has_sessions && client == 0;
+      if (may_end) {
+        cluster_.MayEnd(0);
+        cluster_.DoSometime(
+            0, {coord::Create(CoordCluster::HomeOf(0), ""), NewEphemeral(cluster_, 0)});
+      }
+      while (!cluster_.is_ending()) {
+        if (may_end) MayClose(0);
         Work(client, most_millis);
       }
-      if (cluster_.is_ending()) return;
-      cluster_.Close(0, kLongerThanAnyRun);
-      Work(0, most_millis);
     });
   }
+}
+
+std::map<int, absl::Duration> DrawTimeouts(sim::World& world) {
+  const bool is_short = world.choices("workload").Chance(1, 2, "short timeout");
+  return {{0, is_short ? coord_rules::kSessionLives.time() : kLongerThanAnyRun}};
 }
 
 void RunTreeWorkload(sim::World& world, const TreeWorkload& workload) {
@@ -150,9 +161,12 @@ void RunTreeWorkload(sim::World& world, const TreeWorkload& workload) {
                                .reliable = !workload.unreliable,
                                .max_raft_state = workload.max_raft_state});
   Cluster& servers = cluster.servers();
-  BeginClients(cluster);
-  for (int second = 0; second < 8; ++second) {
-    SleepMillis(1000);
+  Workload clients(
+      cluster, {.name = absl::StrCat(workload.unreliable, workload.crashes, workload.partitions)});
+  // Without snapshots, each save has the whole log. So a long log is dear.
+  clients.Begin(kClients, workload.max_raft_state > 0 ? 150 : 250);
+  for (int second = 0; second < 7; ++second) {
+    SleepMillis(workload.crashes ? 800 : 1000);
     if (workload.partitions) servers.PartitionAtRandom();
     if (!workload.crashes) continue;
     const int victim = static_cast<int>(cluster.chance().Choose(5, "victim"));
@@ -160,19 +174,24 @@ void RunTreeWorkload(sim::World& world, const TreeWorkload& workload) {
     SleepMillis(200);
     servers.RestartAndConnect(victim);
   }
-  if (!workload.crashes) return;
-  for (int server = 0; server < servers.size(); ++server) servers.Crash(server);
-  SleepMillis(500);
+  if (workload.crashes) {
+    for (int server = 0; server < servers.size(); ++server) servers.Crash(server);
+    SleepMillis(500);
+  }
+  cluster.EndWork();
 }
 
 void RunTreeSwarm(sim::World& world, int64_t max_raft_state) {
-  const Forecast forecast = DrawForecast(world, {.crashes = true, .slow_disks = true});
-  CoordCluster cluster(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
+  const int servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3;
+  const Forecast forecast = DrawForecast(
+      world,
+      {.crashes = true, .slow_disks = true, .stream = max_raft_state > 0 ? "snapshots" : "test"});
+  CoordCluster cluster(world, {.servers = servers,
                                .clients = kClients,
                                .max_raft_state = max_raft_state,
                                .slowest_save = forecast.slowest_save});
   Weather weather(cluster.servers(), forecast);
-  Workload workload(cluster, {});
+  Workload workload(cluster, {.name = absl::StrCat("swarm ", max_raft_state)});
   workload.Begin(kClients, 150);
   SleepMillis(10'000);
   weather.End();

@@ -5,8 +5,12 @@
 #ifndef RAFTLAB_TESTS_COORD_TREE_WORKLOAD_H_
 #define RAFTLAB_TESTS_COORD_TREE_WORKLOAD_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <map>
+#include <string>
 
+#include "absl/time/time.h"
 #include "coord/operation.h"
 #include "sim/world/world.h"
 #include "tests/coord/coord_cluster.h"
@@ -15,24 +19,28 @@ namespace tests {
 
 // An operation on one of six nodes. Some of them fail.
 coord::Operation RandomOperation(CoordCluster& cluster);
-// One to three of them at once. A pause may follow.
+// One to three of them at once. A pause may follow. Workload has more kinds of call.
 void WorkAtRandom(CoordCluster& cluster, int client);
 
-// Random calls of a kind that each seed draws anew: the lengths of lists, the share of reads, unusual
-// texts, and requests that make no sense.
+// Random calls of a kind that each seed draws anew: the number of clients, the lengths of lists, the
+// share of reads, unusual texts, and requests that make no sense.
 class Workload {
  public:
   struct Features {
-    bool has_sessions =
-        false;  // ephemeral nodes; client 0 makes them at home, and may call Close()
+    // Ephemeral nodes. Client 0 makes them at home, and its session may end.
+    bool has_sessions = false;
     bool has_watches = false;
+    // Tests with different names draw different workloads from the same seed.
+    std::string name = {};
   };
   // REQUIRES: the object lives until CoordCluster::EndWork() has returned.
   Workload(CoordCluster& cluster, const Features& features);
 
   // One call, and a pause of less than `most_millis`.
   void Work(int client, uint64_t most_millis);
-  // The clients from 0 on work in the background.
+  // Closes the client's session, if the drawn time has come. Only one client does this.
+  void MayClose(int client);
+  // Up to this number of clients work in the background, from 0 on.
   void Begin(int clients, uint64_t most_millis);
 
  private:
@@ -47,8 +55,12 @@ class Workload {
   const uint64_t more_reads_;
   const uint64_t nonsense_;
   const uint64_t unusual_texts_;
-  const absl::Time closes_at_;
+  const size_t longest_list_;
+  absl::Time closes_at_;
 };
+
+// The timeout of client 0 for a Workload with sessions. On half of the seeds it is short.
+std::map<int, absl::Duration> DrawTimeouts(sim::World& world);
 
 struct TreeWorkload {
   bool unreliable = false;     // the network loses and delays messages
@@ -56,10 +68,10 @@ struct TreeWorkload {
   bool partitions = false;     // the servers are split at random, about once a second
   int64_t max_raft_state = 0;  // bytes; 0: no snapshots
 };
-// Five clients work for eight seconds.
+// Up to five clients work for seven seconds.
 void RunTreeWorkload(sim::World& world, const TreeWorkload& workload);
 
-// Five clients work for ten seconds of weather that each seed draws anew (weather.h). Without
+// Up to five clients work for ten seconds of weather that each seed draws anew (weather.h). Without
 // snapshots, a text of the largest size follows.
 void RunTreeSwarm(sim::World& world, int64_t max_raft_state);
 

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/coord/evidence.h"
+#include "tests/coord/diagnosis/evidence.h"
 
 #include <algorithm>
 #include <set>

@@ -2,8 +2,8 @@
 //
 // Keeps the calls and the applied entries of lab 5's service, for the report of a failure.
 
-#ifndef RAFTLAB_TESTS_COORD_TRAFFIC_H_
-#define RAFTLAB_TESTS_COORD_TRAFFIC_H_
+#ifndef RAFTLAB_TESTS_COORD_DIAGNOSIS_TRAFFIC_H_
+#define RAFTLAB_TESTS_COORD_DIAGNOSIS_TRAFFIC_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -57,4 +57,4 @@ struct Traffic {
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_COORD_TRAFFIC_H_
+#endif  // RAFTLAB_TESTS_COORD_DIAGNOSIS_TRAFFIC_H_

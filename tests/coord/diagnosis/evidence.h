@@ -5,8 +5,8 @@
 // A student chooses the messages. So the judge looks only for the paths and texts that it has given to
 // a clerk, and for the field `answers` of the skeleton's reply. Without them, a diagnosis says less.
 
-#ifndef RAFTLAB_TESTS_COORD_EVIDENCE_H_
-#define RAFTLAB_TESTS_COORD_EVIDENCE_H_
+#ifndef RAFTLAB_TESTS_COORD_DIAGNOSIS_EVIDENCE_H_
+#define RAFTLAB_TESTS_COORD_DIAGNOSIS_EVIDENCE_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -20,7 +20,7 @@
 #include "coord/operation.h"
 #include "raft/apply.h"
 #include "tests/cluster/shown.h"
-#include "tests/coord/traffic.h"
+#include "tests/coord/diagnosis/traffic.h"
 #include "tests/coord/tree_history.h"
 
 namespace tests::coord_diagnosis {
@@ -101,4 +101,4 @@ void Append(std::vector<std::string>& sentences, const std::vector<std::string>&
 
 }  // namespace tests::coord_diagnosis
 
-#endif  // RAFTLAB_TESTS_COORD_EVIDENCE_H_
+#endif  // RAFTLAB_TESTS_COORD_DIAGNOSIS_EVIDENCE_H_

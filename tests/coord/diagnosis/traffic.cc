@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/coord/traffic.h"
+#include "tests/coord/diagnosis/traffic.h"
 
 namespace tests {
 namespace {

@@ -1,0 +1,78 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/coord/steps.h"
+
+#include "absl/strings/str_format.h"
+#include "tests/cluster/calls.h"
+#include "tests/coord/diagnosis.h"
+#include "tests/coord/rules.h"
+
+namespace tests {
+
+bool IsOfService(const labrpc::Call& call) { return !call.method.starts_with("Raft."); }
+
+int64_t RandomMillis(CoordCluster& cluster, uint64_t most) {
+  return static_cast<int64_t>(cluster.chance().Choose(most, "pause"));
+}
+
+void FillLog(CoordCluster& cluster, int client) {
+  for (int i = 0; i < 2; ++i) {
+    cluster.Do(client, coord::Set("/", cluster.NewText() + std::string(kSmallRaftState, 'z')));
+  }
+  cluster.Do(client, coord::Set("/", cluster.NewText()));
+}
+
+OldRequests::OldRequests(CoordCluster& cluster) : network_(cluster.servers().network()) {
+  network_.Hold([this](const labrpc::Call& call) {
+    if (IsRequest(call) && IsOfService(call)) requests_.push_back(call);
+    return false;
+  });
+}
+
+void OldRequests::Repeat() {
+  Stop();
+  for (const labrpc::Call& request : requests_) network_.RepeatAfterRestart(request);
+  SleepMillis(300);
+}
+
+void CheckLives(CoordCluster& cluster, int client, const sim::Rule& rule, std::string_view why) {
+  if (cluster.Do(client, coord::Sync()).code != coord::Code::kSessionEnded) return;
+  cluster.Fail(rule, absl::StrFormat("client %d's session has ended, though %s", client, why),
+               [client](const auto& run) { return coord_diagnosis::EarlyEnd(run, client); });
+}
+
+void CheckQuiet(CoordCluster& cluster, int client) {
+  const labrpc::Network& network = cluster.servers().network();
+  const int64_t before = network.sent(cluster.NodeOf(client));
+  SleepMillis(1000);
+  const int64_t calls = network.sent(cluster.NodeOf(client)) - before;
+  if (calls <= coord_rules::kQuietClerk.count()) return;
+  cluster.Fail(coord_rules::kQuietClerk,
+               absl::StrFormat("client %d has called nothing for a second, and has no open watch. "
+                               "But its clerk has made %d calls",
+                               client, calls),
+               [](const auto&) {
+                 return sim::Diagnosis{
+                     .step = "the loops of the clerk's own fibers: their pauses, and their ends"};
+               });
+}
+
+void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why) {
+  constexpr absl::Duration kLongest = coord_rules::kEventSoon.time();
+  const absl::Time end = sim::Now() + kLongest;
+  const sim::Nanos changed = cluster.servers().world().now();
+  while (!cluster.HasHeard(client, path)) {
+    if (sim::Now() > end) {
+      cluster.Fail(coord_rules::kEventSoon,
+                   absl::StrFormat("client %d has heard no event of \"%s\" for %s, though %s",
+                                   client, path, absl::FormatDuration(kLongest), why),
+                   [&](const auto& run) {
+                     return coord_diagnosis::LateEvent(run, cluster.LastWatch(client, path),
+                                                       changed);
+                   });
+    }
+    SleepMillis(50);
+  }
+}
+
+}  // namespace tests
