@@ -14,8 +14,8 @@ raftlab_unit_test(shard_diagnosis_test
           ${PROJECT_SOURCE_DIR}/tests/cluster/clerk_watch.cc ${PROJECT_SOURCE_DIR}/tests/cluster/shown.cc
   DEPS test_oracles linearizability)
 raftlab_unit_test(persister_test SOURCES persister_test.cc DEPS raft)
-set(paxos_diagnosis ballot_diagnosis ballot_steps log_diagnosis log_slots log_steps paxos_oracle slot_diagnosis slot_steps transcript)
-list(TRANSFORM paxos_diagnosis REPLACE ".+" ${PROJECT_SOURCE_DIR}/tests/paxos/\\0.cc)
+file(GLOB paxos_diagnosis CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/paxos/diagnosis/*.cc)
+list(APPEND paxos_diagnosis ${PROJECT_SOURCE_DIR}/tests/paxos/paxos_oracle.cc)
 raftlab_unit_test(paxos_diagnosis_test SOURCES paxos_diagnosis_test.cc ${paxos_diagnosis} DEPS test_oracles)
 
 # Rare runs in which a correct server looks wrong.

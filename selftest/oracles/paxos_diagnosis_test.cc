@@ -8,9 +8,9 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "tests/paxos/log_diagnosis.h"
+#include "tests/paxos/diagnosis/log_diagnosis.h"
+#include "tests/paxos/diagnosis/slot_diagnosis.h"
 #include "tests/paxos/rules.h"
-#include "tests/paxos/slot_diagnosis.h"
 
 namespace tests::paxos_diagnosis {
 namespace {

@@ -23,15 +23,12 @@ using paxos::PrepareLogArgs;
 using paxos::PrepareLogReply;
 using sim::NodeId;
 
-constexpr char kPrepareLog[] = "PaxosLog.Prepare";
-constexpr char kAcceptLog[] = "PaxosLog.Accept";
-
 }  // namespace
 
 void MultiPaxosOracle::Moved(const Call& call) {
   picture_.Moved(call);
   if (call.method != kPrepareLog && call.method != kAcceptLog) return;
-  transcript_.Moved(call, world_.now());
+  if (world_.options().verbose) transcript_.Moved(call, world_.now());
   const Moment now = Now();
   switch (call.state) {
     case Call::State::kRequestSent:
@@ -69,10 +66,12 @@ MultiPaxosOracle::Campaign& MultiPaxosOracle::Use(NodeId proposer, const Ballot&
 void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
   if (call.method == kPrepareLog) {
     const auto message = ReadMessage<PrepareLogArgs>(call.args);
+    situations_.PrepareLeft(call, message, acceptors_[call.from].promised);
     Use(call.from, message.ballot, now).first = message.first;
     return;
   }
-  const auto message = ReadMessage<AcceptLogArgs>(call.args);
+  const AcceptLogArgs& message = *accepts_.Read(call.args);
+  situations_.AcceptLeft(call, message);
   told_through_ = std::max(told_through_, message.chosen_through);
   Campaign& campaign = Use(call.from, message.ballot, now);
   if (!message.commands.empty() && campaign.promises.size() + 1 < majority()) {
@@ -85,7 +84,7 @@ void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
                         servers_.count));
   }
   for (const auto& [slot, command] : message.commands) {
-    const auto [known, is_new] = campaign.commands.emplace(slot, command);
+    const auto [known, is_new] = campaign.commands.try_emplace(slot, command);
     last_slot_ = slot;
     if (is_new) CheckCommand(message.ballot, campaign, slot, command);
     if (known->second == command) continue;
@@ -160,14 +159,17 @@ void MultiPaxosOracle::CheckCommand(const Ballot& ballot, const Campaign& campai
 void MultiPaxosOracle::ReplyArrived(const Call& call, Moment now) {
   // A refusal tells the proposer's own acceptor of a higher ballot.
   if (call.method == kAcceptLog) {
-    acceptors_[call.from].asked.emplace(ReadMessage<AcceptLogReply>(call.reply).promised, now);
+    const AcceptLogReply& reply = *replies_.Read(call.reply);
+    acceptors_[call.from].asked.try_emplace(reply.promised, now);
+    if (reply.ok) situations_.YesArrived(call);
     return;
   }
   auto reply = ReadMessage<PrepareLogReply>(call.reply);
-  acceptors_[call.from].asked.emplace(reply.promised, now);
+  acceptors_[call.from].asked.try_emplace(reply.promised, now);
   if (!reply.ok || call.from == call.to) return;
-  const Ballot ballot = ReadMessage<PrepareLogArgs>(call.args).ballot;
-  Campaign& campaign = campaigns_[ballot];
+  const auto prepare = ReadMessage<PrepareLogArgs>(call.args);
+  Campaign& campaign = campaigns_[prepare.ballot];
+  situations_.PromiseArrived(call, prepare, reply, campaign.commands, campaign.promises);
   if (campaign.promises.size() + 1 < majority()) campaign.won_at = now.at;
   campaign.promises[call.to] = std::move(reply);
 }
@@ -196,11 +198,13 @@ void MultiPaxosOracle::RequestArrived(const Call& call, Moment now) {
   SeenAcceptor& acceptor = acceptors_[call.to];
   Request& request = requests_[call.id] = {.arrived = now, .promised = acceptor.promised};
   if (call.method == kPrepareLog) {
-    acceptor.asked.emplace(ReadMessage<PrepareLogArgs>(call.args).ballot, now);
+    acceptor.asked.try_emplace(ReadMessage<PrepareLogArgs>(call.args).ballot, now);
     return;
   }
-  const AcceptLogArgs& message = request.accept = ReadMessage<AcceptLogArgs>(call.args);
-  acceptor.asked.emplace(message.ballot, now);
+  request.accept = accepts_.Read(call.args);
+  const AcceptLogArgs& message = *request.accept;
+  situations_.AcceptArrived(call, message, acceptor.promised);
+  acceptor.asked.try_emplace(message.ballot, now);
   for (const auto& [slot, command] : message.commands) {
     if (message.ballot >= acceptor.promised)
       campaigns_[message.ballot].acceptors[slot].insert(call.to);
@@ -229,6 +233,29 @@ void MultiPaxosOracle::CheckYes(const Call& call, const Request& request, const 
                       call.to, call.from, Shown(ballot), Seconds(asked)));
 }
 
+void MultiPaxosOracle::CheckNamed(const Call& call, const Ballot& ballot,
+                                  const PrepareLogReply& promise) const {
+  for (auto it = promise.accepted.upper_bound(told_through_); it != promise.accepted.end(); ++it) {
+    const auto& [slot, entry] = *it;
+    if (entry.ballot == Ballot{} || MayKnowAsChosen(call.to, slot)) continue;
+    if (const auto found = campaigns_.find(entry.ballot); found != campaigns_.end()) {
+      const Campaign& campaign = found->second;
+      const auto proposed = campaign.commands.find(slot);
+      // A leader may have accepted its own proposal, and never sent it.
+      if (proposed == campaign.commands.end() ? campaign.proposer == call.to
+                                              : proposed->second == entry.command) {
+        continue;
+      }
+    }
+    FailForMessage(
+        paxos_rules::kPromiseNames, {},
+        absl::StrFormat("n%d promised ballot %s to n%d, and says that it has accepted %s "
+                        "for slot %d with ballot %s. Nobody has proposed that (section 3)",
+                        call.to, Shown(ballot), call.from, ShownCommand(entry.command), slot,
+                        Shown(entry.ballot)));
+  }
+}
+
 void MultiPaxosOracle::PrepareAnswered(const Call& call, const Request& request, Moment now) {
   const auto reply = ReadMessage<PrepareLogReply>(call.reply);
   if (!reply.ok) return;
@@ -249,14 +276,15 @@ void MultiPaxosOracle::PrepareAnswered(const Call& call, const Request& request,
                         call.to, Shown(message.ballot), call.from, slot, call.to,
                         Shown(accepted.ballot), Seconds(accepted.at), message.first));
   }
+  CheckNamed(call, message.ballot, reply);
   if (message.ballot <= acceptor.promised) return;
   acceptor.promised = message.ballot;
   acceptor.promised_at = now;
 }
 
 void MultiPaxosOracle::AcceptAnswered(const Call& call, const Request& request, Moment now) {
-  if (!ReadMessage<AcceptLogReply>(call.reply).ok) return;
-  const AcceptLogArgs& message = request.accept;
+  if (!replies_.Read(call.reply)->ok) return;
+  const AcceptLogArgs& message = *request.accept;
   SeenAcceptor& acceptor = acceptors_[call.to];
   Moment asked = acceptor.asked.at(message.ballot);
   for (const auto& [slot, command] : message.commands) {
@@ -277,6 +305,7 @@ void MultiPaxosOracle::AcceptAnswered(const Call& call, const Request& request, 
 void MultiPaxosOracle::Applied(NodeId node, const raft::ApplyMsg& msg) {
   transcript_.Interrupt();
   last_slot_ = msg.index;
+  situations_.Applied(node, msg.index);
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) return;
   Chosen chosen{.node = node, .at = Now()};
   if (msg.kind == raft::ApplyMsg::Kind::kCommand) chosen.command = msg.data;

@@ -13,8 +13,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "labrpc/network.h"
@@ -25,10 +27,15 @@
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/servers.h"
 #include "tests/oracles/term_oracle.h"
-#include "tests/paxos/log_diagnosis.h"
+#include "tests/paxos/diagnosis/log_diagnosis.h"
+#include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/paxos_picture.h"
+#include "tests/paxos/situations/log_watch.h"
 
 namespace tests {
+
+inline constexpr char kPrepareLog[] = "PaxosLog.Prepare";
+inline constexpr char kAcceptLog[] = "PaxosLog.Accept";
 
 class MultiPaxosOracle : public OtherRules {
  public:
@@ -48,6 +55,22 @@ class MultiPaxosOracle : public OtherRules {
  private:
   using Ballot = paxos::Ballot;
 
+  // Decodes a row of equal messages once. A leader sends equal requests, and gets equal replies.
+  template <class Message>
+  class Reader {
+   public:
+    const std::shared_ptr<const Message>& Read(const std::string& bytes) {
+      if (last_ == nullptr || bytes != bytes_) {
+        last_ = std::make_shared<const Message>(ReadMessage<Message>(bytes));
+        bytes_ = bytes;
+      }
+      return last_;
+    }
+
+   private:
+    std::string bytes_;
+    std::shared_ptr<const Message> last_;
+  };
   // A server that leads with a ballot, or wants to.
   struct Campaign {
     sim::NodeId proposer = -1;
@@ -73,8 +96,8 @@ class MultiPaxosOracle : public OtherRules {
   // A request that has arrived and has no reply yet.
   struct Request {
     Moment arrived;
-    Ballot promised;                   // SeenAcceptor::promised at that moment
-    paxos::AcceptLogArgs accept = {};  // the request, if it is an Accept
+    Ballot promised;  // SeenAcceptor::promised at that moment
+    std::shared_ptr<const paxos::AcceptLogArgs> accept = {};  // the request, if it is an Accept
   };
   struct Chosen {
     paxos::Command command;
@@ -94,6 +117,9 @@ class MultiPaxosOracle : public OtherRules {
   // The promises allow the leader to propose this command for the slot.
   void CheckCommand(const Ballot& ballot, const Campaign& campaign, int64_t slot,
                     const paxos::Command& command) const;
+  // The promise names only proposals that have been made.
+  void CheckNamed(const labrpc::Call& call, const Ballot& ballot,
+                  const paxos::PrepareLogReply& promise) const;
   // The acceptor may say yes to this ballot. `asked` is the moment since which it must have saved
   // something.
   void CheckYes(const labrpc::Call& call, const Request& request, const Ballot& ballot,
@@ -111,14 +137,17 @@ class MultiPaxosOracle : public OtherRules {
   const Servers servers_;
   uint64_t events_ = 1;
   Saves saves_;
+  Reader<paxos::AcceptLogArgs> accepts_;
+  Reader<paxos::AcceptLogReply> replies_;
   std::map<Ballot, Campaign> campaigns_;
   PerServer<SeenAcceptor> acceptors_;
   std::map<uint64_t, Request> requests_;        // by call id
   std::map<sim::NodeId, sim::Nanos> saved_at_;  // the last save
   std::map<int64_t, Chosen> chosen_;            // by slot: what services have applied
   int64_t told_through_ = 0;                    // some leader has said that these slots are chosen
+  paxos_situations::LogWatch situations_;
 
-  // For reports.
+  // For reports. A failed run is repeated verbosely, so a quiet run keeps no transcript.
   paxos_diagnosis::Transcript transcript_{/*most_calls=*/1'000};
   std::map<sim::NodeId, paxos_diagnosis::Claims> claims_;
   int64_t last_slot_ = 0;  // of the last check of a proposal or an applied command

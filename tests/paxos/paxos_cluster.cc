@@ -19,6 +19,7 @@ namespace tests {
 PaxosCluster::PaxosCluster(sim::World& world, const Options& options)
     : oracle_(world, options.servers),
       picture_(world),
+      situations_(world, options.servers),
       decisions_(static_cast<size_t>(options.servers)),
       done_(static_cast<size_t>(options.servers)),
       has_unusual_values_(options.unusual_values),
@@ -80,13 +81,16 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
   }
   picture_.Decided(server, slot, value);
   oracle_.Decided(server, *decision);
+  situations_.Decided(server, slot);
   decisions.emplace(slot, value);
 }
 
 void PaxosCluster::HandleMessage(const labrpc::Call& call) {
-  transcript_.Moved(call, servers_.world().now());
+  // A failed run is repeated verbosely for its report.
+  if (servers_.world().options().verbose) transcript_.Moved(call, servers_.world().now());
   picture_.Moved(call);
   oracle_.Moved(call);
+  situations_.Moved(call);
 }
 
 // ---- Calls of the service. ----
@@ -116,6 +120,7 @@ std::string PaxosCluster::Start(int server, int64_t slot) {
 
 void PaxosCluster::Start(int server, int64_t slot, const std::string& value) {
   oracle_.Given(slot, value);
+  situations_.Started(server, slot, value);
   started_.emplace(server, slot);
   sim::World& world = servers_.world();
   world.trace().Record(world.now(), server, sim::Topic::kCmnd, {slot}, value, [&] {
@@ -134,6 +139,7 @@ void PaxosCluster::Done(int server, int64_t slot) {
   int64_t& done = done_[static_cast<size_t>(server)];
   done = std::max(done, slot);
   picture_.Done(server, done);
+  situations_.Done(server, slot);
   servers_.AskAtOnce(server, "Done", labgob::Encode(paxos::DoneArgs{.slot = slot}));
 }
 
@@ -141,9 +147,11 @@ int64_t PaxosCluster::Min(int server) {
   const auto answer = servers_.AskAtOnce(server, "Min", labgob::Encode(paxos::MinArgs{}));
   if (!answer.has_value()) return 0;
   const auto reply = labgob::Decode<paxos::MinReply>(*answer);
-  if (reply.ok()) picture_.Keeps(server, reply->slot);
-  if (reply.ok()) oracle_.Keeps(server, reply->slot);
-  return reply.ok() ? reply->slot : 0;
+  if (!reply.ok()) return 0;
+  picture_.Keeps(server, reply->slot);
+  oracle_.Keeps(server, reply->slot);
+  situations_.Keeps(server, reply->slot);
+  return reply->slot;
 }
 
 void PaxosCluster::CheckKept(int server, int64_t slot, std::string_view why) {
@@ -153,6 +161,10 @@ void PaxosCluster::CheckKept(int server, int64_t slot, std::string_view why) {
              absl::StrFormat("Min() of n%d returns %d, so the slots before are forgotten. But slot "
                              "%d is still needed, because %s",
                              server, min, slot, why));
+}
+
+void PaxosCluster::CheckMin(int server) {
+  CheckKept(server, std::ranges::min(done_) + 1, "a service has not called Done() for it");
 }
 
 void PaxosCluster::AwaitForgotten(int64_t slot, int64_t next) {

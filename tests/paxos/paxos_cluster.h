@@ -18,10 +18,11 @@
 
 #include "absl/time/time.h"
 #include "sim/world/diagnoser.h"
+#include "tests/paxos/diagnosis/slot_diagnosis.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/paxos_picture.h"
 #include "tests/paxos/rules.h"
-#include "tests/paxos/slot_diagnosis.h"
+#include "tests/paxos/situations/slot_watch.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -62,6 +63,8 @@ class PaxosCluster {
   int64_t Min(int server);
   // Checks that Min() of a server that is up returns at most this slot.
   void CheckKept(int server, int64_t slot, std::string_view why);
+  // The same for the first slot that a service still needs.
+  void CheckMin(int server);
   // Waits until Min() returns this slot on all servers. Meanwhile each server starts new slots,
   // from `next` on, because its messages tell the others what it has heard.
   void AwaitForgotten(int64_t slot, int64_t next);
@@ -102,6 +105,7 @@ class PaxosCluster {
 
   PaxosOracle oracle_;
   PaxosPicture picture_;
+  paxos_situations::SlotWatch situations_;
   std::vector<std::map<int64_t, std::string>> decisions_;  // by server, since its last boot
   std::vector<int64_t> done_;                              // by server
   std::set<std::pair<int, int64_t>> started_;              // servers and slots, since the last boot

@@ -47,7 +47,7 @@ LAB_TEST(PaxosPA, AnyOrder, 4, "Slots are independent of each other") {
 
 LAB_TEST(PaxosPA, AnySize, 4, "One to seven servers") {
   const int servers = 1 + static_cast<int>(world.choices("test").Choose(7, "servers"));
-  PaxosCluster cluster(world, {.servers = servers});
+  PaxosCluster cluster(world, {.servers = servers, .unusual_values = DrawUnusual(world)});
   for (int64_t slot = 1; slot <= 3; ++slot) {
     for (const int server : cluster.All()) cluster.Start(server, slot);
   }
@@ -94,30 +94,47 @@ LAB_TEST(PaxosPA, Latecomer, 6, "A later proposer finds the chosen value") {
   cluster.CheckDecision(4, 1, value, "three of five servers had accepted this value before");
 }
 
-LAB_TEST(PaxosPA, UnusualValues, 3, "Values that are empty, large, equal, or have any bytes") {
+LAB_TEST(PaxosPA, LongAbsence, 3, "Pauses stay short while a server is away for long") {
   PaxosCluster cluster(world, {});
-  // The first server's value is chosen. A later proposer must find it in a promise.
-  const std::vector<std::pair<std::string, std::string>> rivals = {
-      {"", "late"},
-      {"early", ""},
-      {"equal", "equal"},
-      {"equal", "late"},
-      {std::string(kUnusualBytes), "late"},
-      {std::string(paxos_rules::kGivenValue.count(), 'x'), "late"}};
   cluster.servers().Disconnect(2);
-  int64_t slot = 0;
+  cluster.Start(0, 1);
+  cluster.Start(2, 2);
+  cluster.AwaitDecision(1, {0, 1});
+  SleepMillis(70'000 + static_cast<int64_t>(cluster.chance().Choose(10'000, "away")));
+  cluster.servers().Connect(2);
+  AwaitSlots(cluster, 2);
+}
+
+// The early values get chosen, from the slot `first` on. A later proposer must find them in promises.
+void ProposeInTurn(PaxosCluster& cluster, int64_t first,
+                   const std::vector<std::pair<std::string, std::string>>& rivals) {
+  cluster.servers().Connect(0);
+  cluster.servers().Disconnect(2);
+  int64_t slot = first;
   for (const auto& [early, late] : rivals) {
-    cluster.Start(0, ++slot, early);
-    cluster.AwaitDecision(slot, {0, 1});
+    cluster.Start(0, slot, early);
+    cluster.AwaitDecision(slot++, {0, 1});
   }
   cluster.servers().Disconnect(0);
   cluster.servers().Connect(2);
-  slot = 0;
+  slot = first;
   for (const auto& [early, late] : rivals) {
-    cluster.Start(2, ++slot, late);
+    cluster.Start(2, slot, late);
     cluster.AwaitDecision(slot, {2});
-    cluster.CheckDecision(2, slot, early, "two of three servers had accepted this value before");
+    cluster.CheckDecision(2, slot++, early, "two of three servers had accepted this value before");
   }
+}
+
+LAB_TEST(PaxosPA, UnusualValues, 3, "Values that are empty, large, equal, or have any bytes") {
+  PaxosCluster cluster(world, {});
+  ProposeInTurn(cluster, 1,
+                {{"", "late"},
+                 {"early", ""},
+                 {"equal", "equal"},
+                 {"equal", "late"},
+                 {std::string(kUnusualBytes), "late"}});
+  // The large value comes last, because each later save would copy it.
+  ProposeInTurn(cluster, 6, {{std::string(paxos_rules::kGivenValue.count(), 'x'), "late"}});
 }
 
 LAB_TEST(PaxosPA, RpcCount, 5, "A proposer without rivals needs few messages") {
@@ -144,7 +161,8 @@ LAB_TEST(PaxosPA, RpcCount, 5, "A proposer without rivals needs few messages") {
 }
 
 LAB_TEST(PaxosPA, Unreliable, 8, "Many slots on an unreliable network") {
-  PaxosCluster cluster(world, {.servers = 5, .reliable = false});
+  PaxosCluster cluster(world,
+                       {.servers = 5, .reliable = false, .unusual_values = DrawUnusual(world)});
   constexpr int64_t kSlots = 20;
   for (int64_t slot = 1; slot <= kSlots; ++slot) {
     const int first = static_cast<int>(cluster.chance().Choose(5, "first"));

@@ -24,6 +24,14 @@ void CrashAll(PaxosCluster& cluster) {
   for (const int server : cluster.All()) cluster.servers().RestartAndConnect(server);
 }
 
+// Keeps a copy of each request, until the next Network::Hold.
+void KeepRequests(PaxosCluster& cluster, std::vector<labrpc::Call>* requests) {
+  cluster.servers().network().Hold([requests](const labrpc::Call& call) {
+    if (IsRequest(call)) requests->push_back(call);
+    return false;
+  });
+}
+
 // Ends a test. On half of the seeds, all servers lose their power, and must decide these slots
 // again. The oracle compares the values. REQUIRES: a service still needs the slot `first`.
 void MayRestartAndCheck(PaxosCluster& cluster, int64_t first, int64_t last) {
@@ -43,6 +51,8 @@ void MayRestartAndCheck(PaxosCluster& cluster, int64_t first, int64_t last) {
 LAB_TEST(PaxosPB, Restart, 12, "A chosen value survives a power cut") {
   PaxosCluster cluster(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
                                .unusual_values = true});
+  std::vector<labrpc::Call> old;
+  KeepRequests(cluster, &old);
   for (int64_t slot = 1; slot <= 5; ++slot) {
     const int proposer = static_cast<int>(cluster.chance().Choose(3, "proposer"));
     cluster.Start(proposer, slot);
@@ -54,6 +64,11 @@ LAB_TEST(PaxosPB, Restart, 12, "A chosen value survives a power cut") {
     for (const int server : cluster.All()) cluster.StartOnce(server, slot);
     cluster.AwaitDecision(slot, cluster.All());
   }
+  // The lower ballots come again, after a restart.
+  cluster.servers().network().Hold({});
+  CrashAll(cluster);
+  for (const labrpc::Call& call : old) cluster.servers().network().RepeatAfterRestart(call);
+  SleepMillis(20);
 }
 
 // Each round has a slot of its own. In round k, the victim crashes after its k-th message or save,
@@ -83,13 +98,29 @@ void SweepCrashes(PaxosCluster& cluster, int victim, Point point) {
 }
 
 LAB_TEST(PaxosPB, CrashSweepProposer, 14, "A proposer crashes after each message and each save") {
-  PaxosCluster cluster(world, {});
+  PaxosCluster cluster(world, {.unusual_values = DrawUnusual(world)});
   SweepCrashes(cluster, 0, cluster.chance().Chance(1, 2, "save") ? Point::kSave : Point::kMessage);
 }
 
 LAB_TEST(PaxosPB, CrashSweepAcceptor, 14, "An acceptor crashes after each message and each save") {
-  PaxosCluster cluster(world, {});
+  PaxosCluster cluster(world, {.unusual_values = DrawUnusual(world)});
   SweepCrashes(cluster, 1, cluster.chance().Chance(1, 2, "save") ? Point::kSave : Point::kMessage);
+}
+
+LAB_TEST(PaxosPB, SlowDisks, 5, "Requests of rivals arrive while an acceptor saves") {
+  PaxosCluster cluster(
+      world, {.slowest_save = absl::Milliseconds(5), .unusual_values = DrawUnusual(world)});
+  constexpr int64_t kSlots = 12;
+  for (int64_t slot = 1; slot <= kSlots; ++slot) {
+    for (const int server : cluster.servers().Shuffled()) {
+      cluster.Start(server, slot);
+      SleepMillis(static_cast<int64_t>(cluster.chance().Choose(8, "pause")));
+      if (slot < kSlots) FinishKnownSlots(cluster, server);
+    }
+    cluster.AwaitDecision(slot, {0});
+  }
+  AwaitSlots(cluster, kSlots);
+  MayRestartAndCheck(cluster, kSlots, kSlots);
 }
 
 LAB_TEST(PaxosPB, Forget, 10, "A slot is forgotten when no service needs it") {
@@ -152,10 +183,7 @@ LAB_TEST(PaxosPB, ForgottenStays, 14, "A forgotten slot is not an empty one") {
   PaxosCluster cluster(world, {});
   labrpc::Network& network = cluster.servers().network();
   std::vector<labrpc::Call> old;
-  network.Hold([&old](const labrpc::Call& call) {
-    if (IsRequest(call)) old.push_back(call);
-    return false;
-  });
+  KeepRequests(cluster, &old);
   constexpr int64_t kSlots = 5;
   for (int64_t slot = 1; slot <= kSlots; ++slot) cluster.Start(0, slot);
   AwaitSlots(cluster, kSlots);
@@ -176,7 +204,8 @@ LAB_TEST(PaxosPB, ForgottenStays, 14, "A forgotten slot is not an empty one") {
 }
 
 LAB_TEST(PaxosPB, Swarm, 16, "Many slots under changing faults, with crashes and slow disks") {
-  RunSlotSwarm(world, {.crashes = true, .slow_disks = true, .pairs_apart = true}, /*forgets=*/true);
+  RunSlotSwarm(world, {.crashes = true, .slow_disks = true, .pairs_apart = true, .stream = "disks"},
+               /*forgets=*/true);
 }
 
 }  // namespace

@@ -2,17 +2,13 @@
 //
 // Lab PC: schedules with a hole, a lost proposer, an old proposal, and forgotten slots.
 
-#include <algorithm>
-#include <functional>
 #include <optional>
 #include <set>
-#include <span>
 
 #include "absl/strings/str_format.h"
-#include "paxos/log_messages.h"
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
-#include "tests/paxos/paxos_oracle.h"
+#include "tests/paxos/drive_log.h"
 #include "tests/paxos/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
@@ -21,26 +17,6 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
-
-constexpr char kAcceptLog[] = "PaxosLog.Accept";
-
-// True for an Accept with a proposal for this slot, and for its reply.
-bool IsAbout(const Call& call, int64_t slot) {
-  return call.method == kAcceptLog &&
-         ReadMessage<paxos::AcceptLogArgs>(call.args).commands.contains(slot);
-}
-
-// Returns a condition for a wait: a server has said yes to a proposal for this slot.
-std::function<bool()> IsAccepted(const Director& director, int64_t slot) {
-  return [&director, slot, seen = size_t{0}]() mutable {
-    const std::span calls = std::span(director.sent()).subspan(seen);
-    seen += calls.size();
-    return std::ranges::any_of(calls, [slot](const Call& call) {
-      return IsReply(call, kAcceptLog) && IsAbout(call, slot) &&
-             ReadMessage<paxos::AcceptLogReply>(call.reply).ok;
-    });
-  };
-}
 
 LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
   Cluster cluster(world, {.servers = 3});
@@ -79,6 +55,7 @@ LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
                         lost->index, paxos_rules::kFillHoles.Shown()));
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+  MayRestartAndAgree(cluster);
 }
 
 LAB_TEST(PaxosPC, LostProposer, 4, "A promise does not stop the timer") {
@@ -89,7 +66,7 @@ LAB_TEST(PaxosPC, LostProposer, 4, "A promise does not stop the timer") {
   int proposer = -1;
   std::set<int> answered;
   director.SetRule([&](const Call& call) {
-    if (call.method != "PaxosLog.Prepare") return Fate::kLose;
+    if (call.method != kPrepareLog) return Fate::kLose;
     if (proposer == -1) proposer = call.from;
     if (call.from != proposer) return Fate::kLose;
     if (IsReply(call)) answered.insert(call.to);
@@ -131,6 +108,7 @@ LAB_TEST(PaxosPC, OldProposal, 8, "A follower does not apply the proposal of an 
   SleepMillis(1000);
   cluster.RestartAndConnect(follower);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  MayRestartAndAgree(cluster);
 }
 
 LAB_TEST(PaxosPC, ForgottenIsNoHole, 8, "A new leader puts no no-op into a forgotten slot") {
@@ -143,16 +121,13 @@ LAB_TEST(PaxosPC, ForgottenIsNoHole, 8, "A new leader puts no no-op into a forgo
   }
   // The others have snapshots. The server that was away must learn everything in phase 1.
   Director director(cluster);
-  director.SetRule(
-      [away](const Call& call) { return call.from == away ? Fate::kDeliver : Fate::kLose; });
+  LetOnlyCall(director, away);
   cluster.Connect(away);
-  director.Await(
-      [&] {
-        const auto state = cluster.GetState(away);
-        return state.has_value() && state->is_leader;
-      },
-      "the server that was away became the leader");
+  director.Await([&] { return Leads(cluster, away); },
+                 "the server that was away became the leader");
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  director.Heal();
+  MayRestartAndAgree(cluster);
 }
 
 }  // namespace

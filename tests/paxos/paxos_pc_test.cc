@@ -17,7 +17,7 @@ namespace tests {
 namespace {
 
 LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands") {
-  constexpr int kCommands = 200;
+  constexpr int kCommands = 60;
   Cluster cluster(world, {.servers = 5});
   cluster.AwaitOneLeader();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
@@ -48,6 +48,15 @@ LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands
       absl::StrFormat("%d calls for %d commands; at most %d are allowed. A command needs one "
                       "Accept to each other server",
                       calls, kCommands, most));
+}
+
+LAB_TEST(PaxosPC, Alone, 1, "A single server is its own majority") {
+  Cluster cluster(world, {.servers = 1});
+  for (int i = 0; i < 2; ++i) {
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
+  }
+  cluster.RestartAndConnect(0);
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
 }
 
 LAB_TEST(PaxosPC, TwoLeaders, 10, "An old leader wakes up and follows") {

@@ -6,6 +6,8 @@
 
 namespace tests {
 
+bool DrawUnusual(sim::World& world) { return world.choices("values").Chance(1, 2, "unusual"); }
+
 void AwaitSlots(PaxosCluster& cluster, int64_t last) {
   for (int64_t slot = 1; slot <= last; ++slot) cluster.AwaitDecision(slot, cluster.All());
 }
@@ -17,10 +19,11 @@ void FinishKnownSlots(PaxosCluster& cluster, int server) {
 }
 
 void RunSlotSwarm(sim::World& world, const Climate& climate, bool forgets) {
+  const int servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3;
   const Forecast forecast = DrawForecast(world, climate);
-  PaxosCluster cluster(world, {.servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
+  PaxosCluster cluster(world, {.servers = servers,
                                .slowest_save = forecast.slowest_save,
-                               .unusual_values = world.choices("values").Chance(1, 2, "unusual")});
+                               .unusual_values = DrawUnusual(world)});
   sim::Choices& chance = cluster.chance();
   Weather weather(cluster.servers(), forecast);
   constexpr int64_t kSlots = 25;
@@ -31,9 +34,14 @@ void RunSlotSwarm(sim::World& world, const Climate& climate, bool forgets) {
       const auto earlier = static_cast<int64_t>(chance.Choose(4, "earlier"));
       if (chance.Chance(1, 4, "late")) cluster.Start(server, std::max<int64_t>(slot - earlier, 1));
       if (forgets && chance.Chance(1, 6, "done")) FinishKnownSlots(cluster, server);
+      if (forgets && chance.Chance(1, 8, "min")) cluster.CheckMin(server);
       weather.Aim(server);
     }
+    // A proposer may stand still in the middle of its ballot.
+    const int sleeper = static_cast<int>(chance.Choose(4 * cluster.All().size(), "sleeper"));
+    if (sleeper < servers) cluster.servers().Pause(sleeper);
     SleepMillis(static_cast<int64_t>(chance.Choose(300, "pause")));
+    if (sleeper < servers) cluster.servers().Resume(sleeper);
   }
   weather.End();
   cluster.servers().HealAll();

@@ -12,6 +12,8 @@
 
 namespace tests {
 
+// For PaxosCluster::Options::unusual_values: true on half of the seeds.
+bool DrawUnusual(sim::World& world);
 // Waits until all servers have decided the slots 1 to `last`.
 void AwaitSlots(PaxosCluster& cluster, int64_t last);
 // The server's service is done with all slots that it knows without a gap.

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/paxos/ballot_diagnosis.h"
+#include "tests/paxos/diagnosis/ballot_diagnosis.h"
 
 #include <algorithm>
 #include <map>

@@ -3,8 +3,8 @@
 // The diagnoses of PC. For a log that stands still, they walk the chain from the timer over phase 1
 // and phase 2 to the service. For a broken rule, they name the step that has broken it.
 
-#ifndef RAFTLAB_TESTS_PAXOS_LOG_DIAGNOSIS_H_
-#define RAFTLAB_TESTS_PAXOS_LOG_DIAGNOSIS_H_
+#ifndef RAFTLAB_TESTS_PAXOS_DIAGNOSIS_LOG_DIAGNOSIS_H_
+#define RAFTLAB_TESTS_PAXOS_DIAGNOSIS_LOG_DIAGNOSIS_H_
 
 #include <algorithm>
 #include <cstdint>
@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "paxos/log_messages.h"
-#include "tests/paxos/ballot_diagnosis.h"
+#include "tests/paxos/diagnosis/ballot_diagnosis.h"
 
 namespace tests::paxos_diagnosis {
 
@@ -62,4 +62,4 @@ Found FindLogStep(const View& view, const sim::Rule* rule, std::optional<NodeId>
 
 }  // namespace tests::paxos_diagnosis
 
-#endif  // RAFTLAB_TESTS_PAXOS_LOG_DIAGNOSIS_H_
+#endif  // RAFTLAB_TESTS_PAXOS_DIAGNOSIS_LOG_DIAGNOSIS_H_

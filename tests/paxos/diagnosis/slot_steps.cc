@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "tests/paxos/diagnosis/slot_diagnosis.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/rules.h"
-#include "tests/paxos/slot_diagnosis.h"
 
 namespace tests::paxos_diagnosis {
 namespace {

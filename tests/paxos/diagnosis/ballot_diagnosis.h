@@ -3,8 +3,8 @@
 // The part of the diagnoses that single slots (PA, PB) and the log (PC) share: ballots, promises
 // and refusals. As in tests/oracles/diagnosis/scene.h, a search returns only what the calls show.
 
-#ifndef RAFTLAB_TESTS_PAXOS_BALLOT_DIAGNOSIS_H_
-#define RAFTLAB_TESTS_PAXOS_BALLOT_DIAGNOSIS_H_
+#ifndef RAFTLAB_TESTS_PAXOS_DIAGNOSIS_BALLOT_DIAGNOSIS_H_
+#define RAFTLAB_TESTS_PAXOS_DIAGNOSIS_BALLOT_DIAGNOSIS_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +17,7 @@
 #include "paxos/messages.h"
 #include "sim/failure.h"
 #include "tests/oracles/diagnosis/scene.h"
-#include "tests/paxos/transcript.h"
+#include "tests/paxos/diagnosis/transcript.h"
 
 namespace tests::paxos_diagnosis {
 
@@ -110,4 +110,4 @@ Found FindBallotStep(const View& view, const Exchanges& exchanges, const sim::Ru
 
 }  // namespace tests::paxos_diagnosis
 
-#endif  // RAFTLAB_TESTS_PAXOS_BALLOT_DIAGNOSIS_H_
+#endif  // RAFTLAB_TESTS_PAXOS_DIAGNOSIS_BALLOT_DIAGNOSIS_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/paxos/log_diagnosis.h"
+#include "tests/paxos/diagnosis/log_diagnosis.h"
 
 #include <set>
 

@@ -3,8 +3,8 @@
 // The recent calls between the servers. A run only copies their bytes. The diagnoses decode them
 // after a failure.
 
-#ifndef RAFTLAB_TESTS_PAXOS_TRANSCRIPT_H_
-#define RAFTLAB_TESTS_PAXOS_TRANSCRIPT_H_
+#ifndef RAFTLAB_TESTS_PAXOS_DIAGNOSIS_TRANSCRIPT_H_
+#define RAFTLAB_TESTS_PAXOS_DIAGNOSIS_TRANSCRIPT_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -67,4 +67,4 @@ Message Peek(const std::string& bytes) {
 
 }  // namespace tests::paxos_diagnosis
 
-#endif  // RAFTLAB_TESTS_PAXOS_TRANSCRIPT_H_
+#endif  // RAFTLAB_TESTS_PAXOS_DIAGNOSIS_TRANSCRIPT_H_

@@ -3,8 +3,8 @@
 // The diagnoses of PA and PB. For a slot without a decision, they walk the chain from Start() over
 // both phases and Learn to the service. For a broken rule, they name the step that has broken it.
 
-#ifndef RAFTLAB_TESTS_PAXOS_SLOT_DIAGNOSIS_H_
-#define RAFTLAB_TESTS_PAXOS_SLOT_DIAGNOSIS_H_
+#ifndef RAFTLAB_TESTS_PAXOS_DIAGNOSIS_SLOT_DIAGNOSIS_H_
+#define RAFTLAB_TESTS_PAXOS_DIAGNOSIS_SLOT_DIAGNOSIS_H_
 
 #include <cstdint>
 #include <map>
@@ -12,7 +12,7 @@
 #include <set>
 #include <vector>
 
-#include "tests/paxos/ballot_diagnosis.h"
+#include "tests/paxos/diagnosis/ballot_diagnosis.h"
 
 namespace tests::paxos_diagnosis {
 
@@ -43,4 +43,4 @@ Diagnosis FindWrongMin(const View& view, const std::vector<int64_t>& done, NodeI
 
 }  // namespace tests::paxos_diagnosis
 
-#endif  // RAFTLAB_TESTS_PAXOS_SLOT_DIAGNOSIS_H_
+#endif  // RAFTLAB_TESTS_PAXOS_DIAGNOSIS_SLOT_DIAGNOSIS_H_

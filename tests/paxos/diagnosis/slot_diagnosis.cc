@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/paxos/slot_diagnosis.h"
+#include "tests/paxos/diagnosis/slot_diagnosis.h"
 
 #include <algorithm>
 

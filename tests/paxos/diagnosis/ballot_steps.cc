@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "tests/paxos/ballot_diagnosis.h"
+#include "tests/paxos/diagnosis/ballot_diagnosis.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/rules.h"
 

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "absl/strings/str_format.h"
-#include "tests/paxos/log_diagnosis.h"
+#include "tests/paxos/diagnosis/log_diagnosis.h"
 #include "tests/paxos/paxos_oracle.h"
 
 namespace tests::paxos_diagnosis {

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/paxos/transcript.h"
+#include "tests/paxos/diagnosis/transcript.h"
 
 #include <algorithm>
 
