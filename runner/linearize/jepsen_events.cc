@@ -68,8 +68,9 @@ absl::Status TakeEvent(EdnReader* reader, JepsenEvents* events) {
   absl::StatusOr<Edn> map = reader->Read();
   if (!map.ok()) return map.status();
   absl::StatusOr<JepsenEvent> event = EventOfMap(*std::move(map), line);
-  if (event.ok()) events->all.push_back(*std::move(event));
-  return event.ok() ? absl::OkStatus() : event.status();
+  if (!event.ok()) return event.status();
+  events->all.push_back(*std::move(event));
+  return absl::OkStatus();
 }
 
 // A comment of the plain format begins with #, too.

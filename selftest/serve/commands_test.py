@@ -67,7 +67,7 @@ class Lab3(LabTest):
         for _ in range(10):
             self.assertEqual(clients[0]("SET", "prize", "1"), OK)
             rounds.append(sum(int(reply[1:]) for reply in self.at_once(clients, "DEL", "prize")))
-        # A server that stands still for five seconds loses its claim. A loaded machine may do that.
+        # A server that stands still for three seconds loses its claim. A loaded machine may do that.
         self.assertGreaterEqual(rounds.count(1), 8, rounds)
 
     def test_more_clients_than_clerks(self):

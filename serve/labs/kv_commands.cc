@@ -23,7 +23,8 @@ using kvraft::OperationKind;
 using Clock = std::chrono::steady_clock;
 
 // A DEL waits so long for an earlier DEL of the same key, whose server may have crashed.
-constexpr std::chrono::seconds kLongestClaim{5};
+// It is below kClientPatience, so that the DEL of a client that has left gets its turn, too.
+constexpr std::chrono::seconds kLongestClaim{3};
 constexpr int kMostClaims = 3;  // of one DEL, while SETs remove them
 
 // A request for the key in its second word, and its clerk.
