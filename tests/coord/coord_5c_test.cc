@@ -81,6 +81,7 @@ LAB_TEST(Coord5C, Silent, 15, "A client that calls nobody hears of changes") {
   AwaitEvent(cluster, 0, "/b", "the node for which it waits was made");
   cluster.Do(0, {Watched(Get("/b")), Set("/b", cluster.NewText())});
   AwaitEvent(cluster, 0, "/b", "the same list has replaced the text after the read");
+  cluster.Do(0, Watched(Get("/a")));
   CheckQuiet(cluster, 0);
 }
 

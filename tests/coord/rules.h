@@ -63,8 +63,8 @@ inline constexpr Rule kSessionStaysEnded{
     "coord.session-stays-ended", kLinearizability, "5B", "this lab",
     "After the answer kSessionEnded, no operation of that client is carried out."};
 inline constexpr Rule kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this lab",
-    "A clerk makes at most {0} calls a second while its client calls nothing and has no watch.",
-    {150}};
+    "A clerk makes at most {0} calls a second while its client calls nothing and has at most one "
+    "watch.", {150}};
 inline constexpr Rule kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
     "Ended sessions cause no work. While clients call nothing, and only sessions with long "
     "timeouts are left, the log grows by at most {0} entries a second.", {25}};

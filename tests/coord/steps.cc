@@ -47,14 +47,15 @@ void CheckQuiet(CoordCluster& cluster, int client) {
   SleepMillis(1000);
   const int64_t calls = network.sent(cluster.NodeOf(client)) - before;
   if (calls <= coord_rules::kQuietClerk.count()) return;
-  cluster.Fail(coord_rules::kQuietClerk,
-               absl::StrFormat("client %d has called nothing for a second, and has no open watch. "
-                               "But its clerk has made %d calls",
-                               client, calls),
-               [](const auto&) {
-                 return sim::Diagnosis{
-                     .step = "the loops of the clerk's own fibers: their pauses, and their ends"};
-               });
+  cluster.Fail(
+      coord_rules::kQuietClerk,
+      absl::StrFormat("client %d has called nothing for a second, and has at most one watch. "
+                      "But its clerk has made %d calls",
+                      client, calls),
+      [](const auto&) {
+        return sim::Diagnosis{
+            .step = "the loops of the clerk's own fibers: their pauses, and their ends"};
+      });
 }
 
 void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why) {

@@ -43,7 +43,8 @@ class OldRequests {
 
 // Fails the run if the client's session has ended. `why` completes "..., though ...".
 void CheckLives(CoordCluster& cluster, int client, const sim::Rule& rule, std::string_view why);
-// Waits for a second, in which the clerk must make few calls. REQUIRES: it has no open watch or call.
+// Waits for a second, in which the clerk must make few calls. REQUIRES: it has no open call, and at most
+// one watch.
 void CheckQuiet(CoordCluster& cluster, int client);
 // Waits until the client hears an event of `path`, though it calls nobody. Its watch has just ended.
 void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why);
