@@ -83,7 +83,16 @@ LAB_TEST(Lock1C, WaitsInPeace, 5, "Clients that wait for a lock make few calls")
         {.step = "Acquire(): its pause while another client holds the lock"});
   }
   service.Release(0, "lock");
+  const absl::Time released = sim::Now();
   while (!has_returned) sim::SleepFor(absl::Milliseconds(1));
+  if (sim::Now() - released > kvserver_rules::kTakesFreeLock.time()) {
+    service.Fail(
+        kvserver_rules::kTakesFreeLock,
+        absl::StrFormat(
+            "the lock was free for %.1f s until the waiting client got it; at most %s are allowed",
+            absl::ToDoubleSeconds(sim::Now() - released), kvserver_rules::kTakesFreeLock.Shown()),
+        {.step = "Acquire(): its pause while another client holds the lock"});
+  }
   service.Release(1, "lock");
 }
 

@@ -39,6 +39,9 @@ inline constexpr Rule kLockIsAKey{"kvserver.lock-is-a-key", kLiveness, "1C", "kv
     {absl::Seconds(30)}};
 inline constexpr Rule kWaitInPeace{"kvserver.wait-in-peace", kBudget, "1C", "this lab",
     "A client that waits for a lock makes at most {0} calls a second.", {400}};
+inline constexpr Rule kTakesFreeLock{"kvserver.takes-free-lock", kLiveness, "1C", "this lab",
+    "On a good network, a single waiting client gets the lock within {0} after its release.",
+    {absl::Seconds(2)}};
 // clang-format on
 
 }  // namespace tests::kvserver_rules
