@@ -108,8 +108,7 @@ LAB_TEST(Shard4A, LateDuplicates, 4, "Late copies of older calls") {
 }
 
 LAB_TEST(Shard4A, ManyClients, 2, "A late copy of a call among those of many clients") {
-  ShardCluster cluster(world,
-                       {.groups = 0, .clients = 0, .controls = kManyClients, .controllers = 1});
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = kManyClients});
   cluster.JoinGids({{1, {1}}});
   for (int control = 0; control < kCopiedClients; ++control) cluster.Query(-1, control);
   cluster.network().SetDuplication(1000);

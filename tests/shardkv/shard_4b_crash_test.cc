@@ -6,6 +6,7 @@
 
 #include "tests/harness/registry.h"
 #include "tests/kvraft/rules.h"
+#include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 
@@ -61,6 +62,59 @@ LAB_TEST(Shard4B, CrashSweepOldOwner, 2, "The leader that gives a shard crashes"
 
 LAB_TEST(Shard4B, CrashSweepNewOwner, 2, "The leader that gets a shard crashes") {
   SweepMoves(world, false);
+}
+
+// The leader waits in vain for its entry with the next configuration, and proposes it again. In the
+// end all these entries are committed.
+LAB_TEST(Shard4B, StalledLog, 1,
+         "A group adopts a configuration once, though it was proposed twice") {
+  ShardCluster cluster(world, {.groups = 1, .controllers = 1, .max_raft_state = SomeLimit(world)});
+  Cluster& servers = cluster.group(0);
+  cluster.Join({0});
+  cluster.Append(kMain, KeyOf(0), cluster.NewText());
+  const int leader = cluster.AwaitLeaderOf(0);
+  for (const int steps : {1, 2}) servers.Pause(servers.After(leader, steps));
+  MoveKey(cluster, KeyOf(0), 0);
+  SleepMillis(1500);
+  servers.Resume(servers.After(leader));
+  cluster.Get(kMain, KeyOf(0));
+  servers.HealAll();
+}
+
+// A leader loses its followers, but still talks to the other group. So it must confirm no step of the
+// move: its entries get lost. This happens before the first message, or when the shard has arrived.
+LAB_TEST(Shard4B, DeposedInMove, 2, "A leader is deposed in the middle of a move") {
+  ShardCluster cluster(world, {.groups = 2, .controllers = 1, .max_raft_state = SomeLimit(world)});
+  GroupMail mail(cluster);
+  cluster.Join({0, 1});
+  const std::string key = KeyOf(0);
+  int owner = OwnerOf(cluster, key);
+  for (int round = 0; round < 4; ++round) {
+    const std::string text = cluster.NewText();
+    cluster.Append(kMain, key, text);
+    SleepMillis(200);  // until the last move has ended
+    const bool after_arrival = round < 2;
+    const int group = round % 2 == 0 ? owner : 1 - owner;
+    const int leader = cluster.AwaitLeaderOf(group);
+    owner = 1 - owner;
+    if (!after_arrival) mail.HoldAfter(0);
+    MoveKey(cluster, key, owner);
+    const auto is_time = [&] {
+      return after_arrival ? cluster.group(owner).IndexOf(text) > 0 : !mail.held().empty();
+    };
+    for (int looks = 0; looks < 1000 && !is_time(); ++looks) SleepMillis(1);
+    cluster.group(group).Disconnect(leader);
+    mail.StopHolding();
+    mail.Deliver();
+    SleepMillis(250);
+    cluster.group(group).Crash(leader);
+    cluster.AwaitLeaderOf(group);
+    cluster.group(group).RestartAndConnect(leader);
+  }
+  cluster.Get(kMain, key);
+  MoveKey(cluster, key, 1 - owner);
+  SleepMillis(300);
+  cluster.Get(kMain, key);
 }
 
 }  // namespace

@@ -80,6 +80,7 @@ LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader answers no Get") {
   cluster.Put(1, KeyOf(0), cluster.NewText());
   cluster.IsolateLeader(0, {1});
   cluster.Put(kMain, KeyOf(0), cluster.NewText());
+  SleepMillis(1);  // operations that meet in one moment count as concurrent
   const auto get = cluster.Begin(1, OperationKind::kGet, KeyOf(0));
   SleepMillis(500);
   cluster.ConnectGroup(0);

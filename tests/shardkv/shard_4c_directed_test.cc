@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/match.h"
+#include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/shardkv/group_mail.h"
@@ -101,6 +103,36 @@ LAB_TEST(Shard4C, RefusalIsFinal, 2, "A refused transaction arrives again when i
               : cluster.RestartAndRepeatRequests(cluster.group(service.Shuffled()[0]));
     SleepMillis(50);
     service.transactions.Run(2, {Get(written), Get(checked)});
+  }
+  service.transactions.CheckAll(0);
+}
+
+// Nobody tells the group that the attempt is over, and no server restarts.
+LAB_TEST(Shard4C, LostAbort, 2, "A group's yes is lost, and so is the end of the attempt") {
+  TransactionService service(
+      world,
+      {.groups = 2, .sizes = {1, 1}, .clients = 3, .controllers = 1, .max_raft_state = 1000});
+  ShardCluster& cluster = service.cluster;
+  GroupMail mail(cluster, GroupMail::Senders::kAll);
+  const std::vector<int> groups = service.Shuffled();
+  for (const int voter : groups) {
+    service.transactions.Run(1, service.Work(groups));
+    SleepMillis(10);
+    Steps steps = service.Work(groups);
+    const std::string text = cluster.NewText();
+    mail.Hold([&](const labrpc::Call& call) {
+      return IsReply(call) && cluster.GroupOf(call.to) == voter &&
+             absl::StrContains(call.args, text);
+    });
+    steps.push_back(Append(service.keys[static_cast<size_t>(voter)], text));
+    service.transactions.Start(1, steps);
+    SleepMillis(20);
+    cluster.NewClerk(1);
+    cluster.SetLinks(0, 1, false);
+    mail.StopHolding();
+    mail.Lose();
+    SleepMillis(3200);  // until the coordinator has given up
+    cluster.SetLinks(0, 1, true);
   }
   service.transactions.CheckAll(0);
 }

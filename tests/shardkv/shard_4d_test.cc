@@ -165,10 +165,13 @@ LAB_TEST(Shard4D, Elder, 2, "One client needs all keys, and others need few") {
     moving.transactions.Try(client, {Append(left[pair], moving.cluster.NewText()),
                                      Append(right[pair], moving.cluster.NewText())});
   });
-  SleepMillis(200);
-  moving.transactions.Start(11, moving.Work(kKeys, kKeys));
-  moving.transactions.AwaitClient(11, "each of the others began its transaction much later",
-                                  shardkv_rules::kNoStarvation);
+  // The second transaction meets groups that have refused many others.
+  for (const int64_t millis : {200, 600}) {
+    SleepMillis(millis);
+    moving.transactions.Start(11, moving.Work(kKeys, kKeys));
+    moving.transactions.AwaitClient(11, "each of the others began its transaction much later",
+                                    shardkv_rules::kNoStarvation);
+  }
   moving.transactions.End(shardkv_rules::kTransactionsEnd, "no new transactions begin");
   moving.transactions.CheckAll(0);
 }

@@ -65,7 +65,7 @@ inline const Situation kGroupBehind{"shard.group-behind", "4B",
     "Shard4B.AheadOfTheOwner Shard4B.AwayForLong"};
 inline const Situation kRestartInMove{"shard.restart-in-move", "4B",
     "A server of the old or the new owner restarts before the last message of a move.",
-    "Shard4B.RestartInTheMiddle Shard4B.LateQuestions", Situation::kFeature};
+    "Shard4B.RestartInTheMiddle Shard4B.LateQuestions Shard4B.DeposedInMove", Situation::kFeature};
 inline const Situation kLoadedSnapshot{"shard.loaded-snapshot", "4B",
     "A server of a group loads a snapshot, from its disk or from its leader.", "Shard4B.Snapshot",
     Situation::kFeature};
@@ -129,7 +129,7 @@ inline const Situation kPlainOperation{"transaction.plain-operation", "4C",
     "A plain operation needs a key of an open transaction.",
     "Shard4C.PlainOperations Shard4C.HalfDone", Situation::kFeature};
 inline const Situation kClientGone{"transaction.client-gone", "4C",
-    "A client crashes during its transaction.", "Shard4C.ClientGone Shard4C.DeadGroup",
+    "A client crashes during its transaction.", "Shard4C.ClientGone Shard4C.DeadGroup Shard4C.LostAbort",
     Situation::kFeature};
 inline const Situation kRestartInTransaction{"transaction.restart", "4C",
     "A server restarts while a transaction on its group is open.",
