@@ -22,14 +22,14 @@ void LogWatch::PromiseArrived(const labrpc::Call& call, const paxos::PrepareLogA
   kSnapshotInPromise.ReachIf(promise.forgotten.through > 0);
   kLastForgottenSlot.ReachIf(promise.forgotten.through > 0 &&
                              promise.forgotten.through == args.first);
-  for (const auto& [slot, entry] : promise.accepted) {
+  for (const auto& [slot, proposal] : promise.accepted) {
     kUnfinishedSlot.ReachIf(slot > called_chosen_);
     const auto own = proposed.find(slot);
-    kPromiseToLeader.ReachIf(own != proposed.end() && own->second != entry.command);
+    kPromiseToLeader.ReachIf(own != proposed.end() && own->second != proposal.command);
     for (const auto& [node, other] : earlier) {
       const auto named = other.accepted.find(slot);
       kLogsDisagree.ReachIf(named != other.accepted.end() &&
-                            named->second.command != entry.command);
+                            named->second.command != proposal.command);
     }
   }
 }
