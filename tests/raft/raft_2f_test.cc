@@ -231,9 +231,18 @@ LAB_TEST(Raft2F, RestartAfterRemovals, 5, "Five servers restart, of which two we
                           .steady = true,
                           .founders = std::set{0, 1, 2, 3, 4}});
   Administrator administrator(cluster);
+  // n0 misses both changes, and may learn of them only from a snapshot. Then it must lead.
+  cluster.Disconnect(0);
   administrator.Remove(1);
   administrator.Remove(2);
-  for (int i = 0; i < 12; ++i) administrator.AwaitAgreement(3);
+  for (int i = 0; i < 12; ++i) administrator.AwaitAgreement(2);
+  cluster.Connect(0);
+  for (const int removed : {1, 2}) cluster.Crash(removed);
+  const Reign reign = administrator.AwaitCalm();
+  if (reign.leader != 0) {
+    cluster.Crash(reign.leader == 3 ? 4 : 3);
+    AwaitTransfer(cluster, reign, 0);
+  }
   for (int server = 0; server < 5; ++server) cluster.Crash(server);
   cluster.RestartAndConnect(0);
   cluster.RestartAndConnect(3 + static_cast<int>(cluster.chance().Choose(2, "second")));
