@@ -52,7 +52,7 @@ class Row:
 
 
 def key_of(number: int) -> bytes:
-    return b"/%08x" % (number * 2654435761 % 2**32)  # new keys land between old ones
+    return b"/%08x" % (number * 2654435761 % 2**32)  # new keys land between old ones; in lab 4, all in one shard
 
 
 def writes(verb: bytes, keys: Iterable[int], size: int) -> Iterator[Request]:
@@ -142,7 +142,8 @@ def main() -> int:
     options = parser.parse_args()
     options.writes = round(4000 * options.seconds) if options.seconds else options.writes
     print("| data | system | writes/s | 99% within | CPU for a write | memory | elections |\n" + "|---" * 7 + "|")
-    table, others = {}, []
+    table: dict[tuple[str, int, int], Row] = {}
+    others = []
     for size in SIZES:
         with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
             systems: list[System] = []

@@ -63,6 +63,23 @@ TEST(Outlet, OneLargeCallIsUnderWayToEachServer) {
   EXPECT_THAT(Passing(&outlet, {CallOf(5, 1, kLargeCallBytes)}), testing::ElementsAre(5));
 }
 
+TEST(Outlet, ALongCallIsNotRepeatedWhileItIsUnderWay) {
+  Outlet outlet("", "");
+  Output newer_commit = CallOf(2, 1, kLongCallBytes);
+  newer_commit.bytes.back() = 'y';
+  Output other_entries = CallOf(4, 2, kLongCallBytes);
+  other_entries.bytes.replace(1000, 8, "12345678");
+  Output much_later = CallOf(5, 1, kLongCallBytes);
+  much_later.at = 2'000'000'000;
+  EXPECT_THAT(
+      Passing(&outlet, {CallOf(1, 1, kLongCallBytes), newer_commit, CallOf(3, 2, kLongCallBytes),
+                        other_entries, much_later, CallOf(6, 1, 10), CallOf(7, 1, 10)}),
+      testing::ElementsAre(1, 3, 4, 5, 6, 7));
+  std::vector<sim::Input> inputs = {{.kind = sim::Input::Kind::kReply, .id = 5}};
+  outlet.BeforeStep(&inputs);
+  EXPECT_THAT(Passing(&outlet, {CallOf(8, 1, kLongCallBytes)}), testing::ElementsAre(8));
+}
+
 TEST(Outlet, ANewSnapshotWaitsForEarlierCallsOnly) {
   Outlet outlet("", "");
   EXPECT_THAT(Passing(&outlet, {CallOf(1, 1, 10), SaveOf("state", "snapshot"), CallOf(2, 1, 10),

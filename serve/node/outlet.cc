@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "labgob/labgob.h"
@@ -14,6 +15,22 @@ namespace {
 
 // Until the caller learns of a loss. It is short, because each waiting call holds its arguments.
 constexpr sim::Nanos kLossDelay = 5'000'000;
+
+// A call may be repeated after this time, because the first one may be lost.
+constexpr sim::Nanos kRepeatAfter = 1'000'000'000;
+// A repeated call may have a newer commit index.
+constexpr int kMostChangedBytes = 4;
+
+bool IsNearlyEqual(std::string_view a, std::string_view b) {
+  constexpr size_t kBlock = 256;
+  if (a.size() != b.size()) return false;
+  int changed = 0;
+  for (size_t at = 0; at < a.size() && changed <= kMostChangedBytes; at += kBlock) {
+    if (a.substr(at, kBlock) == b.substr(at, kBlock)) continue;
+    for (size_t i = at; i < std::min(at + kBlock, a.size()); ++i) changed += a[i] != b[i] ? 1 : 0;
+  }
+  return changed <= kMostChangedBytes;
+}
 
 bool IsSave(const sim::Output& output) { return output.kind == sim::Output::Kind::kPersist; }
 
@@ -51,12 +68,21 @@ bool Outlet::LetPass(const sim::Output& call) {
   const auto is_in_the_way = [&call](const auto& other) {
     return other.second.to == call.to && other.second.holds_back;
   };
-  if (is_large && std::ranges::any_of(calls_, is_in_the_way)) {
+  if (is_large ? std::ranges::any_of(calls_, is_in_the_way) : IsRepeated(call)) {
     lost_.push_back(call.id);
     return false;
   }
   calls_[call.id] = {.to = call.to, .holds_back = is_large};
+  if (!is_large && call.bytes.size() >= kLongCallBytes) last_long_calls_[call.to] = call;
   return true;
+}
+
+bool Outlet::IsRepeated(const sim::Output& call) const {
+  const auto found = last_long_calls_.find(call.to);
+  if (found == last_long_calls_.end()) return false;
+  const sim::Output& last = found->second;
+  return calls_.contains(last.id) && call.at < last.at + kRepeatAfter &&
+         call.method == last.method && IsNearlyEqual(call.bytes, last.bytes);
 }
 
 void Outlet::JoinSaves(std::vector<sim::Output>* outputs) {

@@ -10,6 +10,9 @@
 // Large calls. A large call is lost while another one to the same server is under way. It is also lost
 // while a call from before the last snapshot is under way, because its reply may show that the
 // follower needs no snapshot.
+//
+// Repeated calls. A long call is lost if it repeats the last one, which is still under way. A leader may
+// send the same entries to a slow follower with each new command, and again after each of the replies.
 
 #ifndef RAFTLAB_SERVE_NODE_OUTLET_H_
 #define RAFTLAB_SERVE_NODE_OUTLET_H_
@@ -24,6 +27,7 @@
 namespace serve {
 
 inline constexpr size_t kLargeCallBytes = 512 << 10;
+inline constexpr size_t kLongCallBytes = 4 << 10;
 
 class Outlet {
  public:
@@ -42,11 +46,13 @@ class Outlet {
 
   // False if the call is lost.
   bool LetPass(const sim::Output& call);
+  bool IsRepeated(const sim::Output& call) const;
   void JoinSaves(std::vector<sim::Output>* outputs);
 
   std::string state_;
   std::string snapshot_;
   std::map<uint64_t, CallUnderWay> calls_;
+  std::map<sim::NodeId, sim::Output> last_long_calls_;  // except large ones
   std::vector<uint64_t> lost_;  // the machine learns of them with its next step
 };
 
