@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(raftlab VERSION 0.5.0 LANGUAGES CXX)
+project(raftlab VERSION 0.6.0 LANGUAGES CXX)
 
 # LAB_STAFF begin
 option(LAB_SOLUTION "Build the reference solution; OFF builds the skeleton that students receive" ON)

@@ -62,6 +62,13 @@ function(raftlab_test_program lab)
 
   file(GLOB tests CONFIGURE_DEPENDS ${lab}/*_test.cc)
   raftlab_objects(${lab}_test_objects SOURCES ${tests} DEPS ${lab}_test_support)
+  # An instructor's test for release 0.5.0 includes the headers of diagnosis/ without that folder.
+  file(GLOB moved RELATIVE ${PROJECT_SOURCE_DIR} ${lab}/diagnosis/*.h)
+  foreach(header ${moved})
+    string(REPLACE /diagnosis/ / old ${header})
+    file(CONFIGURE OUTPUT moved_headers/${old} @ONLY CONTENT "#include \"@header@\"\n")
+    target_compile_options(${lab}_test_objects PRIVATE -idirafter${CMAKE_CURRENT_BINARY_DIR}/moved_headers)
+  endforeach()
   # LAB_STAFF begin
   raftlab_add_old_tests(${lab}_test_objects ${lab} ${PROJECT_SOURCE_DIR})
   # LAB_STAFF end
