@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_SELFTEST_SERVE_MEMORY_FILES_H_
 #define RAFTLAB_SELFTEST_SERVE_MEMORY_FILES_H_
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <set>
