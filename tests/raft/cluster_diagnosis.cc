@@ -43,7 +43,14 @@ std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
   const bool is_of_another = !failure.context.empty() && failure.context != Context();
   if (journal_ == nullptr || options_.service_states || is_of_another) return std::nullopt;
   if (const OtherRules* const other = messages_.other_rules()) {
-    return other->Diagnose(SceneNow(), Health().applied, &failure);
+    auto found = other->Diagnose(SceneNow(), Health().applied, &failure);
+    const bool saves_wait = options_.slowest_save > absl::ZeroDuration();
+    if (found.has_value() && !found->step.empty() && saves_wait &&
+        failure.verdict == sim::Verdict::kSafety) {
+      found->step +=
+          " Other fibers ran during each save, so also look for a function without the lock.";
+    }
+    return found;
   }
   return diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
 }

@@ -160,6 +160,16 @@ Found FindDeposedLeader(const View& view, const Exchanges& exchanges) {
                            rival, Shown(prepare->ballot), At(at), For(silence), leader,
                            beat->call->to)},
         .servers = {rival, leader}};
+    const auto is_to_itself = [leader](const Exchange& one) {
+      return one.is_accept && one.call->from == leader && one.call->to == leader;
+    };
+    if (silence > kLongestBeat && LastOf(exchanges, is_to_itself) != nullptr) {
+      found.seen.push_back(StrFormat("n%d has sent an Accept to itself.", leader));
+      found.step =
+          "Each place that chooses the receivers of an Accept, as Start() does. The handler of "
+          "a leader's own Accept may end its role.";
+      return found;
+    }
     found.step =
         silence > kLongestBeat ? "The leader's loop of heartbeats, and the start of this loop."
         : rival == leader      ? "Each place that begins phase 1: the timer of a leader may not "

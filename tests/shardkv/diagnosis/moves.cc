@@ -192,7 +192,9 @@ class MoveChain {
     }
     Blame(absl::StrCat("the end of the move after ", talk.method(),
                        ": each group needs a committed ",
-                       "entry that installs, deletes or confirms the shard", or_snapshot));
+                       "entry that installs, deletes or confirms the shard; or the adoption of a "
+                       "configuration, which may mark only moving shards",
+                       or_snapshot));
   }
 
   const ShardScene& scene_;
