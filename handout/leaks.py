@@ -53,7 +53,7 @@ def _lines_of_the_solution(commit: Commit, tree: Files) -> Iterator[str]:
     tree = {path: _squeezed(text) for path, text in tree.items()}
     everything = "\n".join(tree.values())
     given = commit.read([path for path in commit.paths if path.endswith(CXX_SUFFIXES)
-                         and not re.match("(bench|grading|selftest|handout|tests/[^/]*/[^/]*)/", path)
+                         and not re.match("(bench|grading|selftest|handout|tests/[^/]*/(known_bugs|variants))/", path)
                          and not any(lab.is_solution(path) for lab in commit.labs)])
     for line, place in solution_lines(commit).items():
         if line in everything and not any(line in text and _folder_of(path) != _folder_of(place)

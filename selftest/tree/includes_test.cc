@@ -51,6 +51,7 @@ constexpr std::string_view kFolders[] = {
     "handout/skeletons",
     "tests/oracles",
     "tests/oracles/diagnosis",
+    "tests/oracles/situations",
     "tests/LAB",
     "serve/disk",
     "serve/net",
