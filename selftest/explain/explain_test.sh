@@ -32,8 +32,8 @@ read -ra replay < <(sed -n 's/^a picture of this run: .\/lab replay \(.*\) --htm
 "${program[@]}" --replay "${replay[@]}" --log FAIL >"$work/replayed"
 grep -q 'Each server votes for at most one candidate' "$work/replayed" || fail "the replay says: $(<"$work/replayed")"
 
-# Each log counts as up to date. An old log wins after its server has missed entries, and the lost entry shows later.
-explain E28_every_log_is_up_to_date Raft2B.Swarm 290 --html "$work/run.html"
+# The longer log counts as up to date. An old log wins after its server has missed entries, and the lost entry shows later.
+explain E24_longer_log_wins Raft2B.Swarm 45 --html "$work/run.html"
 tells '^ > +[0-9.]+  '
 tells '^ > made the failure likely: before it [0-9]+% .* after it [0-9]+%\. Without this event, this run does not fail in this way\.$'
 tells '^ x is the consequence, at '
