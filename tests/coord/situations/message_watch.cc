@@ -75,11 +75,11 @@ void MessageWatch::Returned(sim::NodeId node, const TreeCall& call) {
 void MessageWatch::Leads(sim::NodeId server) {
   Server& state = servers_[server];
   if (!IsLeading(server)) {
-    const bool is_other = last_leader_.value_or(server) != server;
+    const bool is_other = leading_.value_or(server) != server;
     kLeadsAgain.ReachIf(is_other && state.led.has_value() && ReachesMajority(server));
     kLongWithoutLeader.ReachIf(world_.now() - led_ > timeout_);
     kNewLeader.ReachIf(is_other);
-    last_leader_ = server;
+    leading_ = server;
   }
   state.led = world_.now();
   if (!kLongWithoutLeader.reached() && ReachesMajority(server)) led_ = world_.now();
@@ -100,8 +100,8 @@ void MessageWatch::RequestArrives(const labrpc::Call& call, const Client& client
 }
 
 void MessageWatch::WriteArrives(const labrpc::Call& call, const Client& client) {
-  const bool has_leader = last_leader_.has_value() && IsLeading(*last_leader_);
-  const bool other_leads = has_leader && last_leader_ != call.to;
+  const bool has_leader = leading_.has_value() && IsLeading(*leading_);
+  const bool other_leads = has_leader && leading_ != call.to;
   kNoLeader.ReachIf(!has_leader);
   kWritePassedOn.ReachIf(other_leads && !IsLeading(call.to));
   kSyncAtOldLeader.ReachIf(other_leads && IsLeading(call.to) && client.kind == Client::Kind::kSync);

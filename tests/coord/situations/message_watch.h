@@ -69,9 +69,9 @@ class MessageWatch {
   const sim::Nanos timeout_;
   std::map<sim::NodeId, Server> servers_;  // and observers
   std::map<sim::NodeId, Client> clients_;
-  std::optional<sim::NodeId> last_leader_;  // the last server that has begun to lead
-  sim::Nanos led_ = 0;                      // the last AppendEntries of any server
-  sim::Nanos written_ = 0;                  // the beginning of the last write or Sync
+  std::optional<sim::NodeId> leading_;  // the last server that has begun to lead
+  sim::Nanos led_ = 0;                  // the last AppendEntries of any server
+  sim::Nanos written_ = 0;              // the beginning of the last write or Sync
 };
 
 }  // namespace tests::coord_situations
