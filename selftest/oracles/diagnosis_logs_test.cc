@@ -176,5 +176,14 @@ TEST_F(Logs, HostileNumbersDoNoHarm) {
   }
 }
 
+TEST_F(Logs, DoesNotBlameTheOnlyServerOfAService) {
+  journal_.Applied(0, {.index = 1, .term = 1}, now_);
+  Scene alone = scene();
+  alone.servers.count = 1;
+  alone.has_service = true;
+  alone.now += 10 * kOverdue;
+  EXPECT_FALSE(HealthOf(alone).blocked.has_value());
+}
+
 }  // namespace
 }  // namespace tests::diagnosis

@@ -15,13 +15,21 @@ bool PauseBudget::Spend(const labrpc::Call& call, sim::Nanos now) {
   const auto found = bursts_.find(call.from);
   if (found == bursts_.end() || call.duplicate) return true;
   Burst& burst = found->second;
-  if (call.state == labrpc::Call::State::kReplied) burst.last_message_at = now;
+  if (call.state == labrpc::Call::State::kReplied) {
+    burst.last_message_at = now;
+    burst.unanswered_since.erase(call.to);
+  }
   if (call.state != labrpc::Call::State::kRequestSent) return true;
-  if (now - burst.last_message_at >= absl::ToInt64Nanoseconds(rule_.time(2)) ||
+  const sim::Nanos pause = absl::ToInt64Nanoseconds(rule_.time(2));
+  const auto other = burst.unanswered_since.find(call.to);
+  const bool is_beside_another =
+      other != burst.unanswered_since.end() && now - other->second < pause;
+  if (is_beside_another || now - burst.last_message_at >= pause ||
       now - burst.began_at > absl::ToInt64Nanoseconds(rule_.time(1))) {
-    burst = {.began_at = now, .calls = {}};
+    burst = {.began_at = now, .calls = {}, .unanswered_since = {}};
   }
   burst.last_message_at = now;
+  burst.unanswered_since[call.to] = now;
   return ++burst.calls[call.to] <= rule_.count();
 }
 

@@ -2,6 +2,7 @@
 //
 // Finds a clerk that retries without a pause. The number of calls alone cannot show that, because a
 // clerk may need many calls for one try. So the budget counts only calls with no pause between them.
+// Fibers that call one server side by side hide each other's pauses, so their calls do not count.
 
 #ifndef RAFTLAB_TESTS_CLUSTER_PAUSE_BUDGET_H_
 #define RAFTLAB_TESTS_CLUSTER_PAUSE_BUDGET_H_
@@ -33,7 +34,8 @@ class PauseBudget {
   struct Burst {
     sim::Nanos began_at = 0;
     sim::Nanos last_message_at = 0;
-    std::map<sim::NodeId, int64_t> calls;  // by server
+    std::map<sim::NodeId, int64_t> calls;                // by server
+    std::map<sim::NodeId, sim::Nanos> unanswered_since;  // by server
   };
 
   const sim::Rule& rule_;

@@ -131,6 +131,15 @@ RaftHealth HealthOf(const Scene& scene) {
     health.committed = std::max(health.committed, life.office.commit.value());
     health.applied.push_back(life.applied.value());
   }
+  // Below a service, a single server shows only its applied entries. They prove that it has led.
+  if (scene.has_service && scene.servers.count == 1 && health.has_majority &&
+      health.committed > 0) {
+    health.leader = scene.servers.first;
+    health.has_committed_in_term = true;
+    health.summary = absl::StrFormat("n%d is the only server, and has applied index %d.",
+                                     *health.leader, health.committed);
+    return health;
+  }
   if (health.leader.has_value()) {
     const Life& life = scene.journal[*health.leader];
     health.term = life.term;
