@@ -13,11 +13,7 @@
 namespace kvraft {
 namespace {
 
-// Few draws have no pause, because their runs are slow.
-absl::Duration Pause() {
-  return absl::Milliseconds(kPauses.Below("none", 20) == 0 ? 0
-                                                           : kPauses.Between("millis", 10, 100));
-}
+absl::Duration Pause() { return absl::Milliseconds(kPauses.Between("millis", 10, 100)); }
 
 Answer Send(labrpc::ClientEnd server, const Request& request) {
   if (kMessages.Flag("asks first") && !server.Call<bool>("KvServer.Leads", true).value_or(false))
