@@ -86,5 +86,11 @@ TEST_F(ClerkWatchTest, UnreadableRepliesBlameNobody) {
   EXPECT_THAT(Block().sentence, testing::MatchesRegex("[ -~]{1,300}"));
 }
 
+TEST_F(ClerkWatchTest, OnlyAClerkWithoutPausesIsRestless) {
+  for (int i = 0; i < 300; ++i) Call(1, 0, refusal_);
+  EXPECT_TRUE(watch_.IsRestless(kClient, kOneSecond / 5));
+  EXPECT_FALSE(watch_.IsRestless(kClient, kOneSecond));
+}
+
 }  // namespace
 }  // namespace tests

@@ -194,6 +194,12 @@ bool ClerkWatch::IsSilent(sim::NodeId client, sim::Nanos now) const {
          });
 }
 
+bool ClerkWatch::IsRestless(sim::NodeId client, sim::Nanos now) const {
+  constexpr int64_t kManyCalls = 300;
+  constexpr sim::Nanos kShortTime = 250'000'000;
+  return CountCalls(client) == kManyCalls && now - operations_.at(client).began_at < kShortTime;
+}
+
 int64_t ClerkWatch::CountCalls(sim::NodeId client) const {
   const auto operation = operations_.find(client);
   if (operation == operations_.end()) return 0;

@@ -65,6 +65,8 @@ class ClerkWatch {
   std::vector<std::string> DescribeCalls(sim::NodeId client) const;
   // True if the client has made no call for some seconds.
   bool IsSilent(sim::NodeId client, sim::Nanos now) const;
+  // True at the moment when the client's operation has made far more calls than pauses would allow.
+  bool IsRestless(sim::NodeId client, sim::Nanos now) const;
   // The calls of the client's latest operation.
   int64_t CountCalls(sim::NodeId client) const;
 
