@@ -49,6 +49,13 @@ TEST_F(PauseBudgetTest, SlowRepliesNeedNoPause) {
   EXPECT_TRUE(Call(100, 0, 200 * kMillisecond, 0));
 }
 
+TEST_F(PauseBudgetTest, CallsSideBySideDoNotCount) {
+  for (int i = 0; i < 100; ++i, now_ += kMillisecond / 2) {
+    ASSERT_TRUE(budget_.Spend({.from = kClient, .to = 0}, now_));
+  }
+  EXPECT_FALSE(Call(100, 0, 1000, 0));
+}
+
 TEST_F(PauseBudgetTest, EachServerAndEachOperationHasItsOwnCount) {
   EXPECT_TRUE(Call(10, 0, 1000, 0));
   EXPECT_TRUE(Call(10, 1, 1000, 0));

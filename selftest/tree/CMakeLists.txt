@@ -27,8 +27,9 @@ raftlab_check(format NEEDS clang-format-14
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/format_test.sh ${PROJECT_SOURCE_DIR} clang-format-14)
 
 foreach(lab ${raftlab_labs})
-  raftlab_check(${lab}_situations NEEDS python3
-                COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/situations_test.py ${lab} $<TARGET_FILE:${lab}_tests>)
+  set(situations python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/situations_test.py ${lab} $<TARGET_FILE:${lab}_tests>)
+  raftlab_check(${lab}_situations NEEDS python3 COMMAND ${situations})
+  raftlab_check(${lab}_situations_all_seeds LONG NEEDS python3 COMMAND ${situations} --all)
   set(isolated_determinism ${CMAKE_CURRENT_SOURCE_DIR}/isolated_determinism_test.sh $<TARGET_FILE:${lab}_tests>
       $<TARGET_FILE:${lab}_judge> $<TARGET_FILE:node_host> $<TARGET_FILE:${lab}_server>)
   raftlab_check(${lab}_isolated COMMAND ${isolated_determinism} 6 1 mix)

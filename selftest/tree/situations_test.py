@@ -57,6 +57,10 @@ def faults_of_table(lab, situations, tests):
     yield from (f"no situation names the directed test {test}" for test in sorted(directed_tests(lab) & names - aiming))
 
 
+def skipping(runs):
+    return {run.test for run in runs} - {run.test for run in runs if run.verdict != "skip"}
+
+
 def missed_aims(situations, runs):
     for situation in situations:
         for test in situation["tests"]:
@@ -64,6 +68,8 @@ def missed_aims(situations, runs):
                       if run.test == test and run.verdict == "pass" and situation["id"] not in run.reached]
             if missed:
                 yield f"{test} passes without reaching {situation['id']}, with the seeds {missed}"
+            if test in skipping(runs):
+                yield f"{test} skips all its runs, so it never reaches {situation['id']}"
 
 
 def unreached(situations, runs):
@@ -77,12 +83,12 @@ def pairs_apart(situations, runs):
 
 
 def worth_another_seed(situations, tests, runs):
-    """Returns the tests of stages with an unreached situation. The tests with the most features may combine more."""
+    """Returns the skipped tests, and those of stages with an unreached situation. The tests with the most features may combine more."""
     stages = {situation["stage"] for situation in unreached(situations, runs)}
     features = {situation["id"] for situation in situations if situation["is_feature"]}
     richest = list(dict.fromkeys(run.test for run in sorted(runs, key=lambda run: -len(run.reached & features))))
     mixers = richest[:MIXERS] if pairs_apart(situations, runs) else []
-    return [test for test in tests if stages & {"", test["stage"]} or test["name"] in mixers]
+    return [test for test in tests if stages & {"", test["stage"]} or test["name"] in {*mixers, *skipping(runs)}]
 
 
 def main(lab, program, *flags):
