@@ -18,7 +18,8 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(lab_command_line COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:raftlab_reference>
                                       $<TARGET_FILE:fake_tests> ${here}/testdata)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)
-  add_custom_target(covered_for_selftest ALL DEPENDS kvserver_tests_covered)
+  # The check lab_pages runs --coverage in lab 2.
+  add_custom_target(covered_for_selftest ALL DEPENDS kvserver_tests_covered raft_tests_covered)
   raftlab_check(coverage COMMAND ${here}/coverage_test.sh ${tool})
 endif()
 raftlab_check(linearize COMMAND ${here}/linearize_test.sh $<TARGET_FILE:linearize_command>)
