@@ -99,10 +99,14 @@ char* AllocateStack() {
     void* more = mmap(nullptr, kStacks * kBytes, PROT_READ | PROT_WRITE,
                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (more == MAP_FAILED) {
-      Fail(run_rules::kResources,
-           absl::StrFormat("there is no memory for more fibers: each of the %d fibers has a stack "
-                           "of %d KiB. Does the program keep starting fibers that wait for ever?",
-                           made, kStackBytes >> 10));
+      Failure failure = FailureOf(
+          run_rules::kResources,
+          absl::StrFormat("there is no memory for more fibers: each of the %d fibers has a stack "
+                          "of %d KiB. Does a loop start fibers without a pause, or fibers that "
+                          "wait for ever?",
+                          made, kStackBytes >> 10));
+      failure.backtrace = CaptureBacktrace();
+      Fail(std::move(failure));
     }
     // A fiber uses few pages of its stack. With huge pages, the whole stack would take memory.
     madvise(more, kStacks * kBytes, MADV_NOHUGEPAGE);

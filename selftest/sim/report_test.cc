@@ -6,11 +6,13 @@
 
 #include <cstdio>
 #include <string>
+#include <vector>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "selftest/sim/scenario.h"
+#include "sim/check.h"
 #include "sim/sim.h"
 #include "sim/world/diagnoser.h"
 
@@ -124,6 +126,36 @@ TEST(Report, LeavesOutTheSetUpAndHeartbeatsThatSucceed) {
     0.150s -- TEST disconnect n0
     0.160s n1 ROLE candidate term=2
   replay)"));
+}
+
+TEST(Report, LateWorkShowsTheFibersOfTheNodeToBlame) {
+  const Scenario scenario{
+      .nodes = 2,
+      .program =
+          [](const BootImage& image) {
+            for (int i = 0; i < 3; ++i) {
+              Go(image.node == 1 ? "caller" : "other", [] { sim::SleepFor(absl::Hours(1)); });
+            }
+          },
+      .test =
+          [](World& world) {
+            BootAll(world);
+            sim::SleepFor(absl::Seconds(1));
+            Fail({.verdict = Verdict::kLiveness, .diagnosis = {.step = "A", .servers = {1, 0}}});
+          }};
+  EXPECT_THAT(FormatReport(RunScenario(scenario), "Raft2A.X", {}, "again"),
+              testing::ContainsRegex("the fibers of n1:\n    \"caller\" sleeps, at [^\n]*s "
+                                     "\\(and 2 like it\\)\n  [a-z]"));
+}
+
+[[gnu::noinline]] void Refuse(const std::vector<std::string>& words) {
+  SIM_REQUIRE(!words.empty(), "no words");
+}
+
+TEST(Report, ABacktraceHasNamesAsTheyAreWritten) {
+  const RunResult result = RunStudent([] { Refuse({}); });
+  EXPECT_THAT(BacktraceOf(result),
+              testing::AllOf(HasSubstr(" sim::Refuse()"), testing::Not(HasSubstr("std::"))));
 }
 
 }  // namespace

@@ -152,12 +152,15 @@ std::string FormatReport(const RunResult& result, const std::string& name,
     absl::StrAppend(&out, "  rule ", id, " (", source, "):\n", Wrapped(sentence, "    "));
   }
   out += FormatDiagnosis(result.diagnosis);
-  const auto section = [&out](const char* title, const std::vector<std::string>& lines) {
+  const auto section = [&out](const std::string& title, const std::vector<std::string>& lines) {
     if (lines.empty()) return;
     absl::StrAppend(&out, "  ", title, ":\n");
     for (const std::string& line : lines) absl::StrAppend(&out, "    ", line, "\n");
   };
   section("where it happened", result.backtrace);
+  if (!result.diagnosis.servers.empty()) {
+    section(absl::StrCat("the fibers of n", result.diagnosis.servers.front()), result.fibers);
+  }
   section("the servers at that moment, as their messages show them", result.states);
   if (result.story.empty()) {
     section("the events before it", EventsBefore(result));

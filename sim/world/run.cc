@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <fstream>
 #include <malloc.h>
+#include <map>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -111,6 +112,31 @@ std::vector<std::string> LongLockWaits(World& world) {
       if (absl::StrContains(line, "waits for a mutex"))
         lines.push_back(absl::StrCat("n", node, ": ", line));
     }
+  }
+  return lines;
+}
+
+// Lists the fibers of the node that is to blame. Of those that wait at one place, it shows the oldest.
+std::vector<std::string> FibersToBlame(World& world, const Diagnosis& diagnosis) {
+  constexpr size_t kMostPlaces = 10;
+  const NodeId node = diagnosis.servers.empty() ? kJudge : diagnosis.servers.front();
+  if (node < 0 || node >= world.node_count() || !world.up(node)) return {};
+  std::vector<std::string> lines;
+  std::vector<int> others;
+  std::map<std::string, size_t> line_of;  // by the text before the time
+  for (const std::string& fiber : world.DescribeFibers(node)) {
+    const auto [known, is_new] =
+        line_of.emplace(fiber.substr(0, fiber.find(", for ")), lines.size());
+    if (is_new) {
+      lines.push_back(fiber);
+      others.push_back(0);
+    } else {
+      ++others[known->second];
+    }
+  }
+  lines.resize(std::min(lines.size(), kMostPlaces));
+  for (size_t i = 0; i < lines.size(); ++i) {
+    if (others[i] > 0) absl::StrAppend(&lines[i], " (and ", others[i], " like it)");
   }
   return lines;
 }
@@ -219,7 +245,13 @@ class Child {
     if (failure.by_real_clock) AddRecord(&out, "by_real_clock", "");
     if (failure.may_be_memory_error) AddRecord(&out, "may_be_memory_error", "");
     if (failure.verdict != Verdict::kPass && failure.verdict != Verdict::kSkip) {
-      AddDiagnosis(Diagnoser::Of(failure), &out);
+      const Diagnosis diagnosis = Diagnoser::Of(failure);
+      AddDiagnosis(diagnosis, &out);
+      if (world != nullptr && failure.verdict == Verdict::kLiveness && failure.detail.empty()) {
+        for (const std::string& line : FibersToBlame(*world, diagnosis)) {
+          AddRecord(&out, "fiber", line);
+        }
+      }
     }
     AddRecord(&out, "queued", absl::StrCat(QueuedMicros()));
     for (const std::string& line : failure.detail) AddRecord(&out, "detail", line);
@@ -358,6 +390,7 @@ void ReadResultInto(RunResult* result, std::string_view bytes) {
     if (name == "by_real_clock") result->by_real_clock = true;
     if (name == "queued") result->queued_micros = static_cast<int64_t>(number_and_rest().first);
     if (name == "detail") result->detail.push_back(value);
+    if (name == "fiber") result->fibers.push_back(value);
     if (name == "state") result->states.push_back(value);
     if (name == "last") result->last_lines.push_back(value);
     if (name == "warning") result->warnings.push_back(value);

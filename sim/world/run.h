@@ -58,7 +58,8 @@ struct RunResult {
   bool by_real_clock = false;           // as in Failure
   std::vector<std::string> detail;      // further lines
   std::vector<std::string> states;      // a table of the servers at the failure
-  std::vector<std::string> backtrace;   // "raft/raft.cc:120 raft::Raft::Start(...)"
+  std::vector<std::string> fibers;      // of the diagnosis's first node, if work has not ended
+  std::vector<std::string> backtrace;   // "raft/raft.cc:120 raft::Raft::Start()"
   std::vector<std::string> last_lines;  // the last events of each node, if verbose
   std::vector<std::string> warnings;
   std::vector<std::string> remarks;  // notes for a grader; no rule is broken

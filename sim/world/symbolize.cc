@@ -14,6 +14,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 
 namespace sim {
@@ -58,6 +59,31 @@ std::string Readable(std::string text) {
   return text;
 }
 
+// Returns the name as a student has written it: without parameters and arguments of templates.
+std::string PlainName(const std::string& symbol) {
+  constexpr absl::string_view kStoredLambda = "std::_Function_handler<";
+  const std::string name = absl::StrReplaceAll(symbol, {{"(anonymous namespace)::", ""}});
+  if (absl::StartsWith(name, "operator()")) return "a lambda";
+  // The handler's first argument is a signature, and the second one names the lambda's function.
+  const bool is_stored = absl::StartsWith(name, kStoredLambda);
+  bool is_signature = is_stored;
+  std::string plain;
+  int depth = 0;
+  for (size_t i = is_stored ? kStoredLambda.size() : 0; i < name.size(); ++i) {
+    const char c = name[i];
+    if (depth == 0 && !is_signature && absl::EndsWith(plain, "::operator")) return name;
+    if (depth == 0 && !is_signature && c == '(') {
+      return absl::StrCat(absl::StrContains(name.substr(i), "{lambda") ? "a lambda in " : "",
+                          absl::StripAsciiWhitespace(plain), "()");
+    }
+    if (c == '<' || c == '(') ++depth;
+    if (depth == 0 && !is_signature) plain += c;
+    if (c == '>' || c == ')') --depth;
+    if (depth == 0 && c == ',') is_signature = false;
+  }
+  return name;
+}
+
 // If the line is the address of a frame in `module`, returns the frame's index. Otherwise npos.
 size_t AnswerTo(const std::string& line, const std::vector<Frame>& frames,
                 const std::string& module) {
@@ -84,10 +110,11 @@ void ReadAnswer(const std::string& text, const std::vector<Frame>& frames,
     }
     const std::vector<std::string> place = absl::StrSplit(answer[i + 1], " (discriminator");
     const std::string path = OwnPath(place[0]);
-    const std::string& name = answer[i];
+    const std::string name = PlainName(answer[i]);
     i += 2;
     const bool is_framework =
-        absl::StartsWith(path, "sim/") && !absl::StrContains(path, "_test.cc:");
+        (absl::StartsWith(path, "sim/") || absl::StartsWith(path, "labrpc/")) &&
+        !absl::StrContains(path, "_test.cc:");
     if (frame == name.npos || path.empty() || (!framework && is_framework)) continue;
     const char* more = name.size() > kMostNameBytes ? "..." : "";
     (*lines_of)[frame].push_back(
