@@ -225,5 +225,20 @@ TEST_F(CoordDiagnosis, SurvivesUnreadableMessages) {
   EXPECT_THAT(seen, HasSubstr("?[2J?: unreadable bytes"));
 }
 
+TEST_F(CoordDiagnosis, ASessionEndsBeforeItsTimeout) {
+  traffic_.leaders.push_back({});
+  calls_.push_back(
+      {0, {coord::Sync()}, {{.code = coord::Code::kSessionEnded}}, {}, 0, 600 * kMillisecond});
+  EXPECT_THAT(EarlyEnd(Facts(), 0).step, HasSubstr("answers kSessionEnded by itself"));
+  Send(500, kClerk, 0, "");
+  EXPECT_THAT(EarlyEnd(Facts(), 0).step, HasSubstr("the check whether a session has ended"));
+}
+
+TEST_F(CoordDiagnosis, AcquireGivesUpAfterAGoodAnswer) {
+  EXPECT_THAT(EarlyRefusal(Facts(), 0).step, HasSubstr("no call"));
+  Send(500, kClerk, 0, "/lock");
+  EXPECT_THAT(EarlyRefusal(Facts(), 0).step, HasSubstr("its check of the last answer"));
+}
+
 }  // namespace
 }  // namespace tests::coord_diagnosis

@@ -176,7 +176,7 @@ TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   journal_.Says(0, 2, /*leads=*/true, now_);
-  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> GetState() and Start() on n0"));
+  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> GetState() on n0"));
   EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("Then the adoption of a newer term"));
 }
 
@@ -193,6 +193,28 @@ TEST_F(Elections, TheFirstEntryAfterARestartNamesTheBoot) {
   EXPECT_THAT(Told(raft_rules::kApplyOrder, 1), HasSubstr("=> The fiber of n1 that applies"));
   journal_.Booted(1, 9, now_);
   EXPECT_THAT(Told(raft_rules::kApplyOrder, 1), HasSubstr("=> The boot of n1"));
+}
+
+TEST_F(Elections, VotesOfAnEarlierRoundAreCounted) {
+  Stand(0, 1, true);
+  Wait(400);
+  Stand(0, 2, false);
+  EXPECT_THAT(Told(raft_rules::kMajorityVote, 0),
+              AllOf(HasSubstr("only with the yes of n1 and n2 to its earlier rounds"),
+                    HasSubstr("=> The start of a round of RequestVote on n0")));
+}
+
+TEST_F(Elections, StartClaimsATermWithoutAnElection) {
+  Stand(0, 1, true);
+  Beat({}, {}, 1);
+  journal_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
+  EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("=> Start() on n0"));
+}
+
+TEST_F(Elections, ALeaderHandsOverToItself) {
+  Call(0, 0, Rpc::kTimeoutNow, raft::TimeoutNowArgs{1}, raft::TimeoutNowReply{},
+       labrpc::Call::State::kRequestSent);
+  EXPECT_THAT(Told(raft_rules::kTransferLogFirst, 0), HasSubstr("=> TransferLeadership() on n0"));
 }
 
 }  // namespace

@@ -128,8 +128,7 @@ TEST_F(Logs, NoCommitAndNoApply) {
   Beat({.previous = 5}, {.previous = 5});
   EXPECT_THAT(Told(), HasSubstr("=> The commit rule of n0"));
   Beat(calm_, calm_);
-  EXPECT_THAT(Told(),
-              HasSubstr("On n0, \"applier\" waits. => The fiber of n0 that applies entries"));
+  EXPECT_THAT(Told(), HasSubstr("=> The fiber of n0 that applies entries"));
   Apply({0}, 5);
   EXPECT_THAT(Told(), HasSubstr("=> The follower's commit index"));
   Apply({1, 2}, 5);
@@ -183,6 +182,38 @@ TEST_F(Logs, DoesNotBlameTheOnlyServerOfAService) {
   alone.has_service = true;
   alone.now += 10 * kOverdue;
   EXPECT_FALSE(HealthOf(alone).blocked.has_value());
+}
+
+TEST_F(Logs, TheLeaderDoesNotCountItself) {
+  Stand(0, 1, true);
+  Take(1);
+  Beat({.entries = 1, .commit = 1}, {.entries = 1, .commit = 1}, 1);
+  Apply({0, 1, 2}, 1);
+  Take(2);
+  Append(1, {.previous = 1, .entries = 1, .commit = 1});
+  Beat({.previous = 2, .commit = 1}, {.previous = 1, .commit = 1});
+  EXPECT_THAT(Told(), HasSubstr("=> The own entries of n0 in its count"));
+}
+
+TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
+  CommitWithoutN2();
+  Append(2, {.previous = 5, .reply = {.term = 1}});
+  journal_.Compacted(0, 5);
+  for (int beat = 0; beat < kBeats; ++beat) {
+    Wait(100);
+    Append(1, {.previous = 5, .commit = 5});
+  }
+  EXPECT_THAT(Told(), HasSubstr("=> The sending of InstallSnapshot on n0"));
+}
+
+TEST_F(Logs, ACrashFollowsASnapshot) {
+  const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
+  Install(1, 5, labrpc::Call::State::kHandling);
+  EXPECT_THAT(DiagnosisOf(scene(), crash, 1).value_or(Diagnosis()).step,
+              HasSubstr("The handler of InstallSnapshot"));
+  EXPECT_FALSE(DiagnosisOf(scene(), crash, 2).has_value());
+  Wait(50);
+  EXPECT_FALSE(DiagnosisOf(scene(), crash, 1).has_value());
 }
 
 }  // namespace

@@ -112,8 +112,7 @@ class Script : public ::testing::Test {
             .steady = steady_,
             .members = members_,
             .runs = [](NodeId) { return true; },
-            .link = [this](NodeId, NodeId) { return is_linked_; },
-            .long_waits = [](NodeId) { return std::vector<std::string>{"\"applier\" waits"}; }};
+            .link = [this](NodeId, NodeId) { return is_linked_; }};
   }
   // The evidence, "=>", and the step. Empty without a diagnosis.
   std::string Told(const sim::Rule& rule = raft_rules::kAgreement,

@@ -87,8 +87,7 @@ class PaxosDiagnosis : public testing::Test {
              .servers = {0, 3},
              .runs = [](int) { return true; },
              .link = [](int, int) { return true; },
-             .life = [this](int node) { return lives_[node]; },
-             .long_waits = [](int) { return std::vector<std::string>(); }};
+             .life = [this](int node) { return lives_[node]; }};
   SlotView slot_{.slot = 1, .started = {0}, .done = {0, 0, 0}};
   LogView log_{.applied = {{0, 0}, {1, 0}, {2, 0}}};
 };
@@ -216,6 +215,43 @@ TEST_F(PaxosDiagnosis, SurvivesHostileMessages) {
   EXPECT_THAT(BlockedLog(), HasSubstr("delivery"));
   Learn(0, 1, State::kReplied, std::vector<int64_t>(99, INT64_MAX));
   EXPECT_THAT(FindWrongMin(view_, {0, 0, 0}, 0, INT64_MAX).step, HasSubstr("Done()"));
+}
+
+TEST_F(PaxosDiagnosis, FindsThePlaceWhereADeposedLeaderGoesOn) {
+  const auto propose_with_high = [this] {
+    Call(0, 1, "PaxosLog.Accept", AcceptLogArgs{kHigh}, AcceptLogReply{}, State::kRequestSent);
+    return BrokenLog(paxos_rules::kOwnBallot, 0);
+  };
+  EXPECT_THAT(propose_with_high(), HasSubstr("The ballot that n0 puts into an Accept"));
+  Lead({kLow}, 0, 1);
+  EXPECT_THAT(propose_with_high(), HasSubstr("The loop that sends Accept on n0"));
+  pace_ = 0;
+  Lead({kLow}, 0, 1);
+  EXPECT_THAT(propose_with_high(), HasSubstr("The handling of a reply to Accept on n0"));
+}
+
+TEST_F(PaxosDiagnosis, FindsTheHandlerBehindAnUnsavedYes) {
+  Prepare(0, kLow, true, kLow, State::kReplySent);
+  EXPECT_THAT(Broken(paxos_rules::kSaveFirst, 0), HasSubstr("chooses the receivers of a Prepare"));
+  Prepare(1, kLow, true, kLow, State::kReplySent);
+  EXPECT_THAT(Broken(paxos_rules::kSaveFirst, 1), testing::StartsWith("The handler of Prepare"));
+  Accept(2, kLow, true, kLow, State::kHandling);
+  Prepare(2, kLow, true, kLow, State::kReplySent);
+  EXPECT_THAT(Broken(paxos_rules::kSaveFirst, 2), testing::StartsWith("The handler of Accept"));
+}
+
+TEST_F(PaxosDiagnosis, FindsALoweredPromise) {
+  PrepareLog(1, kHigh, {});
+  PrepareLog(2, kLow, {.ok = true});
+  EXPECT_THAT(BrokenLog(raft_rules::kNewestTerm, 2), HasSubstr("The handler of Prepare on n2"));
+}
+
+TEST_F(PaxosDiagnosis, ALeaderWithoutAcceptsHasCountedItsPromises) {
+  PrepareLog(1, kLow, {.ok = true});
+  Wait();
+  EXPECT_THAT(BlockedLog(), HasSubstr("its count of the promises"));
+  log_.claims[0].led = view_.now;
+  EXPECT_THAT(BlockedLog(), HasSubstr("must start the loop that sends Accept"));
 }
 
 }  // namespace

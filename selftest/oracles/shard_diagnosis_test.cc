@@ -309,7 +309,36 @@ TEST_F(ShardDiagnosis, ALeaderIsFarBehindItsLog) {
   EXPECT_THAT(Late(), HasSubstr("has committed index 5000, but applied only index 2000"));
 }
 
+TEST_F(ShardDiagnosis, AShardIsDeletedBeforeItIsFetched) {
+  BothAdopt();
+  Wait();
+  Call(kNew, kOld, "Pull", Question{2, 0}, Answer{false});
+  Call(kNew, kOld, "Drop", Question{2, 0}, Answer{true});
+  Refuse(kNew);
+  EXPECT_THAT(Late(), HasSubstr("may send Drop only after it has recorded the answer to Pull"));
+}
+
+TEST_F(ShardDiagnosis, AWrongOutcomeMayBeAnOldOne) {
+  Call(kClient, kOld, "Transact", Request{}, Answer{.done = true, .data = "x1y"});
+  const ClientWork first{.node = kClient, .began = now_ - 1};
+  EXPECT_THAT(Text(DiagnoseWrongOutcome(MakeScene(), first, false)),
+              HasSubstr("STEP the way of the texts"));
+  const ClientWork second{.node = kClient, .began = ++now_};
+  ++now_;
+  Call(kClient, kOld, "Transact", Request{}, Answer{.done = true, .data = "x1y"});
+  EXPECT_THAT(Text(DiagnoseWrongOutcome(MakeScene(), second, false)),
+              HasSubstr("STEP the record that a transaction is done"));
+}
+
 // ---- The controller. ----
+
+TEST_F(ShardDiagnosis, AJoinMovesNoShard) {
+  EXPECT_THAT(Text(DiagnoseWrongControl(MakeScene(), shardkv_rules::kBalance)),
+              HasSubstr("STEP the division"));
+  journal_.Learn({.number = 3, .shards = kSecondConfig.shards, .groups = {{102, {7}}}});
+  EXPECT_THAT(Text(DiagnoseWrongControl(MakeScene(), shardkv_rules::kBalance)),
+              HasSubstr("moves no shard at all. STEP the execution of a Join or Leave"));
+}
 
 TEST_F(ShardDiagnosis, TheControllerNeverAnswers) {
   Wait();

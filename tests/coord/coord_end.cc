@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
 
 namespace tests {
@@ -71,7 +72,10 @@ void CoordCluster::CheckSnapshots() {
   for (int server = 0; server < options_.servers; ++server) {
     if (servers_.world().disk(server).snapshot.empty()) continue;
     Fail(coord_rules::kNoSnapshots,
-         absl::StrFormat("n%d has a snapshot on its disk, but max_raft_state is 0", server));
+         absl::StrFormat("n%d has a snapshot on its disk, but max_raft_state is 0", server),
+         [](const auto&) {
+           return sim::Diagnosis{.step = "the condition for a snapshot, after an applied entry"};
+         });
   }
 }
 

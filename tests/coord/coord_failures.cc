@@ -60,9 +60,6 @@ void CoordCluster::Fail(const sim::Rule& rule, std::string message, const Diagno
     if (!KeepsTraffic() || !traffic_.is_complete()) failure.diagnosis = {};
     if (is_late) failure.diagnosis.seen.insert(failure.diagnosis.seen.begin(), health.summary);
   }
-  if (is_late && !failure.diagnosis.servers.empty()) {
-    failure.detail = world.DescribeFibers(failure.diagnosis.servers.front());
-  }
   sim::Fail(std::move(failure));
 }
 

@@ -82,6 +82,8 @@ sim::Diagnosis LostLock(const Evidence& run, const LockScene& lock, int client);
 // Holder() has returned another name. Its call began at `since`.
 sim::Diagnosis WrongHolder(const Evidence& run, const LockScene& lock, int client,
                            sim::Nanos since);
+// The client's Acquire() has returned false, though its session goes on.
+sim::Diagnosis EarlyRefusal(const Evidence& run, int client);
 // The client's Acquire() has not returned false after the end of its session.
 sim::Diagnosis UnnoticedEnd(const Evidence& run, int client, sim::Nanos back_at);
 

@@ -155,7 +155,8 @@ void LockClients::CheckEnded(int client) {
     cluster_.Fail(coord_rules::kLockResults,
                   absl::StrFormat("client %d's Acquire() returned false, but its session goes on: "
                                   "its next Sync was carried out",
-                                  client));
+                                  client),
+                  [&](const auto& run) { return coord_diagnosis::EarlyRefusal(run, client); });
   }
   if (may_end_) return;
   cluster_.Fail(coord_rules::kSessionLives,

@@ -8,7 +8,6 @@
 #include "absl/strings/str_format.h"
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
-#include "tests/cluster/waits.h"
 #include "tests/kvraft/early_answer.h"
 #include "tests/kvraft/late_answer.h"
 #include "tests/kvraft/rules.h"
@@ -112,8 +111,8 @@ sim::Diagnosis KvCluster::DiagnoseLateness(const linearizability::KvOperation& l
   if (health.blocked.has_value() && block.step != ClerkBlock::Step::kNoCall) return *health.blocked;
   sim::Diagnosis diagnosis = DiagnoseLateAnswer(trail_, late, block, health.leader);
   diagnosis.seen.insert(diagnosis.seen.begin(), health.summary);
-  if (block.is_of_clerk()) AddWaits(world(), client, &diagnosis);
-  if (block.step == ClerkBlock::Step::kNoAnswer) AddWaits(world(), block.server, &diagnosis);
+  if (block.is_of_clerk()) diagnosis.servers = {client};
+  if (block.step == ClerkBlock::Step::kNoAnswer) diagnosis.servers = {block.server, client};
   return diagnosis;
 }
 

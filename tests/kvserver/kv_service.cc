@@ -15,7 +15,6 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/world/overtime.h"
-#include "tests/cluster/waits.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/lock_mistake.h"
 #include "tests/kvserver/rules.h"
@@ -284,9 +283,8 @@ void KvService::FailForLateness(const sim::Rule& rule, int client, std::string m
                                  : "the server's constructor: no fiber handles the request, so "
                                    "labrpc::Serve() was not called";
   }
-  if (is_silent)
-    AddWaits(world_, block.step == ClerkBlock::Step::kNoAnswer ? kServer : NodeOf(client),
-             &diagnosis);
+  diagnosis.servers = {NodeOf(client), kServer};
+  if (block.step == ClerkBlock::Step::kNoAnswer) std::ranges::reverse(diagnosis.servers);
   Fail(rule, std::move(message), std::move(diagnosis));
 }
 

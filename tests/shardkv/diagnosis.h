@@ -39,6 +39,10 @@ sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<si
 // A write has returned without a committed entry.
 sim::Diagnosis DiagnoseEarlyReturn(const ShardScene& scene, const ClientWork& write);
 
+// The outcome does not fit the transaction's steps.
+sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& work,
+                                    bool is_refused);
+
 // A call to the controller, from this machine, has not returned.
 sim::Diagnosis DiagnoseLateControl(const ShardScene& scene, sim::NodeId clerk);
 // A rule about the controller's results is broken. The diagnosis of any other rule is empty.

@@ -151,20 +151,24 @@ void Transactions::CheckShape(size_t number, const Outcome& outcome) {
   const TransactionOperation& operation = (*history_)[number];
   const std::vector<TransactionStep>& steps = operation.input.steps;
   const std::string call = TransactionModel().Call(operation.input);
+  const auto fail = [&](std::string message) {
+    const ShardScene scene = MakeScene();
+    cluster_.Fail(shardkv_rules::kOutcome, std::move(message),
+                  DiagnoseWrongOutcome(scene, scene.work[number], outcome.refused_by.has_value()));
+  };
   if (outcome.refused_by.has_value()) {
     const int64_t place = *outcome.refused_by;
     const bool is_check = place >= 0 && place < std::ssize(steps) &&
                           steps[static_cast<size_t>(place)].kind == TransactionStep::Kind::kCheck;
     if (is_check && outcome.seen.size() == 1) return;
-    Fail(shardkv_rules::kOutcome,
-         absl::StrFormat("client %d's transaction %s was refused by step %d with %d texts; it must "
-                         "name a kCheck, and the one text that the key has",
-                         operation.client, call, place, outcome.seen.size()));
+    fail(
+        absl::StrFormat("client %d's transaction %s was refused by step %d with %d texts; it must "
+                        "name a kCheck, and the one text that the key has",
+                        operation.client, call, place, outcome.seen.size()));
   }
   const auto gets = std::ranges::count(steps, TransactionStep::Kind::kGet, &TransactionStep::kind);
   if (std::ssize(outcome.seen) == gets) return;
-  Fail(
-      shardkv_rules::kOutcome,
+  fail(
       absl::StrFormat("client %d's transaction %s has returned %d texts, but it has %d kGets; each "
                       "of them sees one text",
                       operation.client, call, outcome.seen.size(), gets));

@@ -105,7 +105,9 @@ sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer) {
   Exchanges fetches = run.CallsFrom(observer, run.now - kRecently);
   std::erase_if(fetches,
                 [](const Exchange* one) { return absl::StrContains(one->args, "sequential"); });
-  const Exchange* const last = LastArrived(fetches);
+  Exchanges answered = fetches;
+  std::erase_if(answered, [](const Exchange* one) { return one->received == sim::kNever; });
+  const Exchange* const last = LastArrived(answered.empty() ? fetches : answered);
   if (fetches.empty()) {
     found.seen.emplace_back("In the last 5 s, the observer has asked no server for entries.");
     found.step = "the observer's loop that asks the servers for entries";
@@ -116,9 +118,14 @@ sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer) {
     found.step = "the observer's loop that asks for entries: going on to another server";
   } else {
     Append(found.seen, Story(*last));
+    found.seen.push_back(run.DescribeCopy(last->to, std::min(last->answered, run.now)));
     found.servers.push_back(last->to);
-    found.step = absl::StrFormat("the handler of %s, and the observer's loop that calls it",
-                                 shown::Name(last->method));
+    const std::string method = shown::Name(last->method);
+    found.step = absl::StrContains(last->reply, "sequential")
+                     ? "the observer's loop that calls " + method + ": the reply has entries"
+                     : "the handler of " + method +
+                           ": its wait for news, and its choice of the entries; or the observer's "
+                           "loop that calls it";
   }
   return found;
 }

@@ -49,6 +49,18 @@ const Exchange* LastReplied(const Evidence& run, int client) {
   return LastArrived(calls);
 }
 
+// Returns the client's last call that names the lock, or null.
+const Exchange* SayLastCall(const Evidence& run, int client, sim::Diagnosis& found) {
+  found.servers = {run.NodeOf(client)};
+  Exchanges calls = run.CallsFrom(run.NodeOf(client), 0);
+  std::erase_if(calls,
+                [](const Exchange* call) { return call->args.find("/lock") == std::string::npos; });
+  if (calls.empty()) return nullptr;
+  found.seen.emplace_back("Its last call about the lock:");
+  Append(found.seen, Story(*calls.back()));
+  return calls.back();
+}
+
 // Nothing is in the way of this waiter.
 void FollowWaiter(const Evidence& run, const LockScene& lock, int client, sim::Diagnosis& found) {
   const auto event = lock.last_events.find(client);
@@ -57,15 +69,12 @@ void FollowWaiter(const Evidence& run, const LockScene& lock, int client, sim::D
                       event == lock.last_events.end()
                           ? "It has heard no event."
                           : absl::StrCat("Its last event was ", EventName(event->second), ".")));
-  Exchanges calls = run.CallsFrom(run.NodeOf(client), 0);
-  std::erase_if(calls,
-                [](const Exchange* call) { return call->args.find("/lock") == std::string::npos; });
-  if (!calls.empty()) {
-    found.seen.emplace_back("Its last call about the lock:");
-    Append(found.seen, Story(*calls.back()));
-  }
-  found.servers = {run.NodeOf(client)};
-  found.step = "Acquire(): the node for which it waits, its wait for the event, and Hear()";
+  const Exchange* const last = SayLastCall(run, client, found);
+  const bool is_last_news = last != nullptr && event != lock.last_events.end() &&
+                            NamesPath(last->reply, event->second.path);
+  found.step = is_last_news
+                   ? "Hear(): this event must end the wait of Acquire(); or that wait itself"
+                   : "Acquire(): the node for which it waits, its wait for the event, and Hear()";
 }
 
 // This node is in the way of all waiters.
@@ -175,6 +184,12 @@ sim::Diagnosis WrongHolder(const Evidence& run, const LockScene& lock, int clien
   Append(found.seen, Story(*calls.front()));
   found.seen.push_back(
       run.DescribeCopy(calls.front()->to, std::min(calls.front()->answered, run.now)));
+  return found;
+}
+
+sim::Diagnosis EarlyRefusal(const Evidence& run, int client) {
+  sim::Diagnosis found{.step = "Acquire(): its check of the last answer"};
+  if (SayLastCall(run, client, found) == nullptr) found.step = "Acquire(): it has made no call";
   return found;
 }
 

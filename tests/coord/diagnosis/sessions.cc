@@ -106,6 +106,11 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   std::erase_if(calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
   const Exchange* const last = LastArrived(calls);
   sim::Diagnosis found{.seen = {ended, LastHeard(client, last)}};
+  if (run.CallsFrom(run.NodeOf(client), 0).empty()) {
+    found.step = "the clerk: it answers kSessionEnded by itself, without any call";
+    found.servers = {run.NodeOf(client)};
+    return found;
+  }
   const std::optional<ServerMoment> leader = LeaderAt(run, phase.ended);
   if (!leader.has_value()) return found;
   found.servers = {leader->server, run.NodeOf(client)};
@@ -115,7 +120,16 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
     found.step = "the leader's clock for sessions: a new leader gives each client its full time";
     return found;
   }
-  if (phase.ended - phase.alive >= run.session_timeout && AreAllForOperations(run, client, calls)) {
+  if (phase.ended - phase.alive < run.session_timeout) {
+    found.seen.push_back(
+        absl::StrFormat("That is less than one timeout after %s, when the session was alive.",
+                        shown::Time(phase.alive)));
+    found.step =
+        "the check whether a session has ended; or the leader's comparison of a client's silence "
+        "with its timeout";
+    return found;
+  }
+  if (AreAllForOperations(run, client, calls)) {
     found.seen.push_back(absl::StrFormat(
         "Since the client's last write at %s, the clerk has called only for the client's reads.",
         shown::Time(phase.alive)));

@@ -155,6 +155,10 @@ Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional
   const sim::Rule* const rule = failure.rule;
   const bool is_elsewhere =
       in_step.has_value() && (*in_step < scene.servers.first || *in_step >= scene.servers.end());
+  const bool has_stopped = !failure.backtrace.empty() && failure.verdict != sim::Verdict::kBudget;
+  if (has_stopped && in_step.has_value() && !is_elsewhere && !scene.has_service) {
+    return StepBeforeStop(scene, *in_step);
+  }
   const Found of_rule =
       rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
   const bool is_late = failure.verdict == sim::Verdict::kLiveness && !IsAboutOneStep(rule);

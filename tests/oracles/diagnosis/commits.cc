@@ -37,11 +37,13 @@ Stored LastOnMajority(const Scene& scene, NodeId leader) {
   return best;
 }
 
-void AddWaits(const Scene& scene, NodeId node, Diagnosis* found) {
-  constexpr size_t kMostWaits = 3;
-  std::vector<std::string> waits = scene.long_waits(node);
-  waits.resize(std::min(waits.size(), kMostWaits));
-  for (const std::string& wait : waits) found->seen.push_back(StrFormat("On n%d, %s.", node, wait));
+// True if the followers alone have the leader's last committed entry on a majority.
+bool HadMajorityOfFollowers(const Scene& scene, const Office& office) {
+  std::set<NodeId> holders;
+  for (const auto& [follower, lane] : office.lanes) {
+    if (lane.stored.value() >= office.commit.value()) holders.insert(follower);
+  }
+  return scene.IsMajority(holders);
 }
 
 // The step for a server that knows of a commit. `setter` is the step that moves its commit index.
@@ -114,6 +116,16 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
     found.step = StrFormat(
         "The handling of a successful AppendEntries on n%d: it must move matchIndex and nextIndex.",
         leader);
+  } else if (office.first_own > 0 && office.commit.value() >= office.first_own &&
+             !scene.IsMajority({stored.followers.begin(), stored.followers.end()}) &&
+             HadMajorityOfFollowers(scene, office)) {
+    found.seen.push_back(StrFormat(
+        "It has committed index %d, which a majority of followers had without the leader.",
+        office.commit.value()));
+    found.step = StrFormat(
+        "The own entries of n%d in its count: the appending of an entry must move the leader's own "
+        "matchIndex, or the commit rule must count the leader. Then the size of a majority.",
+        leader);
   } else {
     found.seen.push_back("It does not send these entries again, so it has noticed the successes.");
     found.step = StrFormat(
@@ -157,7 +169,6 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
   found.seen.push_back(
       StrFormat("More than %s later, its service has received entries only through index %d.",
                 For(kOverdue), applied));
-  AddWaits(scene, node, &found);
   return found;
 }
 

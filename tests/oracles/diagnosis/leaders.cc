@@ -53,6 +53,18 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
                         leader),
       .servers = {leader, follower}};
   const Office& office = scene.journal[leader].office;
+  const auto own = office.lanes.find(follower);
+  const int64_t compacted = scene.journal[leader].compacted;
+  const bool is_served = own == office.lanes.end() || own->second.stored.value() >= compacted;
+  if (!is_served &&
+      (office.last_call > from + kPrompt || !own->second.calls.back().refusal.empty())) {
+    found.seen.push_back(StrFormat(
+        "The leader's log begins after index %d, and n%d has not acknowledged that index. So it "
+        "needs a snapshot.",
+        compacted, follower));
+    found.step = StrFormat("The sending of InstallSnapshot on n%d.", leader);
+    return found;
+  }
   for (const auto& [other, lane] : office.lanes) {
     for (const Exchange& call : lane.calls) {
       if (call.sent < from - kPrompt || call.sent > from + kPrompt || call.replied != kNotYet)

@@ -45,7 +45,6 @@ struct Scene {
   std::optional<raft::Members> members = {};  // the committed ones, if they may change
   std::function<bool(NodeId)> runs;           // the server is up, and not paused
   std::function<bool(NodeId, NodeId)> link;   // one direction works
-  std::function<std::vector<std::string>(NodeId)> long_waits;  // describes its fibers
 
   std::vector<NodeId> Running() const;
   // The other members that run, and that are linked to this server in both directions.
@@ -100,6 +99,8 @@ Found FindBlockedChange(const Scene& scene);
 // The step behind a second vote in this act, or behind a leader without an election (votes.cc).
 Found ExplainSecondVote(const Scene& scene, const Act& act);
 Found ExplainFalseLeader(const Scene& scene);
+// The server has a majority only with the answers of its earlier rounds.
+Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote);
 
 // Walks the chain (chain.cc).
 RaftHealth HealthOf(const Scene& scene);
@@ -107,7 +108,9 @@ RaftHealth HealthOf(const Scene& scene);
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step);
 // The steps that can break this rule of lab 2, or an empty text (step_table.cc).
 std::string_view StepsThatCanBreak(const sim::Rule& rule);
-// The same, but only those that fit the failing server's past (steps.cc).
+// A handler that has changed the log just before the server stopped, as in a crash (steps.cc).
+Found StepBeforeStop(const Scene& scene, NodeId node);
+// The same as the table, but only those that fit the failing server's past (steps.cc).
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);
 
 }  // namespace tests::diagnosis

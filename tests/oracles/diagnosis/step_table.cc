@@ -137,6 +137,13 @@ constexpr StepRow kSteps[] = {
      "The check for a transfer in Start(), and the time for which a transfer lasts."},
     {kTransferEnds,
      "The time for which a transfer lasts, and the check for a transfer in Start()."},
+    {kTransfer,
+     "The way of a transfer: the leader's TimeoutNow, the successor's election, and its start as "
+     "leader."},
+    {kSenselessChange,
+     "The making of the new members in ChangeMembers(): its checks of the server's present role."},
+    {kSenselessVoters,
+     "The making of the joint members in ReplaceVoters(): its checks of the new voters."},
     {kOneVoter, "ChangeMembers() or ReplaceVoters(): the new members that it puts into the entry."},
     {kOneChange,
      "ChangeMembers() and ReplaceVoters(): their check that the last change is committed."},

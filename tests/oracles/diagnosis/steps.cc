@@ -103,6 +103,10 @@ std::string StepOfTerms(const Scene& scene, const sim::Rule& rule, const Act& ac
         "has sent any PreVote.",
         act.node);
   }
+  if (rule.id == kTransferLogFirst.id && act.other == act.node) {
+    return StrFormat("TransferLeadership() on n%d: it must refuse the leader as its own successor.",
+                     act.node);
+  }
   if (rule.id != kSaveTerm.id) return "";
   const std::string boot =
       life.is_first
@@ -176,30 +180,49 @@ std::string StepOfLogs(const sim::Rule& rule, const std::optional<Act>& act, con
 }
 
 // Snapshots give some rules further ways to break.
-std::string FurtherSteps(const sim::Rule& rule, const Life* life) {
+std::string WithSnapshots(const std::string& step, const sim::Rule& rule, const Life* life) {
   const auto is_among = [&rule](std::initializer_list<std::string_view> ids) {
     return std::ranges::count(ids, rule.id) > 0;
   };
 
   if (life == nullptr || !is_among({kKeepEntries.id, kSaveEntries.id, kAppendOnly.id,
                                     kLogMatching.id, kSameEntry.id, kGivenCommands.id}))
-    return "";
+    return step;
   if (life->installed.value() > 0) {
     return StrFormat(
-        " The server got a snapshot at %s. So look first at the handler of InstallSnapshot, and at "
-        "its change of the log.",
-        At(life->installed.at()));
+        "The handler of InstallSnapshot, and its change of the log: the server got a snapshot at "
+        "%s. Then the usual steps. %s",
+        At(life->installed.at()), step);
   }
-  return life->compacted > 0 ? " The server has a snapshot, so also the cutting of its log, with "
-                               "the index and term that it keeps."
-                             : "";
+  if (life->compacted == 0) return step;
+  return step +
+         " The server has a snapshot, so also the cutting of its log, with the index and term that "
+         "it keeps.";
 }
 
 }  // namespace
 
+Found StepBeforeStop(const Scene& scene, NodeId node) {
+  for (const Rpc rpc : {Rpc::kSnapshot, Rpc::kAppend}) {
+    const Streak& waiting = scene.journal[node].unanswered[static_cast<size_t>(rpc)];
+    if (waiting.times == 0 || scene.now - waiting.last > kMilli) continue;
+    return Diagnosis{
+        .seen = {StrFormat("An %s had just reached n%d.", NameOf(rpc), node)},
+        .step = StrFormat("The handler of %s, and the lines below. The handler may have left a log "
+                          "or a commit index that they cannot use.",
+                          NameOf(rpc)),
+        .servers = {node}};
+  }
+  return std::nullopt;
+}
+
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step) {
   if (rule.id == kOneLeader.id || rule.id == kMajorityVote.id || rule.id == kLeadOwnTerm.id) {
     if (Found found = ExplainFalseLeader(scene)) return found;
+  }
+  if (in_step.has_value() && !scene.members.has_value() &&
+      (rule.id == kMajorityVote.id || rule.id == kPreVoteFirst.id)) {
+    if (Found found = ExplainOldVotes(scene, *in_step, rule.id == kPreVoteFirst.id)) return found;
   }
   if (rule.id == kBytes.id || rule.id == kIdleRpcs.id || rule.id == kCommandRpcs.id) {
     if (Found found = FindDoubledRequests(scene)) return found;
@@ -230,7 +253,8 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   }
   if (found.step.empty()) found.step = StepsThatCanBreak(rule);
   if (found.step.empty()) return std::nullopt;
-  found.step += FurtherSteps(rule, in_step.has_value() ? &scene.journal[*in_step] : nullptr);
+  found.step =
+      WithSnapshots(found.step, rule, in_step.has_value() ? &scene.journal[*in_step] : nullptr);
   if (rule.id == kSaveTerm.id || rule.id == kSaveVote.id || rule.id == kSaveEntries.id) {
     found.step +=
         " If the save is there, look for a handler or a timer that runs without the lock.";

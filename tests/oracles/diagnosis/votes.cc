@@ -56,6 +56,42 @@ Found ExplainSecondVote(const Scene& scene, const Act& act) {
   return found;
 }
 
+Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
+  const Round* last = nullptr;
+  std::set<NodeId> fresh = {node};
+  std::set<NodeId> old;
+  bool has_late_yes = false;
+  for (const Round& round : Backwards(scene.journal.rounds())) {
+    if (round.candidate != node || (round.rpc == Rpc::kPreVote) != is_pre_vote) continue;
+    if (round.began < scene.journal[node].booted) break;
+    if (last == nullptr) last = &round;
+    for (const auto& [voter, call] : round.asked) {
+      if (call.returned == kNotYet || !call.reply.yes) continue;
+      (&round == last ? fresh : old).insert(voter);
+      has_late_yes = has_late_yes || (&round != last && call.returned > last->began);
+    }
+  }
+  if (last == nullptr || scene.IsMajority(fresh)) return std::nullopt;
+  std::erase_if(old, [&](NodeId voter) { return fresh.contains(voter); });
+  fresh.insert(old.begin(), old.end());
+  if (!scene.IsMajority(fresh)) return std::nullopt;
+  const char* const rpc = NameOf(last->rpc);
+  return Diagnosis{
+      .seen = {StrFormat("n%d has a majority only with the yes of %s to its earlier rounds of %s.",
+                         node, Names({old.begin(), old.end()}), rpc),
+               has_late_yes ? "Such a yes has arrived after the last round began."
+                            : "Each of them had arrived before the last round began."},
+      .step = has_late_yes
+                  ? StrFormat("The handling of replies to %s on n%d: a reply to an earlier round "
+                              "must not count.",
+                              rpc, node)
+                  : StrFormat("The start of a round of %s on n%d: it must begin a new count. Then "
+                              "the handling of replies: which of them count, and how many make a "
+                              "majority.",
+                              rpc, node),
+      .servers = {node}};
+}
+
 Found ExplainFalseLeader(const Scene& scene) {
   for (const NodeId node : scene.Running()) {
     const Life& life = scene.journal[node];
@@ -75,13 +111,16 @@ Found ExplainFalseLeader(const Scene& scene) {
       found.seen.push_back(StrFormat("It got a TimeoutNow at %s.", At(life.ordered)));
       found.step =
           StrFormat("The handler of TimeoutNow on n%d, and the election that it starts.", node);
-    } else if (has_won && life.office.term != life.term) {
-      found.seen.push_back(
-          "It has led an earlier term. In this term, it has sent nothing as a leader.");
+    } else if (has_won && (life.office.term != life.term || life.office.last_call == kNotYet)) {
+      const char* const function = life.office.term == life.term ? "Start()" : "GetState()";
+      found.seen.push_back(StrFormat(
+          "It has led an earlier term. In this term, it has sent nothing as a leader, but its %s "
+          "has said that it leads.",
+          function));
       found.step = StrFormat(
-          "GetState() and Start() on n%d: they must read role and term under the lock. Then the "
-          "adoption of a newer term, which must also make the server a follower.",
-          node);
+          "%s on n%d: it must read role and term under the lock. Then the adoption of a newer "
+          "term, which must also make the server a follower.",
+          function, node);
     } else if (has_won) {
       found.seen.push_back("It has led an earlier term.");
       found.step = StrFormat(

@@ -70,16 +70,12 @@ Found FindSilentHandler(const View& view) {
   }
   for (const auto& [key, call] : oldest) {
     if (view.now - *call->arrived < kOverdue * 9 / 10) continue;
-    Diagnosis found{.seen = {StrFormat("A %s of n%d reached n%d at %s, and has no answer.",
-                                       call->method, call->from, call->to, At(*call->arrived))},
-                    .step = StrFormat("The handler of %s on n%d, and the lock or channel that it "
-                                      "waits for.",
-                                      call->method, call->to),
-                    .servers = {call->to}};
-    for (const std::string& wait : view.long_waits(call->to)) {
-      if (found.seen.size() < 4) found.seen.push_back(wait);
-    }
-    return found;
+    return Diagnosis{.seen = {StrFormat("A %s of n%d reached n%d at %s, and has no answer.",
+                                        call->method, call->from, call->to, At(*call->arrived))},
+                     .step = StrFormat("The handler of %s on n%d, and the lock or channel that it "
+                                       "waits for.",
+                                       call->method, call->to),
+                     .servers = {call->to}};
   }
   return std::nullopt;
 }

@@ -35,11 +35,10 @@ struct View {
   const Transcript& transcript;
   Servers servers;
   Nanos now = 0;
-  Nanos calm_since = 0;                                        // the last change of a fault
-  std::function<bool(NodeId)> runs;                            // up, and not paused
-  std::function<bool(NodeId, NodeId)> link;                    // one direction works
-  std::function<int(NodeId)> life;                             // as World::incarnation
-  std::function<std::vector<std::string>(NodeId)> long_waits;  // describes its fibers
+  Nanos calm_since = 0;                      // the last change of a fault
+  std::function<bool(NodeId)> runs;          // up, and not paused
+  std::function<bool(NodeId, NodeId)> link;  // one direction works
+  std::function<int(NodeId)> life;           // as World::incarnation
 
   size_t majority() const { return static_cast<size_t>(servers.count) / 2 + 1; }
   // The server and all running servers that have links to it in both directions.

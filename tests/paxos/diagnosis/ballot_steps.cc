@@ -78,6 +78,72 @@ Diagnosis BlameWrongPromise(const Exchanges& exchanges, const Exchange& now) {
   return BlameRestart(node, *before, "an accepted proposal");
 }
 
+Diagnosis BlameMissingSave(const Exchanges& exchanges, const Exchange& now) {
+  const NodeId node = now.call->to;
+  const Exchange* open = &now;  // another handler with this ballot may have changed the state
+  bool has_asked_others = false;
+  for (const Exchange& one : exchanges) {
+    if (one.ballot != now.ballot) continue;
+    has_asked_others = has_asked_others || one.call->to != node;
+    const bool is_open = one.call->to == node && one.call->to_life == now.call->to_life &&
+                         one.call->arrived.has_value() && !one.call->answered.has_value();
+    if (is_open && one.is_accept != now.is_accept) open = &one;
+  }
+  Diagnosis found{.step = StrFormat("The handler of %s on n%d: it must save each change before it "
+                                    "returns. Then the function that saves.",
+                                    now.name(), node)};
+  if (open != &now) {
+    found.seen = {StrFormat("This is the answer to %s. %s with this ballot has no answer yet.",
+                            now.with_article(), open->is_accept ? "An Accept" : "A Prepare")};
+    found.step = StrFormat(
+        "The handler of %s on n%d: no other handler may see its change before the save. Then the "
+        "save in the handler of %s.",
+        open->name(), node, now.name());
+  } else if (now.call->from == node && !has_asked_others) {
+    found.seen = {StrFormat("n%d has sent this %s only to itself.", node, now.name())};
+    found.step = StrFormat("The loop on n%d that chooses the receivers of %s. Then its handler.",
+                           node, now.with_article());
+  }
+  return found;
+}
+
+// The call whose reply had just reached the sender of this request, or null.
+const Exchange* ReplyBefore(const Exchanges& exchanges, const Exchange& now) {
+  constexpr Nanos kAtOnce = 100'000;
+  const Exchange* last = nullptr;
+  for (const Exchange& one : exchanges) {
+    if (one.call->from != now.call->from || one.call->returned < now.call->sent - kAtOnce) continue;
+    if (last == nullptr || one.call->returned >= last->call->returned) last = &one;
+  }
+  return last;
+}
+
+Diagnosis BlameForeignBallot(const Exchanges& exchanges, const Exchange& now) {
+  const NodeId node = now.call->from;
+  const auto own = std::find_if(exchanges.rbegin(), exchanges.rend(), [&](const Exchange& one) {
+    return one.is_accept && one.call->from == node && one.ballot < now.ballot;
+  });
+  if (own == exchanges.rend()) {
+    return {.step = StrFormat("The ballot that n%d puts into an Accept: it may propose only with a "
+                              "ballot of its own.",
+                              node)};
+  }
+  Diagnosis found{.seen = {StrFormat("n%d has proposed with ballot %s, and goes on after it has "
+                                     "heard of a higher one.",
+                                     node, Shown(own->ballot))}};
+  const Exchange* const reply = ReplyBefore(exchanges, now);
+  found.seen.push_back(reply == nullptr
+                           ? "No reply has caused this Accept."
+                           : StrFormat("A reply to %s had just reached it.", reply->name()));
+  found.step = StrFormat(
+      "%s on n%d: it must stop when the server no longer proposes with its own ballot. Then the "
+      "change of its role after a higher ballot.",
+      reply == nullptr ? "The loop that sends Accept"
+                       : StrFormat("The handling of a reply to %s", reply->name()),
+      node);
+  return found;
+}
+
 Diagnosis BlameSecondProposal(const Exchanges& exchanges, const Exchange& now) {
   const NodeId node = now.call->from;
   const auto first = std::ranges::find(exchanges, now.ballot, &Exchange::ballot);
@@ -92,6 +158,13 @@ Diagnosis BlameSecondProposal(const Exchanges& exchanges, const Exchange& now) {
   const auto prepares = std::ranges::count_if(exchanges, [&](const Exchange& one) {
     return !one.is_accept && one.ballot == now.ballot && one.call->to == first->call->to;
   });
+  const Exchange* const reply = ReplyBefore(exchanges, now);
+  if (prepares < 2 && reply != nullptr && !reply->is_accept) {
+    return {.seen = {StrFormat("A late reply to Prepare had just reached n%d.", node)},
+            .step = StrFormat("The handling of a reply to Prepare on n%d: a late promise must not "
+                              "begin phase 2 again.",
+                              node)};
+  }
   if (prepares < 2) return {};
   return {
       .seen = {StrFormat("n%d has sent Prepare with this ballot %d times.", node, prepares)},
@@ -124,21 +197,14 @@ Diagnosis StepOf(const View& view, const Exchanges& exchanges, const Exchange& n
   if (now.call->answered.has_value()) {
     if (Is(rule, rules::kKeepPromise)) return BlameBrokenPromise(exchanges, now);
     if (Is(rule, rules::kPromiseNames)) return BlameWrongPromise(exchanges, now);
-    if (!Is(rule, rules::kSaveFirst)) return {};
-    return {.step = StrFormat("The handler of %s on n%d: it must save each change before it "
-                              "returns. Then the function that saves.",
-                              now.name(), now.call->to)};
+    return Is(rule, rules::kSaveFirst) ? BlameMissingSave(exchanges, now) : Diagnosis{};
   }
   if (Is(rule, rules::kOneProposal)) return BlameSecondProposal(exchanges, now);
   if (Is(rule, rules::kPromisesFirst)) return BlameEarlyAccept(view, exchanges, now);
   if (!Is(rule, rules::kOwnBallot) && !Is(rule, rules::kMessageFields)) return {};
-  return {.step =
-              now.is_accept
-                  ? StrFormat("The ballot that n%d puts into an Accept: it may propose only with a "
-                              "ballot of its own.",
-                              now.call->from)
-                  : StrFormat("The choice of a new ballot on n%d, and the making of its Prepare.",
-                              now.call->from)};
+  if (now.is_accept) return BlameForeignBallot(exchanges, now);
+  return {.step = StrFormat("The choice of a new ballot on n%d, and the making of its Prepare.",
+                            now.call->from)};
 }
 
 }  // namespace

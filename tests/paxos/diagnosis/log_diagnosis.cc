@@ -69,13 +69,27 @@ Diagnosis BlameTimer(const View& view, const Exchanges& exchanges,
   return found;
 }
 
-Found FindBlockedPhase1(const View& view, const Exchanges& exchanges,
+// If a server has said that it leads, the count of the promises works.
+Diagnosis BlameStartOfPhase2(Diagnosis unused, const LogView& log) {
+  for (const auto& [node, claims] : log.claims) {
+    if (!claims.led.has_value()) continue;
+    unused.seen.push_back(
+        StrFormat("At %s, n%d said that it leads, so phase 1 can end.", At(*claims.led), node));
+    unused.step =
+        "The moment at which a server becomes leader: it must start the loop that sends Accept. "
+        "Then that loop.";
+    break;
+  }
+  return unused;
+}
+
+Found FindBlockedPhase1(const View& view, const LogView& log, const Exchanges& exchanges,
                         const std::vector<NodeId>& group) {
   bool is_tried = false;
   for (const NodeId node : group) {
     const std::vector<Attempt> attempts = AttemptsOf(view, exchanges, node);
     if (attempts.empty()) continue;
-    if (Found found = FindUnusedPromises(view, attempts)) return found;
+    if (Found found = FindUnusedPromises(view, attempts)) return BlameStartOfPhase2(*found, log);
     if (view.now - attempts.back().last_sent > kLongOverdue) continue;
     if (Found found = FindWrongRefusal(view, exchanges, node)) return found;
     if (Found found = FindStaleBallot(view, exchanges, node)) return found;
@@ -198,7 +212,7 @@ Found FindBlockedLog(const View& view, const LogView& log, const sim::Rule* rule
   const Exchanges exchanges = ExchangesOfLog(view);
   const std::optional<Attempt> leader = FindLeader(view, exchanges);
   Found found = leader.has_value() ? FindIdleLeader(view, log, *leader, rule)
-                                   : FindBlockedPhase1(view, exchanges, group);
+                                   : FindBlockedPhase1(view, log, exchanges, group);
   if (!found.has_value() && leader.has_value()) {
     found = FindBlockedSlot(view, log, leader->proposer, leader->ballot);
   }

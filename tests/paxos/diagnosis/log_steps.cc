@@ -2,6 +2,8 @@
 //
 // The steps that can break the rules of PC about values, chosen slots and snapshots.
 
+#include <algorithm>
+#include <map>
 #include <string_view>
 
 #include "absl/strings/str_format.h"
@@ -164,6 +166,22 @@ Diagnosis BlameApply(const View& view, NodeId node, int64_t slot) {
               "leader's count of the acceptors."};
 }
 
+// A server's term has gone back, so it has lowered its promise.
+Diagnosis BlameLowerPromise(const View& view) {
+  std::map<NodeId, Ballot> used;  // the highest ballot of each proposer so far
+  for (const Exchange& one : ExchangesOfLog(view)) {
+    used[one.call->from] = std::max(used[one.call->from], one.ballot);
+    const NodeId node = one.call->to;
+    if (!one.ok || one.ballot >= used[node] || view.HasRestarted(node)) continue;
+    return {
+        .seen = {StrFormat("n%d had used ballot %s. Then it said yes to %s with ballot %s.", node,
+                           Shown(used[node]), one.with_article(), Shown(one.ballot))},
+        .step = StrFormat("The handler of %s on n%d: it must refuse a ballot below its promise.",
+                          one.name(), node)};
+  }
+  return {.step = "Each change of the promised ballot, its saving, and its reading at boot."};
+}
+
 Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
                     int64_t slot) {
   const SeenCall* const leaving = view.transcript.leaving();
@@ -175,6 +193,7 @@ Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeI
       node.has_value()) {
     return BlameApply(view, *node, slot);
   }
+  if (Is(rule, raft_rules::kNewestTerm)) return BlameLowerPromise(view);
   Diagnosis found = rule->verdict == sim::Verdict::kBudget && !Is(rule, raft_rules::kLogSize)
                         ? DescribeTraffic(view)
                         : Diagnosis{};

@@ -27,6 +27,7 @@ class ClientChain {
     for (const Party group : owners_) {
       if (BlameRaft(scene_, group, out_) || FindBacklog(group)) return std::move(out_);
     }
+    ShowLeader();
     late_.is_transaction ? FollowTransaction(scene_, late_, block_, out_) : FollowOperation();
     return std::move(out_);
   }
@@ -42,6 +43,13 @@ class ClientChain {
     const std::vector<Talk> talks = scene_.RecentTalks(
         late_, [&](const Exchange& e) { return e.call.from == late_.node && matches(e.to); });
     return talks.empty() ? std::nullopt : std::optional(talks.back());
+  }
+
+  // The clerk has done its part, so the report shows the leader of the group that it calls.
+  void ShowLeader() {
+    const auto talk = TalkWith([&](Party party) { return owners_.contains(party); });
+    const auto leader = talk ? scene_.HealthOf(talk->last().to).leader : std::nullopt;
+    if (leader) out_.servers = {*leader, late_.node};
   }
 
   void SayDeafClients() {
@@ -154,6 +162,10 @@ class ClientChain {
       return BlameRequest(scene_, group, block_, out_);
     }
     if (block_.step != ClerkBlock::Step::kRefusal) return;
+    // While a group is down, the others may stay behind, and must still serve their shards.
+    const bool all_are_up = std::ranges::all_of(
+        scene_.health, [](const auto& party) { return party.second.has_majority; });
+    if (all_are_up && FindBlockedAdoption(scene_, group, out_)) return;
     Say(scene_.DescribeAdoption(group));
     Say(scene_.DescribeLog(group, scene_.lately()));
     Say("The group does not have to wait for this shard.");

@@ -108,6 +108,23 @@ void SayLastAnswer(const ShardScene& scene, sim::Diagnosis& diagnosis) {
   }
 }
 
+sim::Diagnosis BlameDivision(const ShardScene& scene) {
+  const sim::Diagnosis division{.step = "the division of the shards after a Join or Leave"};
+  if (scene.configs.empty()) return division;
+  const auto& [number, newest] = *scene.configs.rbegin();
+  const auto before = scene.configs.find(number - 1);
+  const bool is_unchanged =
+      before != scene.configs.end()
+          ? before->second.shards == newest.shards && before->second.groups != newest.groups
+          : std::ranges::count(newest.shards, shardkv::kNobody) == std::ssize(newest.shards);
+  if (!is_unchanged) return division;
+  return {.seen = {absl::StrFormat(
+              "Configuration %d changes the groups, but moves no shard at all.", number)},
+          .step =
+              "the execution of a Join or Leave: it must divide the shards again; or that "
+              "division itself"};
+}
+
 }  // namespace
 
 std::string StepOfClerk(const ClerkBlock& block, const std::string& clerk) {
@@ -162,8 +179,7 @@ sim::Diagnosis DiagnoseWrongControl(const ShardScene& scene, const sim::Rule& ru
   namespace rules = shardkv_rules;
   sim::Diagnosis diagnosis;
   if (&rule == &rules::kBalance || &rule == &rules::kFewestMoves) {
-    diagnosis.step = "the division of the shards after a Join or Leave";
-    return diagnosis;
+    return BlameDivision(scene);
   }
   if (&rule != &rules::kChangeOnce && &rule != &rules::kConfigurations && &rule != &rules::kQuery &&
       &rule != &rules::kSameConfiguration) {

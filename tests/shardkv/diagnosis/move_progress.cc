@@ -28,7 +28,14 @@ std::vector<Talk> MoveProgress::TalksAbout(const ShardMove& move) const {
     const int64_t number = NumberIn(e.call.args).value_or(move.number);
     return shard == move.shard && (number == move.number || !IsMove(move.shard, number));
   };
-  return scene_.TalksOf(scene_.journal.Find(scene_.BeginOf(move.number), is_about));
+  ShardJournal::Exchanges calls = scene_.journal.Find(scene_.BeginOf(move.number), is_about);
+  // If moves name their shards, the other calls may belong to transactions.
+  const auto has_no_shard = [](const ShardJournal::Exchange* e) { return !ShardIn(e->call.args); };
+  if (std::ranges::any_of(scene_.work, &ClientWork::is_transaction) &&
+      !std::ranges::all_of(calls, has_no_shard)) {
+    std::erase_if(calls, has_no_shard);
+  }
+  return scene_.TalksOf(calls);
 }
 
 bool MoveProgress::IsUnderWay(const ShardMove& move) const {

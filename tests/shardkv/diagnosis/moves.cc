@@ -43,6 +43,7 @@ class MoveChain {
     }
     if (move) return FollowMove(*move);
     SayRecovery(group, 0);
+    ShowLeader(group);
     Blame(
         "the leader's loop that asks the controller for the next configuration, and its check that "
         "all shards have settled");
@@ -71,6 +72,7 @@ class MoveChain {
                                 ": they are not the other group of this move"));
     }
     if (BlameRaft(scene_, caller, out_) || BlameRaft(scene_, called, out_)) return;
+    if (BlameOrder(talks)) return;
     if (talk.agrees() != false) return FollowAnswer(move, talk);
     if (talk.last().call.sent_at >= scene_.lately()) return FollowRefusal(move, talk);
     Say("The call has not succeeded, and nobody repeats it.");
@@ -84,6 +86,34 @@ class MoveChain {
     if (std::ranges::count(out_.seen, sentence) == 0) out_.seen.push_back(std::move(sentence));
   }
   void Blame(std::string step) { out_.step = std::move(step); }
+
+  void ShowLeader(Party group) {
+    if (const std::optional<sim::NodeId> leader = scene_.HealthOf(group).leader) {
+      out_.servers = {*leader};
+    }
+  }
+
+  // Returns true if a group has asked for two steps of a move, and only the later one succeeds.
+  bool BlameOrder(const std::vector<Talk>& talks) {
+    for (const Talk& refused : talks) {
+      if (!refused.is_refused() || refused.last().call.sent_at < scene_.lately()) continue;
+      for (const Talk& granted : talks) {
+        if (granted.agrees() != true || granted.last().from != refused.last().from ||
+            granted.calls.front()->call.id < refused.calls.front()->call.id) {
+          continue;
+        }
+        Say(absl::StrCat(granted.method(), " has succeeded, though ", refused.method(),
+                         " came first and is still refused."));
+        Blame(absl::StrCat("the choice of a move's next step in ", NameOf(refused.last().from),
+                           ": it may send ", granted.method(),
+                           " only after it has recorded the "
+                           "answer to ",
+                           refused.method()));
+        return true;
+      }
+    }
+    return false;
+  }
 
   // Returns true if the group's leader may have lost some of its state with a snapshot.
   bool SayRecovery(Party group, sim::Nanos since) {
@@ -148,9 +178,10 @@ class MoveChain {
     }
     if (BlameIdleLeader(move.to) || BlameIdleLeader(move.from)) return;
     Say(scene_.DescribeAdoption(move.to));
+    ShowLeader(move.to);
     Blame(
-        "the start of a move: adopting the configuration marks the shard, and then a leader's "
-        "loop fetches or sends it" +
+        "the start of a move: a leader's loop must find the shard, and fetch or send it; or the "
+        "adoption of the configuration, which marks the shard for this loop" +
         OrSnapshot(move.to, scene_.BeginOf(move.number)));
   }
 
@@ -188,7 +219,15 @@ class MoveChain {
     if (repeats) {
       return Blame(absl::StrCat(talk.agrees() ? "" : "the handler of " + talk.method() + "; or ",
                                 "the entry in which ", NameOf(caller), " records the answer to ",
-                                talk.method(), ", and its execution", or_snapshot));
+                                talk.method(), ": its proposal after the call, and its execution",
+                                or_snapshot));
+    }
+    if (scene_.journal.EntriesOf(talk.last().to, since).empty()) {
+      return Blame(absl::StrCat("the leader's loop that takes the next step of a move after ",
+                                talk.method(),
+                                ": it must come back to the shard; or the entry that "
+                                "records the answer",
+                                or_snapshot));
     }
     Blame(absl::StrCat("the end of the move after ", talk.method(),
                        ": each group needs a committed ",

@@ -12,6 +12,7 @@
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
 #include "tests/shardkv/diagnosis.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
 
 namespace tests {
 namespace {
@@ -50,11 +51,11 @@ class TransactionChain {
     SayTalks(talks);
     for (const Party group : owners_) Say(scene_.DescribeLog(group, late_.began));
 
-    if (FindUnpreparedGroup() || FindRefusedCall(talks)) return;
-    Blame(block_.step == ClerkBlock::Step::kNoAnswer
-              ? "the coordinator: it waits for ever for a vote, or for a group to finish"
-              : "the votes above, and the coordinator's decision on them: attempts end, but the "
-                "transaction does not");
+    if (FindUnpreparedGroup() || FindRefusedCall(talks) || FindDeniedKey(talks)) return;
+    if (block_.step == ClerkBlock::Step::kNoAnswer) return BlameWait(talks);
+    Blame(
+        "the votes above, and the coordinator's decision on them: attempts end, but the "
+        "transaction does not");
   }
 
   void FollowLock() {
@@ -140,10 +141,46 @@ class TransactionChain {
       Say(absl::StrFormat("No entry of %s has the text %s, so that group has never prepared.",
                           NameOf(group), linearizability::Quoted(write.text)));
       if (calls.empty()) return Blame("the coordinator: it must ask each group with a key");
-      return Blame(absl::StrCat("the handler of ", shown::Name(calls.back()->call.method), " in ",
-                                NameOf(group), ": it gets the steps, but they reach no entry"));
+      const std::string handler = absl::StrCat(
+          "the handler of ", shown::Name(calls.back()->call.method), " in ", NameOf(group));
+      const bool is_silent =
+          scene_.journal.Find(scene_.lately(), &Exchange::is_between_groups).empty();
+      if (!is_silent || scene_.journal.EntriesOf(group, scene_.lately()).empty()) {
+        return Blame(handler + ": it gets the steps, but they reach no entry");
+      }
+      Say("The group commits entries for the requests. But in the last 5 s, it has called no "
+          "group.");
+      return Blame(
+          "the coordinator's division of the steps among the groups, with the servers of each "
+          "group; or the rest of " +
+          handler);
     }
     return false;
+  }
+
+  // A group has the newest configuration, and says that a key is not its own.
+  bool FindDeniedKey(const std::vector<Talk>& talks) {
+    for (const Talk& talk : talks) {
+      if (talk.answer == nullptr || !owners_.contains(talk.last().to)) continue;
+      const std::string& reply = talk.answer->call.reply;
+      if (!HasValueLike(reply, "NotHere") && !HasValueLike(reply, "WrongGroup")) continue;
+      Say(scene_.DescribeAdoption(talk.last().to));
+      return Blame(absl::StrCat("the check whether ", NameOf(talk.last().to),
+                                " serves the keys, when it executes ", talk.method()));
+    }
+    return false;
+  }
+
+  // The coordinator's handler has not returned.
+  void BlameWait(const std::vector<Talk>& talks) {
+    out_.servers = {block_.server};
+    const auto last = std::ranges::find_if(talks.rbegin(), talks.rend(), [](const Talk& talk) {
+      return talk.last().is_between_groups();
+    });
+    Blame(last != talks.rend() && last->agrees() == true
+              ? absl::StrCat("the coordinator's wait for the answers to ", last->method(),
+                             ", its last call: it does not go on after them")
+              : "the coordinator: it waits for ever for a vote, or for a group to finish");
   }
 
   bool FindRefusedCall(const std::vector<Talk>& talks) {
@@ -186,6 +223,37 @@ class TransactionChain {
 void FollowTransaction(const ShardScene& scene, const ClientWork& late, const ClerkBlock& block,
                        sim::Diagnosis& diagnosis) {
   TransactionChain(scene, late, block, diagnosis).Follow();
+}
+
+sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& work,
+                                    bool is_refused) {
+  constexpr size_t kMostTalks = 3;
+  const Exchange* const answer = scene.AnswerTo(work);
+  if (answer == nullptr) return {};
+  sim::Diagnosis found{.seen = {absl::StrFormat("The clerk returned after n%d had answered %s.",
+                                                answer->call.to, ShowMessage(answer->call.reply))},
+                       .servers = {answer->call.to, work.node}};
+  const auto is_old_answer = [&](const Exchange& e) {
+    return e.call.from == work.node && e.answered_at <= work.began &&
+           e.call.reply == answer->call.reply;
+  };
+  if (!is_refused && !scene.journal.Find(0, is_old_answer).empty()) {
+    found.seen.emplace_back("An earlier transaction of this client got the same answer.");
+    found.step =
+        "the record that a transaction is done: a new transaction must not match it; or the way "
+        "of the texts from the groups to the clerk";
+    return found;
+  }
+  for (const Talk& talk :
+       scene.TalksOf(scene.journal.Find(work.began, &Exchange::is_between_groups))) {
+    if (found.seen.size() <= kMostTalks) found.seen.push_back(scene.Describe(talk));
+  }
+  found.step = is_refused ? "the execution of a transaction's steps: only a kCheck can refuse it; "
+                            "or the way of a refusal from the group to the clerk"
+                          : "the way of the texts: a group reads them, the coordinator collects "
+                            "and records them, and the clerk returns them. Find the first message "
+                            "above that lacks one";
+  return found;
 }
 
 void BlameLock(const ShardScene& scene, const ClientWork& late, sim::Diagnosis& diagnosis) {
