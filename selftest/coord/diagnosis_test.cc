@@ -240,5 +240,12 @@ TEST_F(CoordDiagnosis, AcquireGivesUpAfterAGoodAnswer) {
   EXPECT_THAT(EarlyRefusal(Facts(), 0).step, HasSubstr("its check of the last answer"));
 }
 
+TEST_F(CoordDiagnosis, FindsACallThatIsRepeatedWithoutEnd) {
+  for (int i = 0; i < 2000; ++i) Send(100, kClerk, 1, std::to_string(i));
+  EXPECT_TRUE(Flood(Facts()).empty());
+  for (int i = 0; i < 2000; ++i) Send(100, kClerk, 1, "/a");
+  EXPECT_THAT(Flood(Facts()).step, HasSubstr("the handling of this reply on n4"));
+}
+
 }  // namespace
 }  // namespace tests::coord_diagnosis

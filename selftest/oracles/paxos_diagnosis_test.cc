@@ -254,5 +254,15 @@ TEST_F(PaxosDiagnosis, ALeaderWithoutAcceptsHasCountedItsPromises) {
   EXPECT_THAT(BlockedLog(), HasSubstr("must start the loop that sends Accept"));
 }
 
+TEST_F(PaxosDiagnosis, APromiseMayLackASlotThatWasForgotten) {
+  const auto promise = [this](const paxos::PrepareLogReply& reply) {
+    Call(2, 1, "PaxosLog.Prepare", paxos::PrepareLogArgs{kHigh, 1}, reply, State::kReplySent);
+    return BrokenLog(paxos_rules::kPromiseNames, 1);
+  };
+  EXPECT_THAT(promise({.ok = true}), testing::StartsWith("The handler of Prepare on n1"));
+  EXPECT_THAT(promise({.ok = true, .accepted = {{7, {}}}}),
+              testing::StartsWith("Each place where n1 forgets slots"));
+}
+
 }  // namespace
 }  // namespace tests::paxos_diagnosis

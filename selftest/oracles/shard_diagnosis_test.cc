@@ -318,6 +318,20 @@ TEST_F(ShardDiagnosis, AShardIsDeletedBeforeItIsFetched) {
   EXPECT_THAT(Late(), HasSubstr("may send Drop only after it has recorded the answer to Pull"));
 }
 
+TEST_F(ShardDiagnosis, ALeaderGivesUpRequestsThatItCouldAnswer) {
+  BothAdopt();
+  Wait();
+  const auto ask_in_vain = [this](int caller) {
+    for (int i = 0; i < 7; ++i) Call(caller, kNew, "Ask", Request{}, Answer{i == 0 || i == 6});
+  };
+  Refuse(kNew, Error::kLocked);
+  ask_in_vain(kOld);  // a coordinator may refuse a question while it is at work
+  EXPECT_THAT(Late(/*is_transaction=*/true), Not(HasSubstr("gives up")));
+  ask_in_vain(kClient + 1);
+  EXPECT_THAT(Late(/*is_transaction=*/true),
+              HasSubstr("STEP the moment at which a server gives up"));
+}
+
 TEST_F(ShardDiagnosis, AWrongOutcomeMayBeAnOldOne) {
   Call(kClient, kOld, "Transact", Request{}, Answer{.done = true, .data = "x1y"});
   const ClientWork first{.node = kClient, .began = now_ - 1};

@@ -2,6 +2,7 @@
 
 #include "sim/world/diagnoser.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -22,7 +23,10 @@ Diagnoser::~Diagnoser() { std::erase(LiveDiagnosers(), this); }
 Diagnosis Diagnoser::Of(const Failure& failure) {
   if (!failure.diagnosis.empty()) return failure.diagnosis;
   const std::optional<NodeId> in_step = NodeInStep::node();
-  for (const Diagnoser* diagnoser : LiveDiagnosers()) {
+  std::vector<const Diagnoser*> diagnosers = LiveDiagnosers();
+  // If a program has stopped, the newest diagnoser knows best what it was doing.
+  if (!failure.backtrace.empty()) std::ranges::reverse(diagnosers);
+  for (const Diagnoser* diagnoser : diagnosers) {
     if (std::optional<Diagnosis> found = diagnoser->find_(failure, in_step)) {
       return *std::move(found);
     }

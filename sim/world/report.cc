@@ -26,8 +26,8 @@ constexpr double kGapSeconds = 0.1;
 
 // Heartbeats, saves, refused commands and calls to absent servers: most events, but rarely
 // the cause.
-bool IsNoise(const std::string& line, bool tells_of_saves) {
-  return (!tells_of_saves && absl::StrContains(line, " DISK  ")) ||
+bool IsNoise(const std::string& line, bool tells_of_disk) {
+  return (!tells_of_disk && absl::StrContains(line, " DISK  ")) ||
          absl::StrContains(line, " nobody there") ||
          absl::StrContains(line, "refused, not the leader") ||
          absl::StrContains(line, "entries: [], ");
@@ -62,8 +62,11 @@ std::vector<std::string> EventsBefore(const RunResult& result) {
     if (words[2] == "TEST" && words[0] == "0.000s") continue;  // the set-up
     if (words[2] == "NETW" && acts_of_test.contains(words[0])) continue;  // the test's line says it
     if (!nodes.empty() && words[1] != "--" && !nodes.contains(words[1])) continue;
+    // Before a crash, the calls of a log (lab S) matter.
+    const bool tells_of_disk =
+        result.is_about_saves || (!result.backtrace.empty() && words[3] != "state");
     const bool is_noise = !refused_calls.contains(words[3]) &&
-                          (IsNoise(line, result.is_about_saves) || noisy_calls.contains(words[3]));
+                          (IsNoise(line, tells_of_disk) || noisy_calls.contains(words[3]));
     if (is_noise && words[3].starts_with('#')) noisy_calls.insert(words[3]);
     if (!is_noise || i + kKept >= result.last_lines.size()) events.push_back(line);
   }

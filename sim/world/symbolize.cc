@@ -62,7 +62,8 @@ std::string Readable(std::string text) {
 // Returns the name as a student has written it: without parameters and arguments of templates.
 std::string PlainName(const std::string& symbol) {
   constexpr absl::string_view kStoredLambda = "std::_Function_handler<";
-  const std::string name = absl::StrReplaceAll(symbol, {{"(anonymous namespace)::", ""}});
+  const std::string name =
+      absl::StrReplaceAll(symbol, {{"(anonymous namespace)::", ""}, {"[abi:cxx11]", ""}});
   if (absl::StartsWith(name, "operator()")) return "a lambda";
   // The handler's first argument is a signature, and the second one names the lambda's function.
   const bool is_stored = absl::StartsWith(name, kStoredLambda);

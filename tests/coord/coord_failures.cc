@@ -47,17 +47,18 @@ void CoordCluster::Fail(const sim::Rule& rule, std::string message, const Diagno
     failure.diagnosis = *health.blocked;
   } else {
     // A quiet run must make the same probes as its repetition.
-    failure.diagnosis =
-        diagnose({{.servers = options_.servers,
-                   .observers = options_.observers,
-                   .session_timeout = absl::ToInt64Nanoseconds(options_.session_timeout),
-                   .now = world.now(),
-                   .leader = health.leader,
-                   .has_committed_in_term = health.has_committed_in_term,
-                   .reaches = std::bind_front(&CoordCluster::Reaches, this)},
-                  traffic_,
-                  calls_});
-    if (!KeepsTraffic() || !traffic_.is_complete()) failure.diagnosis = {};
+    const coord_diagnosis::Evidence run(
+        {.servers = options_.servers,
+         .observers = options_.observers,
+         .session_timeout = absl::ToInt64Nanoseconds(options_.session_timeout),
+         .now = world.now(),
+         .leader = health.leader,
+         .has_committed_in_term = health.has_committed_in_term,
+         .reaches = std::bind_front(&CoordCluster::Reaches, this)},
+        traffic_, calls_);
+    failure.diagnosis = diagnose(run);
+    if (!KeepsTraffic()) failure.diagnosis = {};
+    if (!traffic_.is_complete()) failure.diagnosis = coord_diagnosis::Flood(run);
     if (is_late) failure.diagnosis.seen.insert(failure.diagnosis.seen.begin(), health.summary);
   }
   sim::Fail(std::move(failure));

@@ -23,6 +23,8 @@ namespace tests::coord_diagnosis {
 
 // The call has not returned. `clerk` is the clerk's part of the chain.
 sim::Diagnosis LateCall(const Evidence& run, const TreeCall& call, const ClerkBlock& clerk);
+// The run has had too many bytes to keep. Finds a call that is repeated without end, if any.
+sim::Diagnosis Flood(const Evidence& run);
 // The observer's copy is old.
 sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer);
 

@@ -84,7 +84,7 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
       shardkv_rules::kSingleController,
       absl::StrFormat(
           "a Join takes %.1f ms on average on a single server, which commits it at once; wanted "
-          "less than %s. A request must notice an entry that is applied before its wait begins",
+          "less than %s. An applied entry must wake its request, also if the wait has not begun",
           absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()));
 }
 

@@ -10,6 +10,7 @@
 #include "labgob/labgob.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
+#include "sim/world/diagnoser.h"
 #include "sim/world/overtime.h"
 #include "tests/storage/diagnosis/words.h"
 #include "tests/storage/rules.h"
@@ -37,12 +38,25 @@ std::string LineOf(const Operation& operation, bool fails) {
                       is_write ? absl::StrCat(" after ", operation.bytes.size(), " bytes") : "");
 }
 
+// The log has crashed in this call, or has stopped itself.
+std::string StepOfStop(LogCall::Kind kind) {
+  if (kind == LogCall::Kind::kOpen)
+    return "the lines below, and the making of the records that they read";
+  return "the lines below, and the log's earlier calls, which the events show: one of them, or the "
+         "last Flush(), may have left an index that does not fit the entries";
+}
+
 }  // namespace
 
 LogAnswer CallLog(sim::Host& host, sim::NodeId node, const LogCall& call, sim::StepResult* step) {
   const sim::Nanos limit = sim::DeadlineAfter(step->clock, sim::run_rules::kAtOnce.time());
   std::vector<sim::Input> inputs = {
       {.id = kLogCallId, .method = "Judge.CallLog", .bytes = labgob::Encode(call)}};
+  const sim::Diagnoser diagnoser([&](const sim::Failure& failure,
+                                     std::optional<sim::NodeId>) -> std::optional<sim::Diagnosis> {
+    if (failure.backtrace.empty()) return std::nullopt;
+    return sim::Diagnosis{.step = StepOfStop(call.kind), .servers = {node}};
+  });
   std::optional<std::string> bytes;
   for (sim::Nanos now = step->clock; !bytes; now = std::max(step->clock, step->next_timer)) {
     if (now > limit) {

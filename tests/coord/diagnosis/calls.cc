@@ -4,7 +4,10 @@
 // -> the server applies the entry -> the server replies -> the clerk returns.
 
 #include <algorithm>
+#include <map>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/match.h"
@@ -98,6 +101,23 @@ bool IsBehind(const Evidence& run, sim::NodeId observer) {
 }
 
 }  // namespace
+
+sim::Diagnosis Flood(const Evidence& run) {
+  constexpr int kManyCopies = 2000;
+  std::map<std::pair<sim::NodeId, std::string_view>, int> copies;
+  for (const auto& [id, call] : run.traffic.exchanges) {
+    if (call.received == sim::kNever || ++copies[{call.from, call.args}] < kManyCopies) continue;
+    sim::Diagnosis found{.seen = Story(call), .servers = {call.from, call.to}};
+    found.seen.push_back(
+        absl::StrFormat("n%d has made this very call at least %d times.", call.from, kManyCopies));
+    found.step = absl::StrFormat(
+        "the handling of this reply on n%d, which must change or end the "
+        "call; or the handler of %s, which answers without a wait",
+        call.from, shown::Name(call.method));
+    return found;
+  }
+  return {};
+}
 
 sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer) {
   sim::Diagnosis found{.seen = {run.DescribeCopy(observer, run.now)}, .servers = {observer}};

@@ -179,8 +179,14 @@ std::optional<sim::Diagnosis> DiagnoseLastRead(const JobState& job, sim::NodeId 
       .step =
           "the names of the files: a task must read only files that exist, also if a map task "
           "has no pair for a partition, and also if the worker is late"};
-  // Before the first map task, the missing file can only be an input.
-  if (!job.attempts.empty()) diagnosis = FindOpenMap(job).value_or(diagnosis);
+  if (job.attempts.empty()) {
+    diagnosis = {.seen = {"No worker has begun a map task."},
+                 .step =
+                     "the worker's execution of a map task, and the name of its input; or the "
+                     "coordinator, which hands out map tasks first"};
+  } else {
+    diagnosis = FindOpenMap(job).value_or(diagnosis);
+  }
   diagnosis.seen.insert(diagnosis.seen.begin(),
                         absl::StrFormat("n%d has tried to read %s, which did not exist.", node,
                                         InQuotes(last->first)));

@@ -61,8 +61,9 @@ std::string WayToService(const Scene& scene, NodeId node, const std::string& set
   return others_apply
              ? absl::StrCat(setter, ", and wake the ", applier,
                             ". Then the condition for which that fiber waits.")
-             : absl::StrCat("The ", applier,
-                            ": its condition, and the wake-up after each new commit index.");
+             : absl::StrCat(
+                   "The ", applier,
+                   ": its start, its condition, and the wake-up after each new commit index.");
 }
 
 }  // namespace

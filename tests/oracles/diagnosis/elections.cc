@@ -163,7 +163,9 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
         StrFormat("But it sent no AppendEntries, and at %s its GetState() said that "
                   "it does not lead that term.",
                   At(round.denied)));
-    found.step = count + ". Then the change of its role to leader.";
+    found.step =
+        count +
+        ". Then the changes of its role: to candidate when the election starts, and to leader.";
   } else {
     found.seen.push_back("But it sent no AppendEntries in that term.");
     found.step = count + ". Then the change to leader, with its first heartbeats.";

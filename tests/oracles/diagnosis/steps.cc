@@ -185,8 +185,9 @@ std::string WithSnapshots(const std::string& step, const sim::Rule& rule, const 
     return std::ranges::count(ids, rule.id) > 0;
   };
 
-  if (life == nullptr || !is_among({kKeepEntries.id, kSaveEntries.id, kAppendOnly.id,
-                                    kLogMatching.id, kSameEntry.id, kGivenCommands.id}))
+  if (life == nullptr ||
+      !is_among({kKeepEntries.id, kSaveEntries.id, kAppendOnly.id, kLogMatching.id, kSameEntry.id,
+                 kGivenCommands.id, kStartIndex.id, kApplyTerm.id}))
     return step;
   if (life->installed.value() > 0) {
     return StrFormat(
@@ -197,7 +198,7 @@ std::string WithSnapshots(const std::string& step, const sim::Rule& rule, const 
   if (life->compacted == 0) return step;
   return step +
          " The server has a snapshot, so also the cutting of its log, with the index and term that "
-         "it keeps.";
+         "it keeps. Then the place of an index in the shorter log.";
 }
 
 }  // namespace
@@ -253,8 +254,10 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   }
   if (found.step.empty()) found.step = StepsThatCanBreak(rule);
   if (found.step.empty()) return std::nullopt;
+  // Without a server in its step, the rule is about the leader's answers.
+  const std::optional<NodeId> suspect = in_step.has_value() ? in_step : scene.Leader();
   found.step =
-      WithSnapshots(found.step, rule, in_step.has_value() ? &scene.journal[*in_step] : nullptr);
+      WithSnapshots(found.step, rule, suspect.has_value() ? &scene.journal[*suspect] : nullptr);
   if (rule.id == kSaveTerm.id || rule.id == kSaveVote.id || rule.id == kSaveEntries.id) {
     found.step +=
         " If the save is there, look for a handler or a timer that runs without the lock.";

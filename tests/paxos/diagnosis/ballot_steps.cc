@@ -72,7 +72,8 @@ Diagnosis BlameWrongPromise(const Exchanges& exchanges, const Exchange& now) {
   const NodeId node = now.call->to;
   const Exchange* const before = HighestYes(exchanges, now, /*only_accepts=*/true);
   Diagnosis found{.step = StrFormat("The handler of Prepare on n%d, which fills the promise. Then "
-                                    "the handler of Accept, which stores the proposal.",
+                                    "the handler of Accept, which stores the proposal, and each "
+                                    "place that forgets proposals.",
                                     node)};
   if (before == nullptr || before->call->to_life == now.call->to_life) return found;
   return BlameRestart(node, *before, "an accepted proposal");

@@ -182,6 +182,32 @@ Diagnosis BlameLowerPromise(const View& view) {
   return {.step = "Each change of the promised ballot, its saving, and its reading at boot."};
 }
 
+// A promise lacks a slot. Returns a diagnosis if a snapshot may have taken that slot away.
+Found BlameForgottenSlot(const View& view) {
+  const SeenCall* const promise = view.transcript.leaving();
+  if (promise == nullptr || view.HasRestarted(promise->to)) return std::nullopt;
+  const int64_t first = Peek<paxos::PrepareLogArgs>(promise->args).first;
+  const auto reply = Peek<paxos::PrepareLogReply>(promise->reply);
+  const int64_t unnamed = std::max(first, reply.forgotten.through + 1);
+  const bool has_snapshot =
+      reply.forgotten.through > 0 || std::ranges::any_of(OffersOf(view), [](const Offer& offer) {
+        return offer.args.forgotten.through > 0;
+      });
+  const bool has_gap = !reply.accepted.empty() && reply.accepted.begin()->first > unnamed;
+  if (!has_snapshot && !has_gap) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat(
+          "The promise calls the slots up to %d forgotten, and names %s.", reply.forgotten.through,
+          reply.accepted.empty()
+              ? "no proposal"
+              : StrFormat("proposals from slot %d on", reply.accepted.begin()->first))},
+      .step = StrFormat("Each place where n%d forgets slots: Snapshot(), and the installation of a "
+                        "received snapshot. Then the handler of Prepare, which fills the promise, "
+                        "and the handler of Accept, which stores the proposal.",
+                        promise->to),
+      .servers = {promise->to}};
+}
+
 Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
                     int64_t slot) {
   const SeenCall* const leaving = view.transcript.leaving();
@@ -211,6 +237,9 @@ Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeI
 Found FindLogStep(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
                   int64_t slot) {
   if (rule == nullptr) return std::nullopt;
+  if (Is(rule, paxos_rules::kPromiseNames)) {
+    if (Found found = BlameForgottenSlot(view)) return found;
+  }
   const Exchanges exchanges = ExchangesOfLog(view);
   if (Found found = FindBallotStep(view, exchanges, rule)) return found;
   if (Is(rule, paxos_rules::kPrepareOnce)) return FindDeposedLeader(view, exchanges);

@@ -234,14 +234,19 @@ class TextTrail {
     const std::string or_move = moves_.empty() ? "" : "; or the move of a shard, with its ";
     switch (anomaly_.kind) {
       case Anomaly::Kind::kTwice:
-        return "the record that a transaction is done, which a repeated request must find; or the "
-               "writes of an attempt that was given up" +
-               (moves_.empty() ? "" : or_move + "records") + OrSnapshot("the records");
+        return (moves_.empty() ? ""
+                               : "the move of a shard: the new owner must get and keep the records "
+                                 "of its transactions; or ") +
+               std::string(
+                   "the record that a transaction is done, which a repeated request must find; or "
+                   "the writes of an attempt that was given up") +
+               OrSnapshot("the records");
       case Anomaly::Kind::kRefused:
         return "the end of a refused transaction: no group may carry out its writes";
       case Anomaly::Kind::kMissing:
         return "the way of the decision to each group, and the finishing there; the keys stay "
-               "locked until then" +
+               "locked until then; or a group's question for the decision: the servers that it "
+               "asks, and its check of their answer" +
                (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
       default:
         return (has_plain_ ? "the check of the locks in plain operations; or " : std::string()) +

@@ -159,7 +159,7 @@ bool HasValueLike(std::string_view bytes, std::string_view part) {
 }
 
 std::string ShowMessage(std::string_view bytes) {
-  return ShowText(Shortener(Described(bytes), true).ReadItem().text, 150);
+  return ShowText(Shortener(Described(bytes), true).ReadItem().text, 300);
 }
 
 std::string KindOfMessage(std::string_view bytes) {

@@ -3,7 +3,9 @@
 // The chain of a transaction, behind its clerk.
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <utility>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -41,7 +43,14 @@ class TransactionChain {
         locked != talks.end()) {
       SayTalks({*locked});
       SayMethods(talks);
-      return FollowLock();
+      FollowLock(locked->last().is_between_groups() && FindSilence(talks, locked->last().to));
+      if (std::ranges::any_of(owners_,
+                              [this](Party group) { return FindImpatientLeader(group); })) {
+        out_.step =
+            "the moment at which a server gives up a request that waits for its entry; or " +
+            out_.step;
+      }
+      return;
     }
     for (const std::string& key : late_.keys) {
       if (FindBlockedShard(scene_, scene_.OwnerOf(key), scene_.ShardOf(key), out_)) return;
@@ -58,7 +67,8 @@ class TransactionChain {
         "transaction does not");
   }
 
-  void FollowLock() {
+  // `is_silent`: the group with the locked key does not ask for any decision.
+  void FollowLock(bool is_silent) {
     const ClientWork* rival = nullptr;  // the last one that has begun, or else that has returned
     size_t passed = 0;
     for (const ClientWork& work : scene_.work) {
@@ -83,12 +93,25 @@ class TransactionChain {
     Say(rival == nullptr ? "No other transaction has named one of these keys."
                          : absl::StrCat("The last other one with such a key is ", rival->name,
                                         ", which ", FateOf(*rival), "."));
-    Blame(
-        rival == nullptr
-            ? "the end of this transaction's earlier attempts, which each group must hear; or the "
-              "check whether a key is locked, or kept for another transaction"
-            : "the freeing of keys: a group must hear the decision or ask for it, and then "
-              "finish. It must not keep keys for a transaction that does not come back");
+    const std::string check = "the check whether a key is locked, or kept for another transaction";
+    if (rival == nullptr) {
+      Blame("the end of this transaction's earlier attempts, which each group must hear; or " +
+            check);
+    } else if (!rival->is_open()) {
+      Blame(check +
+            ": a group must not keep keys for a transaction that has ended; or the freeing of keys "
+            "after a decision");
+    } else if (is_silent) {
+      Blame(
+          "the question of a waiting group for the decision, and the coordinator's servers, which "
+          "the group must learn with the steps; or " +
+          check);
+    } else {
+      Blame(
+          "the freeing of keys: a group must hear the decision or ask for it, and then finish. It "
+          "must not keep keys for a transaction that does not come back; or " +
+          check);
+    }
   }
 
  private:
@@ -122,6 +145,43 @@ class TransactionChain {
     }
     if (methods.empty()) return Say("In the last 5 s, no group has called a group.");
     Say("In the last 5 s, the groups have called only " + absl::StrJoin(methods, ", ") + ".");
+  }
+
+  bool FindSilence(const std::vector<Talk>& talks, Party group) {
+    const auto is_caller = [group](const Talk& talk) { return talk.last().from == group; };
+    if (std::ranges::any_of(talks, is_caller)) return false;
+    Say(Capitalized(NameOf(group)) + " has called no group in that time.");
+    return true;
+  }
+
+  // A leader that stays has no reason to execute some requests of clerks, and to give up others.
+  bool FindImpatientLeader(Party group) {
+    constexpr size_t kManyRefusals = 5;
+    struct Count {
+      bool has_agreed = false;
+      size_t since_success = 0;
+      size_t between_successes = 0;
+    };
+    const std::optional<sim::NodeId> leader = scene_.HealthOf(group).leader;
+    const auto is_for_leader = [&](const Exchange& e) {
+      return e.call.to == leader && e.from == kClients && e.is_answered() &&
+             !HasValueLike(e.call.reply, "Lock") && !HasValueLike(e.call.reply, "Group");
+    };
+    std::map<std::string, Count> refusals;  // by method
+    for (const Exchange* e : scene_.journal.Find(late_.began, is_for_leader)) {
+      Count& count = refusals[e->call.method];
+      const std::optional<bool> agrees = Agrees(e->call.reply);
+      count.since_success += count.has_agreed && agrees == false;
+      if (agrees != true) continue;
+      count.has_agreed = true;
+      count.between_successes += std::exchange(count.since_success, 0);
+      if (count.between_successes < kManyRefusals) continue;
+      Say(absl::StrFormat(
+          "The leader n%d has executed some calls of %s, and has given up others in between.",
+          e->call.to, shown::Name(e->call.method)));
+      return true;
+    }
+    return false;
   }
 
   bool FindUnpreparedGroup() {
@@ -257,7 +317,7 @@ sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& w
 }
 
 void BlameLock(const ShardScene& scene, const ClientWork& late, sim::Diagnosis& diagnosis) {
-  TransactionChain(scene, late, {}, diagnosis).FollowLock();
+  TransactionChain(scene, late, {}, diagnosis).FollowLock(/*is_silent=*/false);
 }
 
 }  // namespace tests
