@@ -158,6 +158,15 @@ void LockClients::CheckEnded(int client) {
                                   client),
                   [&](const auto& run) { return coord_diagnosis::EarlyRefusal(run, client); });
   }
+  // The skeleton's clerk gives no answers, and has no session that could end.
+  if (reply.ok() && reply->answers.empty()) {
+    cluster_.Fail(
+        coord_rules::kLockResults,
+        absl::StrFormat("client %d's Acquire() returned false, but its clerk does not say "
+                        "that the session has ended: a Sync got no answer",
+                        client),
+        [&](const auto& run) { return coord_diagnosis::EarlyRefusal(run, client); });
+  }
   if (may_end_) return;
   cluster_.Fail(coord_rules::kSessionLives,
                 absl::StrFormat("client %d's Acquire() returned false, but this client could reach "
