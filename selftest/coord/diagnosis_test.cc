@@ -247,5 +247,13 @@ TEST_F(CoordDiagnosis, FindsACallThatIsRepeatedWithoutEnd) {
   EXPECT_THAT(Flood(Facts()).step, HasSubstr("the handling of this reply on n4"));
 }
 
+TEST_F(CoordDiagnosis, AWaiterClaimsToHoldTheLock) {
+  LockScene lock{.nodes = {{{"/lock/n0", 1}, {"/lock/n1", 0}}},
+                 .clients = {LockScene::State::kAcquiring, LockScene::State::kHolding}};
+  EXPECT_THAT(TwoHolders(Facts(), lock, 1, 0).step, testing::StartsWith("Holds()"));
+  lock.clients[0] = LockScene::State::kHolding;
+  EXPECT_THAT(TwoHolders(Facts(), lock, 1, 0).step, testing::StartsWith("Acquire()"));
+}
+
 }  // namespace
 }  // namespace tests::coord_diagnosis

@@ -217,5 +217,10 @@ TEST_F(Elections, ALeaderHandsOverToItself) {
   EXPECT_THAT(Told(raft_rules::kTransferLogFirst, 0), HasSubstr("=> TransferLeadership() on n0"));
 }
 
+TEST_F(Elections, TheFirstLeaderAsksForNoVote) {
+  Append(1, {});
+  EXPECT_THAT(Told(raft_rules::kLeadOwnTerm), HasSubstr("its check for a cluster of one"));
+}
+
 }  // namespace
 }  // namespace tests::diagnosis

@@ -216,5 +216,12 @@ TEST_F(Logs, ACrashFollowsASnapshot) {
   EXPECT_FALSE(DiagnosisOf(scene(), crash, 1).has_value());
 }
 
+TEST_F(Logs, StartAppendsNothing) {
+  Stand(0, 1, true);
+  Take(0);
+  Beat({}, {});
+  EXPECT_THAT(Told(), HasSubstr("=> The appending of a command on n0"));
+}
+
 }  // namespace
 }  // namespace tests::diagnosis

@@ -332,6 +332,15 @@ TEST_F(ShardDiagnosis, ALeaderGivesUpRequestsThatItCouldAnswer) {
               HasSubstr("STEP the moment at which a server gives up"));
 }
 
+TEST_F(ShardDiagnosis, ALonelyClientReadsTheTextOfARefusedTransaction) {
+  work_ = {{.name = "the first", .writes = {{kKey, "x1y"}}}, {.reads = {{kKey, "x1y"}}}};
+  EXPECT_THAT(Text(DiagnoseLonelyTransaction(MakeScene(), work_[1])),
+              HasSubstr("STEP the execution"));
+  work_[0].is_refused = true;
+  EXPECT_THAT(Text(DiagnoseLonelyTransaction(MakeScene(), work_[1])),
+              HasSubstr("from the first, which was refused. STEP the end of a refused"));
+}
+
 TEST_F(ShardDiagnosis, AWrongOutcomeMayBeAnOldOne) {
   Call(kClient, kOld, "Transact", Request{}, Answer{.done = true, .data = "x1y"});
   const ClientWork first{.node = kClient, .began = now_ - 1};

@@ -72,8 +72,7 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
         raft_rules::kLeadOwnTerm, {news_[leader].term == term ? news_[leader].at : Moment()},
         absl::StrFormat(
             "n%d sent %s #%d as leader of term %d at %.3f s, but never stood for election "
-            "in it%s. Check that this server leads and build the request under the "
-            "same lock, before the request's fiber starts (section 5.1)",
+            "in it%s: it has asked for no vote (section 5.1)",
             leader, call.method, call.id, term, Seconds(now), HeardOf(leader, term)));
   }
   if (first != leader) {

@@ -39,6 +39,8 @@ sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<si
 // A write has returned without a committed entry.
 sim::Diagnosis DiagnoseEarlyReturn(const ShardScene& scene, const ClientWork& write);
 
+// The only client's transaction has read a wrong text, in a run without faults.
+sim::Diagnosis DiagnoseLonelyTransaction(const ShardScene& scene, const ClientWork& work);
 // The outcome does not fit the transaction's steps.
 sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& work,
                                     bool is_refused);

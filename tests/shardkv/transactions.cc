@@ -202,12 +202,11 @@ void Transactions::RunAlone(int client, const Steps& steps) {
                               linearizability::Quoted(state[step.key])));
   }
   sim::Watch([&] {
+    const ShardScene scene = MakeScene();
     cluster_.Fail(shardkv_rules::kSerializable,
                   absl::StrCat(linearizability::Describe(model, done),
                                ". That is wrong: before it, ", absl::StrJoin(texts, ", ")),
-                  {.seen = {"Only one client works, and there is no fault."},
-                   .step = "the execution of the steps, and the order of their results: each step "
-                           "sees the earlier ones, and a refused transaction writes nothing"});
+                  DiagnoseLonelyTransaction(scene, scene.work.back()));
   });
 }
 

@@ -56,7 +56,8 @@ std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& e
              "they are written again";
     }
     return function + (loss->oldest_kind == Loss::Kind::kName
-                           ? ": it has returned before a SyncFolder() made the names durable"
+                           ? ": it has returned before a SyncFolder() made the names durable. "
+                             "Open() may need that call, too"
                            : ": it has returned before a Sync() made the bytes durable");
   }
   if (std::string step = StepOfInterruption(evidence); !step.empty()) return step;
@@ -66,7 +67,8 @@ std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& e
   }
   return "the bytes that " + function +
          " writes, and the way in which Open() reads them: no crash "
-         "has undone anything before that call";
+         "has undone anything before that call. Then the change that each call of the log notes "
+         "for it";
 }
 
 std::string StepOf(const Mistake& mistake, const Evidence& evidence) {

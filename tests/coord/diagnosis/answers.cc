@@ -168,7 +168,16 @@ sim::Diagnosis BackInTime(const Evidence& run, const TreeReport& report) {
             .step = "executing a list: each operation gets its answer at its place in the list"};
   }
   if (!run.calls[place.call].operations[place.operation].is_read()) {
-    return Behind(run, place, "finding the answers of a write: they belong to this very request");
+    sim::Diagnosis found = Behind(run, place,
+                                  "finding the answers of a write: they belong to this very "
+                                  "request; or the execution of earlier entries");
+    const Exchange* const source = run.SourceOf(place);
+    const auto load = source == nullptr ? std::nullopt : run.LastLoad(source->to, source->answered);
+    if (load.has_value() && load->is_snapshot) {
+      found.step =
+          "that loading of a snapshot, and its saving: it has the whole state; or " + found.step;
+    }
+    return found;
   }
   return Behind(
       run, place,

@@ -135,6 +135,12 @@ sim::Diagnosis TwoHolders(const Evidence& run, const LockScene& lock, int newer,
   if (!lock.nodes.has_value()) return {};
   sim::Diagnosis found{.seen = {DescribeNodes(*lock.nodes)},
                        .servers = {run.NodeOf(older), run.NodeOf(newer)}};
+  if (older < std::ssize(lock.clients) &&
+      lock.clients[static_cast<size_t>(older)] == LockState::kAcquiring) {
+    found.seen.push_back(absl::StrFormat("Client %d's Acquire() has not returned yet.", older));
+    found.step = "Holds(): it is false until Acquire() has got the lock";
+    return found;
+  }
   if (HasNode(*lock.nodes, older)) {
     found.seen.push_back(absl::StrFormat("Client %d still has its node.", older));
     found.step = "Acquire(): the decision that no other client comes first";

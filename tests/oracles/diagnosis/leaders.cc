@@ -175,6 +175,15 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
         .servers = {leader}};
   }
   if (Found found = FindRefusedCommands(scene, leader)) return found;
+  if (life.has_taken_command && has_office && life.office.log_end.value() == 0) {
+    return Diagnosis{
+        .seen = {StrFormat("Start() on n%d has taken a command, but has returned index 0, and the "
+                           "leader has sent no entry. The first index is 1.",
+                           leader)},
+        .step = StrFormat("The appending of a command on n%d, and the index that Start() returns.",
+                          leader),
+        .servers = {leader}};
+  }
   if (!has_office || life.own_call > life.office.since) return std::nullopt;
   for (const NodeId follower : scene.PeersOf(leader)) {
     const auto lane = life.office.lanes.find(follower);

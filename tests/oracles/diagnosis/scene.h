@@ -45,6 +45,8 @@ struct Scene {
   std::optional<raft::Members> members = {};  // the committed ones, if they may change
   std::function<bool(NodeId)> runs;           // the server is up, and not paused
   std::function<bool(NodeId, NodeId)> link;   // one direction works
+  // Describes the fibers that have waited for long. Reports list all fibers of the blamed server.
+  std::function<std::vector<std::string>(NodeId)> long_waits = {};
 
   std::vector<NodeId> Running() const;
   // The other members that run, and that are linked to this server in both directions.

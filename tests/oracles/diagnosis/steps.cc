@@ -252,6 +252,9 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
         "The search for the latest members in the log and the snapshot, and the majority among "
         "their voters. Then the count of the replies.";
   }
+  if (rule.id == kApplyOrder.id && scene.has_service && !found.step.empty()) {
+    found.step += " If the service itself sends to the apply channel, look there first.";
+  }
   if (found.step.empty()) found.step = StepsThatCanBreak(rule);
   if (found.step.empty()) return std::nullopt;
   // Without a server in its step, the rule is about the leader's answers.

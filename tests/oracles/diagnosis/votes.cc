@@ -97,8 +97,8 @@ Found ExplainFalseLeader(const Scene& scene) {
     const Life& life = scene.journal[node];
     const bool acts =
         life.claimed != kNotYet || (life.office.term == life.term && life.office.since != kNotYet);
-    if (!acts || scene.journal.rounds().empty() || life.term < scene.journal.rounds().front().term)
-      continue;
+    const auto& rounds = scene.journal.rounds();
+    if (!acts || (!rounds.empty() && life.term < rounds.front().term)) continue;
     if (HasStood(scene, node, life.term) || scene.IsMajority({node})) continue;
     Diagnosis found{
         .seen = {StrFormat("n%d acts as leader of term %d, but has asked for no vote in that term.",
@@ -125,12 +125,13 @@ Found ExplainFalseLeader(const Scene& scene) {
       found.seen.push_back("It has led an earlier term.");
       found.step = StrFormat(
           "The adoption of a newer term on n%d: it must also become a follower. Then its loop of "
-          "heartbeats, which must end with its term. Each step of a leader must check role and "
-          "term again after a wait.",
+          "heartbeats, which must end with its term. A leader must check its role and build a "
+          "request under one lock, before the request's fiber starts.",
           node);
     } else {
       found.step = StrFormat(
-          "The places where n%d decides that it leads: the start of an election, the count of "
+          "The places where n%d decides that it leads: the start of an election, with its check "
+          "for a cluster of one, the count of "
           "votes, and the checks of the role in GetState() and Start().",
           node);
     }

@@ -204,8 +204,20 @@ Diagnosis StepOf(const View& view, const Exchanges& exchanges, const Exchange& n
   if (Is(rule, rules::kPromisesFirst)) return BlameEarlyAccept(view, exchanges, now);
   if (!Is(rule, rules::kOwnBallot) && !Is(rule, rules::kMessageFields)) return {};
   if (now.is_accept) return BlameForeignBallot(exchanges, now);
-  return {.step = StrFormat("The choice of a new ballot on n%d, and the making of its Prepare.",
-                            now.call->from)};
+  const NodeId node = now.call->from;
+  Diagnosis found{
+      .step = StrFormat("The choice of a new ballot on n%d, and the making of its Prepare.", node)};
+  const auto heard = std::ranges::find_if(exchanges, [&](const Exchange& one) {
+    return one.call->to == node && one.call->from != node && one.ballot == now.ballot &&
+           one.call->arrived.has_value();
+  });
+  if (heard == exchanges.end()) return found;
+  found.seen = {StrFormat("This ballot had reached n%d in %s at %s.", node, heard->with_article(),
+                          At(*heard->call->arrived))};
+  found.step +=
+      StrFormat(" The handler of %s must not change the ballot in between, so it needs the lock.",
+                heard->name());
+  return found;
 }
 
 }  // namespace

@@ -49,6 +49,7 @@ class TextTrail {
     if (!absent.empty())
       Say(absl::StrCat("In between, there was ", absl::StrJoin(absent, ", "), "."));
     if (writer_.is_transaction) SayProtocol();
+    if (BlameLaterWork()) return std::move(out_);
     if (!BlameAnswer())
       out_.step = writer_.is_transaction || reader_.is_transaction ? StepOfTransaction()
                                                                    : StepOfOperation();
@@ -68,6 +69,27 @@ class TextTrail {
                return read.key == anomaly_.write.key && HasText(read.text);
              });
     });
+  }
+
+  // Other work that has read the text before the read that misses it began, or null.
+  const ClientWork* EarlierReader() const {
+    const auto found = std::ranges::find_if(scene_.work, [&](const ClientWork& work) {
+      return &work != &writer_ && work.returned <= reader_.began &&
+             std::ranges::any_of(work.reads,
+                                 [&](const ClientWork::Text& read) { return HasText(read.text); });
+    });
+    return found == scene_.work.end() ? nullptr : &*found;
+  }
+
+  // The first move whose new owner has no entry with the text, or else the first move.
+  const ShardMove& SuspectMove() const {
+    const auto lossy = std::ranges::find_if(moves_, [&](const ShardMove& move) {
+      return std::ranges::none_of(
+          scene_.journal.EntriesOf(move.to, scene_.BeginOf(move.number), end_),
+          [&](const auto* entry) { return HasText(entry->step.data); });
+    });
+    const bool is_lost = anomaly_.kind == Anomaly::Kind::kMissing && !writer_.is_transaction;
+    return is_lost && lossy != moves_.end() ? *lossy : moves_.front();
   }
 
   // The state of a follower does not matter as long as it only refuses.
@@ -126,23 +148,25 @@ class TextTrail {
       if (begin <= end_ && !is_over) moves_.push_back(move);
     }
     if (moves_.empty()) return;
-    const ShardMove& move = moves_.front();
+    const ShardMove& move = SuspectMove();
     Say(absl::StrFormat("Configuration %d moves the key's shard, %d, from %s to %s.%s", move.number,
                         move.shard, NameOf(move.from), NameOf(move.to),
-                        moves_.size() > 1 ? " More moves follow." : ""));
+                        moves_.size() > 1 ? " There are more moves." : ""));
     if (const ShardJournal::Event* cut = scene_.AdoptionOf(move.from, move.number)) {
       Say(absl::StrFormat("The old owner adopted it at %s.", shown::Time(cut->at)));
     }
     if (writer_.is_transaction) return;
-    const ShardJournal::Exchanges carriers = scene_.journal.Find(0, [&](const Exchange& e) {
-      return e.is_between_groups() && e.call.sent_at <= end_ &&
-             (HasText(e.call.args) || HasText(e.call.reply));
-    });
+    const ShardJournal::Exchanges carriers =
+        scene_.journal.Find(scene_.BeginOf(move.number), [&](const Exchange& e) {
+          return e.is_between_groups() && e.call.sent_at <= end_ &&
+                 (e.from == move.to || e.to == move.to) &&
+                 (HasText(e.call.args) || HasText(e.call.reply));
+        });
     has_travelled_ = !carriers.empty();
     Say(has_travelled_ ? absl::StrFormat("The text went between the groups in %s at %s.",
                                          shown::Name(carriers[0]->call.method),
                                          shown::Time(carriers[0]->call.sent_at))
-                       : "No message between the groups has carried the text.");
+                       : "No message between the groups has carried the text in this move.");
   }
 
   bool HasLaterMove(const ShardMove& move, sim::Nanos before) const {
@@ -180,6 +204,20 @@ class TextTrail {
     for (const Party group : groups) {
       Say(scene_.DescribeLog(group, writer_.began, std::min(writer_.returned, end_)));
     }
+  }
+
+  // A text that was there, and has gone without a move or a restart, was overwritten.
+  bool BlameLaterWork() {
+    if (anomaly_.kind != Anomaly::Kind::kMissing || !writer_.is_transaction || !moves_.empty() ||
+        IsSeenLater())
+      return false;
+    const ClientWork* const witness = EarlierReader();
+    if (witness == nullptr) return false;
+    Say(absl::StrCat(Capitalized(witness->name), " has read the text, so it was written."));
+    out_.step =
+        "the execution of a later transaction's steps: only its own writes may change a key" +
+        OrSnapshot("the shard") + "; or the finishing of a transaction, and its locks";
+    return true;
   }
 
   // Returns true if a clerk has taken a refusal for an answer, or a read has no entry.
@@ -226,7 +264,7 @@ class TextTrail {
     return (has_travelled_
                 ? "the new owner: it must install the data once, and serve only after that"
                 : "the hand-over: the old owner must stop serving before it gives the "
-                  "data away, and the new owner must wait for the data") +
+                  "data away, and the new owner must wait for an answer that has the data") +
            OrSnapshot("the shard");
   }
 
@@ -246,7 +284,8 @@ class TextTrail {
       case Anomaly::Kind::kMissing:
         return "the way of the decision to each group, and the finishing there; the keys stay "
                "locked until then; or a group's question for the decision: the servers that it "
-               "asks, and its check of their answer" +
+               "asks, and its check of their answer; or the writes that a group notes for each "
+               "step" +
                (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
       default:
         return (has_plain_ ? "the check of the locks in plain operations; or " : std::string()) +

@@ -95,8 +95,10 @@ class TransactionChain {
                                         ", which ", FateOf(*rival), "."));
     const std::string check = "the check whether a key is locked, or kept for another transaction";
     if (rival == nullptr) {
-      Blame("the end of this transaction's earlier attempts, which each group must hear; or " +
-            check);
+      Blame(
+          "the end of this transaction's earlier attempts, which each group must hear with the "
+          "attempt's right name; or " +
+          check);
     } else if (!rival->is_open()) {
       Blame(check +
             ": a group must not keep keys for a transaction that has ended; or the freeing of keys "
@@ -283,37 +285,6 @@ class TransactionChain {
 void FollowTransaction(const ShardScene& scene, const ClientWork& late, const ClerkBlock& block,
                        sim::Diagnosis& diagnosis) {
   TransactionChain(scene, late, block, diagnosis).Follow();
-}
-
-sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& work,
-                                    bool is_refused) {
-  constexpr size_t kMostTalks = 3;
-  const Exchange* const answer = scene.AnswerTo(work);
-  if (answer == nullptr) return {};
-  sim::Diagnosis found{.seen = {absl::StrFormat("The clerk returned after n%d had answered %s.",
-                                                answer->call.to, ShowMessage(answer->call.reply))},
-                       .servers = {answer->call.to, work.node}};
-  const auto is_old_answer = [&](const Exchange& e) {
-    return e.call.from == work.node && e.answered_at <= work.began &&
-           e.call.reply == answer->call.reply;
-  };
-  if (!is_refused && !scene.journal.Find(0, is_old_answer).empty()) {
-    found.seen.emplace_back("An earlier transaction of this client got the same answer.");
-    found.step =
-        "the record that a transaction is done: a new transaction must not match it; or the way "
-        "of the texts from the groups to the clerk";
-    return found;
-  }
-  for (const Talk& talk :
-       scene.TalksOf(scene.journal.Find(work.began, &Exchange::is_between_groups))) {
-    if (found.seen.size() <= kMostTalks) found.seen.push_back(scene.Describe(talk));
-  }
-  found.step = is_refused ? "the execution of a transaction's steps: only a kCheck can refuse it; "
-                            "or the way of a refusal from the group to the clerk"
-                          : "the way of the texts: a group reads them, the coordinator collects "
-                            "and records them, and the clerk returns them. Find the first message "
-                            "above that lacks one";
-  return found;
 }
 
 void BlameLock(const ShardScene& scene, const ClientWork& late, sim::Diagnosis& diagnosis) {
