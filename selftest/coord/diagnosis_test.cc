@@ -255,5 +255,12 @@ TEST_F(CoordDiagnosis, AWaiterClaimsToHoldTheLock) {
   EXPECT_THAT(TwoHolders(Facts(), lock, 1, 0).step, testing::StartsWith("Acquire()"));
 }
 
+TEST_F(CoordDiagnosis, ANewLeaderMustWaitForASilentClient) {
+  Send(100, kClerk, 0, "");
+  EXPECT_THAT(EarlyEnd(Facts(), 0).step, testing::StartsWith("the clerk's signs of life"));
+  traffic_.leaders.push_back({1, 19'000 * kMillisecond});
+  EXPECT_THAT(EarlyEnd(Facts(), 0).step, testing::StartsWith("the leader's clock"));
+}
+
 }  // namespace
 }  // namespace tests::coord_diagnosis

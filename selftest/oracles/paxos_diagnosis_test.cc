@@ -264,5 +264,11 @@ TEST_F(PaxosDiagnosis, APromiseMayLackASlotThatWasForgotten) {
               testing::StartsWith("Each place where n1 forgets slots"));
 }
 
+TEST_F(PaxosDiagnosis, ASingleServerAppliesAnotherValueAfterARestart) {
+  EXPECT_THAT(BrokenLog(raft_rules::kSameEntry, 0), testing::StartsWith("The leader's count"));
+  lives_[0] = 2;
+  EXPECT_THAT(BrokenLog(raft_rules::kSameEntry, 0), testing::StartsWith("The saved state"));
+}
+
 }  // namespace
 }  // namespace tests::paxos_diagnosis

@@ -143,9 +143,10 @@ TEST(Report, LateWorkShowsTheFibersOfTheNodeToBlame) {
             sim::SleepFor(absl::Seconds(1));
             Fail({.verdict = Verdict::kLiveness, .diagnosis = {.step = "A", .servers = {1, 0}}});
           }};
-  EXPECT_THAT(FormatReport(RunScenario(scenario), "Raft2A.X", {}, "again"),
-              testing::ContainsRegex("the fibers of n1:\n    \"caller\" sleeps, at [^\n]*s "
-                                     "\\(and 2 like it\\)\n  [a-z]"));
+  EXPECT_THAT(
+      FormatReport(RunScenario(scenario), "Raft2A.X", {}, "again"),
+      testing::ContainsRegex("the fibers of n1:\n    \"caller\" sleeps, at [^\n]*, for 1.000 s "
+                             "\\(and 2 like it\\)\n  [a-z]"));
 }
 
 [[gnu::noinline]] void Refuse(const std::vector<std::string>& words) {

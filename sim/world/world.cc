@@ -3,8 +3,10 @@
 #include "sim/world/world.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
@@ -342,7 +344,24 @@ void World::Deliver(NodeId id, Input input) {
 }
 
 std::vector<std::string> World::DescribeFibers(NodeId node, Nanos at_least) {
-  return node == kJudge ? judge_.DescribeFibers(at_least) : host_->DescribeFibers(node, at_least);
+  if (node == kJudge) return judge_.DescribeFibers(at_least);
+  if (at_least == kWithoutTimes || NodeInStep::node() == node) {
+    return host_->DescribeFibers(node, at_least);
+  }
+  // A machine's clock stands still between its steps, but its fibers go on waiting.
+  const Nanos idle = std::max<Nanos>(now() - at(node).busy_until, 0);
+  std::vector<std::string> lines = host_->DescribeFibers(node, std::max<Nanos>(at_least - idle, 0));
+  for (std::string& line : lines) {
+    constexpr std::string_view kFor = ", for ";
+    const size_t words = line.find(kFor);
+    const size_t begin = words + kFor.size();
+    const size_t end = words == line.npos ? words : line.find(" s", begin);
+    double seconds = 0;
+    if (end == line.npos || !absl::SimpleAtod(line.substr(begin, end - begin), &seconds)) continue;
+    line.replace(begin, end - begin,
+                 absl::StrFormat("%.3f", seconds + static_cast<double>(idle) / 1e9));
+  }
+  return lines;
 }
 
 void World::FailForLength() {

@@ -71,7 +71,18 @@ std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& e
          "for it";
 }
 
-std::string StepOf(const Mistake& mistake, const Evidence& evidence) {
+// The function whose effect the contents lack or distort.
+const char* SuspectOf(const storage::Contents& contents, const LogModel& model) {
+  const auto has_pair = [&](const storage::Contents& other) {
+    return other.term == contents.term && other.voted_for == contents.voted_for;
+  };
+  if (!has_pair(model.promised()) && !has_pair(model.newest())) return "SaveTermAndVote()";
+  if (model.newest().snapshot_index > 0) return "SaveSnapshot(), TruncateFrom() or Append()";
+  return contents.last_index() > model.newest().last_index() ? "TruncateFrom()"
+                                                             : "Append() or TruncateFrom()";
+}
+
+std::string StepOf(const Mistake& mistake, const Evidence& evidence, const char* suspect) {
   if (!evidence.damage.empty()) {
     return "Open(): each byte needs a checksum, and a bad record with flushed data behind it is no "
            "torn write";
@@ -86,8 +97,10 @@ std::string StepOf(const Mistake& mistake, const Evidence& evidence) {
     return "Open() and the checksums: any unsynced sector may be missing, also before one that has "
            "arrived. Nothing behind the first bad record counts";
   }
-  return "the order and the bytes of the records, and the way in which Open() reads them: no crash "
-         "has undone anything";
+  return absl::StrFormat(
+      "the change that %s makes and notes; or the order and the bytes of the records, and the way "
+      "in which Open() reads them: no crash has undone anything",
+      suspect);
 }
 
 const sim::Rule& RuleOf(const Mistake& mistake, const Evidence& evidence) {
@@ -149,7 +162,7 @@ void FailForContents(const Evidence& evidence, const LogModel& model,
                      absl::StrFormat("Open() on n%d has %s", evidence.node, mistake.words));
   failure.diagnosis = {.seen = {"Open() returned " + InWords(contents) + ".",
                                 "The log had promised " + InWords(model.promised()) + "."},
-                       .step = StepOf(mistake, evidence)};
+                       .step = StepOf(mistake, evidence, SuspectOf(contents, model))};
   if (model.newest() != model.promised()) {
     failure.diagnosis.seen.push_back("After all calls, it had " + InWords(model.newest()) + ".");
   }

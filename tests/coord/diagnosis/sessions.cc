@@ -14,6 +14,9 @@
 namespace tests::coord_diagnosis {
 namespace {
 
+constexpr char kNewLeadersClock[] =
+    "the leader's clock for sessions: a new leader gives each client its full time";
+
 bool HasRefusal(const std::vector<coord::Answer>& answers) {
   return std::ranges::count(answers, coord::Code::kSessionEnded, &coord::Answer::code) > 0;
 }
@@ -101,6 +104,13 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   std::erase_if(calls, [&phase](const Exchange* call) { return call->sent > phase.ended; });
   if (std::optional<sim::Diagnosis> silence = FindSilence(run, client, phase, calls)) {
     silence->seen.push_back(ended);
+    const std::optional<ServerMoment> heir = LeaderAt(run, phase.ended);
+    if (heir.has_value() && heir->at > phase.alive &&
+        phase.ended - heir->at < run.session_timeout) {
+      silence->seen.push_back(
+          absl::StrFormat("n%d had led only since %s.", heir->server, shown::Time(heir->at)));
+      silence->step = std::string(kNewLeadersClock) + "; or " + silence->step;
+    }
     return *silence;
   }
   std::erase_if(calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
@@ -117,7 +127,7 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   found.seen.push_back(
       absl::StrFormat("n%d had led since %s.", leader->server, shown::Time(leader->at)));
   if (leader->at > phase.alive && phase.ended - leader->at < run.session_timeout) {
-    found.step = "the leader's clock for sessions: a new leader gives each client its full time";
+    found.step = kNewLeadersClock;
     return found;
   }
   if (phase.ended - phase.alive < run.session_timeout) {

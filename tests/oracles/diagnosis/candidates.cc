@@ -121,7 +121,7 @@ Found FindMissingCandidate(const Scene& scene) {
   Diagnosis found{.seen = {StrFormat("For %s, %s heard no leader, granted no vote, and sent no %s.",
                                      For(idle), Names(sleepers), FirstRequest(scene))},
                   .step = StrFormat("The election timer of n%d, and the start of an election when "
-                                    "the timer expires.",
+                                    "the timer expires, with the sending of its requests.",
                                     sleepers.front()),
                   .servers = sleepers};
   // A server may not know that it is a voter. Then the other candidates must win.

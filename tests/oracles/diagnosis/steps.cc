@@ -263,7 +263,8 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
       WithSnapshots(found.step, rule, suspect.has_value() ? &scene.journal[*suspect] : nullptr);
   if (rule.id == kSaveTerm.id || rule.id == kSaveVote.id || rule.id == kSaveEntries.id) {
     found.step +=
-        " If the save is there, look for a handler or a timer that runs without the lock.";
+        " If the save is there, look for any other function that changes the state without the "
+        "lock.";
   }
   return found;
 }

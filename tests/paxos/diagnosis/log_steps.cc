@@ -134,6 +134,12 @@ Diagnosis BlameApply(const View& view, NodeId node, int64_t slot) {
     if (!is_heard && one.call->from != node) continue;
     if (last == nullptr || one.args.ballot >= last->args.ballot) last = &one;
   }
+  if (last == nullptr && view.life(node) > 1) {
+    return {.seen = {StrFormat("n%d has restarted.", node)},
+            .step =
+                "The saved state, and its reading at boot. Then the leader's count of the "
+                "acceptors of a slot."};
+  }
   if (last == nullptr) return {.step = "The leader's count of the acceptors of a slot."};
   if (last->call->from == node) return BlameCount(view, offers, *last, slot);
   const std::string handler = StrFormat("The handler of Accept on n%d", node);

@@ -113,7 +113,7 @@ class TextTrail {
     const std::string& first = requests_.front()->call.args;
     const std::string& last = requests_.back()->call.args;
     Say(absl::StrCat("The clerk sent the write ", ShowTimes(requests_.size()),
-                     first == last ? ", with equal bytes."
+                     first == last ? absl::StrCat(", with equal bytes: ", ShowMessage(first), ".")
                                    : absl::StrCat(": first ", ShowMessage(first), ", and last ",
                                                   ShowMessage(last), ".")));
   }
@@ -255,7 +255,8 @@ class TextTrail {
                           OrSnapshot("these numbers"));
     }
     if (moves_.empty()) {
-      return "the execution of a write or read, with its check for duplicates; or an entry that "
+      return "the execution of a write or read, with its check for duplicates; or the clerk's "
+             "number for each write; or an entry that "
              "installs or deletes the shard again" +
              OrSnapshot("the shard");
     }

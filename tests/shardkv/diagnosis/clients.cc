@@ -173,10 +173,13 @@ class ClientChain {
     if (recovery != nullptr) Say(Describe(*recovery));
     const bool has_snapshot =
         recovery != nullptr && recovery->kind != ShardJournal::Event::Kind::kRestart;
-    Blame(
-        absl::StrCat("the check whether the group serves the shard, and the state that adopting "
-                     "a configuration gives to the shard",
-                     has_snapshot ? "; or the state in the snapshot" : ""));
+    Blame(absl::StrCat(
+        scene_.AdoptionOf(group) == nullptr
+            ? "the leader's step that proposes the next configuration, and its execution; or "
+            : "",
+        "the check whether the group serves the shard, and the state that adopting "
+        "a configuration gives to the shard",
+        has_snapshot ? "; or the state in the snapshot" : ""));
   }
 
   const ShardScene& scene_;
