@@ -9,7 +9,6 @@
 #include <fcntl.h>
 #include <fstream>
 #include <malloc.h>
-#include <map>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -28,6 +27,7 @@
 #include "sim/clock.h"
 #include "sim/rules.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/fiber_lists.h"
 #include "sim/world/impossible_values.h"
 #include "sim/world/overtime.h"
 #include "sim/world/processor.h"
@@ -45,7 +45,6 @@ namespace {
 
 constexpr size_t kShownOutputBytes = size_t{64} << 10;
 constexpr unsigned long kAskPersonality = 0xffffffff;
-constexpr Nanos kLongLockWait = 1'000'000'000;
 
 // The child sends its result to the parent as records `name size\nbytes\n`.
 void AddRecord(std::string* out, std::string_view name, std::string_view bytes) {
@@ -101,44 +100,6 @@ std::string ReadAll(int fd, size_t most) {
   const ssize_t got = pread(fd, bytes.data(), bytes.size(), 0);
   bytes.resize(got > 0 ? static_cast<size_t>(got) : 0);
   return bytes;
-}
-
-// Lists fibers that have waited for a mutex for a second or more: a likely cause of the failure.
-std::vector<std::string> LongLockWaits(World& world) {
-  std::vector<std::string> lines;
-  for (NodeId node = 0; node < world.node_count(); ++node) {
-    if (!world.up(node)) continue;
-    for (const std::string& line : world.DescribeFibers(node, kLongLockWait)) {
-      if (absl::StrContains(line, "waits for a mutex"))
-        lines.push_back(absl::StrCat("n", node, ": ", line));
-    }
-  }
-  return lines;
-}
-
-// Lists the fibers of the node that is to blame. Of those that wait at one place, it shows the oldest.
-std::vector<std::string> FibersToBlame(World& world, const Diagnosis& diagnosis) {
-  constexpr size_t kMostPlaces = 10;
-  const NodeId node = diagnosis.servers.empty() ? kJudge : diagnosis.servers.front();
-  if (node < 0 || node >= world.node_count() || !world.up(node)) return {};
-  std::vector<std::string> lines;
-  std::vector<int> others;
-  std::map<std::string, size_t> line_of;  // by the text before the time
-  for (const std::string& fiber : world.DescribeFibers(node)) {
-    const auto [known, is_new] =
-        line_of.emplace(fiber.substr(0, fiber.find(", for ")), lines.size());
-    if (is_new) {
-      lines.push_back(fiber);
-      others.push_back(0);
-    } else {
-      ++others[known->second];
-    }
-  }
-  lines.resize(std::min(lines.size(), kMostPlaces));
-  for (size_t i = 0; i < lines.size(); ++i) {
-    if (others[i] > 0) absl::StrAppend(&lines[i], " (and ", others[i], " like it)");
-  }
-  return lines;
 }
 
 // Sets only the soft limit. Its signal can be caught, but the signal of the hard limit cannot.
