@@ -21,6 +21,8 @@ constexpr size_t kAllEvents = std::numeric_limits<size_t>::max();
 LoggedServers* g_logged_servers = nullptr;
 
 bool IsSave(const sim::Output& output) { return output.kind == sim::Output::Kind::kPersist; }
+// Only some runs have log lines, so these must not decide where a step ends.
+bool IsLogLine(const sim::Output& output) { return output.kind == sim::Output::Kind::kLog; }
 
 }  // namespace
 
@@ -152,7 +154,7 @@ sim::StepResult LoggedServers::Release(Server& server, sim::Nanos now) {
     Held& next = life.held.front();
     if (IsSave(next.output)) {
       if (life.saves_left == 0) return result;
-      if (!result.outputs.empty()) {
+      if (!std::ranges::all_of(result.outputs, IsLogLine)) {
         result.next_timer = now;
         return result;
       }

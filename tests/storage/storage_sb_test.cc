@@ -123,7 +123,8 @@ LAB_TEST(LogSB, Snapshots, 12, "A snapshot replaces its entries in one step") {
   LogBench log(world);
   Fill(log, 4, log.Between(20, 150));
   const auto moments = log.Record([&] {
-    log.SaveSnapshot(log.Between(3, 7), log.NewBytes(150));
+    const std::string first = log.NewBytes(150);  // compilers order arguments differently
+    log.SaveSnapshot(log.Between(3, 7), first);
     log.Flush();
     log.AppendNew(1, 20);
     log.Flush();
