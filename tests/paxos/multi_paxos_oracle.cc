@@ -366,14 +366,14 @@ void MultiPaxosOracle::TookCommand(NodeId node, int64_t index) {
 std::optional<sim::Diagnosis> MultiPaxosOracle::Diagnose(const diagnosis::Scene& scene,
                                                          const std::vector<int64_t>& applied,
                                                          const sim::Failure* failure) const {
-  const paxos_diagnosis::View view{
-      .transcript = transcript_,
-      .servers = servers_,
-      .now = scene.now,
-      .calm_since = scene.calm_since,
-      .runs = scene.runs,
-      .link = scene.link,
-      .life = [this](NodeId node) { return world_.incarnation(node); }};
+  const paxos_diagnosis::View view{.transcript = transcript_,
+                                   .servers = servers_,
+                                   .now = scene.now,
+                                   .calm_since = scene.calm_since,
+                                   .runs = scene.runs,
+                                   .link = scene.link,
+                                   .life = [this](NodeId node) { return world_.incarnation(node); },
+                                   .long_waits = scene.long_waits};
   if (failure != nullptr && failure->verdict != sim::Verdict::kLiveness) {
     return FindLogStep(view, failure->rule, sim::NodeInStep::node(),
                        failure->index > 0 ? failure->index : last_slot_);

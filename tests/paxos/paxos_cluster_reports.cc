@@ -12,13 +12,16 @@ namespace tests {
 
 paxos_diagnosis::View PaxosCluster::ViewNow() const {
   sim::World& world = servers_.world();
-  return {.transcript = transcript_,
-          .servers = {.first = 0, .count = size()},
-          .now = world.now(),
-          .calm_since = servers_.calm_since(),
-          .runs = [this](int server) { return servers_.up(server) && !servers_.paused(server); },
-          .link = [this](int from, int to) { return servers_.network().LinkUp(from, to); },
-          .life = [&world](int server) { return world.incarnation(server); }};
+  return {
+      .transcript = transcript_,
+      .servers = {.first = 0, .count = size()},
+      .now = world.now(),
+      .calm_since = servers_.calm_since(),
+      .runs = [this](int server) { return servers_.up(server) && !servers_.paused(server); },
+      .link = [this](int from, int to) { return servers_.network().LinkUp(from, to); },
+      .life = [&world](int server) { return world.incarnation(server); },
+      .long_waits =
+          [&world](int server) { return world.DescribeFibers(server, diagnosis::kOverdue / 2); }};
 }
 
 paxos_diagnosis::SlotView PaxosCluster::ViewOf(int64_t slot) const {

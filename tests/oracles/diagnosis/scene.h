@@ -45,7 +45,7 @@ struct Scene {
   std::optional<raft::Members> members = {};  // the committed ones, if they may change
   std::function<bool(NodeId)> runs;           // the server is up, and not paused
   std::function<bool(NodeId, NodeId)> link;   // one direction works
-  // Describes the fibers that have waited for long. Reports list all fibers of the blamed server.
+  // Describes the fibers that have waited for long. It is for an instructor's own diagnoses.
   std::function<std::vector<std::string>(NodeId)> long_waits = {};
 
   std::vector<NodeId> Running() const;

@@ -39,6 +39,8 @@ struct View {
   std::function<bool(NodeId)> runs;          // up, and not paused
   std::function<bool(NodeId, NodeId)> link;  // one direction works
   std::function<int(NodeId)> life;           // as World::incarnation
+  // As in diagnosis::Scene.
+  std::function<std::vector<std::string>(NodeId)> long_waits = {};
 
   size_t majority() const { return static_cast<size_t>(servers.count) / 2 + 1; }
   // The server and all running servers that have links to it in both directions.
