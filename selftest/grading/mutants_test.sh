@@ -188,6 +188,7 @@ expect 2 'give a number up to' --draws many
 # Generated edits. A test of 1A cannot find a mistake in the lock.
 "$tool" mutants --generate 8 --sample monday kvserver --tests 1A --seeds 1 --out "$work/drawn" >"$work/output" 2>&1
 [[ $? == 1 ]] || fail "a survivor does not give exit code 1"
+grep -q 'Drew 8 of' "$work/output" || fail "not eight edits were drawn"
 grep -qE '^[0-9] known bugs: [1-9] killed, [1-9] survived' "$work/output" || fail "not both kinds of generated edits"
 grep -qE '^ +kvserver/lock.cc:[0-9]+ - ' "$work/output" || fail "a survivor has no diff"
 

@@ -129,6 +129,8 @@ TEST_F(Logs, NoCommitAndNoApply) {
   EXPECT_THAT(Told(), HasSubstr("=> The commit rule of n0"));
   Beat(calm_, calm_);
   EXPECT_THAT(Told(), HasSubstr("=> The fiber of n0 that applies entries"));
+  // The report lists the fibers of this server.
+  EXPECT_THAT(HealthOf(scene()).blocked.value_or(Diagnosis()).servers, testing::ElementsAre(0));
   Apply({0}, 5);
   EXPECT_THAT(Told(), HasSubstr("=> The follower's commit index"));
   Apply({1, 2}, 5);
