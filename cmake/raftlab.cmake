@@ -46,6 +46,10 @@ add_library(raftlab_flags INTERFACE)
 # raftlab_code_options and raftlab_code_definitions change the compiled code, so grading uses them too.
 # One object serves a program and a shared object alike; inside of either, a call is still a plain call.
 set(raftlab_code_options -fPIC -fno-semantic-interposition)
+# A function that ends without its return value stops the run there (sim/world/signals.cc). Otherwise any code may follow.
+if(NOT LAB_SANITIZE MATCHES undefined)
+  list(APPEND raftlab_code_options -fsanitize=return -fsanitize-undefined-trap-on-error)
+endif()
 # An index out of range ends the run there, in every build (sim/world/signals.cc).
 set(raftlab_code_definitions -D_GLIBCXX_ASSERTIONS)
 # Fields that {.name = ...} leaves out have their defaults.

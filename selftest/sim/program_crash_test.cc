@@ -97,6 +97,20 @@ TEST(Crashes, ADivisionByZero) {
   EXPECT_THAT(result.message, HasSubstr("divided an integer by zero"));
 }
 
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wreturn-type"
+[[gnu::noinline]] bool IsMajority(int votes) {
+  if (votes > 1) return true;
+}
+#pragma GCC diagnostic pop
+
+TEST(Crashes, AFunctionThatEndsWithoutItsValue) {
+  const RunResult result = RunStudent([] { Report("won", IsMajority(Random::Int(0, 1))); });
+  EXPECT_EQ(VerdictName(result.verdict), "crash");
+  EXPECT_THAT(result.message, HasSubstr("end without a return statement?"));
+  EXPECT_THAT(BacktraceOf(result), HasSubstr("IsMajority"));
+}
+
 TEST(Crashes, Abort) {
   const RunResult result = RunStudent([] { abort(); });
   EXPECT_EQ(VerdictName(result.verdict), "crash");

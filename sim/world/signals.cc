@@ -138,6 +138,10 @@ void OnCrash(int number, siginfo_t* info, void* context) {
     is_wild = true;
   } else if (number == SIGFPE) {
     what = "divided an integer by zero";
+  } else if (number == SIGILL || number == SIGTRAP) {  // -fsanitize=return, on x86 and on Arm
+    what =
+        "ran into a trap of the compiler. Does the first function of the backtrace end without "
+        "a return statement?";
   } else if (number == SIGABRT) {
     what = "called abort() (a failed assertion?)";
   }
@@ -301,7 +305,7 @@ void InstallSignalHandlers() {
   alternate.ss_size = sizeof(stack);
   sigaltstack(&alternate, nullptr);
 
-  for (const int number : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) CatchCrash(number);
+  for (const int number : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT}) CatchCrash(number);
   g_has_handlers = true;
   Handle(SIGXFSZ, OnOutputLimit, SA_ONSTACK);
   Handle(SIGXCPU, OnCpuLimit, SA_ONSTACK);
