@@ -27,8 +27,8 @@ inline constexpr Rule kRepeatable{"run.repeatable", kNondeterministic, "all", "t
     "The same seed gives the same run."};
 inline constexpr Rule kInterface{"run.interface", kContract, "all", "this course",
     "A program uses threads, locks, clocks and the network only through sim/ and labrpc/, as "
-    "their headers say. Servers share no memory, and do not exit. A run prints at most {0} MiB.",
-    {16}};
+    "their headers say. The condition of each SIM_REQUIRE holds. Servers share no memory, and do "
+    "not exit. A run prints at most {0} MiB.", {16}};
 inline constexpr Rule kResources{"run.resources", kBudget, "all", "this course",
     "A message has at most {0} MiB. All servers together use at most {1} MiB of memory. A server "
     "causes at most {2} warnings.", {4, 768, 1'000}};
