@@ -205,8 +205,8 @@ TEST(Loops, TooMuchCpuTimeIsAHang) {
           },
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
-  EXPECT_THAT(result.message,
-              AllOf(HasSubstr("real CPU time"), HasSubstr("\"student\" on node 0")));
+  EXPECT_THAT(result.message, HasSubstr("real CPU time"));
+  EXPECT_EQ(BacktraceOf(result), "");  // the fiber that runs at that moment may be a correct one
 }
 
 // The watchdog needs about fifteen seconds of real time to be sure.

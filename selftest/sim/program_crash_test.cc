@@ -29,7 +29,7 @@ TEST(Crashes, ANullPointer) {
     *pointer = 1;
   });
   EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_EQ(result.message, "\"student\" on node 0 used a null pointer");
+  EXPECT_THAT(result.message, HasSubstr("\"student\" on node 0 used a null pointer."));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("program_crash_test.cc:"));
 }
 

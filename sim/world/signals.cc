@@ -131,7 +131,9 @@ void OnCrash(int number, siginfo_t* info, void* context) {
     what = absl::StrFormat("overflowed its stack of %d KiB (does a function call itself for ever?)",
                            kStackBytes >> 10);
   } else if (number == SIGSEGV && address < 4096) {
-    what = "used a null pointer";
+    what =
+        "used a null pointer. If no pointer there can be null, look for one to an object that no "
+        "longer exists, such as a local variable of a function that has returned";
   } else if (number == SIGSEGV || number == SIGBUS) {
     what = absl::StrFormat("used memory that it does not have, at address %#x. %s", address,
                            kMayBeMemoryError);
@@ -164,7 +166,7 @@ void OnOutputLimit(int) {
                            WhoRuns(), kOutputLimitBytes >> 20));
 }
 
-void OnCpuTick(int) {
+void OnCpuTick(int, siginfo_t*, void* context) {
   if (SwitchCount() != g_seen_switches) {
     g_seen_switches = SwitchCount();
     g_busy_ticks = 0;
@@ -175,17 +177,18 @@ void OnCpuTick(int) {
       run_rules::kNoHang,
       absl::StrFormat("%s has computed for %d s of real CPU time without a wait: an endless loop? "
                       "(virtual time cannot move until every fiber waits)",
-                      WhoRuns(), kHangCpuSeconds));
+                      WhoRuns(), kHangCpuSeconds),
+      InstructionOf(context));
 }
 
 // An honest run needs a hundredth of this limit. So this is a hang, even if the judge runs now.
+// The code that runs at this moment says nothing about the cause, so there is no backtrace.
 void OnCpuLimit(int) {
   Failure failure = FailureOf(run_rules::kRealTime);
   failure.message = absl::StrFormat(
-      "the run used %d s of real CPU time, and now runs %s. Do the last events show a request that "
-      "is refused and repeated without end? Each try makes the logs longer and the run slower",
-      kCpuLimitSeconds, WhoRuns());
-  failure.backtrace = CaptureBacktrace();
+      "the run used %d s of real CPU time. Do the last events show a request that is repeated "
+      "without end?",
+      kCpuLimitSeconds);
   Fail(std::move(failure));
 }
 
@@ -277,6 +280,13 @@ void Handle(int number, void (*handler)(int), int flags) {
   struct sigaction action {};
   action.sa_handler = handler;
   action.sa_flags = flags;
+  sigaction(number, &action, nullptr);
+}
+
+void Handle(int number, void (*handler)(int, siginfo_t*, void*), int flags) {
+  struct sigaction action {};
+  action.sa_sigaction = handler;
+  action.sa_flags = flags | SA_SIGINFO;
   sigaction(number, &action, nullptr);
 }
 
