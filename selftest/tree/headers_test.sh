@@ -20,7 +20,7 @@ check() {
     mkdir -p "$work/$1.d" && ln -sfn "$PWD/${1%/*}" "$work/$1.d/$lab" && folders=(-I"$work/$1.d" -I.)
   fi
   said=$("$compiler" -std=c++20 -fsyntax-only "${folders[@]}" -DLAB_SOLUTION=1 '-DRAFTLAB_GOLDENS=""' \
-    -include "$1" -x c++ /dev/null 2>&1) && return 0
+    '-DRAFTLAB_SOURCE_DIR=""' -include "$1" -x c++ /dev/null 2>&1) && return 0
   echo "$1 does not compile alone:"$'\n'"$(grep -m 1 -A 2 error <<<"$said")"
   return 1
 }
