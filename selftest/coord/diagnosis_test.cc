@@ -231,7 +231,7 @@ TEST_F(CoordDiagnosis, ASessionEndsBeforeItsTimeout) {
       {0, {coord::Sync()}, {{.code = coord::Code::kSessionEnded}}, {}, 0, 600 * kMillisecond});
   EXPECT_THAT(EarlyEnd(Facts(), 0).step, HasSubstr("answers kSessionEnded by itself"));
   Send(500, kClerk, 0, "");
-  EXPECT_THAT(EarlyEnd(Facts(), 0).step, HasSubstr("the check whether a session has ended"));
+  EXPECT_THAT(EarlyEnd(Facts(), 0).step, HasSubstr("its check whether a session has ended"));
 }
 
 TEST_F(CoordDiagnosis, AcquireGivesUpAfterAGoodAnswer) {
@@ -256,6 +256,7 @@ TEST_F(CoordDiagnosis, AWaiterClaimsToHoldTheLock) {
 }
 
 TEST_F(CoordDiagnosis, ANewLeaderMustWaitForASilentClient) {
+  traffic_.leaders.push_back({});
   Send(100, kClerk, 0, "");
   EXPECT_THAT(EarlyEnd(Facts(), 0).step, testing::StartsWith("the clerk's signs of life"));
   traffic_.leaders.push_back({1, 19'000 * kMillisecond});

@@ -106,6 +106,12 @@ TEST_F(Elections, ALeaderHasTwoLoops) {
   for (int beat = 0; beat < kBeats; ++beat) {
     Wait(100);
     Append(1, {});
+    Append(1, {});  // a retry after the reply
+  }
+  EXPECT_THAT(Told(raft_rules::kBytes), testing::Not(HasSubstr("late vote")));
+  for (int beat = 0; beat < kBeats; ++beat) {
+    Wait(100);
+    Append(1, {}, labrpc::Call::State::kRequestSent);
     Append(1, {});
   }
   EXPECT_THAT(Told(raft_rules::kBytes), HasSubstr("a late vote must not make it leader again"));
@@ -169,7 +175,7 @@ TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
   Wait(400);
   journal_.Says(0, 1, /*leads=*/false, now_);
   EXPECT_THAT(Told(raft_rules::kSteadyLeader),
-              HasSubstr("=> The check of n0 that a majority still"));
+              HasSubstr("=> Each place where n0 steps down: its check that a majority still"));
 }
 
 TEST_F(Elections, ALeaderGoesOnInANewerTerm) {

@@ -144,7 +144,7 @@ TEST_F(Logs, EachStepOfATransfer) {
   Call(0, 1, Rpc::kTimeoutNow, raft::TimeoutNowArgs{1, 0}, raft::TimeoutNowReply{1});
   EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The handler of TimeoutNow on n1"));
   Stand(1, 2, false, {.index = 5, .term = 1}, Rpc::kVoteNow);
-  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The handler of RequestVoteNow on n0"));
+  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The adoption of a new term on n0"));
 }
 
 TEST_F(Logs, EachStepOfAChange) {

@@ -75,10 +75,11 @@ class Script : public ::testing::Test {
     raft::AppendEntriesReply reply = {.term = 1, .success = true};
     std::string command = "x";
   };
-  void Append(NodeId to, const Request& request) {
+  void Append(NodeId to, const Request& request,
+              labrpc::Call::State last = labrpc::Call::State::kReplied) {
     const raft::AppendEntriesArgs args{
         1, 0, request.previous, 1, {request.entries, {1, request.command}}, request.commit};
-    Call(0, to, Rpc::kAppend, args, request.reply);
+    Call(0, to, Rpc::kAppend, args, request.reply, last);
   }
   void Beat(const Request& to_n1, const Request& to_n2, int times = kBeats) {
     for (int beat = 0; beat < times; ++beat) {

@@ -268,7 +268,7 @@ TEST_F(ShardDiagnosis, AWriteIsLostWithASnapshot) {
   Write(kNew);
   journal_.Add({Kind::kRestartFromSnapshot, kNew, now_});
   EXPECT_THAT(Read(kNew, ""), AllOf(HasSubstr("n2 restarted from a snapshot"), HasSubstr("no move"),
-                                    HasSubstr("in the snapshot")));
+                                    HasSubstr("STEP the loading of a snapshot")));
 }
 
 TEST_F(ShardDiagnosis, ARetryIsExecutedAgainAfterAMove) {

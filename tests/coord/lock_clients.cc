@@ -53,7 +53,9 @@ void LockClients::FailForLateness(int client) {
                                   "servers are up and connected",
                                   client, absl::FormatDuration(kLongestTurn)),
                   [](const auto&) {
-                    return sim::Diagnosis{.step = "Holder(): it does not wait for a release"};
+                    return sim::Diagnosis{.step =
+                                              "Holder(): it does not wait for a release, and "
+                                              "it returns as soon as it has read the name"};
                   });
   }
   FailForStuckLock(

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/cluster/shown.h"
@@ -17,6 +18,16 @@ namespace {
 using linearizability::KvHistory;
 using linearizability::KvInput;
 using linearizability::KvOperation;
+
+// True if the server's last reply to this operation has left before it applied any further entry.
+bool HasRefusedAtOnce(const KvTrail& trail, const KvOperation& late, sim::NodeId server) {
+  const auto calls = std::ranges::find_if(trail.calls(), [&](const KvTrail::Calls& one) {
+    return one.began_at == late.call_ns && absl::StrContains(one.first_request, MarkOf(late.input));
+  });
+  if (calls == trail.calls().end() || !calls->replies.contains(server)) return false;
+  const KvTrail::Reply& reply = calls->replies.at(server);
+  return reply.progress.applied_at < reply.asked_at;
+}
 
 // Adds the steps of a server that has a request, and does not say kOk.
 void FollowServer(const KvTrail& trail, const KvOperation& late, sim::NodeId server, bool leads,
@@ -37,9 +48,16 @@ void FollowServer(const KvTrail& trail, const KvOperation& late, sim::NodeId ser
         absl::StrFormat("Since the operation began, n%d has applied entries with its %s: %d in "
                         "all, the last is %s.",
                         server, mark, entries.size(), trail.ShowEntry(entries.back())));
+    if (HasRefusedAtOnce(trail, late, server)) {
+      diagnosis->seen.emplace_back("But it has refused before it applied the request's entry.");
+      diagnosis->step = absl::StrFormat(
+          "n%d's steps after Raft::Start(): the check of its result, and the wait for the entry",
+          server);
+      return;
+    }
     diagnosis->step = absl::StrFormat(
         "n%d's way from an applied entry to the waiting request: finding the request, waking it, "
-        "and its reply",
+        "and its reply; or the handler's step that records the waiting request",
         server);
   } else {
     diagnosis->seen.push_back(absl::StrFormat(

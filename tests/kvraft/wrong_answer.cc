@@ -221,7 +221,8 @@ class WrongGet {
       if (is_changed) return FollowWrite(*next).value_or("");
     }
     if (next != writes_.end() || Shows(write))
-      return "the execution of a write in the state machine, with its check for duplicates";
+      return "the execution of a write in the state machine, with its check for duplicates; or the "
+             "clerk's number for this write";
     See(absl::StrFormat("The last step before the answer was %s.",
                         trail_.ShowEntry(reply_.progress.applied)));
     if (!HasOwnEntry()) {
@@ -229,7 +230,8 @@ class WrongGet {
              "entry. Otherwise the execution of commands in the state machine";
     }
     return "the execution of this write in the state machine, with its check for duplicates. Or "
-           "else the Get: its command, its execution, and the way of its result into the reply";
+           "else the Get: its command, its execution, and the way of its result into the reply. Or "
+           "the clerk's number for this write";
   }
 
   const KvTrail& trail_;

@@ -121,9 +121,9 @@ void PromiseOracle::Campaigned(NodeId candidate, const SeenVote& vote, Moment no
       FailForMessage(
           raft_rules::kKeepEntries, {promise->at},
           absl::StrFormat("n%d %s, and now, at %.3f s, asks for votes in term %d with a log that "
-                          "ends at %d/%d: it has dropped entries, and no leader has replaced "
-                          "them. Delete entries only where one conflicts with the leader's "
-                          "(Figure 2, AppendEntries, rule 3). Entries are persistent",
+                          "ends at %d/%d. Either the request is wrong, or it has dropped entries. "
+                          "Only a conflict with a leader's entry removes entries (Figure 2, "
+                          "AppendEntries, rule 3), and entries are persistent",
                           candidate, Describe(*promise), Seconds(now), vote.term, end.term,
                           end.index));
     }
@@ -253,9 +253,12 @@ void PromiseOracle::Refused(NodeId node, NodeId leader, const SeenAppend& append
   FailForMessage(
       raft_rules::kKeepEntries, {promise.at},
       absl::StrFormat(
-          "n%d %s, and now, at %.3f s, refuses prevLogIndex %d (term %d) of n%d in term %d: it has "
-          "dropped entries that it had. Delete entries only where one conflicts with the leader's "
-          "(Figure 2, AppendEntries, rule 3). Entries are persistent",
+          "n%d %s, and now, at %.3f s, refuses prevLogIndex %d (term %d) of n%d in term %d. Either "
+          "its check of this entry is wrong, or it has dropped entries that it had. Only a "
+          "conflict "
+          "with a leader's entry removes entries (Figure 2, AppendEntries, rule 3), and entries "
+          "are "
+          "persistent",
           node, Describe(promise), Seconds(now), index, append.prev_log_term, leader, append.term));
 }
 

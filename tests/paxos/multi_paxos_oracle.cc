@@ -366,6 +366,7 @@ void MultiPaxosOracle::TookCommand(NodeId node, int64_t index) {
 std::optional<sim::Diagnosis> MultiPaxosOracle::Diagnose(const diagnosis::Scene& scene,
                                                          const std::vector<int64_t>& applied,
                                                          const sim::Failure* failure) const {
+  if (!world_.options().verbose) return std::nullopt;  // there is no transcript
   const paxos_diagnosis::View view{.transcript = transcript_,
                                    .servers = servers_,
                                    .now = scene.now,

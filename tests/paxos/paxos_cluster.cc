@@ -86,8 +86,7 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
 }
 
 void PaxosCluster::HandleMessage(const labrpc::Call& call) {
-  // A failed run is repeated verbosely for its report.
-  if (servers_.world().options().verbose) transcript_.Moved(call, servers_.world().now());
+  if (HasTranscript()) transcript_.Moved(call, servers_.world().now());
   picture_.Moved(call);
   oracle_.Moved(call);
   situations_.Moved(call);

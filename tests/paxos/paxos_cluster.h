@@ -97,6 +97,8 @@ class PaxosCluster {
   [[noreturn]] void FailForSilence(const sim::Rule& rule, int server, int64_t slot,
                                    absl::Duration waited);
   std::vector<std::string> DescribeServers() const;
+  // A failed run is repeated verbosely for its report, so a quiet run keeps no transcript.
+  bool HasTranscript() const { return servers_.world().options().verbose; }
   paxos_diagnosis::View ViewNow() const;
   paxos_diagnosis::SlotView ViewOf(int64_t slot) const;
   [[noreturn]] void FailForMin(const sim::Rule& rule, int server, int64_t min, std::string message);

@@ -39,19 +39,20 @@ void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slo
       rule, absl::StrFormat("n%d's service has not heard of a chosen value for slot %d in %s, "
                             "though a majority of the servers is up and connected",
                             server, slot, absl::FormatDuration(waited)));
-  failure.diagnosis = FindBlockedDecision(ViewNow(), ViewOf(slot), server);
+  if (HasTranscript()) failure.diagnosis = FindBlockedDecision(ViewNow(), ViewOf(slot), server);
   oracle_.set_last_slot(slot);
   servers_.Fail(std::move(failure));
 }
 
 void PaxosCluster::FailForMin(const sim::Rule& rule, int server, int64_t min, std::string message) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  failure.diagnosis = FindWrongMin(ViewNow(), done_, server, min);
+  if (HasTranscript()) failure.diagnosis = FindWrongMin(ViewNow(), done_, server, min);
   servers_.Fail(std::move(failure));
 }
 
 std::optional<sim::Diagnosis> PaxosCluster::Diagnose(const sim::Failure& failure,
                                                      std::optional<sim::NodeId> in_step) const {
+  if (!HasTranscript()) return std::nullopt;
   if (!in_step.has_value()) return FindCostlyStep(ViewNow(), failure.rule);
   return FindSlotStep(ViewNow(), ViewOf(oracle_.last_slot()), failure.rule, *in_step);
 }

@@ -2,11 +2,35 @@
 //
 // Gives the searches of tests/oracles/diagnosis/ their view of a Cluster.
 
+#include <algorithm>
+#include <cstdint>
+
 #include "absl/strings/str_format.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
+namespace {
+
+// A machine that has made most calls of a run that has made very many.
+diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
+  constexpr int64_t kManyCalls = 10'000;
+  int64_t all = 0;
+  sim::NodeId busiest = 0;
+  for (sim::NodeId node = 0; node < nodes; ++node) {
+    all += network.sent(node);
+    if (network.sent(node) > network.sent(busiest)) busiest = node;
+  }
+  if (network.sent(busiest) < std::max(kManyCalls, all / 2)) return std::nullopt;
+  return sim::Diagnosis{
+      .seen = {absl::StrFormat("n%d has made %d of all %d calls.", busiest, network.sent(busiest),
+                               all)},
+      .step = absl::StrFormat("The loop that makes the calls of n%d below, and the wait in it.",
+                              busiest),
+      .servers = {busiest}};
+}
+
+}  // namespace
 
 diagnosis::Scene Cluster::SceneNow() const {
   return {
@@ -52,7 +76,9 @@ std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
     }
     return found;
   }
-  return diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
+  diagnosis::Found found = diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
+  if (found.has_value() || failure.rule != &sim::run_rules::kRealTime) return found;
+  return FindBusiestCaller(network(), world().node_count());
 }
 
 }  // namespace tests

@@ -116,7 +116,9 @@ sim::Diagnosis Reads::FindBlockedRead(const Read* last) const {
   return found(
       began + "It has committed an entry of its term, and a majority answers its requests.",
       "The wait of a read: its check that a majority has confirmed the leader, and the times that "
-      "each reply notes for this check. If no fiber waits for the read: StartRead(), which must "
+      "each reply notes for this check. Then its checks of the role, the term and the commit "
+      "index. "
+      "If no fiber waits for the read: StartRead(), which must "
       "begin this wait, and the sending of kRead.");
 }
 

@@ -89,10 +89,15 @@ std::optional<std::string> FindWrongMoves(const Config& before, const Config& af
 void ConfigOracle::Compare(const Config& config, const std::string& from) {
   const auto [it, is_new] = known_.try_emplace(config.number, Known{config, from});
   if (is_new || it->second.config == config) return;
-  sim::Fail(shardkv_rules::kSameConfiguration,
-            absl::StrFormat("%s has %s; %s has %s: a configuration is the same wherever it is "
-                            "seen, and never changes",
-                            from, Shown(config), it->second.from, Shown(it->second.config)));
+  sim::Failure failure = sim::FailureOf(
+      shardkv_rules::kSameConfiguration,
+      absl::StrFormat("%s has %s; %s has %s: a configuration is the same wherever it is "
+                      "seen, and never changes",
+                      from, Shown(config), it->second.from, Shown(it->second.config)));
+  failure.diagnosis.step =
+      "The making of a new configuration: it gets the next number, and all servers must divide "
+      "the shards in the same way. Then the controller's snapshot, and the answer to a Query.";
+  sim::Fail(std::move(failure));
 }
 
 void ConfigOracle::Published(const Config& config) { Compare(config, "a Query"); }

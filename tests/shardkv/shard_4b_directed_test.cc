@@ -204,7 +204,9 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
           absl::StrFormat(
               "client 1's Get(\"%s\") has returned, though no group has been in the configuration "
               "for more than %s: a group does not serve shards that it no longer has",
-              KeyOf(round), shardkv_rules::kOwnShards.Shown()));
+              KeyOf(round), shardkv_rules::kOwnShards.Shown()),
+          {.step = "the check whether the group serves a shard; or the adoption of a configuration "
+                   "without this group"});
     }
     if (cluster.chance().Chance(1, 2, "restart")) {
       cluster.CrashGroup(last);

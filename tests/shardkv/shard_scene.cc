@@ -28,7 +28,8 @@ const ShardJournal::Exchange* ChooseAnswer(const ShardJournal::Exchanges& calls,
     const ShardJournal::Exchange* exchange = calls[i - 1];
     if (!exchange->is_answered()) continue;
     ++answers;
-    const int rank = Agrees(exchange->call.reply) == true ? 2 : exchange->call.to == leader;
+    const int worth = Agrees(exchange->call.reply) == true ? 2 : exchange->call.to == leader;
+    const int rank = 2 * worth + exchange->is_heard;  // the newest answers may be on their way
     if (rank > best_rank) std::tie(best, best_rank) = std::pair(exchange, rank);
   }
   return best;

@@ -62,8 +62,9 @@ std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& e
   }
   if (std::string step = StepOfInterruption(evidence); !step.empty()) return step;
   if (evidence.was_torn) {
-    return "the Open() before this one, which came after a torn write: new records must begin "
-           "right behind the last whole record";
+    return "the Open() before this one, which came after a power cut: new records must begin "
+           "right behind the last whole record. Then the files that " +
+           function + " writes";
   }
   return "the bytes that " + function +
          " writes, and the way in which Open() reads them: no crash "
@@ -92,7 +93,13 @@ std::string StepOf(const Mistake& mistake, const Evidence& evidence, const char*
     return "the earlier Open(): it must remove all bytes behind the last whole record, and sync "
            "this";
   }
-  if (std::string step = StepOfInterruption(evidence); !step.empty()) return step;
+  if (std::string step = StepOfInterruption(evidence); !step.empty()) {
+    if (evidence.losses.empty())
+      step +=
+          ". No byte is lost, so also the bytes that this call writes, the changes that they "
+          "come from, and the way in which Open() reads them";
+    return step;
+  }
   if (!evidence.losses.empty()) {
     return "Open() and the checksums: any unsynced sector may be missing, also before one that has "
            "arrived. Nothing behind the first bad record counts";
@@ -150,6 +157,8 @@ void FailForRefusal(const Evidence& evidence, const std::string& error) {
   }
   if (const std::string other = StepOfInterruption(evidence); !other.empty()) {
     step += ". If that error is right, look at " + other;
+  } else {
+    step += ". If that error is right, look at the bytes that Flush() writes, and at their place";
   }
   FailWithEvidence(std::move(failure), evidence);
 }

@@ -176,7 +176,8 @@ void LogWatch::Flushed(const LogAnswer& answer) {
     Fail(storage_rules::kFewBytes,
          absl::StrFormat("the log has written %d bytes since Open(), and its calls allow %d",
                          life_.written, life_.allowed),
-         "the calls of Write(): a change adds a record, and old records stay where they are");
+         "the calls of Write(): a change adds a record, and old records stay where they are. "
+         "Then the log's note of the changes that it has already written");
   }
 }
 

@@ -90,7 +90,8 @@ void AddLoads(const Evidence& run, const std::vector<Origin>& origins, sim::Diag
     if (load.has_value() && load->is_snapshot) loaded.insert(server);
     if (run.IsObserver(server)) {
       steps.push_back(absl::StrFormat(
-          "the entries that servers hand out to the observer n%d: committed, and without a gap",
+          "the entries that servers hand out to the observer n%d: committed, and without a gap; or "
+          "the observer's note of the last entry that it has got",
           server));
     }
   }
@@ -138,6 +139,12 @@ sim::Diagnosis WrongTree(const Evidence& run, const TreeReport& report) {
                                                      found.servers[1], found.servers[0])
                                    : "The first answer that does not fit is",
                         *wrong.index));
+  }
+  if (steps.empty() && report.has_unknown_change) {
+    found.seen.emplace_back("The zxids show a change for which no client has got an answer.");
+    steps.emplace_back(
+        "the counting of zxids; or an entry that changes the tree without a client, such as the "
+        "early end of a session, and the timeout that decides on it");
   }
   if (steps.empty()) {
     steps.emplace_back(
@@ -208,7 +215,9 @@ sim::Diagnosis WrongCount(const Evidence& run, const TreeCall& call) {
     found.step = "the clerk: returning the answers of a reply";
     return found;
   }
-  found.step = "the server's answers for a request, and the clerk's check that a reply is done";
+  found.step =
+      "the server's answers for a request, and the clerk's check that a reply is done; "
+      "or the step that executes a write and keeps its answers";
   const std::optional<Evidence::Load> load = run.LastLoad(last->to, last->answered);
   if (load.has_value() && load->is_snapshot && load->at > call.call_ns) {
     found.seen.push_back("During the operation, " + load->sentence);
@@ -218,9 +227,11 @@ sim::Diagnosis WrongCount(const Evidence& run, const TreeCall& call) {
 }
 
 sim::Diagnosis AnswerAfterEnd(const Evidence& run, const TreePlace& place) {
-  return Behind(run, place,
-                "the record of an ended session: it stays, and the server checks it when it "
-                "executes an entry or answers a read");
+  return Behind(
+      run, place,
+      "the record of an ended session: it stays, and the server checks it when it "
+      "executes an entry or answers a request; or the clerk: after Close() or kSessionEnded "
+      "it refuses by itself, because an old copy may not know of the end");
 }
 
 sim::Diagnosis WrongHistory(const Evidence& run, const TreeReport& report) {

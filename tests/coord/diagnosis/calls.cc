@@ -48,12 +48,15 @@ void FollowToTheLeader(const Evidence& run, const Exchange& request, const std::
   std::erase_if(passed, [&](const Exchange* one) { return !absl::StrContains(one->args, text); });
   Exchanges at_leader = passed;
   std::erase_if(at_leader, [&run](const Exchange* one) { return one->to != run.leader; });
-  const Exchange* const handed = request.to == run.leader ? &request : LastArrived(at_leader);
+  const Exchange* const handed =
+      request.to == run.leader && passed.empty() ? &request : LastArrived(at_leader);
   if (handed == nullptr) {
     found.seen.push_back(
         absl::StrFormat("In the last 5 s, n%d has passed the write on to %s. The leader is n%d.",
                         request.to, passed.empty() ? "no server" : Receivers(passed), *run.leader));
-    found.step = absl::StrFormat("n%d's service: passing a write on to the leader", request.to);
+    found.step = absl::StrFormat(
+        "n%d's service: passing a write on to the leader, and its choice of that server",
+        request.to);
     return;
   }
   if (handed != &request) Append(found.seen, Story(*handed));
@@ -77,7 +80,8 @@ void FollowWrite(const Evidence& run, const TreeCall& call, const Exchange& requ
           : absl::StrFormat("The write is committed, first at index %d.", entries.front()));
   found.seen.push_back(run.DescribeCopy(request.to, run.now));
   found.step = absl::StrFormat(
-      "n%d's service: executing the write's entry, and the handler's wait for the answers",
+      "n%d's service: executing the write's entry, and the handler's wait for the answers; or its "
+      "check whether the leader has taken the write",
       request.to);
 }
 
@@ -141,11 +145,12 @@ sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer) {
     found.seen.push_back(run.DescribeCopy(last->to, std::min(last->answered, run.now)));
     found.servers.push_back(last->to);
     const std::string method = shown::Name(last->method);
-    found.step = absl::StrContains(last->reply, "sequential")
-                     ? "the observer's loop that calls " + method + ": the reply has entries"
-                     : "the handler of " + method +
-                           ": its wait for news, and its choice of the entries; or the observer's "
-                           "loop that calls it";
+    found.step =
+        absl::StrContains(last->reply, "sequential")
+            ? "the observer's loop that calls " + method + ": the reply has entries"
+            : "the handler of " + method +
+                  ": its wait for news, and its choice of the entries; or the step that keeps "
+                  "each applied entry for it; or the observer's loop that calls it";
   }
   return found;
 }
@@ -160,6 +165,16 @@ sim::Diagnosis LateCall(const Evidence& run, const TreeCall& call, const ClerkBl
             .servers = {node}};
   }
   const Exchanges requests = RequestsOf(run, call);
+  if (const std::string text = TextOf(call);
+      !text.empty() && std::ranges::none_of(requests, [&text](const Exchange* one) {
+        return absl::StrContains(one->args, text);
+      })) {
+    return {.seen = {"No call of the clerk has the text of the write."},
+            .step =
+                "the clerk: everything that it waits for before it sends a request, and the "
+                "making of that request",
+            .servers = {node}};
+  }
   Exchanges answered = requests;
   std::erase_if(answered, [](const Exchange* one) { return one->received == sim::kNever; });
   const Exchange* request = LastArrived(requests);
@@ -170,6 +185,11 @@ sim::Diagnosis LateCall(const Evidence& run, const TreeCall& call, const ClerkBl
   if (request->received != sim::kNever &&
       AnswersIn(request->reply).size() == call.operations.size()) {
     found.step = "the clerk: accepting a reply that has the answers";
+    if (call.operations.front().path.empty()) {
+      found.step +=
+          ". If this request was a sign of life: the waits before the clerk sends a Sync, "
+          "and the steps that end them";
+    }
     found.servers = {node};
     return found;
   }

@@ -28,19 +28,27 @@ std::string DescribeWatch(const Evidence& run, const TreePlace& watch) {
                          shown::Time(call.return_ns.value_or(0)));
 }
 
+bool SetsWatch(const coord::Operation& read, const coord::Answer& answer) {
+  return answer.code == coord::Code::kOk ||
+         (read.kind == coord::Operation::Kind::kExists && answer.code == coord::Code::kNoNode);
+}
+
+bool HasEvent(const Exchange& exchange, const std::string& path) {
+  return NamesPath(exchange.reply, path) &&
+         std::ranges::count(AnswersIn(exchange.reply), path, &coord::Answer::path) == 0;
+}
+
 // The reply to this request should have had the event.
 void FollowReply(const Exchange& exchange, const std::string& path, sim::Diagnosis& found) {
   Append(found.seen, Story(exchange));
-  const bool has_event =
-      NamesPath(exchange.reply, path) &&
-      std::ranges::count(AnswersIn(exchange.reply), path, &coord::Answer::path) == 0;
   found.servers = {exchange.to, exchange.from};
-  if (has_event && exchange.received != sim::kNever) {
+  if (HasEvent(exchange, path) && exchange.received != sim::kNever) {
     found.seen.push_back(absl::StrFormat("The reply names \"%s\".", path));
     found.step = "the clerk: telling the client of the events in a reply";
     std::ranges::reverse(found.servers);
   } else if (NamesPath(exchange.args, path)) {
-    found.seen.push_back(absl::StrFormat("The request names \"%s\", and no reply does.", path));
+    found.seen.push_back(
+        absl::StrFormat("The request names \"%s\", and its reply does not.", path));
     found.step = absl::StrFormat(
         "if the request has the watch with its zxid: the server's comparison of watch and tree, "
         "for "
@@ -48,7 +56,9 @@ void FollowReply(const Exchange& exchange, const std::string& path, sim::Diagnos
         shown::Name(exchange.method));
   } else {
     found.seen.push_back(absl::StrFormat("Neither request nor reply names \"%s\".", path));
-    found.step = "setting and keeping the watch: the clerk or the server must still have it";
+    found.step =
+        "setting and keeping the watch: the clerk or the server must still have it, "
+        "and each request must ask for its event";
   }
 }
 
@@ -107,8 +117,14 @@ sim::Diagnosis LateEvent(const Evidence& run, const TreePlace& watch, sim::Nanos
 sim::Diagnosis EventAfterAnswer(const Evidence& run, const TreePlace& watch,
                                 const TreePlace& answer) {
   sim::Diagnosis found{.seen = {DescribeWatch(run, watch)}};
-  if (const Exchange* source = run.SourceOf(answer))
-    FollowReply(*source, PathAt(run, watch), found);
+  const TreeCall& read = run.calls[watch.call];
+  const std::string& path = PathAt(run, watch);
+  const Exchanges calls = run.CallsFrom(run.NodeOf(read.client), read.return_ns.value_or(0));
+  const auto brought = std::ranges::find_if(calls, [&](const Exchange* one) {
+    return one->received <= run.calls[answer.call].return_ns && HasEvent(*one, path);
+  });
+  const Exchange* const source = brought != calls.end() ? *brought : run.SourceOf(answer);
+  if (source != nullptr) FollowReply(*source, path, found);
   return found;
 }
 
@@ -118,6 +134,7 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
   sim::Nanos since = 0;  // the client has heard the event after this moment
   sim::Nanos watched_at = 0;
   int64_t events = 0, watches = 0;
+  bool has_watch = false;
   for (size_t i = 0; i <= index; ++i) {
     if (run.calls[i].client != call.client) continue;
     if (i < index) since = run.calls[i].return_ns.value_or(since);
@@ -127,10 +144,16 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
       found.seen = {DescribeWatch(run, {i, j})};
       watched_at = run.calls[i].call_ns;
       ++watches;
+      has_watch = has_watch || SetsWatch(run.calls[i].operations[j], run.calls[i].answers[j]);
     }
   }
   found.seen.push_back(absl::StrFormat(
       "For this path, the client has made %d watched reads and heard %d events.", watches, events));
+  if (!has_watch) {
+    found.seen.emplace_back("No read of this client has set a watch on this path.");
+    found.step = "the decision which operations and answers set a watch; or the path in an event";
+    return found;
+  }
   const auto is_same = [&event](const coord::Event& other) {
     return other.kind == event.kind && other.path == event.path;
   };
@@ -138,7 +161,9 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
   if (is_repeated)
     found.seen.emplace_back(
         "The client has heard several events without a new watch between them.");
-  found.step = "the clerk's list of watches: an event ends all watches that its change concerns";
+  found.step =
+      "the clerk's list of watches: an event ends all watches that its change concerns, "
+      "and a second copy of the event must not reach the client";
   for (const Exchange* one : run.CallsFrom(run.NodeOf(call.client), 0)) {
     if (one->received < since || one->received > call.return_ns) continue;
     if (!NamesPath(one->reply, event.path)) continue;
@@ -153,7 +178,7 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
     } else {
       found.step =
           "the server's comparison of watch and tree, which has made this event. If the "
-          "request should not have this watch any more: the clerk's list of watches";
+          "watch in the request is old, or does not fit the read: the clerk's list of watches";
     }
     break;
   }

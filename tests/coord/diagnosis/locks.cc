@@ -74,7 +74,8 @@ void FollowWaiter(const Evidence& run, const LockScene& lock, int client, sim::D
                             NamesPath(last->reply, event->second.path);
   found.step = is_last_news
                    ? "Hear(): this event must end the wait of Acquire(); or that wait itself"
-                   : "Acquire(): the node for which it waits, its wait for the event, and Hear()";
+                   : "Acquire(): the node for which it waits, its wait for the event, and Hear(); "
+                     "or the read that sets the watch";
 }
 
 // This node is in the way of all waiters.
@@ -123,7 +124,12 @@ sim::Diagnosis StuckLock(const Evidence& run, const LockScene& lock) {
   const LockNode& first = lock.nodes->front();
   if (!first.client.has_value()) return found;
   const LockState state = lock.clients[static_cast<size_t>(*first.client)];
-  if (state == LockState::kAcquiring && !first.is_of_earlier_life) {
+  if (!first.is_of_earlier_life &&
+      std::ranges::count(*lock.nodes, first.client, &LockNode::client) > 1) {
+    found.seen.push_back(absl::StrFormat("Client %d has more than one node.", *first.client));
+    found.step = "Release(): it deletes the client's node; or Acquire(): it makes only one node";
+    found.servers = {run.NodeOf(*first.client)};
+  } else if (state == LockState::kAcquiring && !first.is_of_earlier_life) {
     FollowWaiter(run, lock, *first.client, found);
   } else {
     FollowOldNode(run, first, *first.client, state, found);
@@ -143,7 +149,9 @@ sim::Diagnosis TwoHolders(const Evidence& run, const LockScene& lock, int newer,
   }
   if (HasNode(*lock.nodes, older)) {
     found.seen.push_back(absl::StrFormat("Client %d still has its node.", older));
-    found.step = "Acquire(): the decision that no other client comes first";
+    found.step =
+        "Acquire(): the decision that no other client comes first, and its note of the "
+        "client's own node";
     return found;
   }
   const Exchange* const last = LastReplied(run, older);
@@ -173,7 +181,8 @@ sim::Diagnosis LostLock(const Evidence& run, const LockScene& lock, int client) 
     found.step =
         run.now - last->sent >= run.session_timeout
             ? "the clerk's signs of life: several in each timeout"
-            : "Holds(), and the clerk's time for it: each sign of life in the log renews it";
+            : "Holds(), and what it reads: the note of Acquire() that the client has the lock, and "
+              "the clerk's time, which each sign of life in the log renews";
     if (!has_node && !lock.nodes->empty()) found = EarlyEnd(run, client);
   }
   found.seen.insert(found.seen.begin(), DescribeNodes(*lock.nodes));
@@ -182,7 +191,9 @@ sim::Diagnosis LostLock(const Evidence& run, const LockScene& lock, int client) 
 
 sim::Diagnosis WrongHolder(const Evidence& run, const LockScene& lock, int client,
                            sim::Nanos since) {
-  sim::Diagnosis found{.step = "Holder(): it reads an up-to-date copy, and takes the holder's node",
+  sim::Diagnosis found{.step =
+                           "Holder(): it reads an up-to-date copy, and takes the holder's node; "
+                           "or Acquire(): it stores the client's name",
                        .servers = {run.NodeOf(client)}};
   if (lock.nodes.has_value()) found.seen = {DescribeNodes(*lock.nodes)};
   const Exchanges calls = run.CallsFrom(run.NodeOf(client), since);
@@ -194,7 +205,9 @@ sim::Diagnosis WrongHolder(const Evidence& run, const LockScene& lock, int clien
 }
 
 sim::Diagnosis EarlyRefusal(const Evidence& run, int client) {
-  sim::Diagnosis found{.step = "Acquire(): its check of the last answer"};
+  sim::Diagnosis found{.step =
+                           "Acquire(): its check of the last answer; or its request, if "
+                           "that answer is an error"};
   if (SayLastCall(run, client, found) == nullptr) found.step = "Acquire(): it has made no call";
   return found;
 }

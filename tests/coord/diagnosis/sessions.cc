@@ -52,6 +52,37 @@ std::optional<ServerMoment> LeaderAt(const Evidence& run, sim::Nanos at) {
   return leader;
 }
 
+// The same, if that server has taken over within the session's last timeout.
+std::optional<ServerMoment> NewLeaderOf(const Evidence& run, const LastPhase& phase) {
+  const std::optional<ServerMoment> leader = LeaderAt(run, phase.ended);
+  const bool is_new = leader.has_value() && leader->at > run.traffic.leaders.front().at &&
+                      leader->at > phase.alive && phase.ended - leader->at < run.session_timeout;
+  return is_new ? leader : std::nullopt;
+}
+
+// Returns a diagnosis if a server has said kSessionEnded, and then has served the client again.
+std::optional<sim::Diagnosis> FindFalseRefusal(const Exchanges& calls) {
+  const auto refused = std::ranges::find_if(
+      calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
+  if (refused == calls.end()) return std::nullopt;
+  const Exchange& no = **refused;
+  for (const Exchange* yes : calls) {
+    const std::vector<coord::Answer> answers = AnswersIn(yes->reply);
+    if (yes->to != no.to || yes->sent <= no.sent || yes->answered < no.answered ||
+        answers.empty() || HasRefusal(answers)) {
+      continue;
+    }
+    sim::Diagnosis found{.seen = Story(no), .servers = {no.to, no.from}};
+    Append(found.seen, Story(*yes));
+    found.seen.emplace_back("So the session had not ended. Both requests were open at once.");
+    found.step =
+        "the clerk: a write or a sign of life must wait for the answer to the one before; or the "
+        "server's answer to a request that is not the session's last one";
+    return found;
+  }
+  return std::nullopt;
+}
+
 std::string LastHeard(int client, const Exchange* call) {
   if (call == nullptr) return absl::StrFormat("No server has heard client %d.", client);
   return absl::StrFormat("Client %d was last heard at %s, by n%d (%s).", client,
@@ -102,20 +133,22 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
                       shown::Time(run.session_timeout), client, shown::Time(phase.ended));
   Exchanges calls = run.CallsFrom(run.NodeOf(client), phase.alive);
   std::erase_if(calls, [&phase](const Exchange* call) { return call->sent > phase.ended; });
+  if (std::optional<sim::Diagnosis> refusal = FindFalseRefusal(calls)) return *refusal;
+  const std::optional<ServerMoment> heir = NewLeaderOf(run, phase);
   if (std::optional<sim::Diagnosis> silence = FindSilence(run, client, phase, calls)) {
     silence->seen.push_back(ended);
-    const std::optional<ServerMoment> heir = LeaderAt(run, phase.ended);
-    if (heir.has_value() && heir->at > phase.alive &&
-        phase.ended - heir->at < run.session_timeout) {
+    if (heir.has_value()) {
       silence->seen.push_back(
           absl::StrFormat("n%d had led only since %s.", heir->server, shown::Time(heir->at)));
       silence->step = std::string(kNewLeadersClock) + "; or " + silence->step;
     }
     return *silence;
   }
-  std::erase_if(calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
+  sim::Diagnosis found{.seen = {ended, LastHeard(client, LastArrived(calls))}};
+  const size_t refusals =
+      std::erase_if(calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
   const Exchange* const last = LastArrived(calls);
-  sim::Diagnosis found{.seen = {ended, LastHeard(client, last)}};
+  if (last != nullptr) found.seen.back() = LastHeard(client, last);
   if (run.CallsFrom(run.NodeOf(client), 0).empty()) {
     found.step = "the clerk: it answers kSessionEnded by itself, without any call";
     found.servers = {run.NodeOf(client)};
@@ -126,7 +159,7 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   found.servers = {leader->server, run.NodeOf(client)};
   found.seen.push_back(
       absl::StrFormat("n%d had led since %s.", leader->server, shown::Time(leader->at)));
-  if (leader->at > phase.alive && phase.ended - leader->at < run.session_timeout) {
+  if (heir.has_value()) {
     found.step = kNewLeadersClock;
     return found;
   }
@@ -135,8 +168,15 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
         absl::StrFormat("That is less than one timeout after %s, when the session was alive.",
                         shown::Time(phase.alive)));
     found.step =
-        "the check whether a session has ended; or the leader's comparison of a client's silence "
-        "with its timeout";
+        "each place that answers kSessionEnded, and its check whether a session has ended; or the "
+        "leader's comparison of a client's silence with its timeout, and the timeout's way from "
+        "the clerk to the leader; or the leader's note of when it last heard the client";
+    if (refusals == 0 && last != nullptr && !AnswersIn(last->reply).empty() &&
+        phase.ended < run.now) {
+      found.seen.emplace_back("No reply of a server has kSessionEnded.");
+      found.step = "the clerk's own note that its session has ended: its check of each reply";
+      found.servers = {run.NodeOf(client)};
+    }
     return found;
   }
   if (AreAllForOperations(run, client, calls)) {
@@ -191,7 +231,9 @@ sim::Diagnosis OpenAfterClose(const Evidence& run, int client, sim::Nanos since)
             .servers = {run.NodeOf(client)}};
   }
   return {.seen = Story(*last),
-          .step = "the request of Close(), and executing the end of a session",
+          .step =
+              "the request of Close(), and executing the end of a session; or the handler's "
+              "check whether this request is done",
           .servers = {last->to, last->from}};
 }
 

@@ -53,7 +53,7 @@ std::string StepOfUnbegunTask(const JobState& job, Task task) {
   }
   if (task.kind == Task::kReduce && !HasBegun(job, Task::kReduce)) {
     return "the coordinator's change from the maps to the reduces: it must notice that the last "
-           "map task is finished";
+           "map task is finished. Then the worker's report of a map task, and the record of it";
   }
   if (!job.HasFault()) {
     return "the coordinator's choice of a task: each idle worker must get any free task";
@@ -101,7 +101,9 @@ sim::Diagnosis DiagnoseMissingEnd(const JobState& job, sim::World& world) {
   const sim::NodeId node = job.FindLingering().value_or(kCoordinatorNode);
   sim::Diagnosis diagnosis{.seen = {"All final files are complete."}};
   if (node == kCoordinatorNode) {
-    diagnosis.step = "the coordinator's record of finished reduce tasks, and the wait in its Run()";
+    diagnosis.step =
+        "the coordinator's record of finished reduce tasks, and the wait in its Run(); "
+        "or the step that ends the job and wakes Run()";
     if (const auto worker = FindRunningWorker(job)) AddLastCall(job, *worker, &diagnosis);
     AddWaits(world, node, &diagnosis);
   } else {
@@ -161,6 +163,12 @@ sim::Diagnosis DiagnoseBlockedTask(const JobState& job, sim::World& world, Task 
   if (!worker.has_value()) return diagnosis;
   if (std::optional<sim::Diagnosis> read = DiagnoseLastRead(job, *worker)) return *std::move(read);
   AddWorker(job, world, *worker, &diagnosis);
+  const std::optional<labrpc::Call>& call = job.machines[*worker].last_call;
+  if (!job.has_good_network && IsSilent(job, *worker, world.now()) && call.has_value() &&
+      call->from == *worker && call->state != labrpc::Call::State::kReplied &&
+      call->state != labrpc::Call::State::kHandling) {
+    diagnosis.step = "the worker's handling of a call without a reply: it must call again";
+  }
   return diagnosis;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
@@ -131,6 +132,22 @@ std::optional<std::string> FindOnlyIn(const std::vector<std::string>& these,
   return only != these.end() ? std::optional(*only) : std::nullopt;
 }
 
+// Returns a diagnosis if the missing file is the fault of its writer.
+std::optional<sim::Diagnosis> FindUnstoredFile(const JobState& job, const std::string& name) {
+  const auto is_of_worker = [](const auto& file) { return file.second.writer != sim::kJudge; };
+  if (std::ranges::none_of(job.files, is_of_worker)) {
+    return sim::Diagnosis{.seen = {"The folder has no file that a worker has written."},
+                          .step = "the worker's map task, and its writing of a file"};
+  }
+  const auto draft = job.files.upper_bound(name);
+  if (draft == job.files.end() || !draft->first.starts_with(name) ||
+      absl::ascii_isdigit(static_cast<unsigned char>(draft->first[name.size()]))) {
+    return std::nullopt;
+  }
+  return sim::Diagnosis{.seen = {"But there is a file " + InQuotes(draft->first) + "."},
+                        .step = "the worker's writing of a file: a draft must get its final name"};
+}
+
 }  // namespace
 
 bool IsOpen(const JobState& job, int partition) {
@@ -185,7 +202,7 @@ std::optional<sim::Diagnosis> DiagnoseLastRead(const JobState& job, sim::NodeId 
                      "the worker's execution of a map task, and the name of its input; or the "
                      "coordinator, which hands out map tasks first"};
   } else {
-    diagnosis = FindOpenMap(job).value_or(diagnosis);
+    diagnosis = FindOpenMap(job).value_or(FindUnstoredFile(job, last->first).value_or(diagnosis));
   }
   diagnosis.seen.insert(diagnosis.seen.begin(),
                         absl::StrFormat("n%d has tried to read %s, which did not exist.", node,

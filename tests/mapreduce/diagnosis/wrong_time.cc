@@ -19,11 +19,11 @@ sim::Diagnosis DiagnoseRepetition(const JobState& job, const Attempt& first,
   } else if (first.is_heard) {
     diagnosis.step =
         "the worker's report, and the coordinator's record of it: a finished task must "
-        "stay finished";
+        "stay finished. Then the change to the next phase";
   } else if (gap < kAtOnce || !job.checks_final_files) {
     diagnosis.step =
         "the coordinator's choice of a task: it must record each new attempt under the "
-        "same lock, and a running task is not free";
+        "same lock, and a running task is not free. Then the deadline of an attempt, if it has one";
   } else {
     diagnosis.seen.push_back(
         absl::StrFormat("The attempts are %s apart, and the job's timeout is %s.", shown::Time(gap),
@@ -40,6 +40,12 @@ sim::Diagnosis DiagnoseEarlyEnd(const JobState& job, sim::NodeId node, int parti
   AddAttempts(job, {Task::kReduce, partition}, &diagnosis);
   if (job.attempts.empty() && !job.machines[node].last_call.has_value()) {
     diagnosis.step = "Run(): it must wait for the end of the job";
+  } else if (!job.HasFault() && job.IsMapped() && job.reduced.empty()) {
+    diagnosis.seen.emplace_back(
+        "Map has returned for each input, and no worker has called Reduce.");
+    diagnosis.step =
+        "the coordinator's change from the maps to the reduces, and the worker's execution of a "
+        "reduce task; or the condition that ends Run()";
   } else if (node == mapreduce::kCoordinatorNode) {
     diagnosis.step =
         "the coordinator's record of finished tasks: each reduce task needs its own "

@@ -155,6 +155,7 @@ Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional
   const sim::Rule* const rule = failure.rule;
   const bool is_elsewhere =
       in_step.has_value() && (*in_step < scene.servers.first || *in_step >= scene.servers.end());
+  if (IsAmong(rule, {&sim::run_rules::kRealTime})) return FindFlood(scene);
   const bool has_stopped = !failure.backtrace.empty() && failure.verdict != sim::Verdict::kBudget;
   if (has_stopped && in_step.has_value() && !is_elsewhere && !scene.has_service) {
     return StepBeforeStop(scene, *in_step);

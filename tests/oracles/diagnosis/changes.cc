@@ -37,9 +37,14 @@ Found ExplainSuccessor(const Scene& scene, const Exchange& order) {
         .seen = {got,
                  StrFormat("n%d refused its RequestVoteNow for term %d, with a reply of term %d.",
                            voter, call.term, call.reply.term)},
-        .step = StrFormat("The handler of RequestVoteNow on n%d: it must adopt the term and vote, "
-                          "even if it hears a leader.",
-                          voter),
+        .step =
+            call.reply.term < call.term
+                ? StrFormat("The handler of RequestVoteNow on n%d: it must adopt the term and "
+                            "vote, even if it hears a leader.",
+                            voter)
+                : StrFormat("The adoption of a new term on n%d: it clears votedFor, and the old "
+                            "leader counts no more. Then the decision about the vote.",
+                            voter),
         .servers = {successor, voter}};
   }
   return std::nullopt;
@@ -52,7 +57,8 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
   if (office.term != transfer.term || lane == office.lanes.end()) return std::nullopt;
   if (!transfer.has_begun) {
     return Diagnosis{
-        .step = StrFormat("TransferLeadership() on n%d: the conditions under which it refuses.",
+        .step = StrFormat("TransferLeadership() on n%d: the conditions under which it refuses. "
+                          "Then the start as leader: a transfer of an earlier term must be over.",
                           leader),
         .servers = {leader}};
   }
@@ -61,16 +67,18 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
   if (order.has_value()) return std::nullopt;
   const int64_t stored = lane->second.stored.value();
   if (stored < office.log_end.value()) return FindStuckFollower(scene, leader, successor);
-  return Diagnosis{.seen = {StrFormat("n%d began to hand over to n%d at %s. n%d has acknowledged "
-                                      "the whole log, through index %d, since %s.",
-                                      leader, successor, At(transfer.at), successor, stored,
-                                      At(lane->second.stored.at())),
-                            StrFormat("But n%d has sent it no TimeoutNow.", leader)},
-                   .step = StrFormat("The step of n%d that sends TimeoutNow, and its condition. It "
-                                     "must run when the transfer begins, and "
-                                     "after each success of the successor.",
-                                     leader),
-                   .servers = {leader, successor}};
+  return Diagnosis{
+      .seen = {StrFormat("n%d began to hand over to n%d at %s. n%d has acknowledged "
+                         "the whole log, through index %d, since %s.",
+                         leader, successor, At(transfer.at), successor, stored,
+                         At(lane->second.stored.at())),
+               StrFormat("But n%d has sent it no TimeoutNow.", leader)},
+      .step = StrFormat("The step of n%d that sends TimeoutNow, and its condition. It "
+                        "must run when the transfer begins, and "
+                        "after each success of the successor. Then TransferLeadership(), "
+                        "which must note the transfer.",
+                        leader),
+      .servers = {leader, successor}};
 }
 
 Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members& latest) {

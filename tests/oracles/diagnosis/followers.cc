@@ -243,9 +243,10 @@ class StuckLane {
                   StrFormat("The handler of AppendEntries on n%d: its check of the previous entry.",
                             follower_));
     }
-    return Says(
-        {stuck, reply},
-        handling + (is_same ? ". A matchIndex that is too large can hold nextIndex up." : "."));
+    return Says({stuck, reply},
+                handling + (is_same ? ". A matchIndex that is too large can hold nextIndex up. "
+                                      "Then the hint that the follower puts into its refusal."
+                                    : "."));
   }
 
   const Life& life_;  // the leader's

@@ -82,6 +82,7 @@ void Journal::Started(NodeId node, const raft::StartReply& reply, Nanos now) {
   Says(node, reply.term, /*leads=*/true, now);
   life.refused_commands = {};
   life.has_taken_command = true;
+  ++commands_;
   Office* office = OfficeOf(node, reply.term, now);
   if (office == nullptr) return;
   office->log_end.Raise(reply.index, now);

@@ -174,9 +174,10 @@ struct Life {
   Nanos ordered = kNotYet;           // the last TimeoutNow
   Nanos unread = kNotYet;  // the last request that was a duplicate, or too old for the journal
   Office office;
-  Nanos claimed = kNotYet;  // GetState() or Start() has last said that it leads `term`
-  Streak denials;           // of GetState(), in `term`
-  Streak refused_commands;  // in `term`
+  Nanos answered = kNotYet;  // the last reply to one of its requests as a leader has arrived
+  Nanos claimed = kNotYet;   // GetState() or Start() has last said that it leads `term`
+  Streak denials;            // of GetState(), in `term`
+  Streak refused_commands;   // in `term`
   Streak refused_changes;
   int changes_begun = 0;
   bool has_taken_command = false;
@@ -222,6 +223,7 @@ class Journal {
   const Act& last_act() const { return last_act_; }
   const std::array<int64_t, kRpcs>& calls() const { return calls_; }  // their number, by Rpc
   bool has_seen_call() const { return has_seen_call_; }               // of any method
+  int64_t commands() const { return commands_; }                      // that leaders have taken
 
  private:
   void RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now);
@@ -245,6 +247,7 @@ class Journal {
   Act last_act_;
   std::array<int64_t, kRpcs> calls_ = {};
   bool has_seen_call_ = false;
+  int64_t commands_ = 0;
 };
 
 }  // namespace tests::diagnosis

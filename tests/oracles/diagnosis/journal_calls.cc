@@ -212,6 +212,7 @@ void Journal::Replied(Exchange& call, Nanos now) {
 void Journal::Returned(Exchange& call, Nanos now) {
   call.returned = now;
   if (IsElection(call.rpc)) return;
+  lives_[call.from].answered = now;
   Lane& lane = lives_[call.from].office.lanes[call.to];
   lane.Keep(call);
   if (!call.reply.yes || call.reply.term > call.term) return;

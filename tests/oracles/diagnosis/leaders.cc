@@ -42,6 +42,20 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
   return found;
 }
 
+// The steps that end the time of a leader.
+std::string StepsDown(const Scene& scene, NodeId leader) {
+  if (scene.journal[leader].office.lanes.contains(leader)) {
+    return StrFormat("The list of the servers that n%d sends to: it has sent requests to itself.",
+                     leader);
+  }
+  return StrFormat(
+      "Each place where n%d steps down: %sits checks for a newer term in requests and replies%s.",
+      leader,
+      scene.steady ? "its check that a majority still answers, with the times that it reads, and "
+                   : "",
+      scene.members.has_value() ? ". Also its check whether it was removed" : "");
+}
+
 // A leader that has not called for a while, though it has not left its term.
 Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nanos from,
                          Nanos until) {
@@ -76,6 +90,13 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
       return found;
     }
   }
+  if (office.last_call > from + kOverdue && scene.members.has_value()) {
+    found.seen.emplace_back("In that time, it has sent requests to other servers.");
+    found.step = StrFormat(
+        "The choice of the servers that n%d sends to: learners and old voters count, too. Then "
+        "the search for the latest members in the log.",
+        leader);
+  }
   return found;
 }
 
@@ -107,14 +128,7 @@ Found FindAbdication(const Scene& scene, NodeId leader) {
           "%s it was still in that term, and said that it does not lead.",
           leader, office.term, For(office.last_call - office.since), Names(answered),
           At(election->denied))},
-      .step =
-          scene.steady
-              ? StrFormat("The check of n%d that a majority still answers it, and the times of the "
-                          "last answers that this check reads.",
-                          leader)
-              : StrFormat("The places where n%d steps down, first the handling of replies. Only a "
-                          "newer term may depose it.",
-                          leader),
+      .step = StepsDown(scene, leader),
       .servers = {leader}};
 }
 
@@ -150,8 +164,10 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
         "The pause in the leader's loop of heartbeats, and the length of the election timeout.";
     return found;
   }
-  if (scene.steady && office.term == heard.term && office.last_call < round.began) {
-    found.step += " Its check that a majority still answers may have ended the loop, too.";
+  if (office.lanes.contains(heard.leader)) {
+    found.step = StepsDown(scene, heard.leader);
+  } else if (office.term == heard.term && office.last_call < round.began) {
+    found.step += " Or it has stopped leading. " + StepsDown(scene, heard.leader);
   }
   return found;
 }

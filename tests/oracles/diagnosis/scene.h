@@ -112,6 +112,8 @@ Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional
 std::string_view StepsThatCanBreak(const sim::Rule& rule);
 // A handler that has changed the log just before the server stopped, as in a crash (steps.cc).
 Found StepBeforeStop(const Scene& scene, NodeId node);
+// The cause of far too many calls, if the calls show it (steps.cc).
+Found FindFlood(const Scene& scene);
 // The same as the table, but only those that fit the failing server's past (steps.cc).
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);
 

@@ -43,7 +43,9 @@ constexpr StepRow kSteps[] = {
      "The handler of RequestVote, and the adoption of a newer term: neither may restart the timer "
      "of a follower that refuses."},
     {kStartAppends, "Start(), and the appending of its entry."},
-    {kStartIndex, "The index that Start() returns, and the appending of its entry."},
+    {kStartIndex, 
+     "The index that Start() returns, and the appending of its entry. Then the kind of the "
+     "ApplyMsg."},
     {kApplyTerm, "The making of an ApplyMsg: its field term."},
     {kGivenCommands,
      "The making of an ApplyMsg: its kind and its data. Then the entry that Start() appends, and "
@@ -62,7 +64,7 @@ constexpr StepRow kSteps[] = {
      "follower."},
     {kApplyEach,
      "The wake-up of the fiber that applies entries, after each new commit index of a leader or a "
-     "follower."},
+     "follower. Then the wait of that fiber, and its condition."},
     {kFastBackup,
      "The leader's choice of nextIndex after a refusal, and the hint that the follower puts into "
      "the refusal."},
@@ -76,7 +78,8 @@ constexpr StepRow kSteps[] = {
      "term, and become a follower."},
     {kLogMatching,
      "The handler of AppendEntries: its check of the previous entry, and its storing of entries. "
-     "Then the leader's request: its entries must follow prevLogIndex and prevLogTerm."},
+     "Then the leader's request: its entries must follow prevLogIndex and prevLogTerm. "
+     "Also the term that a leader gives a new entry."},
     {kLeaderCompleteness,
      "The voter's comparison of the two logs, and the last index and term that a candidate sends. "
      "Then each place that removes entries."},
@@ -85,7 +88,8 @@ constexpr StepRow kSteps[] = {
      "leader changes its log."},
     {kSnapshotContent,
      "The way of a snapshot: its saving in Snapshot() and in the handler of InstallSnapshot, its "
-     "sending, and its delivery to the service. Index and bytes must stay together."},
+     "sending, and its delivery to the service. Index and bytes must stay together. "
+     "Each other save must keep the snapshot."},
     {kSaveVote,
      "The handler of RequestVote, which must save votedFor before it returns. Then the saved "
      "state, and its reading at boot."},
@@ -125,13 +129,14 @@ constexpr StepRow kSteps[] = {
     {kPreVoteKeepsTerm, "The handler of PreVote."},
     {kPreVoteTimer, "The handler of PreVote: it must not restart the election timer."},
     {kStepDown,
-     "The leader's check that a majority still answers it, and the loop that makes this check."},
+     "The leader's check that a majority still answers it, and the loop that makes this check. "
+     "Then the place that notes an answer: a call without a reply is no answer."},
     {kNoLonelyTerm,
      "The election timer, which must start a round of PreVote first. Then the count of the replies "
      "to PreVote."},
     {kVoteNow,
      "The election that the handler of TimeoutNow starts, and the RPC that each kind of election "
-     "sends."},
+     "sends. Then the check for a TimeoutNow of an older term."},
     {kTransferLogFirst, "The leader's condition for sending TimeoutNow."},
     {kTransferNoCommand,
      "The check for a transfer in Start(), and the time for which a transfer lasts."},
@@ -157,7 +162,7 @@ constexpr StepRow kSteps[] = {
     {kLearnerFirst, "The leader's check that a learner has caught up, before it becomes a voter."},
     {kJointPhase,
      "The count of a majority in a joint phase, and the step that ends this phase: its condition "
-     "and its members."},
+     "and its members. Then the joint members that ReplaceVoters() makes."},
     {kReadId, "StartRead(): the ApplyMsg that answers a read."},
     {kReadFresh, "The leader's choice of the index for a read, and its conditions for an answer."},
     {kReadConfirmed,

@@ -41,6 +41,53 @@ Diagnosis MostFrequentRpc(const Scene& scene) {
               : StrFormat("Each place that sends %s, and the handling of its reply.", NameOf(rpc))};
 }
 
+// The log has far more entries than the test has asked for.
+Found FindOwnEntries(const Scene& scene) {
+  constexpr int64_t kManyEntries = 500;
+  const int64_t applied = scene.LastApplied();
+  if (scene.has_service || applied - scene.journal.commands() < kManyEntries) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat("The log has %d entries, but leaders have taken only %d from the test.",
+                         applied, scene.journal.commands())},
+      .step = "Each place where a leader appends an entry by itself, such as after a commit."};
+}
+
+Found FindElectionInTermZero(const Scene& scene) {
+  for (const Round& round : scene.journal.rounds()) {
+    if (round.term != 0 || round.led == kNotYet) continue;
+    return Diagnosis{
+        .seen = {StrFormat("n%d has asked for votes in term 0.", round.candidate)},
+        .step = StrFormat("The start of an election on n%d: it must increase the term.",
+                          round.candidate),
+        .servers = {round.candidate}};
+  }
+  return std::nullopt;
+}
+
+// A leader that goes on sending entries after the follower's yes.
+Found FindResentEntries(const Scene& scene) {
+  const std::optional<NodeId> leader = scene.Leader();
+  if (!leader.has_value()) return std::nullopt;
+  for (const auto& [follower, lane] : scene.journal[*leader].office.lanes) {
+    const Rise& stored = lane.stored;
+    const auto is_resent = [&stored](const Exchange& call) {
+      return call.rpc == Rpc::kAppend && call.sent > stored.at() &&
+             call.position.index < std::min(call.through, stored.value());
+    };
+    if (lane.calls.size() < 2 || !std::ranges::all_of(lane.calls, is_resent)) continue;
+    return Diagnosis{
+        .seen = {StrFormat(
+            "n%d has acknowledged index %d. But n%d still sends it the entries after "
+            "index %d.",
+            follower, stored.value(), *leader, lane.calls.back().position.index)},
+        .step = StrFormat("The handling of a successful reply to AppendEntries on n%d: it must "
+                          "advance nextIndex. Then the choice of the entries for a request.",
+                          *leader),
+        .servers = {*leader, follower}};
+  }
+  return std::nullopt;
+}
+
 // A leader that sends all its last requests to a follower in equal pairs.
 Found FindDoubledRequests(const Scene& scene) {
   constexpr size_t kFewestCalls = 6;
@@ -50,8 +97,10 @@ Found FindDoubledRequests(const Scene& scene) {
       for (size_t i = 1; i < lane.calls.size(); ++i) {
         const Exchange& first = lane.calls[i - 1];
         const Exchange& second = lane.calls[i];
-        if (second.sent - first.sent > kMilli || second.position != first.position ||
-            second.through != first.through || second.commit != first.commit) {
+        const bool follows_reply = first.returned != kNotYet && first.returned <= second.sent;
+        if (follows_reply || second.sent - first.sent > kMilli ||
+            second.position != first.position || second.through != first.through ||
+            second.commit != first.commit) {
           continue;
         }
         ++pairs;
@@ -127,8 +176,11 @@ std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
       life.installed.value() == 0) {
     return StrFormat(
         "The boot of n%d, which sets the last applied index from its snapshot. This is its first "
-        "ApplyMsg after a restart.",
-        node);
+        "ApplyMsg after a restart.%s",
+        node,
+        life.compacted > 0 ? ""
+                           : " Its disk had no snapshot. If it has shortened its log, look at the "
+                             "saving of the snapshot.");
   }
   if (rule.id == kApplyOrder.id && life.installed.value() > 0 &&
       life.installed.value() >= life.applied.value()) {
@@ -204,22 +256,44 @@ std::string WithSnapshots(const std::string& step, const sim::Rule& rule, const 
 }  // namespace
 
 Found StepBeforeStop(const Scene& scene, NodeId node) {
+  const Life& life = scene.journal[node];
+  const bool has_just_installed =
+      life.installed.value() > 0 && scene.now - life.installed.at() <= 10 * kMilli;
+  Diagnosis found{.step = "The lines below.", .servers = {node}};
   for (const Rpc rpc : {Rpc::kSnapshot, Rpc::kAppend}) {
-    const Streak& waiting = scene.journal[node].unanswered[static_cast<size_t>(rpc)];
-    if (waiting.times == 0 || scene.now - waiting.last > kMilli) continue;
-    return Diagnosis{
-        .seen = {StrFormat("An %s had just reached n%d.", NameOf(rpc), node)},
-        .step = StrFormat("The handler of %s, and the lines below. The handler may have left a log "
-                          "or a commit index that they cannot use.",
-                          NameOf(rpc)),
-        .servers = {node}};
+    const Streak& waiting = life.unanswered[static_cast<size_t>(rpc)];
+    const bool is_open = waiting.times > 0 && scene.now - waiting.last <= kMilli;
+    if (!is_open && !(rpc == Rpc::kSnapshot && has_just_installed)) continue;
+    found.seen = {StrFormat("An %s had just reached n%d.", NameOf(rpc), node)};
+    found.step = StrFormat(
+        "The handler of %s, and the lines below. The handler may have left a log or a commit index "
+        "that they cannot use.",
+        NameOf(rpc));
+    break;
   }
-  return std::nullopt;
+  if (const int64_t snapshot = std::max(life.compacted, life.installed.value()); snapshot > 0) {
+    found.seen.push_back(StrFormat("n%d has a snapshot through index %d.", node, snapshot));
+    found.step +=
+        " If they read the log, check for an index that the snapshot has replaced, and then the "
+        "cutting of the log.";
+    if (!life.is_first) {
+      found.step +=
+          " The server has restarted, so also its boot: the commit index and the last applied "
+          "index must begin at the snapshot.";
+    }
+  }
+  return found.seen.empty() ? std::nullopt : Found(found);
+}
+
+Found FindFlood(const Scene& scene) {
+  if (Found found = FindOwnEntries(scene)) return found;
+  return FindResentEntries(scene);
 }
 
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step) {
   if (rule.id == kOneLeader.id || rule.id == kMajorityVote.id || rule.id == kLeadOwnTerm.id) {
     if (Found found = ExplainFalseLeader(scene)) return found;
+    if (Found found = FindElectionInTermZero(scene)) return found;
   }
   if (in_step.has_value() && !scene.members.has_value() &&
       (rule.id == kMajorityVote.id || rule.id == kPreVoteFirst.id)) {
@@ -227,6 +301,9 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   }
   if (rule.id == kBytes.id || rule.id == kIdleRpcs.id || rule.id == kCommandRpcs.id) {
     if (Found found = FindDoubledRequests(scene)) return found;
+  }
+  if (rule.id == kRpcBudget.id) {
+    if (Found found = FindFlood(scene)) return found;
   }
   Diagnosis found;
   if (rule.id == kRpcBudget.id || rule.id == kIdleRpcs.id || rule.id == kCommandRpcs.id ||
@@ -237,6 +314,16 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
     const Life& life = scene.journal[*in_step];
     const std::optional<Act> act = ActOf(scene, in_step);
     if (act.has_value() && rule.id == kOneVote.id) return ExplainSecondVote(scene, *act);
+    const bool follows = life.office.term < life.heard.term && (!act.has_value() || act->is_reply);
+    if (follows && (rule.id == kCommitMajority.id || rule.id == kCommitOwnTerm.id ||
+                    rule.id == kVotersCommit.id)) {
+      // Each leaderCommit is checked when it is sent.
+      return Diagnosis{
+          .seen = {StrFormat(
+              "n%d is a follower. No leader has told it that this index is committed.", *in_step)},
+          .step = std::string(StepsThatCanBreak(kFollowerCommit)),
+          .servers = {*in_step}};
+    }
     if (act.has_value()) found.step = StepOfTerms(scene, rule, *act);
     if (found.step.empty()) found.step = StepOfApply(rule, *in_step, life);
     if (found.step.empty()) found.step = StepOfLogs(rule, act, life);
@@ -264,7 +351,7 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   if (rule.id == kSaveTerm.id || rule.id == kSaveVote.id || rule.id == kSaveEntries.id) {
     found.step +=
         " If the save is there, look for any other function that changes the state without the "
-        "lock.";
+        "lock. Also check the function that saves.";
   }
   return found;
 }

@@ -19,6 +19,17 @@ bool HasStood(const Scene& scene, NodeId node, int64_t term) {
   });
 }
 
+bool HasLateVote(const Scene& scene, NodeId node) {
+  const auto is_new_yes = [&scene](const auto& asked) {
+    const Exchange& call = asked.second;
+    return call.reply.yes && call.returned != kNotYet && scene.now - call.returned <= kMilli;
+  };
+  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+    return round.candidate == node && round.rpc != Rpc::kPreVote &&
+           round.term < scene.journal[node].term && std::ranges::any_of(round.asked, is_new_yes);
+  });
+}
+
 }  // namespace
 
 Found ExplainSecondVote(const Scene& scene, const Act& act) {
@@ -107,7 +118,13 @@ Found ExplainFalseLeader(const Scene& scene) {
     const bool has_won = std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
       return round.candidate == node && round.began > life.booted && round.led != kNotYet;
     });
-    if (life.ordered != kNotYet) {
+    if (HasLateVote(scene, node)) {
+      found.seen.emplace_back("A vote for an earlier term has just reached it.");
+      found.step = StrFormat(
+          "The handling of replies to RequestVote on n%d: a vote counts only for a candidate in "
+          "the term of the request.",
+          node);
+    } else if (life.ordered != kNotYet && scene.now - life.ordered < kOverdue) {
       found.seen.push_back(StrFormat("It got a TimeoutNow at %s.", At(life.ordered)));
       found.step =
           StrFormat("The handler of TimeoutNow on n%d, and the election that it starts.", node);
@@ -121,6 +138,12 @@ Found ExplainFalseLeader(const Scene& scene) {
           "%s on n%d: it must read role and term under the lock. Then the adoption of a newer "
           "term, which must also make the server a follower.",
           function, node);
+    } else if (has_won && scene.now - life.answered <= kMilli) {
+      found.seen.emplace_back("A reply to a request of its earlier term has just reached it.");
+      found.step = StrFormat(
+          "The handling of replies on n%d: it must check that it still leads in the term of the "
+          "request. Then the adoption of a newer term, which must make it a follower.",
+          node);
     } else if (has_won) {
       found.seen.push_back("It has led an earlier term.");
       found.step = StrFormat(

@@ -155,7 +155,9 @@ Found FindUnusedPromises(const View& view, const std::vector<Attempt>& attempts)
                          "ballots.",
                          times)},
       .step = StrFormat("The step from phase 1 to phase 2 on n%d: its count of the promises, which "
-                        "includes its own, and the start of phase 2.",
+                        "includes its own, and the start of phase 2. Also each check that ignores "
+                        "a promise, and the answer of its own acceptor, which no message shows. "
+                        "Then the state that the start of phase 1 sets.",
                         unused->proposer),
       .servers = {unused->proposer}};
 }

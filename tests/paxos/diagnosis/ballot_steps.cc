@@ -64,6 +64,13 @@ Diagnosis BlameBrokenPromise(const Exchanges& exchanges, const Exchange& now) {
   } else {
     found.step = StrFormat("The handler of %s on n%d: its comparison with the promised ballot.",
                            now.name(), node);
+    const auto is_own_and_lower = [&](const Exchange& one) {
+      return one.call->from == node && !one.is_accept && one.ballot <= now.ballot &&
+             one.call->sent >= *before->call->answered;
+    };
+    if (std::ranges::any_of(exchanges, is_own_and_lower)) {
+      found.step += " Also its choice of a new ballot, which may not lower the promise.";
+    }
   }
   return found;
 }
@@ -100,6 +107,11 @@ Diagnosis BlameMissingSave(const Exchanges& exchanges, const Exchange& now) {
         "The handler of %s on n%d: no other handler may see its change before the save. Then the "
         "save in the handler of %s.",
         open->name(), node, now.name());
+  } else if (now.ok && now.promised < now.ballot && now.promised != Ballot{}) {
+    found.seen = {StrFormat("Its yes names the lower ballot %s as promised.", Shown(now.promised))};
+    found.step =
+        StrFormat("The place where n%d raises its promised ballot: each yes must do so. ", node) +
+        found.step;
   } else if (now.call->from == node && !has_asked_others) {
     found.seen = {StrFormat("n%d has sent this %s only to itself.", node, now.name())};
     found.step = StrFormat("The loop on n%d that chooses the receivers of %s. Then its handler.",

@@ -94,7 +94,9 @@ Found FindBlockedPhase1(const View& view, const LogView& log, const Exchanges& e
     if (Found found = FindWrongRefusal(view, exchanges, node)) return found;
     if (Found found = FindStaleBallot(view, exchanges, node)) return found;
     if (Found found = FindNarrowPrepare(view, attempts)) return found;
-    is_tried = is_tried || attempts.back().offered.empty();
+    const Attempt& last = attempts.back();
+    is_tried = is_tried || last.offered.empty() ||
+               (!last.asked.empty() && view.now - last.began <= kLongOverdue);
   }
   if (is_tried || view.now - view.calm_since < kLongOverdue) return std::nullopt;
   return BlameTimer(view, exchanges, group);
@@ -203,8 +205,10 @@ Found FindBlockedLog(const View& view, const LogView& log, const sim::Rule* rule
   if (group.size() < view.majority()) return std::nullopt;
   if (view.servers.count == 1) {
     if (rule == nullptr) return std::nullopt;
+    const auto claims = log.claims.find(view.servers.first);
+    const bool has_led = claims != log.claims.end() && claims->second.led >= view.calm_since;
     return Diagnosis{.seen = {"The only server gets no reply: its own acceptor is a majority."},
-                     .step = Is(rule, raft_rules::kElection)
+                     .step = Is(rule, raft_rules::kElection) || !has_led
                                  ? "The start of phase 1: it must count the server's own promise."
                                  : "Start(): it must count the leader's own acceptance."};
   }
@@ -222,7 +226,18 @@ Found FindBlockedLog(const View& view, const LogView& log, const sim::Rule* rule
     if (one.is_accept && one.call->sent > view.calm_since) reigns.insert(one.ballot);
   }
   const bool is_restless = reigns.size() >= 3 || Is(rule, raft_rules::kLeaderStays);
-  return is_restless ? FindDeposedLeader(view, exchanges) : std::nullopt;
+  if (!is_restless) return std::nullopt;
+  found = FindDeposedLeader(view, exchanges);
+  const auto has_led = [](const auto& server) { return server.second.led.has_value(); };
+  const auto is_to_itself = [](const Exchange& one) { return one.call->from == one.call->to; };
+  if (found.has_value() && Is(rule, raft_rules::kElection) &&
+      std::ranges::none_of(log.claims, has_led) && std::ranges::none_of(exchanges, is_to_itself)) {
+    found->seen.emplace_back("Servers have sent Accepts, but none has said that it leads.");
+    found->step =
+        "Each place that ends the role of leader, such as the handling of a reply to Accept: only "
+        "a higher ballot ends it. Then the start of the role, and its loop of heartbeats.";
+  }
+  return found;
 }
 
 }  // namespace tests::paxos_diagnosis

@@ -77,6 +77,10 @@ class SeenReign {
     const auto claims = log_.claims.find(leader_);
     if (claims == log_.claims.end()) return std::nullopt;
     const auto& [led, slot, at] = claims->second;
+    if (at > 0 && slot < 1) {
+      return Diagnosis{.seen = {StrFormat("Its Start() returned slot %d. Slots begin at 1.", slot)},
+                       .step = "The slot that Start() gives a command."};
+    }
     if (at < offers_.front().call->sent || !IsOld(at) || IsProposed(slot) || proposed_ > told_) {
       return std::nullopt;
     }
@@ -100,14 +104,16 @@ class SeenReign {
         holders.insert(node);
       }
     }
-    if (!IsProposed(slot) && view_.transcript.Covers(offers_.front().call->sent - kOverdue)) {
+    if (!IsProposed(slot) &&
+        view_.transcript.Covers(std::max<Nanos>(0, offers_.front().call->sent - kOverdue))) {
       return Diagnosis{
           .seen = {StrFormat("It has proposed slot %d, but never slot %d. No later slot can be "
                              "applied before this hole is filled.",
                              proposed_, slot)},
           .step =
               "The moment at which a server becomes leader: it must propose a value for each "
-              "slot that is not chosen. Then its choice of the slots for an Accept."};
+              "slot that is not chosen. Then the slot that Start() gives a command, and the choice "
+              "of the slots for an Accept."};
     }
     if (holders.size() + 1 < view_.majority()) return std::nullopt;
     return Diagnosis{
@@ -137,16 +143,25 @@ class SeenReign {
       return one.call->to == node && one.Brings(lacks) && one.reply.ok &&
              one.call->to_life == view_.life(node) && one.call->sent <= last->call->sent;
     });
+    if (brought != nullptr && brought->reply.promised < ballot_) {
+      return Diagnosis{
+          .seen = {gap,
+                   "Its yes to an Accept of this leader does not name the leader's ballot as "
+                   "promised."},
+          .step = StrFormat("The place where n%d raises its promised ballot: each yes must do so.",
+                            node),
+          .servers = {node}};
+    }
     if (brought != nullptr) {
       const bool is_snapshot = !brought->args.commands.contains(lacks);
       return Diagnosis{
           .seen = {gap, StrFormat("But it said yes at %s to an Accept with %s.",
                                   At(*brought->call->answered),
                                   is_snapshot ? "a snapshot that covers this slot" : "this slot")},
-          .step =
-              StrFormat("The handler of Accept on n%d: its %s, and the accepted_through that it "
-                        "computes.",
-                        node, is_snapshot ? "installation of a snapshot" : "storing of proposals"),
+          .step = StrFormat(
+              "The handler of Accept on n%d: its %s, and the accepted_through that it "
+              "computes. After a restart, the slots of its snapshot must count as chosen.",
+              node, is_snapshot ? "installation of a snapshot" : "storing of proposals"),
           .servers = {node}};
     }
     const bool is_old_gap = Last([&](const Offer& one) {

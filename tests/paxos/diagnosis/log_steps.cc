@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string_view>
 
 #include "absl/strings/str_format.h"
@@ -24,7 +25,7 @@ struct LogStep {
 // clang-format off
 constexpr LogStep kLogSteps[] = {
     {paxos_rules::kPromisesFirst, "The count of the promises, and the role that GetState() and Start() read."},
-    {paxos_rules::kOneProposal, "The slot that Start() gives a command, and the proposals of a new leader: each slot is proposed once."},
+    {paxos_rules::kOneProposal, "The slot that Start() gives a command, and the proposals of a new leader: each slot is proposed once. After a snapshot, also the last slot that Snapshot() notes."},
     {paxos_rules::kSaveFirst, "The leader's saving of its own proposals: when it becomes leader, and in Start()."},
     {paxos_rules::kCommandCalls, "Each place that sends an Accept: Start(), the heartbeats, and the handling of a reply."},
     {raft_rules::kOneLeader, "GetState() and Start(): the term and the role. A promise to another server must end the role of leader."},
@@ -33,7 +34,7 @@ constexpr LogStep kLogSteps[] = {
     {raft_rules::kGivenCommands, "The way of a command: the proposal of Start(), the storing of proposals, and the kind and data of the ApplyMsg."},
     {raft_rules::kApplyOrder, "The delivery of chosen slots to the service: its choice of the next slot, also after a snapshot."},
     {raft_rules::kSnapshotOrder, "The installation of a received snapshot, which must ignore an old one. Then its delivery to the service."},
-    {raft_rules::kSnapshotContent, "The saving of a snapshot with its last slot, in Snapshot() and after a received one. Then the field forgotten of each message."},
+    {raft_rules::kSnapshotContent, "The saving of a snapshot with its last slot, in Snapshot() and after a received one. Then the field forgotten of each message, and the ApplyMsg that delivers the snapshot."},
     {raft_rules::kLogSize, "Snapshot(), and the installation of a received snapshot: both must remove the covered slots, and save."},
     {raft_rules::kCommitMajority, "The leader's count of the acceptors of a slot."},
     {raft_rules::kBytes, "The leader's choice of the slots for an Accept, and its note of each reply's accepted_through."},
@@ -45,6 +46,13 @@ constexpr LogStep kLogSteps[] = {
 };
 // clang-format on
 
+bool HasHeardOfChoice(const View& view, NodeId node, int64_t slot) {
+  return std::ranges::any_of(OffersOf(view), [&](const Offer& one) {
+    return one.call->to == node && one.reply.ok &&
+           std::min(one.args.chosen_through, one.reply.accepted_through) >= slot;
+  });
+}
+
 // The leader proposes a value that is not allowed in this slot.
 Diagnosis BlameCommand(const View& view, const SeenCall& accept, int64_t slot) {
   const NodeId node = accept.from;
@@ -55,6 +63,16 @@ Diagnosis BlameCommand(const View& view, const SeenCall& accept, int64_t slot) {
     const auto args = Peek<paxos::PrepareLogArgs>(call.args);
     const auto reply = Peek<paxos::PrepareLogReply>(call.reply);
     if (args.ballot != ballot || !reply.ok) continue;
+    if (slot < args.first && HasHeardOfChoice(view, node, slot)) {
+      return {
+          .seen = {StrFormat("n%d has heard that this slot is chosen, and its Prepare asked only "
+                             "for the slots from %d on.",
+                             node, args.first)},
+          .step = StrFormat("The end of the log on n%d, from which Start() takes its slot. Then "
+                            "each place that stores a proposal, such as the handler of Accept: "
+                            "no forgotten slot may come back.",
+                            node)};
+    }
     if (slot < args.first) {
       return {.seen = {StrFormat("Its Prepare asked only for the slots from %d on.", args.first)},
               .step = StrFormat("The field first of the Prepare of n%d: only chosen slots may come "
@@ -117,6 +135,19 @@ Diagnosis BlameCount(const View& view, const std::vector<Offer>& offers, const O
         .step = StrFormat("The accepted_through that n%d computes: it ends before a hole, and "
                           "before a proposal of an older ballot.",
                           node)};
+  }
+  std::set<NodeId> holders = {last.call->from};
+  for (const Offer& one : offers) {
+    if (one.args.ballot == last.args.ballot && one.reply.ok && one.Brings(slot)) {
+      holders.insert(one.call->to);
+    }
+  }
+  if (holders.size() >= view.majority()) {
+    return {.seen = {StrFormat("A majority has accepted the proposal of n%d for slot %d.",
+                               last.call->from, slot)},
+            .step =
+                "The making of an ApplyMsg, with its kind and data. Then the proposal that the "
+                "leader stores for this slot."};
   }
   return {
       .seen = {StrFormat("The leader n%d has taken slot %d for chosen.", last.call->from, slot)},
@@ -214,6 +245,15 @@ Found BlameForgottenSlot(const View& view) {
       .servers = {promise->to}};
 }
 
+bool MayHaveSentSnapshot(const View& view) {
+  const auto has_snapshot = [](const auto& entry) {
+    const SeenCall& call = entry.second;
+    return Peek<paxos::AcceptLogArgs>(call.args).forgotten.through > 0 ||
+           Peek<paxos::PrepareLogReply>(call.reply).forgotten.through > 0;
+  };
+  return !view.transcript.Covers(0) || std::ranges::any_of(view.transcript.calls(), has_snapshot);
+}
+
 Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
                     int64_t slot) {
   const SeenCall* const leaving = view.transcript.leaving();
@@ -231,6 +271,15 @@ Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeI
                         : Diagnosis{};
   for (const LogStep& row : kLogSteps) {
     if (Is(rule, row.rule)) found.step = row.step;
+  }
+  const Exchanges exchanges = ExchangesOfLog(view);
+  const auto prepares = std::ranges::count(exchanges, false, &Exchange::is_accept);
+  if (Is(rule, raft_rules::kRpcBudget) && 4 * prepares > std::ssize(exchanges)) {
+    found.step = "The timer that begins phase 1: each phase 1 must restart it.";
+  }
+  if (Is(rule, raft_rules::kSnapshotOrder) && !MayHaveSentSnapshot(view)) {
+    found.seen = {"No message has carried a snapshot."};
+    found.step = "The delivery to the service: its choice between a snapshot and the next slot.";
   }
   if (!found.step.empty() && node.has_value() && view.HasRestarted(*node)) {
     found.step += StrFormat(" n%d has restarted, so also the state with which it boots.", *node);

@@ -86,13 +86,15 @@ Diagnosis FindMissingLearn(const View& view, const SlotView& slot, NodeId waiter
 }
 
 Diagnosis BlameIdleProposer(const View& view, const SlotView& slot, NodeId proposer) {
-  Diagnosis found{.seen = {StrFormat("The service of n%d has called Start() for slot %d, but n%d "
-                                     "has sent no Prepare for it.",
-                                     proposer, slot.slot, proposer)},
-                  .step = StrFormat("Start() on n%d, the proposer that it must begin, and the "
-                                    "proposer's choice of its first ballot.",
-                                    proposer),
-                  .servers = {proposer}};
+  Diagnosis found{
+      .seen = {StrFormat("The service of n%d has called Start() for slot %d, but n%d "
+                         "has sent no Prepare for it.",
+                         proposer, slot.slot, proposer)},
+      .step = StrFormat("Start() on n%d, the proposer that it must begin, and the "
+                        "proposer's choice of its first ballot. Then its sending of Prepare, "
+                        "and its check whether the slot is decided or forgotten.",
+                        proposer),
+      .servers = {proposer}};
   if (view.servers.count == 1) {
     found.seen = {"The only server needs no message: its own acceptor is a majority."};
     found.step = "The proposer's count of a majority, and its call of its own acceptor.";
@@ -123,7 +125,8 @@ Found FindUnusedAccepts(const View& view, const std::vector<Attempt>& attempts) 
                        : "It has sent no Learn, and no further ballot."},
       .step = StrFormat(
           "The end of phase 2 on n%d%s", won->proposer,
-          goes_on ? ": its count of the replies to Accept, which includes its own acceptor."
+          goes_on ? ": its count of the replies to Accept, which includes its own acceptor. "
+                    "Then its announcement of the chosen value."
                   : ", and its announcement of the chosen value."),
       .servers = {won->proposer}};
 }

@@ -31,8 +31,15 @@ Diagnosis BlameProposal(const View& view, const sim::Rule* rule, NodeId node) {
 
 // The server has told its service or another server of a wrong decision.
 Diagnosis BlameDecision(const View& view, int64_t slot, const Exchanges& exchanges, NodeId node) {
+  const SeenCall* const leaving = view.transcript.leaving();
+  const bool announces = leaving != nullptr && leaving->method == "Paxos.Learn" &&
+                         leaving->from == node && !leaving->answered.has_value() &&
+                         std::ranges::any_of(exchanges, [node](const Exchange& one) {
+                           return one.is_accept && one.call->from == node;
+                         });
   for (const auto& [id, call] : view.transcript.calls()) {
     if (call.method != "Paxos.Learn" || call.to != node || !call.arrived.has_value()) continue;
+    if (announces) break;
     const auto learn = Peek<paxos::LearnArgs>(call.args);
     if (learn.slot != slot) continue;
     return {

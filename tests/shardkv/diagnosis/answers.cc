@@ -49,7 +49,7 @@ class TextTrail {
     if (!absent.empty())
       Say(absl::StrCat("In between, there was ", absl::StrJoin(absent, ", "), "."));
     if (writer_.is_transaction) SayProtocol();
-    if (BlameLaterWork()) return std::move(out_);
+    if (BlameVotes() || BlameLaterWork() || BlameSnapshot()) return std::move(out_);
     if (!BlameAnswer())
       out_.step = writer_.is_transaction || reader_.is_transaction ? StepOfTransaction()
                                                                    : StepOfOperation();
@@ -62,21 +62,22 @@ class TextTrail {
     return absl::StrContains(bytes, anomaly_.write.text);
   }
 
+  bool HasRead(const ClientWork& work) const {
+    return std::ranges::any_of(work.reads, [&](const ClientWork::Text& read) {
+      return read.key == anomaly_.write.key && HasText(read.text);
+    });
+  }
+
   bool IsSeenLater() const {
     return std::ranges::any_of(scene_.work, [&](const ClientWork& work) {
-      return work.returned > reader_.returned &&
-             std::ranges::any_of(work.reads, [&](const ClientWork::Text& read) {
-               return read.key == anomaly_.write.key && HasText(read.text);
-             });
+      return work.returned > reader_.returned && HasRead(work);
     });
   }
 
   // Other work that has read the text before the read that misses it began, or null.
   const ClientWork* EarlierReader() const {
     const auto found = std::ranges::find_if(scene_.work, [&](const ClientWork& work) {
-      return &work != &writer_ && work.returned <= reader_.began &&
-             std::ranges::any_of(work.reads,
-                                 [&](const ClientWork::Text& read) { return HasText(read.text); });
+      return &work != &writer_ && work.returned <= reader_.began && HasRead(work);
     });
     return found == scene_.work.end() ? nullptr : &*found;
   }
@@ -137,6 +138,7 @@ class TextTrail {
   // A move lies in between unless the writer's group had the shard from it, or it began too late.
   void SayMoves() {
     const Exchange* done = scene_.AnswerTo(writer_);
+    const Exchange* read = scene_.AnswerTo(reader_);
     for (const ShardMove& move : scene_.Moves()) {
       if (move.shard != scene_.ShardOf(anomaly_.write.key) || move.from == shardkv::kNobody)
         continue;
@@ -145,7 +147,10 @@ class TextTrail {
       const bool is_at_old_owner = done != nullptr && done->to == move.from &&
                                    !writer_.is_transaction && !HasLaterMove(move, writer_.returned);
       const bool is_over = (cut != nullptr ? cut->at : begin) < writer_.began && !is_at_old_owner;
-      if (begin <= end_ && !is_over) moves_.push_back(move);
+      const bool is_too_late =
+          begin > end_ || (is_at_old_owner && read != nullptr && read->to == move.from &&
+                           !reader_.is_transaction && (cut == nullptr || cut->at > end_));
+      if (!is_too_late && !is_over) moves_.push_back(move);
     }
     if (moves_.empty()) return;
     const ShardMove& move = SuspectMove();
@@ -206,6 +211,48 @@ class TextTrail {
     }
   }
 
+  // The key's group has refused its part, and yet the transaction has returned.
+  bool BlameVotes() {
+    if (anomaly_.kind != Anomaly::Kind::kMissing || !writer_.is_transaction || !moves_.empty()) {
+      return false;
+    }
+    const ShardJournal::Exchanges asked =
+        scene_.journal.Find(writer_.began, [&](const Exchange& e) {
+          return e.is_between_groups() && e.to == scene_.OwnerOf(anomaly_.write.key) &&
+                 e.call.sent_at <= writer_.returned && HasText(e.call.args) && e.is_answered() &&
+                 Agrees(e.call.reply) != false;
+        });
+    if (asked.empty()) return false;
+    const std::string& vote = asked.back()->call.reply;
+    if (!HasValueLike(vote, "NotHere") && !HasValueLike(vote, "Lock")) return false;
+    Say(absl::StrCat("The last answer of the key's group to ",
+                     shown::Name(asked.back()->call.method), " was ", ShowMessage(vote), "."));
+    out_.step =
+        "the coordinator's count of the votes: it may commit only after a yes of each group";
+    return true;
+  }
+
+  // The text was still there after the last move, and has gone with a snapshot.
+  bool BlameSnapshot() {
+    if (anomaly_.kind != Anomaly::Kind::kMissing || writer_.is_transaction) return false;
+    const ShardJournal::Exchange* const read = scene_.AnswerTo(reader_);
+    const ShardJournal::Event* const load =
+        read == nullptr ? nullptr : scene_.LastRecovery(read->call.to, writer_.returned, end_);
+    if (load == nullptr || load->kind == ShardJournal::Event::Kind::kRestart) return false;
+    const auto has_arrived = [&](const ShardMove& move) {
+      const ShardJournal::Event* const adoption = scene_.AdoptionOf(move.to, move.number);
+      return adoption != nullptr && adoption->at < load->at;
+    };
+    if (!std::ranges::all_of(moves_, has_arrived)) return false;
+    const std::string sentence = Describe(*load);
+    if (std::ranges::count(out_.seen, sentence) == 0) Say(sentence);
+    Say("That server has answered the read.");
+    out_.step = absl::StrCat(
+        "the loading of a snapshot, at boot and from Raft, and the fields that a snapshot keeps",
+        moves_.empty() ? "" : "; or the move of the shard");
+    return true;
+  }
+
   // A text that was there, and has gone without a move or a restart, was overwritten.
   bool BlameLaterWork() {
     if (anomaly_.kind != Anomaly::Kind::kMissing || !writer_.is_transaction || !moves_.empty() ||
@@ -256,7 +303,7 @@ class TextTrail {
     }
     if (moves_.empty()) {
       return "the execution of a write or read, with its check for duplicates; or the clerk's "
-             "number for each write; or an entry that "
+             "identity and number for each write; or an entry that "
              "installs or deletes the shard again" +
              OrSnapshot("the shard");
     }
@@ -265,7 +312,8 @@ class TextTrail {
     return (has_travelled_
                 ? "the new owner: it must install the data once, and serve only after that"
                 : "the hand-over: the old owner must stop serving before it gives the "
-                  "data away, and the new owner must wait for an answer that has the data") +
+                  "data away, and the new owner must wait for an answer that has the data; or the "
+                  "adoption of a configuration, which finds each shard's old owner") +
            OrSnapshot("the shard");
   }
 
@@ -285,8 +333,8 @@ class TextTrail {
       case Anomaly::Kind::kMissing:
         return "the way of the decision to each group, and the finishing there; the keys stay "
                "locked until then; or a group's question for the decision: the servers that it "
-               "asks, and its check of their answer; or the writes that a group notes for each "
-               "step" +
+               "asks, and its check of their answer; or the coordinator's record, whose decision "
+               "must never change; or the writes that a group notes for each step" +
                (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
       default:
         return (has_plain_ ? "the check of the locks in plain operations; or " : std::string()) +

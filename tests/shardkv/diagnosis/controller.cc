@@ -38,16 +38,37 @@ bool FindChangedRetry(const ShardScene& scene, sim::Diagnosis& diagnosis) {
   return false;
 }
 
+// Counts the entries that equal the change's last request. An entry may also have another form.
+size_t CopiesOf(const ShardScene& scene, const ClientWork& change) {
+  const ShardJournal::Exchanges calls = CallsOf(scene, change);
+  if (calls.empty()) return 0;
+  return static_cast<size_t>(
+      std::ranges::count(scene.journal.EntriesOf(kControllers, 0), calls.back()->call.args,
+                         [](const ShardJournal::Entry* entry) { return entry->step.data; }));
+}
+
+// Returns true if a change has returned without an entry, while other changes have one.
+bool FindMissingEntry(const ShardScene& scene, sim::Diagnosis& diagnosis) {
+  const auto has_entry = [&](const ClientWork& change) { return CopiesOf(scene, change) > 0; };
+  if (std::ranges::none_of(scene.changes, has_entry)) return false;
+  for (const ClientWork& change : scene.changes) {
+    if (change.is_open() || has_entry(change)) continue;
+    diagnosis.seen.push_back(Capitalized(change.name) +
+                             " has returned, but no committed entry has it.");
+    diagnosis.step =
+        "the end of a request's wait: only its own entry is a success; or the clerk's check of "
+        "the reply; or the clerk's function for this change, which must send it";
+    return true;
+  }
+  return false;
+}
+
 // Returns true if the log has some change twice.
 bool FindRepeatedEntry(const ShardScene& scene, sim::Diagnosis& diagnosis) {
-  const auto entries = scene.journal.EntriesOf(kControllers, 0);
   for (const ClientWork& change : scene.changes) {
-    const ShardJournal::Exchanges calls = CallsOf(scene, change);
-    if (calls.empty()) continue;
-    const std::string& request = calls.back()->call.args;
-    const auto copies = static_cast<size_t>(std::ranges::count(
-        entries, request, [](const ShardJournal::Entry* entry) { return entry->step.data; }));
+    const size_t copies = CopiesOf(scene, change);
     if (copies < 2) continue;
+    const std::string& request = CallsOf(scene, change).back()->call.args;
     diagnosis.seen.push_back(absl::StrFormat("%s is in the log %s, with equal bytes: %s.",
                                              Capitalized(change.name), ShowTimes(copies),
                                              ShowMessage(request)));
@@ -79,7 +100,7 @@ void FindLostChange(const ShardScene& scene, sim::Diagnosis& diagnosis) {
         absl::StrFormat("n%d sent %s.", change->node, ShowMessage(calls.back()->call.args)));
   }
   diagnosis.step =
-      "the way of a change: the clerk's identity and number, the check for "
+      "the way of a change: the clerk's call with its identity and number, the check for "
       "duplicates, and the making of the next configuration";
 }
 
@@ -147,11 +168,25 @@ void BlameRequest(const ShardScene& scene, Party party, const ClerkBlock& block,
                                : scene.lately();
   diagnosis.seen.push_back(scene.HealthOf(party).summary);
   diagnosis.seen.push_back(scene.DescribeLog(party, since));
-  diagnosis.step =
-      scene.journal.EntriesOf(party, since).empty()
-          ? absl::StrCat("the way of a request to Raft::Start() in ", NameOf(party))
-          : absl::StrCat("the way of a result from the applied entry to the waiting request, in ",
-                         NameOf(party));
+  const ShardJournal::Exchanges answers = scene.journal.Find(since, [&](const Exchange& e) {
+    return e.call.to == scene.HealthOf(party).leader && e.is_answered();
+  });
+  const auto is_hasty = [&](const Exchange* e) {
+    return scene.journal.EntriesOf(party, e->call.sent_at, e->answered_at).empty();
+  };
+  if (scene.journal.EntriesOf(party, since).empty()) {
+    diagnosis.step = absl::StrCat("the way of a request to Raft::Start() in ", NameOf(party));
+  } else if (block.step != ClerkBlock::Step::kNoAnswer && !answers.empty() &&
+             is_hasty(answers.back())) {
+    diagnosis.seen.emplace_back("The leader has refused before it applied the request's entry.");
+    diagnosis.step = absl::StrCat("the steps after Raft::Start() in ", NameOf(party),
+                                  ": the check of its result, and the wait for the entry");
+  } else {
+    diagnosis.step = absl::StrCat(
+        "the way of a result from the applied entry to the waiting request, or the step that "
+        "records this request, in ",
+        NameOf(party));
+  }
 }
 
 sim::Diagnosis DiagnoseLateControl(const ShardScene& scene, sim::NodeId clerk) {
@@ -194,6 +229,7 @@ sim::Diagnosis DiagnoseWrongControl(const ShardScene& scene, const sim::Rule& ru
   if (&rule == &rules::kChangeOnce && FindRepeatedEntry(scene, diagnosis)) {
     diagnosis.step = "the controller's check for duplicates, when it executes an entry";
   }
+  if (diagnosis.step.empty() && FindMissingEntry(scene, diagnosis)) return diagnosis;
   FindLostChange(scene, diagnosis);
   SayLastAnswer(scene, diagnosis);
   return diagnosis;

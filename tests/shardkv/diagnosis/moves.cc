@@ -41,12 +41,18 @@ class MoveChain {
                           "configuration %d.",
                           number + 1));
     }
+    if (move && progress_.IsUnderWay(*move)) return FollowMove(*move);
+    if (!scene_.HealthOf(group).has_majority && HasCommitted(group, number + 1)) {
+      Say(absl::StrFormat("Its log has an entry with configuration %d.", number + 1));
+      return Blame(StepOfAdoption());
+    }
     if (move) return FollowMove(*move);
     SayRecovery(group, 0);
     ShowLeader(group);
     Blame(
         "the leader's loop that asks the controller for the next configuration, and its check that "
-        "all shards have settled");
+        "all shards have settled; or the apply step, which must update the state that this loop "
+        "checks");
   }
 
   // Returns the calls about the move.
@@ -142,6 +148,22 @@ class MoveChain {
     return true;
   }
 
+  bool HasCommitted(Party group, int64_t number) const {
+    return std::ranges::any_of(scene_.journal.EntriesOf(group, scene_.BeginOf(number)),
+                               [number](const ShardJournal::Entry* entry) {
+                                 const auto config = ConfigIn(entry->step.data);
+                                 return config && config->number == number;
+                               });
+  }
+
+  std::string StepOfAdoption() const {
+    const bool has_locks = std::ranges::any_of(scene_.work, &ClientWork::is_transaction);
+    return absl::StrCat(
+        "the execution of the entry with the configuration: the conditions on which the group "
+        "adopts it",
+        has_locks ? "; new transactions must not keep the group waiting for ever" : "");
+  }
+
   void FollowPoll(Party group, const Talk& poll) {
     Say(scene_.Describe(poll));
     out_.servers = {poll.last().call.from};
@@ -163,9 +185,7 @@ class MoveChain {
     const auto has_config = [](const ShardJournal::Entry* entry) {
       return ConfigIn(entry->step.data).has_value();
     };
-    const std::string execution =
-        "the execution of the entry with the configuration: the "
-        "conditions on which the group adopts it";
+    const std::string execution = StepOfAdoption();
     if (std::ranges::any_of(entries, has_config)) return Blame(execution);
     Blame("the leader's step that proposes the next configuration" +
           (entries.empty() ? "" : "; or " + execution));
@@ -187,6 +207,13 @@ class MoveChain {
 
   void FollowRefusal(const ShardMove& move, const Talk& talk) {
     const Party called = talk.last().to;
+    // A design may name the configuration before the move.
+    const int64_t named = NumberIn(talk.last().call.args).value_or(move.number);
+    if (named != move.number && named != move.number - 1) {
+      Say(absl::StrFormat("The request has the number %d, which does not fit this move.", named));
+      return Blame(absl::StrCat("the fields that ", NameOf(talk.last().from),
+                                " fills in before it sends ", talk.method()));
+    }
     if (progress_.IsBehind(called, move.number)) return FollowAdoption(called);
     Say(scene_.DescribeAdoption(called));
     if (!scene_.HealthOf(called).has_majority) {
@@ -196,11 +223,18 @@ class MoveChain {
     if (BlameIdleLeader(called)) return;
     Say(scene_.DescribeLog(called, scene_.BeginOf(move.number)));
     std::string step = absl::StrCat("the handler of ", talk.method(), " in ", NameOf(called),
-                                    ", and the state of the shard that it looks at");
+                                    ", and the state of the shard that it looks at; or the "
+                                    "adoption of the configuration, which sets that state");
     if (scene_.NumberOf(called) > move.number) {
       step += "; or the condition on which the group went on to a later configuration";
     }
     Blame(step + OrSnapshot(called, scene_.BeginOf(move.number)));
+  }
+
+  bool CallsAsLeader(const Talk& talk) const {
+    const std::optional<sim::NodeId> leader = scene_.HealthOf(talk.last().from).leader;
+    return !leader || std::ranges::any_of(
+                          talk.calls, [&](const Exchange* e) { return e->call.from == leader; });
   }
 
   // The last call was answered, and the answer is a yes or cannot be read.
@@ -216,13 +250,25 @@ class MoveChain {
     const bool repeats = talk.last().call.sent_at >= scene_.lately();
     Say(repeats ? "The call is repeated for ever." : "No call about this shard has followed.");
     const std::string or_snapshot = OrSnapshot(repeats ? caller : move.from, since);
+    if (repeats && !CallsAsLeader(talk)) {
+      Say("Only followers send it, and they cannot propose an entry.");
+      return Blame("the loop that moves shards: its check whether this server leads");
+    }
     if (repeats) {
       return Blame(absl::StrCat(talk.agrees() ? "" : "the handler of " + talk.method() + "; or ",
                                 "the entry in which ", NameOf(caller), " records the answer to ",
                                 talk.method(), ": its proposal after the call, and its execution",
                                 or_snapshot));
     }
-    if (scene_.journal.EntriesOf(talk.last().to, since).empty()) {
+    const bool has_no_entry = scene_.journal.EntriesOf(talk.last().to, since).empty();
+    if (has_no_entry && scene_.NumberOf(caller) > move.number) {
+      Say(absl::StrCat(Capitalized(NameOf(caller)), " has ended its part of the move. ",
+                       Capitalized(NameOf(talk.last().to)), " has said yes without an entry."));
+      out_.servers = {talk.answer->call.to};
+      return Blame(absl::StrCat("the handler of ", talk.method(), " in ", NameOf(talk.last().to),
+                                ": it may say yes only when its log has the end of the move"));
+    }
+    if (has_no_entry) {
       return Blame(absl::StrCat("the leader's loop that takes the next step of a move after ",
                                 talk.method(),
                                 ": it must come back to the shard; or the entry that "

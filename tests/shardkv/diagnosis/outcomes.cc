@@ -21,6 +21,11 @@ sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& w
   sim::Diagnosis found{.seen = {absl::StrFormat("The clerk returned after n%d had answered %s.",
                                                 answer->call.to, ShowMessage(answer->call.reply))},
                        .servers = {answer->call.to, work.node}};
+  if (Agrees(answer->call.reply) == false ||
+      absl::StrContains(ShowMessage(answer->call.reply), "done: false")) {
+    found.step = "the clerk: it may return only after an answer that the transaction is done";
+    return found;
+  }
   const auto is_in_log = [&](const ClientWork::Text& write) {
     return std::ranges::any_of(
         scene.journal.EntriesOf(scene.OwnerOf(write.key), work.began),
@@ -60,6 +65,12 @@ sim::Diagnosis DiagnoseLonelyTransaction(const ShardScene& scene, const ClientWo
                        .step =
                            "the execution of the steps, and the order of their results: each step "
                            "sees the earlier ones"};
+  const std::vector<ShardJournal::Event>& events = scene.journal.events();
+  if (const auto restart = std::ranges::find_if(events, &ShardJournal::Event::is_restart);
+      restart != events.end()) {
+    found.seen = {"Only one client works.", Describe(*restart)};
+    found.step = "the state after a restart, with the snapshot; or " + found.step;
+  }
   for (const ClientWork& earlier : scene.work) {
     for (const ClientWork::Text& write : earlier.writes) {
       const auto has_text = [&](const ClientWork::Text& read) {

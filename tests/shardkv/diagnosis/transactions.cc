@@ -39,9 +39,11 @@ class TransactionChain {
       return e.is_between_groups() && (owners_.contains(e.from) || owners_.contains(e.to));
     };
     std::vector<Talk> talks = scene_.RecentTalks(late_, takes_part);
-    if (const auto locked = std::ranges::find_if(talks, &Talk::says_locked);
-        locked != talks.end()) {
+    const auto locked = std::ranges::find_if(talks, &Talk::says_locked);
+    // If each attempt ends for another reason, its locks are only a consequence.
+    if (locked != talks.end() && DeniedKey(talks) == nullptr && !FindFreedKey(*locked)) {
       SayTalks({*locked});
+      if (FindRefusedQuestion(talks, locked->last().to)) return;
       SayMethods(talks);
       FollowLock(locked->last().is_between_groups() && FindSilence(talks, locked->last().to));
       if (std::ranges::any_of(owners_,
@@ -62,9 +64,10 @@ class TransactionChain {
 
     if (FindUnpreparedGroup() || FindRefusedCall(talks) || FindDeniedKey(talks)) return;
     if (block_.step == ClerkBlock::Step::kNoAnswer) return BlameWait(talks);
+    if (FindIgnoredAnswer(talks) || FindRefusedAttempts(talks)) return;
     Blame(
-        "the votes above, and the coordinator's decision on them: attempts end, but the "
-        "transaction does not");
+        "the coordinator's decision on the votes, and the entry that records it: attempts end, "
+        "but the transaction does not; or the making of a group's vote, and of the request for it");
   }
 
   // `is_silent`: the group with the locked key does not ask for any decision.
@@ -220,17 +223,95 @@ class TransactionChain {
     return false;
   }
 
-  // A group has the newest configuration, and says that a key is not its own.
-  bool FindDeniedKey(const std::vector<Talk>& talks) {
+  // A group has the newest configuration, and says that a key is not its own. Null if none does.
+  const Talk* DeniedKey(const std::vector<Talk>& talks) const {
     for (const Talk& talk : talks) {
       if (talk.answer == nullptr || !owners_.contains(talk.last().to)) continue;
       const std::string& reply = talk.answer->call.reply;
-      if (!HasValueLike(reply, "NotHere") && !HasValueLike(reply, "WrongGroup")) continue;
-      Say(scene_.DescribeAdoption(talk.last().to));
-      return Blame(absl::StrCat("the check whether ", NameOf(talk.last().to),
-                                " serves the keys, when it executes ", talk.method()));
+      if (HasValueLike(reply, "NotHere") || HasValueLike(reply, "WrongGroup")) return &talk;
+    }
+    return nullptr;
+  }
+
+  bool FindDeniedKey(const std::vector<Talk>& talks) {
+    const Talk* const talk = DeniedKey(talks);
+    if (talk == nullptr) return false;
+    SayTalks({*talk});
+    Say(scene_.DescribeAdoption(talk->last().to));
+    return Blame(absl::StrCat("the check whether ", NameOf(talk->last().to),
+                              " serves the keys, when it executes ", talk->method(),
+                              "; or the state that the adoption of a configuration leaves"));
+  }
+
+  // The only transaction on these keys gets them from time to time.
+  bool FindFreedKey(const Talk& locked) {
+    const auto is_rival = [&](const ClientWork& work) {
+      return &work != &late_ && work.is_transaction &&
+             std::ranges::find_first_of(work.keys, late_.keys) != work.keys.end();
+    };
+    const auto is_granted = [](const Exchange* e) {
+      return e->is_answered() && Agrees(e->call.reply) == true &&
+             !HasValueLike(e->call.reply, "Lock");
+    };
+    if (std::ranges::any_of(scene_.work, is_rival) ||
+        std::ranges::none_of(locked.calls, is_granted)) {
+      return false;
+    }
+    Say("No other transaction has named these keys. Some attempts of this one get them.");
+    return true;
+  }
+
+  // The group with the locked key asks another group, and gets only refusals.
+  bool FindRefusedQuestion(const std::vector<Talk>& talks, Party group) {
+    for (const Talk& talk : talks) {
+      const Exchange& last = talk.last();
+      if (last.from != group || !talk.is_refused() || !scene_.HealthOf(last.to).has_majority ||
+          std::ranges::any_of(talk.calls,
+                              [](const Exchange* e) { return Agrees(e->call.reply) == true; })) {
+        continue;
+      }
+      SayTalks({talk});
+      return Blame(absl::StrCat("the handler of ", talk.method(), " in ", NameOf(last.to),
+                                ", and the state that it reads: it always refuses; or the end of "
+                                "an attempt, which must update that state"));
     }
     return false;
+  }
+
+  // A caller has heard a yes, and goes on to the next server with the same request.
+  bool FindIgnoredAnswer(const std::vector<Talk>& talks) {
+    for (const Talk& talk : talks) {
+      if (!talk.last().is_between_groups()) continue;
+      for (size_t i = 1; i < talk.calls.size(); ++i) {
+        const Exchange& first = *talk.calls[i - 1];
+        const labrpc::Call& next = talk.calls[i]->call;
+        if (!first.is_heard || Agrees(first.call.reply) != true || next.args != first.call.args ||
+            next.to == first.call.to || next.sent_at < first.answered_at) {
+          continue;
+        }
+        Say(absl::StrFormat("n%d had a successful answer of n%d to %s. Then it asked n%d the same.",
+                            next.from, first.call.to, talk.method(), next.to));
+        return Blame("the loop that tries the servers of a group: its check of each reply");
+      }
+    }
+    return false;
+  }
+
+  // The coordinator answers each attempt without a question to any group.
+  bool FindRefusedAttempts(const std::vector<Talk>& talks) {
+    const auto is_between_groups = [](const Talk& talk) { return talk.last().is_between_groups(); };
+    if (talks.empty() || std::ranges::any_of(talks, is_between_groups)) return false;
+    Say("In the last 5 s, no group has called a group.");
+    const Talk& talk = talks.back();
+    if (talk.calls.size() < 2 || talk.calls.front()->call.args != talk.last().call.args) {
+      return Blame(absl::StrCat(
+          "the start of a new attempt in the coordinator",
+          owners_.size() > 1 ? "" : "; or the coordinator's decision on its own vote"));
+    }
+    Say("All requests of the clerk have equal bytes.");
+    return Blame(
+        "the clerk's retries, and the start of a new attempt in the coordinator: it must tell a "
+        "new attempt from one that has ended");
   }
 
   // The coordinator's handler has not returned.
@@ -260,7 +341,8 @@ class TransactionChain {
         return Blame("the step that waits for the answer to " + talk.method());
       }
       return Blame(absl::StrCat("the handler of ", talk.method(), " in ", NameOf(talk.last().to),
-                                ", and the servers that it is sent to: it does not succeed"));
+                                ", and the servers that it is sent to: it does not succeed; or the "
+                                "collecting of the votes, if this call asks for the decision"));
     }
     return false;
   }

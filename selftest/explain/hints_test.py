@@ -1,0 +1,37 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Checks that the report of each bug in zoo/ has the bug's `Message` under "where to look".
+
+  hints_test.py RAFTLAB_STAFF
+
+In each of these runs, the failure shows in a correct function, and the mistake is in another one.
+"""
+
+import json
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+ZOO = pathlib.Path(__file__).resolve().parent / "zoo"
+
+
+def hint_of(report):
+    found = re.search(r"^  where to look:\n((?:    .*\n)+)", report, re.MULTILINE)
+    return " ".join(found[1].split()) if found else ""
+
+
+def main():
+    with tempfile.TemporaryDirectory() as out:
+        subprocess.run([sys.argv[1], "mutants", "--zoo", ZOO, "--quick", "--sample", "all", "--out", out], check=True)
+        bugs = json.loads(pathlib.Path(out, "mutants.json").read_text())["mutants"]
+    assert len(bugs) == len(list(ZOO.glob("*/known_bugs/*.bug"))) > 0
+    wrong = [bug for bug in bugs if not bug["message"] or bug["message"] not in hint_of(bug["result"]["witness"]["report"])]
+    for bug in wrong:
+        print(f"{bug['name']}: wanted \"{bug['message']}\" in:\n{bug['result']['witness']['report']}")
+    return 1 if wrong else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
