@@ -63,8 +63,10 @@ void FollowServer(const KvTrail& trail, const KvOperation& late, sim::NodeId ser
     diagnosis->seen.push_back(absl::StrFormat(
         "n%d leads, but no entry with the operation's %s has been committed since it began.",
         server, mark));
-    diagnosis->step =
-        absl::StrFormat("n%d's handler of %s, up to its call of Raft::Start()", server, method);
+    diagnosis->step = absl::StrFormat(
+        "n%d's handler of %s, up to its call of Raft::Start(); or its wait after "
+        "that call: it must end if a change of the leader has removed the entry",
+        server, method);
   }
 }
 

@@ -66,18 +66,20 @@ std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
                                                 std::optional<sim::NodeId> in_step) const {
   const bool is_of_another = !failure.context.empty() && failure.context != Context();
   if (journal_ == nullptr || options_.service_states || is_of_another) return std::nullopt;
-  if (const OtherRules* const other = messages_.other_rules()) {
-    auto found = other->Diagnose(SceneNow(), Health().applied, &failure);
-    const bool saves_wait = options_.slowest_save > absl::ZeroDuration();
-    if (found.has_value() && !found->step.empty() && saves_wait &&
-        failure.verdict == sim::Verdict::kSafety) {
-      found->step +=
-          " Other fibers ran during each save, so also look for a function without the lock.";
-    }
+  const OtherRules* const other = messages_.other_rules();
+  diagnosis::Found found = other != nullptr
+                               ? other->Diagnose(SceneNow(), Health().applied, &failure)
+                               : diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
+  const bool saves_wait = options_.slowest_save > absl::ZeroDuration();
+  if (found.has_value() && !found->step.empty() && saves_wait &&
+      failure.verdict == sim::Verdict::kSafety) {
+    found->step +=
+        " Other fibers ran during each save. So also check that Start(), and each other function "
+        "that changes the state, takes the lock.";
+  }
+  if (found.has_value() || other != nullptr || failure.rule != &sim::run_rules::kRealTime) {
     return found;
   }
-  diagnosis::Found found = diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
-  if (found.has_value() || failure.rule != &sim::run_rules::kRealTime) return found;
   return FindBusiestCaller(network(), world().node_count());
 }
 

@@ -326,7 +326,8 @@ class TextTrail {
                                  "of its transactions; or ") +
                std::string(
                    "the record that a transaction is done, which a repeated request must find; or "
-                   "the writes of an attempt that was given up") +
+                   "the writes of an attempt that was given up; or a group's check for a repeated "
+                   "Prepare of an attempt that it has finished") +
                OrSnapshot("the records");
       case Anomaly::Kind::kRefused:
         return "the end of a refused transaction: no group may carry out its writes";
