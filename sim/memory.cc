@@ -12,12 +12,14 @@
 #if defined(__SANITIZE_ADDRESS__)  // AddressSanitizer has its own heap and finds more errors
 
 void sim::GuardMemory() {}
+void sim::RunWhenHeapIsFree(void (*action)()) { action(); }
 int64_t sim::LargeBytesInUse() { return 0; }
 int64_t sim::LargeBytesOf(const std::string&) { return 0; }
 
 #else
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
@@ -73,6 +75,26 @@ FreeBlock* g_free[std::size(kSizes)];
 uint8_t g_size_of_run[kHeapBytes / kRunBytes];
 // One bit for each unit. It is set if a block in use begins there.
 uint64_t g_live[kHeapBytes / kUnit / 64];
+
+std::atomic<bool> g_is_changing = false;
+std::atomic<void (*)()> g_waiting_action = nullptr;
+
+// While this object lives, the lists of this heap or of libc may be half changed.
+class Change {
+ public:
+  Change() {
+    g_is_changing.store(true, std::memory_order_relaxed);
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+  }
+  Change(const Change&) = delete;
+  Change& operator=(const Change&) = delete;
+  ~Change() {
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    g_is_changing.store(false, std::memory_order_relaxed);
+    if (g_waiting_action.load(std::memory_order_relaxed) == nullptr) return;
+    if (const auto action = g_waiting_action.exchange(nullptr)) action();
+  }
+};
 
 size_t OffsetOf(const void* block) {
   return static_cast<size_t>(static_cast<const char*>(block) - g_heap);
@@ -142,6 +164,11 @@ int64_t LargeBytesInUse() { return g_large_bytes; }
 
 int64_t LargeBytesOf(const std::string& text) { return IfLarge(text.capacity()); }
 
+void RunWhenHeapIsFree(void (*action)()) {
+  if (!g_is_changing) return action();
+  g_waiting_action = action;
+}
+
 void GuardMemory() {
   g_guarded = true;
   mallopt(M_PERTURB, kFreedByte);
@@ -159,11 +186,13 @@ void GuardMemory() {
 extern "C" {
 
 void* malloc(size_t bytes) noexcept {
+  const sim::Change change;
   void* block = sim::Allocate(bytes, sim::kFreshByte);
   return block != nullptr ? block : sim::Count(+1, __libc_malloc(bytes));
 }
 
 void* calloc(size_t count, size_t bytes) noexcept {
+  const sim::Change change;
   size_t all = 0;
   const bool overflows = __builtin_mul_overflow(count, bytes, &all);
   void* block = overflows ? nullptr : sim::Allocate(all, 0);
@@ -171,12 +200,16 @@ void* calloc(size_t count, size_t bytes) noexcept {
 }
 
 void free(void* block) noexcept {
+  const sim::Change change;
   sim::IsOurs(block) ? sim::Free(block) : __libc_free(sim::Count(-1, block));
 }
 
 void* realloc(void* block, size_t bytes) noexcept {
   if (block == nullptr) return malloc(bytes);
-  if (!sim::IsOurs(block)) return sim::Count(+1, __libc_realloc(sim::Count(-1, block), bytes));
+  if (!sim::IsOurs(block)) {
+    const sim::Change change;
+    return sim::Count(+1, __libc_realloc(sim::Count(-1, block), bytes));
+  }
   void* moved = malloc(bytes);
   if (moved == nullptr) return nullptr;
   std::memcpy(moved, block, std::min(bytes, sim::BytesOf(block)));

@@ -13,6 +13,10 @@ namespace sim {
 // Every process that runs a student's code calls this first.
 void GuardMemory();
 
+// For a signal handler whose `action` needs the heap. The signal may have interrupted malloc or
+// free. Then the action runs at the end of that function, and this call returns.
+void RunWhenHeapIsFree(void (*action)());
+
 // Freed memory is filled with this byte, fresh memory with its complement.
 inline constexpr uint8_t kFreedByte = 0xa5;
 inline constexpr uint8_t kFreshByte = 0x5a;

@@ -3,6 +3,8 @@
 // Mistakes that stop a server: deadlocks and endless loops. Each gets its own verdict, and a message
 // that leads to the mistake.
 
+#include <csignal>
+#include <cstdlib>
 #include <mutex>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -207,6 +209,34 @@ TEST(Loops, TooMuchCpuTimeIsAHang) {
   EXPECT_EQ(VerdictName(result.verdict), "hang");
   EXPECT_THAT(result.message, HasSubstr("real CPU time"));
   EXPECT_EQ(BacktraceOf(result), "");  // the fiber that runs at that moment may be a correct one
+}
+
+// The watchdogs nearly always interrupt this function inside malloc or free.
+void ChurnHeap() {
+  static void* volatile blocks[64];
+  for (size_t i = 0; i < 10'000; ++i) {
+    void* volatile& block = blocks[i * i % std::size(blocks)];
+    std::free(block);
+    block = std::malloc(16 + i * 37 % 3000);
+  }
+}
+
+TEST(Loops, ALoopThatAllocatesIsAHang) {
+  const RunResult result = RunStudent([] {
+    for (;;) ChurnHeap();
+  });
+  EXPECT_EQ(VerdictName(result.verdict), "hang") << result.message;
+  EXPECT_THAT(BacktraceOf(result), HasSubstr("hangs_test.cc"));
+}
+
+TEST(Loops, TheCpuLimitEndsARunBetweenTwoSteps) {
+  const RunResult result = RunStudent([] {
+    raise(SIGXCPU);
+    sim::Log(Topic::kInfo, "the step goes on");
+    sim::SleepFor(absl::Milliseconds(1));
+  });
+  EXPECT_EQ(result.rule.id, "run.real-time");
+  EXPECT_THAT(absl::StrJoin(result.last_lines, "\n"), HasSubstr("the step goes on"));
 }
 
 // The watchdog needs about fifteen seconds of real time to be sure.

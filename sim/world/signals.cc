@@ -44,6 +44,8 @@ int g_busy_ticks = 0;
 uint64_t g_still_switches = 0;  // at the last check
 int g_still_looks = 0;
 int64_t g_seen_cpu_micros = 0;
+const void* g_loop_instruction = nullptr;  // where the last tick has found an endless loop
+volatile sig_atomic_t g_is_out_of_time = 0;
 
 const bool* g_node_waits = nullptr;  // set in a node's own process
 bool g_has_handlers = false;
@@ -166,6 +168,15 @@ void OnOutputLimit(int) {
                            WhoRuns(), kOutputLimitBytes >> 20));
 }
 
+[[noreturn]] void FailForLoop() {
+  FailHere(
+      run_rules::kNoHang,
+      absl::StrFormat("%s has computed for %d s of real CPU time without a wait: an endless loop? "
+                      "(virtual time cannot move until every fiber waits)",
+                      WhoRuns(), kHangCpuSeconds),
+      g_loop_instruction);
+}
+
 void OnCpuTick(int, siginfo_t*, void* context) {
   if (SwitchCount() != g_seen_switches) {
     g_seen_switches = SwitchCount();
@@ -173,23 +184,17 @@ void OnCpuTick(int, siginfo_t*, void* context) {
     return;
   }
   if (++g_busy_ticks * kTickMillis < kHangCpuSeconds * 1000) return;
-  FailHere(
-      run_rules::kNoHang,
-      absl::StrFormat("%s has computed for %d s of real CPU time without a wait: an endless loop? "
-                      "(virtual time cannot move until every fiber waits)",
-                      WhoRuns(), kHangCpuSeconds),
-      InstructionOf(context));
+  g_busy_ticks = 0;  // the report needs CPU time, too
+  g_loop_instruction = InstructionOf(context);
+  RunWhenHeapIsFree(FailForLoop);
 }
 
-// An honest run needs a hundredth of this limit. So this is a hang, even if the judge runs now.
-// The code that runs at this moment says nothing about the cause, so there is no backtrace.
+// The signal may interrupt the judge in the middle of a change. So the world ends the run before its
+// next event. The kernel repeats the signal each second, and the second one does not wait.
 void OnCpuLimit(int) {
-  Failure failure = FailureOf(run_rules::kRealTime);
-  failure.message = absl::StrFormat(
-      "the run used %d s of real CPU time. Do the last events show a request that is repeated "
-      "without end?",
-      kCpuLimitSeconds);
-  Fail(std::move(failure));
+  const bool has_waited = g_is_out_of_time != 0;
+  g_is_out_of_time = 1;
+  if (has_waited || g_node_waits != nullptr) RunWhenHeapIsFree(CheckCpuLimit);
 }
 
 int64_t CpuMicros() {
@@ -266,11 +271,12 @@ bool IsAboutSize(const std::exception& exception) {
     FailHere(run_rules::kNoCrash,
              absl::StrCat(WhoRuns(),
                           " used the value of an empty std::optional. Check has_value() "
-                          "first: a call without a reply returns no value"));
+                          "first, also for the result of a call, which may get no reply"));
   }
   FailHere(run_rules::kNoCrash,
            absl::StrFormat("%s called %s where %s does not hold: an index out of "
-                           "range, or the front of an empty container?",
+                           "range, or the front of an empty container? If the index is right, look "
+                           "at the code that fills the container, such as a constructor",
                            WhoRuns(), name, condition));
 }
 
@@ -299,6 +305,17 @@ void StartTimer(__itimer_which which, int64_t micros) {
 }
 
 }  // namespace
+
+// An honest run needs a hundredth of this limit. So this is a hang, even if the judge runs now.
+// The code that runs at this moment says nothing about the cause, so there is no backtrace.
+void CheckCpuLimit() {
+  if (g_is_out_of_time == 0) return;
+  g_is_out_of_time = 0;
+  Fail(run_rules::kRealTime,
+       absl::StrFormat("the run used %d s of real CPU time. Do the last events show a request that "
+                       "is repeated without end?",
+                       kCpuLimitSeconds));
+}
 
 void RestCycleCounter() {
 #if defined(__x86_64__)  // as in ReadsCycleCounter

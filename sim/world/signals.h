@@ -11,6 +11,9 @@ namespace sim {
 // loops and blocked processes. Call once in a run's process, before its world begins.
 void InstallSignalHandlers();
 
+// Fails if the process has used up its CPU time. The world calls this between two events.
+void CheckCpuLimit();
+
 // Switches the processor's cycle counter off in a judge's process, as it is off in the nodes'
 // processes. Otherwise the kernel switches it twice in each step, and a hypervisor makes that slow.
 // The judge's first use switches it on again. Does nothing before InstallSignalHandlers.

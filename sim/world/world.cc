@@ -16,6 +16,7 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/signals.h"
 #include "sim/world/situation.h"
 
 namespace sim {
@@ -124,6 +125,7 @@ void World::Run(std::function<void()> test) {
 }
 
 void World::TakeEvent() {
+  CheckCpuLimit();
   const Event event = events_.top();
   events_.pop();
   now_ = std::max(now_, event.at);
