@@ -96,10 +96,11 @@ class Endpoint {
   [[noreturn]] void FailForUnknownMethod(const std::string& method) {
     std::vector<std::string> known;
     for (const auto& [name, handler] : handlers_) known.push_back(name);
-    sim::Fail(
-        sim::run_rules::kInterface,
-        absl::StrFormat("node %d was called as \"%s\", and answers only to: %s", machine_->id(),
-                        method, known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
+    sim::Fail(sim::run_rules::kInterface,
+              absl::StrFormat(
+                  "node %d was called as \"%s\", and answers only to: %s. Each method needs a "
+                  "Handle(), and its service a Serve(), when the server is built",
+                  machine_->id(), method, known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
   }
 
   Machine* const machine_;

@@ -79,7 +79,7 @@ TEST(ElectionOracle, ALeaderHasAMajority) {
   };
   EXPECT_THAT(
       Verdict([&](OracleScript& run) { lead(run, 2); }),
-      AllOf(StartsWith("safety: n0 acts as if it leads term 2"), HasSubstr("but only 1 of the 3")));
+      AllOf(StartsWith("safety: n0 acts as if it leads term 2"), HasSubstr("at most 1 of the 3")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { lead(run, 1); }), IsEmpty());
 }
 

@@ -258,8 +258,9 @@ TEST_F(ShardDiagnosis, YoungerTransactionsPass) {
 TEST_F(ShardDiagnosis, AWriteIsLostInAMove) {
   Write(kOld);
   BothAdopt();
-  EXPECT_THAT(Read(kNew, ""), AllOf(HasSubstr("is lost"), HasSubstr("no retry, no restart"),
-                                    HasSubstr("STEP the hand-over")));
+  EXPECT_THAT(Read(kNew, ""),
+              AllOf(HasSubstr("is lost"), HasSubstr("no retry of the clerk, no restart"),
+                    HasSubstr("STEP the hand-over")));
 }
 
 TEST_F(ShardDiagnosis, AWriteIsLostWithASnapshot) {

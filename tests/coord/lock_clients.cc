@@ -239,8 +239,8 @@ void LockClients::CheckAlone(int client) {
   for (int other = 0; other < clients_; ++other) {
     if (other == client || !Holds(other) || !Holds(client)) continue;
     cluster_.Fail(coord_rules::kOneHolder,
-                  absl::StrFormat("client %d has got the lock, but client %d still holds it: for "
-                                  "both, Holds() is true",
+                  absl::StrFormat("client %d has got the lock while client %d held it: for "
+                                  "both, Holds() was true",
                                   client, other),
                   [&](const auto& run) {
                     return coord_diagnosis::TwoHolders(run, ReadScene(), client, other);

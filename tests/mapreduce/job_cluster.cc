@@ -211,7 +211,7 @@ std::vector<std::string> JobCluster::DescribeServers() const {
         std::ranges::find(job_->attempts.rbegin(), job_->attempts.rend(), node, &Attempt::worker);
     lines.push_back(absl::StrFormat(
         "n%d  %-11s  %s%s%s", node, node == kCoordinatorNode ? "coordinator" : "worker", power,
-        last == job_->attempts.rend() ? "" : ", last task: " + last->task.Name(),
+        last == job_->attempts.rend() ? "" : ", last Map() or Reduce(): " + last->task.Name(),
         machine.has_returned ? ", Run() has returned" : ""));
   }
   return lines;

@@ -71,8 +71,8 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
     FailForMessage(
         raft_rules::kLeadOwnTerm, {news_[leader].term == term ? news_[leader].at : Moment()},
         absl::StrFormat(
-            "n%d sent %s #%d as leader of term %d at %.3f s, but never stood for election "
-            "in it%s: it has asked for no vote (section 5.1)",
+            "n%d sent %s #%d as leader of term %d at %.3f s, but it has asked for no vote in "
+            "that term%s (section 5.1)",
             leader, call.method, call.id, term, Seconds(now), HeardOf(leader, term)));
   }
   if (first != leader) {
@@ -105,7 +105,7 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
   if (share.is_majority()) return;
   FailForMessage(raft_rules::kMajorityVote, {},
                  absl::StrFormat(
-                     "n%d %s term %d, but only %d of the %d %s, itself included, had given it "
+                     "n%d %s term %d, but at most %d of the %d %s, itself included, had given it "
                      "a vote in that term by %.3f s%s; a candidate becomes leader with the votes "
                      "of a majority (section 5.2)",
                      node, what, term, share.present, share.all, share.noun, Seconds(now), others));

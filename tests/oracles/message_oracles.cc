@@ -169,6 +169,9 @@ Standing MessageOracles::StandingOf(NodeId node, int64_t seen) const {
   } else if (elections_.IsCandidateOf(standing.term, node) &&
              !elections_.LeaderOf(standing.term).has_value()) {
     standing.role = "candidate";
+  } else if (servers_.size() == 1 ||
+             (standing.term > 0 && servers_[node].heard == 0 && terms_.NewestOf(node) == 0)) {
+    standing.role = "unknown";  // no message shows it
   }
   standing.vote = elections_.VoteOf(standing.term, node);
   standing.log_end = promises_.EndOf(node);

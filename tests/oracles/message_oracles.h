@@ -67,6 +67,7 @@ struct Standing {
   std::optional<sim::NodeId> vote = {};     // in this term
   Position log_end = {};                    // index 0: not known
   std::optional<int64_t> most_commit = {};  // the largest commit index that it can have
+  std::string ballot = {};                  // of Paxos; it replaces the term and the vote
 };
 
 // The rules of another protocol with the interface of Raft. The functions are those of

@@ -33,6 +33,8 @@ class PerServer {
     return values_[static_cast<size_t>(server - first_)];
   }
 
+  size_t size() const { return values_.size(); }
+
  private:
   sim::NodeId first_;
   std::vector<T> values_;

@@ -54,7 +54,8 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
     FailForMessage(
         raft_rules::kNewestTerm, {answer.before.at},
         absl::StrFormat(
-            "n%d answered %s of n%d in term %d at %.3f s, but %s term %d at %.3f s; a server that "
+            "n%d answered %s of n%d with term %d at %.3f s, but %s term %d at %.3f s; a server "
+            "that "
             "sees a newer term adopts it, and never goes back (Figure 2, Rules for All Servers, "
             "rule 2)",
             answer.node, answer.method, answer.asker, answer.answered, Seconds(now),

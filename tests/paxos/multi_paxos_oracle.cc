@@ -375,7 +375,8 @@ std::optional<sim::Diagnosis> MultiPaxosOracle::Diagnose(const diagnosis::Scene&
                                    .link = scene.link,
                                    .life = [this](NodeId node) { return world_.incarnation(node); },
                                    .long_waits = scene.long_waits};
-  if (failure != nullptr && failure->verdict != sim::Verdict::kLiveness) {
+  if (failure != nullptr && failure->verdict != sim::Verdict::kLiveness &&
+      failure->rule != &sim::run_rules::kRealTime) {
     return FindLogStep(view, failure->rule, sim::NodeInStep::node(),
                        failure->index > 0 ? failure->index : last_slot_);
   }
@@ -395,7 +396,8 @@ Standing MultiPaxosOracle::StandingOf(NodeId node, int64_t seen) const {
     highest = ballot;
     standing.role = campaign.promises.size() + 1 < majority() ? "candidate" : "leader";
   }
-  if (highest != Ballot{}) standing.vote = servers_.first + highest.server;
+  standing.ballot = highest == Ballot{} ? "-" : Shown(highest);
+  if (servers_.count == 1) standing.role = "unknown";  // no message shows it
   const std::map<int64_t, Accepted>& accepted = acceptors_[node].accepted;
   if (!accepted.empty()) {
     const auto& [slot, last] = *accepted.rbegin();

@@ -366,32 +366,4 @@ void Cluster::FailForLeaders(const sim::Rule& rule, const std::vector<int>& lead
   Fail(std::move(failure));
 }
 
-std::vector<std::string> Cluster::DescribeServers() const {
-  if (options_.service_states) return options_.service_states();
-  std::vector<std::string> lines = {absl::StrFormat(
-      "%-6s %-10s %-10s %5s %6s %9s %10s %8s", options_.name.empty() ? "server" : "", "", "role",
-      "term", "vote", "log ends", "may commit", "applied")};
-  if (!options_.name.empty()) lines.insert(lines.begin(), options_.name + ":");
-  for (int server = 0; server < size(); ++server) {
-    const std::string name = NameOf(server);
-    if (!up(server)) {
-      lines.push_back(absl::StrFormat("%-6s down", name));
-      continue;
-    }
-    const Standing standing = messages_.StandingOf(NodeOf(server), newest_term_[Index(server)]);
-    const std::string vote = standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-";
-    const std::string end = standing.log_end.index > 0
-                                ? absl::StrCat(standing.log_end.term, "/", standing.log_end.index)
-                                : "-";
-    const bool knows_commit = standing.most_commit.has_value() && size() > 1;
-    const std::string commit = knows_commit ? absl::StrCat(*standing.most_commit) : "-";
-    const int64_t applied = applies_.last_applied(NodeOf(server));
-    lines.push_back(absl::StrFormat("%-6s %-10s %-10s %5d %6s %9s %10s %8d", name,
-                                    DescribeLinks(server), standing.role, standing.term, vote, end,
-                                    commit, applied));
-    lines.back() += DescribeReach(server);
-  }
-  return lines;
-}
-
 }  // namespace tests

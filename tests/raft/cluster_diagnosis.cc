@@ -1,10 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Gives the searches of tests/oracles/diagnosis/ their view of a Cluster.
+// What a Cluster adds to a report: the table of its servers, and a diagnosis of tests/oracles/diagnosis/.
 
-#include <algorithm>
 #include <cstdint>
+#include <string>
+#include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/raft/cluster.h"
@@ -12,8 +14,31 @@
 namespace tests {
 namespace {
 
-// A machine that has made most calls of a run that has made very many.
-diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
+std::string RaftCells(const std::string& term, const std::string& vote, const std::string& end,
+                      const std::string& commit) {
+  return absl::StrFormat("%5s %6s %9s %10s", term, vote, end, commit);
+}
+
+std::string PaxosCells(const std::string& ballot, const std::string& accepted) {
+  return absl::StrFormat("%7s %14s", ballot, accepted);
+}
+
+// The middle of a server's row in the table of a report.
+std::string CellsOf(const Standing& standing, int servers) {
+  const Position& end = standing.log_end;
+  if (!standing.ballot.empty()) {
+    return PaxosCells(standing.ballot, end.index > 0 ? absl::StrCat("slot ", end.index) : "-");
+  }
+  const bool knows_commit = standing.most_commit.has_value() && servers > 1;
+  return RaftCells(standing.term > 0 || servers > 1 ? absl::StrCat(standing.term) : "-",
+                   standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-",
+                   end.index > 0 ? absl::StrCat(end.term, "/", end.index) : "-",
+                   knows_commit ? absl::StrCat(*standing.most_commit) : "-");
+}
+
+// The machine with the most calls, if it has made very many.
+diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes,
+                                   const Servers& servers) {
   constexpr int64_t kManyCalls = 10'000;
   int64_t all = 0;
   sim::NodeId busiest = 0;
@@ -21,12 +46,16 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
     all += network.sent(node);
     if (network.sent(node) > network.sent(busiest)) busiest = node;
   }
-  if (network.sent(busiest) < std::max(kManyCalls, all / 2)) return std::nullopt;
+  if (network.sent(busiest) < kManyCalls) return std::nullopt;
+  const bool is_server = busiest >= servers.first && busiest < servers.end();
   return sim::Diagnosis{
       .seen = {absl::StrFormat("n%d has made %d of all %d calls.", busiest, network.sent(busiest),
                                all)},
-      .step = absl::StrFormat("The loop that makes the calls of n%d below, and the wait in it.",
-                              busiest),
+      .step = absl::StrFormat(
+          "The loop that makes the calls of n%d below, and the wait in it.%s", busiest,
+          is_server ? ""
+                    : " For a client, this is a loop of its clerk, or one that uses the clerk, as "
+                      "the Acquire() of a lock does."),
       .servers = {busiest}};
 }
 
@@ -47,6 +76,31 @@ diagnosis::Scene Cluster::SceneNow() const {
       .long_waits =
           [this](sim::NodeId node) { return world().DescribeFibers(node, diagnosis::kOverdue); },
   };
+}
+
+std::vector<std::string> Cluster::DescribeServers() const {
+  if (options_.service_states) return options_.service_states();
+  const auto standing_of = [this](int server) {
+    return messages_.StandingOf(NodeOf(server), newest_term_[Index(server)]);
+  };
+  const bool has_ballots = !standing_of(0).ballot.empty();
+  std::vector<std::string> lines = {
+      absl::StrFormat("%-6s %-10s %-10s %s %8s", options_.name.empty() ? "server" : "", "", "role",
+                      has_ballots ? PaxosCells("ballot", "last accepted")
+                                  : RaftCells("term", "vote", "log ends", "may commit"),
+                      "applied")};
+  if (!options_.name.empty()) lines.insert(lines.begin(), options_.name + ":");
+  for (int server = 0; server < size(); ++server) {
+    if (!up(server)) {
+      lines.push_back(absl::StrFormat("%-6s down", NameOf(server)));
+      continue;
+    }
+    const Standing standing = standing_of(server);
+    lines.push_back(absl::StrFormat("%-6s %-10s %-10s %s %8d%s", NameOf(server),
+                                    DescribeLinks(server), standing.role, CellsOf(standing, size()),
+                                    applies_.last_applied(NodeOf(server)), DescribeReach(server)));
+  }
+  return lines;
 }
 
 RaftHealth Cluster::Health() const {
@@ -77,10 +131,10 @@ std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
         " Other fibers ran during each save. So also check that Start(), and each other function "
         "that changes the state, takes the lock.";
   }
-  if (found.has_value() || other != nullptr || failure.rule != &sim::run_rules::kRealTime) {
+  if (found.has_value() || failure.rule != &sim::run_rules::kRealTime) {
     return found;
   }
-  return FindBusiestCaller(network(), world().node_count());
+  return FindBusiestCaller(network(), world().node_count(), servers_);
 }
 
 }  // namespace tests

@@ -84,7 +84,8 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
       shardkv_rules::kSingleController,
       absl::StrFormat(
           "a Join takes %.1f ms on average on a single server, which commits it at once; wanted "
-          "less than %s. An applied entry must wake its request, also if the wait has not begun",
+          "less than %s. Each applied entry must wake its own request. The entry may also be "
+          "applied before the wait begins",
           absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()));
 }
 

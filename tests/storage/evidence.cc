@@ -68,8 +68,8 @@ std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& e
   }
   return "the bytes that " + function +
          " writes, and the way in which Open() reads them: no crash "
-         "has undone anything before that call. Then the change that each call of the log notes "
-         "for it";
+         "has undone anything before that call. Then Append() and the other calls that change the "
+         "log: each must tell Flush() what to write";
 }
 
 // The function whose effect the contents lack or distort.

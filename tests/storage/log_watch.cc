@@ -41,7 +41,7 @@ std::string LineOf(const Operation& operation, bool fails) {
 // The log has crashed in this call, or has stopped itself.
 std::string StepOfStop(LogCall::Kind kind) {
   if (kind == LogCall::Kind::kOpen)
-    return "the lines below, and the making of the records that they read";
+    return "the lines below. If the disk has records, also the code that has written them";
   return "the lines below, and the log's earlier calls, which the events show: one of them, or the "
          "last Flush(), may have left an index that does not fit the entries";
 }

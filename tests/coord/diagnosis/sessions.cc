@@ -165,7 +165,7 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   }
   if (phase.ended - phase.alive < run.session_timeout) {
     found.seen.push_back(
-        absl::StrFormat("That is less than one timeout after %s, when the session was alive.",
+        absl::StrFormat("The session was alive at %s, less than one timeout before its end.",
                         shown::Time(phase.alive)));
     found.step =
         "each place that answers kSessionEnded, and its check whether a session has ended; or the "

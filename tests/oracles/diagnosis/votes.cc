@@ -51,8 +51,8 @@ Found ExplainSecondVote(const Scene& scene, const Act& act) {
     found.seen = {
         StrFormat("n%d has heard the leader of this term, at %s.", node, At(life.heard.at))};
     found.step = StrFormat(
-        "The change of n%d to a follower: only a newer term may clear votedFor. Then the handler "
-        "of RequestVote, which checks and sets votedFor.",
+        "The handler of RequestVote on n%d, which must check and set votedFor. Then the change to "
+        "a follower in the handler of AppendEntries: only a newer term may clear votedFor.",
         node);
   } else if (HasStood(scene, node, life.term)) {
     found.seen = {StrFormat("n%d is a candidate in this term itself.", node)};

@@ -36,13 +36,14 @@ class TextTrail {
                           shown::Time(writer_.returned), shown::Time(reader_.returned)));
     }
     if (anomaly_.kind == Anomaly::Kind::kTwice)
-      Say("The write of " + text + " was executed twice.");
+      Say(absl::StrFormat("The write of %s to the key %s was executed twice.", text,
+                          Quoted(anomaly_.write.key)));
     SayRequests();
     SayEntries();
     SayMoves();
     SayRecoveries();
     std::vector<std::string> absent;
-    if (requests_.size() < 2) absent.emplace_back("no retry");
+    if (requests_.size() < 2) absent.emplace_back("no retry of the clerk");
     if (moves_.empty()) absent.emplace_back("no move of the shard");
     if (!has_recovery_)
       absent.emplace_back("no restart or loaded snapshot at a server that answered");

@@ -55,8 +55,8 @@ sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& w
   found.step = is_refused ? "the execution of a transaction's steps: only a kCheck can refuse it; "
                             "or the way of a refusal from the group to the clerk"
                           : "the way of the texts: a group reads them, the coordinator collects "
-                            "and records them, and the clerk returns them. Find the first message "
-                            "above that lacks one";
+                            "and records them, and the clerk returns them. Look for the texts "
+                            "in the groups' votes above, and then in the answer to the clerk";
   return found;
 }
 

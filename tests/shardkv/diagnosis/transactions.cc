@@ -216,8 +216,9 @@ class TransactionChain {
       Say("The group commits entries for the requests. But in the last 5 s, it has called no "
           "group.");
       return Blame(
-          "the coordinator's division of the steps among the groups, with the servers of each "
-          "group; or the rest of " +
+          "the coordinator's steps before its first call: the execution of the entry that opens "
+          "an attempt, with its result, and the division of the steps among the groups; or the "
+          "rest of " +
           handler);
     }
     return false;

@@ -92,7 +92,8 @@ std::string InWords(const storage::Contents& contents) {
     words = absl::StrFormat("term %d, vote %d, ", contents.term, contents.voted_for);
   }
   if (contents.snapshot_index != 0 || !contents.snapshot.empty()) {
-    absl::StrAppend(&words, "a snapshot through ", contents.snapshot_index, ", ");
+    absl::StrAppend(&words, "a snapshot of ", contents.snapshot.size(), " bytes through index ",
+                    contents.snapshot_index, ", ");
   }
   if (contents.entries.empty()) return words + "no entries";
   // A wrong log may return any index, and unsigned numbers cannot overflow.
