@@ -37,8 +37,8 @@ TEST(MembersOracle, OnlyVotersElect) {
     };
   };
   EXPECT_THAT(VerdictWith({0, 1, 2}, elect(1)), IsEmpty());
-  EXPECT_THAT(VerdictWith({0, 1, 2}, elect(3)), HasSubstr("only 1 of the 3 voters"));
-  EXPECT_THAT(VerdictWith({0, 1, 2, 3}, elect(1)), HasSubstr("only 2 of the 4 voters"));
+  EXPECT_THAT(VerdictWith({0, 1, 2}, elect(3)), HasSubstr("at most 1 of the 3 voters"));
+  EXPECT_THAT(VerdictWith({0, 1, 2, 3}, elect(1)), HasSubstr("at most 2 of the 4 voters"));
 }
 
 TEST(MembersOracle, ALeaderFirstCommitsAnEntryOfItsTerm) {
@@ -170,8 +170,8 @@ TEST(MembersOracle, AJointPhaseElectsWithBothMajorities) {
     };
   };
   EXPECT_THAT(VerdictWith({0, 1, 2}, elect({2, 3, 4})), IsEmpty());
-  EXPECT_THAT(VerdictWith({0, 1, 2}, elect({3, 4})), HasSubstr("only 1 of the 3 old voters"));
-  EXPECT_THAT(VerdictWith({0, 1, 2}, elect({2, 3})), HasSubstr("only 1 of the 3 new voters"));
+  EXPECT_THAT(VerdictWith({0, 1, 2}, elect({3, 4})), HasSubstr("at most 1 of the 3 old voters"));
+  EXPECT_THAT(VerdictWith({0, 1, 2}, elect({2, 3})), HasSubstr("at most 1 of the 3 new voters"));
 }
 
 // n1 may have ended the joint phase in an entry that it has not sent yet.

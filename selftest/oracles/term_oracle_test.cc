@@ -31,7 +31,7 @@ TEST(TermOracle, AReplyIsNotOlderThanItsRequest) {
               AllOf(StartsWith("warning: n2 answered Raft.AppendEntries of n0, of term 3"),
                     HasSubstr("with the older term 2 at")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, 2); }),
-              AllOf(StartsWith("safety: n2 answered Raft.AppendEntries of n0 in term 2"),
+              AllOf(StartsWith("safety: n2 answered Raft.AppendEntries of n0 with term 2"),
                     HasSubstr("was told of term 3")));
 }
 
@@ -92,7 +92,7 @@ TEST(TermOracle, TermsOnlyGrow) {
     run.Reply(append, 3, true);
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, false); }),
-              AllOf(StartsWith("safety: n2 answered Raft.AppendEntries of n0 in term 3"),
+              AllOf(StartsWith("safety: n2 answered Raft.AppendEntries of n0 with term 3"),
                     HasSubstr("had spoken in term 4 at")));
   // The server may have made the reply before it began term 4.
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, true); }), IsEmpty());

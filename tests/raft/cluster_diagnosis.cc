@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// What a Cluster adds to a report: the table of its servers, and a diagnosis of tests/oracles/diagnosis/.
+// A Cluster adds two parts to a report: the table of its servers, and a diagnosis.
 
 #include <cstdint>
 #include <string>
