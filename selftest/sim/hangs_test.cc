@@ -232,11 +232,11 @@ TEST(Loops, ALoopThatAllocatesIsAHang) {
 TEST(Loops, TheCpuLimitEndsARunBetweenTwoSteps) {
   const RunResult result = RunStudent([] {
     raise(SIGXCPU);
-    sim::Log(Topic::kInfo, "the step goes on");
+    Count("went on");
     sim::SleepFor(absl::Milliseconds(1));
   });
   EXPECT_EQ(result.rule.id, "run.real-time");
-  EXPECT_THAT(absl::StrJoin(result.last_lines, "\n"), HasSubstr("the step goes on"));
+  EXPECT_TRUE(result.stats.contains("went on"));
 }
 
 // The watchdog needs about fifteen seconds of real time to be sure.
