@@ -87,8 +87,39 @@ LAB_TEST(Shard4B, AheadOfTheOwner, 1, "A group is ahead of the shard's old owner
   cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
+// Moves the key's shard, and holds `what` in all calls of the first server that calls the other
+// group. Returns that server's node.
+int HoldFirstCaller(ShardCluster& cluster, GroupMail& mail, const std::string& key,
+                    Call::State what) {
+  mail.Hold([](const Call& call) { return call.state == Call::State::kRequestSent; });
+  MoveKey(cluster, key, 1 - OwnerOf(cluster, key));
+  for (int looks = 0; looks < 500 && mail.held().empty(); ++looks) SleepMillis(10);
+  if (mail.held().empty()) Skip("in 5 s neither group asked the other for anything");
+  SleepMillis(300);  // so that the other group knows the move, too, and does not refuse
+  const int caller = mail.held().front().from;
+  const auto is_late = [=](const Call& call) { return call.from == caller && call.state == what; };
+  mail.Hold(is_late);
+  for (const Call& call : mail.held()) {
+    if (!is_late(call)) cluster.network().Release(call.id);
+  }
+  SleepMillis(100);
+  return caller;
+}
+
+// Restarts the other leaders of the group until `wanted` leads. It gives up after some tries.
+void TryToElect(ShardCluster& cluster, int group, int wanted) {
+  for (int tries = 0; tries < 8; ++tries) {
+    const int leader = cluster.AwaitLeaderOf(group);
+    if (leader == wanted) return;
+    cluster.group(group).Crash(leader);
+    cluster.AwaitLeaderOf(group);
+    cluster.group(group).RestartAndConnect(leader);
+  }
+}
+
 // A leader calls the other group, is deposed while it waits, and leads again when the request or
-// the reply arrives. Meanwhile another leader has finished the move, and clients have written.
+// the reply arrives. Meanwhile another leader has finished the move, and clients have written. In the
+// second round, the shard has also gone back, and is on the same way once more.
 LAB_TEST(Shard4B, LateAnswer, 2, "A leader that leads again") {
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
   GroupMail mail(cluster);
@@ -96,51 +127,48 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A leader that leads again") {
   Keys keys(cluster, kKeys);
   const std::string key = KeyOf(0);
   const int group = OwnerOf(cluster, key);
-  SleepMillis(500);
+  for (const bool moves_again : {false, true}) {
+    SleepMillis(500);
+    const bool holds_request = !moves_again && cluster.chance().Chance(1, 2, "request");
+    const int caller = HoldFirstCaller(
+        cluster, mail, key, holds_request ? Call::State::kRequestSent : Call::State::kReplySent);
+    const int old_group = cluster.GroupOf(caller);
+    Cluster& servers = cluster.group(old_group);
+    const int old_leader = caller - servers.NodeOf(0);
+    servers.Partition({old_leader});
+    cluster.SetOutsideLinks(old_group, old_leader, false);
+    const absl::Time end = sim::Now() + absl::Seconds(10);
+    while (cluster.LeaderOf(old_group) == old_leader && sim::Now() < end) SleepMillis(50);
+    SleepMillis(1500);  // long enough for the move
+    keys.Check(key);
+    keys.Append(key);
+    const std::vector<Call> late = mail.held();
+    if (moves_again) {
+      MoveKey(cluster, key, group);
+      SleepMillis(1000);
+      keys.Append(key);
+      mail.Hold([](const Call&) { return true; });
+      MoveKey(cluster, key, 1 - group);
+    }
+    servers.Partition({});
+    cluster.SetOutsideLinks(old_group, old_leader, true);
+    SleepMillis(400);
+    TryToElect(cluster, old_group, old_leader);
 
-  const Call::State what = cluster.chance().Chance(1, 2, "request") ? Call::State::kRequestSent
-                                                                    : Call::State::kReplySent;
-  std::optional<int> caller;
-  mail.Hold([&](const Call& call) {
-    if (call.state != what || (caller.has_value() && *caller != call.from)) return false;
-    caller = call.from;
-    return true;
-  });
-  MoveKey(cluster, key, 1 - group);
-  for (int looks = 0; looks < 500 && !caller.has_value(); ++looks) SleepMillis(10);
-  if (!caller.has_value()) Skip("in 5 s neither group asked the other for anything");
-
-  const int old_group = cluster.GroupOf(*caller);
-  Cluster& servers = cluster.group(old_group);
-  const int old_leader = *caller - servers.NodeOf(0);
-  servers.Partition({old_leader});
-  cluster.SetOutsideLinks(old_group, old_leader, false);
-  const absl::Time end = sim::Now() + absl::Seconds(10);
-  while (cluster.LeaderOf(old_group) == old_leader && sim::Now() < end) SleepMillis(50);
-  SleepMillis(1500);  // long enough for the move
-  keys.Check(key);
-  keys.Append(key);
-  servers.Partition({});
-  cluster.SetOutsideLinks(old_group, old_leader, true);
-  SleepMillis(400);
-  for (int tries = 0; tries < 8; ++tries) {
-    const int leader = cluster.AwaitLeaderOf(old_group);
-    if (leader == old_leader) break;
-    servers.Crash(leader);
-    cluster.AwaitLeaderOf(old_group);
-    servers.RestartAndConnect(leader);
+    const std::string text = cluster.NewText();
+    const auto append = cluster.Begin(kMain, OperationKind::kAppend, key, text);
+    SleepMillis(300);
+    mail.StopHolding();
+    for (const Call& call : late) cluster.network().Release(call.id);
+    SleepMillis(100);
+    mail.Deliver();
+    cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");
+    keys.Appended(key, text);
+    SleepMillis(300);
+    keys.Check();
+    MoveKey(cluster, key, group);
+    keys.CheckAndAppend();
   }
-  const std::string text = cluster.NewText();
-  const auto append = cluster.Begin(kMain, OperationKind::kAppend, key, text);
-  SleepMillis(300);
-  mail.StopHolding();
-  mail.Deliver();
-  cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");
-  keys.Appended(key, text);
-  SleepMillis(300);
-  keys.Check();
-  MoveKey(cluster, key, group);
-  keys.CheckAndAppend();
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
 }

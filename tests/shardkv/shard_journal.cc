@@ -26,7 +26,7 @@ void ShardJournal::Observe(const labrpc::Call& call, sim::Nanos now) {
   const auto exchange = std::ranges::lower_bound(exchanges_, call.id, {},
                                                  [](const Exchange& old) { return old.call.id; });
   if (exchange == exchanges_.end() || exchange->call.id != call.id) return;
-  if (call.state == kReplied) exchange->is_heard = true;
+  if (call.state == kReplied) exchange->heard_at = now;
   if (call.state != kReplySent || !Reserve(call.reply.size())) return;
   exchange->call.reply = call.reply;
   exchange->answered_at = now;

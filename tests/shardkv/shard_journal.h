@@ -34,8 +34,9 @@ class ShardJournal {
     Party from = kClients;
     Party to = kClients;
     sim::Nanos answered_at = sim::kNever;
-    bool is_heard = false;  // the answer has reached the caller
+    sim::Nanos heard_at = sim::kNever;  // when the answer reached the caller
 
+    bool is_heard() const { return heard_at != sim::kNever; }
     bool is_answered() const { return answered_at != sim::kNever; }
     bool is_between_groups() const { return from > 0 && to > 0; }
   };

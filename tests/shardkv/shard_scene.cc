@@ -29,7 +29,7 @@ const ShardJournal::Exchange* ChooseAnswer(const ShardJournal::Exchanges& calls,
     if (!exchange->is_answered()) continue;
     ++answers;
     const int worth = Agrees(exchange->call.reply) == true ? 2 : exchange->call.to == leader;
-    const int rank = 2 * worth + exchange->is_heard;  // the newest answers may be on their way
+    const int rank = 2 * worth + exchange->is_heard();  // the newest answers may be on their way
     if (rank > best_rank) std::tie(best, best_rank) = std::pair(exchange, rank);
   }
   return best;
@@ -107,7 +107,8 @@ const ShardJournal::Event* ShardScene::LastRecovery(sim::NodeId server, sim::Nan
 const ShardJournal::Exchange* ShardScene::AnswerTo(const ClientWork& work) const {
   const ShardJournal::Exchanges answers =
       journal.Find(work.began, [&](const ShardJournal::Exchange& e) {
-        return e.call.from == work.node && e.to > 0 && e.is_heard && e.answered_at <= work.returned;
+        return e.call.from == work.node && e.to > 0 && e.is_heard() &&
+               e.answered_at <= work.returned;
       });
   const auto agreed = std::ranges::find_if(
       answers.rbegin(), answers.rend(),
@@ -152,7 +153,7 @@ std::string ShardScene::Describe(const Talk& talk) const {
   const bool is_old = talk.answer->answered_at < lately() && last.call.sent_at >= lately();
   return absl::StrFormat("%s n%d answered %s%s%s.", calls, call.to, ShowMessage(call.reply),
                          is_old ? " at " + shown::Time(talk.answer->answered_at) : "",
-                         talk.answer->is_heard ? "" : ", but this answer did not arrive");
+                         talk.answer->is_heard() ? "" : ", but this answer did not arrive");
 }
 
 std::string ShardScene::DescribeAdoption(Party group) const {

@@ -50,7 +50,9 @@ class TextTrail {
     if (!absent.empty())
       Say(absl::StrCat("In between, there was ", absl::StrJoin(absent, ", "), "."));
     if (writer_.is_transaction) SayProtocol();
-    if (BlameVotes() || BlameLaterWork() || BlameSnapshot()) return std::move(out_);
+    if (BlameVotes() || BlameLaterWork() || BlameOldAnswer() || BlameSnapshot()) {
+      return std::move(out_);
+    }
     if (!BlameAnswer())
       out_.step = writer_.is_transaction || reader_.is_transaction ? StepOfTransaction()
                                                                    : StepOfOperation();
@@ -83,15 +85,15 @@ class TextTrail {
     return found == scene_.work.end() ? nullptr : &*found;
   }
 
-  // The first move whose new owner has no entry with the text, or else the first move.
-  const ShardMove& SuspectMove() const {
+  // For a lost plain write: the first move whose new owner has no entry with the text. Or null.
+  const ShardMove* LossyMove() const {
     const auto lossy = std::ranges::find_if(moves_, [&](const ShardMove& move) {
       return std::ranges::none_of(
           scene_.journal.EntriesOf(move.to, scene_.BeginOf(move.number), end_),
           [&](const auto* entry) { return HasText(entry->step.data); });
     });
     const bool is_lost = anomaly_.kind == Anomaly::Kind::kMissing && !writer_.is_transaction;
-    return is_lost && lossy != moves_.end() ? *lossy : moves_.front();
+    return is_lost && lossy != moves_.end() ? &*lossy : nullptr;
   }
 
   // The state of a follower does not matter as long as it only refuses.
@@ -109,7 +111,7 @@ class TextTrail {
   void SayRequests() {
     requests_ = scene_.journal.Find(writer_.began, [&](const Exchange& e) {
       return e.call.from == writer_.node && HasText(e.call.args) && e.call.sent_at <= end_ &&
-             !(e.is_heard && HasValueLike(e.call.reply, "Leader"));
+             !(e.is_heard() && HasValueLike(e.call.reply, "Leader"));
     });
     if (requests_.size() < 2) return;
     const std::string& first = requests_.front()->call.args;
@@ -154,7 +156,8 @@ class TextTrail {
       if (!is_too_late && !is_over) moves_.push_back(move);
     }
     if (moves_.empty()) return;
-    const ShardMove& move = SuspectMove();
+    const ShardMove* const lossy = LossyMove();
+    const ShardMove& move = lossy != nullptr ? *lossy : moves_.front();
     Say(absl::StrFormat("Configuration %d moves the key's shard, %d, from %s to %s.%s", move.number,
                         move.shard, NameOf(move.from), NameOf(move.to),
                         moves_.size() > 1 ? " There are more moves." : ""));
@@ -233,9 +236,32 @@ class TextTrail {
     return true;
   }
 
+  // During the move, the new owner has heard an answer that is older than the write.
+  bool BlameOldAnswer() {
+    const ShardMove* const move = LossyMove();
+    if (move == nullptr) return false;
+    const ShardJournal::Exchanges old = scene_.journal.Find(0, [&](const Exchange& e) {
+      return e.from == move->to && e.to == move->from && e.answered_at < writer_.began &&
+             e.heard_at >= scene_.BeginOf(move->number) && e.heard_at <= end_ &&
+             Agrees(e.call.reply) != false;
+    });
+    if (old.empty()) return false;
+    const Exchange& late = *old.front();
+    Say(absl::StrFormat(
+        "At %s, n%d got a late answer to %s %s. It was sent at %s, before the write.",
+        shown::Time(late.heard_at), late.call.from, shown::Name(late.call.method),
+        ShowMessage(late.call.args), shown::Time(late.answered_at)));
+    out_.servers = {late.call.from};
+    out_.step =
+        "the execution of the entry that installs a shard: it must check that the data belongs to "
+        "the group's present configuration";
+    return true;
+  }
+
   // The text was still there after the last move, and has gone with a snapshot.
   bool BlameSnapshot() {
     if (anomaly_.kind != Anomaly::Kind::kMissing || writer_.is_transaction) return false;
+    if (LossyMove() != nullptr) return false;
     const ShardJournal::Exchange* const read = scene_.AnswerTo(reader_);
     const ShardJournal::Event* const load =
         read == nullptr ? nullptr : scene_.LastRecovery(read->call.to, writer_.returned, end_);
@@ -311,7 +337,8 @@ class TextTrail {
     if (anomaly_.kind != Anomaly::Kind::kMissing)
       return "the move of the shard" + OrSnapshot("the shard");
     return (has_travelled_
-                ? "the new owner: it must install the data once, and serve only after that"
+                ? "the new owner: it must install the data of this move once, and serve only after "
+                  "that"
                 : "the hand-over: the old owner must stop serving before it gives the "
                   "data away, and the new owner must wait for an answer that has the data; or the "
                   "adoption of a configuration, which finds each shard's old owner") +

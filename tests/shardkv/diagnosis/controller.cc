@@ -106,7 +106,7 @@ void FindLostChange(const ShardScene& scene, sim::Diagnosis& diagnosis) {
 
 void SayLastAnswer(const ShardScene& scene, sim::Diagnosis& diagnosis) {
   const ShardJournal::Exchanges answers = scene.journal.Find(0, [](const Exchange& e) {
-    return e.from == kClients && e.to == kControllers && e.is_heard &&
+    return e.from == kClients && e.to == kControllers && e.is_heard() &&
            Agrees(e.call.reply) != false;
   });
   if (answers.empty()) return;

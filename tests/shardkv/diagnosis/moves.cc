@@ -275,10 +275,20 @@ class MoveChain {
                                 "records the answer",
                                 or_snapshot));
     }
-    Blame(absl::StrCat("the end of the move after ", talk.method(),
-                       ": each group needs a committed ",
-                       "entry that installs, deletes or confirms the shard; or the adoption of a "
-                       "configuration, which may mark only moving shards",
+    const std::string end = absl::StrCat(
+        "the end of the move after ", talk.method(),
+        ": each group needs a committed entry that installs, deletes or confirms the shard");
+    if (scene_.NumberOf(caller) <= move.number || scene_.NumberOf(talk.last().to) != move.number) {
+      return Blame(end + or_snapshot);
+    }
+    Say(absl::StrCat(Capitalized(NameOf(caller)), " has ended its part, and has gone on. ",
+                     Capitalized(NameOf(talk.last().to)), " has not."));
+    ShowLeader(talk.last().to);
+    Blame(absl::StrCat("the state of each shard in ", NameOf(talk.last().to),
+                       ": the adoption of a configuration may mark only moving shards, and the "
+                       "entry for ",
+                       talk.method(),
+                       " must remove the mark; or the check that all shards have settled",
                        or_snapshot));
   }
 

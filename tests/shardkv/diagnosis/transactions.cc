@@ -46,6 +46,7 @@ class TransactionChain {
       if (FindRefusedQuestion(talks, locked->last().to)) return;
       SayMethods(talks);
       FollowLock(locked->last().is_between_groups() && FindSilence(talks, locked->last().to));
+      if (locked->answer != nullptr) out_.servers = {locked->answer->call.to};
       if (std::ranges::any_of(owners_,
                               [this](Party group) { return FindImpatientLeader(group); })) {
         out_.step =
@@ -286,7 +287,7 @@ class TransactionChain {
       for (size_t i = 1; i < talk.calls.size(); ++i) {
         const Exchange& first = *talk.calls[i - 1];
         const labrpc::Call& next = talk.calls[i]->call;
-        if (!first.is_heard || Agrees(first.call.reply) != true || next.args != first.call.args ||
+        if (!first.is_heard() || Agrees(first.call.reply) != true || next.args != first.call.args ||
             next.to == first.call.to || next.sent_at < first.answered_at) {
           continue;
         }
@@ -341,11 +342,27 @@ class TransactionChain {
             " is down, and the transaction does not need it.");
         return Blame("the step that waits for the answer to " + talk.method());
       }
-      return Blame(absl::StrCat("the handler of ", talk.method(), " in ", NameOf(talk.last().to),
-                                ", and the servers that it is sent to: it does not succeed; or the "
-                                "collecting of the votes, if this call asks for the decision"));
+      const std::string handler =
+          absl::StrCat("the handler of ", talk.method(), " in ", NameOf(talk.last().to),
+                       ", and the servers that it is sent to: it does not succeed");
+      if (!IsQuestionAfterVotes(talks, talk)) return Blame(handler);
+      Say(absl::StrCat("Each group has answered the request with its steps. After that, they ask ",
+                       "the coordinator with ", talk.method(), ", and get no decision."));
+      return Blame("the coordinator's wait for the votes, which must end with the last vote; or " +
+                   handler);
     }
     return false;
+  }
+
+  // The groups have answered all calls with steps, and `question` goes the other way without steps.
+  bool IsQuestionAfterVotes(const std::vector<Talk>& talks, const Talk& question) const {
+    bool has_vote = false;
+    for (const Talk& talk : talks) {
+      if (!talk.last().is_between_groups() || !HasText(talk.last().call.args)) continue;
+      if (talk.last().from != question.last().to || talk.agrees() != true) return false;
+      has_vote = true;
+    }
+    return has_vote && !HasText(question.last().call.args);
   }
 
   std::string FateOf(const ClientWork& work) const {
