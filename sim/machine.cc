@@ -223,8 +223,9 @@ void Machine::CountTurn(Place place) {
   Failure failure = FailureOf(run_rules::kNoHang);
   failure.message = absl::StrFormat(
       "\"%s\" on node %d polls without a pause%s: %d looks in %.3f s of virtual time. Let it wait "
-      "for the change, with a sim::CondVar, or sleep. If it already waits there, another fiber "
-      "gives it work without end: look for a loop that repeats a call or a message",
+      "for the change, with a sim::CondVar, or sleep. If it already waits there, each wait ends "
+      "at once. Look for a deadline that has passed and is never renewed, or for a loop that "
+      "repeats a call or a message",
       self->name, id_, place.line > 0 ? absl::StrCat(" at ", place.ToString()) : "", kMostTurns,
       static_cast<double>(clock_ - self->turns_since) / 1e9);
   failure.detail = DescribeFibers();

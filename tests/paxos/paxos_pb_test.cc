@@ -174,9 +174,9 @@ LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots take no room on the disks") {
   cluster.servers().Fail(
       paxos_rules::kFreeDisk,
       absl::StrFormat(
-          "a disk still has %d of %d bytes, though all services are done with the slots "
+          "a disk had %d bytes, and still has %d, though all services are done with the slots "
           "that fill it",
-          after, before));
+          before, after));
 }
 
 LAB_TEST(PaxosPB, ForgottenStays, 14, "A forgotten slot is not an empty one") {

@@ -56,7 +56,7 @@ void Administrator::Insist(const std::function<bool()>& ask, const std::function
     if (sim::Now() > end) {
       cluster_.Fail(
           raft_rules::kChangeEnds,
-          absl::StrFormat("the leader was asked for %s to %s, but the committed members are "
+          absl::StrFormat("the test has tried for %s to %s, but the committed members are "
                           "still %s",
                           raft_rules::kChangeEnds.Shown(), what,
                           raft::ToString(cluster_.CommittedMembers())));

@@ -63,7 +63,7 @@ class Administrator {
   // Asks the connected servers in turn. True if a leader has begun a change.
   using Question = std::function<std::optional<raft::StartReply>(int server)>;
   bool AskAnyone(const Question& question);
-  // Asks again until `is_done`. Fails after 20 s; `what` completes "the leader was asked for 20 s to".
+  // Asks again until `is_done`. Fails after 20 s; `what` completes "the test has tried for 20 s to".
   void Insist(const std::function<bool()>& ask, const std::function<bool()>& is_done,
               const std::string& what);
   bool IsDone(raft::Change change, int server) const;

@@ -297,9 +297,12 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
 }
 
 bool Cluster::StartRead(int server, const std::string& id) {
-  const bool has_begun = Ask<bool>(server, "StartRead", id).value_or(false);
-  if (has_begun) situations_->BeganRead(NodeOf(server));
-  return has_begun;
+  const sim::NodeId node = NodeOf(server);
+  const int64_t term = (*journal_)[node].term;
+  if (!Ask<bool>(server, "StartRead", id).value_or(false)) return false;
+  situations_->BeganRead(node);
+  journal_->BeganRead(node, term, world().now());
+  return true;
 }
 
 raft::Members Cluster::CommittedMembers() const {

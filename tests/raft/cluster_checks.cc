@@ -235,8 +235,7 @@ void Cluster::CheckCompacts(int64_t max_raft_state) {
   if (size <= most) return;
   Fail(raft_rules::kServiceCompacts,
        absl::StrFormat("a server's Raft has saved %d bytes. With a limit of %d, the log must be "
-                       "compacted before it has %d. A service calls Raft::Snapshot() when "
-                       "state_size() nears the limit",
+                       "compacted before it has %d",
                        size, max_raft_state, most));
 }
 

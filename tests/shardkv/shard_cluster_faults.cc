@@ -147,15 +147,9 @@ bool ShardCluster::IsDeaf(int client) {
 
 void ShardCluster::CheckLogSizes() {
   const int64_t limit = options_.max_raft_state;
-  const int64_t most = raft_rules::kServiceCompacts.count() * limit;
   for (int number = 0; number < groups(); ++number) {
     Cluster& servers = group(number);
-    if (limit > 0 && servers.LogSize() > most) {
-      servers.Fail(raft_rules::kServiceCompacts,
-                   absl::StrFormat("a server's Raft has saved %d bytes. With a limit of %d, the "
-                                   "log must be compacted before it has %d",
-                                   servers.LogSize(), limit, most));
-    }
+    if (limit > 0) servers.CheckCompacts(limit);
     for (int server = 0; limit == 0 && server < servers.size(); ++server) {
       const size_t size = servers.world().disk(servers.NodeOf(server)).snapshot.size();
       if (size == 0) continue;

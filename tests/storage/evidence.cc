@@ -105,8 +105,8 @@ std::string StepOf(const Mistake& mistake, const Evidence& evidence, const char*
            "arrived. Nothing behind the first bad record counts";
   }
   return absl::StrFormat(
-      "the change that %s makes and notes; or the order and the bytes of the records, and the way "
-      "in which Open() reads them: no crash has undone anything",
+      "the change that %s makes and notes; or Flush(): the file that it chooses, and the records "
+      "that it writes; or the way in which Open() reads them. No crash has undone anything",
       suspect);
 }
 

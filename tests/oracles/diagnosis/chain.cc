@@ -67,7 +67,8 @@ std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
       : health.leader.has_value()
           ? StrFormat("n%d leads term %d", *health.leader, health.term)
           : StrFormat("No server leads, and the newest term is %d", health.term);
-  if (health.committed == 0) return office + ". No entry is known to be committed.";
+  if (health.committed == 0)
+    return office + ". No server has shown a committed entry since its start.";
   return StrFormat("%s. Index %d is committed%s%s.", office, health.committed,
                    applied.empty() ? "" : ", and the last applied index is ",
                    absl::StrJoin(applied, ", "));

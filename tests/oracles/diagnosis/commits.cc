@@ -149,18 +149,18 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
   Diagnosis found{.servers = {node}};
   if (life.installed.Before(then) > applied) {
     found.seen = {StrFormat("n%d has answered an InstallSnapshot through index %d.", node,
-                            life.installed.value())};
+                            life.installed.Before(then))};
     found.step = WayToService(
         scene, node,
         "The handler of InstallSnapshot: it must take the snapshot, move the commit index");
   } else if (life.office.commit.Before(then) > applied) {
     found.seen = {StrFormat("As leader, n%d has told others that index %d is committed.", node,
-                            life.office.commit.value())};
+                            life.office.commit.Before(then))};
     found.step =
         WayToService(scene, node, "The leader's commit rule: it must move the commit index");
   } else if (life.told.Before(then) > applied) {
     found.seen = {StrFormat("n%d has accepted an AppendEntries that commits index %d.", node,
-                            life.told.value())};
+                            life.told.Before(then))};
     found.step = WayToService(
         scene, node,
         "The follower's commit index in the handler of AppendEntries: it must follow leaderCommit");

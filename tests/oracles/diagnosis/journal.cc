@@ -51,6 +51,13 @@ void Journal::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now) {
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) Compacted(node, msg.index);
 }
 
+void Journal::BeganRead(NodeId node, int64_t term, Nanos now) {
+  Life& life = lives_[node];
+  const bool follows = life.term == term && life.heard.term == term && life.heard.at != kNotYet &&
+                       life.heard.leader != node;
+  if (follows && life.read_as_follower == kNotYet) life.read_as_follower = now;
+}
+
 void Journal::Compacted(NodeId node, int64_t index) {
   lives_[node].compacted = std::max(lives_[node].compacted, index);
 }

@@ -189,6 +189,7 @@ struct Life {
   std::optional<raft::ApplyMsg::Kind> last_applied_kind;
   std::array<Streak, kRpcs> unanswered;  // by Rpc: requests that have arrived since its last reply
   Nanos own_call = kNotYet;              // its last RPC of a student's own
+  Nanos read_as_follower = kNotYet;      // the first StartRead() that it has wrongly taken
 };
 
 // The last message that has left a server.
@@ -213,6 +214,8 @@ class Journal {
   // The answers of GetState(), Start(), TransferLeadership(), and of a change of the members.
   void Says(NodeId node, int64_t term, bool leads, Nanos now);
   void Started(NodeId node, const raft::StartReply& reply, Nanos now);
+  // StartRead() has returned true. `term` is the server's term before that call.
+  void BeganRead(NodeId node, int64_t term, Nanos now);
   void Transferred(NodeId node, const Transfer& transfer);
   void Changed(NodeId node, const raft::StartReply& reply, Nanos now);
 

@@ -101,6 +101,9 @@ constexpr StepRow kSteps[] = {
     {kSameEntry,
      "The handler of AppendEntries: its check of the previous entry, its storing of entries, and "
      "its new commit index. Then the entry that the applier takes for an index."},
+    {kServiceCompacts,
+     "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
+     "limit. Then Raft's Snapshot(), which must save a shorter log."},
     {kNextIndex,
      "The leader's choice of nextIndex after a refusal. Then the follower's check of the previous "
      "entry, and the hint in its refusal."},

@@ -64,6 +64,20 @@ Found FindElectionInTermZero(const Scene& scene) {
   return std::nullopt;
 }
 
+// A follower that takes a read may append an entry for it, or answer it.
+Found FindReadOfFollower(const Scene& scene) {
+  for (const NodeId node : scene.Running()) {
+    const Nanos at = scene.journal[node].read_as_follower;
+    if (at == kNotYet) continue;
+    return Diagnosis{
+        .seen = {StrFormat("At %s, StartRead() on n%d returned true, though another server led.",
+                           At(at), node)},
+        .step = StrFormat("StartRead() on n%d: its check that this server is the leader.", node),
+        .servers = {node}};
+  }
+  return std::nullopt;
+}
+
 // A leader that goes on sending entries after the follower's yes.
 Found FindResentEntries(const Scene& scene) {
   const std::optional<NodeId> leader = scene.Leader();
@@ -301,6 +315,10 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   }
   if (rule.id == kBytes.id || rule.id == kIdleRpcs.id || rule.id == kCommandRpcs.id) {
     if (Found found = FindDoubledRequests(scene)) return found;
+  }
+  if (rule.id == kSameEntry.id || rule.id == kLogMatching.id || rule.id == kReadFresh.id ||
+      rule.id == kReadConfirmed.id) {
+    if (Found found = FindReadOfFollower(scene)) return found;
   }
   if (rule.id == kRpcBudget.id) {
     if (Found found = FindFlood(scene)) return found;

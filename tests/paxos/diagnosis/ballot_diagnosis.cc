@@ -151,9 +151,10 @@ Found FindUnusedPromises(const View& view, const std::vector<Attempt>& attempts)
                          "acceptor, these are %d of %d servers.",
                          unused->proposer, NamesOf(unused->promised), Shown(unused->ballot),
                          At(unused->began), unused->WithOwn(unused->promised), view.servers.count),
-               StrFormat("It has sent no Accept with this ballot. This happened to %d of its "
-                         "ballots.",
-                         times)},
+               StrFormat(
+                   "It has sent no Accept with this ballot. This happened to at least %d of its "
+                   "ballots.",
+                   times)},
       .step = StrFormat("The step from phase 1 to phase 2 on n%d: its count of the promises, which "
                         "includes its own, and the start of phase 2. Also each check that ignores "
                         "a promise, and the answer of its own acceptor, which no message shows. "

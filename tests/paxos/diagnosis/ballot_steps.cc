@@ -87,6 +87,13 @@ Diagnosis BlameWrongPromise(const Exchanges& exchanges, const Exchange& now) {
 }
 
 Diagnosis BlameMissingSave(const Exchanges& exchanges, const Exchange& now) {
+  if (now.ballot == Ballot{}) {
+    return {.seen = {StrFormat("n%d has asked with the empty ballot, which each acceptor has from "
+                               "its start. So this yes has changed nothing.",
+                               now.call->from)},
+            .step = StrFormat("The choice of a new ballot on n%d, and the making of its %s.",
+                              now.call->from, now.name())};
+  }
   const NodeId node = now.call->to;
   const Exchange* open = &now;  // another handler with this ballot may have changed the state
   bool has_asked_others = false;
