@@ -142,13 +142,14 @@ std::vector<Talk> ShardScene::RecentTalks(
 std::string ShardScene::Describe(const Talk& talk) const {
   const ShardJournal::Exchange& last = talk.last();
   const labrpc::Call& call = (talk.answer != nullptr ? *talk.answer : last).call;
+  const bool differ = talk.calls.front()->call.args != last.call.args;
   const std::string calls = absl::StrFormat(
-      "%s has sent %s to %s %s%s: %s.", Capitalized(NameOf(last.from)), talk.method(),
+      "%s has sent %s to %s %s%s%s: %s.", Capitalized(NameOf(last.from)), talk.method(),
       last.from == last.to ? "itself" : NameOf(last.to),
       talk.calls.size() == 1 ? "at "
                              : absl::StrFormat("%d times from %s to ", talk.calls.size(),
                                                shown::Time(talk.calls.front()->call.sent_at)),
-      shown::Time(last.call.sent_at), ShowMessage(call.args));
+      shown::Time(last.call.sent_at), differ ? ", among them" : "", ShowMessage(call.args));
   if (talk.answer == nullptr) return calls + " No server has answered.";
   const bool is_old = talk.answer->answered_at < lately() && last.call.sent_at >= lately();
   return absl::StrFormat("%s n%d answered %s%s%s.", calls, call.to, ShowMessage(call.reply),

@@ -63,7 +63,7 @@ std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& e
   if (std::string step = StepOfInterruption(evidence); !step.empty()) return step;
   if (evidence.was_torn) {
     return "the Open() before this one, which came after a power cut: new records must begin "
-           "right behind the last whole record. Then the files that " +
+           "right behind the last whole record. Then the records and files that " +
            function + " writes";
   }
   return "the bytes that " + function +

@@ -65,10 +65,11 @@ std::optional<sim::Diagnosis> FindFalseRefusal(const Exchanges& calls) {
   const auto refused = std::ranges::find_if(
       calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
   if (refused == calls.end()) return std::nullopt;
+  constexpr sim::Nanos kAtOnce = 1'000'000;  // handlers that wake together reply in any order
   const Exchange& no = **refused;
   for (const Exchange* yes : calls) {
     const std::vector<coord::Answer> answers = AnswersIn(yes->reply);
-    if (yes->to != no.to || yes->sent <= no.sent || yes->answered < no.answered ||
+    if (yes->to != no.to || yes->sent <= no.sent || yes->answered < no.answered - kAtOnce ||
         answers.empty() || HasRefusal(answers)) {
       continue;
     }
@@ -160,7 +161,7 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   found.seen.push_back(
       absl::StrFormat("n%d had led since %s.", leader->server, shown::Time(leader->at)));
   if (heir.has_value()) {
-    found.step = kNewLeadersClock;
+    found.step = std::string(kNewLeadersClock) + "; or each place that answers kSessionEnded";
     return found;
   }
   if (phase.ended - phase.alive < run.session_timeout) {

@@ -232,7 +232,7 @@ Found FindBlockedLog(const View& view, const LogView& log, const sim::Rule* rule
   const auto is_to_itself = [](const Exchange& one) { return one.call->from == one.call->to; };
   if (found.has_value() && Is(rule, raft_rules::kElection) &&
       std::ranges::none_of(log.claims, has_led) && std::ranges::none_of(exchanges, is_to_itself)) {
-    found->seen.emplace_back("Servers have sent Accepts, but none has said that it leads.");
+    found->seen.emplace_back("Servers have sent Accepts, but no GetState() has shown a leader.");
     found->step =
         "Each place that ends the role of leader, such as the handling of a reply to Accept: only "
         "a higher ballot ends it. Then the start of the role, and its loop of heartbeats.";

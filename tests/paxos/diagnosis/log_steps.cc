@@ -46,9 +46,10 @@ constexpr LogStep kLogSteps[] = {
 };
 // clang-format on
 
-bool HasHeardOfChoice(const View& view, NodeId node, int64_t slot) {
+// True if the server had answered an Accept that calls the slot chosen, before it sent `prepare`.
+bool HasHeardOfChoice(const View& view, const SeenCall& prepare, int64_t slot) {
   return std::ranges::any_of(OffersOf(view), [&](const Offer& one) {
-    return one.call->to == node && one.reply.ok &&
+    return one.call->to == prepare.from && one.reply.ok && one.call->answered <= prepare.sent &&
            std::min(one.args.chosen_through, one.reply.accepted_through) >= slot;
   });
 }
@@ -63,7 +64,15 @@ Diagnosis BlameCommand(const View& view, const SeenCall& accept, int64_t slot) {
     const auto args = Peek<paxos::PrepareLogArgs>(call.args);
     const auto reply = Peek<paxos::PrepareLogReply>(call.reply);
     if (args.ballot != ballot || !reply.ok) continue;
-    if (slot < args.first && HasHeardOfChoice(view, node, slot)) {
+    if (slot >= args.first && !view.HasRestarted(node) && HasHeardOfChoice(view, call, slot)) {
+      return {.seen = {StrFormat("n%d has heard that this slot is chosen. But its Prepare asked "
+                                 "for the slots from %d on.",
+                                 node, args.first)},
+              .step = StrFormat("The note of n%d on the last chosen slot: a late Accept must not "
+                                "lower it. Then its handling of the promises.",
+                                node)};
+    }
+    if (slot < args.first && HasHeardOfChoice(view, call, slot)) {
       return {
           .seen = {StrFormat("n%d has heard that this slot is chosen, and its Prepare asked only "
                              "for the slots from %d on.",

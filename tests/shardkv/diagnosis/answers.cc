@@ -168,7 +168,7 @@ class TextTrail {
     const ShardJournal::Exchanges carriers =
         scene_.journal.Find(scene_.BeginOf(move.number), [&](const Exchange& e) {
           return e.is_between_groups() && e.call.sent_at <= end_ &&
-                 (e.from == move.to || e.to == move.to) &&
+                 std::minmax(e.from, e.to) == std::minmax(move.from, move.to) &&
                  (HasText(e.call.args) || HasText(e.call.reply));
         });
     has_travelled_ = !carriers.empty();

@@ -164,7 +164,13 @@ std::string ShowMessage(std::string_view bytes) {
 
 std::string KindOfMessage(std::string_view bytes) {
   const std::string text = Shortener(Described(bytes), false).ReadItem().text;
-  std::vector<std::string> values = EnumValuesIn(text);
+  std::string outer;  // deeper values belong to the data that the message carries
+  int depth = 0;
+  for (const char c : text) {
+    depth += (c == '{') - (c == '}');
+    if (depth <= 2) outer += c;
+  }
+  std::vector<std::string> values = EnumValuesIn(outer);
   if (values.size() > 2) values.resize(2);
   return ShowText(values.empty() ? text.substr(0, text.find('{')) : absl::StrJoin(values, " "), 40);
 }
