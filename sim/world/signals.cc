@@ -134,8 +134,9 @@ void OnCrash(int number, siginfo_t* info, void* context) {
                            kStackBytes >> 10);
   } else if (number == SIGSEGV && address < 4096) {
     what =
-        "used a null pointer. If no pointer there can be null, look for one to an object that no "
-        "longer exists, such as a local variable of a function that has returned";
+        "used a null pointer. If no pointer there can be null, look for a container that nobody "
+        "has filled. Or look for a pointer to an object that no longer exists, such as a local "
+        "variable of a function that has returned";
   } else if (number == SIGSEGV || number == SIGBUS) {
     what = absl::StrFormat("used memory that it does not have, at address %#x. %s", address,
                            kMayBeMemoryError);

@@ -53,7 +53,8 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes,
                                all)},
       .step = absl::StrFormat(
           "The loop that makes the calls of n%d below, and the wait in it.%s", busiest,
-          is_server ? ""
+          is_server ? " If the calls bring ever new entries, look for the loop that asks for them. "
+                      "It may be in a clerk, such as the loop of its signs of life."
                     : " For a client, this is a loop of its clerk, or one that uses the clerk, as "
                       "the Acquire() of a lock does."),
       .servers = {busiest}};

@@ -209,7 +209,8 @@ std::string Capitalized(std::string text) {
 bool BlameRaft(const ShardScene& scene, Party party, sim::Diagnosis& diagnosis) {
   const RaftHealth health = scene.HealthOf(party);
   if (!health.has_majority || !health.blocked) return false;
-  diagnosis.seen.push_back(absl::StrCat("The Raft of ", NameOf(party), " makes no progress."));
+  diagnosis.seen.push_back(
+      absl::StrCat("In ", NameOf(party), ", no new entry gets through Raft to the service."));
   diagnosis.seen.insert(diagnosis.seen.end(), health.blocked->seen.begin(),
                         health.blocked->seen.end());
   diagnosis.step = health.blocked->step;

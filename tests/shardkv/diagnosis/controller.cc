@@ -130,7 +130,10 @@ void SayLastAnswer(const ShardScene& scene, sim::Diagnosis& diagnosis) {
 }
 
 sim::Diagnosis BlameDivision(const ShardScene& scene) {
-  const sim::Diagnosis division{.step = "the division of the shards after a Join or Leave"};
+  const sim::Diagnosis division{
+      .step =
+          "the division of the shards after a Join or Leave; or a later step in the execution "
+          "of that request"};
   if (scene.configs.empty()) return division;
   const auto& [number, newest] = *scene.configs.rbegin();
   const auto before = scene.configs.find(number - 1);

@@ -69,6 +69,9 @@ class TransactionChain {
     Blame(
         "the coordinator's decision on the votes, and the entry that records it: attempts end, "
         "but the transaction does not; or the making of a group's vote, and of the request for it");
+    if (std::ranges::none_of(talks, &Talk::says_locked)) return;
+    Say("Some attempts find a key that is still locked.");
+    out_.step += "; or the end of each attempt: the coordinator must tell the groups its decision";
   }
 
   // `is_silent`: the group with the locked key does not ask for any decision.
