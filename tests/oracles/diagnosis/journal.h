@@ -214,10 +214,10 @@ class Journal {
   // The answers of GetState(), Start(), TransferLeadership(), and of a change of the members.
   void Says(NodeId node, int64_t term, bool leads, Nanos now);
   void Started(NodeId node, const raft::StartReply& reply, Nanos now);
-  // StartRead() has returned true. `term` is the server's term before that call.
-  void BeganRead(NodeId node, int64_t term, Nanos now);
   void Transferred(NodeId node, const Transfer& transfer);
   void Changed(NodeId node, const raft::StartReply& reply, Nanos now);
+  // StartRead() has returned true. `term` is the server's term before that call.
+  void BeganRead(NodeId node, int64_t term, Nanos now);
 
   const Life& operator[](NodeId node) const { return lives_[node]; }
   const std::deque<Round>& rounds() const { return rounds_; }  // the last ones, oldest first
