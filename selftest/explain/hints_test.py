@@ -5,6 +5,7 @@
   hints_test.py RAFTLAB_STAFF
 
 In each of these runs, the failure shows in a correct function, and the mistake is in another one.
+The table of the servers must not contradict the rest of a report.
 """
 
 import json
@@ -22,12 +23,21 @@ def hint_of(report):
     return " ".join(found[1].split()) if found else ""
 
 
+def contradicts_itself(report):
+    return "\n  no leader in " in report and re.search(r"^    n\d+ +connected +leader ", report, re.MULTILINE) is not None
+
+
+def is_right(bug):
+    report = bug["result"]["witness"]["report"]
+    return bug["message"] and bug["message"] in hint_of(report) and not contradicts_itself(report)
+
+
 def main():
     with tempfile.TemporaryDirectory() as out:
         subprocess.run([sys.argv[1], "mutants", "--zoo", ZOO, "--quick", "--sample", "all", "--out", out], check=True)
         bugs = json.loads(pathlib.Path(out, "mutants.json").read_text())["mutants"]
     assert len(bugs) == len(list(ZOO.glob("*/known_bugs/*.bug"))) > 0
-    wrong = [bug for bug in bugs if not bug["message"] or bug["message"] not in hint_of(bug["result"]["witness"]["report"])]
+    wrong = [bug for bug in bugs if not is_right(bug)]
     for bug in wrong:
         print(f"{bug['name']}: wanted \"{bug['message']}\" in:\n{bug['result']['witness']['report']}")
     return 1 if wrong else 0

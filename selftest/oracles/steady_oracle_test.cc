@@ -184,7 +184,7 @@ TEST(SteadyOracle, ASuccessorHasTheWholeLog) {
               }),
               IsEmpty());
   EXPECT_THAT(SteadyVerdict([&](OracleScript& run) { transfer(run, 1); }),
-              HasSubstr("has received its log only through index 1"));
+              HasSubstr("have brought the successor only to index 1"));
 }
 
 }  // namespace

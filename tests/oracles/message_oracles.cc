@@ -20,9 +20,6 @@ using sim::NodeId;
 // long for a new leader.
 constexpr absl::Duration kLongestBelief = raft_rules::kNewestTerm.time(1);
 
-// Reports do not call a server the leader if it has shown no sign of it for this long.
-constexpr sim::Nanos kLongestSilence = 2'000'000'000;
-
 // At most this many AppendEntries and reply terms are kept while their messages travel.
 constexpr size_t kMostSent = 256;
 
@@ -361,6 +358,7 @@ void MessageOracles::Says(NodeId node, int64_t term, bool leads) {
   recorder_.Says(node, term, leads);
   servers_[node].led_at = leads ? std::optional(world_.now()) : std::nullopt;
   if (leads) own_calls_.CheckHeartbeats(node, term);
+  if (!leads && other_ != nullptr) other_->SaysItFollows(node);
 }
 
 void MessageOracles::Applied(NodeId node, const raft::ApplyMsg& msg) {

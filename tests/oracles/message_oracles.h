@@ -60,6 +60,9 @@ namespace diagnosis {
 struct Scene;
 }  // namespace diagnosis
 
+// Reports do not call a server the leader if it has shown no sign of it for this long.
+inline constexpr sim::Nanos kLongestSilence = 2'000'000'000;
+
 // The state of a server, as its messages show it.
 struct Standing {
   int64_t term = 0;
@@ -81,6 +84,7 @@ class OtherRules {
   virtual void CheckElected(int64_t term, sim::NodeId node) = 0;
   virtual Standing StandingOf(sim::NodeId node, int64_t seen) const = 0;
   virtual void TookCommand(sim::NodeId /*node*/, int64_t /*index*/) {}
+  virtual void SaysItFollows(sim::NodeId /*node*/) {}
   // The step that has caused the failure, if the messages show it. Without a failure, the first step
   // that does not happen. `applied` has the last index of each server.
   virtual std::optional<sim::Diagnosis> Diagnose(const diagnosis::Scene& /*scene*/,

@@ -205,10 +205,11 @@ void SteadyOracle::TimeoutNowLeft(const Call& call, Moment now) {
   FailForMessage(
       raft_rules::kTransferLogFirst, {},
       absl::StrFormat(
-          "n%d sent n%d a TimeoutNow in term %d at %.3f s, but the successor has received "
-          "its log only through index %d, and Start() had returned index %d. A leader first "
+          "n%d sent n%d a TimeoutNow in term %d at %.3f s, and Start() had returned index %d. "
+          "But the requests of this term have brought the successor only to index %d. A leader "
+          "first "
           "brings its successor's log up to date (section 3.10 of the dissertation)",
-          call.from, call.to, term, Seconds(now), has, last.index));
+          call.from, call.to, term, Seconds(now), last.index, has));
 }
 
 }  // namespace tests

@@ -74,6 +74,8 @@ void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
   situations_.AcceptLeft(call, message);
   told_through_ = std::max(told_through_, message.chosen_through);
   Campaign& campaign = Use(call.from, message.ballot, now);
+  campaign.led_at = now.at;
+  campaign.life = world_.incarnation(call.from);
   if (!message.commands.empty() && campaign.promises.size() + 1 < majority()) {
     FailForMessage(
         paxos_rules::kPromisesFirst, {campaign.began},
@@ -387,6 +389,15 @@ std::optional<sim::Diagnosis> MultiPaxosOracle::Diagnose(const diagnosis::Scene&
   return FindBlockedLog(view, log, failure == nullptr ? nullptr : failure->rule);
 }
 
+const char* MultiPaxosOracle::RoleIn(const Campaign& campaign) const {
+  if (!campaign.led_at.has_value()) return "candidate";
+  const auto denied = denied_.find(campaign.proposer);
+  const bool leads = campaign.life == world_.incarnation(campaign.proposer) &&
+                     world_.now() - *campaign.led_at < kLongestSilence &&
+                     (denied == denied_.end() || denied->second < *campaign.led_at);
+  return leads ? "leader" : "was leader";
+}
+
 Standing MultiPaxosOracle::StandingOf(NodeId node, int64_t seen) const {
   Standing standing{.term = seen};
   const std::map<Ballot, Moment>& asked = acceptors_[node].asked;
@@ -394,7 +405,7 @@ Standing MultiPaxosOracle::StandingOf(NodeId node, int64_t seen) const {
   for (const auto& [ballot, campaign] : campaigns_) {
     if (campaign.proposer != node || ballot < highest) continue;
     highest = ballot;
-    standing.role = campaign.promises.size() + 1 < majority() ? "candidate" : "leader";
+    standing.role = RoleIn(campaign);
   }
   standing.ballot = highest == Ballot{} ? "-" : Shown(highest);
   if (servers_.count == 1) standing.role = "unknown";  // no message shows it

@@ -47,6 +47,7 @@ class MultiPaxosOracle : public OtherRules {
   void Applied(sim::NodeId node, const raft::ApplyMsg& msg) override;
   void CheckElected(int64_t term, sim::NodeId node) override;
   void TookCommand(sim::NodeId node, int64_t index) override;
+  void SaysItFollows(sim::NodeId node) override { denied_[node] = world_.now(); }
   Standing StandingOf(sim::NodeId node, int64_t seen) const override;
   std::optional<sim::Diagnosis> Diagnose(const diagnosis::Scene& scene,
                                          const std::vector<int64_t>& applied,
@@ -75,8 +76,10 @@ class MultiPaxosOracle : public OtherRules {
   struct Campaign {
     sim::NodeId proposer = -1;
     Moment began;
-    sim::Nanos won_at = 0;  // it had promises of a majority from then on
-    int64_t first = 0;      // phase 1 is for the slots from here on
+    sim::Nanos won_at = 0;             // it had promises of a majority from then on
+    std::optional<sim::Nanos> led_at;  // its last Accept has left
+    int life = 0;                      // of the proposer at that time
+    int64_t first = 0;                 // phase 1 is for the slots from here on
     std::map<sim::NodeId, paxos::PrepareLogReply> promises;  // of others, which have arrived
     std::map<int64_t, paxos::Command> commands;              // proposed, by slot
     std::map<int64_t, std::set<sim::NodeId>> acceptors;      // that may have accepted
@@ -129,6 +132,8 @@ class MultiPaxosOracle : public OtherRules {
   // acceptor needs no message.
   static size_t CountAcceptors(const Campaign& campaign, int64_t slot);
 
+  // The role of the campaign's proposer, for the table of a report.
+  const char* RoleIn(const Campaign& campaign) const;
   // A leader has told it, or the server has led and counted itself.
   bool MayKnowAsChosen(sim::NodeId node, int64_t slot) const;
 
@@ -150,6 +155,7 @@ class MultiPaxosOracle : public OtherRules {
   // For reports. A failed run is repeated verbosely, so a quiet run keeps no transcript.
   paxos_diagnosis::Transcript transcript_{/*most_calls=*/1'000};
   std::map<sim::NodeId, paxos_diagnosis::Claims> claims_;
+  std::map<sim::NodeId, sim::Nanos> denied_;  // when a server last said that it does not lead
   int64_t last_slot_ = 0;  // of the last check of a proposal or an applied command
 };
 

@@ -80,7 +80,10 @@ class PaxosOracle {
   // REQUIRES: called for every save.
   void Saved(sim::NodeId node) { saves_.Saved(node, Now()); }
   // Start() is about to be called with this value.
-  void Given(int64_t slot, const std::string& value) { slots_[slot].given.insert(value); }
+  void Given(int64_t slot, const std::string& value) {
+    slots_[slot].given.insert(value);
+    last_slot_ = slot;
+  }
   // Min() of the server has returned this slot.
   void Keeps(sim::NodeId node, int64_t min);
   // REQUIRES: called for every decision that a service receives.
@@ -200,7 +203,7 @@ class PaxosOracle {
   std::map<int64_t, Slot> slots_;
   std::map<sim::NodeId, Kept> kept_;
   std::map<uint64_t, Request> requests_;  // by call id
-  int64_t last_slot_ = 0;                 // of the last message
+  int64_t last_slot_ = 0;                 // of the last message or Start()
 };
 
 }  // namespace tests

@@ -112,10 +112,10 @@ Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members&
 Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
   const Life& life = scene.journal[leader];
   Diagnosis found{
-      .seen = {StrFormat("The leader n%d has refused the change %d times in a row, since %s.",
+      .seen = {StrFormat("The leader n%d has refused the last %d requests for a change, since %s.",
                          leader, life.refused_changes.times, At(life.refused_changes.first)),
                StrFormat("It has committed index %d%s, and no change is under way.",
-                         life.office.commit.value(),
+                         std::max(life.office.commit.value(), life.applied.value()),
                          life.office.first_own > 0 && life.applied.value() >= life.office.first_own
                              ? ", with an entry of its own term"
                              : "")},

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "absl/strings/str_format.h"
+#include "sim/rules.h"
 #include "tests/paxos/diagnosis/log_diagnosis.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/rules.h"
@@ -254,13 +255,38 @@ Found BlameForgottenSlot(const View& view) {
       .servers = {promise->to}};
 }
 
+int64_t ForgottenInRequest(const SeenCall& call) {
+  return Peek<paxos::AcceptLogArgs>(call.args).forgotten.through;
+}
+
+int64_t ForgottenInReply(const SeenCall& call) {
+  return Peek<paxos::PrepareLogReply>(call.reply).forgotten.through;
+}
+
 bool MayHaveSentSnapshot(const View& view) {
   const auto has_snapshot = [](const auto& entry) {
-    const SeenCall& call = entry.second;
-    return Peek<paxos::AcceptLogArgs>(call.args).forgotten.through > 0 ||
-           Peek<paxos::PrepareLogReply>(call.reply).forgotten.through > 0;
+    return ForgottenInRequest(entry.second) > 0 || ForgottenInReply(entry.second) > 0;
   };
   return !view.transcript.Covers(0) || std::ranges::any_of(view.transcript.calls(), has_snapshot);
+}
+
+// A server has crashed. Returns a diagnosis if it has received a snapshot a moment ago.
+Found BlameFreshSnapshot(const View& view, NodeId node) {
+  constexpr Nanos kMoment = 1'000'000;
+  const auto is_fresh = [&](std::optional<Nanos> at) { return at >= view.now - kMoment; };
+  for (const auto& [id, call] : view.transcript.calls()) {
+    int64_t through = 0;
+    if (call.to == node && is_fresh(call.arrived)) through = ForgottenInRequest(call);
+    if (call.from == node && is_fresh(call.returned)) through = ForgottenInReply(call);
+    if (through <= 0) continue;
+    return Diagnosis{
+        .seen = {StrFormat("Just before, n%d received a snapshot through slot %d.", node, through)},
+        .step =
+            "The place of the crash. If it is correct, look at the installation of a received "
+            "snapshot: it must set each value that this place reads.",
+        .servers = {node}};
+  }
+  return std::nullopt;
 }
 
 Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
@@ -301,6 +327,8 @@ Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeI
 Found FindLogStep(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
                   int64_t slot) {
   if (rule == nullptr) return std::nullopt;
+  if (Is(rule, sim::run_rules::kNoCrash) && node.has_value())
+    return BlameFreshSnapshot(view, *node);
   if (Is(rule, paxos_rules::kPromiseNames)) {
     if (Found found = BlameForgottenSlot(view)) return found;
   }
