@@ -137,8 +137,10 @@ ClerkBlock ClerkWatch::FindAtHelper(sim::NodeId server, const Calls& calls, sim:
             .sentence = absl::StrFormat("The clerk keeps calling. At %s, %s",
                                         shown::Time(calls.answered_at), answer)};
   }
-  if (!SaysOk(calls.answer) || calls.repeats < kManyRepeats)
-    return {.sentence = "The clerk is still at work: " + answer};
+  if (!SaysOk(calls.answer) || calls.repeats < kManyRepeats) {
+    return {.server = SaysOk(calls.answer) ? sim::kJudge : server,
+            .sentence = "The clerk is still at work: " + answer};
+  }
   return {.step = ClerkBlock::Step::kIgnoresAnswer,
           .server = server,
           .sentence =

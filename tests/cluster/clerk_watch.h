@@ -37,6 +37,9 @@ struct ClerkBlock {
     return step != Step::kUnknown && step != Step::kNoAnswer && step != Step::kRefusal;
   }
 
+  // `server` answers in a form of the student's own, which the judge cannot read as a yes or a no.
+  bool is_unreadable() const { return step == Step::kUnknown && server != sim::kJudge; }
+
   Step step = Step::kUnknown;
   sim::NodeId server = sim::kJudge;  // none
   sim::Nanos since = 0;              // kNoAnswer, kRefusal: the arrival of the request

@@ -77,6 +77,10 @@ sim::Diagnosis DiagnoseLateAnswer(const KvTrail& trail, const KvOperation& late,
   sim::Diagnosis diagnosis{.seen = {block.sentence + "."}};
   switch (block.step) {
     case ClerkBlock::Step::kUnknown:
+      if (!block.is_unreadable()) break;
+      diagnosis.servers = {block.server};
+      FollowServer(trail, late, block.server, leader == block.server, &diagnosis);
+      diagnosis.step += ". If this answer is a yes, look at the clerk's check of a reply";
       break;
     case ClerkBlock::Step::kNoCall:
       diagnosis.step = "the clerk, before its first call";

@@ -22,12 +22,13 @@ void ElectionOracle::Asked(NodeId voter, NodeId candidate, int64_t term, Moment 
 }
 
 // votedFor is persistent state, saved before a vote leaves. The server decides for a candidate only
-// after the candidate's first request, so the save must come after that request, too.
+// after the candidate's first request, so the save must come after that request, too. But a candidate
+// has voted for itself before it asks.
 Moment ElectionOracle::Granted(NodeId voter, NodeId candidate, int64_t term, Moment now) {
   CheckVotesOnce(term, voter, candidate, now);
   const auto asked = asked_at_.find({voter, term, candidate});
   SIM_CHECK(asked != asked_at_.end(), "a server sent a vote without a request");
-  if (!saves_.NothingSince(voter, asked->second.event)) return asked->second;
+  if (voter == candidate || !saves_.NothingSince(voter, asked->second.event)) return asked->second;
   FailForMessage(
       raft_rules::kSaveVote, {asked->second},
       absl::StrFormat(

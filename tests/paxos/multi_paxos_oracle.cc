@@ -226,7 +226,8 @@ void MultiPaxosOracle::CheckYes(const Call& call, const Request& request, const 
                         "before. From then on it refuses all lower ballots (section 2.2)",
                         call.to, Shown(ballot), call.from, Shown(request.promised)));
   }
-  if (!saves_.NothingSince(call.to, asked.event)) return;
+  // A server may save its own promise or proposal before it sends the request.
+  if (call.from == call.to || !saves_.NothingSince(call.to, asked.event)) return;
   FailForMessage(
       paxos_rules::kSaveFirst, {asked},
       absl::StrFormat("n%d said yes to n%d, which has ballot %s, and has saved nothing since it "

@@ -314,8 +314,9 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
   SeenAcceptor& acceptor = slot.acceptors[call.to];
   const std::string yes = absl::StrFormat("n%d promised ballot %s to n%d for slot %d", call.to,
                                           Shown(args.ballot), call.from, args.slot);
-  // Messages of the students' own may have told the acceptor of this ballot at any time.
-  const Moment asked = own_methods_.empty() ? acceptor.asked.at(args.ballot) : Moment{};
+  // The acceptor may know this ballot from its own proposer, or from messages of the students' own.
+  const bool knew_it = call.from == call.to || !own_methods_.empty();
+  const Moment asked = knew_it ? Moment{} : acceptor.asked.at(args.ballot);
   CheckYes(call.to, acceptor, request.mapped(), args.ballot, asked, yes);
   const Ballot& named = reply.accepted.ballot;
   const Ballot& accepted = request.mapped().accepted;
@@ -363,7 +364,9 @@ void PaxosOracle::AcceptAnswered(const Call& call, Moment now) {
     acceptor.refused.emplace(ballot, now);
     return;
   }
-  CheckYes(call.to, acceptor, request.mapped(), ballot, acceptor.offered.at(ballot),
+  // A proposer may accept and save its own proposal before it sends it.
+  const Moment asked = call.from == call.to ? Moment{} : acceptor.offered.at(ballot);
+  CheckYes(call.to, acceptor, request.mapped(), ballot, asked,
            absl::StrFormat("n%d accepted %s from n%d with ballot %s for slot %d", call.to,
                            ShownValue(value), call.from, Shown(ballot), args.slot));
   acceptor.promised.emplace(ballot, now);

@@ -37,8 +37,7 @@ std::string CellsOf(const Standing& standing, int servers) {
 }
 
 // The machine with the most calls, if it has made very many.
-diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes,
-                                   const Servers& servers) {
+diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
   constexpr int64_t kManyCalls = 10'000;
   int64_t all = 0;
   sim::NodeId busiest = 0;
@@ -47,14 +46,15 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes,
     if (network.sent(node) > network.sent(busiest)) busiest = node;
   }
   if (network.sent(busiest) < kManyCalls) return std::nullopt;
-  const bool is_server = busiest >= servers.first && busiest < servers.end();
+  const bool is_server = network.received(busiest) > 0;  // perhaps of another cluster
   return sim::Diagnosis{
       .seen = {absl::StrFormat("n%d has made %d of all %d calls.", busiest, network.sent(busiest),
                                all)},
       .step = absl::StrFormat(
           "The loop that makes the calls of n%d below, and the wait in it.%s", busiest,
           is_server ? " If the calls bring ever new entries, look for the loop that asks for them. "
-                      "It may be in a clerk, such as the loop of its signs of life."
+                      "It may be in a handler that proposes its request again. Or it is in a "
+                      "clerk, such as the loop of its signs of life."
                     : " For a client, this is a loop of its clerk, or one that uses the clerk, as "
                       "the Acquire() of a lock does."),
       .servers = {busiest}};
@@ -135,7 +135,7 @@ std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
   if (found.has_value() || failure.rule != &sim::run_rules::kRealTime) {
     return found;
   }
-  return FindBusiestCaller(network(), world().node_count(), servers_);
+  return FindBusiestCaller(network(), world().node_count());
 }
 
 }  // namespace tests

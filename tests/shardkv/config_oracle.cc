@@ -128,12 +128,21 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
     Compare(config, "a Query");
     if (number == 0) continue;
     const Config& before = configs[number - 1];
-    const bool can_be_a_move = config.groups == before.groups && CountMoves(before, config) <= 1;
-    if (can_be_a_move) continue;
-    if (auto wrong = FindWrongMoves(before, config)) {
-      sim::Fail(FindImbalance(config) ? shardkv_rules::kBalance : shardkv_rules::kFewestMoves,
-                *std::move(wrong));
+    const bool has_same_groups = config.groups == before.groups;
+    if (has_same_groups && CountMoves(before, config) <= 1) continue;  // perhaps a Move
+    std::optional<std::string> wrong = FindWrongMoves(before, config);
+    if (!wrong.has_value()) continue;
+    sim::Failure failure = sim::FailureOf(
+        FindImbalance(config) ? shardkv_rules::kBalance : shardkv_rules::kFewestMoves,
+        *std::move(wrong));
+    failure.diagnosis.step = "The division of the shards after a Join or Leave.";
+    if (has_same_groups) {
+      failure.diagnosis.seen = {"The groups have not changed, so the call may have been a Move."};
+      failure.diagnosis.step =
+          "The execution of a Move: it moves only its own shard, and does not divide the shards "
+          "anew. Then the division after a Join or Leave.";
     }
+    sim::Fail(std::move(failure));
   }
   if (known_.empty() || known_.rbegin()->first < static_cast<int64_t>(configs.size())) return;
   const Known& beyond = known_.rbegin()->second;

@@ -118,11 +118,12 @@ const ShardJournal::Exchange* ShardScene::AnswerTo(const ClientWork& work) const
 }
 
 std::vector<Talk> ShardScene::TalksOf(const ShardJournal::Exchanges& calls) const {
-  std::map<std::tuple<Party, Party, std::string, std::optional<int64_t>>, Talk> by_subject;
+  std::map<std::tuple<Party, Party, std::string, std::string, std::optional<int64_t>>, Talk>
+      by_subject;
   for (const ShardJournal::Exchange* exchange : calls) {
     const labrpc::Call& call = exchange->call;
-    by_subject[{exchange->from, exchange->to, call.method, ShardIn(call.args)}].calls.push_back(
-        exchange);
+    by_subject[{exchange->from, exchange->to, call.method, VerbOf(call.args), ShardIn(call.args)}]
+        .calls.push_back(exchange);
   }
   std::vector<Talk> talks;
   for (auto& [subject, talk] : by_subject) {

@@ -42,7 +42,8 @@ struct ClientWork {
   bool is_open() const { return returned == sim::kNever; }
 };
 
-// The calls of one method from one party to another one. Each shard has its own talk.
+// The calls of one method from one party to another one. Each shard and each VerbOf() has its
+// own talk.
 struct Talk {
   ShardJournal::Exchanges calls;
   const ShardJournal::Exchange* answer = nullptr;  // the most telling one of the last answers

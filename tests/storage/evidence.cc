@@ -158,7 +158,9 @@ void FailForRefusal(const Evidence& evidence, const std::string& error) {
   if (const std::string other = StepOfInterruption(evidence); !other.empty()) {
     step += ". If that error is right, look at " + other;
   } else {
-    step += ". If that error is right, look at the bytes that Flush() writes, and at their place";
+    step +=
+        ". If that error is right, look at the bytes that Flush() writes, and at their place. "
+        "Then at each step that removes, cuts or renames a file";
   }
   FailWithEvidence(std::move(failure), evidence);
 }

@@ -181,8 +181,8 @@ Found FindBlockedProposer(const View& view, const SlotView& slot, NodeId propose
   }
   if (Found found = FindStaleBallot(view, exchanges, proposer)) return found;
   if (Found found = FindNarrowPrepare(view, attempts)) return found;
-  if (Found found = FindUnusedPromises(view, attempts)) return found;
   if (Found found = FindUnusedAccepts(view, attempts)) return found;
+  if (Found found = FindUnusedPromises(view, attempts)) return found;
   if (Found found = FindStoppedProposer(view, attempts.back())) return found;
   return FindDuel(view, exchanges);
 }

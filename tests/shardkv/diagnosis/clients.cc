@@ -87,7 +87,7 @@ class ClientChain {
     }
     // A clerk that coordinates gets many a kOk before it may return.
     if (late_.is_transaction && block_.step == ClerkBlock::Step::kIgnoresAnswer)
-      block_.step = ClerkBlock::Step::kUnknown;
+      block_ = {.sentence = block_.sentence};
     Say(owner && block_.step == ClerkBlock::Step::kRefusal ? scene_.Describe(*owner)
                                                            : block_.sentence + ".");
     if (block_.is_of_clerk()) return Blame(StepOfClerk(block_, "the clerk"));
@@ -120,7 +120,9 @@ class ClientChain {
     }
     if (owners_.empty()) return Blame("the controller's division: no group has the key's shard");
     Say("In the last 5 s, the clerk has not called the owner.");
-    return Blame("the clerk's choice of the group: it does not use the controller's answer");
+    return Blame(
+        "the clerk's steps from the controller's answer to its call of the owner: its choice of "
+        "the group, and its making of the request");
   }
 
   // ---- A group with too much work. ----
@@ -161,7 +163,7 @@ class ClientChain {
     if (is_of_replica || block_.step == ClerkBlock::Step::kNoAnswer) {
       return BlameRequest(scene_, group, block_, out_);
     }
-    if (block_.step != ClerkBlock::Step::kRefusal) return;
+    if (block_.step != ClerkBlock::Step::kRefusal && !block_.is_unreadable()) return;
     // While a group is down, the others may stay behind, and must still serve their shards.
     const bool all_are_up = std::ranges::all_of(
         scene_.health, [](const auto& party) { return party.second.has_majority; });
@@ -179,7 +181,11 @@ class ClientChain {
             : "",
         "the check whether the group serves the shard, and the state that adopting "
         "a configuration gives to the shard",
-        has_snapshot ? "; or the state in the snapshot" : ""));
+        has_snapshot ? "; or the state in the snapshot" : "",
+        block_.is_unreadable()
+            ? ". If the answer is not about the shard, look at the way of a result from the "
+              "applied entry to the clerk"
+            : ""));
   }
 
   const ShardScene& scene_;

@@ -127,6 +127,23 @@ std::vector<std::string> EnumValuesIn(const std::string& text) {
   return values;
 }
 
+// Deep values belong to the data that a message carries. They count only if there are no others,
+// because a design may wrap each command in further structs.
+std::vector<std::string> OuterEnumValuesIn(const std::string& text) {
+  constexpr int kDeepest = 4;
+  std::vector<std::string> values;
+  for (int most = 2; most <= kDeepest && values.empty(); ++most) {
+    std::string outer;
+    int depth = 0;
+    for (const char c : text) {
+      depth += static_cast<int>(c == '{') - static_cast<int>(c == '}');
+      if (depth <= most) outer += c;
+    }
+    values = EnumValuesIn(outer);
+  }
+  return values;
+}
+
 }  // namespace
 
 std::optional<shardkv::Config> ConfigIn(std::string_view bytes) {
@@ -164,15 +181,16 @@ std::string ShowMessage(std::string_view bytes) {
 
 std::string KindOfMessage(std::string_view bytes) {
   const std::string text = Shortener(Described(bytes), false).ReadItem().text;
-  std::string outer;  // deeper values belong to the data that the message carries
-  int depth = 0;
-  for (const char c : text) {
-    depth += (c == '{') - (c == '}');
-    if (depth <= 2) outer += c;
-  }
-  std::vector<std::string> values = EnumValuesIn(outer);
+  std::vector<std::string> values = OuterEnumValuesIn(text);
   if (values.size() > 2) values.resize(2);
   return ShowText(values.empty() ? text.substr(0, text.find('{')) : absl::StrJoin(values, " "), 40);
+}
+
+std::string VerbOf(std::string_view request) {
+  const std::vector<std::string> values = OuterEnumValuesIn(Described(request));
+  if (values.empty()) return "";
+  const bool is_operation = values[0] == "kGet" || values[0] == "kPut" || values[0] == "kAppend";
+  return is_operation ? "" : values[0];
 }
 
 }  // namespace tests

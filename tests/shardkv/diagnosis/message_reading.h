@@ -29,6 +29,9 @@ bool HasValueLike(std::string_view bytes, std::string_view part);
 std::string ShowMessage(std::string_view bytes);
 // The names of its first two enum values, such as "kKey kPut", or else the name of its type.
 std::string KindOfMessage(std::string_view bytes);
+// The enum value that says what a request asks for, such as "kPrepare". Some designs have one method
+// for all requests. Empty if there is no such value, or if it is the kind of a client's operation.
+std::string VerbOf(std::string_view request);
 
 }  // namespace tests
 

@@ -156,12 +156,21 @@ class MoveChain {
                                });
   }
 
+  bool HasLocks() const { return std::ranges::any_of(scene_.work, &ClientWork::is_transaction); }
+
+  std::string StepOfRefusal(const Talk& talk) const {
+    return absl::StrCat(
+        "the handler of ", talk.method(), " in ", NameOf(talk.last().to),
+        ", and the state of the shard that it looks at; or the adoption of the configuration, "
+        "which sets that state",
+        HasLocks() ? "; or the end of a transaction, which must let a waiting shard go" : "");
+  }
+
   std::string StepOfAdoption() const {
-    const bool has_locks = std::ranges::any_of(scene_.work, &ClientWork::is_transaction);
     return absl::StrCat(
         "the execution of the entry with the configuration: the conditions on which the group "
         "adopts it",
-        has_locks ? "; new transactions must not keep the group waiting for ever" : "");
+        HasLocks() ? "; new transactions must not keep the group waiting for ever" : "");
   }
 
   void FollowPoll(Party group, const Talk& poll) {
@@ -222,9 +231,7 @@ class MoveChain {
     }
     if (BlameIdleLeader(called)) return;
     Say(scene_.DescribeLog(called, scene_.BeginOf(move.number)));
-    std::string step = absl::StrCat("the handler of ", talk.method(), " in ", NameOf(called),
-                                    ", and the state of the shard that it looks at; or the "
-                                    "adoption of the configuration, which sets that state");
+    std::string step = StepOfRefusal(talk);
     if (scene_.NumberOf(called) > move.number) {
       step += "; or the condition on which the group went on to a later configuration";
     }
@@ -255,10 +262,11 @@ class MoveChain {
       return Blame("the loop that moves shards: its check whether this server leads");
     }
     if (repeats) {
-      return Blame(absl::StrCat(talk.agrees() ? "" : "the handler of " + talk.method() + "; or ",
-                                "the entry in which ", NameOf(caller), " records the answer to ",
-                                talk.method(), ": its proposal after the call, and its execution",
-                                or_snapshot));
+      const std::string if_refused =
+          absl::StrCat("if this answer is a no, ", StepOfRefusal(talk), ". Otherwise ");
+      return Blame(absl::StrCat(talk.agrees() ? "" : if_refused, "the entry in which ",
+                                NameOf(caller), " records the answer to ", talk.method(),
+                                ": its proposal after the call, and its execution", or_snapshot));
     }
     const bool has_no_entry = scene_.journal.EntriesOf(talk.last().to, since).empty();
     if (has_no_entry && scene_.NumberOf(caller) > move.number) {

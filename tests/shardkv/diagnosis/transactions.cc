@@ -96,7 +96,7 @@ class TransactionChain {
           "keeps for it");
       return;
     }
-    Say("A key stays locked, although no transaction on these keys gets through.");
+    Say("The group still calls a key locked, and no transaction on these keys gets through.");
     Say(rival == nullptr ? "No other transaction has named one of these keys."
                          : absl::StrCat("The last other one with such a key is ", rival->name,
                                         ", which ", FateOf(*rival), "."));
