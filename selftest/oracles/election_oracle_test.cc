@@ -46,13 +46,12 @@ TEST(ElectionOracle, OneVoteATerm) {
 }
 
 TEST(ElectionOracle, ACandidateHasVotedForItself) {
-  EXPECT_THAT(
-      Verdict([](OracleScript& run) {
-        run.Save(0);
-        run.AskVote(0, 1, 1);
-        run.Elect(2, 1, {0});
-      }),
-      AllOf(StartsWith("safety: n0 voted twice in term 1"), HasSubstr("a vote for its sender")));
+  EXPECT_THAT(Verdict([](OracleScript& run) {
+                run.Save(0);
+                run.AskVote(0, 1, 1);
+                run.Elect(2, 1, {0});
+              }),
+              StartsWith("safety: n0 voted twice in term 1"));
 }
 
 TEST(ElectionOracle, AVoteIsSaved) {

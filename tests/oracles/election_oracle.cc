@@ -48,14 +48,11 @@ void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate
       restarted ? raft_rules::kSaveVote : raft_rules::kOneVote, {first.at},
       absl::StrFormat(
           "n%d voted twice in term %d: for n%d at %.3f s, and %snow, at %.3f s, for n%d. Each "
-          "server votes for at most one candidate in a given term (section 5.2)%s%s",
+          "server votes for at most one candidate in a given term (section 5.2)%s",
           voter, term, first.candidate, Seconds(first.at), restarted ? "after a restart " : "",
           Seconds(now), candidate,
           restarted ? "; votedFor is persistent state, saved before the reply leaves (Figure 2)"
-                    : "; votedFor is reset only in a new term",
-          voter == candidate || voter == first.candidate
-              ? ". A request for votes counts as a vote for its sender"
-              : ""));
+                    : "; votedFor is reset only in a new term"));
 }
 
 bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
