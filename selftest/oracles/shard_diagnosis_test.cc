@@ -220,7 +220,7 @@ TEST_F(ShardDiagnosis, AClerkAsksTheWrongGroup) {
   Refuse(kOld);
   EXPECT_THAT(Late(), HasSubstr("it must ask the controller"));
   Call(kClient, kControl, "Query", Question{-1}, Answer{true, kSecondConfig});
-  EXPECT_THAT(Late(), HasSubstr("the owner: its choice of the group"));
+  EXPECT_THAT(Late(), HasSubstr("STEP the clerk's steps from the controller's answer"));
 }
 
 TEST_F(ShardDiagnosis, ATransactionIsNeverPreparedOrNeverDecided) {

@@ -207,8 +207,7 @@ void SteadyOracle::TimeoutNowLeft(const Call& call, Moment now) {
       absl::StrFormat(
           "n%d sent n%d a TimeoutNow in term %d at %.3f s, and Start() had returned index %d. "
           "But the requests of this term have brought the successor only to index %d. A leader "
-          "first "
-          "brings its successor's log up to date (section 3.10 of the dissertation)",
+          "first brings its successor's log up to date (section 3.10 of the dissertation)",
           call.from, call.to, term, Seconds(now), last.index, has));
 }
 
