@@ -204,8 +204,13 @@ void LogBench::GoBackTo(const Moment& moment) {
 }
 
 const LogBench::Moment& LogBench::Riskiest(const Moments& moments) {
-  return *std::ranges::max_element(
-      moments, {}, [](const Moment& moment) { return moment.disk().Doubts().size(); });
+  // A second change of an unsynced sector adds no doubt, but an option.
+  return *std::ranges::max_element(moments, {}, [](const Moment& moment) {
+    const std::vector<SimulatedDisk::Doubt> doubts = moment.disk().Doubts();
+    int options = 0;
+    for (const SimulatedDisk::Doubt& doubt : doubts) options += doubt.options;
+    return std::pair(doubts.size(), options);
+  });
 }
 
 void LogBench::CutPowerAtRandom(const Moments& moments) {
