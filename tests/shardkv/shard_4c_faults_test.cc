@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/rules.h"
@@ -188,7 +189,27 @@ LAB_TEST(Shard4C, LateDecision, 2, "A group misses the decision, and the client 
   }
 }
 
-LAB_TEST(Shard4C, DoubleRequests, 2, "Each request of a client arrives twice") {
+// The copy of each request between the groups arrives first. So the sender hears only the answer to
+// a repeated request.
+void RunWithCopiesAhead(TransactionService& service, const Steps& steps) {
+  constexpr int kMostRounds = 10;
+  labrpc::Network& network = service.cluster.network();
+  GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
+  mail.Hold([](const labrpc::Call& call) { return !IsReply(call); });
+  service.transactions.Start(1, steps);
+  for (int round = 0; round < kMostRounds && !service.transactions.HasReturned(1); ++round) {
+    SleepMillis(5);
+    const std::vector<labrpc::Call> requests = mail.held();
+    for (const labrpc::Call& request : requests) network.Duplicate(request.id);
+    SleepMillis(10);
+    for (const labrpc::Call& request : requests) network.Release(request.id);
+  }
+  mail.StopHolding();
+  mail.Deliver();
+  service.transactions.AwaitClient(1, "all servers are up and connected");
+}
+
+LAB_TEST(Shard4C, DoubleRequests, 2, "Each request arrives twice") {
   TransactionService service(world,
                              {.groups = 2, .clients = 4, .controllers = 1, .max_raft_state = 1000});
   service.transactions.Run(0, service.Work({0, 1}));
@@ -208,6 +229,8 @@ LAB_TEST(Shard4C, DoubleRequests, 2, "Each request of a client arrives twice") {
   }
   network.Hold({});
   service.transactions.End(shardkv_rules::kTransactionsEnd, "all servers are up and connected");
+  RunWithCopiesAhead(service, service.Work({0, 1}));
+  RunWithCopiesAhead(service, {Get(service.keys[1]), Get(service.keys[0])});
   service.transactions.CheckAll(0);
 }
 
