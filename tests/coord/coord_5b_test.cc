@@ -117,13 +117,14 @@ LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {
 // Fails the run if the client's call was not refused.
 void CheckRefused(CoordCluster& cluster, int client, const coord::Operation& operation) {
   if (cluster.Do(client, operation).code == Code::kSessionEnded) return;
-  cluster.Fail(coord_rules::kToldOfEnd,
-               absl::StrFormat("client %d came back after its session had ended, and its call was "
-                               "carried out. A client must learn that its nodes are gone",
-                               client),
-               [&](const auto& run) {
-                 return coord_diagnosis::AnswerAfterEnd(run, cluster.LastPlace(client));
-               });
+  cluster.Fail(
+      coord_rules::kToldOfEnd,
+      absl::StrFormat("client %d came back after its session had ended, and its call did "
+                      "not return kSessionEnded. A client must learn that its nodes are gone",
+                      client),
+      [&](const auto& run) {
+        return coord_diagnosis::AnswerAfterEnd(run, cluster.LastPlace(client));
+      });
 }
 
 LAB_TEST(Coord5B, ComesBack, 12, "A client learns that its session has ended") {

@@ -122,7 +122,7 @@ std::optional<sim::Diagnosis> FindChangeOnTheWay(const KvTrail& trail,
   if (!lacks_numbers && !HasOtherKind(logged, input.kind) && absl::StrContains(command, key))
     return std::nullopt;
   return sim::Diagnosis{
-      .seen = {"The command does not have the request's kind, key and numbers."},
+      .seen = {"The command lacks the request's kind, its key, or one of its numbers."},
       .step = "the handler of PutAppend: the command that it builds from the request"};
 }
 

@@ -120,7 +120,7 @@ void ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
     Fail(raft_rules::kSnapshotOrder,
          absl::StrFormat(
              "n%d delivered a snapshot through index %d to its service, which has applied "
-             "index %d already: the service's state would go back in time (section 7)",
+             "index %d already: a snapshot must bring the service forward (section 7)",
              node, msg.index, server.last));
   }
   server.may_begin_anywhere = false;

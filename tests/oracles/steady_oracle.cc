@@ -157,7 +157,7 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
       raft_rules::kPreVoteFirst, {},
       absl::StrFormat(
           "n%d began term %d and asked for votes at %.3f s, but only %d of the %d %s, "
-          "itself included, had said that they would vote for it in that term. A server first "
+          "itself included, had given it a yes for that term that still counts. A server first "
           "asks with PreVote, and needs a yes of a majority. A yes counts only until the term "
           "changes or a leader is heard (section 9.6 of the dissertation)",
           candidate, term, Seconds(now), yes.present, yes.all, yes.noun));

@@ -24,15 +24,17 @@ std::string PaxosCells(const std::string& ballot, const std::string& accepted) {
 }
 
 // The middle of a server's row in the table of a report.
-std::string CellsOf(const Standing& standing, int servers) {
+std::string CellsOf(const Standing& standing, int servers, int64_t applied) {
   const Position& end = standing.log_end;
   if (!standing.ballot.empty()) {
     return PaxosCells(standing.ballot, end.index > 0 ? absl::StrCat("slot ", end.index) : "-");
   }
   const bool knows_commit = standing.most_commit.has_value() && servers > 1;
+  std::string log = end.index > 0 ? absl::StrCat(end.term, "/", end.index) : "-";
+  // The log has grown since the server's last message about it, as with a snapshot.
+  if (end.index > 0 && end.index < applied) log = absl::StrCat(">= ", applied);
   return RaftCells(standing.term > 0 || servers > 1 ? absl::StrCat(standing.term) : "-",
-                   standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-",
-                   end.index > 0 ? absl::StrCat(end.term, "/", end.index) : "-",
+                   standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-", log,
                    knows_commit ? absl::StrCat(*standing.most_commit) : "-");
 }
 
@@ -97,9 +99,10 @@ std::vector<std::string> Cluster::DescribeServers() const {
       continue;
     }
     const Standing standing = standing_of(server);
-    lines.push_back(absl::StrFormat("%-6s %-10s %-10s %s %8d%s", NameOf(server),
-                                    DescribeLinks(server), standing.role, CellsOf(standing, size()),
-                                    applies_.last_applied(NodeOf(server)), DescribeReach(server)));
+    const int64_t applied = applies_.last_applied(NodeOf(server));
+    lines.push_back(absl::StrFormat(
+        "%-6s %-10s %-10s %s %8d%s", NameOf(server), DescribeLinks(server), standing.role,
+        CellsOf(standing, size(), applied), applied, DescribeReach(server)));
   }
   return lines;
 }

@@ -169,7 +169,7 @@ LAB_TEST(Raft2B, ConcurrentStarts, 3, "Concurrent calls of Start") {
     if (StartsAtOnceAreCommitted(cluster)) return;
   }
   cluster.Fail(raft_rules::kLeaderStays,
-               "in none of 5 tries, on a good network, did one leader's term last "
+               "in none of 5 tries, on a good network, did the servers report the same term for "
                "long enough to commit 5 commands");
 }
 

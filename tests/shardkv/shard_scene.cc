@@ -94,6 +94,35 @@ std::optional<int64_t> ShardScene::NumberOf(Party group) const {
   return reports ? std::optional<int64_t>(0) : std::nullopt;
 }
 
+bool ShardScene::MayHaveOwned(Party group, const std::string& key, sim::Nanos since,
+                              sim::Nanos until) const {
+  if (!NumberOf(group).has_value()) {
+    const auto may_teach = [&](const ShardJournal::Exchange& e) {
+      const std::optional<shardkv::Config> config = ConfigIn(e.call.reply);
+      return e.from == group && e.heard_at <= until && (!config || config->number > 0);
+    };
+    return !journal.Find(0, may_teach).empty();
+  }
+  int64_t first = 0;
+  int64_t last = 0;
+  for (const ShardJournal::Event& event : journal.events()) {
+    if (event.kind != ShardJournal::Event::Kind::kAdoption ||
+        journal.PartyOf(event.node) != group) {
+      continue;
+    }
+    if (event.at < since) first = std::max(first, event.number);
+    if (event.at <= until) last = std::max(last, event.number);
+  }
+  for (int64_t number = std::max<int64_t>(first, 1); number <= last; ++number) {
+    const auto config = configs.find(number);
+    if (config == configs.end() || ShardOf(key) >= config->second.shards.size() ||
+        config->second.shards[ShardOf(key)] == group) {
+      return true;
+    }
+  }
+  return false;
+}
+
 const ShardJournal::Event* ShardScene::LastRecovery(sim::NodeId server, sim::Nanos since,
                                                     sim::Nanos until) const {
   const ShardJournal::Event* last = nullptr;

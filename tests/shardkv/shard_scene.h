@@ -87,6 +87,8 @@ struct ShardScene {
   const ShardJournal::Event* AdoptionOf(Party group, std::optional<int64_t> number = {}) const;
   // The group's newest configuration. Nothing if the solution does not call ReportAdopted().
   std::optional<int64_t> NumberOf(Party group) const;
+  // False if the group's configurations between these moments give the key to other groups.
+  bool MayHaveOwned(Party group, const std::string& key, sim::Nanos since, sim::Nanos until) const;
   // The last restart or loaded snapshot of the server between these moments, or null.
   const ShardJournal::Event* LastRecovery(sim::NodeId server, sim::Nanos since,
                                           sim::Nanos until) const;

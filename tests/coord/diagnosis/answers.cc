@@ -54,7 +54,7 @@ std::string Describe(const Origin& origin) {
   }
   if (!origin.index.has_value()) return text + ".";
   return absl::StrCat(
-      text, origin.is_entry ? ". Its entry has index " : ". That server had applied index ",
+      text, origin.is_entry ? ". Its first entry has index " : ". That server had applied index ",
       *origin.index, ".");
 }
 

@@ -150,7 +150,7 @@ sim::Diagnosis FalseEvent(const Evidence& run, size_t index, const coord::Event&
   found.seen.push_back(absl::StrFormat(
       "For this path, the client has made %d watched reads and heard %d events.", watches, events));
   if (!has_watch) {
-    found.seen.emplace_back("No read of this client has set a watch on this path.");
+    found.seen.emplace_back("No read of this client should have set a watch on this path.");
     found.step = "the decision which operations and answers set a watch; or the path in an event";
     return found;
   }

@@ -61,6 +61,14 @@ const Exchange* SayLastCall(const Evidence& run, int client, sim::Diagnosis& fou
   return calls.back();
 }
 
+// True for a call that a server has kept for a while, and has ended long ago without any answer.
+bool IsExpiredWait(const Evidence& run, const Exchange& call) {
+  constexpr sim::Nanos kWhile = 50'000'000;
+  constexpr sim::Nanos kLongAgo = 1'000'000'000;
+  return call.received < run.now - kLongAgo && call.answered - call.arrived > kWhile &&
+         AnswersIn(call.reply).empty();
+}
+
 // Nothing is in the way of this waiter.
 void FollowWaiter(const Evidence& run, const LockScene& lock, int client, sim::Diagnosis& found) {
   const auto event = lock.last_events.find(client);
@@ -76,6 +84,10 @@ void FollowWaiter(const Evidence& run, const LockScene& lock, int client, sim::D
                    ? "Hear(): this event must end the wait of Acquire(); or that wait itself"
                    : "Acquire(): the node for which it waits, its wait for the event, and Hear(); "
                      "or the read that sets the watch";
+  if (last == nullptr || is_last_news || !IsExpiredWait(run, *last)) return;
+  found.seen.emplace_back("The server had kept this call waiting. The clerk has not asked again.");
+  found.step =
+      "the clerk's wait for events: it must go on after a reply without one; or " + found.step;
 }
 
 // This node is in the way of all waiters.
@@ -141,8 +153,16 @@ sim::Diagnosis TwoHolders(const Evidence& run, const LockScene& lock, int newer,
   if (!lock.nodes.has_value()) return {};
   sim::Diagnosis found{.seen = {DescribeNodes(*lock.nodes)},
                        .servers = {run.NodeOf(older), run.NodeOf(newer)}};
-  if (older < std::ssize(lock.clients) &&
-      lock.clients[static_cast<size_t>(older)] == LockState::kAcquiring) {
+  const LockState state = older < std::ssize(lock.clients)
+                              ? lock.clients[static_cast<size_t>(older)]
+                              : LockState::kHolding;
+  if (state == LockState::kReleasing && !HasNode(*lock.nodes, older)) {
+    found.seen.push_back(
+        absl::StrFormat("Client %d has no node any more, but is still in Release().", older));
+    found.step = "Release(): Holds() must be false before the request to delete the node leaves";
+    return found;
+  }
+  if (state == LockState::kAcquiring) {
     found.seen.push_back(absl::StrFormat("Client %d's Acquire() has not returned yet.", older));
     found.step = "Holds(): it is false until Acquire() has got the lock";
     return found;

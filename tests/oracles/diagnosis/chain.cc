@@ -82,6 +82,23 @@ Found FindLeaderWithoutHeartbeats(const Scene& scene) {
   return std::nullopt;
 }
 
+// The leader has called some of its connected peers, but not all.
+Found FindForgottenPeer(const Scene& scene) {
+  const std::optional<NodeId> leader = scene.Leader();
+  if (!leader.has_value()) return std::nullopt;
+  const Office& office = scene.journal[*leader].office;
+  for (const NodeId peer : scene.PeersOf(*leader)) {
+    if (office.lanes.empty() || office.lanes.contains(peer)) continue;
+    return Diagnosis{
+        .seen = {StrFormat("As leader of term %d, n%d has called other servers, but never n%d.",
+                           office.term, *leader, peer)},
+        .step = StrFormat("The list of the other servers on n%d, and the leader's loop over it.",
+                          *leader),
+        .servers = {*leader, peer}};
+  }
+  return std::nullopt;
+}
+
 // The searches that only one kind of test needs.
 Found FindForRule(const Scene& scene, const sim::Rule* rule) {
   if (IsAmong(rule, {&rules::kTransfer, &rules::kTransferToLaggard}))
@@ -90,8 +107,9 @@ Found FindForRule(const Scene& scene, const sim::Rule* rule) {
     return FindBlockedChange(scene);
   if (!IsAmong(rule, {&rules::kLeaderStays, &rules::kSteadyLeader, &rules::kSameTerm}))
     return std::nullopt;
-  const Found found = FindLeaderWithoutHeartbeats(scene);
-  return found.has_value() ? found : FindDeposedLeader(scene);
+  if (Found found = FindLeaderWithoutHeartbeats(scene)) return found;
+  if (Found found = FindDeposedLeader(scene)) return found;
+  return FindForgottenPeer(scene);
 }
 
 // The tests of these rules break the chain on purpose, and look at one step.

@@ -101,6 +101,8 @@ Found FindBlockedChange(const Scene& scene);
 // The step behind a second vote in this act, or behind a leader without an election (votes.cc).
 Found ExplainSecondVote(const Scene& scene, const Act& act);
 Found ExplainFalseLeader(const Scene& scene);
+// A candidate without votes says that it leads, but sends nothing as a leader.
+Found ExplainMereClaim(const Scene& scene);
 // The server has a majority only with the answers of its earlier rounds.
 Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote);
 

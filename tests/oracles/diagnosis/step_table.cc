@@ -29,6 +29,11 @@ constexpr StepRow kSteps[] = {
     {kLeadOwnTerm,
      "The leader's loop and the making of its requests: the role and the term must be read under "
      "one lock. A newer term must end the role of leader."},
+    {kSameTerm,
+     "The handler of AppendEntries, which adopts a newer term. Then the leader's first heartbeat, "
+     "and the term that GetState() returns."},
+    {kLeaderStays,
+     "The terms that GetState() and Start() return. Then each place that ends the role of leader."},
     {kOneVote,
      "The handler of RequestVote, which checks and sets votedFor. A candidate must set it, too, "
      "and only a newer term may clear it."},
@@ -52,9 +57,12 @@ constexpr StepRow kSteps[] = {
      "the follower's storing of entries."},
     {kCommitMajority,
      "The leader's commit rule, and the matchIndex that it reads. A reply to AppendEntries moves "
-     "matchIndex, and each new leader resets it."},
+     "matchIndex, and each new leader resets it. Then the fiber that applies entries: it must stop at "
+     "the commit index."},
     {kCommitOwnTerm, "The leader's commit rule: its check of the entry's term."},
-    {kFollowerCommit, "The follower's new commit index, in the handler of AppendEntries."},
+    {kFollowerCommit,
+     "The follower's new commit index, in the handler of AppendEntries. Then the fiber that applies "
+     "entries: it must stop at the commit index."},
     {kPreviousEntry, "The handler of AppendEntries: its check of the previous entry."},
     {kUpToDate, "The voter's comparison of the two logs."},
     {kConflict,

@@ -132,6 +132,21 @@ Found FindDoubledRequests(const Scene& scene) {
   return std::nullopt;
 }
 
+// The judge knows a log only from messages, so a wrong field looks like a wrong log.
+Found FindFalseSnapshot(const sim::Rule& rule, const Act& act) {
+  const bool is_about_log =
+      rule.id == kAppendOnly.id || rule.id == kLogMatching.id || rule.id == kLeaderCompleteness.id;
+  if (!is_about_log || act.is_reply || act.rpc != Rpc::kSnapshot) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat("The InstallSnapshot that n%d is sending to n%d names this entry.",
+                         act.node, act.other)},
+      .step = StrFormat("The making of that request on n%d: lastIncludedIndex and lastIncludedTerm "
+                        "must belong to the snapshot. Then the cutting of the log, and the handler "
+                        "of InstallSnapshot, which both note this index and term.",
+                        act.node),
+      .servers = {act.node, act.other}};
+}
+
 std::string StepOfTerms(const Scene& scene, const sim::Rule& rule, const Act& act) {
   const Life& life = scene.journal[act.node];
   const std::string handler = StrFormat("The handler of %s on n%d", NameOf(act.rpc), act.node);
@@ -308,6 +323,7 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   if (rule.id == kOneLeader.id || rule.id == kMajorityVote.id || rule.id == kLeadOwnTerm.id) {
     if (Found found = ExplainFalseLeader(scene)) return found;
     if (Found found = FindElectionInTermZero(scene)) return found;
+    if (Found found = in_step.has_value() ? std::nullopt : ExplainMereClaim(scene)) return found;
   }
   if (in_step.has_value() && !scene.members.has_value() &&
       (rule.id == kMajorityVote.id || rule.id == kPreVoteFirst.id)) {
@@ -332,6 +348,7 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
     const Life& life = scene.journal[*in_step];
     const std::optional<Act> act = ActOf(scene, in_step);
     if (act.has_value() && rule.id == kOneVote.id) return ExplainSecondVote(scene, *act);
+    if (Found found = act.has_value() ? FindFalseSnapshot(rule, *act) : std::nullopt) return found;
     const bool follows = life.office.term < life.heard.term && (!act.has_value() || act->is_reply);
     if (follows && (rule.id == kCommitMajority.id || rule.id == kCommitOwnTerm.id ||
                     rule.id == kVotersCommit.id)) {

@@ -103,6 +103,29 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
       .servers = {node}};
 }
 
+Found ExplainMereClaim(const Scene& scene) {
+  const auto is_yes = [](const auto& asked) {
+    return asked.second.returned != kNotYet && asked.second.reply.yes;
+  };
+  for (const Round& round : Backwards(scene.journal.rounds())) {
+    const NodeId node = round.candidate;
+    const Life& life = scene.journal[node];
+    if (round.rpc == Rpc::kPreVote || round.term != life.term || life.claimed == kNotYet ||
+        life.office.term == life.term || std::ranges::any_of(round.asked, is_yes)) {
+      continue;
+    }
+    return Diagnosis{
+        .seen = {StrFormat("No other server's vote for term %d has reached n%d. It has sent "
+                           "nothing as a leader, but its GetState() says that it leads.",
+                           life.term, node)},
+        .step = StrFormat("GetState() on n%d: a candidate does not lead. Then the start of an "
+                          "election, and the count of its votes.",
+                          node),
+        .servers = {node}};
+  }
+  return std::nullopt;
+}
+
 Found ExplainFalseLeader(const Scene& scene) {
   for (const NodeId node : scene.Running()) {
     const Life& life = scene.journal[node];

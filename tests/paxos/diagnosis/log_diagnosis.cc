@@ -228,6 +228,14 @@ Found FindBlockedLog(const View& view, const LogView& log, const sim::Rule* rule
   const bool is_restless = reigns.size() >= 3 || Is(rule, raft_rules::kLeaderStays);
   if (!is_restless) return std::nullopt;
   found = FindDeposedLeader(view, exchanges);
+  if (!found.has_value() && reigns.size() == 1) {
+    return Diagnosis{
+        .seen = {StrFormat("The leader has stayed: each Accept has the ballot %s.",
+                           Shown(*reigns.begin()))},
+        .step =
+            "GetState() and Start(): for one ballot, both must return the same term on each "
+            "server."};
+  }
   const auto has_led = [](const auto& server) { return server.second.led.has_value(); };
   const auto is_to_itself = [](const Exchange& one) { return one.call->from == one.call->to; };
   if (found.has_value() && Is(rule, raft_rules::kElection) &&

@@ -50,7 +50,8 @@ class TextTrail {
     if (!absent.empty())
       Say(absl::StrCat("In between, there was ", absl::StrJoin(absent, ", "), "."));
     if (writer_.is_transaction) SayProtocol();
-    if (BlameVotes() || BlameLaterWork() || BlameOldAnswer() || BlameSnapshot()) {
+    if (BlameSharedIdentity() || BlameVotes() || BlameLaterWork() || BlameOldAnswer() ||
+        BlameSnapshot()) {
       return std::move(out_);
     }
     if (!BlameAnswer())
@@ -215,6 +216,24 @@ class TextTrail {
     }
   }
 
+  // A write with another client's identity may look like a duplicate.
+  bool BlameSharedIdentity() {
+    if (anomaly_.kind != Anomaly::Kind::kMissing || requests_.empty()) return false;
+    const std::optional<int64_t> identity = ClientIn(requests_.front()->call.args);
+    if (!identity.has_value()) return false;
+    for (const ClientWork& work : scene_.work) {
+      if (work.node == writer_.node || work.writes.empty() || work.began > writer_.returned)
+        continue;
+      const Exchange* const call = scene_.AnswerTo(work);
+      if (call == nullptr || ClientIn(call->call.args) != identity) continue;
+      Say(absl::StrCat(Capitalized(work.name), " had the same client_id as this write."));
+      out_.step =
+          "the clerk's identity: each clerk needs its own, and must send it with each write";
+      return true;
+    }
+    return false;
+  }
+
   // The key's group has refused its part, and yet the transaction has returned.
   bool BlameVotes() {
     if (anomaly_.kind != Anomaly::Kind::kMissing || !writer_.is_transaction || !moves_.empty()) {
@@ -294,7 +313,8 @@ class TextTrail {
     return true;
   }
 
-  // Returns true if a clerk has taken a refusal for an answer, or a read has no entry.
+  // Returns true if a clerk has taken a refusal for an answer, or a wrong group has answered, or a
+  // read has no entry.
   bool BlameAnswer() {
     for (const ClientWork* work : {&writer_, &reader_}) {
       const Exchange* answer = scene_.AnswerTo(*work);
@@ -309,6 +329,16 @@ class TextTrail {
         Say(absl::StrFormat("n%d answered %s, though %s committed no entry meanwhile.",
                             answer->call.to, work->name, NameOf(answer->to)));
         out_.step = "the handler of the clerk's request: it answers without the log";
+        return true;
+      }
+      if (!scene_.MayHaveOwned(answer->to, anomaly_.write.key, work->began, work->returned)) {
+        Say(
+            absl::StrFormat("n%d answered %s with success. But meanwhile, no configuration that %s "
+                            "had adopted gave it the key.",
+                            answer->call.to, work->name, NameOf(answer->to)));
+        out_.step =
+            "the group's check that it serves the key, when it executes the entry; or the handler "
+            "of the clerk's request, which must pass on a refusal";
         return true;
       }
     }

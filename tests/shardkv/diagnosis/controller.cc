@@ -91,9 +91,9 @@ void FindLostChange(const ShardScene& scene, sim::Diagnosis& diagnosis) {
   if (newest >= returned || scene.journal.EntriesOf(kControllers, query.call.sent_at).empty())
     return;
   diagnosis.seen.push_back(
-      absl::StrFormat("%d changes had returned when a Query gave configuration %d as the newest.",
-                      returned, newest));
-  for (const ClientWork* change : {&scene.changes.front(), &scene.changes.back()}) {
+      absl::StrFormat("A Query gave configuration %d as the newest, though change %d had returned.",
+                      newest, returned));
+  for (const ClientWork* change : std::set{&scene.changes.front(), &scene.changes.back()}) {
     const ShardJournal::Exchanges calls = CallsOf(scene, *change);
     if (calls.empty()) continue;
     diagnosis.seen.push_back(
@@ -101,7 +101,8 @@ void FindLostChange(const ShardScene& scene, sim::Diagnosis& diagnosis) {
   }
   diagnosis.step =
       "the way of a change: the clerk's call with its identity and number, the check for "
-      "duplicates, and the making of the next configuration";
+      "duplicates, and the making of the next configuration; or the Query's search for the "
+      "newest configuration";
 }
 
 void SayLastAnswer(const ShardScene& scene, sim::Diagnosis& diagnosis) {

@@ -28,6 +28,10 @@ struct NumberFields {
   int64_t number = INT64_MIN;
 };
 BOOST_DESCRIBE_STRUCT(NumberFields, (), (shard, number))
+struct ClientField {
+  int64_t client_id = INT64_MIN;
+};
+BOOST_DESCRIBE_STRUCT(ClientField, (), (client_id))
 template <bool kInitial>
 struct FlagFields {
   bool ok = kInitial;
@@ -160,6 +164,11 @@ std::optional<int64_t> ShardIn(std::string_view bytes) {
 std::optional<int64_t> NumberIn(std::string_view bytes) {
   const int64_t number = Read<NumberFields>(bytes).number;
   return number == INT64_MIN ? std::nullopt : std::optional(number);
+}
+
+std::optional<int64_t> ClientIn(std::string_view bytes) {
+  const int64_t client = Read<ClientField>(bytes).client_id;
+  return client != INT64_MIN ? std::optional(client) : std::nullopt;
 }
 
 std::optional<bool> Agrees(std::string_view reply) {

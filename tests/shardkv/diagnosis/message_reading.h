@@ -15,10 +15,11 @@
 
 namespace tests {
 
-// The field `config`, `shard` or `number`.
+// The field `config`, `shard`, `number` or `client_id`.
 std::optional<shardkv::Config> ConfigIn(std::string_view bytes);
 std::optional<int64_t> ShardIn(std::string_view bytes);
 std::optional<int64_t> NumberIn(std::string_view bytes);
+std::optional<int64_t> ClientIn(std::string_view bytes);
 
 // The field `ok`, `done` or `ready`, or whether the field `error` is kOk.
 std::optional<bool> Agrees(std::string_view reply);

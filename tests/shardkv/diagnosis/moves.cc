@@ -244,6 +244,29 @@ class MoveChain {
                           talk.calls, [&](const Exchange* e) { return e->call.from == leader; });
   }
 
+  // Looks for a server that has agreed to such a call, also about another shard, before it knew the
+  // configuration. Returns the beginning of a step, or an empty text.
+  std::string StepOfEarlyYes(const ShardMove& move, const Talk& talk) {
+    const ShardJournal::Exchanges early =
+        scene_.journal.Find(scene_.BeginOf(move.number), [&](const Exchange& e) {
+          const auto has_told = [&](const ShardJournal::Event& event) {
+            return event.node == e.call.to && event.at <= e.answered_at &&
+                   (event.kind == ShardJournal::Event::Kind::kAdoption
+                        ? event.number >= move.number
+                        : event.at >= scene_.BeginOf(move.number));
+          };
+          return e.to == talk.last().to && e.call.method == talk.last().call.method &&
+                 NumberIn(e.call.args) == move.number && Agrees(e.call.reply) == true &&
+                 std::ranges::none_of(scene_.journal.events(), has_told);
+        });
+    if (early.empty()) return "";
+    Say(absl::StrFormat("n%d said yes to %s %s before it had adopted configuration %d.",
+                        early[0]->call.to, talk.method(), ShowMessage(early[0]->call.args),
+                        move.number));
+    return absl::StrCat("the handler of ", talk.method(),
+                        ": a server that does not know the move must refuse; or ");
+  }
+
   // The last call was answered, and the answer is a yes or cannot be read.
   void FollowAnswer(const ShardMove& move, const Talk& talk) {
     const Party caller = talk.last().from;
@@ -292,12 +315,12 @@ class MoveChain {
     Say(absl::StrCat(Capitalized(NameOf(caller)), " has ended its part, and has gone on. ",
                      Capitalized(NameOf(talk.last().to)), " has not."));
     ShowLeader(talk.last().to);
-    Blame(absl::StrCat("the state of each shard in ", NameOf(talk.last().to),
-                       ": the adoption of a configuration may mark only moving shards, and the "
-                       "entry for ",
-                       talk.method(),
-                       " must remove the mark; or the check that all shards have settled",
-                       or_snapshot));
+    Blame(absl::StrCat(
+        StepOfEarlyYes(move, talk), "the state of each shard in ", NameOf(talk.last().to),
+        ": the adoption of a configuration may mark only moving shards, and the "
+        "entry for ",
+        talk.method(), " must remove the mark; or the check that all shards have settled",
+        or_snapshot));
   }
 
   const ShardScene& scene_;

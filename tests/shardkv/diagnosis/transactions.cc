@@ -193,6 +193,15 @@ class TransactionChain {
     return false;
   }
 
+  // A group has never got its steps. Many designs need the first key's owner as the coordinator.
+  bool BlameCoordinator() {
+    const std::string step = "the coordinator: it must ask each group with a key";
+    const Exchange* const asked = scene_.AnswerTo(late_);
+    if (asked == nullptr || asked->to == scene_.OwnerOf(late_.keys.front())) return Blame(step);
+    Say(absl::StrCat("The clerk asks ", NameOf(asked->to), ", which does not own the first key."));
+    return Blame("the clerk's choice of the group that it asks; or " + step);
+  }
+
   bool FindUnpreparedGroup() {
     for (const ClientWork::Text& write : late_.writes) {
       const Party group = scene_.OwnerOf(write.key);
@@ -209,7 +218,7 @@ class TransactionChain {
           late_.began, [&](const Exchange& e) { return e.to == group && has_text(e.call.args); });
       Say(absl::StrFormat("No entry of %s has the text %s, so that group has never prepared.",
                           NameOf(group), linearizability::Quoted(write.text)));
-      if (calls.empty()) return Blame("the coordinator: it must ask each group with a key");
+      if (calls.empty()) return BlameCoordinator();
       const std::string handler = absl::StrCat(
           "the handler of ", shown::Name(calls.back()->call.method), " in ", NameOf(group));
       const bool is_silent =
