@@ -71,8 +71,9 @@ def _check_signs(edit: Edit) -> None:
 
 def _declarations(files: Files, name: str) -> list[tuple[str, Declaration]]:
     """The name may begin with a file, for names that several files have: "clerk.cc/kPause"."""
-    file, _, name = name.rpartition(".cc/")
-    paths = [path for path in files if not file or path.endswith(f"/{file}.cc")]
+    with_file = re.fullmatch(r"(.+\.(?:cc|h))/(.+)", name)
+    file, name = with_file.groups() if with_file else ("", name)
+    paths = [path for path in files if not file or path.endswith(f"/{file}")]
     last_word = re.findall(r"\w+", name)[-1:]
     found = [(path, declaration) for path in paths if all(word in files[path] for word in last_word)
              for declaration in _outline_of(files[path]) if declaration.name == name]

@@ -47,7 +47,8 @@ class EditTest(unittest.TestCase):
         self.assertEqual(files, FILES | {"x/x.cc": f"#include <set>\nint a;\n\n{FILES['x/x.cc']}\nint b;\n"})
 
     def test_a_file_tells_equal_names_apart(self):
-        files = {"x/a.cc": "int k = 1;\n", "x/b.cc": "int k = 1;\n"}
+        files = {"x/a.cc": "int k = 1;\n", "x/b.cc": "int k = 1;\n", "x/b.h": "int k = 1;\n"}
+        self.assertEqual(apply_edits(files, parse_edits("In: b.h/k\n- int k = 1;")), files | {"x/b.h": ""})
         self.assertEqual(apply_edits(files, parse_edits("In: b.cc/k\n- int k = 1;")), files | {"x/b.cc": ""})
 
     def test_a_misfit_names_its_cause(self):
