@@ -53,6 +53,8 @@ Reply CoordServer::Do(const ClerkArgs& args) {
     if (applied_.WaitFor(&mu_, end - sim::Now())) continue;
     // A new leader commits old entries only with one of its own, and perhaps nobody writes.
     if (only_reads) Accept(Request{});
+    // [5D] A deposed leader still takes an observer's writes, so the next try begins elsewhere.
+    if (raft_ == nullptr) leader_ = (leader_ + 1) % servers_.size();
     return {.done = false};
   }
   Reply reply{.done = true};
