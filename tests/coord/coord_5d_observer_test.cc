@@ -100,6 +100,14 @@ LAB_TEST(Coord5D, CatchesUp, 8, "An observer that was away misses nothing") {
     cluster.Do(0, {Sync(), Get("/a"), Get("/b"), coord::Children("/")});
     cluster.servers().RestartAndConnect(down);
   }
+  // Its last server still answers, but is cut off from the other servers and has no news.
+  const int lonely = cluster.servers().After(cluster.servers().AwaitOneLeader());
+  cluster.ConnectObserver(3, {lonely});
+  SleepMillis(1500);
+  if (cluster.servers().AwaitOneLeader() == lonely) return;  // it would still take writes
+  cluster.servers().Partition({lonely});
+  cluster.ConnectObserver(3, {0, 1, 2});
+  cluster.Do(0, {Set("/", cluster.NewText()), Get("/")});
 }
 
 LAB_TEST(Coord5D, ObserverSwarm, 6, "Observers under changing faults") {
