@@ -106,7 +106,7 @@ TEST(ElectionOracle, ALeaderThatNeverStood) {
         run.Append(0, 1, 2, {});  // the arguments were made too late, in the new term
       }),
       AllOf(StartsWith("safety: n0 sent Raft.AppendEntries #"), HasSubstr("as leader of term 2"),
-            HasSubstr("learned of that term from n2's RequestVote")));
+            HasSubstr("heard of that term in n2's RequestVote")));
 }
 
 TEST(ElectionOracle, AVoteForAPastTerm) {

@@ -62,15 +62,15 @@ TEST(LogOracle, ALeaderOnlyAppends) {
                 run.Append(0, 1, 3, {.terms = {1, 1, 3}});
                 run.Append(0, 2, 3, {.prev_index = 1, .prev_term = 1, .terms = {3}});
               }),
-              AllOf(StartsWith("safety: n0, as leader of term 3, has an entry of term 3 at index "
+              AllOf(StartsWith("safety: n0, as leader of term 3, shows an entry of term 3 at index "
                                "2"),
-                    HasSubstr("it had one of term 1")));
+                    HasSubstr("it showed one of term 1")));
   // The leader's log begins with the last entry that it named as a candidate.
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 run.Elect(0, 3, {1}, 2, 2);
                 run.Append(0, 1, 3, {.prev_index = 1, .prev_term = 1, .terms = {3}});
               }),
-              StartsWith("safety: n0, as leader of term 3, has an entry of term 3 at index 2"));
+              StartsWith("safety: n0, as leader of term 3, shows an entry of term 3 at index 2"));
   // A leader may send parts of its log in any order. A later leader may overwrite entries.
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 run.Elect(0, 1, {1, 2});
@@ -121,7 +121,7 @@ TEST(LogOracle, LeadersHoldWhatIsCommitted) {
                 run.Elect(2, 3, {0}, 1, 1);
                 run.Install(2, 1, 3, 1, 3);
               }),
-              StartsWith("safety: n2, as leader of term 3, has an entry of term 3 at index 1"));
+              StartsWith("safety: n2, as leader of term 3, shows an entry of term 3 at index 1"));
   // Leaders of the same term or of earlier terms need not hold the entry.
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 run.Elect(2, 1, {0, 1});

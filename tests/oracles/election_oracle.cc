@@ -120,8 +120,8 @@ void ElectionOracle::Heard(const labrpc::Call& call, int64_t term, const char* w
 std::string ElectionOracle::HeardOf(NodeId node, int64_t term) const {
   const News& news = news_[node];
   if (news.term != term) return "";
-  return absl::StrFormat(": it learned of that term from n%d's %s #%d at %.3f s", news.from,
-                         news.what, news.call, Seconds(news.at));
+  return absl::StrFormat(": it heard of that term in n%d's %s #%d at %.3f s", news.from, news.what,
+                         news.call, Seconds(news.at));
 }
 
 bool ElectionOracle::MayHaveWon(int64_t term, NodeId node) const {

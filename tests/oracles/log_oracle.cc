@@ -124,8 +124,8 @@ void LogOracle::CheckHolds(NodeId leader, int64_t leader_term, LeaderLog& log, P
   } else if (next->second.first != position.term) {
     FailForMessage(
         raft_rules::kAppendOnly, {next->second.second},
-        absl::StrFormat("n%d, as leader of term %d, has an entry of term %d at index %d at %.3f "
-                        "s, where at %.3f s it had one of term %d. Leader Append-Only (Figure "
+        absl::StrFormat("n%d, as leader of term %d, shows an entry of term %d at index %d at %.3f "
+                        "s, where at %.3f s it showed one of term %d. Leader Append-Only (Figure "
                         "3): a leader never overwrites or deletes entries in its log",
                         leader, leader_term, position.term, position.index, Seconds(now),
                         Seconds(next->second.second), next->second.first));

@@ -97,11 +97,19 @@ void FollowRead(const Evidence& run, const Exchange& request, sim::Diagnosis& fo
       "The leader has committed no entry of its own term, so it cannot commit older entries.");
   found.step =
       "the handler of reads: after a read has waited in vain, it gives Raft an empty command";
+  const auto is_to_leader = [&run](const Exchange* call) { return call->to == run.leader; };
+  if (!run.leader.has_value() || !run.reaches(request.from, *run.leader) ||
+      std::ranges::any_of(run.CallsFrom(request.from, run.now - kRecently), is_to_leader)) {
+    return;
+  }
+  found.seen.push_back(
+      absl::StrFormat("In the last 5 s, the clerk has not called the leader n%d.", *run.leader));
+  found.step = "the clerk's choice of the next server; or " + found.step;
 }
 
-// True if the observer takes its entries from the apply channel, and lacks some.
-bool IsBehind(const Evidence& run, sim::NodeId observer) {
-  return run.AppliedBy(observer, run.now).value_or(0) < run.CommittedBy(run.now - kRecently);
+// True if the server or observer takes its entries from the apply channel, and lacks some.
+bool IsBehind(const Evidence& run, sim::NodeId node) {
+  return run.AppliedBy(node, run.now).value_or(0) < run.CommittedBy(run.now - kRecently);
 }
 
 }  // namespace
@@ -144,6 +152,12 @@ sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer) {
     Append(found.seen, Story(*last));
     found.seen.push_back(run.DescribeCopy(last->to, std::min(last->answered, run.now)));
     found.servers.push_back(last->to);
+    const auto is_to_same = [last](const Exchange* one) { return one->to == last->to; };
+    if (IsBehind(run, last->to) && std::ranges::all_of(fetches, is_to_same)) {
+      found.seen.emplace_back("In the last 5 s, the observer has asked no other server.");
+      found.step = "the observer's loop that asks for entries: it must leave a server without news";
+      return found;
+    }
     const std::string method = shown::Name(last->method);
     found.step =
         absl::StrContains(last->reply, "sequential")

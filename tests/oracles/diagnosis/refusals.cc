@@ -61,6 +61,15 @@ bool HasGrantedAny(const Scene& scene, Rpc rpc) {
 }
 
 Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own) {
+  if ((call.position.index == 0) != (call.position.term == 0)) {
+    return {.seen = {StrFormat("n%d refused the %s of n%d. It says that the log ends at index %d "
+                               "with term %d, but no log can end there.",
+                               call.to, NameOf(call.rpc), call.from, call.position.index,
+                               call.position.term)},
+            .step = StrFormat("The making of a %s on n%d: its last index and last term.",
+                              NameOf(call.rpc), call.from),
+            .servers = {call.from, call.to}};
+  }
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
   Diagnosis found{.servers = {call.from, call.to}};
   found.seen = {
@@ -94,6 +103,7 @@ Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own)
         "its check of votedFor, which each new term must clear, and its comparison of the logs.";
   }
   if (scene.members.has_value()) found.step += " The answer must not depend on the members.";
+  found.step += " The judge knows both logs only from such requests, so also check their making.";
   return found;
 }
 

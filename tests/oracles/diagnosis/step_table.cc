@@ -108,7 +108,8 @@ constexpr StepRow kSteps[] = {
     {kKeepEntries, "The handler of AppendEntries: its removal of entries."},
     {kSameEntry,
      "The handler of AppendEntries: its check of the previous entry, its storing of entries, and "
-     "its new commit index. Then the entry that the applier takes for an index."},
+     "its new commit index. Then the entry that the applier takes for an index. Also each place "
+     "that appends an entry, such as a no-op: only a leader may do that."},
     {kServiceCompacts,
      "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
      "limit. Then Raft's Snapshot(), which must save a shorter log."},

@@ -133,10 +133,23 @@ Found FindDoubledRequests(const Scene& scene) {
 }
 
 // The judge knows a log only from messages, so a wrong field looks like a wrong log.
-Found FindFalseSnapshot(const sim::Rule& rule, const Act& act) {
+Found FindFalseRequest(const sim::Rule& rule, const Act& act, const Life& life) {
   const bool is_about_log =
       rule.id == kAppendOnly.id || rule.id == kLogMatching.id || rule.id == kLeaderCompleteness.id;
-  if (!is_about_log || act.is_reply || act.rpc != Rpc::kSnapshot) return std::nullopt;
+  if (!is_about_log || act.is_reply || IsElection(act.rpc)) return std::nullopt;
+  if (life.heard.term > life.office.term) {
+    const char* const heard = NameOf(life.heard.rpc);
+    return Diagnosis{
+        .seen = {StrFormat("An %s of term %d reached n%d at %s. But n%d still acts as leader of "
+                           "term %d.",
+                           heard, life.heard.term, act.node, At(life.heard.at), act.node,
+                           life.office.term)},
+        .step = StrFormat("The handler of %s on n%d: it must adopt the newer term, and become a "
+                          "follower. Then the leader's loop, which must end with its term.",
+                          heard, act.node),
+        .servers = {act.node, life.heard.leader}};
+  }
+  if (act.rpc != Rpc::kSnapshot) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat("The InstallSnapshot that n%d is sending to n%d names this entry.",
                          act.node, act.other)},
@@ -300,6 +313,16 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
         NameOf(rpc));
     break;
   }
+  for (const auto& [follower, lane] : life.office.lanes) {
+    const auto is_new_refusal = [&scene](const Exchange& call) {
+      return call.rpc == Rpc::kAppend && !call.reply.yes && call.returned == scene.now;
+    };
+    if (!found.seen.empty() || std::ranges::none_of(lane.calls, is_new_refusal)) continue;
+    found.seen = {StrFormat("A refusal of n%d had just reached n%d.", follower, node)};
+    found.step =
+        "The lines below, and the leader's nextIndex after a refusal. Then the hint that the "
+        "follower puts into the refusal: it may lie outside the leader's log.";
+  }
   if (const int64_t snapshot = std::max(life.compacted, life.installed.value()); snapshot > 0) {
     found.seen.push_back(StrFormat("n%d has a snapshot through index %d.", node, snapshot));
     found.step +=
@@ -348,7 +371,8 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
     const Life& life = scene.journal[*in_step];
     const std::optional<Act> act = ActOf(scene, in_step);
     if (act.has_value() && rule.id == kOneVote.id) return ExplainSecondVote(scene, *act);
-    if (Found found = act.has_value() ? FindFalseSnapshot(rule, *act) : std::nullopt) return found;
+    if (Found found = act.has_value() ? FindFalseRequest(rule, *act, life) : std::nullopt)
+      return found;
     const bool follows = life.office.term < life.heard.term && (!act.has_value() || act->is_reply);
     if (follows && (rule.id == kCommitMajority.id || rule.id == kCommitOwnTerm.id ||
                     rule.id == kVotersCommit.id)) {

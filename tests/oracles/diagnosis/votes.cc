@@ -167,6 +167,14 @@ Found ExplainFalseLeader(const Scene& scene) {
           "The handling of replies on n%d: it must check that it still leads in the term of the "
           "request. Then the adoption of a newer term, which must make it a follower.",
           node);
+    } else if (has_won && life.heard.term == life.term && life.heard.at != kNotYet &&
+               scene.now - life.heard.first > kOverdue / 2) {
+      found.seen.push_back(StrFormat("It has led an earlier term, and has followed n%d since %s.",
+                                     life.heard.leader, At(life.heard.first)));
+      found.step = StrFormat(
+          "The start of an election on n%d: it needs a new term and a new count, before it looks "
+          "for a majority. Then the adoption of a newer term, which must end the role of leader.",
+          node);
     } else if (has_won) {
       found.seen.push_back("It has led an earlier term.");
       found.step = StrFormat(

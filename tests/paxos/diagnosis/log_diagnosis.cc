@@ -207,10 +207,12 @@ Found FindBlockedLog(const View& view, const LogView& log, const sim::Rule* rule
     if (rule == nullptr) return std::nullopt;
     const auto claims = log.claims.find(view.servers.first);
     const bool has_led = claims != log.claims.end() && claims->second.led >= view.calm_since;
-    return Diagnosis{.seen = {"The only server gets no reply: its own acceptor is a majority."},
-                     .step = Is(rule, raft_rules::kElection) || !has_led
-                                 ? "The start of phase 1: it must count the server's own promise."
-                                 : "Start(): it must count the leader's own acceptance."};
+    return Diagnosis{
+        .seen = {"The only server gets no reply: its own acceptor is a majority."},
+        .step = Is(rule, raft_rules::kElection) || !has_led
+                    ? "The start of phase 1: it must count the server's own promise."
+                    : "Start(): it must count the leader's own acceptance. Then the fiber that "
+                      "applies slots: it must not wait while a chosen slot is left."};
   }
   if (Found found = FindSilentHandler(view)) return found;
   const Exchanges exchanges = ExchangesOfLog(view);

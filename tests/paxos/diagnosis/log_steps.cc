@@ -26,7 +26,7 @@ struct LogStep {
 // clang-format off
 constexpr LogStep kLogSteps[] = {
     {paxos_rules::kPromisesFirst, "The count of the promises, and the role that GetState() and Start() read."},
-    {paxos_rules::kOneProposal, "The slot that Start() gives a command, and the proposals of a new leader: each slot is proposed once. After a snapshot, also the last slot that Snapshot() notes."},
+    {paxos_rules::kOneProposal, "The slot that Start() gives a command, and the proposals of a new leader: each slot is proposed once. Then the making of an Accept: each command goes with its own slot. After a snapshot, also the last slot that Snapshot() notes."},
     {paxos_rules::kSaveFirst, "The leader's saving of its own proposals: when it becomes leader, and in Start()."},
     {paxos_rules::kCommandCalls, "Each place that sends an Accept: Start(), the heartbeats, and the handling of a reply."},
     {raft_rules::kOneLeader, "GetState() and Start(): the term and the role. A promise to another server must end the role of leader."},

@@ -22,6 +22,17 @@ namespace {
 using Exchange = ShardJournal::Exchange;
 using linearizability::Quoted;
 
+// A plain operation has returned, after its clerk has heard a refusal.
+std::optional<sim::Diagnosis> FindTakenRefusal(const ShardScene& scene, const ClientWork& work) {
+  const Exchange* const answer = scene.AnswerTo(work);
+  if (answer == nullptr || work.is_open() || work.is_transaction) return std::nullopt;
+  const std::string& reply = answer->call.reply;
+  if (Agrees(reply) != false && !HasValueLike(reply, "kLocked")) return std::nullopt;
+  return sim::Diagnosis{.seen = {absl::StrCat(Capitalized(work.name), " returned after the answer ",
+                                              ShowMessage(reply), ".")},
+                        .step = "the clerk: it must not take a refusal for a result"};
+}
+
 class TextTrail {
  public:
   // `has_plain` is true if a plain operation is among the witnesses.
@@ -129,11 +140,15 @@ class TextTrail {
       std::vector<std::string> places;
       for (const ShardJournal::Entry* entry :
            scene_.journal.EntriesOf(group, writer_.began, end_)) {
-        if (!HasText(entry->step.data) || places.size() == kMostEntries) continue;
+        if (!HasText(entry->step.data)) continue;
         places.push_back(
             absl::StrFormat("%s at %s", KindOfMessage(entry->step.data), shown::Time(entry->at)));
       }
       if (places.empty()) continue;
+      if (places.size() > kMostEntries) {  // the last ones have often decided
+        places.erase(places.begin() + 1, places.end() - (kMostEntries - 1));
+        places.insert(places.begin() + 1, "...");
+      }
       Say(absl::StrCat("Entries of ", NameOf(group),
                        " with this text: ", absl::StrJoin(places, ", "), "."));
     }
@@ -313,18 +328,11 @@ class TextTrail {
     return true;
   }
 
-  // Returns true if a clerk has taken a refusal for an answer, or a wrong group has answered, or a
-  // read has no entry.
+  // Returns true if an operation has no entry, or a wrong group has answered it.
   bool BlameAnswer() {
     for (const ClientWork* work : {&writer_, &reader_}) {
       const Exchange* answer = scene_.AnswerTo(*work);
       if (answer == nullptr || work->is_open() || work->is_transaction) continue;
-      if (Agrees(answer->call.reply) == false) {
-        Say(absl::StrCat(Capitalized(work->name), " returned after the answer ",
-                         ShowMessage(answer->call.reply), "."));
-        out_.step = "the clerk: it must not take a refusal for a result";
-        return true;
-      }
       if (scene_.journal.EntriesOf(answer->to, work->began, work->returned).empty()) {
         Say(absl::StrFormat("n%d answered %s, though %s committed no entry meanwhile.",
                             answer->call.to, work->name, NameOf(answer->to)));
@@ -385,14 +393,16 @@ class TextTrail {
                std::string(
                    "the record that a transaction is done, which a repeated request must find; or "
                    "the writes of an attempt that was given up; or a group's check for a repeated "
-                   "Prepare of an attempt that it has finished") +
+                   "Prepare of an attempt that it has finished; or the result of the entry with a "
+                   "decision: an earlier decision counts") +
                OrSnapshot("the records");
       case Anomaly::Kind::kRefused:
         return "the end of a refused transaction: no group may carry out its writes";
       case Anomaly::Kind::kMissing:
         return "the way of the decision to each group, and the finishing there; the keys stay "
                "locked until then; or a group's question for the decision: the servers that it "
-               "asks, and its check of their answer; or the coordinator's record, whose decision "
+               "asks, their answer, which needs a decision in the log, and its check of that "
+               "answer; or the coordinator's record, whose decision "
                "must never change; or the writes that a group notes for each step" +
                (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
       default:
@@ -420,6 +430,9 @@ class TextTrail {
 }  // namespace
 
 sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<size_t>& witness) {
+  for (const size_t i : witness) {
+    if (std::optional<sim::Diagnosis> found = FindTakenRefusal(scene, scene.work[i])) return *found;
+  }
   const std::optional<Anomaly> anomaly = FindAnomaly(scene, witness);
   const auto is_plain = [&](size_t i) { return !scene.work[i].is_transaction; };
   const bool is_alone = witness.size() == 1 && !is_plain(witness[0]);
@@ -427,6 +440,10 @@ sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<si
     return {.step = "the execution of a transaction's steps, and the order of their results"};
   }
   if (!anomaly) return {};
+  for (const ClientWork* work : {anomaly->writer, anomaly->reader}) {
+    if (work == nullptr) continue;
+    if (std::optional<sim::Diagnosis> found = FindTakenRefusal(scene, *work)) return *found;
+  }
   const std::string text = Quoted(anomaly->write.text);
   if (anomaly->kind == Anomaly::Kind::kNotReplaced) {
     return {.seen = {"The read has found an older text in front of the Put of " + text + "."},

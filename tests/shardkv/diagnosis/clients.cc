@@ -90,6 +90,14 @@ class ClientChain {
       block_ = {.sentence = block_.sentence};
     Say(owner && block_.step == ClerkBlock::Step::kRefusal ? scene_.Describe(*owner)
                                                            : block_.sentence + ".");
+    if (block_.step == ClerkBlock::Step::kSkipsServer && owner && owner->answer != nullptr &&
+        HasValueLike(owner->answer->call.reply, "Group")) {
+      Say(scene_.Describe(*owner));
+      return Blame(
+          "the answer of a server that does not lead: it sends the clerk to the controller, and "
+          "not to the next server; or " +
+          StepOfClerk(block_, "the clerk"));
+    }
     if (block_.is_of_clerk()) return Blame(StepOfClerk(block_, "the clerk"));
     if (scene_.journal.PartyOf(block_.server) != kControllers) return false;
     BlameRequest(scene_, kControllers, block_, out_);

@@ -292,7 +292,16 @@ class MoveChain {
                                 ": its proposal after the call, and its execution", or_snapshot));
     }
     const bool has_no_entry = scene_.journal.EntriesOf(talk.last().to, since).empty();
-    if (has_no_entry && scene_.NumberOf(caller) > move.number) {
+    const bool has_gone_on = scene_.NumberOf(caller) > move.number;
+    if (has_no_entry && has_gone_on && caller == move.to &&
+        progress_.TalksAbout(move).size() == 1) {
+      Say(absl::StrCat(Capitalized(NameOf(caller)), " has fetched the shard, and has gone on."));
+      return Blame(absl::StrCat("the entry that installs the shard in ", NameOf(caller),
+                                ", and the step after it: the old owner waits to hear that the "
+                                "shard has arrived; or the condition on which ",
+                                NameOf(move.from), " goes on"));
+    }
+    if (has_no_entry && has_gone_on) {
       Say(absl::StrCat(Capitalized(NameOf(caller)), " has ended its part of the move. ",
                        Capitalized(NameOf(talk.last().to)), " has said yes without an entry."));
       out_.servers = {talk.answer->call.to};
