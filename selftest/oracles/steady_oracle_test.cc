@@ -45,7 +45,7 @@ TEST(SteadyOracle, ATermBeginsWithPreVotes) {
                 run.WouldVote(question, 0);
                 run.Elect(0, 1, {1});
               }),
-              HasSubstr("but only 1 of the 3 servers, itself included, had said"));
+              HasSubstr("but only 1 of the 3 servers, itself included, had given it a yes"));
   EXPECT_THAT(SteadyVerdict([](OracleScript& run) {
                 PreVote(run, 0, 1, 1);
                 run.Elect(0, 2, {1});
