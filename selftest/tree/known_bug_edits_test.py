@@ -117,6 +117,15 @@ def rearranged(files):
 
 
 class ReferenceTest(unittest.TestCase):
+    def test_an_edit_for_release_0_7_4_still_fits(self):
+        lab = lab_in("coord")
+        with tempfile.TemporaryDirectory() as folder:
+            bug = Path(folder, "old.bug")
+            bug.write_text("In: CoordServer::Do\n- if (only_reads) Accept(Request{});\n  return {.done = false};\n")
+            solution = solution_of(bug, lab, lab.reference())
+        self.assertIn(solution.base, stored_references(lab))
+        self.assertNotIn("Accept(Request{})", solution.files["coord/coord_server.cc"])
+
     def test_every_bug_fits_and_survives_a_rearrangement(self):
         for lab in load_labs():
             references = lab.reference(), rearranged(lab.reference())
