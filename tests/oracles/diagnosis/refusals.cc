@@ -62,8 +62,8 @@ bool HasGrantedAny(const Scene& scene, Rpc rpc) {
 
 Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own) {
   if ((call.position.index == 0) != (call.position.term == 0)) {
-    return {.seen = {StrFormat("n%d refused the %s of n%d. It says that the log ends at index %d "
-                               "with term %d, but no log can end there.",
+    return {.seen = {StrFormat("n%d refused the %s of n%d. That request says that the log ends at "
+                               "index %d with term %d, but no log can end there.",
                                call.to, NameOf(call.rpc), call.from, call.position.index,
                                call.position.term)},
             .step = StrFormat("The making of a %s on n%d: its last index and last term.",
