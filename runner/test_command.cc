@@ -3,11 +3,13 @@
 #include <fstream>
 
 #include "runner/commands.h"
+#include "runner/coverage/comparison.h"
 #include "runner/coverage/coverage.h"
 #include "runner/isolation.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
+#include "runner/system/process.h"
 
 namespace grading {
 namespace {
@@ -29,6 +31,16 @@ void NameSuspect(const Results& results, const Site& site) {
       return;
     }
   }
+}
+
+absl::Status PrintCoverage(const Site& site, const Catalog& catalog, const Campaign& campaign,
+                           const Results& results) {
+  absl::StatusOr<std::string> text = CoverageText(site, catalog, campaign);
+  if (!text.ok()) return text.status();
+  Print(*text);
+  text = ComparisonText(site, catalog, campaign, results);
+  if (text.ok()) Print(*text);
+  return text.status();
 }
 
 }  // namespace
@@ -59,6 +71,9 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   const auto costs = LoadCosts(site);
   if (!costs.ok()) return Complain(costs.status());
   const Results results = RunCampaign(*campaign, site);
+  if (!options.coverage && !options.isolated && CanBeCompared(results)) {
+    Print("the lines of your code that come with the failures: add --coverage to this command\n");
+  }
   Print(CostsText(results, *costs));
   std::map<std::string, double> hidden;
   for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
@@ -67,9 +82,9 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   const absl::Status written = files->Write(results, catalog->stages, nullptr);
   if (!written.ok()) return Complain(written);
   if (options.coverage) {
-    const absl::StatusOr<std::string> text = CoverageText(site, *catalog, *campaign);
-    if (!text.ok()) return Complain(text.status());
-    Print(*text);
+    const absl::Status printed = PrintCoverage(site, *catalog, *campaign, results);
+    if (InterruptSignal() != 0) return kInterrupted + InterruptSignal();
+    if (!printed.ok()) return Complain(printed);
   }
   return ExitCodeOf(results);
 }

@@ -28,8 +28,9 @@ Action AddTest(CLI::App* app) {
   test->add_option("--seed", options->seed, "only this seed");
   test->add_flag("--isolated", options->isolated,
                  "as in grading: each server in a sandboxed process of its own");
-  test->add_flag("--coverage", options->coverage,
-                 "also list the situations and the lines of your code that no run has reached")
+  test->add_flag(
+          "--coverage", options->coverage,
+          "also list the situations and lines that no run has reached, or that come with a failure")
       ->excludes("--isolated");
   AddCampaignOptions(test, "10", options.get());
   return [options](const Site& site) {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
+#include "runner/coverage/comparison.h"
 #include "runner/coverage/lines.h"
 #include "runner/coverage/situations.h"
 
@@ -44,17 +45,45 @@ absl::StatusOr<std::string> CoverageText(const Site& site, const Catalog& catalo
     }
     const auto situations = ListSituations(site.ProgramPath(program));
     if (!situations.ok()) return situations.status();
-    const auto reached = ReadReached(ReachedFile(site, program));
-    if (!reached.ok()) return reached.status();
+    const auto runs = ReadReached(ReachedFile(site, program));
+    if (!runs.ok()) return runs.status();
+    std::set<std::string> reached;
+    for (const auto& run : *runs) reached.insert(run.ids.begin(), run.ids.end());
     const auto lines = ReadCounters(CountedObjects(site, program));
     if (!lines.ok()) return lines.status();
     const Lab& lab = LabOf(catalog.labs, program);
-    absl::StrAppend(&text, "\n", SituationsText(*situations, stages, *reached),
+    absl::StrAppend(&text, "\n", SituationsText(*situations, stages, reached),
                     LinesText(*lines, site.root, lab.SolutionPaths(site.root)));
   }
   return text +
          "Coverage costs no points. Your design may rule out a situation, and a line may belong\n"
          "to another stage. Otherwise, a bug can hide there: try more seeds.\n";
+}
+
+absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& catalog,
+                                           const Campaign& campaign, const Results& results) {
+  std::string text;
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    Results of_lab = results;
+    std::erase_if(of_lab.tests, [&](const TestResult& one) { return one.test.program != program; });
+    if (of_lab.failed_tests() == 0) continue;
+    const auto situations = ListSituations(site.ProgramPath(program));
+    if (!situations.ok()) return situations.status();
+    const auto reached = ReadReached(ReachedFile(site, program));
+    if (!reached.ok()) return reached.status();
+    const Lab& lab = LabOf(catalog.labs, program);
+    const CountedProgram counted{.path = campaign.launches.at(program).path,
+                                 .sources = {.objects = CountedObjects(site, program),
+                                             .root = site.root,
+                                             .paths = lab.SolutionPaths(site.root)},
+                                 .situations = *situations,
+                                 .reached = *reached};
+    const auto compared = CompareRuns(counted, of_lab);
+    if (!compared.ok()) return compared.status();
+    absl::StrAppend(&text, "\n==== ", lab.folder, ": failed runs beside passed runs ====\n",
+                    *compared);
+  }
+  return text;
 }
 
 }  // namespace grading

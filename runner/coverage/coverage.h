@@ -21,6 +21,11 @@ absl::Status PrepareCoverage(const Site& site, Campaign* campaign);
 absl::StatusOr<std::string> CoverageText(const Site& site, const Catalog& catalog,
                                          const Campaign& campaign);
 
+// Compares the failed runs with the passed runs, for each lab with a failure.
+// REQUIRES: CoverageText() does not follow, because this function replaces the counters.
+absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& catalog,
+                                           const Campaign& campaign, const Results& results);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_RUNNER_COVERAGE_COVERAGE_H_

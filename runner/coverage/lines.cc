@@ -7,6 +7,7 @@
 #include <fstream>
 #include <system_error>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -29,37 +30,31 @@ std::vector<std::string> CounterFilesIn(const std::string& folder) {
   return paths;
 }
 
-// An inline function has counters in several objects. It has run if one of them says so.
-void AddCounters(const nlohmann::json& object, LinesOfFiles* lines) {
-  for (const auto& file : object.value("files", nlohmann::json::array())) {
-    std::error_code ignored;
-    LinesOfFile& of_file =
-        (*lines)[std::filesystem::weakly_canonical(file.value("file", ""), ignored)];
-    for (const auto& line : file.value("lines", nlohmann::json::array())) {
-      of_file[line.value("line_number", 0)] |= line.value("count", int64_t{0}) != 0;
+std::string RealPathOf(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::weakly_canonical(path, ignored);
+}
+
+// Visits the lines of each source, with its real path. An inline function has counters in several
+// objects, so its source is visited several times.
+absl::Status VisitCounters(
+    const std::string& objects,
+    absl::FunctionRef<void(const std::string& path, const nlohmann::json& lines)> visit) {
+  for (const std::string& path : CounterFilesIn(objects)) {
+    const auto output =
+        OutputOf({RAFTLAB_GCOV, "--json-format", "--branch-probabilities", "--stdout", path},
+                 absl::Minutes(1));
+    auto object = output.ok() ? labgob::ParseJson(*output) : output.status();
+    if (!object.ok() || !object->is_object()) {
+      return absl::FailedPreconditionError(absl::StrCat(
+          "gcov cannot read ", path, ". Counting lines needs a build with g++, and its gcov."));
     }
+    for (auto& file : (*object)["files"]) visit(RealPathOf(file.value("file", "")), file["lines"]);
   }
+  return absl::OkStatus();
 }
 
-struct SourceLine {
-  int number = 0;
-  std::string text;
-  bool has_run = false;
-};
-
-// Leaves out lines such as "});". Their code mostly cleans up after an exception.
-std::vector<SourceLine> CountedLinesOf(const std::string& path, const LinesOfFile& counted) {
-  std::vector<SourceLine> lines;
-  std::ifstream file(path);
-  std::string text;
-  for (int number = 1; std::getline(file, text); ++number) {
-    const auto line = counted.find(number);
-    if (line == counted.end() || std::ranges::none_of(text, absl::ascii_isalnum)) continue;
-    absl::StripAsciiWhitespace(&text);
-    lines.push_back({number, PlainText(text), line->second});
-  }
-  return lines;
-}
+bool HasCounted(const nlohmann::json& counter) { return counter.value("count", int64_t{0}) > 0; }
 
 // A block is a row of counted lines that have not run.
 std::string BlocksText(const std::string& path, const std::vector<SourceLine>& lines) {
@@ -91,15 +86,42 @@ absl::Status ResetCounters(const std::string& objects) {
 
 absl::StatusOr<LinesOfFiles> ReadCounters(const std::string& objects) {
   LinesOfFiles lines;
-  for (const std::string& path : CounterFilesIn(objects)) {
-    const auto output =
-        OutputOf({RAFTLAB_GCOV, "--json-format", "--stdout", path}, absl::Minutes(1));
-    const auto object = output.ok() ? labgob::ParseJson(*output) : output.status();
-    if (!object.ok() || !object->is_object()) {
-      return absl::FailedPreconditionError(absl::StrCat(
-          "gcov cannot read ", path, ". Counting lines needs a build with g++, and its gcov."));
+  const absl::Status status = VisitCounters(objects, [&](const auto& path, const auto& counters) {
+    for (const auto& line : counters) lines[path][line.value("line_number", 0)] |= HasCounted(line);
+  });
+  if (!status.ok()) return status;
+  return lines;
+}
+
+absl::StatusOr<std::set<Way>> ReadWays(const CountedSources& sources) {
+  std::map<std::string, std::string> own;  // by real path
+  for (const std::string& path : sources.paths) own[RealPathOf(sources.root + "/" + path)] = path;
+  std::set<Way> ways;
+  const auto add = [&](const std::string& path, const nlohmann::json& lines) {
+    if (!own.contains(path)) return;
+    for (const auto& line : lines) {
+      Way way{.path = own[path], .line = line.value("line_number", 0)};
+      if (HasCounted(line)) ways.insert(way);
+      for (const auto& branch : line.value("branches", nlohmann::json::array())) {
+        ++way.branch;
+        if (HasCounted(branch)) ways.insert(way);
+      }
     }
-    AddCounters(*object, &lines);
+  };
+  const absl::Status status = VisitCounters(sources.objects, add);
+  if (!status.ok()) return status;
+  return ways;
+}
+
+std::vector<SourceLine> CountedLinesOf(const std::string& path, const LinesOfFile& counted) {
+  std::vector<SourceLine> lines;
+  std::ifstream file(path);
+  std::string text;
+  for (int number = 1; std::getline(file, text); ++number) {
+    const auto line = counted.find(number);
+    if (line == counted.end() || std::ranges::none_of(text, absl::ascii_isalnum)) continue;
+    absl::StripAsciiWhitespace(&text);
+    lines.push_back({number, PlainText(text), line->second});
   }
   return lines;
 }
@@ -110,9 +132,7 @@ std::string LinesText(const LinesOfFiles& lines, const std::string& root,
   ptrdiff_t have_run = 0;
   std::string blocks;
   for (const std::string& path : paths) {
-    std::error_code ignored;
-    const auto file =
-        lines.find(std::filesystem::weakly_canonical(absl::StrCat(root, "/", path), ignored));
+    const auto file = lines.find(RealPathOf(absl::StrCat(root, "/", path)));
     if (file == lines.end()) continue;
     const std::vector<SourceLine> counted = CountedLinesOf(file->first, file->second);
     all += counted.size();

@@ -1,11 +1,13 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The lines of a solution that never ran. The compiler's own tool, gcov, reads the counters.
+// The lines of a solution that have run. The compiler's own tool, gcov, reads the counters.
 
 #ifndef RAFTLAB_RUNNER_COVERAGE_LINES_H_
 #define RAFTLAB_RUNNER_COVERAGE_LINES_H_
 
+#include <compare>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +24,32 @@ using LinesOfFiles = std::map<std::string, LinesOfFile>;
 // `objects` is the folder in which the compiler has put the objects with counters.
 absl::Status ResetCounters(const std::string& objects);
 absl::StatusOr<LinesOfFiles> ReadCounters(const std::string& objects);
+
+// A line that has run, or a branch that was taken in it.
+struct Way {
+  static constexpr int kWholeLine = -1;
+
+  std::string path;
+  int line = 0;
+  int branch = kWholeLine;  // in gcov's order
+
+  auto operator<=>(const Way&) const = default;
+};
+
+struct CountedSources {
+  std::string objects;
+  std::string root;
+  std::vector<std::string> paths;  // from `root` on
+};
+absl::StatusOr<std::set<Way>> ReadWays(const CountedSources& sources);
+
+struct SourceLine {
+  int number = 0;
+  std::string text;
+  bool has_run = false;
+};
+// Leaves out lines such as "});". Their code mostly cleans up after an exception.
+std::vector<SourceLine> CountedLinesOf(const std::string& path, const LinesOfFile& counted);
 
 // Says how many lines have run, and shows the others. `paths` begin at `root`.
 std::string LinesText(const LinesOfFiles& lines, const std::string& root,

@@ -17,8 +17,8 @@ namespace grading {
 // Asks the test program at this path.
 absl::StatusOr<std::vector<tests::ListedSituation>> ListSituations(const std::string& program);
 
-// The ids in the file of `--worker --reached`. A missing file has none.
-absl::StatusOr<std::set<std::string>> ReadReached(const std::string& path);
+// The runs in the file of `--worker --reached`. A missing file has none.
+absl::StatusOr<std::vector<tests::ReachedSituations>> ReadReached(const std::string& path);
 
 // A paragraph for each of these stages that has situations.
 std::string SituationsText(const std::vector<tests::ListedSituation>& situations,

@@ -3,7 +3,7 @@ target_compile_options(fake_tests PRIVATE ${raftlab_quick_to_compile})
 
 raftlab_unit_test(runner_test
   SOURCES coverage_test.cc labs_test.cc linking_test.cc names_test.cc output_file_test.cc plain_text_test.cc points_test.cc
-          pool_test.cc report_text_test.cc sandbox_test.cc seeds_test.cc
+          pool_test.cc report_text_test.cc sandbox_test.cc seeds_test.cc suspects_test.cc
   DEPS runner)
 target_compile_definitions(runner_test PRIVATE FAKE_TESTS="$<TARGET_FILE:fake_tests>"
                                                RAFTLAB_GOLDENS="${PROJECT_SOURCE_DIR}/selftest/grading/testdata/reports")
@@ -21,5 +21,19 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)
   # The check lab_pages runs --coverage in lab 2.
   add_custom_target(covered_for_selftest ALL DEPENDS kvserver_tests_covered raft_tests_covered)
   raftlab_check(coverage COMMAND ${here}/coverage_test.sh ${tool})
+
+  set(faulty ${CMAKE_CURRENT_BINARY_DIR}/faulty)
+  set(server ${PROJECT_SOURCE_DIR}/kvserver/server.cc)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${server})
+  file(READ ${server} text)
+  string(REPLACE "  entries_[args.key] =" "  if (args.value.empty()) return {.error = Error::kOk};\n  entries_[args.key] =" text "${text}")
+  file(COPY ${PROJECT_SOURCE_DIR}/kvserver DESTINATION ${faulty} PATTERN server.cc EXCLUDE)
+  file(CONFIGURE OUTPUT ${faulty}/kvserver/server.cc @ONLY CONTENT "@text@")
+  raftlab_program(faulty_kvserver ${faulty}/kvserver/server.cc local_host kvserver_test_objects kvserver_program
+                  --coverage -Wl,-u,__gcov_dump)
+  target_compile_options(faulty_kvserver PRIVATE $<TARGET_PROPERTY:kvserver_covered,COMPILE_OPTIONS>)
+  set_target_properties(faulty_kvserver PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
+  raftlab_check(comparison COMMAND ${here}/comparison_test.sh ${tool} ${faulty} $<TARGET_FILE:faulty_kvserver>
+                                   ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/faulty_kvserver.dir)
 endif()
 raftlab_check(linearize COMMAND ${here}/linearize_test.sh $<TARGET_FILE:linearize_command>)

@@ -30,8 +30,9 @@ struct ReachedSituations {
   std::string test;
   uint64_t seed = 0;
   std::vector<std::string> ids;
+  std::string step;  // of a failed run's diagnosis
 };
-BOOST_DESCRIBE_STRUCT(ReachedSituations, (), (test, seed, ids))
+BOOST_DESCRIBE_STRUCT(ReachedSituations, (), (test, seed, ids, step))
 
 }  // namespace tests
 

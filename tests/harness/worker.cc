@@ -136,8 +136,11 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
     running->erase(it);
     const ConfirmedRun run = Confirm(*started.test, started.options, started.run.Collect());
     if (!reached.empty()) {
-      std::ofstream(reached, std::ios::app) << labgob::ToLine(ReachedSituations{
-          .test = started.job.test, .seed = started.job.seed, .ids = run.result.situations});
+      std::ofstream(reached, std::ios::app)
+          << labgob::ToLine(ReachedSituations{.test = started.job.test,
+                                              .seed = started.job.seed,
+                                              .ids = run.result.situations,
+                                              .step = run.result.diagnosis.step});
     }
     Print({.id = started.job.id, .run = RecordOf(started, run)});
   }
