@@ -265,6 +265,18 @@ void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
     failure.backtrace = CaptureBacktrace();
     Fail(std::move(failure));
   }
+  if (kind == WaitKind::kCall && id_ != kJudge && !booted_ && self == live_.front()) {
+    Failure failure = FailureOf(run_rules::kInterface);
+    failure.message = absl::StrFormat(
+        "node %d calls outside its machine while it boots; replies arrive only after its "
+        "constructors "
+        "have returned, so this call would wait for ever",
+        id_);
+    failure.diagnosis = {.step = "The constructor below: make its call later, or on a new fiber.",
+                         .servers = {id_}};
+    failure.backtrace = CaptureBacktrace();
+    Fail(std::move(failure));
+  }
   CountTurn(place);
   self->waits = kind;
   self->waits_at = place;
