@@ -63,14 +63,22 @@ void ApplyOracle::Placed(NodeId node, int64_t index, int64_t term,
 void ApplyOracle::CheckPlace(const ApplyMsg& msg, const Place& place) const {
   const bool is_change = !place.command.has_value();
   if (is_change ? msg.kind == ApplyMsg::Kind::kNoop : msg.data == place.command) return;
-  FailSafety(raft_rules::kStartIndex, {},
-             absl::StrFormat("n%d returned index %d and term %d for %s. But the entry with this "
-                             "index and term was applied as %s",
-                             place.by, msg.index, msg.term,
-                             is_change ? "a change of the members"
-                                       : "Start() of " + Shown({.data = *place.command}),
-                             Shown(msg)),
-             msg.index);
+  sim::Failure failure = sim::FailureOf(
+      raft_rules::kStartIndex,
+      absl::StrFormat(
+          "n%d returned index %d and term %d for %s. But the entry with this "
+          "index and term was applied as %s",
+          place.by, msg.index, msg.term,
+          is_change ? "a change of the members" : "Start() of " + Shown({.data = *place.command}),
+          Shown(msg)));
+  failure.index = msg.index;
+  failure.lines = {MomentNow(sim::World::Current(), 0).line};
+  if (is_change) {
+    failure.diagnosis.step =
+        "The index that ChangeMembers() or ReplaceVoters() returns. Then the making of an "
+        "ApplyMsg: a members entry is applied as kNoop.";
+  }
+  sim::Fail(std::move(failure));
 }
 
 void ApplyOracle::Applied(NodeId node, const ApplyMsg& msg) {

@@ -39,6 +39,10 @@ sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<si
 // A write has returned without a committed entry.
 sim::Diagnosis DiagnoseEarlyReturn(const ShardScene& scene, const ClientWork& write);
 
+// An operation of this clerk has returned, though its shard has no owner.
+sim::Diagnosis DiagnoseAnswerWithoutOwner(const ShardScene& scene, sim::NodeId clerk,
+                                          sim::Nanos began);
+
 // The only client's transaction has read a wrong text, in a run without faults.
 sim::Diagnosis DiagnoseLonelyTransaction(const ShardScene& scene, const ClientWork& work);
 // The outcome does not fit the transaction's steps.

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/rules.h"
+#include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
@@ -196,6 +197,7 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
   for (int round = 0; round < 2; ++round) {
     cluster.Leave({last});
     sim::SleepFor(shardkv_rules::kOwnShards.time());  // until the group knows
+    const sim::Nanos began = world.now();
     const auto get = cluster.Begin(1, OperationKind::kGet, KeyOf(round));
     SleepMillis(1000);
     if (get->done) {
@@ -205,8 +207,7 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
               "client 1's Get(\"%s\") has returned, though no group has been in the configuration "
               "for more than %s: a group does not serve shards that it no longer has",
               KeyOf(round), shardkv_rules::kOwnShards.Shown()),
-          {.step = "the check whether the group serves a shard; or the adoption of a configuration "
-                   "without this group"});
+          DiagnoseAnswerWithoutOwner(cluster.SceneOf({}), cluster.NodeOf(1), began));
     }
     if (cluster.chance().Chance(1, 2, "restart")) {
       cluster.CrashGroup(last);

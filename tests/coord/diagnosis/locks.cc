@@ -175,7 +175,12 @@ sim::Diagnosis TwoHolders(const Evidence& run, const LockScene& lock, int newer,
     return found;
   }
   const Exchange* const last = LastReplied(run, older);
-  if (last == nullptr || !HasNode(*lock.nodes, newer)) return found;
+  if (last == nullptr || !HasNode(*lock.nodes, newer)) {
+    found.step =
+        "Holds(): it must be false before the session can end; or Acquire(): it needs the client's "
+        "own node";
+    return found;
+  }
   found.seen.push_back(
       absl::StrFormat("Client %d has no node any more. Its last answered request left at %s, and "
                       "the timeout is %s.",

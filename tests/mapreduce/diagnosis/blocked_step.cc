@@ -56,7 +56,8 @@ std::string StepOfUnbegunTask(const JobState& job, Task task) {
            "map task is finished. Then the worker's report of a map task, and the record of it";
   }
   if (!job.HasFault()) {
-    return "the coordinator's choice of a task: each idle worker must get any free task";
+    return "the coordinator's choice of a task: each idle worker must get any free task. Then the "
+           "worker's Run(): a busy worker must not take another task";
   }
   return "the coordinator's timeout: a task may be given out and never reach a worker that runs";
 }

@@ -132,6 +132,15 @@ std::optional<std::string> FindOnlyIn(const std::vector<std::string>& these,
   return only != these.end() ? std::optional(*only) : std::nullopt;
 }
 
+std::optional<std::string> FindOtherFinalFile(const JobState& job, const std::string& own,
+                                              const std::string& line) {
+  for (const auto& [name, file] : job.files) {
+    if (name == own || !job.workload.PartitionOfFile(name).has_value()) continue;
+    if (std::ranges::count(LinesOf(file.text), line) > 0) return name;
+  }
+  return std::nullopt;
+}
+
 // Returns a diagnosis if the missing file is the fault of its writer.
 std::optional<sim::Diagnosis> FindUnstoredFile(const JobState& job, const std::string& name) {
   const auto is_of_worker = [](const auto& file) { return file.second.writer != sim::kJudge; };
@@ -241,6 +250,15 @@ sim::Diagnosis DiagnoseOutput(const JobState& job, int partition) {
     diagnosis.seen.push_back(lines == right
                                  ? "Its lines are right, but each needs exactly one line break."
                                  : "Its lines are right, but their order is wrong.");
+  }
+  if (const auto other =
+          missing.has_value() ? FindOtherFinalFile(job, name, *missing) : std::nullopt) {
+    diagnosis.seen.push_back("The missing line is in " + InQuotes(*other) + ".");
+    diagnosis.step =
+        "the partition of a key: a map task must call PartitionOf() with the job's number of "
+        "reduce tasks. Then the numbers that the coordinator puts into a task, and the names of "
+        "the files";
+    return diagnosis;
   }
   const std::vector<std::string> keys = job.workload.KeysOf(partition);
   for (const std::string& key : keys) {

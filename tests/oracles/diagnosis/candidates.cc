@@ -124,9 +124,14 @@ Found FindMissingCandidate(const Scene& scene) {
                                     "the timer expires, with the sending of its requests.",
                                     sleepers.front()),
                   .servers = sleepers};
-  // A server may not know that it is a voter. Then the other candidates must win.
-  if (scene.members.has_value() && IsAsked(scene, sleepers.front())) return std::nullopt;
-  AddPastOfSleeper(scene, sleepers.front(), &found);
+  if (scene.members.has_value() && scene.IsMajority({sleepers.front()})) {
+    found.seen.push_back(StrFormat("n%d is the only voter.", sleepers.front()));
+    found.step += " Its own vote is enough, also in a round of PreVote, and no reply will come.";
+  } else if (scene.members.has_value() && IsAsked(scene, sleepers.front())) {
+    return std::nullopt;  // the server may not know that it is a voter, so another one must win
+  } else {
+    AddPastOfSleeper(scene, sleepers.front(), &found);
+  }
   if (scene.members.has_value()) found.step += " Then its check whether it is still a member.";
   return found;
 }

@@ -109,6 +109,25 @@ Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members&
       .servers = {leader}};
 }
 
+// The latest members are not committed, and are of an earlier term.
+Found FindInheritedChange(const Scene& scene, NodeId leader, const raft::Members& latest) {
+  const Office& office = scene.journal[leader].office;
+  if (office.first_own != 0) return std::nullopt;
+  Diagnosis found{
+      .seen = {StrFormat("The entry with the members %s is not committed. The leader n%d has sent "
+                         "no entry of its term %d, so it cannot commit that entry.",
+                         raft::ToString(latest), leader, office.term)},
+      .step = StrFormat("The moment at which n%d becomes leader, and its refusal of a change: it "
+                        "needs an entry of its own term.",
+                        leader),
+      .servers = {leader}};
+  if (!latest.voters.contains(leader - scene.servers.first)) {
+    found.step +=
+        " Then the end of the earlier term: a leader must lead until its removal is committed.";
+  }
+  return found;
+}
+
 Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
   const Life& life = scene.journal[leader];
   Diagnosis found{
@@ -167,7 +186,7 @@ Found FindBlockedChange(const Scene& scene) {
             "the data."};
   }
   if (!latest->old_voters.empty()) return FindOpenJointPhase(scene, *leader, *latest);
-  if (latest != scene.members) return std::nullopt;
+  if (latest != scene.members) return FindInheritedChange(scene, *leader, *latest);
   if (!scene.IsVoter(*leader)) {
     return Diagnosis{.seen = {StrFormat(
                          "The committed members are %s. n%d is no voter, but still leads term %d.",

@@ -234,7 +234,7 @@ std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
   if (rule.id == kApplyOrder.id) {
     return StrFormat(
         "The fiber of n%d that applies entries: its choice of the next entry, and the index in the "
-        "ApplyMsg.",
+        "ApplyMsg. Then its sending to the service: several fibers can overtake each other.",
         node);
   }
   if (rule.id == kSnapshotOrder.id && life.installed.value() == 0) {

@@ -3,7 +3,10 @@
 #include "tests/shardkv/diagnosis/anomaly.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
+
+#include "absl/strings/match.h"
 
 namespace tests {
 namespace {
@@ -43,9 +46,8 @@ Anomaly::Kind KindOf(const ShardScene& scene, const Anomaly& pair, const std::st
   return is_twice ? Anomaly::Kind::kTwice : Anomaly::Kind::kOther;
 }
 
-}  // namespace
-
-std::optional<Anomaly> FindAnomaly(const ShardScene& scene, const std::vector<size_t>& witness) {
+std::optional<Anomaly> FindClearestPair(const ShardScene& scene,
+                                        const std::vector<size_t>& witness) {
   constexpr size_t kMostWitnesses = 20;
   std::optional<Anomaly> best;
   const size_t count = std::min(witness.size(), kMostWitnesses);
@@ -62,6 +64,32 @@ std::optional<Anomaly> FindAnomaly(const ShardScene& scene, const std::vector<si
     }
   }
   return best;
+}
+
+// True if some of the witnesses have read a text of the writer, and others have missed it.
+bool DividesReaders(const ShardScene& scene, const ClientWork& writer,
+                    const std::vector<size_t>& witness) {
+  return std::ranges::any_of(writer.writes, [&](const ClientWork::Text& write) {
+    std::set<bool> has_text;
+    for (const size_t i : witness) {
+      for (const ClientWork::Text& read : scene.work[i].reads) {
+        if (read.key == write.key) has_text.insert(absl::StrContains(read.text, write.text));
+      }
+    }
+    return has_text.size() == 2;
+  });
+}
+
+}  // namespace
+
+std::optional<Anomaly> FindAnomaly(const ShardScene& scene, const std::vector<size_t>& witness) {
+  if (std::optional<Anomaly> found = FindClearestPair(scene, witness)) return found;
+  // Two reads can contradict each other without any write among the witnesses.
+  std::vector<size_t> with_writers = witness;
+  for (size_t i = 0; i < scene.work.size(); ++i) {
+    if (DividesReaders(scene, scene.work[i], witness)) with_writers.push_back(i);
+  }
+  return FindClearestPair(scene, with_writers);
 }
 
 }  // namespace tests

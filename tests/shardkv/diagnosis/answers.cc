@@ -14,6 +14,7 @@
 #include "tests/cluster/shown.h"
 #include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/diagnosis/anomaly.h"
+#include "tests/shardkv/diagnosis/hand_over.h"
 #include "tests/shardkv/diagnosis/message_reading.h"
 
 namespace tests {
@@ -61,7 +62,7 @@ class TextTrail {
     if (!absent.empty())
       Say(absl::StrCat("In between, there was ", absl::StrJoin(absent, ", "), "."));
     if (writer_.is_transaction) SayProtocol();
-    if (BlameSharedIdentity() || BlameVotes() || BlameLaterWork() || BlameOldAnswer() ||
+    if (BlameSharedIdentity() || BlameVotes() || BlameLaterWork() || BlameHandOver() ||
         BlameSnapshot()) {
       return std::move(out_);
     }
@@ -270,25 +271,13 @@ class TextTrail {
     return true;
   }
 
-  // During the move, the new owner has heard an answer that is older than the write.
-  bool BlameOldAnswer() {
+  bool BlameHandOver() {
     const ShardMove* const move = LossyMove();
-    if (move == nullptr) return false;
-    const ShardJournal::Exchanges old = scene_.journal.Find(0, [&](const Exchange& e) {
-      return e.from == move->to && e.to == move->from && e.answered_at < writer_.began &&
-             e.heard_at >= scene_.BeginOf(move->number) && e.heard_at <= end_ &&
-             Agrees(e.call.reply) != false;
-    });
-    if (old.empty()) return false;
-    const Exchange& late = *old.front();
-    Say(absl::StrFormat(
-        "At %s, n%d got a late answer to %s %s. It was sent at %s, before the write.",
-        shown::Time(late.heard_at), late.call.from, shown::Name(late.call.method),
-        ShowMessage(late.call.args), shown::Time(late.answered_at)));
-    out_.servers = {late.call.from};
-    out_.step =
-        "the execution of the entry that installs a shard: it must check that the data belongs to "
-        "the group's present configuration";
+    const auto found = move != nullptr ? FindWrongHandOver(scene_, *move, anomaly_) : std::nullopt;
+    if (!found.has_value()) return false;
+    for (const std::string& sentence : found->seen) Say(sentence);
+    out_.servers = found->servers;
+    out_.step = found->step;
     return true;
   }
 
@@ -380,7 +369,10 @@ class TextTrail {
                 : "the hand-over: the old owner must stop serving before it gives the "
                   "data away, and the new owner must wait for an answer that has the data; or the "
                   "adoption of a configuration, which finds each shard's old owner") +
-           OrSnapshot("the shard");
+           OrSnapshot("the shard") +
+           (has_travelled_ || EarlierReader() != nullptr
+                ? ""
+                : ". No earlier read has seen the text, so also check the execution of the write");
   }
 
   std::string StepOfTransaction() const {

@@ -225,4 +225,24 @@ sim::Diagnosis DiagnoseEarlyReturn(const ShardScene& scene, const ClientWork& wr
           .servers = {write.node, answer->call.to}};
 }
 
+sim::Diagnosis DiagnoseAnswerWithoutOwner(const ShardScene& scene, sim::NodeId clerk,
+                                          sim::Nanos began) {
+  ClientWork work;
+  work.node = clerk;
+  work.began = began;
+  work.returned = scene.now;
+  const Exchange* const answer = scene.AnswerTo(work);
+  if (answer == nullptr || Agrees(answer->call.reply) == false) {
+    return {
+        .seen = {"The clerk has returned without a success of any group."},
+        .step = "the clerk: it must try again after a refusal, and while the shard has no group",
+        .servers = {clerk}};
+  }
+  return {.seen = {absl::StrFormat("n%d has answered %s.", answer->call.to,
+                                   ShowMessage(answer->call.reply))},
+          .step =
+              "the check whether the group serves a shard; or the adoption of a configuration "
+              "without this group"};
+}
+
 }  // namespace tests

@@ -1,0 +1,84 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/shardkv/diagnosis/hand_over.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "tests/cluster/shown.h"
+#include "tests/shardkv/diagnosis/message_reading.h"
+
+namespace tests {
+namespace {
+
+std::string RequestInWords(const ShardJournal::Exchange& exchange) {
+  return absl::StrCat(shown::Name(exchange.call.method), " ", ShowMessage(exchange.call.args));
+}
+
+sim::Diagnosis BlameLateAnswer(const ShardJournal::Exchange& late) {
+  return {.seen = {absl::StrFormat(
+              "At %s, n%d got a late answer to %s. It was sent at %s, before the write.",
+              shown::Time(late.heard_at), late.call.from, RequestInWords(late),
+              shown::Time(late.answered_at))},
+          .step =
+              "the execution of the entry that installs a shard: it must check that the data "
+              "belongs to the group's present configuration",
+          .servers = {late.call.from}};
+}
+
+sim::Diagnosis BlameEarlyAnswer(const ShardJournal::Exchange& early) {
+  return {.seen = {absl::StrFormat(
+              "n%d of the old owner answered %s at %s, before the write began.", early.call.to,
+              RequestInWords(early), shown::Time(early.answered_at))},
+          .step = absl::StrCat("the handler of ", shown::Name(early.call.method),
+                               ": it may give away only a shard that its group no longer serves. "
+                               "Then the adoption of a configuration: only its committed entry may "
+                               "change the state. Then the check whether the group serves a key"),
+          .servers = {early.call.to}};
+}
+
+sim::Diagnosis BlameChangedAnswer(const ShardJournal::Exchange& first,
+                                  const ShardJournal::Exchange& second) {
+  return {.seen = {absl::StrFormat(
+              "The answer of n%d to %s had the text at %s. The answer of n%d to the same request "
+              "lacked it at %s.",
+              first.call.to, RequestInWords(first), shown::Time(first.answered_at), second.call.to,
+              shown::Time(second.answered_at))},
+          .step = absl::StrCat("the handler of ", shown::Name(first.call.method),
+                               ": a repeated request needs the same data. Then the deletion of the "
+                               "shard, which must wait until the new owner has installed it"),
+          .servers = {second.call.to}};
+}
+
+}  // namespace
+
+std::optional<sim::Diagnosis> FindWrongHandOver(const ShardScene& scene, const ShardMove& move,
+                                                const Anomaly& lost) {
+  const sim::Nanos begin = scene.BeginOf(move.number);
+  const sim::Nanos end = std::min(lost.reader->returned, scene.now);
+  const auto shard = static_cast<int64_t>(move.shard);
+  const ShardJournal::Exchanges answers = scene.journal.Find(0, [&](const auto& e) {
+    return e.from == move.to && e.to == move.from && e.is_answered() &&
+           Agrees(e.call.reply) != false && ShardIn(e.call.args).value_or(shard) == shard;
+  });
+  const ShardJournal::Exchange* carrier = nullptr;
+  for (const ShardJournal::Exchange* answer : answers) {
+    if (absl::StrContains(answer->call.reply, lost.write.text)) carrier = answer;
+    if (answer == carrier || answer->heard_at < begin || answer->heard_at > end) continue;
+    if (answer->answered_at < lost.writer->began) {
+      const bool is_of_this_move = answer->call.sent_at >= begin &&
+                                   NumberIn(answer->call.args).value_or(move.number) == move.number;
+      return is_of_this_move ? BlameEarlyAnswer(*answer) : BlameLateAnswer(*answer);
+    }
+    if (carrier != nullptr && carrier->call.method == answer->call.method &&
+        carrier->call.args == answer->call.args) {
+      return BlameChangedAnswer(*carrier, *answer);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace tests
