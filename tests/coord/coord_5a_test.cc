@@ -123,7 +123,11 @@ LAB_TEST(Coord5A, OldRequests, 3, "Copies of old requests arrive after a restart
 
 // Client 0 sees the change: in a Sync, in its own write, or only in reads.
 void ShowChange(CoordCluster& cluster, const Operation& change, uint64_t way) {
-  const int64_t zxid = cluster.Do(way == 1 ? 0 : 1, change).zxid;
+  if (way == 1) {
+    cluster.Do(0, {Get("/a"), change});  // only the last answer has the new zxid
+    return;
+  }
+  const int64_t zxid = cluster.Do(1, change).zxid;
   if (way == 0) cluster.Do(0, {Sync(), Get("/a")});
   if (way != 2) return;
   for (int i = 0; i < 20 && cluster.Do(0, Get("/a")).zxid < zxid; ++i) SleepMillis(50);

@@ -78,7 +78,7 @@ LAB_TEST(Coord5B, NewLeader, 12, "A new leader gives each client its full time")
 }
 
 LAB_TEST(Coord5B, Gone, 14, "The nodes of a lost client go together") {
-  constexpr absl::Duration kTimeout = absl::Seconds(2);
+  constexpr absl::Duration kTimeout = absl::Milliseconds(2900);  // no whole number of seconds
   CoordCluster cluster(world, {.clients = 2, .session_timeout = kTimeout});
   MoveIn(cluster, 0, 10);
   const absl::Time heard = sim::Now();

@@ -87,6 +87,9 @@ LAB_TEST(Coord5D, CatchesUp, 8, "An observer that was away misses nothing") {
     cluster.ConnectClient(1, {cluster.servers().AwaitOneLeader()});
     const uint64_t writes = round == long_round ? 160 : 10;
     for (uint64_t i = 0; i < writes; ++i) cluster.Do(1, RandomOperation(cluster));
+    OldRequests requests(cluster);
+    cluster.Do(1, Set("/", cluster.NewText()));
+    requests.Stop();
     // It must find another server than before.
     const int down = static_cast<int>(cluster.chance().Choose(3, "down"));
     if (cluster.chance().Chance(1, 3, "only a snapshot")) {
@@ -99,6 +102,10 @@ LAB_TEST(Coord5D, CatchesUp, 8, "An observer that was away misses nothing") {
     cluster.ConnectObserver(3, {0, 1, 2});
     cluster.Do(0, {Sync(), Get("/a"), Get("/b"), coord::Children("/")});
     cluster.servers().RestartAndConnect(down);
+    if (round != long_round) continue;
+    // A missed write arrives again. The observer may know it only from a snapshot.
+    requests.Repeat();
+    cluster.Do(0, {Sync(), Get("/")});
   }
   // Its last server still answers, but is cut off from the other servers and has no news.
   const int lonely = cluster.servers().After(cluster.servers().AwaitOneLeader());

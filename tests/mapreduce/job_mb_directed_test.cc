@@ -216,7 +216,17 @@ LAB_TEST(JobMB, RepeatEachRequest, 8, "Each request arrives again during later t
       cluster.CountAsFault();
       cluster.network().Repeat(*request);
     });
+    // One more copy arrives together with the request, so that two handlers run side by side.
+    cluster.network().Hold([&, left = k](const labrpc::Call& call) mutable {
+      if (call.state != Message::kRequestSent || --left != 0 || !world.FaultHappens()) return false;
+      cluster.CountAsFault();
+      world.At(world.now(), [&cluster, call] {
+        if (cluster.network().Release(call.id)) cluster.network().Repeat(call);
+      });
+      return true;
+    });
     cluster.AwaitEnd();
+    cluster.network().Hold({});
   });
 }
 

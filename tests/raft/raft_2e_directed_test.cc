@@ -286,6 +286,30 @@ LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election t
   director.MaybeRestartAll();
 }
 
+// The leader gives up a transfer, and commits a command without the successor. Only then does its
+// TimeoutNow arrive. The oracles check that the successor gets no vote with its short log.
+void DelayTimeoutNow(Cluster& cluster, Director& director) {
+  const int leader = AwaitCalm(cluster).leader;
+  const int successor = cluster.After(leader);
+  const auto is_timeout_now = [](const Call& call) { return IsRequest(call, kTimeoutNow); };
+  director.SetRule(
+      [=](const Call& call) { return is_timeout_now(call) ? Fate::kHold : Fate::kDeliver; });
+  cluster.Transfer(leader, successor);
+  SleepMillis(250);
+  const std::optional<Call> late = director.FindHeld(is_timeout_now);
+  if (!late.has_value()) return;
+  director.SetRule(
+      [=](const Call& call) { return call.to == successor ? Fate::kLose : Fate::kDeliver; });
+  const auto takes_command = [&] {
+    SleepMillis(50);
+    return director.Give(leader).has_value();
+  };
+  if (!director.TryAwait(takes_command, raft_rules::kTransferEnds.time())) return;
+  SleepMillis(250);
+  director.Deliver(*late);
+  SleepMillis(100);
+}
+
 LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no command") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
@@ -307,6 +331,8 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no 
     }
     SleepMillis(5);
   }
+  director.Heal();
+  DelayTimeoutNow(cluster, director);
   director.Heal();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   director.MaybeRestartAll();

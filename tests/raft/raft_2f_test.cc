@@ -138,13 +138,24 @@ LAB_TEST(Raft2F, DownToOne, 5, "One of two servers fails, and the other goes on 
   administrator.AwaitAgreement(1);
 }
 
+struct Nonsense {
+  raft::Change change;
+  int server;
+  const char* what;
+};
+
+void CheckRefuses(Cluster& cluster, int leader, const Nonsense& asked) {
+  const auto reply = cluster.ChangeMembers(leader, asked.change, asked.server);
+  if (!reply.has_value() || reply->index == 0) return;
+  cluster.Fail(
+      raft_rules::kSenselessChange,
+      absl::StrFormat("n%d was asked to %s. Its ChangeMembers() returned index %d, and not 0",
+                      leader, absl::StrReplaceAll(asked.what, {{"%d", absl::StrCat(asked.server)}}),
+                      reply->index));
+}
+
 // REQUIRES: n0 to n2 are voters, n3 is a learner, and n6 is no member.
 void CheckRefusesNonsense(Cluster& cluster, int leader) {
-  struct Nonsense {
-    raft::Change change;
-    int server;
-    const char* what;
-  };
   const int voter = (leader + 1) % 3;
   SleepMillis(500);  // the learner catches up
   for (const Nonsense& asked : {Nonsense{kAddLearner, voter, "add the voter n%d as a learner"},
@@ -152,13 +163,7 @@ void CheckRefusesNonsense(Cluster& cluster, int leader) {
                                 {kPromote, voter, "promote the voter n%d"},
                                 {kPromote, 6, "promote n%d, which is no member"},
                                 {kRemove, 6, "remove n%d, which is no member"}}) {
-    const auto reply = cluster.ChangeMembers(leader, asked.change, asked.server);
-    if (!reply.has_value() || reply->index == 0) continue;
-    cluster.Fail(
-        raft_rules::kSenselessChange,
-        absl::StrFormat(
-            "n%d was asked to %s. Its ChangeMembers() returned index %d, and not 0", leader,
-            absl::StrReplaceAll(asked.what, {{"%d", absl::StrCat(asked.server)}}), reply->index));
+    CheckRefuses(cluster, leader, asked);
   }
   if (!cluster.Transfer(leader, 3)) return;
   cluster.Fail(raft_rules::kSuccessorVotes,
@@ -190,6 +195,11 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "Newcomers wait, and count in no majority"
   CheckRefusesNonsense(cluster, reign.leader);
   cluster.Partition(side);
   AwaitStepDown(cluster, reign);
+  // A promoted server is no learner any more.
+  cluster.HealAll();
+  administrator.Await(kPromote, 3);
+  CheckRefuses(cluster, administrator.AwaitCalm().leader,
+               {kPromote, 3, "promote the new voter n%d again"});
 }
 
 LAB_TEST(Raft2F, ReplaceAll, 7, "Three new servers replace the first three") {
