@@ -57,7 +57,8 @@ absl::StatusOr<std::string> CoverageText(const Site& site, const Catalog& catalo
   }
   return text +
          "Coverage costs no points. Your design may rule out a situation, and a line may belong\n"
-         "to another stage. Otherwise, a bug can hide there: try more seeds.\n";
+         "to another stage. Otherwise, a bug can hide there: try more seeds. A failed run may end\n"
+         "before the judge notes its situations.\n";
 }
 
 absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& catalog,
