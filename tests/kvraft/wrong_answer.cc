@@ -102,7 +102,7 @@ class WrongGet {
            !(writes_[first - 1].is_put() && (first <= due_.size() || Shows(writes_[first - 1]))))
       --first;
     if (first > 0 && Shows(writes_[first - 1]) && !value_.starts_with(writes_[first - 1].text())) {
-      return ExplainExecuted(writes_[first - 1], "has not replaced the old value");
+      return ExplainExecuted(writes_[first - 1], "is not at the beginning of the value");
     }
     for (size_t i = first > 0 ? first - 1 : 0; i < writes_.size(); ++i) {
       const bool is_due = i < due_.size() ||

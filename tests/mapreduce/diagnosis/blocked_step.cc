@@ -120,7 +120,7 @@ sim::Diagnosis DiagnoseEndlessTask(const JobState& job, Task task) {
   sim::Diagnosis diagnosis;
   diagnosis.step =
       "the worker's report, and the coordinator's handling of it: a finished task must stay "
-      "finished";
+      "finished. Then the coordinator's choice of a task, and the number that it hands out";
   AddAttempts(job, task, &diagnosis);
   return diagnosis;
 }

@@ -19,7 +19,7 @@ sim::Diagnosis DiagnoseRepetition(const JobState& job, const Attempt& first,
   } else if (first.is_heard) {
     diagnosis.step =
         "the worker's report, and the coordinator's record of it: a finished task must "
-        "stay finished. Then the change to the next phase";
+        "stay finished. Then the coordinator's choice of a task, and the change to the next phase";
   } else if (gap < kAtOnce || !job.checks_final_files) {
     diagnosis.step =
         "the coordinator's choice of a task: it must record each new attempt under the "

@@ -99,8 +99,39 @@ Found FindForgottenPeer(const Scene& scene) {
   return std::nullopt;
 }
 
+// A follower takes all requests and makes progress, but is still far behind.
+Found FindSlowFollower(const Scene& scene) {
+  const std::optional<NodeId> leader = scene.Leader();
+  if (!leader.has_value()) return std::nullopt;
+  const Office& office = scene.journal[*leader].office;
+  const auto is_short = [](const Exchange& call) {
+    return call.rpc == Rpc::kAppend && call.through < call.log_end &&
+           (call.reply.yes || call.replied == kNotYet);
+  };
+  for (const auto& [follower, lane] : office.lanes) {
+    if (lane.calls.size() < 2 || !std::ranges::all_of(lane.calls, is_short) ||
+        scene.now - lane.stored.at() > kOverdue)
+      continue;
+    const Exchange& first = lane.calls.front();
+    const Exchange& last = lane.calls.back();
+    return Diagnosis{
+        .seen = {StrFormat("n%d has acknowledged index %d of %d. In %s, the last %d requests of "
+                           "n%d have gone only from index %d to %d.",
+                           follower, lane.stored.value(), office.log_end.value(),
+                           For(last.sent - first.sent), lane.calls.size(), *leader,
+                           first.position.index, last.through)},
+        .step = StrFormat(
+            "The making of an AppendEntries on n%d: the number of its entries. Then the handling "
+            "of a success, which sets nextIndex and may send the next request at once.",
+            *leader),
+        .servers = {*leader, follower}};
+  }
+  return std::nullopt;
+}
+
 // The searches that only one kind of test needs.
 Found FindForRule(const Scene& scene, const sim::Rule* rule) {
+  if (IsAmong(rule, {&rules::kAgreement, &rules::kCatchUp})) return FindSlowFollower(scene);
   if (IsAmong(rule, {&rules::kTransfer, &rules::kTransferToLaggard}))
     return FindBlockedTransfer(scene);
   if (IsAmong(rule, {&rules::kChangeEnds, &rules::kJointPhaseEnds, &rules::kRemovedLeader}))

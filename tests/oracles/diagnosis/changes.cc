@@ -40,7 +40,8 @@ Found ExplainSuccessor(const Scene& scene, const Exchange& order) {
         .step =
             call.reply.term < call.term
                 ? StrFormat("The handler of RequestVoteNow on n%d: it must adopt the term and "
-                            "vote, even if it hears a leader.",
+                            "vote, even if it hears a leader. Then the constructor, which binds "
+                            "this RPC to a function.",
                             voter)
                 : StrFormat("The adoption of a new term on n%d: it clears votedFor, and the old "
                             "leader counts no more. Then the decision about the vote.",

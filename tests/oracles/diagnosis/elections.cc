@@ -119,6 +119,16 @@ Found FindUncountedRounds(const Scene& scene, const Rounds& rounds) {
   return times > 1 || rounds.size() <= 2 ? newest : std::nullopt;
 }
 
+bool SkipsEachOtherTerm(const Scene& scene) {
+  constexpr size_t kManyTerms = 3;
+  std::set<int64_t> terms;
+  for (const Round& round : scene.journal.rounds()) {
+    if (round.rpc != Rpc::kPreVote) terms.insert(round.term);
+  }
+  return terms.size() >= kManyTerms &&
+         std::ranges::none_of(terms, [&terms](int64_t term) { return terms.contains(term + 1); });
+}
+
 }  // namespace
 
 Found FindUncountedVotes(const Scene& scene, const Round& round) {
@@ -157,6 +167,13 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
     found.step = StrFormat(
         "The way to a heartbeat on n%d: the change to leader starts a loop, and the loop makes and "
         "sends a request for each other server.",
+        node);
+  } else if (SkipsEachOtherTerm(scene)) {
+    found.seen.push_back(
+        "But it sent no AppendEntries. The elections leave out every second term.");
+    found.step = StrFormat(
+        "The term that n%d puts into its requests for votes: it must be its own current term. Then "
+        "the start of an election, which increases the term once.",
         node);
   } else if (round.denied > won + 10 * kMilli) {
     found.seen.push_back(

@@ -327,8 +327,14 @@ Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeI
 Found FindLogStep(const View& view, const sim::Rule* rule, std::optional<NodeId> node,
                   int64_t slot) {
   if (rule == nullptr) return std::nullopt;
-  if (Is(rule, sim::run_rules::kNoCrash) && node.has_value())
-    return BlameFreshSnapshot(view, *node);
+  if (Is(rule, sim::run_rules::kNoCrash) && node.has_value()) {
+    return BlameFreshSnapshot(view, *node)
+        .value_or(
+            Diagnosis{.step = "The lines below. If they miss a slot, look at each step that marks "
+                              "slots as chosen, such as the handler of Accept. Then at each step "
+                              "that forgets slots: Snapshot(), and the installation of a snapshot.",
+                      .servers = {*node}});
+  }
   if (Is(rule, paxos_rules::kPromiseNames)) {
     if (Found found = BlameForgottenSlot(view)) return found;
   }

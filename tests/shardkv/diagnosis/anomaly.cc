@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "absl/strings/match.h"
 
@@ -31,6 +32,19 @@ bool HasEqualWrite(const ShardScene& scene, const Anomaly& pair) {
   });
 }
 
+// One duplicate repeats the texts of one writer. This value repeats a beginning with more writers.
+bool RepeatsItsBeginning(const ShardScene& scene, const Anomaly& pair, std::string_view found) {
+  size_t half = found.size() / 2;
+  while (half > 0 && !found.substr(half).starts_with(found.substr(0, half))) --half;
+  const auto is_repeated = [&](const ClientWork::Text& write) {
+    return write.key == pair.write.key && !write.text.empty() &&
+           found.substr(0, half).find(write.text) != found.npos;
+  };
+  return std::ranges::count_if(scene.work, [&](const ClientWork& work) {
+           return std::ranges::any_of(work.writes, is_repeated);
+         }) > 1;
+}
+
 Anomaly::Kind KindOf(const ShardScene& scene, const Anomaly& pair, const std::string& found) {
   if (HasEqualWrite(scene, pair)) return Anomaly::Kind::kEqualTexts;
   const size_t first = found.find(pair.write.text);
@@ -43,6 +57,7 @@ Anomaly::Kind KindOf(const ShardScene& scene, const Anomaly& pair, const std::st
   if (pair.write.is_whole && !found.starts_with(pair.write.text))
     return Anomaly::Kind::kNotReplaced;
   const bool is_twice = found.find(pair.write.text, first + 1) != std::string::npos;
+  if (is_twice && RepeatsItsBeginning(scene, pair, found)) return Anomaly::Kind::kDoubled;
   return is_twice ? Anomaly::Kind::kTwice : Anomaly::Kind::kOther;
 }
 

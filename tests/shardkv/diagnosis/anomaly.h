@@ -17,6 +17,7 @@ struct Anomaly {
   enum class Kind : uint8_t {
     kEqualTexts,   // several writes have this text, so the read tells nothing about one of them
     kNotReplaced,  // the read has found something in front of a Put's text
+    kDoubled,      // the value has its own beginning again, with several texts
     kTwice,
     kRefused,
     kMissing,

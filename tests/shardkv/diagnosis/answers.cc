@@ -441,6 +441,13 @@ sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<si
     return {.seen = {"The read has found an older text in front of the Put of " + text + "."},
             .step = "the execution of a Put: it replaces the whole value"};
   }
+  if (anomaly->kind == Anomaly::Kind::kDoubled) {
+    return {.seen = {"The value has its whole beginning twice, with the texts of several writes."},
+            .step =
+                "each step that stores a whole value, such as the finishing of a transaction or "
+                "the installation of a shard: it must replace the old value. Then the check for "
+                "duplicates, and entries that are executed again after a restart"};
+  }
   if (anomaly->kind == Anomaly::Kind::kEqualTexts) {
     return {.seen = {"Several writes of this key have the text " + text + "."},
             .step =

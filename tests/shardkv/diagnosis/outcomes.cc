@@ -39,7 +39,7 @@ sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& w
     found.seen.emplace_back("An earlier transaction of this client got the same answer.");
     found.step =
         "the record that a transaction is done: a new transaction must not match it; or the way "
-        "of the texts from the groups to the clerk";
+        "of the texts from the groups to the clerk, and the division of the steps among the groups";
     return found;
   }
   if (!is_refused && !std::ranges::all_of(work.writes, is_in_log)) {
@@ -52,11 +52,13 @@ sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& w
        scene.TalksOf(scene.journal.Find(work.began, &ShardJournal::Exchange::is_between_groups))) {
     if (found.seen.size() <= kMostTalks) found.seen.push_back(scene.Describe(talk));
   }
-  found.step = is_refused ? "the execution of a transaction's steps: only a kCheck can refuse it; "
-                            "or the way of a refusal from the group to the clerk"
-                          : "the way of the texts: a group reads them, the coordinator collects "
-                            "and records them, and the clerk returns them. Look for the texts "
-                            "in the groups' votes above, and then in the answer to the clerk";
+  found.step = is_refused
+                   ? "the execution of a transaction's steps: only a kCheck can refuse it; "
+                     "or the way of a refusal from the group to the clerk"
+                   : "the way of the texts: a group reads them, the coordinator collects "
+                     "and records them, and the clerk returns them. Look for the texts "
+                     "in the groups' votes above, and then in the answer to the clerk. Also check "
+                     "the division of the steps among the groups: each step must keep its place";
   return found;
 }
 

@@ -318,9 +318,10 @@ class TransactionChain {
     Say("In the last 5 s, no group has called a group.");
     const Talk& talk = talks.back();
     if (talk.calls.size() < 2 || talk.calls.front()->call.args != talk.last().call.args) {
-      return Blame(absl::StrCat(
-          "the start of a new attempt in the coordinator",
-          owners_.size() > 1 ? "" : "; or the coordinator's decision on its own vote"));
+      return Blame(absl::StrCat("the start of a new attempt in the coordinator",
+                                owners_.size() > 1
+                                    ? "; or the clerk's choice of the group that it asks"
+                                    : "; or the coordinator's decision on its own vote"));
     }
     Say("All requests of the clerk have equal bytes.");
     return Blame(
