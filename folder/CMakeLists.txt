@@ -152,7 +152,7 @@ foreach(lab ${labs})
   test_program(${lab}_judge ${lab} remote_host $<TARGET_OBJECTS:nothing>)
   folder_library(${lab}_covered OBJECT ${lab} ${lab}/program.cc ${${lab}_sources})
   target_compile_options(${lab}_covered PRIVATE --coverage -fprofile-filter-files=${lab}/[^/]*$
-                                                $<$<CONFIG:Release>:-Og> -Wno-maybe-uninitialized)
+                         $<$<CXX_COMPILER_ID:GNU>:-fno-early-inlining> $<$<CONFIG:Release>:-Og> -Wno-maybe-uninitialized)
   test_program(${lab}_tests_covered ${lab} local_host $<TARGET_OBJECTS:${lab}_covered>)
   target_link_options(${lab}_tests_covered PRIVATE --coverage -Wl,-u,__gcov_dump)
 

@@ -113,7 +113,9 @@ function(raftlab_test_program lab)
   # ...the same with a counter for each line of the lab, for ./lab test --coverage...
   raftlab_lab_sources(sources ${lab})
   raftlab_objects(${lab}_covered SOURCES ${sources} ${PROJECT_SOURCE_DIR}/${lab}/program.cc DEPS ${lab})
-  target_compile_options(${lab}_covered PRIVATE --coverage -fprofile-filter-files=${lab}/[^/]*$ ${raftlab_quick_to_compile})
+  # Early inlining gives the count of a line to the functions that the line calls.
+  target_compile_options(${lab}_covered PRIVATE --coverage -fprofile-filter-files=${lab}/[^/]*$
+                         $<$<CXX_COMPILER_ID:GNU>:-fno-early-inlining> ${raftlab_quick_to_compile})
   add_executable(${lab}_tests_covered $<TARGET_OBJECTS:local_host>)
   target_link_libraries(${lab}_tests_covered PRIVATE ${lab}_covered ${lab}_test_objects --coverage -Wl,-u,__gcov_dump)
   set_target_properties(${lab}_covered ${lab}_tests_covered PROPERTIES
