@@ -121,7 +121,8 @@ void PromiseOracle::Campaigned(NodeId candidate, const SeenVote& vote, Moment no
       FailForMessage(
           raft_rules::kKeepEntries, {promise->at},
           absl::StrFormat("n%d %s, and now, at %.3f s, asks for votes in term %d with a log that "
-                          "ends at %d/%d. Either the request is wrong, or it has dropped entries. "
+                          "ends at %d/%d. Either the request is wrong, or it has not stored and "
+                          "kept these entries. "
                           "Only a conflict with a leader's entry removes entries (Figure 2, "
                           "AppendEntries, rule 3), and entries are persistent",
                           candidate, Describe(*promise), Seconds(now), vote.term, end.term,
@@ -254,7 +255,7 @@ void PromiseOracle::Refused(NodeId node, NodeId leader, const SeenAppend& append
       raft_rules::kKeepEntries, {promise.at},
       absl::StrFormat(
           "n%d %s, and now, at %.3f s, refuses prevLogIndex %d (term %d) of n%d in term %d. Either "
-          "its check of this entry is wrong, or it has dropped entries that it had. Only a "
+          "its check of this entry is wrong, or it has not stored and kept the entry. Only a "
           "conflict "
           "with a leader's entry removes entries (Figure 2, AppendEntries, rule 3), and entries "
           "are "

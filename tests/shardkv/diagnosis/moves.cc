@@ -159,6 +159,17 @@ class MoveChain {
   bool HasLocks() const { return std::ranges::any_of(scene_.work, &ClientWork::is_transaction); }
 
   std::string StepOfRefusal(const Talk& talk) const {
+    const std::optional<sim::NodeId> leader = scene_.HealthOf(talk.last().to).leader;
+    const auto asks_leader = [&](const ShardJournal::Exchange* e) {
+      return e->call.to == leader && e->call.sent_at >= scene_.lately();
+    };
+    const bool goes_on = talk.calls.front()->call.sent_at < scene_.lately() &&
+                         talk.last().call.sent_at >= scene_.lately();
+    if (leader.has_value() && goes_on && std::ranges::none_of(talk.calls, asks_leader)) {
+      return absl::StrCat("the loop that sends ", talk.method(), ": it must try each server of ",
+                          NameOf(talk.last().to),
+                          ", but its last calls have all missed the leader n", *leader);
+    }
     return absl::StrCat(
         "the handler of ", talk.method(), " in ", NameOf(talk.last().to),
         ", and the state of the shard that it looks at; or the adoption of the configuration, "
