@@ -45,14 +45,12 @@ absl::StatusOr<std::string> CoverageText(const Site& site, const Catalog& catalo
     }
     const auto situations = ListSituations(site.ProgramPath(program));
     if (!situations.ok()) return situations.status();
-    const auto runs = ReadReached(ReachedFile(site, program));
-    if (!runs.ok()) return runs.status();
-    std::set<std::string> reached;
-    for (const auto& run : *runs) reached.insert(run.ids.begin(), run.ids.end());
+    const auto reached = ReadReached(ReachedFile(site, program));
+    if (!reached.ok()) return reached.status();
     const auto lines = ReadCounters(CountedObjects(site, program));
     if (!lines.ok()) return lines.status();
     const Lab& lab = LabOf(catalog.labs, program);
-    absl::StrAppend(&text, "\n", SituationsText(*situations, stages, reached),
+    absl::StrAppend(&text, "\n", SituationsText(*situations, stages, *reached),
                     LinesText(*lines, site.root, lab.SolutionPaths(site.root)));
   }
   return text +
@@ -70,7 +68,7 @@ absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& cata
     if (of_lab.failed_tests() == 0) continue;
     const auto situations = ListSituations(site.ProgramPath(program));
     if (!situations.ok()) return situations.status();
-    const auto reached = ReadReached(ReachedFile(site, program));
+    const auto reached = ReadReachedRuns(ReachedFile(site, program));
     if (!reached.ok()) return reached.status();
     const Lab& lab = LabOf(catalog.labs, program);
     const CountedProgram counted{.path = campaign.launches.at(program).path,

@@ -48,9 +48,17 @@ absl::StatusOr<std::vector<tests::ListedSituation>> ListSituations(const std::st
   return ReadRecords<tests::ListedSituation>(lines);
 }
 
-absl::StatusOr<std::vector<tests::ReachedSituations>> ReadReached(const std::string& path) {
+absl::StatusOr<std::vector<tests::ReachedSituations>> ReadReachedRuns(const std::string& path) {
   std::ifstream lines(path);
   return ReadRecords<tests::ReachedSituations>(lines);
+}
+
+absl::StatusOr<std::set<std::string>> ReadReached(const std::string& path) {
+  const auto runs = ReadReachedRuns(path);
+  if (!runs.ok()) return runs.status();
+  std::set<std::string> ids;
+  for (const tests::ReachedSituations& run : *runs) ids.insert(run.ids.begin(), run.ids.end());
+  return ids;
 }
 
 std::string SituationsText(const std::vector<tests::ListedSituation>& situations,

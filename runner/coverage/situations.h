@@ -18,7 +18,9 @@ namespace grading {
 absl::StatusOr<std::vector<tests::ListedSituation>> ListSituations(const std::string& program);
 
 // The runs in the file of `--worker --reached`. A missing file has none.
-absl::StatusOr<std::vector<tests::ReachedSituations>> ReadReached(const std::string& path);
+absl::StatusOr<std::vector<tests::ReachedSituations>> ReadReachedRuns(const std::string& path);
+// The ids of all these runs.
+absl::StatusOr<std::set<std::string>> ReadReached(const std::string& path);
 
 // A paragraph for each of these stages that has situations.
 std::string SituationsText(const std::vector<tests::ListedSituation>& situations,
