@@ -105,6 +105,9 @@ absl::StatusOr<std::string> DifferencesText(const CountedProgram& program, const
   // The failures of several mistakes have nothing in common.
   const std::string rule = FindCauses(results).front().first().rule.id;
   const std::string text = text_of(rule);
+  if (text.empty() && ContrastOf(*ways, "").failed.empty()) {
+    return "No lines were compared, because the failed runs hang or cannot be repeated.\n";
+  }
   if (text.empty()) return "No single line or situation stands out.\n";
   return absl::StrCat("The following counts only the failures of ", PlainText(rule), ".\n", text);
 }

@@ -54,7 +54,8 @@ absl::Status VisitCounters(
   return absl::OkStatus();
 }
 
-bool HasCounted(const nlohmann::json& counter) { return counter.value("count", int64_t{0}) > 0; }
+// gcov derives some counts from others, so a fiber that never returns may leave a negative one.
+bool HasCounted(const nlohmann::json& counter) { return counter.value("count", int64_t{0}) != 0; }
 
 // A block is a row of counted lines that have not run.
 std::string BlocksText(const std::string& path, const std::vector<SourceLine>& lines) {
