@@ -238,6 +238,9 @@ inline constexpr Rule kChangeEnds{"raft.change-ends", kLiveness, "2F", "disserta
 inline constexpr Rule kSenselessChange{"raft.senseless-change", kContract, "2F", "raft/raft.h",
     "ChangeMembers() returns index 0 if it is asked to add a member, to promote a server that is "
     "no learner, or to remove a server that is no member."};
+inline constexpr Rule kOnlyTheChange{"raft.only-the-change", kContract, "2F", "this lab",
+    "A change does only what was asked. A removed voter does not become a learner, and each other "
+    "learner stays."};
 inline constexpr Rule kSuccessorVotes{"raft.successor-votes", kContract, "2F", "this lab",
     "TransferLeadership() returns false if the successor is no voter."};
 inline constexpr Rule kLearnerFirst{"raft.learner-first", kLiveness, "2F", "dissertation, 4.2.1",

@@ -94,6 +94,23 @@ void Administrator::Add(int server) {
   Await(Change::kPromote, server);
 }
 
+void Administrator::RemoveVoter(int voter) {
+  const std::set<int> learners = cluster_.CommittedMembers().learners;
+  const std::string change = absl::StrFormat("remove n%d", voter);
+  Insist([&] { return Ask(Change::kRemove, voter); }, [&] { return !voters().contains(voter); },
+         change);
+  CheckLearners(learners, change);
+}
+
+void Administrator::CheckLearners(const std::set<int>& learners, const std::string& change) const {
+  const raft::Members members = cluster_.CommittedMembers();
+  if (members.learners == learners) return;
+  cluster_.Fail(raft_rules::kOnlyTheChange,
+                absl::StrFormat("the test has asked to %s. Now the committed members are %s, but "
+                                "the learners should be {%s}",
+                                change, raft::ToString(members), absl::StrJoin(learners, " ")));
+}
+
 // ---- All voters at once. ----
 
 bool Administrator::AskToReplace(const std::set<int>& voters) {

@@ -41,6 +41,10 @@ class Administrator {
   // Makes a new server a learner, and then a voter.
   void Add(int server);
   void Remove(int server) { Await(raft::Change::kRemove, server); }
+  // The same for a voter, with a check of the new members. REQUIRES: no other change is under way.
+  void RemoveVoter(int voter);
+  // Checks the committed learners after a change. `change` completes "the test has asked to".
+  void CheckLearners(const std::set<int>& learners, const std::string& change) const;
 
   // 2G: asks the connected servers once to replace all voters by these. True if a leader has begun.
   bool AskToReplace(const std::set<int>& voters);

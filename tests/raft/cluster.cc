@@ -169,9 +169,18 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   journal_->Compacted(node, msg->index);
   situations_->Compacted(node, msg->index);
   messages_.Compacted(node, msg->index, msg->term);
-  network().Tell(node, "Judge.Snapshot",
-                 labgob::Encode(raft::SnapshotArgs{.index = msg->index,
-                                                   .snapshot = applies_.SnapshotAt(msg->index)}));
+  const auto make_snapshot = [this, node, index = msg->index] {
+    network().Tell(
+        node, "Judge.Snapshot",
+        labgob::Encode(raft::SnapshotArgs{.index = index, .snapshot = applies_.SnapshotAt(index)}));
+  };
+  if (stalls_at_snapshot_ != server) return make_snapshot();
+  end_stall_ = make_snapshot;
+}
+
+void Cluster::EndStall() {
+  stalls_at_snapshot_ = -1;
+  if (has_stalled()) std::exchange(end_stall_, nullptr)();
 }
 
 // ---- Boots. ----

@@ -96,6 +96,11 @@ class Cluster : public BasicCluster {
 
   // Pauses the server, until Resume, when its service is about to make the next snapshot.
   void PauseAtSnapshot(int server) { pauses_at_snapshot_ = server; }
+  // Stops only the service there, until EndStall(). Its Raft goes on, but can deliver nothing.
+  // REQUIRES: the server does not restart before EndStall().
+  void StallAtSnapshot(int server) { stalls_at_snapshot_ = server; }
+  bool has_stalled() const { return end_stall_ != nullptr; }
+  void EndStall();
   // Cuts off the leader with as many others as fit into a minority. Returns that minority, and
   // stores the other servers in `*majority`.
   std::vector<int> CutOffLeader(std::vector<int>* majority);
@@ -230,6 +235,8 @@ class Cluster : public BasicCluster {
   MessageOracles messages_{world(), servers_, options_.steady, options_.founders};
   ApplyOracle applies_{world(), servers_, options_.service_config.has_value()};
   int pauses_at_snapshot_ = -1;  // no server
+  int stalls_at_snapshot_ = -1;
+  std::function<void()> end_stall_;
   int64_t installs_ = 0;
   PerServer<std::optional<labrpc::Call>> last_appends_{servers_};  // only with `echoes`
   // From GetState, in the server's current life.

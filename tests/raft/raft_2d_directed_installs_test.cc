@@ -280,6 +280,24 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
   director.MaybeRestartAll();
 }
 
+// A follower's service is busy with its own snapshot. Meanwhile its Raft gets a newer one, and
+// learns that later entries are committed. The oracles check the steps that the service then gets.
+void OvertakeBusyService(Cluster& cluster, Director& director) {
+  cluster.StartOver();
+  const int leader = cluster.AwaitOneLeader();
+  const int follower = cluster.After(leader);
+  cluster.StallAtSnapshot(follower);
+  if (CommitUpTo(cluster, director, leader, 11) &&
+      director.TryAwait([&] { return cluster.has_stalled(); }, absl::Seconds(1))) {
+    cluster.Disconnect(follower);
+    CommitUpTo(cluster, director, leader, 22);
+    cluster.Connect(follower);
+    SleepMillis(1000);
+  }
+  cluster.EndStall();
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
+}
+
 // The follower's service has made a snapshot. Its Raft gets this snapshot at the same moment as a
 // newer one from the leader.
 LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one") {
@@ -316,6 +334,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
       return true;
     });
   }
+  OvertakeBusyService(cluster, director);
   director.MaybeRestartAll();
 }
 

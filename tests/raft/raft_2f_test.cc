@@ -56,7 +56,7 @@ LAB_TEST(Raft2F, ShrinkingCluster, 7, "A cluster shrinks from four servers to on
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
   for (int server = 3; server > 0; --server) {
-    administrator.Remove(server);
+    administrator.RemoveVoter(server);
     CheckSize(cluster, administrator);
   }
   if (!administrator.Ask(kRemove, 0)) return;
@@ -86,6 +86,7 @@ LAB_TEST(Raft2F, UnreachableLearner, 5, "A learner that is down does not become 
   const int follower = (reign.leader + 1) % 3;
   cluster.Crash(follower);
   administrator.AwaitAgreement(2);  // the learner counts in no majority
+  administrator.RemoveVoter(follower);
   administrator.Remove(3);
 }
 

@@ -87,6 +87,7 @@ LAB_TEST(Raft2G, NotReady, 5, "A learner that is down replaces nobody") {
   administrator.AddDeadLearner(3);
   administrator.CheckStaysLearner(3, [&] { return administrator.AskToReplace({0, 1, 3}); });
   administrator.Replace({0, 1});
+  administrator.CheckLearners({3}, "replace all voters by {0 1}");
   administrator.AwaitAgreement(2);
 }
 

@@ -161,6 +161,9 @@ constexpr StepRow kSteps[] = {
      "The making of the new members in ChangeMembers(): its checks of the server's present role."},
     {kSenselessVoters,
      "The making of the joint members in ReplaceVoters(): its checks of the new voters."},
+    {kOnlyTheChange,
+     "The making of the new members in ChangeMembers() or ReplaceVoters(), and at the end of a "
+     "joint phase. Then the search for the latest members, from which they begin."},
     {kOneVoter, "ChangeMembers() or ReplaceVoters(): the new members that it puts into the entry."},
     {kOneChange,
      "ChangeMembers() and ReplaceVoters(): their check that the last change is committed."},
