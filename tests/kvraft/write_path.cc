@@ -88,6 +88,27 @@ bool HasEntryOfGet(const KvTrail& trail, sim::Nanos since, int64_t through) {
   });
 }
 
+std::optional<sim::Diagnosis> FindRequestOfOtherKind(const KvTrail& trail,
+                                                     std::span<const LoggedWrite> writes) {
+  for (const LoggedWrite& write : writes) {
+    const KvTrail::Reply* const reply = trail.LastReplyTo(write.number);
+    const KvInput& input = write.operation->input;
+    if (reply == nullptr || !SaysOk(reply->bytes) ||
+        !absl::StrContains(reply->request, MarkOf(input)) ||
+        !HasOtherKind(PlainValuesOf(reply->request), input.kind)) {
+      continue;
+    }
+    return sim::Diagnosis{
+        .seen = {absl::StrCat("The clerk sent ", ShowOperation(*write.operation), " as ",
+                              shown::Fields(reply->request), "."),
+                 "The request does not have the operation's kind."},
+        .step = absl::StrCat("the clerk's ", write.is_put() ? "Put()" : "Append()",
+                             ": the requests that it builds for this write"),
+        .servers = {reply->server}};
+  }
+  return std::nullopt;
+}
+
 std::optional<sim::Diagnosis> FindChangeOnTheWay(const KvTrail& trail,
                                                  const linearizability::KvHistory& history,
                                                  size_t write, int64_t index) {

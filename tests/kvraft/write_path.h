@@ -36,6 +36,10 @@ std::string ValueAfter(std::span<const LoggedWrite> writes);
 // True if a command through this index has a field kGet, and was first applied at `since` or later.
 bool HasEntryOfGet(const KvTrail& trail, sim::Nanos since, int64_t through);
 
+// Finds a write that the clerk has sent with another kind, such as an Append as a Put.
+std::optional<sim::Diagnosis> FindRequestOfOtherKind(const KvTrail& trail,
+                                                     std::span<const LoggedWrite> writes);
+
 // The step that has changed or dropped a part of the write on its way to the entry at `index`.
 // Nothing if there is none, or if the solution has messages of its own design.
 std::optional<sim::Diagnosis> FindChangeOnTheWay(const KvTrail& trail,

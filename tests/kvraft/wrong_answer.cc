@@ -266,6 +266,8 @@ sim::Diagnosis DiagnoseWrongAnswer(const KvTrail& trail, const KvHistory& histor
     if (fitting <= writes.size()) continue;
     if (std::optional<sim::Diagnosis> mistake = FindMistakeOfClerk(trail, history, i))
       return *mistake;
+    if (std::optional<sim::Diagnosis> mistake = FindRequestOfOtherKind(trail, writes))
+      return *mistake;
     return WrongGet(trail, history, get, *trail.LastReplyTo(i), writes, due).Diagnose();
   }
   return {};

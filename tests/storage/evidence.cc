@@ -41,7 +41,10 @@ std::string StepOfInterruption(const Evidence& evidence) {
         "when its replacement is durable",
         FunctionOf(function), operation);
   }
-  return step;
+  if (step.empty() || !evidence.losses.empty()) return step;
+  return step +
+         ". No byte is lost, so also the bytes that this call writes, the changes that they come "
+         "from, and the way in which Open() reads them";
 }
 
 std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& evidence) {
@@ -93,13 +96,7 @@ std::string StepOf(const Mistake& mistake, const Evidence& evidence, const char*
     return "the earlier Open(): it must remove all bytes behind the last whole record, and sync "
            "this";
   }
-  if (std::string step = StepOfInterruption(evidence); !step.empty()) {
-    if (evidence.losses.empty())
-      step +=
-          ". No byte is lost, so also the bytes that this call writes, the changes that they "
-          "come from, and the way in which Open() reads them";
-    return step;
-  }
+  if (std::string step = StepOfInterruption(evidence); !step.empty()) return step;
   if (!evidence.losses.empty()) {
     return "Open() and the checksums: any unsynced sector may be missing, also before one that has "
            "arrived. Nothing behind the first bad record counts";

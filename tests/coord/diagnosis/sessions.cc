@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "tests/coord/diagnosis.h"
 
@@ -125,6 +126,31 @@ bool AreAllForOperations(const Evidence& run, int client, const Exchanges& calls
   });
 }
 
+// True if the server has called the leader in this time.
+bool HasPassedOn(const Evidence& run, sim::NodeId server, sim::NodeId leader, sim::Nanos from,
+                 sim::Nanos until) {
+  return std::ranges::any_of(run.CallsFrom(server, from), [&](const Exchange* call) {
+    return call->to == leader && call->arrived <= until;
+  });
+}
+
+// Returns a diagnosis if the clerk goes on with its first request after many successful replies.
+std::optional<sim::Diagnosis> FindIgnoredSuccess(const Exchanges& calls) {
+  constexpr size_t kManyReplies = 10;
+  Exchanges done = calls;
+  std::erase_if(done, [&calls](const Exchange* call) {
+    return call->args != calls.front()->args || call->received == sim::kNever ||
+           !absl::StrContains(Shown(call->reply), "done: true");
+  });
+  if (done.size() < kManyReplies) return std::nullopt;
+  sim::Diagnosis found{.seen = Story(*done.front()),
+                       .step = "the clerk's loop of calls: its check of each reply",
+                       .servers = {done.front()->from}};
+  found.seen.push_back(
+      absl::StrFormat("The clerk has got %d such replies to this request.", done.size()));
+  return found;
+}
+
 }  // namespace
 
 sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
@@ -197,6 +223,18 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   if (run.CommittedBy(phase.ended) == run.CommittedBy(from)) {
     found.step = "the end of a session: only an entry of the log ends it; or " + found.step;
   }
+  if (last != nullptr && std::ranges::none_of(calls, [&](const Exchange* call) {
+        return call->arrived != sim::kNever &&
+               (call->to == leader->server ||
+                HasPassedOn(run, call->to, leader->server, from, phase.ended));
+      })) {
+    found.seen.emplace_back(
+        "In that timeout, no server that heard the client has called the leader's service.");
+    found.step = absl::StrFormat(
+        "n%d's service: passing a sign of life on to the leader, and its choice of that server; "
+        "or %s",
+        last->to, found.step);
+  }
   return found;
 }
 
@@ -225,7 +263,9 @@ sim::Diagnosis LateEnd(const Evidence& run, int client, bool is_gone_at_leader) 
 }
 
 sim::Diagnosis OpenAfterClose(const Evidence& run, int client, sim::Nanos since) {
-  const Exchange* const last = LastArrived(run.CallsFrom(run.NodeOf(client), since));
+  const Exchanges calls = run.CallsFrom(run.NodeOf(client), since);
+  if (std::optional<sim::Diagnosis> ignored = FindIgnoredSuccess(calls)) return *ignored;
+  const Exchange* const last = LastArrived(calls);
   if (last == nullptr) {
     return {.seen = {"No server has heard the clerk since Close() began."},
             .step = "the clerk's Close(): it asks the servers to end the session, and waits",

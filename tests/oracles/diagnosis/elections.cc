@@ -44,8 +44,12 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
         .seen = {StrFormat("n%d stood %d times, but never asked %s for a vote.", candidate, times,
                            Names(missed))},
         .step = StrFormat("The start of an election on n%d: it must ask all other servers at once, "
-                          "each call on a fiber of its own.",
-                          candidate),
+                          "each call on a fiber of its own.%s",
+                          candidate,
+                          scene.members.has_value()
+                              ? " Then its list of these servers: the latest members in its log "
+                                "count, committed or not."
+                              : ""),
         .servers = {candidate}};
   }
   return std::nullopt;

@@ -93,7 +93,8 @@ Diagnosis BlameCommand(const View& view, const SeenCall& accept, int64_t slot) {
       return {.seen = {StrFormat("The promise of n%d says that the slots up to %d are forgotten.",
                                  call.to, reply.forgotten.through)},
               .step = StrFormat("The handling of a promise on n%d: it must install the snapshot. A "
-                                "forgotten slot is no hole.",
+                                "forgotten slot is no hole. Then the step that marks slots as "
+                                "chosen: a snapshot brings many at once.",
                                 node)};
     }
     if (const auto named = reply.accepted.find(slot); named != reply.accepted.end()) {

@@ -62,8 +62,8 @@ class TextTrail {
     if (!absent.empty())
       Say(absl::StrCat("In between, there was ", absl::StrJoin(absent, ", "), "."));
     if (writer_.is_transaction) SayProtocol();
-    if (BlameSharedIdentity() || BlameVotes() || BlameLaterWork() || BlameHandOver() ||
-        BlameSnapshot()) {
+    if (BlameSharedIdentity() || BlameVotes() || BlameLaterWork() || BlameRivals() ||
+        BlameHandOver() || BlameSnapshot()) {
       return std::move(out_);
     }
     if (!BlameAnswer())
@@ -314,6 +314,26 @@ class TextTrail {
     out_.step =
         "the execution of a later transaction's steps: only its own writes may change a key" +
         OrSnapshot("the shard") + "; or the finishing of a transaction, and its locks";
+    return true;
+  }
+
+  // The group has carried out another write of the transaction, so it has heard the decision.
+  bool BlameRivals() {
+    if (anomaly_.kind != Anomaly::Kind::kMissing || !moves_.empty() || IsSeenLater()) return false;
+    const Party group = scene_.OwnerOf(anomaly_.write.key);
+    const auto other = std::ranges::find_if(writer_.writes, [&](const ClientWork::Text& write) {
+      return write.key != anomaly_.write.key && scene_.OwnerOf(write.key) == group &&
+             std::ranges::any_of(reader_.reads, [&](const ClientWork::Text& read) {
+               return read.key == write.key && absl::StrContains(read.text, write.text);
+             });
+    });
+    if (other == writer_.writes.end()) return false;
+    Say(absl::StrFormat("The read finds the transaction's text %s, whose key is in %s, too.",
+                        Quoted(other->text), NameOf(group)));
+    out_.step =
+        "the check of the locks: no other write may take the key until the group has finished; or "
+        "the writes that a group notes for each step, and their execution at the finish" +
+        OrSnapshot("the locks");
     return true;
   }
 

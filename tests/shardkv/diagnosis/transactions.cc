@@ -14,6 +14,7 @@
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
 #include "tests/shardkv/diagnosis.h"
+#include "tests/shardkv/diagnosis/late_votes.h"
 #include "tests/shardkv/diagnosis/message_reading.h"
 
 namespace tests {
@@ -38,6 +39,7 @@ class TransactionChain {
       if (e.from == kClients) return e.call.from == late_.node && e.to > 0;
       return e.is_between_groups() && (owners_.contains(e.from) || owners_.contains(e.to));
     };
+    if (FindImpatientCoordinator(scene_, out_)) return;
     std::vector<Talk> talks = scene_.RecentTalks(late_, takes_part);
     const auto locked = std::ranges::find_if(talks, &Talk::says_locked);
     // If each attempt ends for another reason, its locks are only a consequence.
