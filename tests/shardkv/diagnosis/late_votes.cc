@@ -46,6 +46,7 @@ const Exchange* LateVoteOf(const ShardScene& scene, const ClientWork& work,
 
 bool FindImpatientCoordinator(const ShardScene& scene, sim::Diagnosis& diagnosis) {
   constexpr size_t kManyAttempts = 10;
+  constexpr size_t kMostAttempts = 50;  // of one client; each needs a search through all calls
   size_t count = 0;
   std::string example;
   for (const ClientWork& work : scene.work) {
@@ -53,8 +54,10 @@ bool FindImpatientCoordinator(const ShardScene& scene, sim::Diagnosis& diagnosis
     const auto is_attempt = [&work](const Exchange& e) {
       return e.call.from == work.node && e.to > 0 && e.is_answered();
     };
-    for (const Exchange* attempt :
-         scene.journal.Find(std::max(work.began, scene.lately()), is_attempt)) {
+    ShardJournal::Exchanges attempts =
+        scene.journal.Find(std::max(work.began, scene.lately()), is_attempt);
+    attempts.resize(std::min(attempts.size(), kMostAttempts));
+    for (const Exchange* attempt : attempts) {
       const Exchange* const vote = LateVoteOf(scene, work, *attempt);
       if (vote == nullptr) continue;
       ++count;
@@ -67,8 +70,7 @@ bool FindImpatientCoordinator(const ShardScene& scene, sim::Diagnosis& diagnosis
   if (count < kManyAttempts) return false;
   diagnosis.seen.push_back(example);
   diagnosis.seen.push_back(absl::StrFormat(
-      "In the last 5 s, %d attempts of open transactions have ended so, before any group said no.",
-      count));
+      "In the last 5 s, at least %d attempts have ended so, before any group said no.", count));
   diagnosis.step =
       "the coordinator's wait for the votes: its time limit, and its count of them. Then the end "
       "of an attempt, which must free its keys";
