@@ -20,6 +20,7 @@ names() {
 names E61 'The handler of RequestVote on n.: its comparison of the two logs'
 names S47 'The sending of InstallSnapshot on n.: after a call without a reply'
 names H14 'The end of a transfer on n.'
+names L12 'Release\(\): the condition that ends its loop'  # after 50,000 calls
 
 [[ $failures == 0 ]] && echo "all passed"
 exit $((failures > 0))

@@ -24,12 +24,24 @@ std::string NameOf(Error error) {
   return number < std::size(kNames) ? kNames[number] : absl::StrCat("error ", number);
 }
 
-// True if the server worked on another Put of the key at the same time, so the order is unknown.
-bool MeetsAPut(const Exchange& call, const std::vector<Exchange>& all) {
-  return std::ranges::any_of(all, [&call](const Exchange& other) {
-    return &other != &call && other.is_put && other.key == call.key &&
-           other.arrived_at <= call.answered_at && call.arrived_at <= other.answered_at;
-  });
+// For each call: has the server worked on another Put of the key at the same time? Then their order
+// is unknown. A loop without a pause makes so many calls that a look at each pair takes too long.
+// REQUIRES: the calls are in the order of their answers.
+std::vector<bool> FindOverlaps(const std::vector<Exchange>& all) {
+  std::vector<bool> overlaps(all.size());
+  std::map<std::string, sim::Nanos> last_answer;  // to an earlier Put, by key
+  for (size_t i = 0; i < all.size(); ++i) {
+    const auto earlier = last_answer.find(all[i].key);
+    overlaps[i] = earlier != last_answer.end() && all[i].arrived_at <= earlier->second;
+    if (all[i].is_put) last_answer[all[i].key] = all[i].answered_at;
+  }
+  std::map<std::string, sim::Nanos> first_arrival;  // of a later Put, by key
+  for (size_t i = all.size(); i-- > 0;) {
+    sim::Nanos& later = first_arrival.try_emplace(all[i].key, sim::kNever).first->second;
+    if (later <= all[i].answered_at) overlaps[i] = true;
+    if (all[i].is_put) later = std::min(later, all[i].arrived_at);
+  }
+  return overlaps;
 }
 
 // `written` is the key's last Put with kOk, or null.
@@ -120,7 +132,9 @@ std::optional<sim::Diagnosis> FindMistakeOfServer(const CallLog& log) {
   const std::vector<Exchange> all = log.ReadExchanges().value_or(std::vector<Exchange>());
   std::map<std::string, const Exchange*> written;
   std::map<size_t, const Exchange*> last_put;  // of each operation
-  for (const Exchange& call : all) {
+  const std::vector<bool> overlaps = FindOverlaps(all);
+  for (size_t i = 0; i < all.size(); ++i) {
+    const Exchange& call = all[i];
     if (!call.error.has_value()) break;
     const Exchange*& last = written[call.key];
     if (call.is_put) {
@@ -129,7 +143,7 @@ std::optional<sim::Diagnosis> FindMistakeOfServer(const CallLog& log) {
       if (before != nullptr && before->version == call.version && before->error == call.error)
         continue;
     }
-    if (auto diagnosis = CheckAnswer(call, last, MeetsAPut(call, all))) return diagnosis;
+    if (auto diagnosis = CheckAnswer(call, last, overlaps[i])) return diagnosis;
     if (call.has_written() && (last == nullptr || last->version < call.version)) last = &call;
   }
   return std::nullopt;
