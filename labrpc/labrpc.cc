@@ -96,11 +96,18 @@ class Endpoint {
   [[noreturn]] void FailForUnknownMethod(const std::string& method) {
     std::vector<std::string> known;
     for (const auto& [name, handler] : handlers_) known.push_back(name);
-    sim::Fail(sim::run_rules::kInterface,
-              absl::StrFormat(
-                  "node %d was called as \"%s\", and answers only to: %s. Each method needs a "
-                  "Handle(), and its service a Serve(), when the server is built",
-                  machine_->id(), method, known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
+    sim::Failure failure = sim::FailureOf(
+        sim::run_rules::kInterface,
+        absl::StrFormat(
+            "node %d was called as \"%s\", and answers only to: %s. Each method needs a "
+            "Handle(), and its service a Serve(), when the server is built",
+            machine_->id(), method, known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
+    failure.diagnosis = {
+        .step =
+            "The constructor that builds this service: its names, and a Handle() for each "
+            "method before the Serve(). Then the name that the caller uses.",
+        .servers = {machine_->id()}};
+    sim::Fail(std::move(failure));
   }
 
   Machine* const machine_;

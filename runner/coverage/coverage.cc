@@ -82,7 +82,10 @@ absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& cata
     absl::StrAppend(&text, "\n==== ", lab.folder, ": failed runs beside passed runs ====\n",
                     *compared);
   }
-  return text;
+  if (text.empty()) return text;
+  return text +
+         "Is the function of a report's step among the lines that never ran? Then look at the\n"
+         "place that should call it, such as a Handle() or a sim::Go() in a constructor.\n";
 }
 
 }  // namespace grading

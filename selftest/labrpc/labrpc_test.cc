@@ -73,6 +73,7 @@ TEST(Contract, AnUnknownMethodListsTheKnownOnes) {
   EXPECT_THAT(result.message,
               HasSubstr("node 1 was called as \"Echo.Thrice\", and answers only to: Echo.Length, "
                         "Echo.Slow, Echo.Text, Echo.Twice, Echo.Zeros"));
+  EXPECT_THAT(result.diagnosis.step, HasSubstr("The constructor that builds this service"));
 }
 
 TEST(Contract, ArgumentsOfAnotherTypeAreNamed) {

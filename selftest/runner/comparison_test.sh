@@ -26,6 +26,7 @@ failing_test 1A
 failing_test 1A --coverage
 [[ $output == *'beside passed runs'*'kvserver/server.cc:'*'if (args.value.empty()) return'* ]] || fail "The mistake is missing."
 [[ ${output#*beside passed runs} != *'entries_[args.key] ='* ]] || fail "A line of all runs is listed."
+[[ $output == *'beside passed runs'*'among the lines that never ran?'* ]] || fail "Nothing leads to the lines that never ran."
 read -ra run < <(sed -n 's|^replay it: ./lab replay ||p' <<<"$output")
 failing_test "${run[@]}" --coverage
 [[ $output == *'Too few runs pass'* ]] || fail "One failed run cannot be compared."

@@ -146,7 +146,7 @@ TEST(Report, LateWorkShowsTheFibersOfTheNodeToBlame) {
   EXPECT_THAT(
       FormatReport(RunScenario(scenario), "Raft2A.X", {}, "again"),
       testing::ContainsRegex("the fibers of n1:\n    \"caller\" sleeps, at [^\n]*, for 1.000 s "
-                             "\\(and 2 like it\\)\n  [a-z]"));
+                             "\\(and 2 like it\\)\n    If the step's fiber is missing"));
 }
 
 [[gnu::noinline]] void Refuse(const std::vector<std::string>& words) {

@@ -164,6 +164,9 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   if (!result.diagnosis.servers.empty()) {
     section(absl::StrCat("the fibers of n", result.diagnosis.servers.front()), result.fibers);
   }
+  if (!result.fibers.empty() && !result.diagnosis.step.empty()) {
+    out += "    If the step's fiber is missing here, look at the place that starts it.\n";
+  }
   section("the servers at that moment, as their messages show them", result.states);
   if (result.story.empty()) {
     section("the events before it", EventsBefore(result));

@@ -277,7 +277,8 @@ bool IsAboutSize(const std::exception& exception) {
   FailHere(run_rules::kNoCrash,
            absl::StrFormat("%s called %s where %s does not hold: an index out of "
                            "range, or the front of an empty container? If the index is right, look "
-                           "at the code that fills the container, such as a constructor",
+                           "at the code that fills the container, such as a constructor. If the "
+                           "index comes in a message, also look at the code that has chosen it",
                            WhoRuns(), name, condition));
 }
 

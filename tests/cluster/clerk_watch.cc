@@ -87,7 +87,8 @@ ClerkBlock ClerkWatch::FindBlock(sim::NodeId client, const std::vector<sim::Node
   if (found == operations_.end()) return {};
   const Operation& operation = found->second;
   if (operation.calls.empty()) {
-    return {.step = ClerkBlock::Step::kNoCall, .sentence = "The clerk has not called any server"};
+    return {.step = ClerkBlock::Step::kNoCall,
+            .sentence = "The clerk has not called any server for this operation"};
   }
   std::vector<std::string> called;
   for (const auto& [server, calls] : operation.calls) {

@@ -96,7 +96,7 @@ void ConfigOracle::Compare(const Config& config, const std::string& from) {
                       from, Shown(config), it->second.from, Shown(it->second.config)));
   failure.diagnosis.step =
       "The making of a new configuration: it gets the next number, and all servers must divide "
-      "the shards in the same way. Then the controller's snapshot, and the answer to a Query. Also "
+      "the shards in the same way. Then the answer to a Query. Also "
       "check that each server executes each entry.";
   sim::Fail(std::move(failure));
 }

@@ -89,7 +89,8 @@ void FollowRead(const Evidence& run, const Exchange& request, sim::Diagnosis& fo
   found.seen.push_back(run.DescribeCopy(request.to, run.now));
   if (run.has_committed_in_term) {
     found.step = absl::StrFormat(
-        "n%d's handler of reads: the comparison of its copy with the zxid that the clerk sends",
+        "n%d's handler of reads: the comparison of its copy with the zxid that the clerk sends; "
+        "or the clerk's request, which must carry the largest zxid of its answers",
         request.to);
     return;
   }

@@ -49,7 +49,8 @@ sim::Diagnosis DiagnoseEarlyEnd(const JobState& job, sim::NodeId node, int parti
   } else if (node == mapreduce::kCoordinatorNode) {
     diagnosis.step =
         "the coordinator's record of finished tasks: each reduce task needs its own "
-        "report, which its worker sends after the last write";
+        "report, which its worker sends after the last write. Then the worker's execution of "
+        "that task";
     if (!job.has_good_network || job.HasFault()) {
       diagnosis.step +=
           ". A repeated report, or a late report of a map task, finishes no other task";

@@ -75,7 +75,8 @@ Found FindSplitVotes(const Rounds& rounds) {
           "Each had voted for itself, so the votes were split.",
           split.size(), *split.rbegin(), For(kTogether))},
       .step =
-          "The choice of the election timeout: each restart of the timer needs a new random time."};
+          "The choice of the election timeout: each restart of the timer needs a new random time. "
+          "Then the wait of the timer's fiber, which must end at that time."};
 }
 
 // A candidate whose term stays behind those of its voters.

@@ -415,7 +415,8 @@ class TextTrail {
                "locked until then; or a group's question for the decision: the servers that it "
                "asks, their answer, which needs a decision in the log, and its check of that "
                "answer; or the coordinator's record, whose decision "
-               "must never change; or the writes that a group notes for each step" +
+               "must never change, and the result of its entry; or the writes that a group notes "
+               "for each step" +
                (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
       default:
         return (has_plain_ ? "the check of the locks in plain operations; or " : std::string()) +

@@ -218,7 +218,9 @@ class TransactionChain {
       }
       const auto calls = scene_.journal.Find(
           late_.began, [&](const Exchange& e) { return e.to == group && has_text(e.call.args); });
-      Say(absl::StrFormat("No entry of %s has the text %s, so that group has never prepared.",
+      Say(
+          absl::StrFormat("No entry of %s has the text %s, so that group has never prepared "
+                          "this transaction.",
                           NameOf(group), linearizability::Quoted(write.text)));
       if (calls.empty()) return BlameCoordinator();
       const std::string handler = absl::StrCat(
