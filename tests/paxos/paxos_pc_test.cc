@@ -4,11 +4,13 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/paxos/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/wire.h"
@@ -16,10 +18,33 @@
 namespace tests {
 namespace {
 
+// Only heartbeats keep a leader without commands.
+void CheckIdleLeaderStays(Cluster& cluster) {
+  cluster.AwaitOneLeader();
+  SleepMillis(2500);  // a late proposer may still disturb the first leader
+  const int leader = cluster.AwaitOneLeader();
+  const int64_t term = cluster.GetState(leader)->term;
+  SleepMillis(5000);
+  const auto state = cluster.GetState(leader);
+  if (state->is_leader && state->term == term) return;
+  sim::Failure failure = sim::FailureOf(
+      raft_rules::kLeaderStays,
+      absl::StrFormat(
+          "n%d led, and nothing failed. After 5 s without a command, it no longer leads "
+          "with that ballot",
+          leader));
+  failure.diagnosis = {
+      .step =
+          "The leader's loop of heartbeats, and its start after phase 1. Then the handler of "
+          "Accept: each heartbeat must restart the timer.",
+      .servers = {leader}};
+  sim::Fail(std::move(failure));
+}
+
 LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands") {
   constexpr int kCommands = 60;
   Cluster cluster(world, {.servers = 5});
-  cluster.AwaitOneLeader();
+  CheckIdleLeaderStays(cluster);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
   int64_t prepares = 0;
   cluster.network().Hold([&prepares](const labrpc::Call& call) {
