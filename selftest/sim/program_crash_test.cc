@@ -2,6 +2,7 @@
 //
 // Mistakes that crash a server. Each gets a message that leads to the mistake.
 
+#include <csignal>
 #include <optional>
 #include <stdexcept>
 #include <stdlib.h>
@@ -115,6 +116,16 @@ TEST(Crashes, Abort) {
   const RunResult result = RunStudent([] { abort(); });
   EXPECT_EQ(VerdictName(result.verdict), "crash");
   EXPECT_THAT(result.message, HasSubstr("called abort()"));
+}
+
+TEST(Crashes, ADeathWithoutAReportMayBeAMemoryError) {
+  const RunResult result = RunStudent([] {
+    std::signal(SIGSEGV, SIG_DFL);
+    std::raise(SIGSEGV);
+  });
+  EXPECT_EQ(VerdictName(result.verdict), "crash");
+  EXPECT_THAT(result.message, HasSubstr("an object that is gone"));
+  EXPECT_TRUE(result.may_be_memory_error);
 }
 
 TEST(Crashes, FreeingTwice) {

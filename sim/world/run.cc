@@ -25,6 +25,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/check.h"
 #include "sim/clock.h"
+#include "sim/memory.h"
 #include "sim/rules.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/fiber_lists.h"
@@ -389,6 +390,12 @@ void ExplainSilentEnd(RunResult* result, int status) {
     SetBroken(run_rules::kNoCrash, result);
     result->message = absl::StrFormat("the run's process died of signal %d (%s)", WTERMSIG(status),
                                       strsignal(WTERMSIG(status)));
+    if (WTERMSIG(status) == SIGSEGV) {  // even the handler of the signal has crashed
+      result->may_be_memory_error = true;
+      absl::StrAppend(&result->message, ". ", kMayBeMemoryError,
+                      ": does a fiber or a handler use an object that is gone, such as a local "
+                      "variable of a constructor?");
+    }
   } else {
     SetBroken(run_rules::kInterface, result);
     result->message = absl::StrFormat(

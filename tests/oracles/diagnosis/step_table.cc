@@ -80,7 +80,8 @@ constexpr StepRow kSteps[] = {
      "The leader's nextIndex after a successful AppendEntries, and its choice of the entries to "
      "send."},
     {kBytesAfterElection,
-     "The moment at which a server becomes leader: the first value of nextIndex."},
+     "The moment at which a server becomes leader: the first value of nextIndex. Then the leader's "
+     "choice of the entries to send, which must begin at nextIndex."},
     {kNewestTerm,
      "The handling of the request or reply that brought the newer term: the server must adopt that "
      "term, and become a follower."},

@@ -165,12 +165,33 @@ std::string StepOfClerk(const ClerkBlock& block, const std::string& clerk) {
   }
 }
 
+namespace {
+
+// Raft commits entries, but no service takes them.
+bool FindIdleServices(const ShardScene& scene, Party party, sim::Nanos since,
+                      sim::Diagnosis& diagnosis) {
+  const RaftHealth health = scene.HealthOf(party);
+  const auto is_behind = [&health](int64_t applied) { return applied < health.committed; };
+  if (health.applied.empty() || !std::ranges::all_of(health.applied, is_behind) ||
+      !scene.journal.EntriesOf(party, since).empty()) {
+    return false;
+  }
+  diagnosis.seen.push_back(
+      absl::StrCat("No service of ", NameOf(party), " has taken a new command in the last 5 s."));
+  diagnosis.step = absl::StrCat("the fiber that takes entries from the apply channel in ",
+                                NameOf(party), ": its start in the constructor, and its waits");
+  return true;
+}
+
+}  // namespace
+
 void BlameRequest(const ShardScene& scene, Party party, const ClerkBlock& block,
                   sim::Diagnosis& diagnosis) {
   const sim::Nanos since = block.step == ClerkBlock::Step::kNoAnswer
                                ? std::min(block.since, scene.lately())
                                : scene.lately();
   diagnosis.seen.push_back(scene.HealthOf(party).summary);
+  if (FindIdleServices(scene, party, since, diagnosis)) return;
   diagnosis.seen.push_back(scene.DescribeLog(party, since));
   const ShardJournal::Exchanges answers = scene.journal.Find(since, [&](const Exchange& e) {
     return e.call.to == scene.HealthOf(party).leader && e.is_answered();
@@ -189,7 +210,7 @@ void BlameRequest(const ShardScene& scene, Party party, const ClerkBlock& block,
     diagnosis.step = absl::StrCat(
         "the way of a result from the applied entry to the waiting request, or the step that "
         "records this request, in ",
-        NameOf(party));
+        NameOf(party), "; or the result that the execution of this entry gives");
   }
 }
 
