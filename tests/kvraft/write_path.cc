@@ -102,8 +102,8 @@ std::optional<sim::Diagnosis> FindRequestOfOtherKind(const KvTrail& trail,
         .seen = {absl::StrCat("The clerk sent ", ShowOperation(*write.operation), " as ",
                               shown::Fields(reply->request), "."),
                  "The request does not have the operation's kind."},
-        .step = absl::StrCat("the clerk's ", write.is_put() ? "Put()" : "Append()",
-                             ": the requests that it builds for this write"),
+        .step = absl::StrCat("the clerk: the arguments that it builds in ",
+                             write.is_put() ? "Put()" : "Append()"),
         .servers = {reply->server}};
   }
   return std::nullopt;

@@ -310,7 +310,7 @@ Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeI
   }
   const Exchanges exchanges = ExchangesOfLog(view);
   const auto prepares = std::ranges::count(exchanges, false, &Exchange::is_accept);
-  if (Is(rule, raft_rules::kRpcBudget) && 4 * prepares > std::ssize(exchanges)) {
+  if (Is(rule, raft_rules::kRpcBudget) && 10 * prepares > std::ssize(exchanges)) {
     found.step = "The timer that begins phase 1: each phase 1 must restart it.";
   }
   if (Is(rule, raft_rules::kSnapshotOrder) && !MayHaveSentSnapshot(view)) {
