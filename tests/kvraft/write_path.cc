@@ -98,13 +98,12 @@ std::optional<sim::Diagnosis> FindRequestOfOtherKind(const KvTrail& trail,
         !HasOtherKind(PlainValuesOf(reply->request), input.kind)) {
       continue;
     }
-    return sim::Diagnosis{
-        .seen = {absl::StrCat("The clerk sent ", ShowOperation(*write.operation), " as ",
-                              shown::Fields(reply->request), "."),
-                 "The request does not have the operation's kind."},
-        .step = absl::StrCat("the clerk: the arguments that it builds in ",
-                             write.is_put() ? "Put()" : "Append()"),
-        .servers = {reply->server}};
+    return sim::Diagnosis{.seen = {absl::StrCat("The clerk sent ", ShowOperation(*write.operation),
+                                                " as ", shown::Fields(reply->request), "."),
+                                   "The request does not have the operation's kind."},
+                          .step = absl::StrCat("the clerk: the arguments that it builds in ",
+                                               write.is_put() ? "Put()" : "Append()"),
+                          .servers = {reply->server}};
   }
   return std::nullopt;
 }
