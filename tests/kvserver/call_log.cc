@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include <boost/describe.hpp>
@@ -98,10 +99,29 @@ std::optional<CallLog::Exchange> CallLog::Read(const Noted& noted) {
   return exchange;
 }
 
+std::vector<const CallLog::Noted*> CallLog::WithoutRepeats() const {
+  constexpr int kMostCopies = 10;
+  std::map<std::tuple<size_t, std::string_view, std::string_view>, int> copies;
+  std::vector<const Noted*> kept;
+  for (auto call = calls_.rbegin(); call != calls_.rend(); ++call) {
+    const Noted& noted = call->second;
+    if (operations_[noted.operation].result.has_value() ||
+        ++copies[{noted.operation, noted.call.args, noted.call.reply}] <= kMostCopies) {
+      kept.push_back(&noted);
+    }
+  }
+  std::ranges::reverse(kept);
+  return kept;
+}
+
 std::optional<std::vector<CallLog::Exchange>> CallLog::ReadExchanges() const {
+  // A slow diagnosis would end the run as a fault of the framework, without its verdict.
+  constexpr size_t kMostCalls = 15'000;
+  const std::vector<const Noted*> calls = WithoutRepeats();
+  if (calls.size() > kMostCalls) return std::nullopt;
   std::vector<Exchange> exchanges;
-  for (const auto& [id, noted] : calls_) {
-    std::optional<Exchange> exchange = Read(noted);
+  for (const Noted* noted : calls) {
+    std::optional<Exchange> exchange = Read(*noted);
     if (!exchange.has_value()) return std::nullopt;
     exchanges.push_back(*std::move(exchange));
   }

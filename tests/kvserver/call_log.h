@@ -50,7 +50,8 @@ class CallLog {
 
   const std::vector<Operation>& operations() const { return operations_; }
   // All calls, in the order of their answers; unanswered calls come last. Nothing if the solution
-  // has other methods, or lacks a given field.
+  // has other methods, lacks a given field, or has made very many different calls. Of the equal
+  // calls of an open operation, the list has only the last ones.
   std::optional<std::vector<Exchange>> ReadExchanges() const;
 
  private:
@@ -61,6 +62,7 @@ class CallLog {
     bool is_received = false;
   };
   static std::optional<Exchange> Read(const Noted& noted);
+  std::vector<const Noted*> WithoutRepeats() const;
 
   std::vector<Operation> operations_;
   std::map<sim::NodeId, size_t> open_;  // the operation of each client
