@@ -209,7 +209,7 @@ TEST_F(ShardDiagnosis, AShardIsNeverDeleted) {
   Call(kNew, kOld, "Pull", Question{2, 0}, Answer{true});
   EXPECT_THAT(
       Text(DiagnoseKeptShards(MakeScene())),
-      AllOf(HasSubstr("group 100 has committed no command"), HasSubstr("STEP the deletion")));
+      AllOf(HasSubstr("group 100 has applied no command"), HasSubstr("STEP the deletion")));
 }
 
 // ---- Clerks and transactions. ----

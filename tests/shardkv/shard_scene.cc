@@ -213,7 +213,7 @@ std::string ShardScene::DescribeLog(Party party, sim::Nanos since, sim::Nanos un
   const std::string list = absl::StrJoin(kinds, ", ", [](std::string* out, const auto& kind) {
     absl::StrAppend(out, kind.first, " (", kind.second, ")");
   });
-  return absl::StrFormat("%s, %s has committed %s.", when, NameOf(party),
+  return absl::StrFormat("%s, %s has applied %s.", when, NameOf(party),
                          kinds.empty() ? "no command" : "these commands: " + list);
 }
 
