@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "coord/program.h"
 #include "labgob/labgob.h"
+#include "sim/world/known_failure.h"
 #include "tests/cluster/shown.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/diagnosis.h"
@@ -41,6 +42,7 @@ void CoordCluster::Fail(const sim::Rule& rule, std::string message, const Diagno
   // A diagnosis may read the tree, and other clients may fail meanwhile.
   if (std::exchange(is_failing_, true)) sim::SleepFor(kLongerThanAnyRun);
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  const sim::KnownFailure known(failure);
   const bool is_late = rule.verdict == sim::Verdict::kLiveness;
   const RaftHealth health = servers_.Health();
   if (is_late && health.blocked.has_value()) {

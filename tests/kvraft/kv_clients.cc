@@ -14,6 +14,7 @@
 #include "linearizability/kv/kv_check.h"
 #include "sim/check.h"
 #include "sim/rules.h"
+#include "sim/world/known_failure.h"
 #include "sim/world/overtime.h"
 #include "tests/kvraft/rules.h"
 
@@ -210,6 +211,7 @@ void KvClients::FailForValue(const sim::Rule& rule, std::string message) {
 
 void KvClients::FailWith(sim::Failure failure, Symptom symptom,
                          const std::vector<size_t>& operations) {
+  const sim::KnownFailure known(failure);
   failure.diagnosis = Diagnose(symptom, operations);
   sim::Fail(std::move(failure));
 }

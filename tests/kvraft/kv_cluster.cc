@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
+#include "sim/world/known_failure.h"
 #include "tests/kvraft/early_answer.h"
 #include "tests/kvraft/late_answer.h"
 #include "tests/kvraft/rules.h"
@@ -133,6 +134,7 @@ sim::Diagnosis KvCluster::DiagnoseLargeState() const {
 
 void KvCluster::FailForSpeed(const sim::Rule& rule, std::string message) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  const sim::KnownFailure known(failure);
   failure.diagnosis = DiagnoseSlowAnswers(trail_, history(), 1);
   sim::Fail(std::move(failure));
 }

@@ -14,6 +14,7 @@
 #include "linearizability/kv_model.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
+#include "sim/world/known_failure.h"
 #include "sim/world/overtime.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/lock_mistake.h"
@@ -258,6 +259,7 @@ void KvService::Release(int client, const std::string& lock) {
 
 void KvService::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  const sim::KnownFailure known(failure);
   // A clerk and a lock may go wrong only because the server has misled them.
   failure.diagnosis =
       FindMistakeOfServer(log_).value_or(FindMistakeOfClerk(log_).value_or(std::move(diagnosis)));
@@ -265,6 +267,7 @@ void KvService::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis 
 }
 
 void KvService::FailForLateness(const sim::Rule& rule, int client, std::string message) {
+  const sim::KnownFailure known(sim::FailureOf(rule, message));
   const auto late = std::ranges::find(log_.operations().rbegin(), log_.operations().rend(), client,
                                       &CallLog::Operation::client);
   const kvserver::OperationKind kind = late->args.kind;

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "mapreduce/program.h"
+#include "sim/world/known_failure.h"
 #include "tests/mapreduce/diagnosis/blocked_step.h"
 #include "tests/mapreduce/diagnosis/evidence.h"
 #include "tests/mapreduce/diagnosis/wrong_data.h"
@@ -106,6 +107,7 @@ bool JobCluster::Await(const std::function<bool()>& condition) {
           mapreduce_rules::kProgress,
           absl::StrFormat("the job has not ended %s after %s", mapreduce_rules::kProgress.Shown(),
                           job_->HasFault() ? "its last fault" : "its start"));
+      const sim::KnownFailure known(failure);
       failure.diagnosis = DiagnoseBlockedJob(*job_, world());
       Fail(std::move(failure));
     }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/known_failure.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/registry.h"
 #include "tests/mapreduce/diagnosis/blocked_step.h"
@@ -115,6 +116,7 @@ void CheckTakeOver(JobCluster& cluster, Task task, size_t attempt) {
                       "The job's timeout is %s",
                       worker, task.Name(), shown::Time(crashed_at), absl::FormatDuration(limit),
                       absl::FormatDuration(cluster.job().workload.shape().timeout)));
+  const sim::KnownFailure known(failure);
   failure.diagnosis = DiagnoseBlockedTask(cluster.job(), cluster.world(), task);
   cluster.Fail(std::move(failure));
 }

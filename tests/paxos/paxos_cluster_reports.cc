@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/world/known_failure.h"
 #include "tests/paxos/paxos_cluster.h"
 
 namespace tests {
@@ -39,6 +40,7 @@ void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slo
       rule, absl::StrFormat("n%d's service has not heard of a chosen value for slot %d in %s, "
                             "though a majority of the servers is up and connected",
                             server, slot, absl::FormatDuration(waited)));
+  const sim::KnownFailure known(failure);
   if (HasTranscript()) failure.diagnosis = FindBlockedDecision(ViewNow(), ViewOf(slot), server);
   oracle_.set_last_slot(slot);
   servers_.Fail(std::move(failure));
@@ -46,6 +48,7 @@ void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slo
 
 void PaxosCluster::FailForMin(const sim::Rule& rule, int server, int64_t min, std::string message) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  const sim::KnownFailure known(failure);
   if (HasTranscript()) failure.diagnosis = FindWrongMin(ViewNow(), done_, server, min);
   servers_.Fail(std::move(failure));
 }

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
+#include "sim/world/known_failure.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -56,6 +57,7 @@ void Reads::AwaitRead() {
   sim::Failure failure = sim::FailureOf(
       raft_rules::kReadEnds, "no read has ended within " + raft_rules::kReadEnds.Shown() +
                                  ", though a majority is connected");
+  const sim::KnownFailure known(failure);
   failure.diagnosis = FindBlockedRead(last);
   cluster_.Fail(std::move(failure));
 }
@@ -85,6 +87,7 @@ void Reads::AwaitManyReads() {
           "n%d began %d reads within a few milliseconds, and has kept its term. After %s "
           "it has answered %d of them, but not %s",
           leader, begun, raft_rules::kReadEnds.Shown(), begun - open.size(), open.front()));
+  const sim::KnownFailure known(failure);
   failure.diagnosis = FindBlockedRead(&reads_[open.front()]);
   cluster_.Fail(std::move(failure));
 }

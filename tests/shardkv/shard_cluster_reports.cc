@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/world/known_failure.h"
 #include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -55,6 +56,7 @@ sim::Diagnosis ShardCluster::Diagnose(Symptom symptom, const std::vector<size_t>
 }
 
 void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
+  const sim::KnownFailure known(sim::FailureOf(rule, message));
   const ShardScene scene = SceneOf({});
   const bool is_about_disks =
       &rule == &shardkv_rules::kDeleteMoved || &rule == &shardkv_rules::kDeleteEverywhere;
@@ -69,6 +71,7 @@ void ShardCluster::Fail(const sim::Rule& rule, std::string message, sim::Diagnos
 }
 
 void ShardCluster::FailForLateControl(const sim::Rule& rule, std::string message) {
+  const sim::KnownFailure known(sim::FailureOf(rule, message));
   const auto oldest =
       std::ranges::min_element(open_controls_, {}, [](const auto& call) { return call.second; });
   if (oldest == open_controls_.end()) Fail(rule, std::move(message), {});

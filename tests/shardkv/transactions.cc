@@ -14,6 +14,7 @@
 #include "linearizability/kv_model.h"
 #include "linearizability/transactions/transaction_check.h"
 #include "sim/rules.h"
+#include "sim/world/known_failure.h"
 #include "sim/world/overtime.h"
 #include "tests/kvraft/rules.h"
 #include "tests/shardkv/diagnosis.h"
@@ -152,6 +153,7 @@ void Transactions::CheckShape(size_t number, const Outcome& outcome) {
   const std::vector<TransactionStep>& steps = operation.input.steps;
   const std::string call = TransactionModel().Call(operation.input);
   const auto fail = [&](std::string message) {
+    const sim::KnownFailure known(sim::FailureOf(shardkv_rules::kOutcome, message));
     const ShardScene scene = MakeScene();
     cluster_.Fail(shardkv_rules::kOutcome, std::move(message),
                   DiagnoseWrongOutcome(scene, scene.work[number], outcome.refused_by.has_value()));
@@ -226,11 +228,11 @@ void Transactions::Operate(int client, const Step& step) {
 void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::string_view because) {
   const ShardScene scene = MakeScene();
   const ClientWork& late = scene.work[number];
-  cluster_.Fail(
-      rule,
+  const std::string message =
       absl::StrFormat("%s has not returned after %s; it should, because %s", late.name,
-                      absl::FormatDuration(absl::Nanoseconds(world_.now() - late.began)), because),
-      DiagnoseLateWork(scene, late));
+                      absl::FormatDuration(absl::Nanoseconds(world_.now() - late.began)), because);
+  const sim::KnownFailure known(sim::FailureOf(rule, message));
+  cluster_.Fail(rule, message, DiagnoseLateWork(scene, late));
 }
 
 ShardScene Transactions::MakeScene() {
@@ -320,6 +322,7 @@ void Transactions::CheckHistory() {
     Fail(Verdict::kFrameworkFault,
          "the history of the transactions is not decided: " + report.explanation);
   }
+  const sim::KnownFailure known(sim::FailureOf(shardkv_rules::kSerializable, report.explanation));
   cluster_.Fail(shardkv_rules::kSerializable, report.explanation,
                 DiagnoseWrongAnswer(MakeScene(), report.witness));
 }

@@ -1,0 +1,26 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The bytes in which the process of a run sends its result to its parent.
+
+#ifndef RAFTLAB_SIM_WORLD_RESULT_RECORDS_H_
+#define RAFTLAB_SIM_WORLD_RESULT_RECORDS_H_
+
+#include <string>
+#include <string_view>
+
+#include "sim/choices.h"
+#include "sim/failure.h"
+#include "sim/world/run.h"
+
+namespace sim {
+
+// Ends the trace of the current world with the failure, and returns all facts about the run.
+// `recorded` has the run's choices.
+std::string WriteResult(const Failure& failure, const RunOptions& options, const Tape& recorded);
+
+// Also finds the source lines of the backtrace.
+void ReadResultInto(RunResult* result, std::string_view bytes);
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_RESULT_RECORDS_H_
