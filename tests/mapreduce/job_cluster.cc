@@ -38,9 +38,8 @@ JobCluster::JobCluster(sim::World& world, const Options& options)
       host_(world, network(), [this](const JobStep& step) { HandleStep(step); }),
       picture_(world),
       diagnoser_([this](const sim::Failure& failure, std::optional<sim::NodeId> in_step) {
-        // A program that cannot use a file may stop itself, or crash.
         const bool has_stopped = in_step.has_value() && !failure.backtrace.empty();
-        return has_stopped ? DiagnoseLastRead(*job_, *in_step) : std::nullopt;
+        return has_stopped ? std::optional(DiagnoseStop(*job_, *in_step)) : std::nullopt;
       }) {
   SwitchOn();
 }
@@ -209,8 +208,9 @@ std::vector<std::string> JobCluster::DescribeServers() const {
     const char* const power = machine.power == Power::kNotStarted ? "not started"
                               : up(node)                          ? DescribeLinks(node)
                                                                   : "crashed";
-    const auto last =
-        std::ranges::find(job_->attempts.rbegin(), job_->attempts.rend(), node, &Attempt::worker);
+    const auto last = std::find_if(
+        job_->attempts.rbegin(), job_->attempts.rend(),
+        [node](const Attempt& it) { return it.worker == node && !it.arguments.empty(); });
     lines.push_back(absl::StrFormat(
         "n%d  %-11s  %s%s%s", node, node == kCoordinatorNode ? "coordinator" : "worker", power,
         last == job_->attempts.rend() ? "" : ", last Map() or Reduce(): " + last->task.Name(),

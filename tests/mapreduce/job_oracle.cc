@@ -68,7 +68,8 @@ Task CheckMap(const JobState& job, sim::NodeId node, const mapreduce::Request& r
                         InQuotes(request.text),
                         map.has_value() ? "this file has other contents" : "that is no input file"),
         {.step = "the worker's map task: it must read the input file, and pass on its name and all "
-                 "its bytes"});
+                 "its bytes. Then its reading of a file, and the input that the coordinator puts "
+                 "into a task"});
 }
 
 Task CheckReduce(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {

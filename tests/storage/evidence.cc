@@ -47,7 +47,8 @@ std::string StepOfInterruption(const Evidence& evidence) {
          "from, and the way in which Open() reads them";
 }
 
-std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& evidence) {
+std::string StepOfLostChange(const LogModel::Change& change, const Evidence& evidence) {
+  const LogModel::Promise& promise = change.promise;
   const std::string function = FunctionOf(promise.function);
   if (!promise.error.empty()) {
     return absl::StrFormat("the result of %s: it was an error, but %s has succeeded after it",
@@ -69,42 +70,60 @@ std::string StepOfLostChange(const LogModel::Promise& promise, const Evidence& e
            "right behind the last whole record. Then the records and files that " +
            function + " writes";
   }
-  return "the bytes that " + function +
-         " writes, and the way in which Open() reads them: no crash "
-         "has undone anything before that call. Then Append() and the other calls that change the "
-         "log: each must tell Flush() what to write";
+  if (promise.function == storage::LogCall::Kind::kOpen) {
+    return "the earlier Open(): the bytes that it writes or cuts. Then the place at which the next "
+           "Flush() writes. Then the way in which Open() reads the records";
+  }
+  return absl::StrFormat(
+      "the bytes that Flush() writes, and the way in which Open() reads them. Then the state that "
+      "Flush() starts from: %s and the earlier Open() must tell it what to write, and where",
+      FunctionOf(change.call.kind));
 }
 
-// The function whose effect the contents lack or distort.
-const char* SuspectOf(const storage::Contents& contents, const LogModel& model) {
+// Blames the way of the wrong field, from its call through the file.
+std::string StepOfWrongField(const storage::Contents& contents, const LogModel& model) {
   const auto has_pair = [&](const storage::Contents& other) {
     return other.term == contents.term && other.voted_for == contents.voted_for;
   };
-  if (!has_pair(model.promised()) && !has_pair(model.newest())) return "SaveTermAndVote()";
-  if (model.newest().snapshot_index > 0) return "SaveSnapshot(), TruncateFrom() or Append()";
-  return contents.last_index() > model.newest().last_index() ? "TruncateFrom()"
-                                                             : "Append() or TruncateFrom()";
+  const bool has_snapshot = model.newest().snapshot_index > 0;
+  if (!has_pair(model.promised()) && !has_pair(model.newest())) {
+    return has_snapshot
+               ? "the term and the vote in the records that Flush() writes, also beside a "
+                 "snapshot. Then the way in which Open() reads them. Then SaveTermAndVote()"
+               : "the change that SaveTermAndVote() makes and notes. Then the term and the vote in "
+                 "the records that Flush() writes, and Open() reads";
+  }
+  const std::string of_open = ". Then Open(): its reading, and the state that it leaves";
+  if (!has_snapshot && contents.last_index() <= model.newest().last_index()) {
+    return "the records that Flush() writes, and their place. Then the change that Append() or "
+           "TruncateFrom() makes and notes" +
+           of_open;
+  }
+  return absl::StrCat("the change that ",
+                      has_snapshot ? "SaveSnapshot() or TruncateFrom()" : "TruncateFrom()",
+                      " makes and notes. Then the records and files that Flush() writes", of_open);
 }
 
-std::string StepOf(const Mistake& mistake, const Evidence& evidence, const char* suspect) {
+std::string StepOf(const Mistake& mistake, const Evidence& evidence, const std::string& of_field) {
   if (!evidence.damage.empty()) {
     return "Open(): each byte needs a checksum, and a bad record with flushed data behind it is no "
            "torn write";
   }
-  if (mistake.lost != nullptr) return StepOfLostChange(mistake.lost->promise, evidence);
+  if (mistake.lost != nullptr) return StepOfLostChange(*mistake.lost, evidence);
   if (mistake.kind == Mistake::Kind::kReturned) {
     return "the earlier Open(): it must remove all bytes behind the last whole record, and sync "
            "this";
   }
-  if (std::string step = StepOfInterruption(evidence); !step.empty()) return step;
-  if (!evidence.losses.empty()) {
-    return "Open() and the checksums: any unsynced sector may be missing, also before one that has "
-           "arrived. Nothing behind the first bad record counts";
+  const std::string of_interruption = StepOfInterruption(evidence);
+  if (evidence.losses.empty()) {
+    return of_interruption.empty()
+               ? of_field
+               : of_field + ". Also the order of operations in the crashed call";
   }
-  return absl::StrFormat(
-      "the change that %s makes and notes; or Flush(): the file that it chooses, and the records "
-      "that it writes; or the way in which Open() reads them. No crash has undone anything",
-      suspect);
+  if (!of_interruption.empty()) return of_interruption;
+  return "Open() and the checksums: any unsynced sector may be missing, also before one that has "
+         "arrived. Nothing behind the first bad record counts. Then the records that Flush() "
+         "writes";
 }
 
 const sim::Rule& RuleOf(const Mistake& mistake, const Evidence& evidence) {
@@ -157,7 +176,7 @@ void FailForRefusal(const Evidence& evidence, const std::string& error) {
   } else {
     step +=
         ". If that error is right, look at the bytes that Flush() writes, and at their place. "
-        "Then at each step that removes, cuts or renames a file";
+        "Then at each step that removes, cuts or renames a file, also in an earlier Open()";
   }
   FailWithEvidence(std::move(failure), evidence);
 }
@@ -170,7 +189,7 @@ void FailForContents(const Evidence& evidence, const LogModel& model,
                      absl::StrFormat("Open() on n%d has %s", evidence.node, mistake.words));
   failure.diagnosis = {.seen = {"Open() returned " + InWords(contents) + ".",
                                 "The log had promised " + InWords(model.promised()) + "."},
-                       .step = StepOf(mistake, evidence, SuspectOf(contents, model))};
+                       .step = StepOf(mistake, evidence, StepOfWrongField(contents, model))};
   if (model.newest() != model.promised()) {
     failure.diagnosis.seen.push_back("After all calls, it had " + InWords(model.newest()) + ".");
   }

@@ -41,9 +41,10 @@ std::string LineOf(const Operation& operation, bool fails) {
 // The log has crashed in this call, or has stopped itself.
 std::string StepOfStop(LogCall::Kind kind) {
   if (kind == LogCall::Kind::kOpen)
-    return "the lines below. If the disk has records, also the code that has written them";
-  return "the lines below, and the log's earlier calls, which the events show: one of them, or the "
-         "last Flush(), may have left an index that does not fit the entries";
+    return "the lines below. If the disk has records, also the Flush() that has written them, and "
+           "the indexes that earlier calls have left for it";
+  return "the lines below, and the log's earlier calls, which the events show: one of them, also "
+         "Open() or Flush(), may have left an index that does not fit the entries";
 }
 
 }  // namespace
@@ -177,7 +178,8 @@ void LogWatch::Flushed(const LogAnswer& answer) {
          absl::StrFormat("the log has written %d bytes since Open(), and its calls allow %d",
                          life_.written, life_.allowed),
          "the calls of Write(): a change adds a record, and old records stay where they are. "
-         "Then the log's note of the changes that it has already written");
+         "Then the log's note of the changes that it has already written: Flush() and Open() must "
+         "set it");
   }
 }
 

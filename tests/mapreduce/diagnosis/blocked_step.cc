@@ -48,16 +48,18 @@ std::optional<sim::NodeId> FindRunningWorker(const JobState& job) {
 
 std::string StepOfUnbegunTask(const JobState& job, Task task) {
   if (job.attempts.empty() && !job.HasFault()) {
-    return "the way of the first task to a worker: the worker's Run(), and the coordinator's "
-           "choice of a task";
+    return "the way of the first task to a worker: the worker's Run(), the coordinator's choice of "
+           "a task, and the list of tasks that its constructor makes";
   }
   if (task.kind == Task::kReduce && !HasBegun(job, Task::kReduce)) {
     return "the coordinator's change from the maps to the reduces: it must notice that the last "
-           "map task is finished. Then the worker's report of a map task, and the record of it";
+           "map task is finished, and make the reduce tasks. Then the worker's report of a map "
+           "task, and the record of it";
   }
   if (!job.HasFault()) {
-    return "the coordinator's choice of a task: each idle worker must get any free task. Then the "
-           "worker's Run(): a busy worker must not take another task";
+    return "the coordinator's choice of a task: each idle worker must get any free task. Then its "
+           "list of tasks for this phase. Then the worker's Run(): a busy worker must not take "
+           "another task";
   }
   return "the coordinator's timeout: a task may be given out and never reach a worker that runs";
 }

@@ -32,7 +32,13 @@ std::string FateOf(const JobState& job, const Attempt& attempt) {
 void AddAttempts(const JobState& job, Task task, sim::Diagnosis* diagnosis) {
   constexpr size_t kMostTold = 3;
   const std::vector<const Attempt*> attempts = job.AttemptsAt(task);
-  if (attempts.empty()) diagnosis->seen.push_back("No worker has begun " + task.Name() + ".");
+  if (attempts.empty()) {
+    const char* const deed = task.kind == Task::kMap ? "called Map"
+                             : job.workload.KeysOf(task.number).empty()
+                                 ? "made the empty final file"
+                                 : "called Reduce";
+    diagnosis->seen.push_back(absl::StrFormat("No worker has %s for %s.", deed, task.Name()));
+  }
   for (size_t i = attempts.size() - std::min(attempts.size(), kMostTold); i < attempts.size();
        ++i) {
     const Attempt& attempt = *attempts[i];

@@ -19,7 +19,14 @@ constexpr char kDraftStep[] =
     "the worker's writing of files: each attempt must write under a name that no other attempt "
     "uses, and only a whole file may get the name that readers use";
 constexpr char kFormatStep[] =
-    "the format of the intermediate files: a key or a value must come back with the same bytes";
+    "the format of the intermediate files: a key or a value must come back with the same bytes. "
+    "Then the pairs that the map task stores, and the reduce task's arguments for Reduce";
+constexpr char kPartitionStep[] =
+    "the partition of a key: a map task must call PartitionOf() with the job's number of reduce "
+    "tasks. Then the numbers that the coordinator puts into a task, and the names of the files";
+constexpr char kCollectStep[] =
+    "the worker's reduce task: it must collect all values of each key before it calls Reduce, also "
+    "equal ones";
 
 // A map task that the reduce tasks should have waited for.
 std::optional<sim::Diagnosis> FindOpenMap(const JobState& job) {
@@ -29,6 +36,12 @@ std::optional<sim::Diagnosis> FindOpenMap(const JobState& job) {
         .step =
             "the coordinator's change from the maps to the reduces: each map task must be "
             "finished, and its worker may report it only after its last write"};
+    if (job.AttemptsAt(task).empty()) {
+      diagnosis.step =
+          "the coordinator's list of map tasks, from its constructor on: each must be finished "
+          "before the change from the maps to the reduces. Then the worker's report, and its "
+          "execution of a map task";
+    }
     AddAttempts(job, task, &diagnosis);
     return diagnosis;
   }
@@ -69,6 +82,13 @@ std::vector<std::string> ReadFilesWith(const JobMachine& worker, const std::stri
   return names;
 }
 
+bool HasReadFileOf(const JobMachine& worker, Task task) {
+  return std::ranges::any_of(worker.read, [task](const auto& read) {
+    const std::optional<SharedFile>& file = read.second;
+    return file.has_value() && file->attempt != nullptr && file->attempt->task == task;
+  });
+}
+
 sim::Diagnosis DiagnoseMissingValue(const JobState& job, sim::NodeId worker,
                                     const std::string& value, int map) {
   const Task task{Task::kMap, map};
@@ -84,21 +104,21 @@ sim::Diagnosis DiagnoseMissingValue(const JobState& job, sim::NodeId worker,
     diagnosis.step = kFormatStep;
   } else if (!read.empty()) {
     diagnosis.seen.push_back(absl::StrFormat("n%d has read it in %s.", worker, InQuotes(read[0])));
-    diagnosis.step =
-        "the worker's reduce task: it must collect all values of a key before it calls "
-        "Reduce, also equal ones";
+    diagnosis.step = kCollectStep;
   } else if (holder != job.files.end()) {
     diagnosis.seen.push_back(absl::StrFormat("It is in %s now, and n%d has not read it there.",
                                              InQuotes(holder->first), worker));
-    diagnosis.step =
-        "the names of the intermediate files: a reduce task must read its partition of "
-        "each map task, and these files must be there before the map task is reported";
+    diagnosis.step = HasReadFileOf(job.machines[worker], task) && !job.HasFault()
+                         ? kPartitionStep
+                         : "the worker's reduce task: it must read its partition of each map task. "
+                           "Then the number of map tasks that the coordinator puts into a task. "
+                           "Then the files' names, and the moment of the report";
   } else {
     diagnosis.seen.push_back("No file has these bytes.");
     AddAttempts(job, task, &diagnosis);
     diagnosis.step =
-        "the worker's map task: it must store each pair, in a file that no other task "
-        "replaces or removes";
+        "the worker's map task: it must store each pair, in a file that no other task replaces or "
+        "removes. Then the names of these files, and the writing of a file";
   }
   return diagnosis;
 }
@@ -111,7 +131,8 @@ sim::Diagnosis DiagnoseRepeatedValue(const JobState& job, sim::NodeId worker,
                                task.Name())},
       .step =
           "the worker's reduce task: it must take the pairs of exactly one attempt at each map "
-          "task, and keep none from an earlier task"};
+          "task, and keep none from an earlier task. Then the map task: it must store each pair "
+          "once"};
   for (const std::string& name : ReadFilesWith(job.machines[worker], value)) {
     diagnosis.seen.push_back(absl::StrFormat("n%d has read it in %s.", worker, InQuotes(name)));
   }
@@ -141,15 +162,45 @@ std::optional<std::string> FindOtherFinalFile(const JobState& job, const std::st
   return std::nullopt;
 }
 
+// The partition whose right output is this text. An empty text fits too many.
+std::optional<int> FindPartitionWith(const JobState& job, const std::string& text) {
+  for (int partition = 0; !text.empty() && partition < job.workload.shape().reduces; ++partition) {
+    if (job.workload.Output(partition) == text) return partition;
+  }
+  return std::nullopt;
+}
+
+sim::Diagnosis DiagnoseMissingOutput(const JobState& job, int partition) {
+  const Task task{Task::kReduce, partition};
+  sim::Diagnosis diagnosis{.seen = {mapreduce::OutputName(partition) + " does not exist."},
+                           .step =
+                               "the worker's reduce task: it must make the file "
+                               "OutputName(partition), also for a partition without keys"};
+  if (job.HasFault()) {
+    diagnosis.step +=
+        ". If it does: the coordinator's record of finished tasks. A repeated or late report "
+        "finishes no other task";
+  } else if (job.AttemptsAt(task).empty()) {
+    diagnosis.step +=
+        ". Then the coordinator's list of reduce tasks, and its record of finished tasks";
+  } else {
+    diagnosis.step += ". Then its writing of a file";
+  }
+  if (!job.workload.KeysOf(partition).empty()) AddAttempts(job, task, &diagnosis);
+  return diagnosis;
+}
+
 // Returns a diagnosis if the missing file is the fault of its writer.
 std::optional<sim::Diagnosis> FindUnstoredFile(const JobState& job, const std::string& name) {
   const auto is_of_worker = [](const auto& file) { return file.second.writer != sim::kJudge; };
   if (std::ranges::none_of(job.files, is_of_worker)) {
     return sim::Diagnosis{.seen = {"The folder has no file that a worker has written."},
-                          .step = "the worker's map task, and its writing of a file"};
+                          .step =
+                              "the worker's map task, and its writing of a file. Then the numbers "
+                              "that the coordinator puts into a task"};
   }
   const auto draft = job.files.upper_bound(name);
-  if (draft == job.files.end() || !draft->first.starts_with(name) ||
+  if (draft == job.files.end() || !is_of_worker(*draft) || !draft->first.starts_with(name) ||
       absl::ascii_isdigit(static_cast<unsigned char>(draft->first[name.size()]))) {
     return std::nullopt;
   }
@@ -203,13 +254,18 @@ std::optional<sim::Diagnosis> DiagnoseLastRead(const JobState& job, sim::NodeId 
   if (last->second.has_value()) return FindFlaw(job, node, last->first, *last->second);
   sim::Diagnosis diagnosis{
       .step =
-          "the names of the files: a task must read only files that exist, also if a map task "
-          "has no pair for a partition, and also if the worker is late"};
+          "the names of the files that a map task writes and a reduce task reads, also for a "
+          "partition without pairs. Then the numbers that the coordinator puts into a task"};
+  if (job.HasFault()) diagnosis.step += ". A late worker needs its files, too";
   if (job.attempts.empty()) {
-    diagnosis = {.seen = {"No worker has begun a map task."},
+    diagnosis = {.seen = {"No worker has called Map."},
                  .step =
-                     "the worker's execution of a map task, and the name of its input; or the "
-                     "coordinator, which hands out map tasks first"};
+                     "the first task that the coordinator makes: it must be a map task, with the "
+                     "name of its input. Then the worker's execution of that task"};
+  } else if (last->first.empty()) {
+    diagnosis.step =
+        "the task that the coordinator makes: its phase and its input. Then the worker's choice "
+        "between a map task and a reduce task";
   } else {
     diagnosis = FindOpenMap(job).value_or(FindUnstoredFile(job, last->first).value_or(diagnosis));
   }
@@ -219,24 +275,32 @@ std::optional<sim::Diagnosis> DiagnoseLastRead(const JobState& job, sim::NodeId 
   return diagnosis;
 }
 
+sim::Diagnosis DiagnoseStop(const JobState& job, sim::NodeId node) {
+  if (std::optional<sim::Diagnosis> read = DiagnoseLastRead(job, node)) return *std::move(read);
+  if (node == mapreduce::kCoordinatorNode) {
+    return {.step =
+                "the lines below. Then the list of tasks that the coordinator makes for each "
+                "phase, also in its constructor. Then the arguments that the worker sends"};
+  }
+  const JobMachine& worker = job.machines[node];
+  const auto last = worker.read.find(worker.last_read);
+  if (last == worker.read.end() || !last->second.has_value() || last->second->attempt == nullptr) {
+    return {.step = "the lines below. Then the fields that the coordinator puts into a task"};
+  }
+  const SharedFile& file = *last->second;
+  return {.seen = {absl::StrFormat("n%d has last read %s. n%d wrote it for %s: %s", node,
+                                   InQuotes(last->first), file.writer, file.attempt->task.Name(),
+                                   InQuotes(file.text))},
+          .step =
+              "the lines below, and the reading of a file. If they are right: the bytes that the "
+              "worker's map task stores, and its writing of a file"};
+}
+
 sim::Diagnosis DiagnoseOutput(const JobState& job, int partition) {
   const std::string name = mapreduce::OutputName(partition);
   const SharedFile* const file = job.Find(name);
+  if (file == nullptr) return DiagnoseMissingOutput(job, partition);
   sim::Diagnosis diagnosis;
-  if (file == nullptr) {
-    diagnosis = {.seen = {name + " does not exist."},
-                 .step =
-                     "the worker's reduce task: it must make the file OutputName(partition), "
-                     "also for a partition without keys"};
-    if (job.HasFault()) {
-      diagnosis.step +=
-          ". If it does: the coordinator's record of finished tasks. A repeated or late report "
-          "finishes no other task";
-    }
-    if (!job.workload.KeysOf(partition).empty())
-      AddAttempts(job, {Task::kReduce, partition}, &diagnosis);
-    return diagnosis;
-  }
   const std::vector<std::string> lines = LinesOf(file->text);
   const std::vector<std::string> right = LinesOf(job.workload.Output(partition));
   const std::optional<std::string> missing = FindOnlyIn(right, lines);
@@ -245,7 +309,17 @@ sim::Diagnosis DiagnoseOutput(const JobState& job, int partition) {
     diagnosis.seen.push_back("It lacks the line " + InQuotes(*missing) + ".");
   if (extra.has_value())
     diagnosis.seen.push_back("It has the extra line " + InQuotes(*extra) + ".");
-  diagnosis.step = "the worker's reduce task: the lines that it makes from the results of Reduce";
+  diagnosis.step =
+      "the worker's reduce task: the lines that it makes from the results of Reduce. Then its "
+      "writing of a file";
+  if (const std::optional<int> meant = FindPartitionWith(job, file->text);
+      meant.has_value() && *meant != partition) {
+    diagnosis.seen.push_back("It has the right lines of " + mapreduce::OutputName(*meant) + ".");
+    diagnosis.step =
+        "the name of the final file in the worker's reduce task. Then the names of the "
+        "intermediate files, and the map task's choice of a partition";
+    return diagnosis;
+  }
   if (!missing.has_value() && !extra.has_value()) {
     diagnosis.seen.push_back(lines == right
                                  ? "Its lines are right, but each needs exactly one line break."
@@ -254,10 +328,7 @@ sim::Diagnosis DiagnoseOutput(const JobState& job, int partition) {
   if (const auto other =
           missing.has_value() ? FindOtherFinalFile(job, name, *missing) : std::nullopt) {
     diagnosis.seen.push_back("The missing line is in " + InQuotes(*other) + ".");
-    diagnosis.step =
-        "the partition of a key: a map task must call PartitionOf() with the job's number of "
-        "reduce tasks. Then the numbers that the coordinator puts into a task, and the names of "
-        "the files";
+    diagnosis.step = kPartitionStep;
     return diagnosis;
   }
   const std::vector<std::string> keys = job.workload.KeysOf(partition);
@@ -265,8 +336,8 @@ sim::Diagnosis DiagnoseOutput(const JobState& job, int partition) {
     if (job.reduced.contains(key)) continue;
     diagnosis.seen.push_back("No worker has got a result of Reduce for " + InQuotes(key) + ".");
     diagnosis.step =
-        "the way of the pairs to their reduce task: a map task must divide them by "
-        "PartitionOf(), and a reduce task must read them all, and reduce each key";
+        "the worker's reduce task: it must read the pairs of each map task, and reduce each key. "
+        "Then the map task: it must store each pair, and divide the pairs by PartitionOf()";
     return FindFlawedRead(job, file->writer).value_or(FindOpenMap(job).value_or(diagnosis));
   }
   return diagnosis;
@@ -287,9 +358,10 @@ sim::Diagnosis DiagnoseFinalFile(const JobState& job, int partition, mapreduce::
         "It was renamed from a file that two attempts have used, or that was not whole."};
   } else {
     diagnosis = DiagnoseOutput(job, partition);
-    diagnosis.step =
-        "the reduce task of a late worker: if its intermediate files are gone or "
-        "different, it must not replace the final file";
+    if (job.HasFault())
+      diagnosis.step =
+          "the reduce task of a late worker: if its intermediate files are gone or "
+          "different, it must not replace the final file";
   }
   AddAttempts(job, {Task::kReduce, partition}, &diagnosis);
   return diagnosis;

@@ -24,6 +24,8 @@ sim::Diagnosis DiagnoseValues(const JobState& job, sim::NodeId worker,
 sim::Diagnosis DiagnoseUnknownBytes(const JobState& job, sim::NodeId worker);
 // Explains the machine's last read, if it found no file or a damaged one.
 std::optional<sim::Diagnosis> DiagnoseLastRead(const JobState& job, sim::NodeId node);
+// The machine's program has crashed, or has stopped itself.
+sim::Diagnosis DiagnoseStop(const JobState& job, sim::NodeId node);
 
 // The partition's task is finished, and its final file is wrong or missing.
 sim::Diagnosis DiagnoseOutput(const JobState& job, int partition);

@@ -19,7 +19,8 @@ sim::Diagnosis DiagnoseRepetition(const JobState& job, const Attempt& first,
   } else if (first.is_heard) {
     diagnosis.step =
         "the worker's report, and the coordinator's record of it: a finished task must "
-        "stay finished. Then the coordinator's choice of a task, and the change to the next phase";
+        "stay finished. Then the coordinator's choice of a task, with its number and input. Then "
+        "the change to the next phase";
   } else if (gap < kAtOnce || !job.checks_final_files) {
     diagnosis.step =
         "the coordinator's choice of a task: it must record each new attempt under the "
@@ -48,8 +49,9 @@ sim::Diagnosis DiagnoseEarlyEnd(const JobState& job, sim::NodeId node, int parti
         "reduce task; or the condition that ends Run()";
   } else if (node == mapreduce::kCoordinatorNode) {
     diagnosis.step =
-        "the coordinator's record of finished tasks: each reduce task needs its own "
-        "report, which its worker sends after the last write. Then the worker's execution of "
+        "the coordinator's record of finished tasks: each reduce task needs its own report, after "
+        "its last write. Then the list of reduce tasks that it makes after the maps. Then the "
+        "worker's execution of "
         "that task";
     if (!job.has_good_network || job.HasFault()) {
       diagnosis.step +=
