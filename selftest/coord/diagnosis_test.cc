@@ -202,7 +202,7 @@ TEST_F(CoordDiagnosis, FindsTheNodeInTheWayOfAWaiter) {
   EXPECT_THAT(step({"/lock/0", 0}), HasSubstr("Release()"));
   EXPECT_THAT(step({"/lock/0", 0, false, true}), HasSubstr("must be ephemeral"));
   EXPECT_THAT(step({"/lock/0", 0, true, true}), HasSubstr("session"));
-  EXPECT_EQ(step({"/lock/0", std::nullopt}), "");
+  EXPECT_THAT(step({"/lock/0", std::nullopt}), HasSubstr("the node that it makes"));
 }
 
 TEST_F(CoordDiagnosis, TellsAnEarlyAcquireFromALateHolds) {

@@ -55,7 +55,13 @@ LAB_TEST(Coord5A, OneClient, 6, "Many calls of one client") {
   cluster.Fail(coord_rules::kQuickWrites,
                absl::StrFormat("a write at the leader takes %s on average, without any fault. Wake "
                                "the waiting request as soon as its entry is executed",
-                               absl::FormatDuration(mean)));
+                               absl::FormatDuration(mean)),
+               [](const auto&) {
+                 return sim::Diagnosis{
+                     .step =
+                         "applying an entry: it wakes all waiting handlers; or the handler's wait; "
+                         "or a pause on the way from the clerk to Raft::Start()"};
+               });
 }
 
 LAB_TEST(Coord5A, Counter, 6, "Many clients replace the text of one node") {
@@ -203,7 +209,12 @@ LAB_TEST(Coord5A, LocalReads, 5, "Reads cost no messages between servers") {
   cluster.Fail(coord_rules::kLocalReads,
                absl::StrFormat("during %d reads of one client, the servers called each other %d "
                                "times. A server answers a read from its own copy of the tree",
-                               kReads, calls));
+                               kReads, calls),
+               [](const auto&) {
+                 return sim::Diagnosis{.step =
+                                           "the decision that a request only reads: in the clerk, "
+                                           "and in the server's handler"};
+               });
 }
 
 LAB_TEST(Coord5A, Sync, 6, "A leader that was deposed answers no Sync") {

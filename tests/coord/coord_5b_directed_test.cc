@@ -144,7 +144,13 @@ LAB_TEST(Coord5B, ManyEnds, 4, "Each session has its own timeout, and its own en
       coord_rules::kSessionTimeout,
       absl::StrFormat("client %d's session has ended after a short silence, but its timeout "
                       "is 60 s. Other clients have shorter timeouts",
-                      kPatient));
+                      kPatient),
+      [](const auto&) {
+        return sim::Diagnosis{
+            .step =
+                "the leader's search for silent sessions: each has its own timeout and its own "
+                "time; or the timeout's way from the clerk into the session"};
+      });
 }
 
 LAB_TEST(Coord5B, InDoubt, 4, "A write is carried out, and its session ends before the answer") {

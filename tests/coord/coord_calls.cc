@@ -3,16 +3,20 @@
 // The part of CoordCluster that gives operations to a clerk, and checks each reply at once.
 
 #include <algorithm>
+#include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "coord/program.h"
 #include "labgob/labgob.h"
 #include "sim/rules.h"
+#include "sim/world/diagnoser.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
@@ -31,6 +35,27 @@ std::string AnswersText(const TreeCall& call) {
     answers.push_back(AnswerText(call.operations[i], call.answers[i]));
   }
   return absl::StrJoin(answers, ", ");
+}
+
+// A handler may crash because the sender has built a wrong request.
+std::optional<sim::Diagnosis> FindOpenRequests(const Traffic& traffic, const sim::Failure& failure,
+                                               std::optional<sim::NodeId> node) {
+  constexpr int kMostRequests = 3;
+  if (failure.verdict != sim::Verdict::kCrash) return std::nullopt;
+  sim::Diagnosis found{.step =
+                           "the lines where it happened; or the sender's function that builds the "
+                           "request: check each field"};
+  int requests = 0;
+  for (auto it = traffic.exchanges.rbegin(); it != traffic.exchanges.rend(); ++it) {
+    const Exchange& call = it->second;
+    if (call.to != node || call.arrived == sim::kNever || call.answered != sim::kNever ||
+        !absl::StrContains(failure.message, call.method))
+      continue;
+    coord_diagnosis::Append(found.seen, coord_diagnosis::Story(call));
+    found.servers = {call.to};
+    if (++requests == kMostRequests) break;
+  }
+  return requests > 0 ? std::optional(found) : std::nullopt;
 }
 
 }  // namespace
@@ -64,6 +89,7 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   Record(calls_[index]);
   clerks_.Begin(node, world.now());
   situations_.Began(node, calls_[index]);
+  const sim::Diagnoser diagnoser(std::bind_front(FindOpenRequests, std::cref(traffic_)));
 
   const auto bytes = network.Ask(
       node, "Judge.Operate", labgob::Encode(coord::OperateArgs{.operations = operations}), limit);

@@ -201,7 +201,12 @@ void LockClients::Release(int client) {
   if (reply.has_value() && Holds(client)) {
     cluster_.Fail(
         coord_rules::kLockResults,
-        absl::StrFormat("client %d's Release() has returned, and Holds() is still true", client));
+        absl::StrFormat("client %d's Release() has returned, and Holds() is still true", client),
+        [](const auto&) {
+          return sim::Diagnosis{.step =
+                                    "Release(): its note that the client has no lock; or Holds(), "
+                                    "which reads that note"};
+        });
   }
 }
 
@@ -334,7 +339,12 @@ void LockClients::Close(int client) {
   if (Holds(client)) {
     cluster_.Fail(
         coord_rules::kLockResults,
-        absl::StrFormat("client %d's Close() has returned, and Holds() is still true", client));
+        absl::StrFormat("client %d's Close() has returned, and Holds() is still true", client),
+        [](const auto&) {
+          return sim::Diagnosis{.step =
+                                    "the clerk's answer to Holds() on how long the session lasts; "
+                                    "or Close(): its note of the end; or Holds() itself"};
+        });
   }
   Release(client);
   Acquire(client, kLongestTurn);

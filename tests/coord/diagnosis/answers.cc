@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -74,10 +75,17 @@ std::optional<std::string> RetryBetween(const Evidence& run, int64_t after, int6
   return std::nullopt;
 }
 
+// The place in the service that has loaded this snapshot.
+std::string PlaceOf(const Evidence& run, const Evidence::Load& load) {
+  const bool is_boot = std::ranges::count(run.traffic.boots, load.at, &ServerMoment::at) > 0;
+  return is_boot ? "in the constructor" : "from the apply channel";
+}
+
 // Adds the last snapshot or restart of each origin's server, and the steps that they suggest.
 void AddLoads(const Evidence& run, const std::vector<Origin>& origins, sim::Diagnosis& found,
               std::vector<std::string>& steps) {
   std::set<sim::NodeId> loaded;
+  std::set<std::string> places;
   for (const Origin& origin : origins) {
     if (origin.source == nullptr) continue;
     const sim::NodeId server = origin.source->to;
@@ -87,7 +95,10 @@ void AddLoads(const Evidence& run, const std::vector<Origin>& origins, sim::Diag
     found.seen.push_back(load.has_value()
                              ? "Before its answer, " + load->sentence
                              : absl::StrFormat("n%d had had no restart and no snapshot.", server));
-    if (load.has_value() && load->is_snapshot) loaded.insert(server);
+    if (load.has_value() && load->is_snapshot) {
+      loaded.insert(server);
+      places.insert(PlaceOf(run, *load));
+    }
     if (run.IsObserver(server)) {
       steps.push_back(absl::StrFormat(
           "the entries that servers hand out to the observer n%d: committed, and without a gap; or "
@@ -96,9 +107,10 @@ void AddLoads(const Evidence& run, const std::vector<Origin>& origins, sim::Diag
     }
   }
   if (loaded.empty()) return;
-  steps.push_back(absl::StrFormat(
-      "saving and loading a snapshot, at n%s: it has the whole state, and replaces the whole state",
-      absl::StrJoin(loaded, " and n")));
+  steps.push_back(
+      absl::StrFormat("saving and loading a snapshot, at n%s %s: it has the whole state, and "
+                      "replaces the whole state",
+                      absl::StrJoin(loaded, " and n"), absl::StrJoin(places, " and ")));
 }
 
 sim::Diagnosis WrongTree(const Evidence& run, const TreeReport& report) {
@@ -148,8 +160,9 @@ sim::Diagnosis WrongTree(const Evidence& run, const TreeReport& report) {
   }
   if (steps.empty()) {
     steps.emplace_back(
-        "the way from the request to its answer: the operation reaches the tree "
-        "unchanged, and only the tree decides");
+        "executing a request: each operation reaches the tree unchanged, with the client's "
+        "session; or finding the answers of this very request; or the clerk's request: its unique "
+        "id, and whether it counts as a write");
   }
   found.step = absl::StrJoin(steps, "; or ");
   return found;
@@ -181,16 +194,17 @@ sim::Diagnosis BackInTime(const Evidence& run, const TreeReport& report) {
     const Exchange* const source = run.SourceOf(place);
     const auto load = source == nullptr ? std::nullopt : run.LastLoad(source->to, source->answered);
     if (load.has_value() && load->is_snapshot) {
-      found.step =
-          "that loading of a snapshot, and its saving: it has the whole state; or " + found.step;
+      found.step = absl::StrCat("the loading of that snapshot ", PlaceOf(run, *load),
+                                ", and its saving: it has the whole state; or ", found.step);
     }
     return found;
   }
   return Behind(
       run, place,
-      absl::StrFormat("the request must carry zxid %d. If it does not: the clerk's memory "
-                      "of the largest zxid. If it does: the server's wait before a read",
-                      OriginOf(run, report.places.front()).zxid));
+      absl::StrFormat(
+          "the request must carry zxid %d. If it does not: the clerk's memory of the largest zxid, "
+          "and its way into the request. If it does: the server's wait before a read",
+          OriginOf(run, report.places.front()).zxid));
 }
 
 }  // namespace
@@ -215,9 +229,13 @@ sim::Diagnosis WrongCount(const Evidence& run, const TreeCall& call) {
     found.step = "the clerk: returning the answers of a reply";
     return found;
   }
+  if (absl::StrContains(Shown(last->reply), "done: false")) {
+    found.step = "the clerk's check that a reply is done";
+    return found;
+  }
   found.step =
-      "the server's answers for a request, and the clerk's check that a reply is done; "
-      "or the step that executes a write and keeps its answers";
+      "the server's answers for a request; or the step that executes an entry and keeps its "
+      "answers; or the clerk's request: all operations, a unique id and a new number";
   const std::optional<Evidence::Load> load = run.LastLoad(last->to, last->answered);
   if (load.has_value() && load->is_snapshot && load->at > call.call_ns) {
     found.seen.push_back("During the operation, " + load->sentence);

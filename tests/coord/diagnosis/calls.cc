@@ -57,6 +57,11 @@ void FollowToTheLeader(const Evidence& run, const Exchange& request, const std::
     found.step = absl::StrFormat(
         "n%d's service: passing a write on to the leader, and its choice of that server",
         request.to);
+    if (const Exchange* const other = LastArrived(passed)) {
+      Append(found.seen, Story(*other));
+      absl::StrAppend(&found.step, "; or the handler of ", shown::Name(other->method),
+                      ": only the leader may take the write");
+    }
     return;
   }
   if (handed != &request) Append(found.seen, Story(*handed));
@@ -81,7 +86,7 @@ void FollowWrite(const Evidence& run, const TreeCall& call, const Exchange& requ
   found.seen.push_back(run.DescribeCopy(request.to, run.now));
   found.step = absl::StrFormat(
       "n%d's service: executing the write's entry, and the handler's wait for the answers; or its "
-      "check whether the leader has taken the write",
+      "check whether the leader has taken the write; or the clerk's id and number in the request",
       request.to);
 }
 
@@ -127,6 +132,10 @@ sim::Diagnosis Flood(const Evidence& run) {
         "the handling of this reply on n%d, which must change or end the "
         "call; or the handler of %s, which answers without a wait",
         call.from, shown::Name(call.method));
+    if (absl::StrContains(call.args, "/lock")) {
+      found.step = "the loops of Acquire() and Holder(): each round must read anew, or wait; or " +
+                   found.step;
+    }
     return found;
   }
   return {};
@@ -143,7 +152,8 @@ sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer) {
   const Exchange* const last = LastArrived(answered.empty() ? fetches : answered);
   if (fetches.empty()) {
     found.seen.emplace_back("In the last 5 s, the observer has asked no server for entries.");
-    found.step = "the observer's loop that asks the servers for entries";
+    found.step =
+        "the observer's loop that asks the servers for entries, and the start of its fiber";
   } else if (last == nullptr) {
     found.seen.push_back(absl::StrFormat(
         "In the last 5 s, the observer has asked only %s for entries, and no request has arrived.",
@@ -162,7 +172,8 @@ sim::Diagnosis LateObserver(const Evidence& run, sim::NodeId observer) {
     const std::string method = shown::Name(last->method);
     found.step =
         absl::StrContains(last->reply, "sequential")
-            ? "the observer's loop that calls " + method + ": the reply has entries"
+            ? "the observer's loop that calls " + method +
+                  ": the reply has entries; or the handler's choice of these entries"
             : "the handler of " + method +
                   ": its wait for news, and its choice of the entries; or the step that keeps "
                   "each applied entry for it; or the observer's loop that calls it";
@@ -176,7 +187,8 @@ sim::Diagnosis LateCall(const Evidence& run, const TreeCall& call, const ClerkBl
     return {.seen = {clerk.sentence + "."},
             .step = clerk.step == ClerkBlock::Step::kSkipsServer
                         ? "the clerk: going on to the next server after a failed call"
-                        : "the clerk: its loop of calls, and everything that the loop waits for",
+                        : "the clerk: its loop of calls, and everything that the loop waits for; "
+                          "or the step that ends such a wait, as after an earlier write",
             .servers = {node}};
   }
   const Exchanges requests = RequestsOf(run, call);
@@ -199,6 +211,12 @@ sim::Diagnosis LateCall(const Evidence& run, const TreeCall& call, const ClerkBl
   sim::Diagnosis found{.seen = Story(*request), .servers = {request->to, node}};
   if (request->received != sim::kNever &&
       AnswersIn(request->reply).size() == call.operations.size()) {
+    if (absl::StrContains(Shown(request->reply), "done: false")) {
+      found.step = absl::StrFormat(
+          "n%d's handler of %s: its reply has answers, but says that it is not done", request->to,
+          shown::Name(request->method));
+      return found;
+    }
     found.step = "the clerk: accepting a reply that has the answers";
     if (call.operations.front().path.empty()) {
       found.step +=

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/tree_text.h"
@@ -44,21 +45,26 @@ void FollowReply(const Exchange& exchange, const std::string& path, sim::Diagnos
   found.servers = {exchange.to, exchange.from};
   if (HasEvent(exchange, path) && exchange.received != sim::kNever) {
     found.seen.push_back(absl::StrFormat("The reply names \"%s\".", path));
+    if (absl::StrContains(Shown(exchange.reply), "done: false")) {
+      found.step = absl::StrFormat("the handler of %s: its reply says that it is not done",
+                                   shown::Name(exchange.method));
+      return;
+    }
     found.step = "the clerk: telling the client of the events in a reply";
     std::ranges::reverse(found.servers);
   } else if (NamesPath(exchange.args, path)) {
-    found.seen.push_back(
-        absl::StrFormat("The request names \"%s\", and its reply does not.", path));
+    found.seen.push_back(absl::StrFormat(
+        "The request names \"%s\", and no reply to it has brought the event.", path));
     found.step = absl::StrFormat(
-        "if the request has the watch with its zxid: the server's comparison of watch and tree, "
-        "for "
-        "the reply to %s. Otherwise: the clerk's record of the watch",
+        "the clerk's record of the watch, if the request shows a kind or zxid that does not fit "
+        "the read. Otherwise: the server's comparison of watch and tree, or its use in the handler "
+        "of %s",
         shown::Name(exchange.method));
   } else {
-    found.seen.push_back(absl::StrFormat("Neither request nor reply names \"%s\".", path));
+    found.seen.push_back(absl::StrFormat("The request does not name \"%s\".", path));
     found.step =
-        "setting and keeping the watch: the clerk or the server must still have it, "
-        "and each request must ask for its event";
+        "the clerk's making of a request: each one must ask for the events of all watches; or "
+        "setting the watch; or the removal of watches after another event";
   }
 }
 
@@ -80,7 +86,8 @@ sim::Diagnosis LateEvent(const Evidence& run, const TreePlace& watch, sim::Nanos
     found.seen.push_back(absl::StrFormat(
         "Since the read, no call of the clerk and no reply has named \"%s\".", path));
     found.step =
-        "the clerk: setting the watch after this answer, and asking a server for its event";
+        "the clerk: setting the watch after this answer, and asking a server for its event; or the "
+        "removal of watches after another event";
     return found;
   }
   const auto reply = std::ranges::find_if(asking, [&](const Exchange* one) {
@@ -116,7 +123,10 @@ sim::Diagnosis LateEvent(const Evidence& run, const TreePlace& watch, sim::Nanos
 
 sim::Diagnosis EventAfterAnswer(const Evidence& run, const TreePlace& watch,
                                 const TreePlace& answer) {
-  sim::Diagnosis found{.seen = {DescribeWatch(run, watch)}};
+  sim::Diagnosis found{.seen = {DescribeWatch(run, watch)},
+                       .step =
+                           "the events in the reply to a read or write; or the clerk: setting the "
+                           "watch, and telling the client before the call returns"};
   const TreeCall& read = run.calls[watch.call];
   const std::string& path = PathAt(run, watch);
   const Exchanges calls = run.CallsFrom(run.NodeOf(read.client), read.return_ns.value_or(0));

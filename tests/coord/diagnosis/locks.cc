@@ -116,7 +116,9 @@ sim::Diagnosis StuckLock(const Evidence& run, const LockScene& lock) {
     return {.seen = {"Another client's Sync has got no answer either."},
             .step = "the way of a write through the service (5A)"};
   }
-  sim::Diagnosis found{.seen = {DescribeNodes(*lock.nodes)}};
+  sim::Diagnosis found{
+      .seen = {DescribeNodes(*lock.nodes)},
+      .step = "Acquire(): the node that it makes, and its wait; or Hear(); or Release()"};
   for (const LockState state : {LockState::kReleasing, LockState::kAsking}) {
     const auto stuck = std::ranges::find(lock.clients, state);
     if (stuck == lock.clients.end()) continue;
@@ -205,7 +207,7 @@ sim::Diagnosis LostLock(const Evidence& run, const LockScene& lock, int client) 
     found.seen = Story(*last);
     found.step =
         run.now - last->sent >= run.session_timeout
-            ? "the clerk's signs of life: several in each timeout"
+            ? "the clerk's signs of life: several in each timeout; or the start of their fiber"
             : "Holds(), and what it reads: the note of Acquire() that the client has the lock, and "
               "the clerk's time, which each sign of life in the log renews";
     if (!has_node && !lock.nodes->empty()) found = EarlyEnd(run, client);
@@ -216,10 +218,11 @@ sim::Diagnosis LostLock(const Evidence& run, const LockScene& lock, int client) 
 
 sim::Diagnosis WrongHolder(const Evidence& run, const LockScene& lock, int client,
                            sim::Nanos since) {
-  sim::Diagnosis found{.step =
-                           "Holder(): it reads an up-to-date copy, and takes the holder's node; "
-                           "or Acquire(): it stores the client's name",
-                       .servers = {run.NodeOf(client)}};
+  sim::Diagnosis found{
+      .step =
+          "Holder(): it reads an up-to-date copy, and takes the holder's node; "
+          "or Acquire(): it stores the client's name, as the constructor has got it",
+      .servers = {run.NodeOf(client)}};
   if (lock.nodes.has_value()) found.seen = {DescribeNodes(*lock.nodes)};
   const Exchanges calls = run.CallsFrom(run.NodeOf(client), since);
   if (calls.empty()) return found;
@@ -246,8 +249,8 @@ sim::Diagnosis UnnoticedEnd(const Evidence& run, int client, sim::Nanos back_at)
     return {.seen = {absl::StrFormat("n%d told the clerk kSessionEnded at %s.", call->to,
                                      shown::Time(call->answered))},
             .step =
-                "Acquire(): the code of each answer, and the end of its wait when the clerk "
-                "hears kSessionEnded",
+                "Acquire(): the code of each answer, and the end of its wait when the clerk hears "
+                "kSessionEnded; or the clerk's note of that answer",
             .servers = {node}};
   }
   return {.seen = {absl::StrFormat("The clerk has made %d calls since %s.", calls.size(),

@@ -22,10 +22,13 @@ bool HasRefusal(const std::vector<coord::Answer>& answers) {
   return std::ranges::count(answers, coord::Code::kSessionEnded, &coord::Answer::code) > 0;
 }
 
-// The session was alive at `alive`, and had ended by `ended`.
+bool IsRefused(const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); }
+
+// The last successful write began at `alive`. The first sign of an end came at `ended`.
 struct LastPhase {
   sim::Nanos alive = 0;
   sim::Nanos ended = 0;
+  int64_t zxid = 0;  // of that write
 };
 
 LastPhase LastPhaseOf(const Evidence& run, int client) {
@@ -36,10 +39,11 @@ LastPhase LastPhaseOf(const Evidence& run, int client) {
       phase.ended = std::min(phase.ended, call.return_ns.value_or(run.now));
     } else if (!std::ranges::all_of(call.operations, &coord::Operation::is_read)) {
       phase.alive = call.call_ns;
+      if (!call.answers.empty()) phase.zxid = call.answers.back().zxid;
     }
   }
   for (const Exchange* call : run.CallsFrom(run.NodeOf(client), phase.alive)) {
-    if (HasRefusal(AnswersIn(call->reply))) phase.ended = std::min(phase.ended, call->answered);
+    if (IsRefused(call)) phase.ended = std::min(phase.ended, call->answered);
   }
   return phase;
 }
@@ -63,8 +67,7 @@ std::optional<ServerMoment> NewLeaderOf(const Evidence& run, const LastPhase& ph
 
 // Returns a diagnosis if a server has said kSessionEnded, and then has served the client again.
 std::optional<sim::Diagnosis> FindFalseRefusal(const Exchanges& calls) {
-  const auto refused = std::ranges::find_if(
-      calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
+  const auto refused = std::ranges::find_if(calls, IsRefused);
   if (refused == calls.end()) return std::nullopt;
   constexpr sim::Nanos kAtOnce = 1'000'000;  // handlers that wake together reply in any order
   const Exchange& no = **refused;
@@ -110,8 +113,10 @@ std::optional<sim::Diagnosis> FindSilence(const Evidence& run, int client, const
                      "Then no server heard it until %s. Its clerk called %s.",
                      shown::Time(heard[i]),
                      lost.empty() ? "nobody" : "only " + Receivers(lost) + ", in vain")},
-        .step = lost.empty() ? "the clerk's signs of life: several in each timeout"
-                             : "the clerk's signs of life: finding a server that it reaches",
+        .step = lost.empty()
+                    ? "the clerk's signs of life: several in each timeout; or the start of their "
+                      "fiber; or their wait for an earlier write, and the step that ends this wait"
+                    : "the clerk's signs of life: finding a server that it reaches",
         .servers = {run.NodeOf(client)}};
   }
   return std::nullopt;
@@ -151,13 +156,42 @@ std::optional<sim::Diagnosis> FindIgnoredSuccess(const Exchanges& calls) {
   return found;
 }
 
+// Less than one timeout lies between the session's last write and the first sign of its end.
+void FollowHastyEnd(const LastPhase& phase, const Exchanges& calls, sim::Diagnosis& found) {
+  const auto refused = std::ranges::find_if(calls, [&phase](const Exchange* call) {
+    return call->answered == phase.ended && IsRefused(call);
+  });
+  found.seen.push_back(absl::StrFormat(
+      "Less than one timeout had passed since %s.",
+      phase.alive == 0
+          ? "the start of the run"
+          : "the client's last successful write began, at " + shown::Time(phase.alive)));
+  found.step =
+      "each place that answers kSessionEnded, and its check whether a session has ended; or the "
+      "leader's clock for sessions; or the session's id and timeout, from the clerk's constructor "
+      "to the leader";
+  if (refused == calls.end()) return;
+  const Exchange& no = **refused;
+  Append(found.seen, Story(no));
+  const int64_t zxid = AnswersIn(no.reply).back().zxid;  // a refusal need not have one
+  if (zxid == 0 || zxid >= phase.zxid) return;
+  found.seen.push_back(absl::StrFormat(
+      "The refusal has zxid %d, but the client's last successful write had zxid %d.", zxid,
+      phase.zxid));
+  found.step = absl::StrFormat(
+      "n%d's handler of %s: it must wait until its copy is new enough, and has executed a write; "
+      "or each place that answers kSessionEnded",
+      no.to, shown::Name(no.method));
+  found.servers = {no.to, no.from};
+}
+
 }  // namespace
 
 sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   const LastPhase phase = LastPhaseOf(run, client);
-  const std::string ended =
-      absl::StrFormat("The timeout is %s. Client %d's session had ended by %s.",
-                      shown::Time(run.session_timeout), client, shown::Time(phase.ended));
+  const std::string ended = absl::StrFormat(
+      "The timeout is %s. The first sign of an end of client %d's session came at %s.",
+      shown::Time(run.session_timeout), client, shown::Time(phase.ended));
   Exchanges calls = run.CallsFrom(run.NodeOf(client), phase.alive);
   std::erase_if(calls, [&phase](const Exchange* call) { return call->sent > phase.ended; });
   if (std::optional<sim::Diagnosis> refusal = FindFalseRefusal(calls)) return *refusal;
@@ -171,11 +205,15 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
     }
     return *silence;
   }
-  sim::Diagnosis found{.seen = {ended, LastHeard(client, LastArrived(calls))}};
-  const size_t refusals =
-      std::erase_if(calls, [](const Exchange* call) { return HasRefusal(AnswersIn(call->reply)); });
+  sim::Diagnosis found{.seen = {ended}};
+  const Exchanges with_refusals = calls;
+  const size_t refusals = std::erase_if(calls, IsRefused);
   const Exchange* const last = LastArrived(calls);
-  if (last != nullptr) found.seen.back() = LastHeard(client, last);
+  if (last != nullptr) {
+    found.seen.push_back(
+        absl::StrFormat("The last call that was not refused reached n%d at %s (%s).", last->to,
+                        shown::Time(last->arrived), shown::Name(last->method)));
+  }
   if (run.CallsFrom(run.NodeOf(client), 0).empty()) {
     found.step = "the clerk: it answers kSessionEnded by itself, without any call";
     found.servers = {run.NodeOf(client)};
@@ -185,19 +223,13 @@ sim::Diagnosis EarlyEnd(const Evidence& run, int client) {
   if (!leader.has_value()) return found;
   found.servers = {leader->server, run.NodeOf(client)};
   found.seen.push_back(
-      absl::StrFormat("n%d had led since %s.", leader->server, shown::Time(leader->at)));
+      absl::StrFormat("n%d had begun to lead at %s.", leader->server, shown::Time(leader->at)));
   if (heir.has_value()) {
     found.step = std::string(kNewLeadersClock) + "; or each place that answers kSessionEnded";
     return found;
   }
   if (phase.ended - phase.alive < run.session_timeout) {
-    found.seen.push_back(
-        absl::StrFormat("The session was alive at %s, less than one timeout before its end.",
-                        shown::Time(phase.alive)));
-    found.step =
-        "each place that answers kSessionEnded, and its check whether a session has ended; or the "
-        "leader's comparison of a client's silence with its timeout, and the timeout's way from "
-        "the clerk to the leader; or the leader's note of when it last heard the client";
+    FollowHastyEnd(phase, with_refusals, found);
     if (refusals == 0 && last != nullptr && !AnswersIn(last->reply).empty() &&
         phase.ended < run.now) {
       found.seen.emplace_back("No reply of a server has kSessionEnded.");
@@ -244,7 +276,7 @@ sim::Diagnosis LateEnd(const Evidence& run, int client, bool is_gone_at_leader) 
   const std::optional<ServerMoment> leader = LeaderAt(run, run.now);
   if (!leader.has_value()) return found;
   found.servers = {leader->server};
-  found.seen.push_back(absl::StrFormat("The timeout is %s. n%d has led since %s.",
+  found.seen.push_back(absl::StrFormat("The timeout is %s. n%d began to lead at %s.",
                                        shown::Time(run.session_timeout), leader->server,
                                        shown::Time(leader->at)));
   if (is_gone_at_leader) {
@@ -253,11 +285,14 @@ sim::Diagnosis LateEnd(const Evidence& run, int client, bool is_gone_at_leader) 
     return found;
   }
   found.step =
-      "the leader's clock that proposes the end of a silent session, and executing that entry";
+      "the leader's clock that proposes the end of a silent session, and the start of its fiber; "
+      "or executing that entry; or executing a write, which notes the timeout and a node's owner";
   const std::optional<Evidence::Load> load = run.LastLoad(leader->server, run.now);
   if (last != nullptr && load.has_value() && load->is_snapshot && load->at > last->arrived) {
     found.seen.push_back("After the client's last call, " + load->sentence);
-    found.step = "the sessions and their timeouts in a snapshot; or " + found.step;
+    found.step =
+        "the sessions and their timeouts in a snapshot; or the leader's clock that proposes the "
+        "end of a silent session; or executing that entry";
   }
   return found;
 }
