@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/clerk_watch.h"
 #include "tests/cluster/shown.h"
+#include "tests/kvraft/write_path.h"
 
 namespace tests {
 
@@ -72,6 +73,15 @@ sim::Diagnosis DiagnoseEarlyAnswer(const KvTrail& trail, const KvHistory& histor
   diagnosis.seen.push_back(
       absl::StrFormat("The last step that n%d applied before its answer was %s.", reply.server,
                       trail.ShowEntry(reply.progress.applied)));
+  const auto entry = trail.log().find(reply.progress.applied);
+  if (!is_get && entry != trail.log().end() && !NumbersOf(reply.request).empty() &&
+      NumbersOf(reply.request) == NumbersOf(entry->second.command)) {
+    diagnosis.seen.emplace_back("This entry has the request's numbers.");
+    diagnosis.step =
+        "the handler of PutAppend: the command that it builds from the request. If that entry is "
+        "another request's, the clerk's identity and its numbering of writes";
+    return diagnosis;
+  }
   diagnosis.step = absl::StrFormat(
       "n%d's match of applied entries to waiting requests, if that entry is another request's. "
       "If it is this request's, the command that the handler builds",

@@ -159,6 +159,13 @@ void KvCluster::CheckLogSizes() {
 }
 
 void KvCluster::CheckSnapshotSizes(int64_t most) {
+  const sim::Diagnoser diagnoser([this](const sim::Failure&, std::optional<sim::NodeId>) {
+    return sim::Diagnosis{
+        .step = options_.max_raft_state == 0
+                    ? "the service's condition for Raft::Snapshot(): a limit of 0 means never"
+                    : "the state that the service gives to Raft::Snapshot(), and the data that the "
+                      "execution of a command adds to this state"};
+  });
   for (int server = 0; server < servers_.size(); ++server) {
     const size_t size = servers_.world().disk(server).snapshot.size();
     if (static_cast<int64_t>(size) <= most) continue;

@@ -56,9 +56,9 @@ void FollowServer(const KvTrail& trail, const KvOperation& late, sim::NodeId ser
       return;
     }
     diagnosis->step = absl::StrFormat(
-        "n%d's way from an applied entry to the waiting request: finding the request, waking it, "
-        "and its reply; or the handler's step that records the waiting request",
-        server);
+        "n%d's way from an applied entry to the waiting request: finding it, giving it the result, "
+        "and waking it; or the handler of %s: its wait, and its reply",
+        server, method);
   } else {
     diagnosis->seen.push_back(absl::StrFormat(
         "n%d leads, but no entry with the operation's %s has been committed since it began.",

@@ -9,8 +9,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "linearizability/kv_model.h"
@@ -34,11 +36,15 @@ std::vector<LoggedWrite> WritesOf(const KvTrail& trail, const linearizability::K
                                   const std::string& key);
 std::string ValueAfter(std::span<const LoggedWrite> writes);
 // True if a command through this index has a field kGet, and was first applied at `since` or later.
-bool HasEntryOfGet(const KvTrail& trail, sim::Nanos since, int64_t through);
+// Its fields must not contradict those of the `request`.
+bool HasEntryOfGet(const KvTrail& trail, sim::Nanos since, int64_t through,
+                   std::string_view request = "");
+// The numbers in an encoded struct, such as a clerk's identity and its number for a write.
+std::multiset<int64_t> NumbersOf(std::string_view bytes);
 
-// Finds a write that the clerk has sent with another kind, such as an Append as a Put.
-std::optional<sim::Diagnosis> FindRequestOfOtherKind(const KvTrail& trail,
-                                                     std::span<const LoggedWrite> writes);
+// Finds a write that the clerk has sent with another kind or key, such as an Append as a Put.
+std::optional<sim::Diagnosis> FindWrongRequest(const KvTrail& trail,
+                                               std::span<const LoggedWrite> writes);
 
 // The step that has changed or dropped a part of the write on its way to the entry at `index`.
 // Nothing if there is none, or if the solution has messages of its own design.

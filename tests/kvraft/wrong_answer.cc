@@ -26,6 +26,8 @@ using linearizability::KvInput;
 using linearizability::KvOperation;
 using linearizability::Quoted;
 
+constexpr int64_t kWholeLog = std::numeric_limits<int64_t>::max();
+
 std::string ShowLoad(const KvTrail::Load& load) {
   return absl::StrFormat("At %s, n%d %s a snapshot through index %d.", shown::Time(load.at),
                          load.server, load.at_boot ? "booted from" : "got from its Raft",
@@ -61,14 +63,17 @@ class WrongGet {
   bool Shows(const LoggedWrite& write) const {
     return !write.text().empty() && absl::StrContains(value_, write.text());
   }
-  bool HasOwnEntry() const { return HasEntryOfGet(trail_, get_.call_ns, reply_.progress.applied); }
+  bool HasOwnEntry() const {
+    return HasEntryOfGet(trail_, get_.call_ns, reply_.progress.applied, reply_.request);
+  }
   const KvTrail::Load* load() const {
     return reply_.progress.load.has_value() ? &trail_.loads()[*reply_.progress.load] : nullptr;
   }
 
   // Shows the write's request and its first command. Returns the step that has changed the write.
   std::optional<std::string> FollowWrite(const LoggedWrite& write) {
-    See(absl::StrFormat("The clerk sent %s as %s. It became %s.", ShowOperation(*write.operation),
+    See(absl::StrFormat("The clerk sent %s as %s. The write became %s.",
+                        ShowOperation(*write.operation),
                         shown::Fields(trail_.calls()[write.number].first_request),
                         trail_.ShowEntry(write.index())));
     const std::optional<sim::Diagnosis> change =
@@ -87,14 +92,7 @@ class WrongGet {
     }
     if (!due_.empty() && reply_.progress.applied < due_.back().index())
       return ExplainStale(due_.back());
-    const bool logs_gets = HasEntryOfGet(trail_, 0, std::numeric_limits<int64_t>::max());
-    if (logs_gets && !HasOwnEntry()) {
-      See(absl::StrFormat(
-          "n%d had applied no entry of this Get. Its last step before the answer was %s.",
-          reply_.server, trail_.ShowEntry(reply_.progress.applied)));
-      return "the match of applied entries to waiting requests: only the Get's own entry may end "
-             "its wait";
-    }
+    if (HasEntryOfGet(trail_, 0, kWholeLog) && !HasOwnEntry()) return ExplainWithoutEntry();
     if (const LoggedWrite* twice = FindRepeated()) return ExplainRepeated(*twice);
     // The value consists of the last Put and the writes after it.
     size_t first = writes_.size();
@@ -114,6 +112,26 @@ class WrongGet {
     See(absl::StrFormat("The last step that n%d applied before its answer was %s.", reply_.server,
                         trail_.ShowEntry(reply_.progress.applied)));
     return "the execution of applied commands, and the way of a Get's result into its reply";
+  }
+
+  std::string ExplainWithoutEntry() {
+    if (reply_.progress.applied_at < reply_.asked_at) {
+      See(absl::StrFormat("n%d applied no entry between the request and its answer.",
+                          reply_.server));
+      return "the handler of Get, and its wait: it answers, although no entry of this request was "
+             "applied";
+    }
+    See(absl::StrFormat(
+        "n%d had applied no entry that fits the request %s. Its last step before the answer was "
+        "%s.",
+        reply_.server, shown::Fields(reply_.request), trail_.ShowEntry(reply_.progress.applied)));
+    if (!HasEntryOfGet(trail_, 0, kWholeLog, reply_.request)) {
+      return "the handler of Get: the command that it builds from the request. If that entry is "
+             "another request's, the match of applied entries to waiting requests";
+    }
+    return "the match of applied entries to waiting requests: only the Get's own entry may give it "
+           "a "
+           "result. Or the handler of Get, after a wait without a result";
   }
 
   std::string ExplainStale(const LoggedWrite& write) {
@@ -209,6 +227,24 @@ class WrongGet {
                : "the loading of a snapshot that comes from the apply channel (kSnapshot)";
   }
 
+  bool IsAnsweredElsewhere(const LoggedWrite& write) const {
+    const KvTrail::Reply* const reply = trail_.LastReplyTo(write.number);
+    return reply != nullptr && reply->server != reply_.server;
+  }
+
+  // True if an earlier Get has shown the write, and this value has no write that another server has
+  // answered.
+  bool IsKnownOnlyElsewhere(const LoggedWrite& write) const {
+    const auto has_shown = [&](const KvOperation& other) {
+      return &other < &get_ && absl::StrContains(other.output.value, write.text());
+    };
+    return !write.text().empty() && IsAnsweredElsewhere(write) &&
+           std::ranges::any_of(history_, has_shown) &&
+           std::ranges::none_of(writes_, [this](const LoggedWrite& other) {
+             return IsAnsweredElsewhere(other) && Shows(other);
+           });
+  }
+
   std::string ExplainExecuted(const LoggedWrite& write, const char* effect) {
     if (const std::optional<std::string> step = FollowWrite(write)) return *step;
     See(absl::StrFormat("n%d has applied this entry, but the write %s.", reply_.server, effect));
@@ -220,6 +256,16 @@ class WrongGet {
       See(absl::StrCat("The value begins with the text of ", ShowOperation(*next->operation), "."));
       if (is_changed) return FollowWrite(*next).value_or("");
     }
+    if (IsKnownOnlyElsewhere(write)) {
+      See("Another server has answered this write, and an earlier Get has shown it.");
+      return "the handling of an applied entry: each server must execute each command, also if no "
+             "request waits for it. Or else the execution of a write in the state machine";
+    }
+    if (next != writes_.end() && !Shows(write) &&
+        NumbersOf(trail_.calls()[write.number].first_request).contains(0)) {
+      return "the numbers in the clerk's request: the check for duplicates may take 0 for an old "
+             "write. Or else the execution of a write in the state machine";
+    }
     if (next != writes_.end() || Shows(write))
       return "the execution of a write in the state machine, with its check for duplicates; or the "
              "clerk's number for this write";
@@ -229,9 +275,9 @@ class WrongGet {
       return "the match of applied entries to waiting requests, if each Get should have its own "
              "entry. Otherwise the execution of commands in the state machine";
     }
-    return "the execution of this write in the state machine, with its check for duplicates. Or "
-           "else the Get: its command, its execution, and the way of its result into the reply. Or "
-           "the clerk's number for this write";
+    return "the state machine's execution of this write or of the Get, with its check for "
+           "duplicates. "
+           "Or the way of the Get's result into the reply. Or the clerk's number for this write";
   }
 
   const KvTrail& trail_;
@@ -266,8 +312,7 @@ sim::Diagnosis DiagnoseWrongAnswer(const KvTrail& trail, const KvHistory& histor
     if (fitting <= writes.size()) continue;
     if (std::optional<sim::Diagnosis> mistake = FindMistakeOfClerk(trail, history, i))
       return *mistake;
-    if (std::optional<sim::Diagnosis> mistake = FindRequestOfOtherKind(trail, writes))
-      return *mistake;
+    if (std::optional<sim::Diagnosis> mistake = FindWrongRequest(trail, writes)) return *mistake;
     return WrongGet(trail, history, get, *trail.LastReplyTo(i), writes, due).Diagnose();
   }
   return {};

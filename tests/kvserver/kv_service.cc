@@ -336,11 +336,12 @@ uint64_t KvService::AwaitHeldPut(Message message) {
     }
     sim::SleepFor(absl::Microseconds(100));
   }
-  sim::Fail(kvserver_rules::kLockIsAKey,
-            absl::StrFormat("a client uses the lock, and has not called the "
-                            "server's Put for %s. A lock is a key on the "
-                            "server (kvserver/lock.h)",
-                            kvserver_rules::kLockIsAKey.Shown()));
+  Fail(kvserver_rules::kLockIsAKey,
+       absl::StrFormat("a client uses the lock, and has not called the "
+                       "server's Put for %s. A lock is a key on the "
+                       "server (kvserver/lock.h)",
+                       kvserver_rules::kLockIsAKey.Shown()),
+       DiagnoseMissingPut(log_));
 }
 
 }  // namespace tests

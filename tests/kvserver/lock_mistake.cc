@@ -42,7 +42,7 @@ class LockStory {
     if (is_released)
       return Blame("Release(): it must write only while the key has this client's own value");
     if (taken.key != taken_again.key)
-      return Blame("the lock's key: all clients of a lock must use the same one");
+      return Blame("the key that Acquire() writes: all clients of a lock must use the same one");
     return Blame(
         "Acquire(): it must write a value that means \"held\", and only over a value that means "
         "\"free\"");
@@ -74,13 +74,25 @@ class LockStory {
     if (writer.args.kind == OperationKind::kRelease)
       return Blame(
           "the value that Release() writes, and the value that Acquire() takes for \"free\"");
-    const CallLog::Operation& next = operations_[LastOperation(writer.client, writer.args.key)];
-    if (next.args.kind != OperationKind::kRelease)
-      return Blame(writer.result.has_value() ? ""
-                                             : "Acquire(): that client's Put has written, and it "
-                                               "does not notice that it holds the lock");
-    diagnosis_.seen.push_back(absl::StrCat("After that, ", next.name, " has written nothing."));
-    return Blame("Release(): it must write the value that means \"free\" before it returns");
+    if (const std::optional<size_t> release = ReleaseAfter(write->operation))
+      return WithoutRelease(*release);
+    return Blame(writer.result.has_value() ? ""
+                                           : "Acquire(): that client's Put has written, and it "
+                                             "does not notice that it holds the lock");
+  }
+
+  sim::Diagnosis MissingPut() {
+    const size_t last = operations_.size() - 1;
+    const Exchange* const put =
+        LastCall([last](const Exchange& call) { return call.operation == last && call.is_put; });
+    if (put != nullptr) {
+      See("This is the client's last Put.", *put);
+      return Blame("the clerk's Put(): it must call until a reply comes");
+    }
+    if (calls_.empty()) return {};
+    if (operations_[last].args.kind == OperationKind::kRelease) return WithoutRelease(last);
+    See("This is the last call.", calls_.back());
+    return Blame("Acquire(): it must take a free lock with a Put");
   }
 
  private:
@@ -94,6 +106,16 @@ class LockStory {
            (lock.has_value() && operations_[number].args.key != *lock))
       --number;
     return number;
+  }
+  std::optional<size_t> ReleaseAfter(size_t acquire) const {
+    for (size_t i = acquire; i < operations_.size(); ++i) {
+      const CallLog::Operation& later = operations_[i];
+      if (later.args.kind == OperationKind::kRelease &&
+          later.client == operations_[acquire].client &&
+          later.args.key == operations_[acquire].args.key)
+        return i;
+    }
+    return std::nullopt;
   }
   const Exchange* LastCall(const std::function<bool(const Exchange&)>& fits) const {
     for (size_t i = calls_.size(); i > 0; --i) {
@@ -113,6 +135,20 @@ class LockStory {
   sim::Diagnosis Blame(std::string step) {
     diagnosis_.step = std::move(step);
     return diagnosis_;
+  }
+
+  sim::Diagnosis WithoutRelease(size_t release) {
+    diagnosis_.seen.push_back(
+        absl::StrCat("The key was not written by ", operations_[release].name, "."));
+    const Exchange* const last =
+        LastCall([release](const Exchange& call) { return call.operation == release; });
+    if (last != nullptr) See("Its last call follows.", *last);
+    const bool has_seen_holder =
+        last != nullptr && !last->is_put && last->error == kvserver::Error::kOk;
+    return Blame(absl::StrCat(
+        "Release(): it must write the value that means \"free\" before it returns",
+        has_seen_holder ? ". Or the value that Acquire() writes: Release() must recognize it"
+                        : ""));
   }
 
   sim::Diagnosis WithoutWrite(size_t acquire) {
@@ -161,5 +197,7 @@ sim::Diagnosis DiagnoseTwoHolders(const CallLog& log, const std::string& lock, i
 sim::Diagnosis DiagnoseEndlessLock(const CallLog& log, int client) {
   return LockStory(log).Endless(client);
 }
+
+sim::Diagnosis DiagnoseMissingPut(const CallLog& log) { return LockStory(log).MissingPut(); }
 
 }  // namespace tests

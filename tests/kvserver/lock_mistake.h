@@ -17,6 +17,8 @@ sim::Diagnosis DiagnoseTwoHolders(const CallLog& log, const std::string& lock, i
                                   int client);
 // The client's last operation is an Acquire or a Release that keeps calling, and does not return.
 sim::Diagnosis DiagnoseEndlessLock(const CallLog& log, int client);
+// The test waits in vain for a Put of the last operation.
+sim::Diagnosis DiagnoseMissingPut(const CallLog& log);
 
 }  // namespace tests
 
