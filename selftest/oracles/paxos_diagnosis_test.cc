@@ -180,6 +180,17 @@ TEST_F(PaxosDiagnosis, SeesThroughALoopWithoutAPause) {
   EXPECT_THAT(BlockedLog(), HasSubstr("installation of a snapshot"));
 }
 
+TEST_F(PaxosDiagnosis, FindsALeaderThatFloodsOneOfFiveServers) {
+  view_.servers.count = 5;
+  view_.life = [](int) { return 1; };
+  log_.applied[3] = log_.applied[4] = 0;
+  Wait();
+  pace_ = 1000;
+  const AcceptLogArgs args{.ballot = kLow, .commands = {{1, "x"}}, .chosen_through = 1};
+  for (int i = 0; i < 400; ++i) Call(0, 1, "PaxosLog.Accept", args, AcceptLogReply{true, kLow, 0});
+  EXPECT_THAT(BlockedLog(), HasSubstr("The handler of Accept on n1"));
+}
+
 TEST_F(PaxosDiagnosis, FindsTheTimerThatDeposesALeader) {
   Lead({kLow}, 0);
   PrepareLog(1, kHigh, {true, kHigh});

@@ -23,6 +23,24 @@ using paxos::PrepareLogArgs;
 using paxos::PrepareLogReply;
 using sim::NodeId;
 
+template <class Value>
+int64_t LastSlot(const std::map<int64_t, Value>& slots) {
+  return slots.empty() ? 0 : slots.rbegin()->first;
+}
+
+// The last slot to which the server has recently said yes, as a command or in a snapshot.
+int64_t LastTaken(const paxos_diagnosis::Transcript& transcript, NodeId node) {
+  using paxos_diagnosis::Peek;
+  int64_t last = 0;
+  for (const auto& [id, call] : transcript.calls()) {
+    if (call.to != node || call.method != kAcceptLog) continue;
+    if (!Peek<AcceptLogReply>(call.reply).ok) continue;
+    const auto args = Peek<AcceptLogArgs>(call.args);
+    last = std::max({last, args.forgotten.through, LastSlot(args.commands)});
+  }
+  return last;
+}
+
 }  // namespace
 
 void MultiPaxosOracle::Moved(const Call& call) {
@@ -401,20 +419,19 @@ const char* MultiPaxosOracle::RoleIn(const Campaign& campaign) const {
 
 Standing MultiPaxosOracle::StandingOf(NodeId node, int64_t seen) const {
   Standing standing{.term = seen};
+  standing.log_end.index =
+      std::max(LastSlot(acceptors_[node].accepted), LastTaken(transcript_, node));
   const std::map<Ballot, Moment>& asked = acceptors_[node].asked;
   Ballot highest = asked.empty() ? Ballot{} : asked.rbegin()->first;
   for (const auto& [ballot, campaign] : campaigns_) {
-    if (campaign.proposer != node || ballot < highest) continue;
+    if (campaign.proposer != node) continue;
+    standing.log_end.index = std::max(standing.log_end.index, LastSlot(campaign.commands));
+    if (ballot < highest) continue;
     highest = ballot;
     standing.role = RoleIn(campaign);
   }
   standing.ballot = highest == Ballot{} ? "-" : Shown(highest);
   if (servers_.count == 1) standing.role = "unknown";  // no message shows it
-  const std::map<int64_t, Accepted>& accepted = acceptors_[node].accepted;
-  if (!accepted.empty()) {
-    const auto& [slot, last] = *accepted.rbegin();
-    standing.log_end = {.index = slot, .term = last.ballot.round};
-  }
   return standing;
 }
 

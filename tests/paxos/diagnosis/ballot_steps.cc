@@ -78,12 +78,15 @@ Diagnosis BlameBrokenPromise(const Exchanges& exchanges, const Exchange& now) {
 Diagnosis BlameWrongPromise(const Exchanges& exchanges, const Exchange& now) {
   const NodeId node = now.call->to;
   const Exchange* const before = HighestYes(exchanges, now, /*only_accepts=*/true);
-  Diagnosis found{.step = StrFormat("The handler of Prepare on n%d, which fills the promise. Then "
-                                    "the handler of Accept, which stores the proposal, and each "
-                                    "place that forgets proposals.",
-                                    node)};
+  Diagnosis found{.step = StrFormat(
+                      "The handler of Prepare on n%d, which fills the promise. Then "
+                      "each place that stores a proposal, such as the handler of Accept, and each "
+                      "place that forgets proposals.",
+                      node)};
   if (before == nullptr || before->call->to_life == now.call->to_life) return found;
-  return BlameRestart(node, *before, "an accepted proposal");
+  found = BlameRestart(node, *before, "an accepted proposal");
+  found.step += " Then each place that stores a proposal.";
+  return found;
 }
 
 Diagnosis BlameMissingSave(const Exchanges& exchanges, const Exchange& now) {
@@ -138,6 +141,16 @@ const Exchange* ReplyBefore(const Exchanges& exchanges, const Exchange& now) {
   return last;
 }
 
+// The first request of another server that has brought this ballot to its sender, or null.
+const Exchange* RequestBefore(const Exchanges& exchanges, const Exchange& now) {
+  const NodeId node = now.call->from;
+  const auto heard = std::ranges::find_if(exchanges, [&](const Exchange& one) {
+    return one.call->to == node && one.call->from != node && one.ballot == now.ballot &&
+           one.call->arrived.has_value();
+  });
+  return heard == exchanges.end() ? nullptr : &*heard;
+}
+
 Diagnosis BlameForeignBallot(const Exchanges& exchanges, const Exchange& now) {
   const NodeId node = now.call->from;
   const auto own = std::find_if(exchanges.rbegin(), exchanges.rend(), [&](const Exchange& one) {
@@ -155,6 +168,16 @@ Diagnosis BlameForeignBallot(const Exchanges& exchanges, const Exchange& now) {
   found.seen.push_back(reply == nullptr
                            ? "No reply has caused this Accept."
                            : StrFormat("A reply to %s had just reached it.", reply->name()));
+  if (const Exchange* const heard = RequestBefore(exchanges, now);
+      heard != nullptr && reply == nullptr) {
+    found.seen.push_back(
+        StrFormat("This ballot had reached n%d in %s.", node, heard->with_article()));
+    found.step = StrFormat(
+        "The handler of %s on n%d: a higher ballot must end the role of leader. "
+        "Then Start() and the loop that sends Accept: both must check the role.",
+        heard->name(), node);
+    return found;
+  }
   found.step = StrFormat(
       "%s on n%d: it must stop when the server no longer proposes with its own ballot. Then the "
       "change of its role after a higher ballot.",
@@ -226,11 +249,8 @@ Diagnosis StepOf(const View& view, const Exchanges& exchanges, const Exchange& n
   const NodeId node = now.call->from;
   Diagnosis found{
       .step = StrFormat("The choice of a new ballot on n%d, and the making of its Prepare.", node)};
-  const auto heard = std::ranges::find_if(exchanges, [&](const Exchange& one) {
-    return one.call->to == node && one.call->from != node && one.ballot == now.ballot &&
-           one.call->arrived.has_value();
-  });
-  if (heard == exchanges.end()) return found;
+  const Exchange* const heard = RequestBefore(exchanges, now);
+  if (heard == nullptr) return found;
   found.seen = {StrFormat("This ballot had reached n%d in %s at %s.", node, heard->with_article(),
                           At(*heard->call->arrived))};
   found.step +=

@@ -34,8 +34,11 @@ std::optional<Attempt> FindLeader(const View& view, const Exchanges& exchanges) 
       return one.call->to == node && one.ok && one.ballot > last.ballot &&
              *one.call->answered > last.last_sent - kOverdue;
     });
-    const bool leads =
-        last.WithOwn(last.accepted) >= view.majority() && !last.offered.empty() && !has_yielded;
+    // A loop without a pause can fill the transcript with the calls to a single server.
+    const bool is_flooded = !view.transcript.Covers(std::max<Nanos>(0, view.now - kOverdue));
+    const bool is_followed =
+        last.WithOwn(last.accepted) >= view.majority() || (is_flooded && !last.accepted.empty());
+    const bool leads = is_followed && !last.offered.empty() && !has_yielded;
     leader = leads ? std::optional(last) : std::nullopt;
   }
   return leader;
@@ -99,6 +102,7 @@ Found FindBlockedPhase1(const View& view, const LogView& log, const Exchanges& e
                (!last.asked.empty() && view.now - last.began <= kLongOverdue);
   }
   if (is_tried || view.now - view.calm_since < kLongOverdue) return std::nullopt;
+  if (!view.transcript.Covers(view.now - kLongOverdue)) return std::nullopt;
   return BlameTimer(view, exchanges, group);
 }
 

@@ -107,13 +107,14 @@ class SeenReign {
     if (!IsProposed(slot) &&
         view_.transcript.Covers(std::max<Nanos>(0, offers_.front().call->sent - kOverdue))) {
       return Diagnosis{
-          .seen = {StrFormat("It has proposed slot %d, but never slot %d. No later slot can be "
-                             "applied before this hole is filled.",
-                             proposed_, slot)},
+          .seen = {StrFormat(
+              "Its Accepts have carried slot %d, but never slot %d. No later slot can be "
+              "applied before this hole is filled.",
+              proposed_, slot)},
           .step =
               "The moment at which a server becomes leader: it must propose a value for each "
-              "slot that is not chosen. Then the slot that Start() gives a command, and the choice "
-              "of the slots for an Accept."};
+              "slot that is not chosen. Then the slots that each heartbeat sends, and the slot "
+              "that Start() gives a command."};
     }
     if (holders.size() + 1 < view_.majority()) return std::nullopt;
     return Diagnosis{
@@ -137,8 +138,8 @@ class SeenReign {
     if (!last->reply.ok) return FindRefusal(node, *last);
     const int64_t lacks = Sane(last->reply.accepted_through) + 1;
     if (lacks > std::max(proposed_, old_told_)) return std::nullopt;
-    const std::string gap =
-        StrFormat("n%d answers accepted_through %d, so it lacks slot %d.", node, lacks - 1, lacks);
+    const std::string gap = StrFormat(
+        "n%d answers accepted_through %d, which does not include slot %d.", node, lacks - 1, lacks);
     const Offer* const brought = Last([&](const Offer& one) {
       return one.call->to == node && one.Brings(lacks) && one.reply.ok &&
              one.call->to_life == view_.life(node) && one.call->sent <= last->call->sent;
@@ -158,10 +159,13 @@ class SeenReign {
           .seen = {gap, StrFormat("But it said yes at %s to an Accept with %s.",
                                   At(*brought->call->answered),
                                   is_snapshot ? "a snapshot that covers this slot" : "this slot")},
-          .step = StrFormat(
-              "The handler of Accept on n%d: its %s, and the accepted_through that it "
-              "computes. After a restart, the slots of its snapshot must count as chosen.",
-              node, is_snapshot ? "installation of a snapshot" : "storing of proposals"),
+          .step =
+              StrFormat("The handler of Accept on n%d: its %s, and the accepted_through that it "
+                        "computes.%s",
+                        node, is_snapshot ? "installation of a snapshot" : "storing of proposals",
+                        view_.life(node) > 1
+                            ? " Then its boot: the slots of its snapshot must count as chosen."
+                            : ""),
           .servers = {node}};
     }
     const bool is_old_gap = Last([&](const Offer& one) {
@@ -177,7 +181,8 @@ class SeenReign {
                               ? "no slot"
                               : StrFormat("slots from %d on", sent->args.commands.begin()->first))},
         .step =
-            "The leader's choice of the slots or the snapshot for an Accept, and its note of "
+            "The leader's choice of the slots or the snapshot for an Accept, also in a heartbeat. "
+            "Then its note of "
             "each reply's accepted_through.",
         .servers = {node}};
   }
@@ -214,7 +219,7 @@ class SeenReign {
              std::min(one.args.chosen_through, one.reply.accepted_through) > applied;
     });
     if (told == nullptr) return std::nullopt;
-    return Diagnosis{
+    Diagnosis found{
         .seen = {StrFormat("n%d answered such an Accept with accepted_through %d at %s. But its "
                            "service has got only the slots up to %d.",
                            node, told->reply.accepted_through, At(*told->call->answered), applied)},
@@ -222,6 +227,17 @@ class SeenReign {
                           "the delivery of chosen slots and snapshots to the service.",
                           node),
         .servers = {node}};
+    const Offer* const snapshot = Last([&](const Offer& one) {
+      return one.call->to == node && one.reply.ok && one.args.forgotten.through > applied;
+    });
+    if (snapshot == nullptr) return found;
+    found.seen.push_back(StrFormat("An Accept has brought it a snapshot through slot %d.",
+                                   snapshot->args.forgotten.through));
+    found.step = StrFormat(
+        "The installation of a received snapshot on n%d: it must wake the fiber "
+        "that delivers to the service. Then that fiber, and the handler of Accept.",
+        node);
+    return found;
   }
 
   const View& view_;

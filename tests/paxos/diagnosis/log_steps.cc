@@ -26,7 +26,7 @@ struct LogStep {
 // clang-format off
 constexpr LogStep kLogSteps[] = {
     {paxos_rules::kPromisesFirst, "The count of the promises, and the role that GetState() and Start() read."},
-    {paxos_rules::kOneProposal, "The slot that Start() gives a command, and the proposals of a new leader: each slot is proposed once. Then the making of an Accept: each command goes with its own slot. After a snapshot, also the last slot that Snapshot() notes."},
+    {paxos_rules::kOneProposal, "The slot that Start() gives a command, and the proposals of a new leader: each slot is proposed once. Then the making of an Accept: each command goes with its own slot. After a snapshot, also the slots that Snapshot() removes and notes."},
     {paxos_rules::kSaveFirst, "The leader's saving of its own proposals: when it becomes leader, and in Start()."},
     {paxos_rules::kCommandCalls, "Each place that sends an Accept: Start(), the heartbeats, and the handling of a reply."},
     {raft_rules::kOneLeader, "GetState() and Start(): the term and the role. A promise to another server must end the role of leader."},
@@ -101,9 +101,14 @@ Diagnosis BlameCommand(const View& view, const SeenCall& accept, int64_t slot) {
       return {
           .seen = {StrFormat("The promise of n%d names %s with ballot %s for this slot.", call.to,
                              ShownCommand(named->second.command), Shown(named->second.ballot))},
-          .step = StrFormat("The merging of the promises on n%d, with its own proposals. Then "
-                            "the values that it proposes when it becomes leader.",
-                            node)};
+          .step =
+              named->second.ballot == Ballot{}
+                  ? StrFormat("The ballot that n%d stores with a proposal: as a leader, and in "
+                              "the handler of Accept. It may not be empty.",
+                              call.to)
+                  : StrFormat("The merging of the promises on n%d, with its own proposals. Then "
+                              "the values that it proposes when it becomes leader.",
+                              node)};
     }
     if (view.HasRestarted(call.to)) restarted.push_back(call.to);
   }
@@ -123,6 +128,19 @@ Diagnosis BlameCommand(const View& view, const SeenCall& accept, int64_t slot) {
   }
   if (!restarted.empty()) found.step += " Then the saved state, and its reading at boot.";
   return found;
+}
+
+// The leader, and the servers that may have accepted its proposal for the slot.
+size_t CountHolders(const std::vector<Offer>& offers, const Offer& last, int64_t slot) {
+  std::set<NodeId> holders = {last.call->from};
+  for (const Offer& one : offers) {
+    const bool may_be_yes =
+        one.call->answered.has_value() ? one.reply.ok : one.call->arrived.has_value();
+    if (one.args.ballot == last.args.ballot && may_be_yes && one.Brings(slot)) {
+      holders.insert(one.call->to);
+    }
+  }
+  return holders.size();
 }
 
 // The leader has taken a slot for chosen. An acceptor may have misled it.
@@ -147,13 +165,7 @@ Diagnosis BlameCount(const View& view, const std::vector<Offer>& offers, const O
                           "before a proposal of an older ballot.",
                           node)};
   }
-  std::set<NodeId> holders = {last.call->from};
-  for (const Offer& one : offers) {
-    if (one.args.ballot == last.args.ballot && one.reply.ok && one.Brings(slot)) {
-      holders.insert(one.call->to);
-    }
-  }
-  if (holders.size() >= view.majority()) {
+  if (CountHolders(offers, last, slot) >= view.majority()) {
     return {.seen = {StrFormat("A majority has accepted the proposal of n%d for slot %d.",
                                last.call->from, slot)},
             .step =
@@ -167,20 +179,45 @@ Diagnosis BlameCount(const View& view, const std::vector<Offer>& offers, const O
           "make a majority, and the numbers with which a new leader begins."};
 }
 
-// The server has applied a value that is not chosen.
-Diagnosis BlameApply(const View& view, NodeId node, int64_t slot) {
-  const std::vector<Offer> offers = OffersOf(view);
+// The last Accept of the highest ballot that the server has sent or got since its boot, or null.
+const Offer* LastOfferOf(const View& view, const std::vector<Offer>& offers, NodeId node) {
   const Offer* last = nullptr;
   for (const Offer& one : offers) {
-    const bool is_heard = one.call->to == node && one.call->arrived.has_value();
-    if (!is_heard && one.call->from != node) continue;
+    const SeenCall& call = *one.call;
+    const bool is_heard =
+        call.to == node && call.arrived.has_value() && call.to_life == view.life(node);
+    if (!is_heard && (call.from != node || call.from_life != view.life(node))) continue;
     if (last == nullptr || one.args.ballot >= last->args.ballot) last = &one;
   }
+  return last;
+}
+
+// The server has applied a slot between the end of its phase 1 and its first Accept.
+Found BlameNewLeader(const View& view, NodeId node, const Offer* last) {
+  const std::vector<Attempt> attempts = AttemptsOf(view, ExchangesOfLog(view), node);
+  if (attempts.empty()) return std::nullopt;
+  const Attempt& own = attempts.back();
+  if (own.WithOwn(own.promised) < view.majority()) return std::nullopt;
+  if (last != nullptr && last->args.ballot >= own.ballot) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat(
+          "n%d has promises of a majority for ballot %s, and has sent no Accept with it yet.", node,
+          Shown(own.ballot))},
+      .step =
+          "The moment at which a server becomes leader: the numbers with which its count of "
+          "the acceptors begins. Then that count, and its handling of the promises."};
+}
+
+// The server has applied a value that is not chosen.
+Diagnosis BlameApply(const View& view, const sim::Rule* rule, NodeId node, int64_t slot) {
+  const std::vector<Offer> offers = OffersOf(view);
+  const Offer* const last = LastOfferOf(view, offers, node);
+  if (Found found = BlameNewLeader(view, node, last)) return *found;
   if (last == nullptr && view.life(node) > 1) {
     return {.seen = {StrFormat("n%d has restarted.", node)},
             .step =
-                "The saved state, and its reading at boot. Then the leader's count of the "
-                "acceptors of a slot."};
+                "The saved state, and its reading at boot: an accepted slot need not be chosen. "
+                "Then the leader's count of the acceptors of a slot."};
   }
   if (last == nullptr) return {.step = "The leader's count of the acceptors of a slot."};
   if (last->call->from == node) return BlameCount(view, offers, *last, slot);
@@ -205,6 +242,15 @@ Diagnosis BlameApply(const View& view, NodeId node, int64_t slot) {
         .step = handler +
                 ": the slots that it takes for chosen. They end before a hole, and "
                 "before a proposal of an older ballot."};
+  }
+  if (Is(rule, paxos_rules::kChosenByMajority) &&
+      CountHolders(offers, *last, slot) < view.majority()) {
+    return {.seen = {StrFormat("An Accept of n%d has chosen_through %d, but no majority has "
+                               "accepted its proposal for slot %d.",
+                               last->call->from, last->args.chosen_through, slot)},
+            .step =
+                "The making of an Accept: its field chosen_through. Then the leader's count of the "
+                "acceptors, and the accepted_through that they compute."};
   }
   return {
       .seen = {StrFormat("The leader n%d has sent %s for this slot, and says that it is chosen.",
@@ -299,7 +345,7 @@ Diagnosis StepOfLog(const View& view, const sim::Rule* rule, std::optional<NodeI
   }
   if ((Is(rule, paxos_rules::kChosenByMajority) || Is(rule, raft_rules::kSameEntry)) &&
       node.has_value()) {
-    return BlameApply(view, *node, slot);
+    return BlameApply(view, rule, *node, slot);
   }
   if (Is(rule, raft_rules::kNewestTerm)) return BlameLowerPromise(view);
   Diagnosis found = rule->verdict == sim::Verdict::kBudget && !Is(rule, raft_rules::kLogSize)

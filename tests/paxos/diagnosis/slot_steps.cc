@@ -22,15 +22,22 @@ Diagnosis BlameProposal(const View& view, const sim::Rule* rule, NodeId node) {
   if (Is(rule, paxos_rules::kOneProposal)) {
     found.step =
         StrFormat("The choice of a new ballot on n%d: two proposals may not share one.", node);
-  } else if (!Is(rule, paxos_rules::kGivenValue) && view.HasRestarted(node)) {
+  } else if (Is(rule, paxos_rules::kGivenValue)) {
+    found.step += " Then the slot and the value on their way from Start() into the Accept.";
+  } else if (view.HasRestarted(node)) {
     found.seen = {StrFormat("n%d has restarted.", node)};
     found.step += " Then the saved proposals of that acceptor, and their reading at boot.";
+  } else {
+    found.step +=
+        " Then the value that it puts into the Accept, and the proposal that its own acceptor "
+        "stores.";
   }
   return found;
 }
 
 // The server has told its service or another server of a wrong decision.
-Diagnosis BlameDecision(const View& view, int64_t slot, const Exchanges& exchanges, NodeId node) {
+Diagnosis BlameDecision(const View& view, const sim::Rule* rule, int64_t slot,
+                        const Exchanges& exchanges, NodeId node) {
   const SeenCall* const leaving = view.transcript.leaving();
   const bool announces = leaving != nullptr && leaving->method == "Paxos.Learn" &&
                          leaving->from == node && !leaving->answered.has_value() &&
@@ -46,6 +53,15 @@ Diagnosis BlameDecision(const View& view, int64_t slot, const Exchanges& exchang
         .seen = {StrFormat("A Learn of n%d has told n%d that %s is chosen.", call.from, node,
                            ShownValue(learn.value))},
         .step = StrFormat("The handler of Learn on n%d, and the delivery to the service.", node)};
+  }
+  const std::string telling = leaving != nullptr && leaving->method == "Paxos.Learn"
+                                  ? "the making of a Learn"
+                                  : "the delivery to the service";
+  if (Is(rule, paxos_rules::kGivenValue)) {
+    return {.step = StrFormat(
+                "The slot and the value in %s on n%d. Then the place where they come from: "
+                "the end of phase 2, or the handler of Learn.",
+                telling, node)};
   }
   const std::vector<Attempt> attempts = AttemptsOf(view, exchanges, node);
   const auto last = std::find_if(exchanges.rbegin(), exchanges.rend(), [&](const Exchange& one) {
@@ -76,8 +92,27 @@ Diagnosis BlameDecision(const View& view, int64_t slot, const Exchanges& exchang
                          Shown(own.ballot), node, NamesOf(own.promised), NamesOf(own.accepted),
                          own.refusals)},
       .step = StrFormat("The end of phase 2 on n%d: which replies to Accept it counts, with its "
-                        "own acceptor, and which value it announces.",
-                        node)};
+                        "own acceptor, and which value it announces. Then %s.",
+                        node, telling)};
+}
+
+// An acceptor has lost its memory of a slot that is still needed. Done() may have come close to it.
+Diagnosis BlameForgetting(const View& view, const SlotView& slot, NodeId node, Diagnosis found) {
+  const int64_t most = std::ranges::max(slot.done);
+  if (most == 0 || slot.slot - 1 > most) return found;
+  found.seen.push_back(
+      StrFormat("The services have called Done() with [%s], so slot %d is still needed.",
+                absl::StrJoin(slot.done, ", "), slot.slot));
+  found.step = view.HasRestarted(node)
+                   ? StrFormat(
+                         "The saving of promises and proposals on n%d, and their reading at boot. "
+                         "Then the step that forgets slots, and its choice of a new ballot.",
+                         node)
+                   : StrFormat(
+                         "The step that forgets slots on n%d: it must keep this slot. Then the "
+                         "handlers of Prepare and Accept, and its choice of a new ballot.",
+                         node);
+  return found;
 }
 
 // The highest number for each server in the lists `done` that have reached or left a server.
@@ -150,7 +185,7 @@ Found FindSlotStep(const View& view, const SlotView& slot, const sim::Rule* rule
   const Exchanges exchanges = ExchangesOfSlot(view, slot.slot);
   if (Found found = FindBallotStep(view, exchanges, rule)) {
     if (!Is(rule, rules::kPromiseNames) && !Is(rule, rules::kKeepPromise)) return found;
-    if (slot.slot > std::ranges::min(slot.done)) return found;
+    if (slot.slot > std::ranges::min(slot.done)) return BlameForgetting(view, slot, node, *found);
     found->seen.emplace_back(
         "All services have called Done() for this slot, so it may be forgotten.");
     found->step =
@@ -177,7 +212,7 @@ Found FindSlotStep(const View& view, const SlotView& slot, const sim::Rule* rule
   if (!is_about_value) return std::nullopt;
   Diagnosis found = leaving != nullptr && leaving->method == "Paxos.Accept"
                         ? BlameProposal(view, rule, node)
-                        : BlameDecision(view, slot.slot, exchanges, node);
+                        : BlameDecision(view, rule, slot.slot, exchanges, node);
   found.servers = {node};
   return found;
 }
@@ -220,6 +255,12 @@ Diagnosis FindWrongMin(const View& view, const std::vector<int64_t>& done, NodeI
                 "has sent is [%s].",
                 absl::StrJoin(done, ", "), node, absl::StrJoin(list, ", "))};
   const bool is_too_high = !std::ranges::equal(list, done, std::less_equal());
+  if (is_too_high && std::ranges::max(done) == 0) {
+    found.step =
+        "The list `done` with which a server boots: each number begins at 0. Then the making and "
+        "merging of lists.";
+    return found;
+  }
   found.step = is_too_high ? "Done(), and the merging of two lists: a number counts only for its "
                              "own server."
                            : StrFormat(
