@@ -2,6 +2,7 @@
 //
 // A Cluster adds two parts to a report: the table of its servers, and a diagnosis.
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -36,6 +37,23 @@ std::string CellsOf(const Standing& standing, int servers, int64_t applied) {
   return RaftCells(standing.term > 0 || servers > 1 ? absl::StrCat(standing.term) : "-",
                    standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-", log,
                    knows_commit ? absl::StrCat(*standing.most_commit) : "-");
+}
+
+// The oracles know the state that a server should have. The journal has the server's own last word.
+Standing AsLastShown(Standing standing, const diagnosis::Journal& journal, sim::NodeId node,
+                     sim::Nanos now) {
+  const diagnosis::Life& life = journal[node];
+  const diagnosis::Act& act = journal.last_act();
+  const bool is_replying = act.is_reply && act.node == node && act.at == now;
+  const bool has_stood = std::ranges::any_of(journal.rounds(), [&](const diagnosis::Round& round) {
+    return round.candidate == node && round.term == standing.term &&
+           round.rpc != diagnosis::Rpc::kPreVote && round.began >= life.booted;
+  });
+  if (has_stood && std::max(life.heard.term, life.office.term) < standing.term) {
+    standing.role = "candidate";
+  }
+  if (is_replying && life.unread == diagnosis::kNotYet && life.term > 0) standing.term = life.term;
+  return standing;
 }
 
 // The machine with the most calls, if it has made very many.
@@ -98,7 +116,10 @@ std::vector<std::string> Cluster::DescribeServers() const {
       lines.push_back(absl::StrFormat("%-6s down", NameOf(server)));
       continue;
     }
-    const Standing standing = standing_of(server);
+    Standing standing = standing_of(server);
+    if (journal_ != nullptr) {
+      standing = AsLastShown(standing, *journal_, NodeOf(server), world().now());
+    }
     const int64_t applied = applies_.last_applied(NodeOf(server));
     lines.push_back(absl::StrFormat(
         "%-6s %-10s %-10s %s %8d%s", NameOf(server), DescribeLinks(server), standing.role,

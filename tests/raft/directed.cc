@@ -258,7 +258,8 @@ void Director::Retry(const std::function<bool()>& schedule) {
     Heal();
     Forget();
   }
-  Skip(absl::StrFormat("in %d tries the servers never kept their roles for long enough", tries));
+  Skip(absl::StrFormat("in %d tries the servers never reached the situation that the test needs",
+                       tries));
 }
 
 void Director::MaybeRestartAll() {

@@ -73,8 +73,8 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
                          "the whole log, through index %d, since %s.",
                          leader, successor, At(transfer.at), successor, stored,
                          At(lane->second.stored.at())),
-               StrFormat("But n%d has sent it no TimeoutNow.", leader)},
-      .step = StrFormat("The step of n%d that sends TimeoutNow, and its condition. It "
+               StrFormat("But n%d has sent it no TimeoutNow of term %d.", leader, office.term)},
+      .step = StrFormat("The step of n%d that sends TimeoutNow: its condition and its term. It "
                         "must run when the transfer begins, and "
                         "after each success of the successor. Then TransferLeadership(), "
                         "which must note the transfer.",

@@ -180,6 +180,13 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
         "The term that n%d puts into its requests for votes: it must be its own current term. Then "
         "the start of an election, which increases the term once.",
         node);
+  } else if (scene.steady && round.rpc == Rpc::kVote && round.own_term > 0) {
+    found.seen.push_back(StrFormat(
+        "But it sent no AppendEntries in that term. It has led term %d before.", round.own_term));
+    found.step = StrFormat(
+        "The moment at which n%d becomes leader again: it must reset the times of the last "
+        "answers, or it steps down at once. Then its count of the votes%s.",
+        node, scene.members.has_value() ? " among the latest voters" : "");
   } else if (round.denied > won + 10 * kMilli) {
     found.seen.push_back(
         StrFormat("But it sent no AppendEntries, and at %s its GetState() said that "

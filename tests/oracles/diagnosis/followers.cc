@@ -181,7 +181,10 @@ class StuckLane {
       return Says(
           {refuses,
            StrFormat("But the leader has sent that entry with term %d.", lane_.stored_term)},
-          StrFormat("The making of an AppendEntries on n%d: its field prev_log_term.", leader_));
+          StrFormat("The making of an AppendEntries on n%d: its field prev_log_term.%s", leader_,
+                    previous == life_.compacted ? " The snapshot ends at this index, so also the "
+                                                  "cutting of the log: it must keep this term."
+                                                : ""));
     }
     if (previous != 0 && previous != lane_.stored.Before(call.sent)) return std::nullopt;
     return Says(
@@ -243,10 +246,28 @@ class StuckLane {
                   StrFormat("The handler of AppendEntries on n%d: its check of the previous entry.",
                             follower_));
     }
+    if (!is_same) return Says({stuck, reply}, handling + ".");
+    if (lane_.stored.value() > 0 && previous > lane_.stored.value())
+      return PastSuccess(stuck, reply);
     return Says({stuck, reply},
-                handling + (is_same ? ". A matchIndex that is too large can hold nextIndex up. "
-                                      "Then the hint that the follower puts into its refusal."
-                                    : "."));
+                handling +
+                    ". Then the first matchIndex of a new leader, which can hold nextIndex up. "
+                    "Then the hint that the follower puts into its refusal.");
+  }
+
+  // The leader's nextIndex stays beyond the follower's last success.
+  Found PastSuccess(const std::string& stuck, const std::string& reply) const {
+    const int64_t stored = lane_.stored.value();
+    const bool is_snapshot =
+        lane_.last_snapshot.has_value() && lane_.last_snapshot->through == stored;
+    const char* const rpc = NameOf(is_snapshot ? Rpc::kSnapshot : Rpc::kAppend);
+    return Says(
+        {stuck, reply,
+         StrFormat("This leader has successes of n%d only through index %d, for an %s.", follower_,
+                   stored, rpc)},
+        StrFormat("The handling of a successful %s on n%d: matchIndex must not pass the end "
+                  "of that request. Then its choice of nextIndex after a refusal.",
+                  rpc, leader_));
   }
 
   const Life& life_;  // the leader's

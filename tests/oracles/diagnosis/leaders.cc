@@ -51,7 +51,8 @@ std::string StepsDown(const Scene& scene, NodeId leader) {
   return StrFormat(
       "Each place where n%d steps down: %sits checks for a newer term in requests and replies%s.",
       leader,
-      scene.steady ? "its check that a majority still answers, with the times that it reads, and "
+      scene.steady ? "its check that a majority still answers, with the times that the handling "
+                     "of replies notes, and "
                    : "",
       scene.members.has_value() ? ". Also its check whether it was removed" : "");
 }

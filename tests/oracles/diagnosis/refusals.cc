@@ -61,15 +61,6 @@ bool HasGrantedAny(const Scene& scene, Rpc rpc) {
 }
 
 Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own) {
-  if ((call.position.index == 0) != (call.position.term == 0)) {
-    return {.seen = {StrFormat("n%d refused the %s of n%d. That request says that the log ends at "
-                               "index %d with term %d, but no log can end there.",
-                               call.to, NameOf(call.rpc), call.from, call.position.index,
-                               call.position.term)},
-            .step = StrFormat("The making of a %s on n%d: its last index and last term.",
-                              NameOf(call.rpc), call.from),
-            .servers = {call.from, call.to}};
-  }
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
   Diagnosis found{.servers = {call.from, call.to}};
   found.seen = {
@@ -78,12 +69,13 @@ Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own)
                 is_pre_vote ? "and had heard no leader for seconds"
                             : "and had voted for nobody in the candidate's term"),
       own == call.position
-          ? StrFormat("Both logs end at %s, so the candidate's log is up-to-date.", Entry(own))
-          : StrFormat(
-                "The candidate's log ends at %s, and the voter's at %s. So the candidate's log "
-                "is more up-to-date: the later last term wins, and the length counts only if "
-                "the terms are equal.",
-                Entry(call.position), Entry(own))};
+          ? StrFormat("By their requests, both logs end at %s. Equal logs are up-to-date.",
+                      Entry(own))
+          : StrFormat("By their requests, the candidate's log ends at %s, and the voter's at %s. "
+                      "So the candidate's log "
+                      "is more up-to-date: the later last term wins, and the length counts only if "
+                      "the terms are equal.",
+                      Entry(call.position), Entry(own))};
   found.step = StrFormat("The handler of %s on n%d: ", NameOf(call.rpc), call.to);
   if (!is_pre_vote && call.reply.term < call.term) {
     found.step += scene.steady ? "its check for a current leader, and the adoption of a newer term."
@@ -107,7 +99,43 @@ Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own)
   return found;
 }
 
+// The evidence against the end of the log that this round names, or an empty text.
+std::string DoubtAboutLogEnd(const Scene& scene, const Round& round, bool trusts_storing) {
+  const Position end = round.log_end;
+  if ((end.index > 0) != (end.term > 0)) return "But no log can end there.";
+  if (!trusts_storing) return "";
+  const NodeId leader = round.heard.leader;
+  const Office& office = scene.journal[leader].office;
+  const auto lane = office.lanes.find(round.candidate);
+  if (round.heard.at == kNotYet || office.term != round.heard.term || lane == office.lanes.end())
+    return "";
+  const int64_t stored = lane->second.stored.Before(round.began);
+  if (end.term > office.term || end.index >= stored) return "";
+  return StrFormat("But it has acknowledged index %d to n%d before.", stored, leader);
+}
+
 }  // namespace
+
+Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
+  for (const Round& round : Backwards(scene.journal.rounds())) {
+    const std::string doubt = DoubtAboutLogEnd(scene, round, trusts_storing);
+    if (doubt.empty()) continue;
+    return Diagnosis{
+        .seen = {StrFormat("At %s, the %s of n%d said that its log ends at index %d with term %d.",
+                           At(round.began), NameOf(round.rpc), round.candidate, round.log_end.index,
+                           round.log_end.term),
+                 doubt},
+        .step =
+            StrFormat("The making of a %s on n%d: its last index and last term. If they are "
+                      "right, %s.",
+                      NameOf(round.rpc), round.candidate,
+                      scene.journal[round.candidate].compacted > 0
+                          ? "the cutting of the log, which must keep the snapshot's index and term"
+                          : "the steps that store and remove entries"),
+        .servers = {round.candidate}};
+  }
+  return std::nullopt;
+}
 
 Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& rounds) {
   Found best;
@@ -120,7 +148,8 @@ Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& roun
   }
   // A single refusal may follow a vote that a crash has hidden from the judge.
   if (times < 2) return std::nullopt;
-  best->seen.push_back(StrFormat("%d requests were refused without a reason.", times));
+  if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/true)) return found;
+  best->seen.push_back(StrFormat("The messages show no reason for %d refusals.", times));
   return best;
 }
 

@@ -85,6 +85,9 @@ Found DescribeLastElection(const Scene& scene);
 Found FindMissingCandidate(const Scene& scene);
 // A vote that was refused without a reason, in these rounds, newest first (refusals.cc).
 Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& rounds);
+// A request for votes that names a wrong end of the candidate's log. With `trusts_storing`, an
+// end before the acknowledged entries counts, too.
+Found FindFalseLogEnd(const Scene& scene, bool trusts_storing);
 // The last leader that lost its term though nothing failed (leaders.cc).
 Found FindDeposedLeader(const Scene& scene);
 // A leader that sends no heartbeats, denies its office, or refuses commands.

@@ -53,8 +53,8 @@ constexpr StepRow kSteps[] = {
      "ApplyMsg."},
     {kApplyTerm, "The making of an ApplyMsg: its field term."},
     {kGivenCommands,
-     "The making of an ApplyMsg: its kind and its data. Then the entry that Start() appends, and "
-     "the follower's storing of entries."},
+     "The making of an ApplyMsg: its kind and its data. Then each entry that a leader appends, in "
+     "Start() or as a no-op. Then the follower's storing of entries."},
     {kCommitMajority,
      "The leader's commit rule, and the matchIndex that it reads. A reply to AppendEntries moves "
      "matchIndex, and each new leader resets it. Then the fiber that applies entries: it must stop at "
@@ -135,10 +135,14 @@ constexpr StepRow kSteps[] = {
      "arguments of a call."},
     {kPreVoteFirst,
      "The handling of replies to PreVote: which replies it counts. Each round must begin a new "
-     "count, and the election timer must start a round first."},
+     "count, and the election timer must start a round first. Then the handler of AppendEntries: "
+     "it must note that a leader was heard."},
     {kSteadyLeader,
      "The check for a current leader in the handlers of RequestVote and PreVote, also on the "
      "leader itself. Then the leader's check that a majority still answers it."},
+    {kLostCandidate,
+     "The handler of AppendEntries: it must refuse an older term, and reply with its own term. Then "
+     "the handling of that reply, which must make the leader step down."},
     {kPreVoteKeepsTerm, "The handler of PreVote."},
     {kPreVoteTimer, "The handler of PreVote: it must not restart the election timer."},
     {kStepDown,
@@ -165,13 +169,16 @@ constexpr StepRow kSteps[] = {
     {kOnlyTheChange,
      "The making of the new members in ChangeMembers() or ReplaceVoters(), and at the end of a "
      "joint phase. Then the search for the latest members, from which they begin."},
-    {kOneVoter, "ChangeMembers() or ReplaceVoters(): the new members that it puts into the entry."},
+    {kOneVoter,
+     "ChangeMembers() or ReplaceVoters(): the new members that it puts into the entry. Then the "
+     "search for the latest members in the log and the snapshot, from which it begins."},
     {kOneChange,
      "ChangeMembers() and ReplaceVoters(): their check that the last change is committed."},
     {kOwnTermFirst,
      "ChangeMembers() and ReplaceVoters(): their check for a committed entry of the leader's term."},
     {kVotersCommit,
-     "The count of a majority among the voters, and the search for the latest members in the log."},
+     "The count of a majority among the voters, and the search for the latest members in the log and "
+     "the snapshot. Then the new members that a change puts into its entry."},
     {kSnapshotMembers,
      "Snapshot(): the members that it puts before the service's bytes, and the search for the "
      "members at an index."},
@@ -180,12 +187,15 @@ constexpr StepRow kSteps[] = {
      "The count of a majority in a joint phase, and the step that ends this phase: its condition "
      "and its members. Then the joint members that ReplaceVoters() makes."},
     {kReadId, "StartRead(): the ApplyMsg that answers a read."},
-    {kReadFresh, "The leader's choice of the index for a read, and its conditions for an answer."},
+    {kReadFresh,
+     "The wait of a read: the index that it chooses, and its conditions for an answer. Then "
+     "StartRead(): the index in the ApplyMsg that answers the read."},
     {kReadConfirmed,
      "The leader's check that a majority has confirmed it since the read began, and the times that "
      "it notes for each reply."},
     {kReadSpeed,
-     "A read must start a round of heartbeats at once, and each reply must wake the waiting read."},
+     "The wait of a read: it must start a round of heartbeats at once, and wake up at each reply. "
+     "Then the handling of replies to AppendEntries, which must wake it."},
     {kReadNoEntry, "StartRead(): its condition for appending an entry."},
 };
 // clang-format on

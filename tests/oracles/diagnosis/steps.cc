@@ -23,6 +23,13 @@ std::optional<Act> ActOf(const Scene& scene, std::optional<NodeId> node) {
   return act.node == node && act.at == scene.now ? std::optional(act) : std::nullopt;
 }
 
+// True if the server is handling a new snapshot, or has answered one within `span`.
+bool HasJustInstalled(const Scene& scene, const Life& life, Nanos span) {
+  const Streak& open = life.unanswered[static_cast<size_t>(Rpc::kSnapshot)];
+  return (open.times > 0 && scene.now - open.last <= span) ||
+         (life.installed.value() > 0 && scene.now - life.installed.at() <= span);
+}
+
 Diagnosis MostFrequentRpc(const Scene& scene) {
   const auto& calls = scene.journal.calls();
   const auto* const most = std::ranges::max_element(calls);
@@ -132,6 +139,23 @@ Found FindDoubledRequests(const Scene& scene) {
   return std::nullopt;
 }
 
+// The journal notes a leader's request only if it names the last term that the server has led.
+Found FindOldTermInRequest(const sim::Rule& rule, const Act& act, const Life& life) {
+  const bool is_about_term =
+      rule.id == kLeadOwnTerm.id || rule.id == kOneLeader.id || rule.id == kSaveTerm.id;
+  if (!is_about_term || act.is_reply || IsElection(act.rpc) || life.office.term != life.term ||
+      life.term == 0)
+    return std::nullopt;
+  const auto lane = life.office.lanes.find(act.other);
+  if (lane != life.office.lanes.end() && lane->second.calls.back().sent == act.at)
+    return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat("n%d has acted as leader of term %d. But this %s names an older term.",
+                         act.node, life.term, NameOf(act.rpc))},
+      .step = StrFormat("The making of an %s on n%d: its field term.", NameOf(act.rpc), act.node),
+      .servers = {act.node, act.other}};
+}
+
 // The judge knows a log only from messages, so a wrong field looks like a wrong log.
 Found FindFalseRequest(const sim::Rule& rule, const Act& act, const Life& life) {
   const bool is_about_log =
@@ -175,9 +199,10 @@ std::string StepOfTerms(const Scene& scene, const sim::Rule& rule, const Act& ac
            "has seen.";
   }
   if (rule.id == kLoyalty.id) {
-    return handler +
-           ": its check for a current leader. Each request of the leader must note the time for "
-           "this check.";
+    return StrFormat(
+        "%s: its check for a current leader. Then the handler of %s, which must note the time for "
+        "this check.",
+        handler, NameOf(life.heard.rpc));
   }
   if (rule.id == kUpToDate.id) return handler + ": its comparison of the two logs.";
   if (rule.id == kSaveVote.id && !life.is_first) {
@@ -220,7 +245,8 @@ std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
         "The boot of n%d, which sets the last applied index from its snapshot. This is its first "
         "ApplyMsg after a restart.%s",
         node,
-        life.compacted > 0 ? ""
+        life.compacted > 0 ? " Then Snapshot() and the handler of InstallSnapshot: they must "
+                             "save the shortened log with the snapshot."
                            : " Its disk had no snapshot. If it has shortened its log, look at the "
                              "saving of the snapshot.");
   }
@@ -244,6 +270,52 @@ std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
         node);
   }
   return "";
+}
+
+// The server has applied or announced an index that it cannot know as committed.
+Found ExplainEarlyCommit(const Scene& scene, const sim::Rule& rule, NodeId node) {
+  const Life& life = scene.journal[node];
+  const std::optional<Act> act = ActOf(scene, node);
+  const bool sends = act.has_value() && !act->is_reply;
+  const bool is_of_leader =
+      rule.id == kCommitMajority.id || rule.id == kCommitOwnTerm.id || rule.id == kVotersCommit.id;
+  if (!is_of_leader && rule.id != kFollowerCommit.id) return std::nullopt;
+  Diagnosis found{.servers = {node}};
+  if (!is_of_leader || (life.office.term < life.heard.term && !sends)) {
+    // Each leaderCommit is checked when it is sent.
+    if (is_of_leader) {
+      found.seen = {StrFormat(
+          "n%d is a follower. No leader has told it that this index is committed.", node)};
+    }
+    found.step = StepsThatCanBreak(kFollowerCommit);
+    if (!HasJustInstalled(scene, life, kPrompt)) return found;
+    found.seen.push_back(StrFormat("An InstallSnapshot had just reached n%d.", node));
+    found.step =
+        "The commit index that the handler of InstallSnapshot sets. Then the commit index in the "
+        "handler of AppendEntries, and the fiber that applies entries.";
+    return found;
+  }
+  if (rule.id != kCommitMajority.id) return std::nullopt;
+  const bool has_sent_snapshot = std::ranges::any_of(
+      life.office.lanes, [](const auto& lane) { return lane.second.last_snapshot.has_value(); });
+  found.step = absl::StrCat(
+      "The leader's commit rule, and the matchIndex that it reads. A reply to AppendEntries",
+      has_sent_snapshot ? " or InstallSnapshot" : "",
+      " moves matchIndex, and each new leader resets it. Then ",
+      sends ? "the making of an AppendEntries: its leaderCommit."
+            : "the fiber that applies entries: it must stop at the commit index.");
+  return found;
+}
+
+// A leader is sending a members entry that breaks the rule of the joint phase.
+std::string StepOfJointEntry(const Scene& scene, const sim::Rule& rule, const Act& act) {
+  const auto& sent = scene.journal.members();
+  if (rule.id != kJointPhase.id || act.is_reply || sent.empty()) return "";
+  return sent.rbegin()->second.old_voters.empty()
+             ? "The step that ends a joint phase: its condition and its members. Then the count of "
+               "a majority in that phase, and the joint members that ReplaceVoters() makes."
+             : "The joint members that ReplaceVoters() makes. Then the step that ends a joint "
+               "phase, and the search for the latest members.";
 }
 
 std::string StepOfLogs(const sim::Rule& rule, const std::optional<Act>& act, const Life& life) {
@@ -299,8 +371,7 @@ std::string WithSnapshots(const std::string& step, const sim::Rule& rule, const 
 
 Found StepBeforeStop(const Scene& scene, NodeId node) {
   const Life& life = scene.journal[node];
-  const bool has_just_installed =
-      life.installed.value() > 0 && scene.now - life.installed.at() <= 10 * kMilli;
+  const bool has_just_installed = HasJustInstalled(scene, life, 10 * kMilli);
   Diagnosis found{.step = "The lines below.", .servers = {node}};
   for (const Rpc rpc : {Rpc::kSnapshot, Rpc::kAppend}) {
     const Streak& waiting = life.unanswered[static_cast<size_t>(rpc)];
@@ -359,6 +430,10 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
       rule.id == kReadConfirmed.id) {
     if (Found found = FindReadOfFollower(scene)) return found;
   }
+  if (rule.id == kAppendOnly.id || rule.id == kUpToDate.id || rule.id == kKeepEntries.id ||
+      rule.id == kLeaderCompleteness.id) {
+    if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/false)) return found;
+  }
   if (rule.id == kRpcBudget.id) {
     if (Found found = FindFlood(scene)) return found;
   }
@@ -373,17 +448,11 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
     if (act.has_value() && rule.id == kOneVote.id) return ExplainSecondVote(scene, *act);
     if (Found found = act.has_value() ? FindFalseRequest(rule, *act, life) : std::nullopt)
       return found;
-    const bool follows = life.office.term < life.heard.term && (!act.has_value() || act->is_reply);
-    if (follows && (rule.id == kCommitMajority.id || rule.id == kCommitOwnTerm.id ||
-                    rule.id == kVotersCommit.id)) {
-      // Each leaderCommit is checked when it is sent.
-      return Diagnosis{
-          .seen = {StrFormat(
-              "n%d is a follower. No leader has told it that this index is committed.", *in_step)},
-          .step = std::string(StepsThatCanBreak(kFollowerCommit)),
-          .servers = {*in_step}};
-    }
+    if (Found found = act.has_value() ? FindOldTermInRequest(rule, *act, life) : std::nullopt)
+      return found;
+    if (Found found = ExplainEarlyCommit(scene, rule, *in_step)) return found;
     if (act.has_value()) found.step = StepOfTerms(scene, rule, *act);
+    if (act.has_value() && found.step.empty()) found.step = StepOfJointEntry(scene, rule, *act);
     if (found.step.empty()) found.step = StepOfApply(rule, *in_step, life);
     if (found.step.empty()) found.step = StepOfLogs(rule, act, life);
     found.servers = {*in_step};

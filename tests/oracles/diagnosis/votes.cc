@@ -58,11 +58,13 @@ Found ExplainSecondVote(const Scene& scene, const Act& act) {
     found.seen = {StrFormat("n%d is a candidate in this term itself.", node)};
     found.step = StrFormat(
         "The start of an election on n%d, which must set votedFor. Then the handler of "
-        "RequestVote, which must check it.",
+        "RequestVote, which must check it. Then the candidateId that a candidate sends.",
         node);
   } else {
-    found.step =
-        StrFormat("The handler of RequestVote on n%d: it must check votedFor, and set it.", node);
+    found.step = StrFormat(
+        "The handler of RequestVote on n%d: it must check votedFor, and set it. Then the "
+        "candidateId that a candidate sends.",
+        node);
   }
   return found;
 }
