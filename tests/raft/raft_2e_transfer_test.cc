@@ -48,6 +48,26 @@ void CheckFollowerRefuses(Cluster& cluster, int follower, int successor) {
                                follower, successor));
 }
 
+// The votes of a transfer arrive when the successor has begun its next election. The oracles check
+// that they do not count there.
+void DelayVotes(Cluster& cluster, Director& director, int leader, int successor) {
+  bool stands_again = false;
+  director.SetRule([&](const labrpc::Call& call) {
+    if (IsReply(call, kRequestVoteNow)) return Fate::kHold;
+    if (IsRequest(call, kPreVote) && call.from != successor) return Fate::kLose;
+    if (!IsRequest(call, kRequestVote)) return Fate::kDeliver;
+    stands_again |= call.from == successor;
+    return Fate::kLose;
+  });
+  cluster.Transfer(leader, successor);
+  director.TryAwait([&] { return stands_again; }, absl::Seconds(10));
+  for (const labrpc::Call& call : cluster.network().Held()) {
+    if (IsReply(call, kRequestVoteNow)) director.Deliver(call);
+  }
+  SleepMillis(100);
+  director.Heal();
+}
+
 LAB_TEST(Raft2E, Transfer, 7, "A leader hands over to a chosen server") {
   const auto slowest_save = absl::Milliseconds(world.options().seed % 2 * 8);
   Cluster cluster(world, {.servers = 5, .slowest_save = slowest_save, .steady = true});
@@ -65,6 +85,7 @@ LAB_TEST(Raft2E, Transfer, 7, "A leader hands over to a chosen server") {
     reign = AwaitTransfer(cluster, reign, successor);
     if (round % 5 == 4) CheckFollowerRefuses(cluster, old, reign.leader);
   }
+  DelayVotes(cluster, director, reign.leader, RandomOther(cluster, reign.leader));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
 }
 
