@@ -86,7 +86,9 @@ std::string StepsText(const std::vector<DiagnosedRun>& failed, const std::string
   std::ranges::stable_sort(steps, std::greater(), &Step::runs);
   steps.resize(std::min(steps.size(), kMostSteps));
   std::string text =
-      "The reports differ in \"where to look\". Begin with a step that they share.\n";
+      steps.size() == 1
+          ? "Only some reports have a \"where to look\".\n"
+          : "The reports differ in \"where to look\". Begin with a step that they share.\n";
   for (const auto& [key, first, runs] : steps) {
     absl::StrAppendFormat(
         &text, "  in %d of %d failed runs, such as %s\n%s%s", runs, failed.size(),

@@ -60,5 +60,11 @@ TEST(Suspects, OneStepOnSeveralServersCountsOnce) {
                                 "    The vote.\n"));
 }
 
+TEST(Suspects, ASingleStepDiffersFromNoOther) {
+  const grading::Run run{.test = "Toy9A.X", .seed = 1};
+  EXPECT_THAT(StepsText({{&run, ""}, {&run, "The vote."}}, "mix"),
+              testing::StartsWith("Only some reports have a \"where to look\".\n  in 1 of 2 "));
+}
+
 }  // namespace
 }  // namespace grading
