@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -37,7 +36,7 @@ std::string AnswersText(const TreeCall& call) {
   return absl::StrJoin(answers, ", ");
 }
 
-// A handler may crash because the sender has built a wrong request.
+// A server may crash because the sender has built a wrong request.
 std::optional<sim::Diagnosis> FindOpenRequests(const Traffic& traffic, const sim::Failure& failure,
                                                std::optional<sim::NodeId> node) {
   constexpr int kMostRequests = 3;
@@ -48,9 +47,7 @@ std::optional<sim::Diagnosis> FindOpenRequests(const Traffic& traffic, const sim
   int requests = 0;
   for (auto it = traffic.exchanges.rbegin(); it != traffic.exchanges.rend(); ++it) {
     const Exchange& call = it->second;
-    if (call.to != node || call.arrived == sim::kNever || call.answered != sim::kNever ||
-        !absl::StrContains(failure.message, call.method))
-      continue;
+    if (call.to != node || call.arrived == sim::kNever || call.answered != sim::kNever) continue;
     coord_diagnosis::Append(found.seen, coord_diagnosis::Story(call));
     found.servers = {call.to};
     if (++requests == kMostRequests) break;

@@ -130,8 +130,7 @@ class WrongGet {
              "another request's, the match of applied entries to waiting requests";
     }
     return "the match of applied entries to waiting requests: only the Get's own entry may give it "
-           "a "
-           "result. Or the handler of Get, after a wait without a result";
+           "a result. Or the handler of Get, after a wait without a result";
   }
 
   std::string ExplainStale(const LoggedWrite& write) {
@@ -276,8 +275,8 @@ class WrongGet {
              "entry. Otherwise the execution of commands in the state machine";
     }
     return "the state machine's execution of this write or of the Get, with its check for "
-           "duplicates. "
-           "Or the way of the Get's result into the reply. Or the clerk's number for this write";
+           "duplicates. Or the way of the Get's result into the reply. Or the clerk's number for "
+           "this write";
   }
 
   const KvTrail& trail_;

@@ -22,7 +22,7 @@ inline const Situation kStandsAgain{"raft.stands-again", "2A",
     "A candidate begins another election, and has heard no leader in between.",
     "Raft2A.LostElections"};
 inline const Situation kTooFewVotes{"raft.too-few-votes", "2A",
-    "A candidate has received a vote, but does not win that election.",
+    "A candidate has received a vote, but does not act as leader of that term.",
     "Raft2A.DistinctVoters Raft2A.VotesOfTwoTerms"};
 inline const Situation kVoterWaitsInVain{"raft.voter-waits-in-vain", "2A",
     "A server grants a vote, hears no leader, and begins an election.",

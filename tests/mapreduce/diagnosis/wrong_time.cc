@@ -51,8 +51,7 @@ sim::Diagnosis DiagnoseEarlyEnd(const JobState& job, sim::NodeId node, int parti
     diagnosis.step =
         "the coordinator's record of finished tasks: each reduce task needs its own report, after "
         "its last write. Then the list of reduce tasks that it makes after the maps. Then the "
-        "worker's execution of "
-        "that task";
+        "worker's execution of that task";
     if (!job.has_good_network || job.HasFault()) {
       diagnosis.step +=
           ". A repeated report, or a late report of a map task, finishes no other task";

@@ -75,9 +75,8 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
                          At(lane->second.stored.at())),
                StrFormat("But n%d has sent it no TimeoutNow of term %d.", leader, office.term)},
       .step = StrFormat("The step of n%d that sends TimeoutNow: its condition and its term. It "
-                        "must run when the transfer begins, and "
-                        "after each success of the successor. Then TransferLeadership(), "
-                        "which must note the transfer.",
+                        "must run when the transfer begins, and after each success of the "
+                        "successor. Then TransferLeadership(), which must note the transfer.",
                         leader),
       .servers = {leader, successor}};
 }

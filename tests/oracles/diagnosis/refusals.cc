@@ -72,9 +72,8 @@ Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own)
           ? StrFormat("By their requests, both logs end at %s. Equal logs are up-to-date.",
                       Entry(own))
           : StrFormat("By their requests, the candidate's log ends at %s, and the voter's at %s. "
-                      "So the candidate's log "
-                      "is more up-to-date: the later last term wins, and the length counts only if "
-                      "the terms are equal.",
+                      "So the candidate's log is more up-to-date: the later last term wins, and "
+                      "the length counts only if the terms are equal.",
                       Entry(call.position), Entry(own))};
   found.step = StrFormat("The handler of %s on n%d: ", NameOf(call.rpc), call.to);
   if (!is_pre_vote && call.reply.term < call.term) {

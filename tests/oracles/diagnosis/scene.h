@@ -109,6 +109,11 @@ Found ExplainMereClaim(const Scene& scene);
 // The server has a majority only with the answers of its earlier rounds.
 Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote);
 
+// The cause of far too many calls, if the calls show it (floods.cc).
+Found FindFlood(const Scene& scene);
+Found FindDoubledRequests(const Scene& scene);
+sim::Diagnosis MostFrequentRpc(const Scene& scene);
+
 // Walks the chain (chain.cc).
 RaftHealth HealthOf(const Scene& scene);
 // Chooses the searches by the broken rule. `in_step` is as in sim::Diagnoser.
@@ -117,8 +122,6 @@ Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional
 std::string_view StepsThatCanBreak(const sim::Rule& rule);
 // A handler that has changed the log just before the server stopped, as in a crash (steps.cc).
 Found StepBeforeStop(const Scene& scene, NodeId node);
-// The cause of far too many calls, if the calls show it (steps.cc).
-Found FindFlood(const Scene& scene);
 // The same as the table, but only those that fit the failing server's past (steps.cc).
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);
 

@@ -94,14 +94,17 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
                          node, Names({old.begin(), old.end()}), rpc),
                has_late_yes ? "Such a yes has arrived after the last round began."
                             : "Each of them had arrived before the last round began."},
-      .step = has_late_yes
-                  ? StrFormat("The handling of replies to %s on n%d: a reply to an earlier round "
-                              "must not count.",
-                              rpc, node)
-                  : StrFormat("The start of a round of %s on n%d: it must begin a new count. Then "
-                              "the handling of replies: which of them count, and how many make a "
-                              "majority.",
-                              rpc, node),
+      .step =
+          has_late_yes
+              ? StrFormat("The handling of replies to %s on n%d: a reply to an earlier round "
+                          "must not count.",
+                          scene.steady && last->rpc == Rpc::kVote ? "RequestVote and RequestVoteNow"
+                                                                  : rpc,
+                          node)
+              : StrFormat("The start of a round of %s on n%d: it must begin a new count. Then "
+                          "the handling of replies: which of them count, and how many make a "
+                          "majority.",
+                          rpc, node),
       .servers = {node}};
 }
 

@@ -182,8 +182,7 @@ class SeenReign {
                               : StrFormat("slots from %d on", sent->args.commands.begin()->first))},
         .step =
             "The leader's choice of the slots or the snapshot for an Accept, also in a heartbeat. "
-            "Then its note of "
-            "each reply's accepted_through.",
+            "Then its note of each reply's accepted_through.",
         .servers = {node}};
   }
 

@@ -123,11 +123,11 @@ Found FindUnusedAccepts(const View& view, const std::vector<Attempt>& attempts) 
                          won->WithOwn(won->accepted), view.servers.count),
                goes_on ? "It has sent no Learn, and goes on with other ballots."
                        : "It has sent no Learn, and no further ballot."},
-      .step = StrFormat("The end of phase 2 on n%d%s", won->proposer,
-                        goes_on ? ": its count of the replies to Accept, which includes its own "
-                                  "acceptor, and how long it waits for them. "
-                                  "Then its announcement of the chosen value."
-                                : ", and its announcement of the chosen value."),
+      .step = StrFormat(
+          "The end of phase 2 on n%d%s", won->proposer,
+          goes_on ? ": its count of the replies to Accept, which includes its own acceptor, and "
+                    "how long it waits for them. Then its announcement of the chosen value."
+                  : ", and its announcement of the chosen value."),
       .servers = {won->proposer}};
 }
 

@@ -1,0 +1,106 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The step behind too many calls or bytes.
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+// The log has far more entries than the test has asked for.
+Found FindOwnEntries(const Scene& scene) {
+  constexpr int64_t kManyEntries = 500;
+  const int64_t applied = scene.LastApplied();
+  if (scene.has_service || applied - scene.journal.commands() < kManyEntries) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat("The log has %d entries, but leaders have taken only %d from the test.",
+                         applied, scene.journal.commands())},
+      .step = "Each place where a leader appends an entry by itself, such as after a commit."};
+}
+
+// A leader that goes on sending entries after the follower's yes.
+Found FindResentEntries(const Scene& scene) {
+  const std::optional<NodeId> leader = scene.Leader();
+  if (!leader.has_value()) return std::nullopt;
+  for (const auto& [follower, lane] : scene.journal[*leader].office.lanes) {
+    const Rise& stored = lane.stored;
+    const auto is_resent = [&stored](const Exchange& call) {
+      return call.rpc == Rpc::kAppend && call.sent > stored.at() &&
+             call.position.index < std::min(call.through, stored.value());
+    };
+    if (lane.calls.size() < 2 || !std::ranges::all_of(lane.calls, is_resent)) continue;
+    return Diagnosis{
+        .seen = {StrFormat(
+            "n%d has acknowledged index %d. But n%d still sends it the entries after "
+            "index %d.",
+            follower, stored.value(), *leader, lane.calls.back().position.index)},
+        .step = StrFormat("The handling of a successful reply to AppendEntries on n%d: it must "
+                          "advance nextIndex. Then the choice of the entries for a request.",
+                          *leader),
+        .servers = {*leader, follower}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Diagnosis MostFrequentRpc(const Scene& scene) {
+  const auto& calls = scene.journal.calls();
+  const auto* const most = std::ranges::max_element(calls);
+  const auto rpc = static_cast<Rpc>(most - calls.begin());
+  if (*most == 0) return {};
+  return {
+      .seen = {StrFormat("The most frequent RPC of the run is %s, with %d calls.", NameOf(rpc),
+                         *most)},
+      .step =
+          rpc == Rpc::kAppend ? "The pause in the leader's loop of heartbeats, and each reply to "
+                                "AppendEntries that causes another request at once."
+          : rpc <= Rpc::kVoteNow
+              ? StrFormat("The election timer, which each election must restart, and each place "
+                          "that sends %s again.",
+                          NameOf(rpc))
+              : StrFormat("Each place that sends %s, and the handling of its reply.", NameOf(rpc))};
+}
+
+// A leader that sends all its last requests to a follower in equal pairs.
+Found FindDoubledRequests(const Scene& scene) {
+  constexpr size_t kFewestCalls = 6;
+  for (const NodeId node : scene.Running()) {
+    for (const auto& [follower, lane] : scene.journal[node].office.lanes) {
+      size_t pairs = 0;
+      for (size_t i = 1; i < lane.calls.size(); ++i) {
+        const Exchange& first = lane.calls[i - 1];
+        const Exchange& second = lane.calls[i];
+        const bool follows_reply = first.returned != kNotYet && first.returned <= second.sent;
+        if (follows_reply || second.sent - first.sent > kMilli ||
+            second.position != first.position || second.through != first.through ||
+            second.commit != first.commit) {
+          continue;
+        }
+        ++pairs;
+      }
+      if (lane.calls.size() < kFewestCalls || 2 * pairs + 2 < lane.calls.size()) continue;
+      return Diagnosis{
+          .seen = {StrFormat("n%d sends each request to n%d more than once, at the same moment.",
+                             node, follower)},
+          .step = StrFormat("The handling of votes on n%d: a late vote must not make it leader "
+                            "again, with a second loop that sends. Then each place that sends.",
+                            node),
+          .servers = {node, follower}};
+    }
+  }
+  return std::nullopt;
+}
+
+Found FindFlood(const Scene& scene) {
+  if (Found found = FindOwnEntries(scene)) return found;
+  return FindResentEntries(scene);
+}
+
+}  // namespace tests::diagnosis
