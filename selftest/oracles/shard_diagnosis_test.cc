@@ -207,9 +207,8 @@ TEST_F(ShardDiagnosis, AShardIsNeverInstalled) {
 TEST_F(ShardDiagnosis, AShardIsNeverDeleted) {
   BothAdopt();
   Call(kNew, kOld, "Pull", Question{2, 0}, Answer{true});
-  EXPECT_THAT(
-      Text(DiagnoseKeptShards(MakeScene())),
-      AllOf(HasSubstr("group 100 has applied no command"), HasSubstr("STEP the deletion")));
+  EXPECT_THAT(Text(DiagnoseKeptShards(MakeScene())),
+              AllOf(HasSubstr("group 100 has applied no command"), HasSubstr("STEP the deletion")));
 }
 
 // ---- Clerks and transactions. ----
@@ -377,6 +376,7 @@ TEST_F(ShardDiagnosis, TheControllerExecutesADuplicate) {
     Call(kClient, kControl, "Move", Request{"", 7}, Answer{true});
     Commit(kControl, Request{"", 7});
   }
+  changes_[1].returned = ++now_;
   EXPECT_THAT(
       Text(DiagnoseWrongControl(MakeScene(), shardkv_rules::kChangeOnce)),
       AllOf(HasSubstr("The Move is in the log 2 times"), HasSubstr("check for duplicates")));

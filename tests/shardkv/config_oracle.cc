@@ -81,6 +81,10 @@ std::optional<std::string> FindWrongMoves(const Config& before, const Config& af
   const int moved = CountMoves(before, after);
   const int fewest = FewestMoves(before, after.groups);
   if (moved <= fewest) return std::nullopt;
+  if (before.number > after.number) {
+    return absl::StrFormat("a Query returned %s, in place of the one before %s", Shown(before),
+                           Shown(after));
+  }
   return absl::StrFormat(
       "%d shards moved, and %d would do: move as few shards as possible; from %s to %s", moved,
       fewest, Shown(before), Shown(after));
@@ -110,10 +114,16 @@ void ConfigOracle::Booted(sim::NodeId server, bool has_snapshot) {
 void ConfigOracle::Adopted(sim::NodeId server, const Config& config) {
   Server& state = servers_[server];
   if (!state.goes_on_anywhere && config.number != state.last + 1) {
-    sim::Fail(shardkv_rules::kAdoptInOrder,
-              absl::StrFormat("n%d adopts configuration %d after configuration %d: every server "
-                              "adopts 1, 2, 3 and so on, each once, in the order of its log",
-                              server, config.number, state.last));
+    sim::Failure failure = sim::FailureOf(
+        shardkv_rules::kAdoptInOrder,
+        absl::StrFormat("n%d adopts configuration %d after configuration %d: every server "
+                        "adopts 1, 2, 3 and so on, each once, in the order of its log",
+                        server, config.number, state.last));
+    failure.diagnosis.step =
+        "The execution of the entry with a configuration: it must accept only the next number, "
+        "store the configuration, and then report it. Then the number that the leader asks the "
+        "controller for.";
+    sim::Fail(std::move(failure));
   }
   state = {.last = config.number};
   Compare(config, absl::StrCat("n", server));
@@ -148,7 +158,8 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
   if (known_.empty() || known_.rbegin()->first < static_cast<int64_t>(configs.size())) return;
   const Known& beyond = known_.rbegin()->second;
   sim::Fail(shardkv_rules::kSameConfiguration,
-            absl::StrFormat("%s has configuration %d, but the controller's newest is %d: a "
+            absl::StrFormat("%s has configuration %d, but the controller's newest is %d, according "
+                            "to the last Query: a "
                             "published configuration is never undone",
                             beyond.from, beyond.config.number, configs.size() - 1));
 }

@@ -62,10 +62,10 @@ class PendingJoin {
 void CheckNumber(ShardCluster& cluster, int64_t calls, std::string_view how) {
   const Config last = cluster.Query();
   if (last.number == calls) return;
-  cluster.Fail(
-      shardkv_rules::kChangeOnce,
-      absl::StrFormat("%d calls made %d configurations, %s: each must be carried out once; %s",
-                      calls, last.number, how, Shown(last)));
+  cluster.Fail(shardkv_rules::kChangeOnce,
+               absl::StrFormat("a Query gave configuration %d as the newest after %d calls, %s: "
+                               "each must be carried out once; %s",
+                               last.number, calls, how, Shown(last)));
 }
 
 LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
@@ -84,9 +84,10 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
       shardkv_rules::kSingleController,
       absl::StrFormat(
           "a Join takes %.1f ms on average on a single server, which commits it at once; wanted "
-          "less than %s. Each applied entry must wake its own request. The entry may also be "
-          "applied before the wait begins",
-          absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()));
+          "less than %s",
+          absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()),
+      {.step = "the step that wakes a request when its own entry is applied; or the start of that "
+               "wait, since the entry may be applied first; or a pause in the clerk's loop"});
 }
 
 // A copy of an old call arrives after newer calls of the same client have been carried out.

@@ -274,9 +274,9 @@ LAB_TEST(Shard4A, Unreliable, 7, "Each call is carried out once, even if message
   if (last.number == 2 * kCalls) return;
   cluster.Fail(
       shardkv_rules::kChangeOnce,
-      absl::StrFormat(
-          "%d Joins and %d Leaves made %d configurations: a repeated call must be carried out once",
-          kCalls, kCalls, last.number));
+      absl::StrFormat("after %d Joins and %d Leaves, a Query gave configuration %d as the newest: "
+                      "each call makes exactly one, even if its request is repeated",
+                      kCalls, kCalls, last.number));
 }
 
 LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader answers no Query") {

@@ -10,6 +10,9 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "sim/rules.h"
+#include "sim/world/diagnoser.h"
+#include "tests/shardkv/diagnosis.h"
+#include "tests/shardkv/diagnosis/controller.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -196,7 +199,7 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
   clerks_.Begin(node, world.now());
   pauses_.Begin(node);
   situations_.ControlBegins(node);
-  open_controls_[node] = world.now();
+  const sim::Nanos began = open_controls_[node] = world.now();
   const auto answer = network().Ask(node, "Judge.Control", labgob::Encode(args), limit);
   if (answer.has_value() || limit == kLongerThanAnyRun) open_controls_.erase(node);
   if (!answer.has_value()) return std::nullopt;
@@ -209,16 +212,18 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
                          reply.status().message()));
   }
   if (args.kind == ControlKind::kQuery && std::ssize(reply->config.shards) != options_.shards) {
-    controller_->Fail(
-        shardkv_rules::kConfigurations,
-        absl::StrFormat("a Query returned a configuration of %d shards; each configuration has %d, "
-                        "even if no group owns them. %s",
-                        reply->config.shards.size(), options_.shards,
-                        network().sent(node) == 0
-                            ? "Write the clerk first (shardkv/ctrl_clerk.cc), then the service "
-                              "(shardkv/ctrl_server.cc)"
-                            : "The clerk has called a server. Look at the handler's reply, at "
-                              "configuration 0, and at the clerk's result"));
+    const std::string message = absl::StrFormat(
+        "a Query returned a configuration of %d shards; each configuration has %d, even if no "
+        "group owns them",
+        reply->config.shards.size(), options_.shards);
+    if (network().sent(node) == 0) {
+      controller_->Fail(shardkv_rules::kConfigurations,
+                        message +
+                            ". Write the clerk first (shardkv/ctrl_clerk.cc), then the service "
+                            "(shardkv/ctrl_server.cc)");
+    }
+    Fail(shardkv_rules::kConfigurations, message,
+         DiagnoseEmptyConfig(SceneOf({}), {.name = "the Query", .node = node, .began = began}));
   }
   return std::move(reply->config);
 }
@@ -230,8 +235,10 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
   const size_t change = changes_.size();
   if (!is_query) {
     owners_.ChangeBegins(world().now());
-    changes_.push_back(
-        {.name = NameOf(args), .node = ControlNode(control), .began = world().now()});
+    changes_.push_back({.name = NameOf(args),
+                        .node = ControlNode(control),
+                        .began = world().now(),
+                        .writes = {{.text = labgob::Encode(args)}}});
   }
   const int64_t before = controller_->last_committed();
   std::optional<Config> config = AskClerk(ControlNode(control), args, limit);
@@ -249,8 +256,8 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
 void ShardCluster::CheckNumber(const Config& config) {
   if (config.number >= 0 && config.number <= owners_.changes()) return;
   Fail(shardkv_rules::kChangeOnce,
-       absl::StrFormat("a Query returned configuration %d, but %d changes were asked for: a "
-                       "repeated call must be carried out once; %s",
+       absl::StrFormat("a Query returned configuration %d, but %d changes were asked for: each "
+                       "change makes one configuration; %s",
                        config.number, owners_.changes(), Shown(config)));
 }
 
@@ -459,6 +466,11 @@ void ShardCluster::Audit() {
   CheckLogged(newest);
   std::vector<Config> configs;
   for (int64_t number = 0; number <= newest.number; ++number) configs.push_back(query(number));
+  const sim::Diagnoser diagnoser([this](const sim::Failure& failure, std::optional<sim::NodeId>) {
+    const bool can_tell = failure.rule != nullptr && journal_.is_complete();
+    return can_tell ? std::optional(DiagnoseWrongControl(SceneOf({}), *failure.rule))
+                    : std::nullopt;
+  });
   configs_.CheckAll(configs);
   if (auto wrong = owners_.FindWrongOwner(configs))
     Fail(shardkv_rules::kOneOwner, *std::move(wrong));

@@ -57,6 +57,12 @@ sim::Diagnosis ShardCluster::Diagnose(Symptom symptom, const std::vector<size_t>
 
 void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
   const sim::KnownFailure known(sim::FailureOf(rule, message));
+  if (&rule == &shardkv_rules::kOwnShards || &rule == &shardkv_rules::kOneOwner) {
+    Fail(rule, std::move(message),
+         {.step = "the check whether the group serves a shard, when it executes an operation; or "
+                  "the state that the adoption of a configuration gives to the shard; or the "
+                  "clerk, which may return only after a success"});
+  }
   const ShardScene scene = SceneOf({});
   const bool is_about_disks =
       &rule == &shardkv_rules::kDeleteMoved || &rule == &shardkv_rules::kDeleteEverywhere;

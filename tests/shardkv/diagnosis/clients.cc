@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "linearizability/kv_model.h"
@@ -184,16 +185,28 @@ class ClientChain {
     const bool has_snapshot =
         recovery != nullptr && recovery->kind != ShardJournal::Event::Kind::kRestart;
     Blame(absl::StrCat(
-        scene_.AdoptionOf(group) == nullptr
-            ? "the leader's step that proposes the next configuration, and its execution; or "
-            : "",
-        "the check whether the group serves the shard, and the state that adopting "
-        "a configuration gives to the shard",
-        has_snapshot ? "; or the state in the snapshot" : "",
+        StepOfUnservedShard(group), has_snapshot ? "; or the state in the snapshot" : "",
         block_.is_unreadable()
             ? ". If the answer is not about the shard, look at the way of a result from the "
               "applied entry to the clerk"
             : ""));
+  }
+
+  std::string StepOfUnservedShard(Party group) const {
+    const std::string check = "; or the check whether the group serves the shard";
+    if (scene_.AdoptionOf(group) == nullptr) {
+      return "the leader's step that proposes the next configuration, and its execution; or the "
+             "state that the adoption gives to the shard" +
+             check;
+    }
+    const bool has_moved = std::ranges::any_of(scene_.Moves(), [&](const ShardMove& move) {
+      return move.shard == scene_.ShardOf(late_.keys[0]) && move.from != shardkv::kNobody;
+    });
+    return (has_moved ? "the state that the entries of a move give to the shard, when they install "
+                        "or confirm it; or the adoption of a configuration"
+                      : "the adoption of a configuration, for a shard without an earlier owner; or "
+                        "the shard's initial state, which the constructor sets") +
+           check;
   }
 
   const ShardScene& scene_;
@@ -215,14 +228,20 @@ sim::Diagnosis DiagnoseEarlyReturn(const ShardScene& scene, const ClientWork& wr
     return {.seen = {"No answer of a group has reached the clerk."},
             .step = "the clerk: it must try again until it succeeds"};
   }
-  return {.seen = {absl::StrFormat("The clerk returned after n%d had answered %s.", answer->call.to,
-                                   ShowMessage(answer->call.reply)),
-                   scene.DescribeLog(answer->to, write.began, write.returned)},
-          .step = Agrees(answer->call.reply) == false
-                      ? "the clerk: it must not take a refusal for a result"
-                      : "the way of a request through Raft: the server may answer only when its "
-                        "own entry is applied",
-          .servers = {write.node, answer->call.to}};
+  if (!write.writes.empty() && !absl::StrContains(answer->call.args, write.writes[0].text)) {
+    return {.seen = {"The clerk's request lacks the text: " + ShowMessage(answer->call.args) + "."},
+            .step = "the clerk's Put or Append, and its making of the request",
+            .servers = {write.node}};
+  }
+  return {
+      .seen = {absl::StrFormat("The clerk returned after n%d had answered %s.", answer->call.to,
+                               ShowMessage(answer->call.reply)),
+               scene.DescribeLog(answer->to, write.began, write.returned)},
+      .step = Agrees(answer->call.reply) == false
+                  ? "the clerk: it must not take a refusal for a result"
+                  : "the way of a request through Raft: the server may answer only when its "
+                    "own entry is applied; or the handler's making of that entry, and of its reply",
+      .servers = {write.node, answer->call.to}};
 }
 
 sim::Diagnosis DiagnoseAnswerWithoutOwner(const ShardScene& scene, sim::NodeId clerk,

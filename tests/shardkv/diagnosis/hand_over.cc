@@ -24,8 +24,8 @@ sim::Diagnosis BlameLateAnswer(const ShardJournal::Exchange& late) {
               shown::Time(late.heard_at), late.call.from, RequestInWords(late),
               shown::Time(late.answered_at))},
           .step =
-              "the execution of the entry that installs a shard: it must check that the data "
-              "belongs to the group's present configuration",
+              "the check of the configuration's number when a move's entry is executed: the group "
+              "may install a shard only if the data belongs to the group's present configuration",
           .servers = {late.call.from}};
 }
 
@@ -53,6 +53,22 @@ sim::Diagnosis BlameChangedAnswer(const ShardJournal::Exchange& first,
           .servers = {second.call.to}};
 }
 
+// The new owner has got this yes, and has served the shard without the text.
+sim::Diagnosis BlameLostData(const ShardJournal::Exchange& yes, const std::string& text) {
+  const std::string method = shown::Name(yes.call.method);
+  if (absl::StrContains(yes.call.reply, text)) {
+    return {.seen = {"The new owner has applied no entry with the text."},
+            .step = "the new owner's step after the answer to " + method +
+                    ": it must propose an entry with this data; or the check whether the group "
+                    "serves the shard, which must wait for that entry"};
+  }
+  return {.seen = {absl::StrFormat("n%d said yes to %s at %s, without the text.", yes.call.to,
+                                   RequestInWords(yes), shown::Time(yes.answered_at))},
+          .step = "the handler of " + method +
+                  ": it must give all data of a shard that its group no longer serves; or an entry "
+                  "that deletes this data too early; or the execution of the write"};
+}
+
 }  // namespace
 
 std::optional<sim::Diagnosis> FindWrongHandOver(const ShardScene& scene, const ShardMove& move,
@@ -65,9 +81,15 @@ std::optional<sim::Diagnosis> FindWrongHandOver(const ShardScene& scene, const S
            Agrees(e.call.reply) != false && ShardIn(e.call.args).value_or(shard) == shard;
   });
   const ShardJournal::Exchange* carrier = nullptr;
+  const ShardJournal::Exchange* yes = nullptr;  // of this move; one with the text, if possible
   for (const ShardJournal::Exchange* answer : answers) {
     if (absl::StrContains(answer->call.reply, lost.write.text)) carrier = answer;
-    if (answer == carrier || answer->heard_at < begin || answer->heard_at > end) continue;
+    if (answer->heard_at < begin || answer->heard_at > end) continue;
+    if ((yes == nullptr || answer == carrier) && Agrees(answer->call.reply) == true &&
+        NumberIn(answer->call.args) == move.number) {
+      yes = answer;
+    }
+    if (answer == carrier) continue;
     if (answer->answered_at < lost.writer->began) {
       const bool is_of_this_move = answer->call.sent_at >= begin &&
                                    NumberIn(answer->call.args).value_or(move.number) == move.number;
@@ -78,7 +100,13 @@ std::optional<sim::Diagnosis> FindWrongHandOver(const ShardScene& scene, const S
       return BlameChangedAnswer(*carrier, *answer);
     }
   }
-  return std::nullopt;
+  // If the old owner sends the data, its answers need none.
+  const ShardJournal::Exchanges pushes = scene.journal.Find(begin, [&](const auto& e) {
+    return e.from == move.from && e.to == move.to && ShardIn(e.call.args).value_or(shard) == shard;
+  });
+  const ShardJournal::Exchange* const read = scene.AnswerTo(*lost.reader);
+  if (yes == nullptr || !pushes.empty() || read == nullptr || read->to != move.to) return {};
+  return BlameLostData(*yes, lost.write.text);
 }
 
 }  // namespace tests

@@ -3,6 +3,7 @@
 #include "tests/shardkv/diagnosis/message_reading.h"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include <boost/describe.hpp>
@@ -32,6 +33,15 @@ struct ClientField {
   int64_t client_id = INT64_MIN;
 };
 BOOST_DESCRIBE_STRUCT(ClientField, (), (client_id))
+shardkv::Groups AbsentGroups() { return {{INT64_MIN, {}}}; }
+struct ChangeFields {
+  // With lists in braces here, GCC crashes in Boost.PFR.
+  shardkv::Groups groups = AbsentGroups();
+  std::vector<shardkv::Gid> gids = std::vector<shardkv::Gid>(1, INT64_MIN);
+  int64_t shard = INT64_MIN;
+  shardkv::Gid gid = INT64_MIN;
+};
+BOOST_DESCRIBE_STRUCT(ChangeFields, (), (groups, gids, shard, gid))
 template <bool kInitial>
 struct FlagFields {
   bool ok = kInitial;
@@ -169,6 +179,23 @@ std::optional<int64_t> NumberIn(std::string_view bytes) {
 std::optional<int64_t> ClientIn(std::string_view bytes) {
   const int64_t client = Read<ClientField>(bytes).client_id;
   return client != INT64_MIN ? std::optional(client) : std::nullopt;
+}
+
+bool DiffersFromChange(std::string_view request, std::string_view change) {
+  const std::string verb = VerbOf(change);
+  for (const char* other : {"kJoin", "kLeave", "kMove", "kQuery"}) {
+    if (other != verb && VerbOf(request) == other) return true;
+  }
+  const ChangeFields absent;
+  const auto sent = Read<ChangeFields>(request);
+  const auto given = Read<ChangeFields>(change);
+  const auto differs = [&](auto field) {
+    return sent.*field != absent.*field && sent.*field != given.*field;
+  };
+  if (verb == "kJoin") return differs(&ChangeFields::groups);
+  if (verb == "kMove") return differs(&ChangeFields::shard) || differs(&ChangeFields::gid);
+  return differs(&ChangeFields::gids) && std::set(sent.gids.begin(), sent.gids.end()) !=
+                                             std::set(given.gids.begin(), given.gids.end());
 }
 
 std::optional<bool> Agrees(std::string_view reply) {

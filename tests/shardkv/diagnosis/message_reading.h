@@ -21,6 +21,9 @@ std::optional<int64_t> ShardIn(std::string_view bytes);
 std::optional<int64_t> NumberIn(std::string_view bytes);
 std::optional<int64_t> ClientIn(std::string_view bytes);
 
+// True if a request has another operation or other arguments than this encoded ControlArgs.
+bool DiffersFromChange(std::string_view request, std::string_view change);
+
 // The field `ok`, `done` or `ready`, or whether the field `error` is kOk.
 std::optional<bool> Agrees(std::string_view reply);
 // True if the name of an enum's value has this part, such as "Lock" in kLocked.

@@ -73,9 +73,12 @@ class MoveChain {
     const Party called = talk.last().to;
     out_.servers = {talk.last().call.from, talk.last().call.to};
     if (called != (caller == move.to ? move.from : move.to)) {
+      Say("These calls do not go to the other group of this move.");
       SayRecovery(caller, scene_.BeginOf(move.number));
-      return Blame(absl::StrCat("the servers to which ", NameOf(caller), " sends ", talk.method(),
-                                ": they are not the other group of this move"));
+      return Blame(
+          absl::StrCat("the servers to which ", NameOf(caller), " sends ", talk.method(),
+                       ": the step that takes them from the shard's state; or the adoption of a "
+                       "configuration, which notes the servers of the move's other group"));
     }
     if (BlameRaft(scene_, caller, out_) || BlameRaft(scene_, called, out_)) return;
     if (BlameOrder(talks)) return;
@@ -144,7 +147,9 @@ class MoveChain {
                         "may not have executed all older entries.",
                         *health.leader, NameOf(group), health.term));
     out_.servers = {*health.leader};
-    Blame("a new leader's first entry: the service must propose one by itself");
+    Blame(
+        "a new leader's first entry: the service must propose one by itself; or the check whether "
+        "the leader has applied an entry of its present term");
     return true;
   }
 
@@ -231,8 +236,9 @@ class MoveChain {
     const int64_t named = NumberIn(talk.last().call.args).value_or(move.number);
     if (named != move.number && named != move.number - 1) {
       Say(absl::StrFormat("The request has the number %d, which does not fit this move.", named));
-      return Blame(absl::StrCat("the fields that ", NameOf(talk.last().from),
-                                " fills in before it sends ", talk.method()));
+      return Blame(absl::StrCat(
+          "the fields that ", NameOf(talk.last().from), " fills in before it sends ", talk.method(),
+          ": the step that takes the configuration's number from the group's state"));
     }
     if (progress_.IsBehind(called, move.number)) return FollowAdoption(called);
     Say(scene_.DescribeAdoption(called));
@@ -337,9 +343,9 @@ class MoveChain {
     ShowLeader(talk.last().to);
     Blame(absl::StrCat(
         StepOfEarlyYes(move, talk), "the state of each shard in ", NameOf(talk.last().to),
-        ": the adoption of a configuration may mark only moving shards, and the "
-        "entry for ",
-        talk.method(), " must remove the mark; or the check that all shards have settled",
+        ": the entry that the handler of ", talk.method(),
+        " proposes must name this move, and its execution must end it; or the adoption, which may "
+        "mark only moving shards; or the check that all shards have settled",
         or_snapshot));
   }
 
