@@ -159,8 +159,7 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
   const Known& beyond = known_.rbegin()->second;
   sim::Fail(shardkv_rules::kSameConfiguration,
             absl::StrFormat("%s has configuration %d, but the controller's newest is %d, according "
-                            "to the last Query: a "
-                            "published configuration is never undone",
+                            "to the last Query: a published configuration is never undone",
                             beyond.from, beyond.config.number, configs.size() - 1));
 }
 

@@ -53,6 +53,8 @@ sim::Diagnosis DiagnoseWrongOutcome(const ShardScene& scene, const ClientWork& w
 sim::Diagnosis DiagnoseLateControl(const ShardScene& scene, sim::NodeId clerk);
 // A rule about the controller's results is broken. The diagnosis of any other rule is empty.
 sim::Diagnosis DiagnoseWrongControl(const ShardScene& scene, const sim::Rule& rule);
+// The Query has returned a configuration with a wrong number of shards.
+sim::Diagnosis DiagnoseEmptyConfig(const ShardScene& scene, const ClientWork& query);
 
 // The clerk has done its part of the transaction; `block` is the result of ClerkWatch.
 void FollowTransaction(const ShardScene& scene, const ClientWork& late, const ClerkBlock& block,

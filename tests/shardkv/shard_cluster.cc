@@ -12,7 +12,6 @@
 #include "sim/rules.h"
 #include "sim/world/diagnoser.h"
 #include "tests/shardkv/diagnosis.h"
-#include "tests/shardkv/diagnosis/controller.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -238,7 +237,7 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
     changes_.push_back({.name = NameOf(args),
                         .node = ControlNode(control),
                         .began = world().now(),
-                        .writes = {{.text = labgob::Encode(args)}}});
+                        .control = labgob::Encode(args)});
   }
   const int64_t before = controller_->last_committed();
   std::optional<Config> config = AskClerk(ControlNode(control), args, limit);

@@ -38,6 +38,7 @@ struct ClientWork {
   bool is_transaction = false;
   bool is_refused = false;
   bool is_deaf = false;  // the test drops the answers to its client
+  std::string control;   // the encoded ControlArgs of a Join, Leave or Move
 
   bool is_open() const { return returned == sim::kNever; }
 };

@@ -2,8 +2,6 @@
 //
 // The chain of a call to the controller, and the causes of its wrong results.
 
-#include "tests/shardkv/diagnosis/controller.h"
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -79,9 +77,9 @@ std::optional<sim::Diagnosis> FindWrongRequest(const std::vector<Change>& change
     const std::string& name = change.work.name;
     if (std::ranges::none_of(change.calls, MayBeSuccess)) return BlameGivingUp(name, change.calls);
     const auto differs = [&](const Exchange* e) {
-      return DiffersFromChange(e->call.args, change.work.writes.at(0).text);
+      return DiffersFromChange(e->call.args, change.work.control);
     };
-    if (change.work.writes.empty() || !std::ranges::all_of(change.calls, differs)) continue;
+    if (change.work.control.empty() || !std::ranges::all_of(change.calls, differs)) continue;
     return sim::Diagnosis{
         .seen = {absl::StrFormat("For %s, the clerk sent %s.", name, ShowMessage(change.request())),
                  "No request of this call has its operation with all its arguments."},
@@ -173,11 +171,11 @@ bool FindWrongNumber(const ShardScene& scene, const std::vector<Change>& changes
     diagnosis.seen.push_back(absl::StrFormat(
         "n%d answered Query(%d) with configuration %d. Changes that had returned before: %d.",
         query->call.to, *asked, config->number, made));
-    const bool may_be_lost = config->number < least && !scene.configs.contains(least);
-    for (const Change* change :
-         may_be_lost ? std::set{&changes.front(), &changes.back()} : std::set<const Change*>()) {
-      diagnosis.seen.push_back(
-          absl::StrFormat("n%d sent %s.", change->work.node, ShowMessage(change->request())));
+    if (made > 0 && config->number < least && !scene.configs.contains(least)) {
+      for (const Change* change : std::set{&changes.front(), &changes.back()}) {
+        diagnosis.seen.push_back(
+            absl::StrFormat("n%d sent %s.", change->work.node, ShowMessage(change->request())));
+      }
     }
     diagnosis.step = StepOfWrongNumber(scene, *query, config->number, least);
     return true;
