@@ -4,6 +4,7 @@
 // a snapshot or a restart lay between the two.
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "absl/strings/match.h"
@@ -16,6 +17,7 @@
 #include "tests/shardkv/diagnosis/anomaly.h"
 #include "tests/shardkv/diagnosis/hand_over.h"
 #include "tests/shardkv/diagnosis/message_reading.h"
+#include "tests/shardkv/diagnosis/outcomes.h"
 
 namespace tests {
 namespace {
@@ -46,10 +48,11 @@ class TextTrail {
       Say(absl::StrFormat("The write of %s %s: it returned at %s, and a read at %s misses it.",
                           text, IsSeenLater() ? "is seen too late" : "is lost",
                           shown::Time(writer_.returned), shown::Time(reader_.returned)));
+    } else {
+      Say(absl::StrCat(
+          "The text ", text, " comes from ", writer_.name, ".",
+          anomaly_.kind == Anomaly::Kind::kTwice ? " A read finds it more than once." : ""));
     }
-    if (anomaly_.kind == Anomaly::Kind::kTwice)
-      Say(absl::StrFormat("The write of %s to the key %s was executed twice.", text,
-                          Quoted(anomaly_.write.key)));
     SayRequests();
     SayEntries();
     SayMoves();
@@ -62,8 +65,8 @@ class TextTrail {
     if (!absent.empty())
       Say(absl::StrCat("In between, there was ", absl::StrJoin(absent, ", "), "."));
     if (writer_.is_transaction) SayProtocol();
-    if (BlameSharedIdentity() || BlameVotes() || BlameLaterWork() || BlameRivals() ||
-        BlameHandOver() || BlameSnapshot()) {
+    if (BlameReader() || BlameVotes() || BlameLaterWork() || BlameRivals() || BlameDecision() ||
+        BlameAttempts() || BlameAdoption() || BlameHandOver() || BlameSnapshot()) {
       return std::move(out_);
     }
     if (!BlameAnswer())
@@ -94,6 +97,16 @@ class TextTrail {
   const ClientWork* EarlierReader() const {
     const auto found = std::ranges::find_if(scene_.work, [&](const ClientWork& work) {
       return &work != &writer_ && work.returned <= reader_.began && HasRead(work);
+    });
+    return found == scene_.work.end() ? nullptr : &*found;
+  }
+
+  // Other work that writes the key while the writer is open, or null.
+  const ClientWork* RivalWriter() const {
+    const auto found = std::ranges::find_if(scene_.work, [&](const ClientWork& work) {
+      return work.node != writer_.node && work.began < writer_.returned &&
+             work.returned > writer_.began &&
+             std::ranges::count(work.writes, anomaly_.write.key, &ClientWork::Text::key) > 0;
     });
     return found == scene_.work.end() ? nullptr : &*found;
   }
@@ -232,22 +245,120 @@ class TextTrail {
     }
   }
 
-  // A write with another client's identity may look like a duplicate.
-  bool BlameSharedIdentity() {
-    if (anomaly_.kind != Anomaly::Kind::kMissing || requests_.empty()) return false;
-    const std::optional<int64_t> identity = ClientIn(requests_.front()->call.args);
-    if (!identity.has_value()) return false;
-    for (const ClientWork& work : scene_.work) {
-      if (work.node == writer_.node || work.writes.empty() || work.began > writer_.returned)
-        continue;
-      const Exchange* const call = scene_.AnswerTo(work);
-      if (call == nullptr || ClientIn(call->call.args) != identity) continue;
-      Say(absl::StrCat(Capitalized(work.name), " had the same client_id as this write."));
-      out_.step =
-          "the clerk's identity: each clerk needs its own, and must send it with each write";
-      return true;
+  bool Blame(std::string step) {
+    out_.step = std::move(step);
+    return true;
+  }
+
+  // The group's answer has the text, but the clerk's result lacks it.
+  bool BlameReader() {
+    const Exchange* const read = scene_.AnswerTo(reader_);
+    if (anomaly_.kind != Anomaly::Kind::kMissing || reader_.is_transaction || read == nullptr ||
+        !HasText(read->call.reply)) {
+      return false;
+    }
+    Say("The answer to the read has the text: " + ShowMessage(read->call.reply) + ".");
+    return Blame("the clerk's Get: it must return the value of the answer");
+  }
+
+  // For a missing text, the first decision after the group's last vote counts.
+  bool BlameDecision() {
+    if (anomaly_.kind != Anomaly::Kind::kMissing || !moves_.empty() || has_snapshot_) return false;
+    const Party group = scene_.OwnerOf(anomaly_.write.key);
+    sim::Nanos voted = sim::kNever;
+    for (const Exchange* vote : protocol_.votes) {
+      if (vote->to == group) voted = vote->call.sent_at;
+    }
+    const Decision* first = nullptr;
+    std::map<Party, const Decision*> commits;  // without a question
+    for (const Decision& told : protocol_.decisions) {
+      if (told.is_commit && !told.is_answer) commits.try_emplace(told.group(), &told);
+      if (first == nullptr && told.group() == group && told.exchange->call.sent_at >= voted &&
+          told.exchange->is_answered() && Agrees(told.exchange->call.reply) != false) {
+        first = &told;
+      }
+    }
+    if (!commits.empty() && !commits.contains(group)) {
+      Say(commits.begin()->second->Describe() + " No such call went to " + NameOf(group) + ".");
+      return Blame(
+          "the coordinator's list of the groups of an attempt, and its sending of the decision: "
+          "each group must get it, also its own");
+    }
+    if (first == nullptr || IsSeenLater()) return false;
+    Say(first->Describe());
+    const std::string method = shown::Name(first->exchange->call.method);
+    if (!first->is_commit) {
+      return Blame(first->is_answer ? "the coordinator's answer to " + method +
+                                          ", and the record that it reads; or the coordinator's "
+                                          "wait until each group has finished"
+                                    : "the decision that the coordinator sends, and its answer to "
+                                      "the clerk: both must follow the entry with the decision");
+    }
+    if (const ClientWork* rival = RivalWriter()) {
+      Say(Capitalized(rival->name) + " writes the same key, and was open at the same time.");
+      return Blame(
+          "the check of the locks, in a vote and in a plain operation: no other write may take the "
+          "key until the group has finished; or the execution of the commit");
+    }
+    return Blame(absl::StrCat(
+        first->is_answer ? "the group's use of the answer to " : "the handler of ", method,
+        ", and the execution of its entry: a commit must store the writes; or the writes that a "
+        "group notes when it votes"));
+  }
+
+  // A group has given away a key of an open transaction.
+  bool BlameAdoption() {
+    if (anomaly_.kind != Anomaly::Kind::kOther && anomaly_.kind != Anomaly::Kind::kMissing)
+      return false;
+    for (const ShardMove& move : scene_.Moves()) {
+      const ShardJournal::Event* const cut = scene_.AdoptionOf(move.from, move.number);
+      const auto is_moved = [&](const std::string& key) {
+        return scene_.ShardOf(key) == move.shard;
+      };
+      for (const ClientWork* work : {&writer_, &reader_}) {
+        if (cut == nullptr || !work->is_transaction || cut->at < work->began ||
+            cut->at > work->returned || std::ranges::none_of(work->keys, is_moved))
+          continue;
+        Say(absl::StrFormat("At %s, %s gave away shard %d, while %s was open.",
+                            shown::Time(cut->at), NameOf(move.from), move.shard, work->name));
+        return Blame(
+            "the adoption of a configuration: a locked key must not leave without its lock; or the "
+            "check that a voting group serves each key; or " +
+            std::string(anomaly_.kind == Anomaly::Kind::kMissing
+                            ? "the way of the decision to each group"
+                            : "the taking and the check of the locks"));
+      }
     }
     return false;
+  }
+
+  // For a repeated text, counts the attempts that were committed.
+  bool BlameAttempts() {
+    std::set<std::string> attempts;
+    for (const Decision& told : protocol_.decisions) {
+      if (told.is_commit) attempts.insert(told.attempt);
+    }
+    if (anomaly_.kind != Anomaly::Kind::kTwice || attempts.empty()) return false;
+    Say(absl::StrFormat("Messages between the groups tell a commit for %d of its attempts.",
+                        attempts.size()));
+    if (attempts.size() == 1) {
+      const bool has_abort = !std::ranges::all_of(protocol_.decisions, &Decision::is_commit);
+      return Blame(std::string(has_abort ? "the group's handler of a decision, and the execution "
+                                           "of its entry: an abort must store no writes; or "
+                                         : "") +
+                   "a group's check for a repeated Prepare of an attempt that it has finished, and "
+                   "the finishing, which must note the attempt" +
+                   OrSnapshot("the finished attempts"));
+    }
+    return Blame(absl::StrCat(
+        moves_.empty() ? ""
+                       : "the records of transactions in a move: the old owner gives them, and the "
+                         "new owner merges them into its own; or ",
+        "the record that a transaction is done, which the start of a new attempt must find",
+        moves_.empty()
+            ? "; or the decision that the coordinator tells for an attempt that it gives up"
+            : "",
+        OrSnapshot("the records")));
   }
 
   // The key's group has refused its part, and yet the transaction has returned.
@@ -411,17 +522,14 @@ class TextTrail {
       case Anomaly::Kind::kRefused:
         return "the end of a refused transaction: no group may carry out its writes";
       case Anomaly::Kind::kMissing:
-        return "the way of the decision to each group, and the finishing there; the keys stay "
-               "locked until then; or a group's question for the decision: the servers that it "
-               "asks, their answer, which needs a decision in the log, and its check of that "
-               "answer; or the coordinator's record, whose decision "
-               "must never change, and the result of its entry; or the writes that a group notes "
-               "for each step" +
+        return "the way of the decision to each group: the coordinator sends it, or answers a "
+               "question from its log; or the finishing there, and the check of the locks until "
+               "then" +
                (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
       default:
         return (has_plain_ ? "the check of the locks in plain operations; or " : std::string()) +
-               "the locks: each key that a transaction reads or writes must stay locked from its "
-               "step until the group has finished" +
+               "the locks: a group's vote must check and take one for each key that a step reads, "
+               "checks or writes. They stay until the group has finished" +
                (moves_.empty() ? "" : or_move + "locks") + OrSnapshot("the locks");
     }
   }
@@ -432,6 +540,7 @@ class TextTrail {
   const ClientWork& writer_ = *anomaly_.writer;
   const ClientWork& reader_ = *anomaly_.reader;
   const sim::Nanos end_ = std::min(reader_.returned, scene_.now);
+  const Protocol protocol_ = ProtocolOf(scene_, writer_);
   sim::Diagnosis out_;
   ShardJournal::Exchanges requests_;
   std::vector<ShardMove> moves_;
@@ -440,23 +549,38 @@ class TextTrail {
   bool has_snapshot_ = false;
 };
 
+// The witnesses, and the next writes of their key. Each suspect costs a search through all calls.
+std::vector<const ClientWork*> SuspectsOf(const ShardScene& scene,
+                                          const std::vector<size_t>& witness,
+                                          const std::optional<Anomaly>& anomaly) {
+  constexpr size_t kMostSuspects = 8;
+  std::vector<const ClientWork*> suspects;
+  if (anomaly) suspects = {anomaly->writer, anomaly->reader};
+  for (const size_t i : witness) suspects.push_back(&scene.work[i]);
+  for (const ClientWork& work : scene.work) {
+    if (anomaly && work.writes.size() == 1 && work.writes[0].key == anomaly->write.key &&
+        work.began >= anomaly->writer->began)
+      suspects.push_back(&work);
+  }
+  suspects.resize(std::min(suspects.size(), kMostSuspects));
+  return suspects;
+}
+
 }  // namespace
 
 sim::Diagnosis DiagnoseWrongAnswer(const ShardScene& scene, const std::vector<size_t>& witness) {
-  for (const size_t i : witness) {
-    if (std::optional<sim::Diagnosis> found = FindTakenRefusal(scene, scene.work[i])) return *found;
-  }
   const std::optional<Anomaly> anomaly = FindAnomaly(scene, witness);
+  for (const ClientWork* work : SuspectsOf(scene, witness, anomaly)) {
+    for (const auto find : {FindTakenRefusal, FindWrongRequest, FindWrongDecision}) {
+      if (std::optional<sim::Diagnosis> found = find(scene, *work)) return *found;
+    }
+  }
   const auto is_plain = [&](size_t i) { return !scene.work[i].is_transaction; };
   const bool is_alone = witness.size() == 1 && !is_plain(witness[0]);
   if (is_alone && (!anomaly || anomaly->kind == Anomaly::Kind::kOther)) {
     return {.step = "the execution of a transaction's steps, and the order of their results"};
   }
   if (!anomaly) return {};
-  for (const ClientWork* work : {anomaly->writer, anomaly->reader}) {
-    if (work == nullptr) continue;
-    if (std::optional<sim::Diagnosis> found = FindTakenRefusal(scene, *work)) return *found;
-  }
   const std::string text = Quoted(anomaly->write.text);
   if (anomaly->kind == Anomaly::Kind::kNotReplaced) {
     return {.seen = {"The read has found an older text in front of the Put of " + text + "."},

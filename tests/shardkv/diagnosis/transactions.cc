@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -16,6 +17,7 @@
 #include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/diagnosis/late_votes.h"
 #include "tests/shardkv/diagnosis/message_reading.h"
+#include "tests/shardkv/diagnosis/outcomes.h"
 
 namespace tests {
 namespace {
@@ -32,6 +34,11 @@ class TransactionChain {
   }
 
   void Follow() {
+    if (const std::optional<sim::Diagnosis> wrong = FindWrongRequest(scene_, late_)) {
+      for (const std::string& sentence : wrong->seen) Say(sentence);
+      out_.step = wrong->step;
+      return;
+    }
     for (const Party group : owners_) {
       if (FindBlockedAdoption(scene_, group, out_)) return;
     }
@@ -68,9 +75,7 @@ class TransactionChain {
     if (FindUnpreparedGroup() || FindRefusedCall(talks) || FindDeniedKey(talks)) return;
     if (block_.step == ClerkBlock::Step::kNoAnswer) return BlameWait(talks);
     if (FindIgnoredAnswer(talks) || FindRefusedAttempts(talks)) return;
-    Blame(
-        "the coordinator's decision on the votes, and the entry that records it: attempts end, "
-        "but the transaction does not; or the making of a group's vote, and of the request for it");
+    BlameAttempts(talks);
     if (std::ranges::none_of(talks, &Talk::says_locked)) return;
     Say("Some attempts find a key that is still locked.");
     out_.step += "; or the end of each attempt: the coordinator must tell the groups its decision";
@@ -107,6 +112,7 @@ class TransactionChain {
       Blame(
           "the end of this transaction's earlier attempts, which each group must hear with the "
           "attempt's right name; or " +
+          (is_silent ? "the group's loop that asks for a missed decision; or " : std::string()) +
           check);
     } else if (!rival->is_open()) {
       Blame(check +
@@ -114,9 +120,9 @@ class TransactionChain {
             "after a decision");
     } else if (is_silent) {
       Blame(
-          "the question of a waiting group for the decision, and the coordinator's servers, which "
-          "the group must learn with the steps; or " +
-          check);
+          "the loop in which a waiting group asks for the decision: the start of its fiber, and "
+          "its list of waiting attempts; or the coordinator's servers, which the group must learn "
+          "with the steps");
     } else {
       Blame(
           "the freeing of keys: a group must hear the decision or ask for it, and then finish. It "
@@ -331,6 +337,34 @@ class TransactionChain {
     return Blame(
         "the clerk's retries, and the start of a new attempt in the coordinator: it must tell a "
         "new attempt from one that has ended");
+  }
+
+  // Attempts end, but the transaction does not.
+  bool BlameAttempts(const std::vector<Talk>& talks) {
+    const std::vector<Decision> told = ProtocolOf(scene_, late_).decisions;
+    if (const auto commit = std::ranges::find_if(told, &Decision::is_commit);
+        commit != told.end()) {
+      Say(commit->Describe());
+      return Blame(
+          "the coordinator's answer to the clerk after a commit, and the clerk's check of it; or "
+          "the decision that the coordinator sends");
+    }
+    for (const Talk& talk : talks) {
+      if (!talk.last().is_between_groups() || talk.answer == nullptr ||
+          !HasText(talk.last().call.args))
+        continue;
+      const std::string& vote = talk.answer->call.reply;
+      if (!HasValueLike(vote, "k") || HasValueLike(vote, "Yes") || HasValueLike(vote, "Ok") ||
+          HasValueLike(vote, "Refus") || talk.says_locked())
+        continue;
+      return Blame(absl::StrCat("the vote that ", NameOf(talk.last().to),
+                                " makes when it executes ", talk.method(),
+                                "; or the fields that the coordinator fills in for that request; "
+                                "or the coordinator's decision on the votes"));
+    }
+    return Blame(
+        "the coordinator's decision on the votes, the entry that records it, and the answer to the "
+        "clerk; or the making of a group's vote, and of the request for it");
   }
 
   // The coordinator's handler has not returned.
