@@ -80,7 +80,7 @@ std::string SituationsText(const std::vector<tests::ListedSituation>& situations
     }
     if (all == 0) continue;
     absl::StrAppendFormat(&text, "Situations of %s: the runs reached %d of %d.%s\n%s", stage, met,
-                          all, missed.empty() ? "" : " These never happened:", missed);
+                          all, missed.empty() ? "" : " The judge has not noted these:", missed);
   }
   return text;
 }

@@ -53,8 +53,10 @@ void CheckQuiet(CoordCluster& cluster, int client) {
                       "But its clerk has made %d calls",
                       client, calls),
       [](const auto&) {
-        return sim::Diagnosis{
-            .step = "the loops of the clerk's own fibers: their pauses, and their ends"};
+        return sim::Diagnosis{.step =
+                                  "the loops of the clerk's own fibers: their pauses, and their "
+                                  "ends; or the handler that they call, if it answers without its "
+                                  "wait; or the Handle() that binds this method"};
       });
 }
 

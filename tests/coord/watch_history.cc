@@ -163,8 +163,9 @@ std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
     std::vector<Watch> new_watches = WatchesOf(call, index);
     for (const Event& event : call.events) {
       if (!EndWatches(event, call, changes, watches, new_watches)) {
-        return EventWithoutWatch(calls, index, event,
-                                 "it has no watch that such a change would end");
+        return EventWithoutWatch(
+            calls, index, event,
+            "it has no watch for this event, or no such change has happened since the watch began");
       }
     }
     for (size_t i = 0; i < call.answers.size(); ++i) {

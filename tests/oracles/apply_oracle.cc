@@ -31,7 +31,8 @@ using sim::NodeId;
 
 std::string Shown(const ApplyMsg& msg) {
   if (const std::optional<raft::Members> members = raft::MembersIn(msg.data)) {
-    return "the members " + raft::ToString(*members);
+    return "the members " + raft::ToString(*members) +
+           (msg.kind == ApplyMsg::Kind::kCommand ? " as a kCommand" : "");
   }
   if (msg.kind == ApplyMsg::Kind::kNoop) return "no command";
   if (!std::ranges::all_of(msg.data, absl::ascii_isprint)) {  // probably a later lab's command

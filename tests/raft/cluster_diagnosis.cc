@@ -45,14 +45,15 @@ Standing AsLastShown(Standing standing, const diagnosis::Journal& journal, sim::
   const diagnosis::Life& life = journal[node];
   const diagnosis::Act& act = journal.last_act();
   const bool is_replying = act.is_reply && act.node == node && act.at == now;
+  if (is_replying && life.unread == diagnosis::kNotYet && life.term > 0) standing.term = life.term;
   const bool has_stood = std::ranges::any_of(journal.rounds(), [&](const diagnosis::Round& round) {
     return round.candidate == node && round.term == standing.term &&
            round.rpc != diagnosis::Rpc::kPreVote && round.began >= life.booted;
   });
   if (has_stood && std::max(life.heard.term, life.office.term) < standing.term) {
     standing.role = "candidate";
+    standing.vote = node;
   }
-  if (is_replying && life.unread == diagnosis::kNotYet && life.term > 0) standing.term = life.term;
   return standing;
 }
 

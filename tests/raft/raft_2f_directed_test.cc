@@ -160,8 +160,8 @@ LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that takes itself for a learner must 
   director.SetRule({});
   AwaitElected(
       cluster,
-      absl::StrFormat("n%d and n2 are two of three voters, but n2 has not received the entry "
-                      "that makes it one. A server votes, even if it takes itself for a learner "
+      absl::StrFormat("n2's promotion must make n%d and n2 two of three voters, but n2 has not "
+                      "received that entry. A server votes, even if it takes itself for a learner "
                       "(section 4.1 of the dissertation)",
                       other));
   administrator.AwaitAgreement(2);
@@ -262,9 +262,10 @@ LAB_TEST(Raft2F, NewMajority, 7, "The new members commit their own entry") {
   SleepMillis(2000);
   cluster.CheckNothingAppliedFrom(
       reply->index,
-      absl::StrFormat("n3 is a voter now, and only n%d and n%d have the entry: two of "
-                      "four voters",
-                      leader, receives),
+      absl::StrFormat(
+          "the promotion must make n3 a voter, and only n%d and n%d have its entry: two of "
+          "four voters",
+          leader, receives),
       raft_rules::kVotersCommit);
   director.SetRule({});
   administrator.Await(kPromote, 3);

@@ -198,6 +198,7 @@ std::string ShardScene::DescribeAdoption(Party group) const {
 std::string ShardScene::DescribeLog(Party party, sim::Nanos since, sim::Nanos until) const {
   constexpr size_t kMostKinds = 8;
   std::vector<std::pair<std::string, size_t>> kinds;  // in the order of their first entries
+  size_t others = 0;
   for (const ShardJournal::Entry* entry : journal.EntriesOf(party, since, until)) {
     const std::string kind = KindOfMessage(entry->step.data);
     const auto known = std::ranges::find(kinds, kind, &std::pair<std::string, size_t>::first);
@@ -205,8 +206,11 @@ std::string ShardScene::DescribeLog(Party party, sim::Nanos since, sim::Nanos un
       ++known->second;
     } else if (kinds.size() < kMostKinds) {
       kinds.emplace_back(kind, 1);
+    } else {
+      ++others;
     }
   }
+  if (others > 0) kinds.emplace_back("others", others);
   const std::string when =
       until == sim::kNever ? "Since " + shown::Time(std::max<sim::Nanos>(since, 0))
                            : absl::StrCat("From ", shown::Time(since), " to ", shown::Time(until));

@@ -62,7 +62,8 @@ std::string StepOfSplit(const Protocol& protocol, const Decision& commit, const 
       "the execution of the entry with a decision, and its result: an earlier decision counts";
   const std::string answer = "the coordinator's answer to a group's question";
   if (!commit.is_answer && !abort.is_answer)
-    return "the decision that the coordinator sends; or " + entry;
+    return "the decision that the coordinator sends; or " + entry +
+           "; or the start of an attempt: a repeated request must not open it again";
   if (commit.is_answer) return answer + ": it must come from the log; or " + entry;
   if (abort.exchange->to != commit.exchange->from) {
     return "the servers that a waiting group asks: it must learn the coordinator's servers with "

@@ -100,7 +100,8 @@ class TransactionChain {
                           passed));
       Blame(
           "the rule that lets a refused transaction through: its age, and the keys that a group "
-          "keeps for it");
+          "keeps for it; or the end of an attempt in a group: an abort must not give up these "
+          "keys");
       return;
     }
     Say("The group still calls a key locked, and no transaction on these keys gets through.");
