@@ -65,8 +65,8 @@ sim::Diagnosis BlameLostData(const ShardJournal::Exchange& yes, const std::strin
   return {.seen = {absl::StrFormat("n%d said yes to %s at %s, without the text.", yes.call.to,
                                    RequestInWords(yes), shown::Time(yes.answered_at))},
           .step = "the handler of " + method +
-                  ": it must give all data of a shard that its group no longer serves; or an entry "
-                  "that deletes this data too early; or the execution of the write"};
+                  ": its group must stop serving the shard first, and then give all data; or an "
+                  "entry that deletes this data too early; or the execution of the write"};
 }
 
 }  // namespace
