@@ -93,12 +93,15 @@ if(CMAKE_CXX_COMPILER_LAUNCHER MATCHES "ccache$")
        CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime)
 endif()
 
-# Common headers, read once for all sources.
-add_library(raftlab_precompiled OBJECT ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)
-target_include_directories(raftlab_precompiled PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_options(raftlab_precompiled PRIVATE $<TARGET_PROPERTY:raftlab_flags,INTERFACE_COMPILE_OPTIONS>)
-target_compile_definitions(raftlab_precompiled PRIVATE ${raftlab_code_definitions})
-target_precompile_headers(raftlab_precompiled PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h)
+# raftlab_precompile(TARGET HEADERS...): common headers, read once for all sources that reuse them from the target.
+function(raftlab_precompile target)
+  add_library(${target} OBJECT ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)
+  target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:raftlab_flags,INTERFACE_COMPILE_OPTIONS>)
+  target_compile_definitions(${target} PRIVATE ${raftlab_code_definitions})
+  target_precompile_headers(${target} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h ${ARGN})
+endfunction()
+raftlab_precompile(raftlab_precompiled)
 
 # raftlab_link(TARGET targets...): the target and its users in this project get our flags. Other projects keep their own.
 # Inside of another project, the names of our targets begin with raftlab_prefix.
@@ -343,8 +346,9 @@ function(raftlab_unit_test name)
   add_executable(${name} ${ARG_SOURCES} ${ARG_ALONE})
   set_source_files_properties(${ARG_ALONE} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   target_compile_options(${name} PRIVATE ${raftlab_quick_to_compile})
-  target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
-  target_link_libraries(${name} PRIVATE raftlab_flags ${ARG_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
+  target_precompile_headers(${name} REUSE_FROM selftest_precompiled)
+  # The harness has a main(), too, and the first one counts.
+  target_link_libraries(${name} PRIVATE raftlab_flags GTest::gtest_main ${ARG_DEPS} GTest::gmock GTest::gtest)
   list(JOIN ARG_LONG : long)
   raftlab_check(${name} COMMAND ${name} --gtest_filter=*-${long})
   if(long)

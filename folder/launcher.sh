@@ -16,7 +16,6 @@ tools=$(sed -n 's,^set(compiler "\(.*\)/[^/]*")$,\1,p' "$programs/package.cmake"
 
 python() { PYTHONPATH=$share PYTHONUTF8=1 RAFTLAB_FOLDER=$folder python3 -BPm folder "$@"; }
 is_in_help() { grep -qF -e "  ./lab $command " "$1" || grep -qxF -e "  ./lab $command" "$1"; }
-asks_for_help() { [[ " $* " == *" --help "* || " $* " == *" -h "* ]]; }
 
 # find_folder: prints the student's folder, also from a subfolder.
 find_folder() {
@@ -49,6 +48,11 @@ case $command in
   next | upgrade) asks_for_help "$@" || need_folder "$@"; python "$@"; exit ;;
 esac
 
+if asks_for_help "$@" && is_in_help "$share/runner/help.txt"; then
+  help_of "$@" | sed 's,\./lab,raftlab,g'
+  exit 0
+fi
+
 if [[ $command == practice && " $*" != *" --out"* ]]; then
   (($# > 1)) || [[ -z $folder ]] || set -- "$1" "$(sed -n 's/^ *"stage": "\(.*\)".*/\1/p' "$folder/raftlab.json")"
   [[ -d $staff && ! -d $share/handout/practice ]] || exec bash "$share/runner/practice.sh" "$share/handout/practice" "${@:2}"
@@ -68,7 +72,7 @@ fi
 program=$programs/$(program_of "$@")
 if [[ -z $folder ]]; then
   [[ $program != */runner/raftlab || $command == submit ]] || parse "$program" "$@"
-  [[ $command == linearize ]] || asks_for_help "$@" || need_folder "$@"
+  [[ $command == linearize ]] || need_folder "$@"
   [[ $program == */runner/raftlab ]] || shift
   exec "$program" "$@"
 fi
@@ -102,10 +106,10 @@ case $command in
     RAFTLAB_PARSE_ONLY=1 "$program" "$@" "$stage" &>/dev/null
     (($? != 100)) || set -- "$@" "$stage" ;;
   wordcount)
-    asks_for_help "$@" || labs | grep -qx mapreduce ||
+    labs | grep -qx mapreduce ||
       { say "this folder has no MapReduce: raftlab wordcount comes with stage MA."; exit 2; } ;;
   serve)
-    if [[ " $*" != *" --lab"* ]] && ! asks_for_help "$@"; then
+    if [[ " $*" != *" --lab"* ]]; then
       [[ -f $share/serve/labs/$current_lab.cc ]] || { say "stage $stage has no service: raftlab serve runs labs 2 to 5."; exit 2; }
       set -- "$@" --lab "${stage%?}"
     fi

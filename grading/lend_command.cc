@@ -66,7 +66,7 @@ int LendJudge(const LendOptions& options, const Site& site) {
 
 Action AddLendJudge(CLI::App* app) {
   const auto options = std::make_shared<LendOptions>();
-  CLI::App* command = app->add_subcommand("lend-judge", "for ./lab interview and ./lab repair");
+  CLI::App* command = app->add_subcommand("lend-judge");
   command->group("");
   command->add_option("SUBMISSION", options->submission)->required();
   command->add_option("STAGE", options->stage)->required();

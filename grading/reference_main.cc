@@ -39,7 +39,7 @@ Try next:
   ./lab replay Raft2B.Backup --seed 1 --html run.html   draw one run, for your browser
   ./lab mutants E02 --quick                             see how the tests find a known bug
   ./lab site --out site/                                the manual and the labs as a website
-  ./lab grade --reference --all-rows                    a row for each test
+  ./lab grade --reference --all-rows                    all labs, with a row for each test
 )";
 
 // Returns the score sheet with one row for each stage.
@@ -100,13 +100,12 @@ int GradeReference(Options options, const Site& site) {
 
 Action AddGrade(CLI::App* app) {
   const auto options = std::make_shared<Options>();
-  CLI::App* grade = app->add_subcommand("grade", "run every stage and print a score sheet");
-  grade->add_flag("--reference")->description("grade this tree");
-  grade->add_option("--stages", options->stages, "only these, as in 2A,2B");
-  grade->add_option("--out", options->out, "a folder for the score sheet and the results");
-  grade->add_flag("--all-rows", options->all_rows,
-                  "in a terminal, too: a row for each test, and not only for each stage");
-  AddCampaignOptions(grade, kDefaultSeeds, &options->campaign);
+  CLI::App* grade = app->add_subcommand("grade");
+  grade->add_flag("--reference");
+  grade->add_option("--stages", options->stages);
+  grade->add_option("--out", options->out);
+  grade->add_flag("--all-rows", options->all_rows);
+  AddCampaignOptions(grade, &options->campaign);
   grade->allow_extras();
   return [options, grade](const Site& site) {
     if (grade->remaining().empty()) return GradeReference(*options, site);

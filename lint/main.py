@@ -28,11 +28,9 @@ class Outcome:
 
 
 def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="./lab lint", description=__doc__)
-    parser.add_argument("paths", nargs="*", type=Path, metavar="PATH",
-                        help="only these files or folders; a file is checked even if it is exempt")
-    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)),
-                        help="linters at once (default: one for each core)")
+    parser = argparse.ArgumentParser(prog="./lab lint")
+    parser.add_argument("paths", nargs="*", type=Path, metavar="PATH")
+    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)))
     arguments = parser.parse_args()
     if arguments.jobs < 1:
         parser.error("--jobs needs a number from 1 on")

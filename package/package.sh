@@ -3,20 +3,11 @@
 #
 # `./lab package` builds the programs and becomes this script. LAB_PACKAGES has the launcher's list of system packages.
 set -uo pipefail
-usage='usage: ./lab package [--prefix FOLDER] [--without-staff]
-
-Makes the Debian packages raftlab and raftlab-staff in build/packages/. They fit the system that has built them.
-
-  --prefix FOLDER   make no packages, but install into this folder, such as ~/.local
-  --without-staff   only the part for students, which has no solution
-
-The first time, the exercises for practice take some minutes. LAB_NO_PRACTICE=1 leaves them out.'
 fail() { echo "lab: $2" >&2; exit "$1"; }
 
 prefix='' components=(raftlab student staff) parsed=''
 while (($#)); do
   case $1 in
-    -h | --help) echo "$usage"; exit 0 ;;
     --prefix | --prefix=*)
       if [[ $1 == *=* ]]; then prefix=${1#*=}; else prefix=${2-} && shift; fi
       [[ -n $prefix && $prefix != -* ]] || fail 2 "--prefix needs a folder, as in --prefix ~/.local."

@@ -18,14 +18,6 @@ from practice.programs import build_of
 from practice.repair import repair
 from practice.students import Grades, Misuse
 
-_PRACTICE = """Opens recorded runs of known bugs in your browser. The student clicks the first event that breaks a rule, and chooses
-the rule. Handouts and updates bring the same pages to the students."""
-_REPAIR = """Gives each student our solution of a stage with one known bug, drawn from the course key. The usual grading checks the
-repair. Students who compare their copies can find the bugs, so this fits a supervised hour. The copies reveal the solution: hand
-them out after the stage's deadline, and before ./lab release --solution."""
-_INTERVIEW = """Writes a sheet for each student with moments from runs of the student's own code, and a sheet with the answers. The
-same command gives the same sheets. They judge nobody."""
-
 
 class Parser(argparse.ArgumentParser):
     def error(self, message: str) -> NoReturn:
@@ -41,19 +33,19 @@ def positive(text: str) -> int:
 def make_parser() -> Parser:
     parser = Parser(prog="./lab")
     commands = parser.add_subparsers(dest="command", required=True)
-    command = commands.add_parser("practice", description=_PRACTICE)
-    command.add_argument("stages", nargs="+", metavar="STAGE", help="as in 2B; with --out, also several stages, or all")
-    command.add_argument("--out", type=Path, help="write the pages STAGE.html into this folder, and open nothing")
-    repairing, interviewing = commands.add_parser("repair", description=_REPAIR), commands.add_parser("interview", description=_INTERVIEW)
-    for command, out in ((repairing, "repair"), (interviewing, "interview")):
-        command.add_argument("grades", type=Path, metavar="GRADES", help="the folder that `grade --out` wrote")
-        command.add_argument("--stage", required=True, help="as in 2B")
-        command.add_argument("--out", type=Path, help=f"the folder to write (default GRADES/{out}/STAGE)")
-        command.add_argument("--no-sandbox", action="store_true", help="go on where there is no sandbox: only for code that you trust")
-    repairing.add_argument("--key", type=Path, help="the file with the course key (default GRADES/course.key)")
-    repairing.add_argument("--bugs", type=positive, default=8, help="draw from at most so many bugs (default 8)")
-    repairing.add_argument("--hard", type=int, choices=[1, 2, 3], default=1, help="the line Hard of all these bugs (default 1)")
-    interviewing.add_argument("--jobs", type=positive, default=len(os.sched_getaffinity(0)), help="students at once (default: one for each core)")
+    command = commands.add_parser("practice")
+    command.add_argument("stages", nargs="+", metavar="STAGE")
+    command.add_argument("--out", type=Path)
+    repairing, interviewing = commands.add_parser("repair"), commands.add_parser("interview")
+    for command in (repairing, interviewing):
+        command.add_argument("grades", type=Path, metavar="GRADES")
+        command.add_argument("--stage", required=True)
+        command.add_argument("--out", type=Path)
+        command.add_argument("--no-sandbox", action="store_true")
+    repairing.add_argument("--key", type=Path)
+    repairing.add_argument("--bugs", type=positive, default=8)
+    repairing.add_argument("--hard", type=int, choices=[1, 2, 3], default=1)
+    interviewing.add_argument("--jobs", type=positive, default=len(os.sched_getaffinity(0)))
     return parser
 
 

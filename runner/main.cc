@@ -1,5 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
+#include "runner/subcommands.h"
 #include "runner/tool.h"
 
-int main(int argc, char** argv) { return grading::RunTool(argc, argv, {}); }
+int main(int argc, char** argv) {
+  return grading::RunTool(argc, argv, grading::StudentSubcommands());
+}

@@ -14,13 +14,6 @@ for page in "$folder"/*.html; do stages+=("$(basename "$page" .html)"); done
 
 refuse() { echo "lab: $*" >&2 && exit 2; }
 
-if [[ " $* " == *' --help '* || " $* " == *' -h '* ]]; then
-  echo "Usage: ./lab practice STAGE
-
-Opens recorded runs in your browser. Most are runs of a wrong solution. Click the first event that
-breaks a rule, and choose the rule. Then the page shows the answer. Nothing is graded or stored."
-  exit 0
-fi
 ((${#stages[@]} > 0)) || refuse "this copy of Raftlab has no exercises."
 (($# == 1)) || refuse "name one stage, as in \`./lab practice ${stages[-1]}\`. These have exercises: ${stages[*]}."
 page=$folder/${1^^}.html

@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The command line of ./lab: the subcommands that students have, and how staff's program adds more.
+// The command line of ./lab: how a program parses and executes its subcommands. The help texts are
+// in runner/options.txt and the staff's own file, because the launcher prints them without a build.
 
 #ifndef RAFTLAB_RUNNER_TOOL_H_
 #define RAFTLAB_RUNNER_TOOL_H_
@@ -28,12 +29,11 @@ using AddSubcommand = Action (*)(CLI::App* app);
 using ExtendSubcommand = Action (*)(CLI::App* command, const Action& action);
 
 // Parses the command line and executes its subcommand.
-int RunTool(int argc, char** argv, const std::vector<AddSubcommand>& more,
+int RunTool(int argc, char** argv, const std::vector<AddSubcommand>& subcommands,
             ExtendSubcommand extend = nullptr);
 
-// The options of every subcommand that runs tests. `default_seeds` is for the help text.
-void AddCampaignOptions(CLI::App* command, const std::string& default_seeds,
-                        CampaignOptions* options);
+// The options of every subcommand that runs tests.
+void AddCampaignOptions(CLI::App* command, CampaignOptions* options);
 
 }  // namespace grading
 

@@ -8,16 +8,6 @@
 set -uo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
-usage="./lab selftest [CHECK...]          tests every part of Raftlab once, in minutes
-./lab selftest --long [CHECK...]   also every known bug, variant, attack and preset, and a handout of each lab
-./lab soak [CHECK...]              thousands of seeds, large classes, every handout, other systems: many hours
-
-  CHECK      only these checks
-  --list     print the names of the checks, and run none
-  --jobs N   checks at once
-
-After an interruption or a failure, the same command runs only the slow checks that have not passed."
-
 refuse() { echo "lab: $*" >&2; exit 2; }
 
 kind=everyday jobs='' list='' names=()
@@ -28,7 +18,6 @@ while (($# > 0)); do
     --long) [[ $kind != soak ]] || refuse "--long belongs to ./lab selftest."; kind=long ;;
     --list) list=1 ;;
     --jobs) jobs=${2-} && shift; [[ $jobs =~ ^[1-9][0-9]*$ ]] || refuse "--jobs needs a number from 1 on." ;;
-    -h | --help) echo "$usage" && exit ;;
     -*) refuse "there is no option $1; \`./lab selftest --help\` shows all." ;;
     *) names+=("$1") ;;
   esac

@@ -35,25 +35,17 @@ include(old_layout.cmake)
 raftlab_program(node_host ${PROJECT_SOURCE_DIR}/sim/isolation/node_host.cc sim_node labrpc labgob sim)
 raftlab_loads_servers(node_host)
 
-# raftlab_included_by(RESULT LAB): the libraries whose headers the lab's tests include. Students wait for no others.
-function(raftlab_included_by result lab)
-  file(GLOB files ${lab}/*.h ${lab}/*.cc ${lab}/diagnosis/* ${lab}/situations/*)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
-  set(libraries)
-  foreach(file ${files})
-    file(STRINGS ${file} lines REGEX "^#include \"(tests|linearizability)/")
-    list(APPEND libraries ${lines})
-  endforeach()
-  list(TRANSFORM libraries REPLACE "^#include \"linearizability/.*" linearizability)
-  list(TRANSFORM libraries REPLACE "^#include \"tests/(harness|cluster|oracles)/.*" "test_\\1")
-  list(TRANSFORM libraries REPLACE "^#include \"tests/([^/]*)/.*" "\\1_test_support")
-  list(REMOVE_DUPLICATES libraries)
-  list(REMOVE_ITEM libraries ${lab}_test_support)
-  if(NOT TARGET test_oracles)  # lab S includes them only if the tree has them
-    list(REMOVE_ITEM libraries test_oracles)
-  endif()
-  set(${result} ${libraries} PARENT_SCOPE)
-endfunction()
+# Each lab links only the libraries whose headers its tests include. After an edit of a test, the build looks at the
+# includes again. CMake runs again only if a lab needs other libraries.
+set(included ${CMAKE_CURRENT_BINARY_DIR}/included.cmake)
+set(find_included ${CMAKE_COMMAND} -DTESTS=${CMAKE_CURRENT_SOURCE_DIR} -DRESULT=${included}
+    -P ${PROJECT_SOURCE_DIR}/cmake/find_included.cmake)
+execute_process(COMMAND ${find_included} COMMAND_ERROR_IS_FATAL ANY)
+include(${included})
+file(TOUCH ${included}.configured)  # there may be new files
+add_custom_command(OUTPUT ${included} COMMAND ${find_included} DEPENDS ${included}.configured DEPFILE ${included}.d
+                   COMMENT "Re-checking the includes of tests/" VERBATIM)
+add_custom_target(included_by_tests ALL DEPENDS ${included})
 
 # raftlab_set_apart(TEST...): compiles two kinds of test files alone. A hidden test must stay out of the students'
 # package. A test that a student has added to a handout earns no points.
@@ -77,7 +69,10 @@ endfunction()
 # raftlab_test_program(LAB): the graded tests of one lab. Its other sources are a library, LAB_test_support, which the
 # tests of later labs may use as well.
 function(raftlab_test_program lab)
-  raftlab_included_by(libraries ${lab})
+  set(libraries ${${lab}_includes})
+  if(NOT TARGET test_oracles)  # lab S includes them only if the tree has them
+    list(REMOVE_ITEM libraries test_oracles)
+  endif()
   file(GLOB support CONFIGURE_DEPENDS ${lab}/*.cc ${lab}/diagnosis/*.cc ${lab}/situations/*.cc)
   list(FILTER support EXCLUDE REGEX "_test[.]cc$")
   if(support)

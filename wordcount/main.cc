@@ -42,16 +42,11 @@ struct Options {
 
 void DescribeOptions(CLI::App* app, Options* options) {
   constexpr int kHour = 3600;
-  app->add_option("FILES", options->files, "text files; /dev/stdin reads a pipe")->required();
-  app->add_option("--workers", options->workers, "worker processes (default 3)")
-      ->check(CLI::Range(1, 64));
-  app->add_option("--reduces", options->reduces, "reduce tasks (default 10)")
-      ->check(CLI::Range(1, 1000));
-  app->add_option("--timeout", options->timeout, "the job's timeout in seconds (default 10)")
-      ->check(CLI::Range(1, kHour));
-  app->add_option("--slow", options->slow,
-                  "each call of Map takes so many seconds more, and prints its process for kill")
-      ->check(CLI::Range(0, kHour));
+  app->add_option("FILES", options->files)->required();
+  app->add_option("--workers", options->workers)->check(CLI::Range(1, 64));
+  app->add_option("--reduces", options->reduces)->check(CLI::Range(1, 1000));
+  app->add_option("--timeout", options->timeout)->check(CLI::Range(1, kHour));
+  app->add_option("--slow", options->slow)->check(CLI::Range(0, kHour));
 }
 
 ExitCode Complain(const absl::Status& status, ExitCode code) {
@@ -111,10 +106,7 @@ ExitCode Count(const Options& options) {
 }  // namespace wordcount
 
 int main(int argc, char** argv) {
-  CLI::App app(
-      "Counts the words of files with your MapReduce of lab M, as real processes. White space "
-      "separates words. The result has the form of sort | uniq -c.",
-      "./lab wordcount");
+  CLI::App app("./lab wordcount --help explains the options.", "./lab wordcount");
   wordcount::Options options;
   wordcount::DescribeOptions(&app, &options);
   try {

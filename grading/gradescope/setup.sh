@@ -30,7 +30,7 @@ fi
 
 IFS=, read -ra graded <<<"$stages"
 lab=$source/raftlab/lab
-if ! { bash "$lab" grade --help >/dev/null && bash "$lab" build "${graded[@]}" --isolated; }; then
+if ! bash "$lab" build "${graded[@]}" --isolated --staff; then
   echo "setup.sh: Raftlab could not be built; the words above say why." >&2
   [[ -f $source/bin/micromamba ]] || echo "setup.sh: this archive has no micromamba, which Ubuntu 22.04 needs." \
     "Install micromamba on your own machine, and type ./lab gradescope again." >&2

@@ -44,7 +44,7 @@ class Tables:
         return f"<!-- {found[1]}: {found[3]} -->{new}<!-- end -->"
 
     def _table(self, found: re.Match[str]) -> str:
-        makers = {"commands": lambda: commands_text(ROOT, self._build.name), "labs": self._lab_rows, "pages": _page_rows,
+        makers = {"commands": lambda: commands_text(ROOT), "labs": self._lab_rows, "pages": _page_rows,
                   "stages": self._stage_rows, "rules": self._rule_names, "bugs": _number_of_bugs}
         if found[2] not in makers:
             raise Problem(f"no table is called {found[2]}; there are {', '.join(makers)}.")

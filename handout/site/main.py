@@ -26,14 +26,13 @@ FAILED, USAGE, FAULT, PARSED, INTERRUPTED = 1, 2, 3, 100, 130  # the exit codes 
 
 
 def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="./lab site", description=__doc__, allow_abbrev=False)
-    parser.add_argument("--out", type=Path, default=Path("site"), metavar="DIR",
-                        help="a new folder, an empty one, or an earlier site (default site)")
+    parser = argparse.ArgumentParser(prog="./lab site", allow_abbrev=False)
+    parser.add_argument("--out", type=Path, default=Path("site"), metavar="DIR")
     readers = parser.add_mutually_exclusive_group()
-    readers.add_argument("--course", type=Path, metavar="DIR", help="for the students of this course")
-    readers.add_argument("--stage", type=str.upper, help="for students with the handout of this stage")
-    parser.add_argument("--skeleton", choices=["guided", "bare"], help="with --stage: their skeleton (default guided)")
-    parser.add_argument("--no-runs", action="store_true", help="leave out live pictures and exercises, which need a build")
+    readers.add_argument("--course", type=Path, metavar="DIR")
+    readers.add_argument("--stage", type=str.upper)
+    parser.add_argument("--skeleton", choices=["guided", "bare"])
+    parser.add_argument("--no-runs", action="store_true")
     options = parser.parse_args()
     if options.skeleton and not options.stage:
         parser.error("--skeleton needs --stage; a course names its skeleton in course.toml")

@@ -27,9 +27,6 @@ absl::StatusOr<Linearization> Linearize(const std::string& file, std::string_vie
                                         const linearizability::Limits& limits,
                                         const JepsenOptions& jepsen = {});
 
-// Describes the formats, with examples.
-std::string_view HistoryFormats();
-
 }  // namespace grading
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_LINEARIZE_H_

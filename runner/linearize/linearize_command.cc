@@ -67,24 +67,17 @@ absl::StatusOr<Linearization> LinearizeAsTold(const LinearizeOptions& options) {
 }
 
 void AddOptions(CLI::App* linearize, LinearizeOptions* options) {
-  linearize->add_option("FILE", options->file, "the history")->required();
-  linearize->add_option(
-      "--model", options->model,
-      "the object: kv, versioned-kv, register, counter, queue, lock (default: the file names it)");
-  linearize->add_option("--format", options->format,
-                        "json, plain, edn, jepsen-log or porcupine-log (default: detected)");
-  linearize->add_option("--initial", options->jepsen.initial,
-                        "the first value of a register in Jepsen's files (default nil)");
-  linearize->add_flag("--ignore-nil-reads", options->jepsen.ignores_nil_reads,
-                      "in Jepsen's files, let a read of nil pass at any time, as Knossos does");
-  linearize->add_option("--html", options->html, "draw the history in this file");
-  linearize->add_option("--max-steps", options->max_steps,
-                        "search steps where no faster way is known (default 50000000)");
-  linearize->footer(std::string(HistoryFormats()));
+  linearize->add_option("FILE", options->file)->required();
+  linearize->add_option("--model", options->model);
+  linearize->add_option("--format", options->format);
+  linearize->add_option("--initial", options->jepsen.initial);
+  linearize->add_flag("--ignore-nil-reads", options->jepsen.ignores_nil_reads);
+  linearize->add_option("--html", options->html);
+  linearize->add_option("--max-steps", options->max_steps);
 }
 
 int Main(int argc, char** argv) {
-  CLI::App app("Is a history of a concurrent object linearizable?", "linearize");
+  CLI::App app("./lab linearize --help explains the options.", "linearize");
   LinearizeOptions options;
   AddOptions(&app, &options);
   try {

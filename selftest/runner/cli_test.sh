@@ -4,7 +4,7 @@
 # Tests the command line from outside: commands, error messages and exit codes. fake_tests replaces the test programs,
 # and testdata/ has their lab. Arguments: the tool, the program of grade --reference, fake_tests, testdata.
 set -uo pipefail
-tool=$1 reference=$2 fake=$3 testdata=$4
+tool=$1 reference=$2 fake=$3 testdata=$4 lab=$(dirname "$0")/../../lab
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/build/tests" "$work/root"/{raft,tests/raft,handout} "$work/state"
@@ -45,7 +45,7 @@ expect 0 'Raft2A.InitialElection: 1,001 RPCs (ours: 100)' test 2A
 expect 0 '2A: 100.0 of 100.0' test 2A
 expect 0 'Raft2B.Backup' list 2B
 expect 0 '--strategy' test --help
-expect 0 'docs/points.md' grade --help
+tool=$lab expect 0 'docs/points.md' grade --help
 
 # Failures.
 with FAKE_RULES='Raft2B.Backup:4:safety;Raft2B.Backup:7:liveness;Raft2B.Count:2:skip'
@@ -174,7 +174,7 @@ expect 0 "[--update][--no-verify][2B][$PWD/update-2B.tar.gz]" release --update 2
 expect 0 "[--update][--previous][$work/output][2B][" release --update 2B --previous "$work/output"
 expect 0 "[--skeleton][bare][2A][$PWD/handout-2A.tar.gz]" release 2A --skeleton bare
 expect 0 "[--solution][2B][$PWD/solution-2B.tar.gz]" release --solution 2B
-expect 0 'refused while a tracked file differs' release --help
+tool=$lab expect 0 'refused while a tracked file differs' release --help
 expect 2 'name a stage' release
 expect 2 'no stage is called 9Z.' release 9Z --out "$work/handout.tar.gz"
 expect 2 'no stage is called 2a; the nearest is 2A.' release 2a

@@ -7,7 +7,7 @@
 # hostile text stays text, links to bars work, clicks show details, and the console stays empty. Exit code 77 (a skipped
 # test for ctest) means that there is no Chromium, and that everything else has passed.
 set -uo pipefail
-linearize=$1
+linearize=$1 lab=$(dirname "$0")/../../lab
 # shellcheck source=selftest/browser.sh
 . "$(dirname "$0")/../browser.sh"
 
@@ -40,7 +40,7 @@ linearize 2 'cannot be read: Is a directory' "$work"
 linearize 2 '--max-steps none: the number of search steps is a whole number' "$work/legal" --max-steps none
 linearize 2 'cannot write --html' "$work/legal" --html "$work/no/folder.html"
 linearize 2 'FILE' # is required
-linearize 0 'band 240 310 partition' --help
+linearize=$lab linearize 0 'band 240 310 partition' linearize --help
 {
   echo 'model queue'
   for i in {0..9}; do echo "$i 0 100 enqueue $i"; done
@@ -48,7 +48,7 @@ linearize 0 'band 240 310 partition' --help
 } >"$work/hard"
 linearize 1 'must not be taken for legal: the budget of 1000 steps ran out' "$work/hard" --max-steps 1000
 # The examples in the help are valid.
-linearize 0 '' --help
+linearize=$lab linearize 0 '' linearize --help
 sed -n 's/^  \([{1-9mb]\)/\1/p' "$work/said" >"$work/examples"
 grep '^{' "$work/examples" >"$work/example.json"
 grep '^model\|^[1-9]\|^band' "$work/examples" >"$work/example.txt"

@@ -7,7 +7,7 @@ raftlab_check(serve_some_faults LONG COMMAND ${faults_test} 60)
 raftlab_check(serve_faults SOAK COMMAND ${faults_test} 1800)
 
 # Clients.
-raftlab_unit_test(redis_test SOURCES request_reader_test.cc stored_value_test.cc DEPS serve_clerks)
+raftlab_unit_test(redis_test SOURCES request_reader_test.cc stored_value_test.cc DEPS serve)
 set(python python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(serve $<TARGET_FILE:raftlab_serve>)

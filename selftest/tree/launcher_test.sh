@@ -19,7 +19,8 @@ failures=0
 
 # ---- The simulated system. ----
 
-mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab environment.yml cmake/conda.sh raft/lab.json kvraft/lab.json "$root/")
+mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab environment.yml cmake/conda.sh raft/lab.json kvraft/lab.json \
+  runner/options.txt grading/staff_options.txt {serve,wordcount}/CMakeLists.txt "$root/")
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch uname; do
   ln -s "$(command -v "$program")" "$bin/"
 done
@@ -163,16 +164,30 @@ builds 'raftlab raft_tests' replay --seed 3 Raft2B.Backup
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' build --isolated 3
 builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
 builds 'raftlab_reference kvraft_tests raft_tests' grade --reference
+builds 'raftlab_reference raft_tests' grade --reference --stages 2A,2B,2C,2D
+builds 'raftlab_reference kvraft_tests raft_tests' grade --reference --stages=2X,3A
+builds 'raftlab_staff raft_tests raft_judge raft_server node_host' build 2A --isolated --staff
 builds 'raftlab_staff raft_tests raft_judge raft_server node_host' replay Raft2B.Backup --submission ada
 
-# Help and mistakes need no test program.
-builds raftlab test --help
-expect 0 0 '--seeds'
+# A mistake needs no test program.
 builds raftlab test --sedes 3
 lab test --sedes 3
 expect 2 $? 'the nearest is --seeds'
 lab --version
 expect 0 $? "Raftlab $(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$2/CMakeCache.txt")"
+
+# ---- Help needs no package and no build. ----
+
+system "" "$all"
+for command in $(sed -sn 's/^  \.\/lab \([a-z]\+\).*/\1/p' "$1"/{runner/help.txt,grading/staff_help.txt} | sort -u); do
+  lab "$command" --help
+  expect 0 $? "Usage: ./lab $command"
+done
+builds '' test 2A -h
+expect 0 0 '--seeds' '--course'
+lab tset --help
+expect 2 $? 'there is no command tset'
+[[ ! -e $work/apt && ! -e $root/build ]] || fail "--help has installed or built something"
 
 # ---- The debugger gets the debug build, unless the user has chosen a preset. ----
 

@@ -31,35 +31,19 @@ std::string LabNumbers() {
 }
 
 void DescribeOptions(CLI::App* app, Options* options) {
-  app->add_option("--lab", options->lab,
-                  absl::StrCat("the lab of the service: ", LabNumbers(), " (default 3)"));
-  app->add_option("--servers", options->servers, "how many (default 3); in lab 4: in each group")
-      ->check(CLI::Range(1, 9));
-  app->add_option("--max-raft-state", options->max_raft_state,
-                  absl::StrCat("the service's limit for Raft's state, in bytes (default ",
-                               options->max_raft_state, ")"))
-      ->check(CLI::NonNegativeNumber);
-  app->add_option("--port", options->port,
-                  "the port of n0 for clients (default 7000); n1 has the next one")
-      ->check(CLI::Range(1, 64'000));
-  app->add_option(
-         "--hosts", options->hosts,
-         "spread the servers over these machines, as in ada,bob,eve; type the same command "
-         "on each of them, with another --self")
-      ->delimiter(',');
-  app->add_option("--self", options->self,
-                  "with --hosts: which of them this machine is, from 0 on");
-  app->add_option("--listen", options->listen,
-                  "with --hosts: listen at this address, and not at that of the own name");
-  app->add_flag("--moved", options->moved, "the disks of the cluster have moved to other hosts");
-  app->add_flag(
-      "--page", options->page,
-      "show the servers in a browser, with buttons that cut links, and pause and kill servers");
-  app->add_option("--restart", options->restart, "bring a server back that has ended, as in 1");
-  app->add_option("--without", options->without, "leave servers down whose disks are lost, as in 1")
-      ->delimiter(',');
-  app->add_flag("--fresh", options->fresh, "forget what an earlier cluster has saved");
-  app->add_option("--data", options->data, "the folder for the servers' disks");
+  app->add_option("--lab", options->lab);
+  app->add_option("--servers", options->servers)->check(CLI::Range(1, 9));
+  app->add_option("--max-raft-state", options->max_raft_state)->check(CLI::NonNegativeNumber);
+  app->add_option("--port", options->port)->check(CLI::Range(1, 64'000));
+  app->add_option("--hosts", options->hosts)->delimiter(',');
+  app->add_option("--self", options->self);
+  app->add_option("--listen", options->listen);
+  app->add_flag("--moved", options->moved);
+  app->add_flag("--page", options->page);
+  app->add_option("--restart", options->restart);
+  app->add_option("--without", options->without)->delimiter(',');
+  app->add_flag("--fresh", options->fresh);
+  app->add_option("--data", options->data);
 }
 
 // Returns a sentence if the options contradict each other.
@@ -133,7 +117,7 @@ int Main(int argc, char** argv) {
       named != nullptr ? named
                        : std::filesystem::canonical("/proc/self/exe").parent_path().parent_path();
   Options options = {.data = build / "serve/disks", .build = build};
-  CLI::App app("Runs your service as real processes, and real clients talk to it.", "./lab serve");
+  CLI::App app("./lab serve --help explains the options.", "./lab serve");
   DescribeOptions(&app, &options);
   CLI11_PARSE(app, argc, argv);
   if (const std::string wrong = FindWrongUse(options); !wrong.empty()) {

@@ -256,7 +256,7 @@ void AddCoordCommands(Server* server, Commands* commands) {
                  }});
 }
 
-[[maybe_unused]] const auto added = Labs().emplace(5, [](int servers, int64_t max_raft_state) {
+[[maybe_unused]] const auto has_coord = Labs().emplace(5, [](int servers, int64_t max_raft_state) {
   Lab lab = {.folder = "coord",
              .server_configs = std::vector<std::string>(
                  static_cast<size_t>(servers),

@@ -16,7 +16,7 @@ std::string ClerkConfig(const Server& server) {
   return labgob::Encode(config);
 }
 
-[[maybe_unused]] const auto added = Labs().emplace(3, [](int servers, int64_t max_raft_state) {
+[[maybe_unused]] const auto has_kvraft = Labs().emplace(3, [](int servers, int64_t max_raft_state) {
   Lab lab = {.folder = "kvraft",
              .server_configs = std::vector<std::string>(
                  static_cast<size_t>(servers),

@@ -62,15 +62,16 @@ void SayApplied(const std::string& bytes) {
                    shown.size() < applied->data.size() ? "..." : ""));
 }
 
-[[maybe_unused]] const auto added = Labs().emplace(2, [](int servers, int64_t /*max_raft_state*/) {
-  Lab lab = {.folder = "raft",
-             .server_configs = std::vector<std::string>(static_cast<size_t>(servers),
-                                                        labgob::Encode(raft::ServerConfig{})),
-             .example = "start hello"};
-  lab.add_commands = AddStart;
-  lab.on_event = SayApplied;
-  return lab;
-});
+[[maybe_unused]] const auto has_raft =
+    Labs().emplace(2, [](int servers, int64_t /*max_raft_state*/) {
+      Lab lab = {.folder = "raft",
+                 .server_configs = std::vector<std::string>(static_cast<size_t>(servers),
+                                                            labgob::Encode(raft::ServerConfig{})),
+                 .example = "start hello"};
+      lab.add_commands = AddStart;
+      lab.on_event = SayApplied;
+      return lab;
+    });
 
 }  // namespace
 }  // namespace serve

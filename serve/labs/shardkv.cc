@@ -111,26 +111,27 @@ void AddShardCommands(int servers, Server* server, Commands* commands) {
   commands->Add({"MOVE shard group", "gives one shard to the group", control(ControlKind::kMove)});
 }
 
-[[maybe_unused]] const auto added = Labs().emplace(4, [](int servers, int64_t max_raft_state) {
-  Lab lab = {.folder = "shardkv", .example = "set x 1"};
-  const std::vector<int> controllers = Members(servers, 0);
-  for (int group = 0; group <= kGroups; ++group) {
-    const Gid gid = group == 0 ? shardkv::kNobody : kFirstGid + group - 1;
-    const ProgramConfig config = {.role = group == 0 ? Role::kController : Role::kGroup,
-                                  .controllers = controllers,
-                                  .peers = Members(servers, group),
-                                  .gid = gid,
-                                  .max_raft_state = max_raft_state};
-    const std::string name = group == 0 ? "controller" : absl::StrCat("group ", gid);
-    for (int i = 0; i < servers; ++i) {
-      lab.server_configs.push_back(labgob::Encode(config));
-      lab.server_groups.push_back(name);
-    }
-    if (group > 0) lab.begin.push_back({"JOIN", absl::StrCat(gid)});
-  }
-  lab.add_commands = std::bind_front(AddShardCommands, servers);
-  return lab;
-});
+[[maybe_unused]] const auto has_shardkv =
+    Labs().emplace(4, [](int servers, int64_t max_raft_state) {
+      Lab lab = {.folder = "shardkv", .example = "set x 1"};
+      const std::vector<int> controllers = Members(servers, 0);
+      for (int group = 0; group <= kGroups; ++group) {
+        const Gid gid = group == 0 ? shardkv::kNobody : kFirstGid + group - 1;
+        const ProgramConfig config = {.role = group == 0 ? Role::kController : Role::kGroup,
+                                      .controllers = controllers,
+                                      .peers = Members(servers, group),
+                                      .gid = gid,
+                                      .max_raft_state = max_raft_state};
+        const std::string name = group == 0 ? "controller" : absl::StrCat("group ", gid);
+        for (int i = 0; i < servers; ++i) {
+          lab.server_configs.push_back(labgob::Encode(config));
+          lab.server_groups.push_back(name);
+        }
+        if (group > 0) lab.begin.push_back({"JOIN", absl::StrCat(gid)});
+      }
+      lab.add_commands = std::bind_front(AddShardCommands, servers);
+      return lab;
+    });
 
 }  // namespace
 }  // namespace serve

@@ -44,7 +44,7 @@ void Connection::Open() {
 }
 
 bool Connection::Send(const PeerFrame& frame) {
-  if (is_closed_ || frame.bytes.size() > kMostMessageBytes || unsent_.size() > kMostUnsentBytes) {
+  if (is_closed_ || frame.bytes.size() > kMostMessageBytes || unsent_.size() > kMostUnsentToPeer) {
     return false;
   }
   AppendFrame(frame, &unsent_);

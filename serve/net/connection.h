@@ -19,7 +19,7 @@
 namespace serve {
 
 // While more bytes than this wait for a slow server, further messages to it are lost.
-inline constexpr size_t kMostUnsentBytes = 16 << 20;
+inline constexpr size_t kMostUnsentToPeer = 16 << 20;
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:

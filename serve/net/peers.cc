@@ -63,7 +63,7 @@ class Link : public std::enable_shared_from_this<Link> {
   void Send(Call call, Answer answer) {
     PeerFrame frame = {PeerFrame::Kind::kCall, call.id, std::move(call.method),
                        std::move(call.args)};
-    if (is_greeted_ ? !connection_->Send(frame) : held_bytes_ > kMostUnsentBytes) {
+    if (is_greeted_ ? !connection_->Send(frame) : held_bytes_ > kMostUnsentToPeer) {
       return Lose(io_, std::move(answer));
     }
     Await(call.id, std::move(answer));

@@ -1,0 +1,32 @@
+# cmake -DTESTS=FOLDER -DRESULT=FILE -P find_included.cmake
+#
+# For each lab, FILE sets LAB_includes to the libraries whose headers the tests in FOLDER/LAB include. FILE keeps its date
+# if nothing has changed. FILE.d lists the files that were read.
+cmake_minimum_required(VERSION 3.25)
+
+file(GLOB manifests RELATIVE ${TESTS}/.. ${TESTS}/../*/lab.json)
+list(TRANSFORM manifests REPLACE "/.*" "" OUTPUT_VARIABLE labs)
+set(text "")
+set(read)
+foreach(lab ${labs})
+  file(GLOB files ${TESTS}/${lab}/*.h ${TESTS}/${lab}/*.cc ${TESTS}/${lab}/diagnosis/* ${TESTS}/${lab}/situations/*)
+  list(APPEND read ${files})
+  set(libraries)
+  foreach(file ${files})
+    file(STRINGS ${file} lines REGEX "^#include \"(tests|linearizability)/")
+    list(APPEND libraries ${lines})
+  endforeach()
+  list(TRANSFORM libraries REPLACE "^#include \"linearizability/.*" linearizability)
+  list(TRANSFORM libraries REPLACE "^#include \"tests/(harness|cluster|oracles)/.*" "test_\\1")
+  list(TRANSFORM libraries REPLACE "^#include \"tests/([^/]*)/.*" "\\1_test_support")
+  list(REMOVE_DUPLICATES libraries)
+  list(REMOVE_ITEM libraries ${lab}_test_support)
+  list(SORT libraries)
+  string(APPEND text "set(${lab}_includes ${libraries})\n")
+endforeach()
+file(CONFIGURE OUTPUT ${RESULT} @ONLY CONTENT "@text@")
+
+set(rule ${RESULT}: ${read})
+list(TRANSFORM rule REPLACE "([ #])" "\\\\\\1")
+list(JOIN rule " " rule)
+file(WRITE ${RESULT}.d "${rule}\n")

@@ -1,0 +1,96 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/subcommands.h"
+
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+
+#include "runner/commands.h"
+#include "runner/results/terminal.h"
+
+namespace grading {
+namespace {
+
+Action AddTest(CLI::App* app) {
+  const auto options = std::make_shared<CampaignOptions>();
+  CLI::App* test = app->add_subcommand("test");
+  test->add_option("NAMES", options->names);
+  test->add_option("--seed", options->seed);
+  test->add_flag("--isolated", options->isolated);
+  test->add_flag("--coverage", options->coverage)->excludes("--isolated");
+  AddCampaignOptions(test, options.get());
+  return [options](const Site& site) {
+    TellWidth();
+    return TestCommand(*options, site);
+  };
+}
+
+Action AddReplay(CLI::App* app) {
+  const auto options = std::make_shared<ReplayOptions>();
+  CLI::App* replay = app->add_subcommand("replay");
+  replay->add_option("TEST", options->test)->required();
+  replay->add_option("--seed", options->seed);
+  replay->add_option("--strategy", options->strategy);
+  replay->add_option("--log", options->log);
+  replay->add_option("--node", options->node);
+  replay->add_option("--from", options->from);
+  replay->add_option("--until", options->until);
+  replay->add_option("--html", options->html);
+  replay->add_flag("--gdb", options->gdb);
+  replay->add_flag("--debugged", options->debugged);
+  replay->add_flag("--isolated", options->isolated);
+  replay->add_flag("--check-determinism", options->check_determinism);
+  replay->add_option("--without", options->without);
+  if (CanIsolateSubmissions()) {
+    replay->add_option("--submission", options->submission);
+  }
+  return [options](const Site& site) {
+    TellWidth();
+    return ReplayCommand(*options, site);
+  };
+}
+
+Action AddExplain(CLI::App* app) {
+  const auto options = std::make_shared<ReplayOptions>();
+  options->explain = true;
+  CLI::App* explain = app->add_subcommand("explain");
+  explain->add_option("TEST", options->test)->required();
+  explain->add_option("--seed", options->seed);
+  explain->add_option("--strategy", options->strategy);
+  explain->add_option("--html", options->html);
+  return [options](const Site& site) { return ReplayCommand(*options, site); };
+}
+
+Action AddList(CLI::App* app) {
+  const auto names = std::make_shared<std::vector<std::string>>();
+  app->add_subcommand("list")->add_option("NAMES", *names, "only these stages or tests");
+  return [names](const Site& site) { return ListCommand(*names, site); };
+}
+
+Action AddSubmit(CLI::App* app) {
+  const auto options = std::make_shared<SubmitOptions>();
+  CLI::App* submit = app->add_subcommand("submit");
+  submit->add_option("STAGE", options->stage)->required();
+  submit->add_option("--out", options->out);
+  return [options](const Site& site) { return SubmitCommand(*options, site); };
+}
+
+// ./lab does the work, before it executes any command.
+Action AddBuild(CLI::App* app) {
+  const auto names = std::make_shared<std::vector<std::string>>();
+  CLI::App* build = app->add_subcommand("build");
+  build->add_option("NAMES", *names, "only those for these labs, stages or tests");
+  build->add_flag("--isolated");
+  if (CanIsolateSubmissions()) build->add_flag("--staff");
+  return [names](const Site&) { return kPassed; };
+}
+
+}  // namespace
+
+std::vector<AddSubcommand> StudentSubcommands() {
+  return {AddTest, AddReplay, AddExplain, AddList, AddSubmit, AddBuild};
+}
+
+}  // namespace grading

@@ -1,0 +1,17 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#ifndef RAFTLAB_RUNNER_SUBCOMMANDS_H_
+#define RAFTLAB_RUNNER_SUBCOMMANDS_H_
+
+#include <vector>
+
+#include "runner/tool.h"
+
+namespace grading {
+
+// The subcommands that students have. runner/options.txt explains their options.
+std::vector<AddSubcommand> StudentSubcommands();
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SUBCOMMANDS_H_
