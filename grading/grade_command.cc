@@ -23,6 +23,7 @@
 #include "grading/reports/balance.h"
 #include "grading/reports/grade_view.h"
 #include "grading/term/term.h"
+#include "grading/term/way_of_counting.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/files.h"
@@ -170,6 +171,20 @@ int Merge(const Prepared& prepared) {
                    ". Grade them, and merge again. The reports have all the others.")));
 }
 
+// A merge takes the ways from its plan.
+absl::Status ChooseCounting(Prepared* prepared) {
+  GradeOptions& options = prepared->options;
+  const Catalog& catalog = prepared->plan.catalog;
+  if (!options.merge) {
+    auto strict = ChooseStrictStages(catalog, options.counting, prepared->store);
+    if (!strict.ok()) return strict.status();
+    options.strict_stages = *std::move(strict);
+  }
+  prepared->plan.strict_stages = {options.strict_stages.begin(), options.strict_stages.end()};
+  RememberCounting(catalog, options.strict_stages, &prepared->store.settings);
+  return absl::OkStatus();
+}
+
 absl::Status Prepare(const Site& site, Prepared* prepared) {
   GradeOptions& options = prepared->options;
   const bool has_plan = options.part > 0 || options.merge;
@@ -195,10 +210,12 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
         "the plan was made with other tests or another compiler, so the grades could differ: make "
         "it again, and use the same ones on all machines.");
   }
+  prepared->plan.strict_stages = {options.strict_stages.begin(), options.strict_stages.end()};
   if (options.part > 0) return absl::OkStatus();  // the plan has checked the folder
   auto store = ReadStore(options.out);
   if (!store.ok()) return store.status();
   prepared->store = *std::move(store);
+  if (absl::Status status = ChooseCounting(prepared); !status.ok()) return status;
   auto tables = ReadTables(prepared->catalog.stages, options.out, "");
   if (!tables.ok()) return tables.status();
   prepared->tables = *std::move(tables);

@@ -46,7 +46,8 @@ ScoreSheet SheetOf(const GradingPlan& plan, const std::vector<TestResult>& ran) 
     all.push_back({.test = test, .runs = {std::move(run)}});
     not_run.insert(test.name);
   }
-  ScoreSheet sheet = MakeScoreSheet(plan.catalog.stages, plan.catalog.tests, all);
+  ScoreSheet sheet =
+      MakeScoreSheet(plan.catalog.stages, plan.catalog.tests, all, plan.strict_stages);
   for (StageScore& stage : sheet.stages) {
     for (TestScore& test : stage.tests) {
       if (not_run.contains(test.test)) test.tally = {};
@@ -108,6 +109,7 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
   std::string runs = absl::StrCat(plan.compiler, "\n", CompilerOptions(), "\n",
                                   sdk.unseen.empty() ? "" : "reference\n", plan.strategy, "\n",
                                   absl::StrJoin(result->results.seeds, " "));
+  if (!plan.strict_stages.contains(stage.name)) absl::StrAppend(&runs, "\n", kByMistake);
   // The same files are graded anew when a doubt about them has come or gone.
   for (const Finding& finding : result->findings) {
     if (AsksForALook(finding)) absl::StrAppend(&runs, "\n", finding.text);
@@ -270,6 +272,7 @@ absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Si
   });
   campaign.seeds = open->begin()->second.results.seeds;
   campaign.strategy = plan.strategy;
+  campaign.strict_stages = plan.strict_stages;
   campaign.jobs = plan.jobs;
   const absl::Time start = absl::Now();
   Rounds rounds(std::move(campaign), plan.budget, site, on_run);

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,7 +29,8 @@ struct GradingPlan {
   std::vector<EditableFile> editable;
   bool reference_raft = false;  // services run on the reference's Raft, not on the student's own
   std::string strategy;
-  std::vector<uint64_t> seeds;  // used without a key
+  std::set<std::string> strict_stages;  // the others are counted by mistake
+  std::vector<uint64_t> seeds;          // used without a key
   int seed_count = 0;
   std::string key_file;  // seeds are derived from this key (crypto.h); empty: use `seeds`
   absl::Duration budget = absl::InfiniteDuration();  // real time for a submission's runs

@@ -27,6 +27,7 @@ Action AddGrade(CLI::App* app) {
   CLI::App* grade = app->add_subcommand("grade");
   grade->add_option("SUBMISSIONS", options->submissions);
   grade->add_option("--stages", options->stages);
+  grade->add_option("--counting", options->counting);
   grade->add_option("--raft", options->raft);
   grade->add_option("--out", options->out);
   grade->add_option("--key", options->key);

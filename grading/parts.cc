@@ -16,6 +16,7 @@ namespace {
 
 struct SavedPlan {
   std::string stages;
+  std::vector<std::string> strict_stages;
   std::string raft;
   std::string seeds;
   std::string strategy;
@@ -25,7 +26,8 @@ struct SavedPlan {
   std::string version;
 };
 BOOST_DESCRIBE_STRUCT(SavedPlan, (),
-                      (stages, raft, seeds, strategy, key, budget, no_sandbox, version))
+                      (stages, strict_stages, raft, seeds, strategy, key, budget, no_sandbox,
+                       version))
 
 std::string PartsFolder(const std::string& out) { return out + "/parts"; }
 std::string PathOf(const std::string& out, const std::string& name) {
@@ -56,6 +58,7 @@ absl::Status WriteParts(const GradeOptions& options, const std::string& version,
   if (!status.ok()) return status;
   status =
       WriteJson(SavedPlan{.stages = options.stages,
+                          .strict_stages = options.strict_stages,
                           .raft = options.raft,
                           .seeds = options.campaign.seeds,
                           .strategy = options.campaign.strategy,
@@ -78,6 +81,7 @@ absl::StatusOr<std::string> ReadPlan(GradeOptions* options) {
                                                    options->out, " --plan` makes one."));
   }
   options->stages = plan->stages;
+  options->strict_stages = plan->strict_stages;
   options->raft = plan->raft;
   options->campaign.seeds = plan->seeds;
   options->campaign.strategy = plan->strategy;

@@ -84,10 +84,12 @@ int GradeReference(Options options, const Site& site) {
   if (!files.ok()) return Complain(files.status());
 
   campaign->tests = selected->tests;
+  campaign->strict_stages = catalog->course.StrictStages();
   const bool is_short = !options.all_rows && isatty(STDOUT_FILENO) == 1;
   campaign->prints_table = !is_short;
   const Results results = RunCampaign(*campaign, site);
-  const ScoreSheet sheet = MakeScoreSheet(selected->stages, selected->tests, results.tests);
+  const ScoreSheet sheet =
+      MakeScoreSheet(selected->stages, selected->tests, results.tests, campaign->strict_stages);
   const bool whole = results.interrupted_by == 0 && results.fault.empty();
   const std::string text =
       whole ? ScoreSheetText(sheet) : "\nNo score sheet: not every test was run.\n";

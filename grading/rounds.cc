@@ -74,9 +74,9 @@ void Rounds::DropHopeless() {
   std::erase_if(campaign_.tests, [this](const Test& test) {
     const TestResult& result = results_[index_.at(test.name)];
     const auto runs = result.runs.size();
-    const bool hopeless =
-        result.failures() == static_cast<int>(runs) &&
-        (runs >= kSeedsWithoutPass || result.Count(Verdict::kHang) == static_cast<int>(runs));
+    const auto hangs = std::ranges::count(result.runs, Verdict::kHang, &grading::Run::LastVerdict);
+    const bool hopeless = result.losses() == static_cast<int>(runs) &&
+                          (runs >= kSeedsWithoutPass || hangs == std::ssize(result.runs));
     if (hopeless) dropped_.push_back(test.name);
     return hopeless;
   });

@@ -78,12 +78,17 @@ void BoundTexts(Results* results) {
   const size_t most = kMostReports / std::max<size_t>(1, results->tests.size());
   for (TestResult& result : results->tests) {
     const Run* const failure = result.FirstFailure();
+    const Run* const loss = result.FirstLoss();
     const auto fault = std::ranges::find(result.runs, Verdict::kFrameworkFault, &Run::verdict);
     std::set<std::string> told;
     for (auto run = result.runs.begin(); run != result.runs.end(); ++run) {
-      const bool shown = &*run == failure || run == fault;
-      run->report = shown ? CutText(run->report, most) : "";
-      run->message = CutText(run->message, kMostMessage);
+      const auto cut = [&](Run* part) {
+        const bool is_shown = part == failure || part == loss || (run == fault && part == &*run);
+        part->report = is_shown ? CutText(part->report, most) : "";
+        part->message = CutText(part->message, kMostMessage);
+      };
+      cut(&*run);
+      for (Run& later : run->behind) cut(&later);
       std::erase_if(run->warnings, [&](const std::string& warning) {
         return told.size() >= kMostWarnings || !told.insert(warning).second;
       });

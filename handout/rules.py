@@ -17,7 +17,7 @@ from handout.problem import Problem
 HEADING = "## Rules of the tests\n"
 
 _TEXT = r'(?:"[^"\\]*"\s*)+'
-_ROW = re.compile(rf"""Rule \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
+_ROW = re.compile(rf"""(?P<type>Rule|Conduct) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
                        (?P<source>{_TEXT}), \s* (?P<sentence>{_TEXT})
                        (?: , \s* \{{ (?P<limits>[^{{}}]*) \}} (?: , \s* (?P<subject>[\w:]+) )? )? \s* \}};""", re.VERBOSE)
 _SECONDS = {"Seconds": 1.0, "Milliseconds": 1e-3, "Microseconds": 1e-6}
@@ -33,9 +33,10 @@ class Rule:
     sentence: str  # with {0} and so on
     limits: list[str]  # as the page shows them
     is_about_saves: bool = False
+    kind: str = "outcome"
 
     def row(self) -> str:
-        return f"| {self.id} | {self.sentence.format(*self.limits)} | {self.verdict} | {self.source} |\n"
+        return f"| {self.id} | {self.sentence.format(*self.limits)} | {self.verdict} | {self.kind} | {self.source} |\n"
 
 
 @dataclass(frozen=True)
@@ -65,7 +66,7 @@ def _read_table(text: str, path: str, tables: Tables) -> None:
     namespace = re.search(r"namespace (?:\w+::)*(\w+) \{", text)
     if namespace is None:
         raise Problem(f"{path} has no namespace; see sim/rule.h.")
-    for begin in re.finditer(r"\bRule\s+(k\w+)", text):
+    for begin in re.finditer(r"\b(?:Rule|Conduct)\s+(k\w+)", text):
         row = _ROW.match(text, begin.start())
         if row is None:
             raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
@@ -80,7 +81,7 @@ def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
     if set(re.findall(r"\{.?\}?|\}", sentence)) != {f"{{{i}}}" for i in range(len(limits))}:
         raise Problem(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
     return Rule(f"{namespace}::{row['name']}", id_, row["verdict"].lower(), stage, source, sentence, limits,
-                (row["subject"] or "").endswith("kAboutSaves"))
+                (row["subject"] or "").endswith("kAboutSaves"), "conduct" if row["type"] == "Conduct" else "outcome")
 
 
 def _shown(limit: str, place: str) -> str:
@@ -96,13 +97,14 @@ def _shown(limit: str, place: str) -> str:
 
 
 def _table(rules: list[Rule]) -> str:
-    return "\n| id | rule | verdict | source |\n|---|---|---|---|\n" + "".join(rule.row() for rule in rules)
+    return "\n| id | rule | verdict | kind | source |\n|---|---|---|---|---|\n" + "".join(rule.row() for rule in rules)
 
 
 def section(tables: Tables, lab: Lab, stage: str) -> str:
     """Returns the generated end of a stage's page. It has no rule of a later stage."""
     is_first = stage == lab.stages[0]
-    text = HEADING + "\nA failed test names the broken rule by its id."
+    text = HEADING + "\nA failed test names the broken rule by its id. An outcome costs each test that shows it."
+    text += " Wrong conduct costs the tests that are about it, and a few points once."
     if not is_first:
         text += " The rules of this lab's earlier stages hold, too."
     elif lab.builds_on_in(stage):

@@ -88,8 +88,13 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
   std::vector<Job> jobs;
   for (const Test& test : campaign.tests) {
     if (test.program != program) continue;
+    const bool is_strict = campaign.strict_stages.contains(test.stage);
     for (const uint64_t seed : campaign.seeds) {
-      jobs.push_back({.test = test.name, .seed = seed, .strategy = campaign.strategy});
+      jobs.push_back({.test = test.name,
+                      .seed = seed,
+                      .strategy = campaign.strategy,
+                      .stop_at = is_strict ? "" : sim::kFirstOutcome,
+                      .is_strict = is_strict});
     }
   }
   return jobs;

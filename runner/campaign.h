@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,7 @@ struct Campaign {
   std::vector<Test> tests;
   std::vector<uint64_t> seeds;
   std::string strategy;
+  std::set<std::string> strict_stages;  // their runs end at the first broken rule
   int jobs = 1;
   // By program. Other programs start from the site's path, without arguments.
   std::map<std::string, Launch> launches;

@@ -30,6 +30,7 @@ struct ReplayOptions {
   bool isolated = false;
   bool check_determinism = false;
   std::string without;  // faults of the test that do not happen
+  std::string stop_at;  // as in sim/world/excuses.h
   bool explain = false;
   std::string submission;  // the servers are those of this submission; only for staff
 };

@@ -18,6 +18,14 @@ const CourseStage* Course::FindStage(std::string_view stage) const {
   return found == stages.end() ? nullptr : &*found;
 }
 
+std::set<std::string> Course::StrictStages() const {
+  std::set<std::string> strict;
+  for (const CourseStage& stage : stages) {
+    if (counting == kStrictCounting) strict.insert(stage.name);
+  }
+  return strict;
+}
+
 void Course::Apply(std::vector<Stage>* all) const {
   if (!exists()) return;
   std::erase_if(*all, [&](const Stage& stage) { return FindStage(stage.name) == nullptr; });
@@ -37,8 +45,10 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) return Course();
   std::ifstream file(path, std::ios::binary);
-  absl::StatusOr<Course> course = labgob::ReadDocument<Course>(
+  absl::StatusOr<nlohmann::json> json = labgob::OpenDocument(
       "raftlab-course-1", std::string(std::istreambuf_iterator<char>(file), {}));
+  if (json.ok()) json->emplace("counting", "");
+  absl::StatusOr<Course> course = json.ok() ? labgob::FromJson<Course>(*json) : json.status();
   if (course.ok()) return course;
   return absl::InvalidArgumentError(
       absl::StrCat(path, " is damaged, or of a later version of Raftlab (",

@@ -7,6 +7,7 @@
 #ifndef RAFTLAB_RUNNER_COURSE_H_
 #define RAFTLAB_RUNNER_COURSE_H_
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,10 @@
 #include "runner/results/results.h"
 
 namespace grading {
+
+// The two ways of counting points (docs/points.md).
+inline constexpr char kByMistake[] = "by-mistake";
+inline constexpr char kStrictCounting[] = "strict";
 
 struct CourseStage {
   std::string name;
@@ -40,15 +45,17 @@ struct Course {
   std::vector<CourseStage> stages;  // in the order of the term
   std::vector<ChangedPoints> points;
   std::vector<std::string> dropped;
+  std::string counting;  // kByMistake or kStrictCounting; empty if the course does not say
 
   bool exists() const { return !stages.empty(); }
   // Null if the course does not use the stage.
   const CourseStage* FindStage(std::string_view stage) const;
+  std::set<std::string> StrictStages() const;
   // Removes all that the course does not use, and gives the rest its worth in the course.
   void Apply(std::vector<Stage>* all) const;
   void Apply(std::vector<Test>* all) const;
 };
-BOOST_DESCRIBE_STRUCT(Course, (), (name, skeleton, folder, stages, points, dropped))
+BOOST_DESCRIBE_STRUCT(Course, (), (name, skeleton, folder, stages, points, dropped, counting))
 
 // The course of the tree `root`.
 absl::StatusOr<Course> ReadCourse(const std::string& root);

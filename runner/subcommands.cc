@@ -43,6 +43,7 @@ Action AddReplay(CLI::App* app) {
   replay->add_flag("--isolated", options->isolated);
   replay->add_flag("--check-determinism", options->check_determinism);
   replay->add_option("--without", options->without);
+  replay->add_option("--stop-at", options->stop_at);
   if (CanIsolateSubmissions()) {
     replay->add_option("--submission", options->submission);
   }
@@ -60,6 +61,7 @@ Action AddExplain(CLI::App* app) {
   explain->add_option("--seed", options->seed);
   explain->add_option("--strategy", options->strategy);
   explain->add_option("--html", options->html);
+  explain->add_option("--stop-at", options->stop_at);
   return [options](const Site& site) { return ReplayCommand(*options, site); };
 }
 

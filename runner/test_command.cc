@@ -23,11 +23,14 @@ bool MayHaveMemoryError(const Run& run) {
 // Writes the first such run into a file. ./lab repeats it with AddressSanitizer.
 void NameSuspect(const Results& results, const Site& site) {
   for (const TestResult& test : results.tests) {
-    for (const Run& run : test.runs) {
+    for (const Run& first : test.runs) {
+      const Run& run =
+          first.behind.empty() || MayHaveMemoryError(first) ? first : first.behind.back();
       if (!MayHaveMemoryError(run)) continue;
       std::ofstream(site.build + "/suspect")
           << test.test.program << " --replay " << run.test << " --seed " << run.seed
-          << " --strategy " << results.strategy << "\n";
+          << " --strategy " << results.strategy << (run.stop_at.empty() ? "" : " --stop-at ")
+          << run.stop_at << "\n";
       return;
     }
   }
@@ -53,6 +56,7 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   const auto tests = SelectAll(catalog->RunnableTests(), options.names);
   if (!tests.ok()) return Complain(tests.status());
   campaign->tests = *tests;
+  campaign->strict_stages = catalog->course.StrictStages();
   std::map<std::string, Isolation> isolations;
   if (options.isolated) {
     auto made = IsolateOwnServers(site, ProgramsOf(campaign->tests));
@@ -77,7 +81,7 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   Print(CostsText(results, *costs));
   std::map<std::string, double> hidden;
   for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
-  Print(PointsText(catalog->stages, catalog->tests, results, hidden));
+  Print(PointsText(catalog->stages, catalog->tests, results, hidden, campaign->strict_stages));
   NameSuspect(results, site);
   const absl::Status written = files->Write(results, catalog->stages, nullptr);
   if (!written.ok()) return Complain(written);

@@ -36,6 +36,8 @@ FailureContext::FailureContext(std::string words)
 
 FailureContext::~FailureContext() { ContextWords() = words_before_; }
 
+const std::string& FailureContext::words() { return ContextWords(); }
+
 void Fail(Failure failure) {
   failure.context = ContextWords();
   failure.message = failure.context + failure.message;

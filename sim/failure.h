@@ -65,6 +65,8 @@ class FailureContext {
   FailureContext& operator=(const FailureContext&) = delete;
   ~FailureContext();
 
+  static const std::string& words();
+
  private:
   const std::string words_before_;
 };

@@ -24,7 +24,9 @@ BrokenRule Rule::Broken() const {
   return {.id = std::string(id),
           .sentence = absl::StrReplaceAll(
               std::string(sentence), {{"{0}", Shown(0)}, {"{1}", Shown(1)}, {"{2}", Shown(2)}}),
-          .source = std::string(source)};
+          .source = std::string(source),
+          .stage = std::string(stage),
+          .is_conduct = is_conduct};
 }
 
 }  // namespace sim

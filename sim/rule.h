@@ -9,6 +9,10 @@
 //
 //   if (waited > kElection.time()) sim::Fail(kElection, "no leader in " + kElection.Shown());
 //
+// A plain Rule is an outcome: a user of the service would see that it is broken. A row of the type
+// Conduct is a duty in a message or a save, which prevents such outcomes. docs/points.md has the
+// price of each kind.
+//
 // handout/rules.py reads the tables and lists them on the lab pages. So a row has only literals, in
 // this order.
 
@@ -45,6 +49,8 @@ struct BrokenRule {
   std::string id;
   std::string sentence;  // with its limits
   std::string source;
+  std::string stage;
+  bool is_conduct = false;
 
   bool operator==(const BrokenRule&) const = default;
 };
@@ -62,6 +68,7 @@ struct Rule {
   std::string_view sentence;  // {0}, {1} and {2} stand for the limits
   std::array<Limit, 3> limits = {};
   Subject subject = kAboutAnything;
+  bool is_conduct = false;
 
   // REQUIRES: the rule has this limit, of this kind.
   constexpr int64_t count(size_t limit = 0) const { return At(limit, Limit::Kind::kCount).count; }
@@ -78,6 +85,21 @@ struct Rule {
     return limits[limit];
   }
 };
+
+struct Conduct : Rule {
+  constexpr Conduct(std::string_view id, Verdict verdict, std::string_view stage,
+                    std::string_view source, std::string_view sentence,
+                    std::array<Limit, 3> limits = {}, Subject subject = kAboutAnything)
+      : Rule{id, verdict, stage, source, sentence, limits, subject, /*is_conduct=*/true} {}
+};
+
+// In place of an id: any rule that is not excused (sim/world/excuses.h).
+inline constexpr char kFirstOutcome[] = "outcome";
+
+// True if both are stages of one lab, and `stage` comes after `other`.
+constexpr bool IsLaterStage(std::string_view stage, std::string_view other) {
+  return stage.size() == 2 && other.size() == 2 && stage[0] == other[0] && stage[1] > other[1];
+}
 
 // A rule of another table that also holds from this stage on. The stage's page lists it, too.
 struct SharedRule {

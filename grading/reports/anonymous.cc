@@ -107,6 +107,9 @@ void Anonymizer::Hide(Grade* grade) const {
   for (TestResult& result : grade->results.tests) {
     for (Run& run : result.runs) {
       texts.insert(texts.end(), {&run.message, &run.place, &run.report});
+      for (Run& later : run.behind) {
+        texts.insert(texts.end(), {&later.message, &later.place, &later.report});
+      }
       for (std::string& warning : run.warnings) texts.push_back(&warning);
       for (std::string& note : run.notes) texts.push_back(&note);
     }

@@ -17,8 +17,8 @@ namespace {
 
 using Document = nlohmann::json;
 
-constexpr char kGradeSchema[] = "raftlab-grade-5";
-constexpr char kClassSchema[] = "raftlab-class-5";
+constexpr char kGradeSchema[] = "raftlab-grade-6";
+constexpr char kClassSchema[] = "raftlab-class-6";
 
 // Adds the fields of an empty T that the object lacks.
 template <typename T>
@@ -69,12 +69,34 @@ void GradeToFormat5(Document& grade) {
 
 void ClassToFormat5(Document& grades) { ForEachIn(grades, "grades", GradeToFormat5); }
 
+void RunToFormat6(Document& run) {
+  AddNewFields<Run>({"stop_at", "is_excused", "behind"}, run);
+  if (run.contains("rule")) AddNewFields<sim::BrokenRule>({"stage", "is_conduct"}, run["rule"]);
+}
+
+// Earlier formats have only the strict way of counting.
+void GradeToFormat6(Document& grade) {
+  if (!grade.contains("results") || !grade.contains("sheet")) return;
+  ForEachIn(grade["results"], "tests",
+            [](Document& test) { ForEachIn(test, "runs", RunToFormat6); });
+  ForEachIn(grade["sheet"], "stages", [](Document& score) {
+    AddNewFields<StageScore>({"deductions"}, score);
+    if (score.is_object()) score["is_strict"] = true;
+  });
+}
+
+void ClassToFormat6(Document& grades) {
+  AddNewFields<ClassGrades>({"countings"}, grades);
+  ForEachIn(grades, "grades", GradeToFormat6);
+}
+
 struct DocumentKind {
   const char* name;  // for sentences
   std::string schema;
   absl::StatusOr<Document> (*to_format3)(Document);
   void (*to_format4)(Document&);
   void (*to_format5)(Document&);
+  void (*to_format6)(Document&);
 };
 
 std::string SchemaOf(const Document& document) {
@@ -94,7 +116,8 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
   if (!schema.starts_with(prefix)) {
     return is_not(absl::StrCat("its \"schema\" is not \"", kind.schema, "\""));
   }
-  if (schema != kind.schema && schema != prefix + "4") {
+  const bool has_format5 = schema == kind.schema || schema == prefix + "5";
+  if (!has_format5 && schema != prefix + "4") {
     document = kind.to_format3(*std::move(document));
     if (!document.ok()) {
       return absl::UnimplementedError(absl::StrCat(
@@ -102,7 +125,8 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
     }
     kind.to_format4(*document);
   }
-  if (schema != kind.schema) kind.to_format5(*document);
+  if (!has_format5) kind.to_format5(*document);
+  if (schema != kind.schema) kind.to_format6(*document);
   document->erase("schema");
   absl::StatusOr<T> value = labgob::FromJson<T>(*std::move(document));
   return value.ok() ? value : is_not(value.status().message());
@@ -121,13 +145,13 @@ std::string ClassJson(const ClassGrades& grades) {
 }
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
-  return Read<Grade>(text,
-                     {"a grade", kGradeSchema, GradeToFormat3, GradeToFormat4, GradeToFormat5});
+  return Read<Grade>(text, {"a grade", kGradeSchema, GradeToFormat3, GradeToFormat4, GradeToFormat5,
+                            GradeToFormat6});
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
   return Read<ClassGrades>(text, {"the grades of a class", kClassSchema, ClassToFormat3,
-                                  ClassToFormat4, ClassToFormat5});
+                                  ClassToFormat4, ClassToFormat5, ClassToFormat6});
 }
 
 std::string EarlierFormatOf(std::string_view text) {
@@ -149,7 +173,10 @@ Grade WithoutPasses(Grade grade) {
 Grade Abridged(Grade grade) {
   for (TestResult& result : grade.results.tests) {
     std::erase_if(result.runs, [](const Run& run) { return run.verdict == Verdict::kPass; });
-    for (Run& run : result.runs) run.report.clear();
+    for (Run& run : result.runs) {
+      run.report.clear();
+      for (Run& later : run.behind) later.report.clear();
+    }
   }
   return grade;
 }

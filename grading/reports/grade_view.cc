@@ -30,16 +30,17 @@ TestView ViewOf(const Grade& grade, const TestScore& score) {
   view.verdict = score.hidden && score.tally == Tally{} ? "hidden" : "not run";
   const TestResult* result = ResultOf(grade, score.test);
   if (result == nullptr) return view;
-  const int others = static_cast<int>(result->runs.size()) - result->Count(Verdict::kPass);
-  view.runs = score.tally.passed + others;
-  view.how_often = HowOften(*result, view.runs);
-  view.shown = result->FirstFailure();
+  const auto passed = std::ranges::count(result->runs, Verdict::kPass, &Run::LastVerdict);
+  view.runs = score.tally.passed + static_cast<int>(std::ssize(result->runs) - passed);
+  view.shown = result->FirstLoss();
+  if (view.shown == nullptr && score.tally.failed > 0) view.shown = result->FirstFailure();
   if (view.shown == nullptr) {
     const auto fault = std::ranges::find(result->runs, Verdict::kFrameworkFault, &Run::verdict);
     if (fault != result->runs.end()) view.shown = &*fault;
   }
   if (view.shown != nullptr) {
     view.verdict = VerdictName(view.shown->verdict);
+    view.how_often = HowOften(*result, view.runs);
     view.replay = ReplayLine(*view.shown, grade.results.strategy);
   } else if (view.runs > 0) {
     view.verdict = VerdictName(score.tally.passed > 0 ? Verdict::kPass : Verdict::kSkip);
@@ -64,6 +65,13 @@ std::vector<TestView> TestsOf(const Grade& grade, const StageScore& stage) {
   std::vector<TestView> tests;
   for (const TestScore& score : stage.tests) tests.push_back(ViewOf(grade, score));
   return tests;
+}
+
+std::vector<Change> ChangesOf(const StageScore& stage) {
+  std::vector<Change> changes;
+  for (const Deduction& it : stage.deductions) changes.push_back({it.why, -it.points});
+  changes.insert(changes.end(), stage.changes.begin(), stage.changes.end());
+  return changes;
 }
 
 const StageScore* StageOf(const Grade& grade, std::string_view stage) {

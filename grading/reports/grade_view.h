@@ -18,7 +18,7 @@ namespace grading {
 // One test of a grade. The pointers refer to data of the grade.
 struct TestView {
   const TestScore* score = nullptr;  // never null in a result of TestsOf()
-  const Run* shown = nullptr;        // the run to show: the first failure, else the first fault
+  const Run* shown = nullptr;        // the run to show: the first loss, else the first fault
   std::string verdict;               // of `shown`; else "pass", "skip", "hidden" or "not run"
   int runs = 0;
   std::string how_often;  // "2 of 10 seeds failed: ...", as in HowOften(), or empty
@@ -28,6 +28,9 @@ struct TestView {
 
 // The tests of a stage, in the score sheet's order.
 std::vector<TestView> TestsOf(const Grade& grade, const StageScore& stage);
+
+// All points of a stage that are not those of a test: its deductions, and then its changes.
+std::vector<Change> ChangesOf(const StageScore& stage);
 
 // The score of the stage with this name, or nullptr.
 const StageScore* StageOf(const Grade& grade, std::string_view stage);

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "grading/reports/grade_view.h"
+#include "runner/results/causes.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -41,6 +42,24 @@ std::string TitleOf(const TestScore& score) {
 }
 
 // The part about the submission as a whole: its state, the findings and the build.
+// Each deduction, and the report of each rule of conduct. No test's row may have that report.
+std::string DeductionsText(const Grade& grade) {
+  std::string text;
+  for (const StageScore& stage : grade.sheet.stages) {
+    for (const Deduction& deduction : stage.deductions) {
+      absl::StrAppend(&text, stage.stage.name, " loses ", Number(deduction.points),
+                      " points besides those of its tests; ", deduction.why, "\n");
+    }
+  }
+  for (const Cause& cause : FindCauses(grade.results)) {
+    const Run& run = cause.first();
+    if (!run.is_excused) continue;
+    const TestView view = {.shown = &run, .replay = ReplayLine(run, grade.results.strategy)};
+    absl::StrAppend(&text, "\n", FailureReport(view, kMostOfAGithubTest));
+  }
+  return text;
+}
+
 std::string Summary(const Grade& grade) {
   std::string text;
   const std::string status = OutcomeOf(grade);
@@ -55,7 +74,7 @@ std::string Summary(const Grade& grade) {
                     CutText(PlainText(finding.text), kMostFindingText), "\n");
   }
   if (!grade.build.ok) absl::StrAppend(&text, "\n", BuildText(grade, kMostBuildOutput));
-  return text;
+  return text + DeductionsText(grade);
 }
 
 std::string TestText(const TestView& test, size_t most) {
@@ -93,9 +112,10 @@ void HideSeeds(const std::vector<uint64_t>& seeds, std::string* text) {
 bool HasEveryPoint(const Grade& grade) {
   return !grade.sheet.stages.empty() &&
          std::ranges::all_of(grade.sheet.stages, [](const StageScore& stage) {
-           return std::ranges::all_of(stage.tests, [](const TestScore& test) {
-             return test.graded && test.points >= test.weight;
-           });
+           return stage.deductions.empty() &&
+                  std::ranges::all_of(stage.tests, [](const TestScore& test) {
+                    return test.graded && test.points >= test.weight;
+                  });
          });
 }
 
@@ -148,7 +168,7 @@ Json GithubStage(const Grade& grade, const StageScore& stage) {
                                absl::StrCat("./lab test ", test.score->test)));
   }
   // The reporter adds the scores of the tests, so each change of points is a test too.
-  for (const Change& change : stage.changes) {
+  for (const Change& change : ChangesOf(stage)) {
     tests.push_back(GithubTest(PlainText(change.why), "pass", change.points, "", ""));
   }
   const auto passed = [](const Json& test) { return test["status"] == "pass"; };

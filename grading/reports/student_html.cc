@@ -18,6 +18,7 @@
 #include "grading/reports/student.js.h"
 #include "grading/tables/times.h"
 #include "runner/results/causes.h"
+#include "runner/results/deductions.h"
 #include "runner/results/report_text.h"
 #include "runner/system/plain_text.h"
 
@@ -106,7 +107,7 @@ passed</th><th scope="col" class="n">Points</th></tr></thead>
 <tbody>
 )";
   for (const TestView& test : TestsOf(grade, stage)) text += TestRow(test);
-  for (const Change& change : stage.changes) {
+  for (const Change& change : ChangesOf(stage)) {
     absl::StrAppend(&text, "<tr><th scope=\"row\" colspan=\"3\">", XmlEscape(change.why),
                     "</th><td class=\"n\">", change.points > 0 ? "+" : "", Number(change.points),
                     "</td></tr>\n");
@@ -197,18 +198,24 @@ const TestScore* ScoreOf(const Grade& grade, const std::string& test) {
 
 std::string Mistake(const Grade& grade, const Cause& cause, std::set<std::string>* seen) {
   double cost = 0;
+  std::vector<std::string> costs;
+  for (const StageScore& stage : grade.sheet.stages) {
+    const double price = PriceOf(cause, stage);
+    cost += price;
+    if (price > 0) costs.push_back(absl::StrCat(Number(price), " in ", stage.stage.name));
+  }
   std::string tests;
-  for (const auto& [test, first, runs] : cause.tests) {
+  for (const auto& [test, first, runs, losses, stalled] : cause.tests) {
     const TestScore* score = ScoreOf(grade, test->test.name);
-    const int failures = test->failures();
-    if (score != nullptr && failures > 0) cost += (score->weight - score->points) * runs / failures;
     const bool is_new = seen->insert(test->test.name).second;  // the table links to it
     absl::StrAppend(
         &tests, "<li", is_new ? " id=\"" + XmlEscape(test->test.name) + "\"" : "", ">",
         XmlEscape(absl::StrCat(test->test.name, ": ", test->test.title)), "<br>",
-        Element(
-            "span", "class=\"soft\"",
-            HowOften(*test, score == nullptr ? runs : score->tally.passed + score->tally.failed)));
+        Element("span", "class=\"soft\"",
+                losses == 0 ? absl::StrCat("seen with ", Plural(runs, "seed"), "; the test went on")
+                            : HowOften(*test, score == nullptr
+                                                  ? runs
+                                                  : score->tally.passed + score->tally.failed)));
     if (first != &cause.first())
       tests += Element("code", "", ReplayLine(*first, grade.results.strategy));
     tests += "</li>\n";
@@ -220,7 +227,8 @@ std::string Mistake(const Grade& grade, const Cause& cause, std::set<std::string
       Badge(VerdictName(run.verdict)),
       run.rule.id.empty() ? "" : " " + Element("code", "", run.rule.id), " in ",
       Plural(static_cast<int64_t>(cause.tests.size()), "test"),
-      cost > 0 ? absl::StrCat("; it costs ", Number(cost), " points") : "", "</p>\n",
+      cost > 0 ? absl::StrCat("; it costs ", Number(cost), " points") : "",
+      costs.size() > 1 ? absl::StrCat(" (", absl::StrJoin(costs, ", "), ")") : "", "</p>\n",
       rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n",
       ReplayLines(grade, run), Report(run), "<details", cause.tests.size() > 3 ? "" : " open",
       "><summary>Where it was seen</summary>\n<ul>\n", tests, "</ul></details>\n</article>\n");

@@ -65,7 +65,7 @@ std::vector<Grade> ResultsInside(const Grade& grade) {
     origin.late = std::ranges::count(result.findings, "late", &Finding::kind) > 0;
     result.owners = OwnersWithNames(grade);
     StageScore& score = result.sheet.stages[0];
-    if (!score.changes.empty()) Recount({}, &score);
+    if (!score.changes.empty()) Recount({}, result.results.tests, &score);
     results.push_back(std::move(result));
   }
   return results;

@@ -50,7 +50,7 @@ void CountTests(const Catalog& catalog, Grade* result, RemarkSet* remarks) {
   if (stage != catalog.stages.end()) score.stage = *stage;
   if (score.possible == 0 || result->origins[0].judge == kUnknownJudge) return;
   const std::vector<TestScore> before = score.tests;
-  Recount(catalog.tests, &score);
+  Recount(catalog.tests, result->results.tests, &score);
   for (const TestScore& test : before) {
     if (std::ranges::count(score.tests, test.test, &TestScore::test) > 0) continue;
     const bool is_dropped = std::ranges::count(catalog.course.dropped, test.test) > 0;

@@ -22,6 +22,7 @@
 #include "grading/term/course_points.h"
 #include "grading/term/names.h"
 #include "grading/term/rule_owners.h"
+#include "grading/term/way_of_counting.h"
 
 namespace grading {
 namespace {
@@ -177,6 +178,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   }
   CheckClass(&grades);
   CountCourse(catalog, &grades);
+  RemarkOnMixedCounting(&grades);
   term.grades = std::move(grades);
   return term;
 }

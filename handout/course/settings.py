@@ -13,8 +13,9 @@ from handout.files import plain_text
 FILE = "course.toml"
 _FORMAT = 1
 _TABLES = ("stages", "points")
-_KEYS = ("format", "name", "skeleton", "released", "dropped", *_TABLES)
+_KEYS = ("format", "name", "skeleton", "counting", "released", "dropped", *_TABLES)
 _SKELETONS = ("guided", "bare")
+_COUNTINGS = ("by-mistake", "strict")
 _MOST_POINTS = 1_000_000
 
 Table = dict[str, object]
@@ -32,6 +33,7 @@ class Settings:
     shares: dict[str, float]  # in the order of the term
     points: dict[str, float]
     dropped: list[str]
+    counting: str  # empty if the course does not say
 
 
 def nearest(word: str, valid: Collection[str]) -> str:
@@ -54,7 +56,10 @@ def read_settings(path: Path) -> Settings:
         raise Mistake('the course needs a name of one line, as in name = "Distributed Systems".')
     if skeleton not in _SKELETONS:
         raise Mistake(f"the skeleton is guided or bare, and not {skeleton}; the nearest is {nearest(skeleton, _SKELETONS)}.")
-    return Settings(name=name.strip(), skeleton=skeleton, shares=_shares(table), points=_points(table),
+    counting = _text(table, "counting", "")
+    if "counting" in table and counting not in _COUNTINGS:
+        raise Mistake(f"the counting is {' or '.join(_COUNTINGS)}, and not {counting!r}.")
+    return Settings(name=name.strip(), skeleton=skeleton, counting=counting, shares=_shares(table), points=_points(table),
                     released=_text(table, "released", "") if "released" in table else None, dropped=_dropped(table))
 
 

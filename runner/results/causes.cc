@@ -34,26 +34,41 @@ std::string CauseOf(const Run& run, bool by_place) {
   return by_place ? rule + " " + run.place : rule;
 }
 
+// Counts the run for its cause, and returns the counts of that cause in this test.
+Cause::In& AddToCause(const TestResult& test, const Run& run, bool by_place,
+                      std::vector<Cause>* causes) {
+  const std::string key = CauseOf(run, by_place);
+  auto cause = std::ranges::find(*causes, key, &Cause::key);
+  if (cause == causes->end()) cause = causes->insert(cause, {.key = key, .tests = {}});
+  if (cause->tests.empty() || cause->tests.back().test != &test) {
+    cause->tests.push_back({.test = &test, .first = &run});
+  }
+  Cause::In& in = cause->tests.back();
+  if (in.first->report.empty() && !run.report.empty()) in.first = &run;
+  ++in.runs;
+  in.losses += run.is_excused ? 0 : 1;
+  return in;
+}
+
 }  // namespace
 
-std::vector<Cause> FindCauses(const Results& results, bool by_place) {
+const Run& Cause::first() const {
+  const auto found =
+      std::ranges::find_if(tests, [](const In& in) { return !in.first->report.empty(); });
+  return *(found == tests.end() ? tests.front() : *found).first;
+}
+
+std::vector<Cause> FindCauses(const std::vector<TestResult>& tests, bool by_place) {
   std::vector<Cause> causes;
-  for (const TestResult& test : results.tests) {
+  for (const TestResult& test : tests) {
     for (const Run& run : test.runs) {
       if (!IsFailure(run.verdict)) continue;
-      const std::string key = CauseOf(run, by_place);
-      auto cause = std::ranges::find(causes, key, &Cause::key);
-      if (cause == causes.end()) {
-        causes.push_back({.key = key, .tests = {}});
-        cause = causes.end() - 1;
+      AddToCause(test, run, by_place, &causes).stalled += IsLeftOut(run.LastVerdict()) ? 1 : 0;
+      for (const Run& later : run.behind) {
+        if (IsFailure(later.verdict)) AddToCause(test, later, by_place, &causes);
       }
-      if (cause->tests.empty() || cause->tests.back().test != &test) {
-        cause->tests.push_back({.test = &test, .first = &run});
-      }
-      ++cause->tests.back().runs;
     }
   }
-  // Causes with the most failing tests come first.
   std::ranges::stable_sort(causes, std::greater(),
                            [](const Cause& cause) { return cause.tests.size(); });
   return causes;

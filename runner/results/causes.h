@@ -18,16 +18,22 @@ struct Cause {
     const TestResult* test = nullptr;
     const Run* first = nullptr;  // that failed so
     int runs = 0;
+    int losses = 0;   // runs that this cause has ended
+    int stalled = 0;  // runs that went on after this first cause, and then did not count
   };
   std::string key;  // the id of the broken rule, and the source line
   std::vector<In> tests;
 
-  const Run& first() const { return *tests.front().first; }
+  // A run that failed so; if possible, one with a report.
+  const Run& first() const;
 };
 
 // Causes with the most failing tests come first. Without `by_place`, a crash is the same mistake
 // wherever it happens, because places differ between submissions.
-std::vector<Cause> FindCauses(const Results& results, bool by_place = true);
+std::vector<Cause> FindCauses(const std::vector<TestResult>& tests, bool by_place = true);
+inline std::vector<Cause> FindCauses(const Results& results, bool by_place = true) {
+  return FindCauses(results.tests, by_place);
+}
 
 // Splits a message into what happened, and all other sentences.
 std::pair<std::string, std::string> FirstSentence(const std::string& message);

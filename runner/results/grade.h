@@ -160,6 +160,15 @@ struct Roster {
 };
 BOOST_DESCRIBE_STRUCT(Roster, (), (students, columns))
 
+// The way of counting that a folder of grades has begun a stage with.
+struct Counting {
+  std::string stage;
+  bool is_strict = false;
+
+  bool operator==(const Counting&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Counting, (), (stage, is_strict))
+
 struct ClassGrades {
   std::vector<std::string> stages;  // as requested: "2A", "2B"
   std::string strategy;
@@ -172,12 +181,13 @@ struct ClassGrades {
   Roster roster;
   std::vector<Grade> grades;         // one for each student, by name
   std::vector<std::string> remarks;  // about input that was not used, or needs attention
+  std::vector<Counting> countings;
 
   bool operator==(const ClassGrades&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ClassGrades, (),
                       (stages, strategy, seeds, seed_policy, seed_commitment, time_zone, all_stages,
-                       roster, grades, remarks))
+                       roster, grades, remarks, countings))
 
 }  // namespace grading
 

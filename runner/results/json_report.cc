@@ -63,6 +63,7 @@ Json StageToJson(const Stage& stage, const Results& results, const ScoreSheet* s
     if (score.stage.name != stage.name) continue;
     json["points"] = score.points;
     json["possible"] = score.possible;
+    json["deductions"] = labgob::ToJson(score.deductions);
   }
   return json;
 }

@@ -6,6 +6,8 @@
 #include <cmath>
 #include <iterator>
 
+#include "runner/results/deductions.h"
+
 namespace grading {
 namespace {
 
@@ -76,7 +78,10 @@ StageScore ScoreStage(const Stage& stage, const std::vector<Test>& tests,
 std::string_view PointsPolicy() {
   return R"(Points: a test earns its weight times a factor of its pass rate over the seeds: all of
 them 1, from 99% 0.9, from 95% 0.75, from 80% 0.5, from 50% 0.25, else 0.
-A wrong answer (safety, linearizability) on any seed caps the factor at 0.5.
+A wrong answer (safety, linearizability) on any seed caps the factor at 0.5, and the stage at 80.
+A rule of conduct fails only the tests that are about it, and costs up to 10 points of the stage, once.
+A rule of a later stage costs nothing. In a stage with strict counting, only the factors count, and
+each broken rule fails its test.
 Skipped runs, and runs that the framework could not finish, count neither way. If fewer than
 half of a test's runs count, its points stay open: the grade says that it needs a look.
 If a submission fails a test with each of the first 5 seeds, or hangs with the first, the other
@@ -85,10 +90,18 @@ The tests of a stage sum to 100 points. The lab's lab.json has the share of each
 }
 
 Tally TallyOf(const TestResult& test) {
-  Tally tally = {.passed = test.Count(Verdict::kPass), .failed = test.failures() + test.lost};
-  tally.wrong_answers =
-      static_cast<int>(std::ranges::count_if(test.runs, IsWrongAnswer, &Run::verdict));
-  tally.left_out = test.Count(Verdict::kSkip) + test.Count(Verdict::kFrameworkFault) + test.missing;
+  Tally tally = {.failed = test.lost, .left_out = test.missing};
+  int stalled = 0;
+  for (const Run& run : test.runs) {
+    const Verdict end = run.LastVerdict();
+    ++(IsFailure(end) ? tally.failed : IsLeftOut(end) ? tally.left_out : tally.passed);
+    tally.wrong_answers += IsWrongAnswer(end) ? 1 : 0;
+    stalled += run.is_excused && IsLeftOut(end) ? 1 : 0;
+  }
+  if (!HasEnoughRuns(tally)) {  // the excused rule keeps the test from its situation
+    tally.left_out -= stalled;
+    tally.failed += stalled;
+  }
   return tally;
 }
 
@@ -107,17 +120,21 @@ double PointsFactor(const Tally& tally) {
 }
 
 ScoreSheet MakeScoreSheet(const std::vector<Stage>& stages, const std::vector<Test>& tests,
-                          const std::vector<TestResult>& results) {
+                          const std::vector<TestResult>& results,
+                          const std::set<std::string>& strict_stages) {
   ScoreSheet sheet;
   for (const Stage& stage : stages) {
     StageScore score = ScoreStage(stage, tests, results);
+    score.is_strict = strict_stages.contains(stage.name);
+    Deduct(results, &score);
     if (!score.tests.empty()) sheet.stages.push_back(std::move(score));
   }
   CountLabs(&sheet);
   return sheet;
 }
 
-void Recount(const std::vector<Test>& tests, StageScore* score) {
+void Recount(const std::vector<Test>& tests, const std::vector<TestResult>& results,
+             StageScore* score) {
   const auto about = [&](const TestScore& each) {
     return std::ranges::find(tests, each.test, &Test::name);
   };
@@ -137,6 +154,7 @@ void Recount(const std::vector<Test>& tests, StageScore* score) {
     test.points = PointsOf(test);
     score->points += test.points;
   }
+  Deduct(results, score);
 }
 
 void CountLabs(ScoreSheet* sheet) {

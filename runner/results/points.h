@@ -7,6 +7,7 @@
 #ifndef RAFTLAB_RUNNER_RESULTS_POINTS_H_
 #define RAFTLAB_RUNNER_RESULTS_POINTS_H_
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,7 +21,7 @@ namespace grading {
 // The rules in short, for the reports of a grading.
 std::string_view PointsPolicy();
 
-// The number of a test's runs by result.
+// The number of a test's runs by their end. An excused rule does not count here.
 struct Tally {
   int passed = 0;
   int failed = 0;         // wrong answers included
@@ -60,16 +61,29 @@ struct Change {
 };
 BOOST_DESCRIBE_STRUCT(Change, (), (why, points))
 
+// The part of a mistake's price that no test carries (deductions.h).
+struct Deduction {
+  std::string cause;  // its key (causes.h)
+  std::string why;
+  double points = 0;  // positive
+
+  bool operator==(const Deduction&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Deduction, (), (cause, why, points))
+
 struct StageScore {
   Stage stage;
   std::vector<TestScore> tests;
   std::vector<Change> changes;
-  double points = 0;    // of the tests and the changes
-  double possible = 0;  // 100, or 0 if the framework could not grade the submission at all
+  double points = 0;       // of the tests, the deductions and the changes
+  double possible = 0;     // 100, or 0 if the framework could not grade the submission at all
+  bool is_strict = false;  // each broken rule has cost its test, and there are no deductions
+  std::vector<Deduction> deductions = {};
 
   bool operator==(const StageScore&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(StageScore, (), (stage, tests, changes, points, possible))
+BOOST_DESCRIBE_STRUCT(StageScore, (),
+                      (stage, tests, changes, points, possible, is_strict, deductions))
 
 // In a course, the last LabScore of a student's grade has this name, and is the total.
 inline constexpr char kWholeCourse[] = "course";
@@ -91,14 +105,16 @@ struct ScoreSheet {
 BOOST_DESCRIBE_STRUCT(ScoreSheet, (), (stages, labs))
 
 // The points of the tests that have results. `tests` are all tests of the stages: their points are
-// scaled so that those of a stage sum to 100.
+// scaled so that those of a stage sum to 100. `strict_stages` are as in the runs' campaign.
 ScoreSheet MakeScoreSheet(const std::vector<Stage>& stages, const std::vector<Test>& tests,
-                          const std::vector<TestResult>& results);
+                          const std::vector<TestResult>& results,
+                          const std::set<std::string>& strict_stages = {});
 
 // Counts the points of a stage again, from its tallies and from what its tests are worth now. It
 // has no changes afterwards. A test that is no longer in `tests` is removed. If none of its tests is
-// there, the stage keeps its weights.
-void Recount(const std::vector<Test>& tests, StageScore* score);
+// there, the stage keeps its weights. `results` need only the failed runs.
+void Recount(const std::vector<Test>& tests, const std::vector<TestResult>& results,
+             StageScore* score);
 
 // Counts the labs' percents again, from the points of the stages.
 void CountLabs(ScoreSheet* sheet);

@@ -4,11 +4,15 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "runner/results/deductions.h"
 #include "runner/results/points.h"
+#include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {
@@ -46,10 +50,40 @@ std::string StageLine(const StageScore& score, const std::vector<Test>& tests,
   return line + "\n";
 }
 
+// A line for each mistake that the stage's tests have seen, the most expensive first.
+std::string MistakeLines(const StageScore& score, const std::vector<Cause>& causes) {
+  std::vector<std::pair<double, std::string>> lines;
+  for (const Cause& cause : causes) {
+    int64_t seen = 0;
+    int64_t failed = 0;
+    for (const Cause::In& in : cause.tests) {
+      if (in.test->test.stage != score.stage.name) continue;
+      ++seen;
+      failed += in.losses > 0 ? 1 : 0;
+    }
+    if (seen == 0) continue;
+    const Run& run = cause.first();
+    const double price = PriceOf(cause, score);
+    lines.emplace_back(
+        price,
+        absl::StrFormat("    %5.1f lost by %s%s: %s\n", price,
+                        run.rule.id.empty() ? std::string(VerdictName(run.verdict)) : run.rule.id,
+                        run.rule.is_conduct && !score.is_strict ? " (conduct)" : "",
+                        failed == seen
+                            ? "fails " + Plural(failed, "test")
+                            : absl::StrCat("seen in ", Plural(seen, "test"), ", fails ", failed)));
+  }
+  std::ranges::stable_sort(lines, std::greater(), [](const auto& line) { return line.first; });
+  std::string text;
+  for (const auto& [price, line] : lines) text += line;
+  return PlainText(text);
+}
+
 }  // namespace
 
 std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
-                       const Results& results, const std::map<std::string, double>& hidden_points) {
+                       const Results& results, const std::map<std::string, double>& hidden_points,
+                       const std::set<std::string>& strict_stages) {
   if (results.interrupted_by != 0 || !results.fault.empty()) return "";
   const bool has_skips = std::ranges::any_of(
       results.tests, [](const TestResult& test) { return test.Count(Verdict::kSkip) > 0; });
@@ -59,9 +93,12 @@ std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>
   for (const auto& [stage, points] : hidden_points) {
     with_hidden.push_back({.stage = stage, .points = points, .hidden = true});
   }
-  for (const StageScore& score : MakeScoreSheet(stages, with_hidden, results.tests).stages) {
+  const std::vector<Cause> causes = FindCauses(results);
+  const ScoreSheet sheet = MakeScoreSheet(stages, with_hidden, results.tests, strict_stages);
+  for (const StageScore& score : sheet.stages) {
     const auto hidden = hidden_points.find(score.stage.name);
     text += StageLine(score, tests, hidden == hidden_points.end() ? 0 : hidden->second);
+    text += MistakeLines(score, causes);
   }
   return text;
 }

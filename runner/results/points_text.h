@@ -6,6 +6,7 @@
 #define RAFTLAB_RUNNER_RESULTS_POINTS_TEXT_H_
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,12 +14,13 @@
 
 namespace grading {
 
-// One line for each stage with results, and the meaning of a skip if there was one. `tests` are all
+// One line for each stage with results and for each of its mistakes, and the meaning of a skip if there was one. `tests` are all
 // tests of the stages. Empty if the runs were stopped early. `hidden_points` has the sums of the
 // grader's other tests, by stage.
 std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
                        const Results& results,
-                       const std::map<std::string, double>& hidden_points = {});
+                       const std::map<std::string, double>& hidden_points = {},
+                       const std::set<std::string>& strict_stages = {});
 
 }  // namespace grading
 

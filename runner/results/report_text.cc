@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <map>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -92,12 +93,13 @@ std::string CausesText(const Results& results, bool colour) {
     const bool has_report = i < kReports && !run.report.empty();
     const std::string shown = has_report ? PlainText(run.report) : ShortReport(run);
     std::vector<std::string> tests;
-    for (const auto& [test, first, runs] : causes[i].tests) {
+    for (const Cause::In& in : causes[i].tests) {
       if (tests.size() == kMostTests) {
         tests.push_back(Plural(causes[i].tests.size() - kMostTests, "more test"));
         break;
       }
-      tests.push_back(absl::StrCat(test->test.name, " (", runs, " of ", test->runs.size(), ")"));
+      tests.push_back(
+          absl::StrCat(in.test->test.name, " (", in.runs, " of ", in.test->runs.size(), ")"));
     }
     absl::StrAppend(&text, "\n", TitleOf(run, colour), "\n", absl::StripSuffix(shown, "\n"), "\n\n",
                     Paragraph("failed so: " + absl::StrJoin(tests, ", ")),
@@ -130,15 +132,18 @@ std::string TestTable::Header() const {
 }
 
 std::string TestTable::Row(const TestResult& result) const {
-  const Verdict verdict = result.Summary();
+  const Run* const loss = result.FirstLoss();
+  const Verdict verdict = loss != nullptr ? loss->verdict : result.Summary();
+  const bool is_only_conduct = loss == nullptr && IsFailure(verdict);
+  const Tally tally = TallyOf(result);
   // Pads before painting, because the padding would count the bytes of the colour.
-  const std::string cell =
-      absl::StrFormat("%-*s", kVerdictWidth, std::string(VerdictName(verdict)));
+  const std::string cell = absl::StrFormat(
+      "%-*s", kVerdictWidth, is_only_conduct ? "conduct" : std::string(VerdictName(verdict)));
   return absl::StrFormat(
       "%-*s %s %9s %9.2f %7.1f %7s %7s %11s %7s\n", name_width_, result.test.name,
       Paint(verdict, cell, colour_),
-      absl::StrCat(result.Count(Verdict::kPass), "/",
-                   static_cast<int>(result.runs.size()) - result.Count(Verdict::kSkip)),
+      absl::StrCat(tally.passed, "/",
+                   tally.passed + tally.failed + result.Count(Verdict::kFrameworkFault)),
       result.Median(&Run::virtual_seconds), result.Median(&Run::real_ms),
       Whole(result.Median(&Run::servers)), Whole(result.Median(&Run::rpcs)),
       Whole(result.Median(&Run::bytes)), Whole(result.Median(&Run::commits)));
@@ -158,13 +163,15 @@ std::string FailureText(const TestResult& result, const std::string& strategy, b
 }
 
 std::string HowOften(const TestResult& result, int64_t runs) {
-  std::vector<std::string> failures;
-  for (const auto& [verdict, seeds] : result.SeedsByFailure()) {
-    if (verdict != Verdict::kFrameworkFault) failures.push_back(CountOf(verdict, seeds));
+  std::map<Verdict, std::vector<uint64_t>> lost;
+  for (const Run& run : result.runs) {
+    if (IsFailure(run.LastVerdict())) lost[run.LastVerdict()].push_back(run.seed);
   }
+  std::vector<std::string> failures;
+  for (const auto& [verdict, seeds] : lost) failures.push_back(CountOf(verdict, seeds));
   const std::string faults = FaultsText(result);
   if (failures.empty()) return faults;
-  return absl::StrCat(result.failures(), " of ", Plural(runs, "seed"),
+  return absl::StrCat(result.losses(), " of ", Plural(runs, "seed"),
                       " failed: ", absl::StrJoin(failures, ", "), "\n", faults);
 }
 
@@ -200,11 +207,13 @@ std::string WarningsText(const Results& results) {
 std::string SummaryText(const Results& results) {
   const int tests = static_cast<int>(results.tests.size());
   const int runs = results.runs();
+  int failed = 0;
   int64_t failed_runs = 0;
   int64_t skipped = 0;
   double virtual_seconds = 0;
   for (const TestResult& test : results.tests) {
-    failed_runs += test.failures();
+    failed_runs += test.losses();
+    failed += test.losses() > 0 ? 1 : 0;
     skipped += test.Count(Verdict::kSkip);
     for (const Run& run : test.runs) virtual_seconds += run.virtual_seconds;
   }
@@ -212,8 +221,10 @@ std::string SummaryText(const Results& results) {
       results.tests, Verdict::kPass, [](const TestResult& test) { return test.Summary(); }));
   std::vector<std::string> outcome = {absl::StrCat(passed, " passed")};
   if (failed_runs > 0) {
-    outcome.push_back(
-        absl::StrCat(results.failed_tests(), " failed in ", Plural(failed_runs, "run")));
+    outcome.push_back(absl::StrCat(failed, " failed in ", Plural(failed_runs, "run")));
+  }
+  if (results.failed_tests() > failed) {
+    outcome.push_back(absl::StrCat(results.failed_tests() - failed, " with wrong conduct"));
   }
   if (skipped > 0) outcome.push_back(absl::StrCat(Plural(skipped, "run"), " skipped"));
   if (results.faulty_tests() > 0) {
@@ -230,7 +241,8 @@ std::string SummaryText(const Results& results) {
                     Plural(planned - runs, "run"), " not done.\n");
   }
   // The confidence needs every seed of every test, without a failure, a skip or a fault.
-  const bool clean = complete && failed_runs + skipped == 0 && results.faulty_tests() == 0;
+  const bool clean =
+      complete && results.failed_tests() + skipped == 0 && results.faulty_tests() == 0;
   if (clean && results.seeds.size() > 1) {
     text += ConfidenceText(static_cast<int64_t>(results.seeds.size())) + "\n";
   }
@@ -314,6 +326,10 @@ std::string ScoreSheetText(const ScoreSheet& sheet) {
                                              absl::StrCat(test.tally.passed, "/",
                                                           test.tally.passed + test.tally.failed),
                                              points, test.title));
+    }
+    for (const Deduction& deduction : stage.deductions) {
+      absl::StrAppendFormat(&text, "%-*s  %9s  %15.1f  %s\n", width, "deduction", "",
+                            -deduction.points, deduction.why);
     }
     absl::StrAppend(&text,
                     absl::StrFormat("%-*s  %9s  %15s  %s, %g%% of lab %s\n\n", width,

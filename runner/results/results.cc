@@ -16,6 +16,16 @@ int TestResult::failures() const {
   return static_cast<int>(std::ranges::count_if(runs, IsFailure, &Run::verdict));
 }
 
+int TestResult::losses() const {
+  return static_cast<int>(std::ranges::count_if(runs, IsFailure, &Run::LastVerdict));
+}
+
+const Run* TestResult::FirstLoss() const {
+  const auto found = std::ranges::find_if(runs, IsFailure, &Run::LastVerdict);
+  if (found == runs.end()) return nullptr;
+  return found->behind.empty() ? &*found : &found->behind.back();
+}
+
 int TestResult::graded() const { return Count(Verdict::kPass) + failures(); }
 
 const Run* TestResult::FirstFailure() const {
@@ -65,6 +75,7 @@ int Results::faulty_tests() const {
 std::string ReplayLine(const Run& run, std::string_view strategy) {
   std::string line = absl::StrCat("./lab replay ", run.test, " --seed ", run.seed);
   if (strategy != kDefaultStrategy) line += absl::StrCat(" --strategy ", std::string(strategy));
+  if (!run.stop_at.empty()) line += " --stop-at " + run.stop_at;
   if (run.isolated) line += " --isolated";
   return line;
 }

@@ -44,9 +44,14 @@ struct TestResult {
   int Count(Verdict verdict) const;
   int failures() const;
   int graded() const;  // runs that count: no skips, no framework faults
+  // The failures that cost points of this test. The others broke only excused rules.
+  int losses() const;
 
   // The failure with the lowest seed, or nullptr.
   const Run* FirstFailure() const;
+
+  // The end of the first run that costs points of this test, or nullptr.
+  const Run* FirstLoss() const;
 
   // The first failure's verdict, else a framework fault, else pass. A skip if no run counts.
   Verdict Summary() const;

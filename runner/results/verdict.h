@@ -19,6 +19,10 @@ constexpr bool IsFailure(Verdict verdict) {
          verdict != Verdict::kFrameworkFault;
 }
 
+constexpr bool IsLeftOut(Verdict verdict) {
+  return verdict == Verdict::kSkip || verdict == Verdict::kFrameworkFault;
+}
+
 // Wrong answers, in contrast to missing answers. They limit a test's points (points.h).
 constexpr bool IsWrongAnswer(Verdict verdict) {
   return verdict == Verdict::kSafety || verdict == Verdict::kLinearizability;

@@ -25,6 +25,7 @@ set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/ben
 raftlab_check(class COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(own_files COMMAND ${here}/own_files_test.sh ${tool})
+raftlab_check(counting NEEDS python3 COMMAND ${here}/counting_test.py ${tool})
 raftlab_check(opaque_raft NEEDS python3 COMMAND ${here}/opaque_test.py)
 raftlab_check(term COMMAND ${here}/term_test.sh ${tool})
 raftlab_check(small_term LONG COMMAND ${here}/whole_term_test.sh ${tool} 20)

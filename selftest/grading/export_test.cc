@@ -78,7 +78,7 @@ TEST_F(ExportTest, BadFoldersAreRefused) {
                "or remove it and grade again."));
   Overwrite("grades.json", "[]");
   EXPECT_THAT(std::string(ReadClass(folder_).status().message()),
-              EndsWith("is not \"raftlab-class-5\"; restore it, or remove it and grade again."));
+              EndsWith("is not \"raftlab-class-6\"; restore it, or remove it and grade again."));
 }
 
 TEST_F(ExportTest, NoNameLeadsOutOfTheFolder) {

@@ -105,7 +105,7 @@ TEST(PointsTest, AFullScoreIsExactly100WithAnyWeights) {
     StageScore score = MakeScoreSheet({MakeStage("2A", 100)}, tests, results).stages[0];
     EXPECT_EQ(score.points, 100) << count;
     EXPECT_EQ(score.possible, 100) << count;
-    Recount(tests, &score);
+    Recount(tests, results, &score);
     EXPECT_EQ(score.points, 100) << count;
   }
 }

@@ -87,6 +87,13 @@ class TreeTest(unittest.TestCase):
             for line in re.findall(r"^Reported as:(.*)", path.read_text(errors="replace"), re.MULTILINE):
                 self.assertEqual(set(line.replace(",", " ").split()) - ids, set(), path)
 
+    def test_no_known_bug_dies_by_a_rule_of_a_later_stage(self):
+        stages = {rule.id: rule.stage for rule in TABLES.rules.values()}
+        for path in ROOT.glob("tests/*/known_bugs/*.bug"):
+            header = dict(re.findall(r"^(Stage|Reported as): *(.*)", path.read_text(errors="replace"), re.MULTILINE))
+            for id_ in header.get("Reported as", "").replace(",", " ").split():
+                self.assertFalse(stages[id_][:1] == header["Stage"][0] and stages[id_] > header["Stage"], path)
+
 
 class GeneratorTest(unittest.TestCase):
     def setUp(self):
@@ -104,7 +111,7 @@ class GeneratorTest(unittest.TestCase):
         self.add('"a.b", kBudget, "2C", "a book", "{2}, {1} " "and {0}.", {absl::Seconds(5), absl::Microseconds(33\'333), 1\'234\'567}')
         (page, text), = stale_pages(self.root).items()
         self.assertEqual(page.name, "2C.md")
-        self.assertTrue(text.endswith("| a.b | 1,234,567, 33.333 ms and 5 s. | budget | a book |\n"))
+        self.assertTrue(text.endswith("| a.b | 1,234,567, 33.333 ms and 5 s. | budget | outcome | a book |\n"))
 
     def test_an_edited_list_is_mended_and_other_text_stays(self):
         page = self.root / "handout/pages/2B.md"

@@ -151,8 +151,9 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   out += Wrapped(event, "  ");
   if (!rest.empty()) out += Wrapped(rest, "  ");
   for (const std::string& line : result.detail) absl::StrAppend(&out, "    ", line, "\n");
-  if (const auto& [id, sentence, source] = result.rule; !id.empty()) {
-    absl::StrAppend(&out, "  rule ", id, " (", source, "):\n", Wrapped(sentence, "    "));
+  if (const BrokenRule& rule = result.rule; !rule.id.empty()) {
+    absl::StrAppend(&out, "  rule ", rule.id, " (", rule.source, "):\n",
+                    Wrapped(rule.sentence, "    "));
   }
   out += FormatDiagnosis(result.diagnosis);
   const auto section = [&out](const std::string& title, const std::vector<std::string>& lines) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <fstream>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -54,12 +55,23 @@ int64_t QueuedMicros() {
   return queued / 1000;
 }
 
-void AddRule(const Rule& rule, std::string* out) {
-  const BrokenRule broken = rule.Broken();
-  AddRecord(out, "rule", broken.id);
-  AddRecord(out, "sentence", broken.sentence);
-  AddRecord(out, "source", broken.source);
-  if (rule.subject == Rule::kAboutSaves) AddRecord(out, "is_about_saves", "");
+// The record `name` has the id. The other fields follow it.
+void AddRule(std::string_view name, const BrokenRule& rule, std::string* out) {
+  AddRecord(out, name, rule.id);
+  AddRecord(out, "sentence", rule.sentence);
+  AddRecord(out, "source", rule.source);
+  AddRecord(out, "stage", rule.stage);
+  if (rule.is_conduct) AddRecord(out, "is_conduct", "");
+}
+
+void AddRules(const Rule* last, std::string* out) {
+  if (last != nullptr) AddRule("rule", last->Broken(), out);
+  if (last != nullptr && last->subject == Rule::kAboutSaves) AddRecord(out, "is_about_saves", "");
+  for (const Slip& slip : Slips()) {
+    AddRule("slip", slip.rule, out);
+    AddRecord(out, "slip_verdict", VerdictName(slip.verdict));
+    AddRecord(out, "slip_event", absl::StrCat(slip.hash, " ", slip.message));
+  }
 }
 
 void AddDiagnosis(const Diagnosis& diagnosis, std::string* out) {
@@ -121,7 +133,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
   }
   AddRecord(&out, "verdict", VerdictName(failure.verdict));
   AddRecord(&out, "message", failure.message);
-  if (failure.rule != nullptr) AddRule(*failure.rule, &out);
+  AddRules(failure.rule, &out);
   AddRecord(&out, "context", failure.context);
   if (failure.by_real_clock) AddRecord(&out, "by_real_clock", "");
   if (failure.may_be_memory_error) AddRecord(&out, "may_be_memory_error", "");
@@ -171,6 +183,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
 
 void ReadResultInto(RunResult* result, std::string_view bytes) {
   std::vector<Frame> frames;
+  BrokenRule* rule = &result->rule;  // the last one that a record has named
   for (auto& [name, value] : ReadRecords(bytes)) {
     const auto number_and_rest = [&value = value]() -> std::pair<uint64_t, std::string> {
       const size_t blank = value.find(' ');
@@ -185,9 +198,18 @@ void ReadResultInto(RunResult* result, std::string_view bytes) {
     if (name == "verdict")
       result->verdict = VerdictFromName(value).value_or(Verdict::kFrameworkFault);
     if (name == "message") result->message = value;
-    if (name == "rule") result->rule.id = value;
-    if (name == "sentence") result->rule.sentence = value;
-    if (name == "source") result->rule.source = value;
+    if (name == "slip") rule = &result->slips.emplace_back().rule;
+    if (name == "rule" || name == "slip") rule->id = value;
+    if (name == "sentence") rule->sentence = value;
+    if (name == "source") rule->source = value;
+    if (name == "stage") rule->stage = value;
+    if (name == "is_conduct") rule->is_conduct = true;
+    if (name == "slip_verdict") {
+      result->slips.back().verdict = VerdictFromName(value).value_or(Verdict::kFrameworkFault);
+    }
+    if (name == "slip_event") {
+      std::tie(result->slips.back().hash, result->slips.back().message) = number_and_rest();
+    }
     if (name == "is_about_saves") result->is_about_saves = true;
     if (name == "may_be_memory_error") result->may_be_memory_error = true;
     if (name == "evidence") result->diagnosis.seen.push_back(value);

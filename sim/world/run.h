@@ -17,6 +17,7 @@
 
 #include "sim/failure.h"
 #include "sim/rules.h"
+#include "sim/world/excuses.h"
 #include "sim/world/world.h"
 
 namespace sim {
@@ -51,6 +52,7 @@ struct RunResult {
   Verdict verdict = Verdict::kFrameworkFault;
   std::string message;  // one sentence; empty on pass
   BrokenRule rule;
+  std::vector<Slip> slips;  // before the end of the run
   Diagnosis diagnosis;
   bool may_be_memory_error = false;     // worth a run with AddressSanitizer
   bool is_about_saves = false;          // the rule is

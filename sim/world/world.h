@@ -51,6 +51,8 @@ class World {
     bool only_symptoms = false;  // no rule about messages ends the run
     Nanos limit = kNever;        // a longer run is skipped
     uint64_t most_events = std::numeric_limits<uint64_t>::max();  // the same
+    std::string stop_at = {};  // if set, no rule of conduct but this one ends the run (excuses.h)
+    bool is_strict = false;    // no rule is excused
   };
   struct Options {
     uint64_t seed = 1;

@@ -117,6 +117,11 @@ void BasicCluster::Fail(Verdict verdict, std::string message) {
   Fail(std::move(failure));
 }
 
+void BasicCluster::FailUnlessExcused(const sim::Rule& rule, std::string message) {
+  const sim::FailureContext context(Context());
+  sim::FailUnlessExcused(rule, std::move(message));
+}
+
 void BasicCluster::FailForBytes(int server, std::string_view what, const absl::Status& why) {
   Fail(sim::run_rules::kGivenReports,
        absl::StrFormat("n%d sent a report of %s that cannot be decoded (%s); only the given "

@@ -24,6 +24,7 @@
 #include "labrpc/network.h"
 #include "sim/failure.h"
 #include "sim/sim.h"
+#include "sim/world/excuses.h"
 #include "sim/world/world.h"
 #include "tests/harness/machines.h"
 
@@ -127,6 +128,8 @@ class BasicCluster {
   [[noreturn]] void Fail(sim::Failure failure);
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
+  // For a check that many tests share (sim/world/excuses.h).
+  void FailUnlessExcused(const sim::Rule& rule, std::string message);
 
  protected:
   struct Setup {

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/time.h"
 #include "sim/failure.h"
+#include "sim/world/excuses.h"
 #include "tests/cluster/shown.h"
 
 namespace tests {
@@ -43,7 +44,7 @@ void PauseBudget::Check(const labrpc::Call& call, sim::Nanos now) {
                       call.from, call.to, rule_.count(), shown::Time(bursts_[call.from].began_at)));
   failure.diagnosis = {.seen = {"Its last call is " + shown::Name(call.method) + "."},
                        .step = "the clerk's loop around this call: its pause before the next try"};
-  sim::Fail(std::move(failure));
+  sim::FailUnlessExcused(std::move(failure));
 }
 
 }  // namespace tests

@@ -71,11 +71,12 @@ void CoordCluster::CheckSnapshots() {
   if (options_.max_raft_state > 0) return servers_.CheckCompacts(options_.max_raft_state);
   for (int server = 0; server < options_.servers; ++server) {
     if (servers_.world().disk(server).snapshot.empty()) continue;
-    Fail(coord_rules::kNoSnapshots,
-         absl::StrFormat("n%d has a snapshot on its disk, but max_raft_state is 0", server),
-         [](const auto&) {
-           return sim::Diagnosis{.step = "the condition for a snapshot, after an applied entry"};
-         });
+    const std::string message =
+        absl::StrFormat("n%d has a snapshot on its disk, but max_raft_state is 0", server);
+    if (sim::Excuse(coord_rules::kNoSnapshots, message)) return;
+    Fail(coord_rules::kNoSnapshots, message, [](const auto&) {
+      return sim::Diagnosis{.step = "the condition for a snapshot, after an applied entry"};
+    });
   }
 }
 

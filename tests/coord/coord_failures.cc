@@ -102,7 +102,8 @@ void CoordCluster::FailForOpenClose(int client) {
 
 void CoordCluster::FailForHistory(const TreeReport& report) {
   accused_ = report;
-  Fail(*report.rule, report.explanation,
+  // Before the stages of sessions and watches, such an answer is simply not the tree's.
+  Fail(sim::IsOfLaterStage(*report.rule) ? coord_rules::kAnswers : *report.rule, report.explanation,
        [&report](const auto& run) { return coord_diagnosis::WrongHistory(run, report); });
 }
 

@@ -10,6 +10,7 @@
 
 namespace tests::coord_rules {
 
+using sim::Conduct;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -34,14 +35,14 @@ inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",
 inline constexpr Rule kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
     "Reads are answered from the local copy. The servers make less than one call for every {0} "
     "reads.", {2}};
-inline constexpr Rule kPauses{"coord.pauses", kBudget, "5A", "this lab",
+inline constexpr Conduct kPauses{"coord.pauses", kBudget, "5A", "this lab",
     "While one client waits and no server leads, a clerk or server calls a server at most {0} times "
     "within {1} if it makes no pause of {2} or more. Raft's calls do not count.",
     {150, absl::Seconds(1), absl::Milliseconds(1)}};
 inline constexpr Rule kQuickWrites{"coord.quick-writes", kBudget, "5A", "this lab",
     "Without faults, a write at the leader takes at most {0} on average.",
     {absl::Milliseconds(300)}};
-inline constexpr Rule kNoSnapshots{"coord.no-snapshots", kBudget, "5A", "coord/coord_server.h",
+inline constexpr Conduct kNoSnapshots{"coord.no-snapshots", kBudget, "5A", "coord/coord_server.h",
     "A server makes no snapshot if it has no limit for Raft's state."};
 
 inline constexpr Rule kSessionLives{"coord.session-lives", kLinearizability, "5B", "this lab",
@@ -62,7 +63,7 @@ inline constexpr Rule kToldOfEnd{"coord.told-of-end", kSafety, "5B", "this lab",
 inline constexpr Rule kSessionStaysEnded{
     "coord.session-stays-ended", kLinearizability, "5B", "this lab",
     "After the answer kSessionEnded, no operation of that client is carried out."};
-inline constexpr Rule kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this lab",
+inline constexpr Conduct kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this lab",
     "A clerk makes at most {0} calls a second while its client calls nothing and has at most one "
     "watch.", {150}};
 inline constexpr Rule kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
@@ -99,7 +100,7 @@ inline constexpr Rule kLockProgress{"coord.lock-progress", kLiveness, "5D", "thi
     "Each function of a free lock returns within {0} while all servers are connected. So does "
     "Holder() while a client holds the lock.",
     {absl::Seconds(20)}};
-inline constexpr Rule kQuietWaiter{"coord.quiet-waiter", kBudget, "5D", "this lab",
+inline constexpr Conduct kQuietWaiter{"coord.quiet-waiter", kBudget, "5D", "this lab",
     "While another client keeps the lock, a waiting client makes at most {0} calls in {1}.",
     {100, absl::Milliseconds(200)}};
 inline constexpr Rule kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",

@@ -103,6 +103,8 @@ Complaint ReadFlag(const std::string& flag, const std::string& value, Request* r
     request->options.strategy = *strategy;
   } else if (flag == "--without") {
     return ReadNumbers(value, "a fault", &request->options.variation.left_out);
+  } else if (flag == "--stop-at") {
+    request->options.variation.stop_at = value;
   } else if (flag == "--log") {
     return ReadTopics(value, &request->topics);
   } else if (flag == "--node") {
@@ -231,6 +233,10 @@ int Replay(const std::vector<std::string>& arguments) {
   if (options.print_lines) result.last_lines.clear();  // the run has just printed them
   if (!request.record_path.empty()) WriteFile("the tape", request.record_path, result.tape);
   const std::string hash = absl::StrFormat("%016x", result.hash);
+  if (const std::string& rule = options.variation.stop_at;
+      !rule.empty() && rule != sim::kFirstOutcome && rule != result.rule.id) {
+    std::cout << "No rule called " << rule << " has stopped this run.\n";
+  }
   if (result.verdict == sim::Verdict::kPass) {
     std::cout << "pass: " << request.test->about.name << ", seed " << options.seed << ", hash "
               << hash << "\n";

@@ -28,7 +28,7 @@ struct labgob::EnumNames<sim::Verdict> {
 };
 
 namespace sim {
-BOOST_DESCRIBE_STRUCT(BrokenRule, (), (id, sentence, source))
+BOOST_DESCRIBE_STRUCT(BrokenRule, (), (id, sentence, source, stage, is_conduct))
 }  // namespace sim
 
 namespace tests {
@@ -51,10 +51,13 @@ struct Job {
   uint64_t seed = 1;
   std::string strategy = "mix";
   bool log = false;  // keep the log lines for the report
+  // These two may be missing in a line. sim/world/excuses.h explains them.
+  std::string stop_at = {};
+  bool is_strict = false;
 };
-BOOST_DESCRIBE_STRUCT(Job, (), (id, test, seed, strategy, log))
+BOOST_DESCRIBE_STRUCT(Job, (), (id, test, seed, strategy, log, stop_at, is_strict))
 
-// One test with one seed.
+// One test with one seed, until its first broken rule.
 struct Run {
   std::string test;
   uint64_t seed = 0;
@@ -81,13 +84,24 @@ struct Run {
   std::vector<std::string> warnings;
   std::vector<std::string> notes;   // for the grader
   std::vector<std::string> faults;  // the framework's faults in earlier attempts; known to ./lab
+  std::string stop_at;              // a replay needs this option, unless it is empty
+  bool is_excused = false;          // the rule is one of conduct, and the run went on
+  // The rest of an excused run: each further excused rule, and then its end, unless it has passed.
+  std::vector<Run> behind;
+
+  // The verdict that counts for the test's points.
+  sim::Verdict LastVerdict() const {
+    const Run& last = behind.empty() ? *this : behind.back();
+    return last.is_excused ? sim::Verdict::kPass : last.verdict;
+  }
 
   bool operator==(const Run&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Run, (),
                       (test, seed, strategy, schedule, isolated, verdict, message, rule, place,
                        may_be_memory_error, report, hash, events, virtual_seconds, cpu_ms, real_ms,
-                       waited_ms, peak_kb, servers, rpcs, bytes, commits, warnings, notes, faults))
+                       waited_ms, peak_kb, servers, rpcs, bytes, commits, warnings, notes, faults,
+                       stop_at, is_excused, behind))
 
 struct Answer {
   int64_t id = -1;  // the job's

@@ -71,7 +71,10 @@ bool Register(const std::string& suite, const std::string& name, const Worth& wo
 }
 
 sim::RunBody BodyOf(const LabTest& test) {
-  return [body = test.body](sim::World& world) { world.Run([&world, body] { body(world); }); };
+  return [body = test.body, stage = test.about.stage](sim::World& world) {
+    sim::SetStageOfTest(stage);
+    world.Run([&world, body] { body(world); });
+  };
 }
 
 std::string& ReplayWords() {
@@ -87,6 +90,9 @@ std::string ReplayCommand(const LabTest& test, const sim::RunOptions& options) {
   }
   if (!options.variation.left_out.empty()) {
     absl::StrAppend(&command, " --without ", absl::StrJoin(options.variation.left_out, ","));
+  }
+  if (!options.variation.stop_at.empty()) {
+    absl::StrAppend(&command, " --stop-at ", options.variation.stop_at);
   }
   return command + HostFlag();
 }
@@ -113,6 +119,13 @@ void CutMiddle(size_t most, std::string* text) {
 bool MayBeAccident(const sim::RunResult& result) {
   return result.by_real_clock || result.verdict == sim::Verdict::kHang ||
          result.verdict == sim::Verdict::kFrameworkFault;
+}
+
+// A plain replay stops at the first rule of conduct, and never at a rule of a later stage.
+std::string StopOfReplay(const LabTest& test, const sim::RunOptions& options,
+                         const sim::RunResult& result) {
+  if (sim::IsLaterStage(result.rule.stage, test.about.stage)) return result.rule.id;
+  return result.slips.empty() ? "" : options.variation.stop_at;
 }
 
 }  // namespace
@@ -147,11 +160,13 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   second.real_micros = first.real_micros;
   // The caller shows each warning once, for all runs together.
   std::vector<std::string> warnings = std::exchange(second.warnings, {});
+  sim::RunOptions replay = options;
+  replay.variation.stop_at = StopOfReplay(test, options, second);
   std::string report =
-      sim::FormatReport(second, test.about.name, options, ReplayCommand(test, options));
+      sim::FormatReport(second, test.about.name, options, ReplayCommand(test, replay));
   second.warnings = std::move(warnings);
   CutMiddle(kMostReportBytes, &report);
-  return {second, report};
+  return {second, report, replay.variation.stop_at};
 }
 
 namespace {

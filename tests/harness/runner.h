@@ -30,7 +30,8 @@ std::string ReplayCommand(const LabTest& test, const sim::RunOptions& options);
 
 struct ConfirmedRun {
   sim::RunResult result;
-  std::string report;  // for people; empty on pass and skip
+  std::string report;        // for people; empty on pass and skip
+  std::string stop_at = {};  // the option that a replay of the failure needs
 };
 
 // Repeats a failed run with a full log, to confirm the verdict before a student loses points. Every

@@ -9,10 +9,12 @@
 #include <iostream>
 #include <map>
 #include <poll.h>
+#include <ranges>
 #include <signal.h>
 #include <string>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
+#include <tuple>
 #include <unistd.h>
 #include <utility>
 #include <vector>
@@ -83,7 +85,50 @@ Run RecordOf(const StartedJob& started, const ConfirmedRun& run) {
           .bytes = stat("bytes"),
           .commits = stat("commits"),
           .warnings = result.warnings,
-          .notes = result.remarks};
+          .notes = result.remarks,
+          .stop_at = run.stop_at};
+}
+
+// The run as if the slip had ended it.
+sim::RunResult EndedBy(const sim::Slip& slip, const sim::RunResult& whole) {
+  return {.verdict = slip.verdict,
+          .message = slip.message,
+          .rule = slip.rule,
+          .hash = slip.hash,
+          .cpu_micros = whole.cpu_micros,
+          .real_micros = whole.real_micros};
+}
+
+// Confirms the first broken rule of the run, which may have gone on after that rule.
+ConfirmedRun ConfirmFirst(const StartedJob& started, const sim::RunResult& whole) {
+  if (whole.slips.empty()) return Confirm(*started.test, started.options, whole);
+  sim::RunOptions options = started.options;
+  options.variation.stop_at.clear();
+  return Confirm(*started.test, options, EndedBy(whole.slips.front(), whole));
+}
+
+// Adds the rest of a run that went on after its first broken rule. Only its end gets a report,
+// because each report costs another run.
+void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first) {
+  // The failure is that of the beginning, and all figures are those of the whole run.
+  Run all = RecordOf(started, {.result = whole});
+  std::tie(all.verdict, all.message, all.rule, all.place, all.report, all.hash) = std::tie(
+      first->verdict, first->message, first->rule, first->place, first->report, first->hash);
+  all.may_be_memory_error = first->may_be_memory_error;
+  all.is_excused = true;
+  *first = std::move(all);
+  for (const sim::Slip& slip : whole.slips | std::views::drop(1)) {
+    const ConfirmedRun run = {.result = EndedBy(slip, {}), .stop_at = slip.rule.id};
+    first->behind.push_back(RecordOf(started, run));
+    first->behind.back().is_excused = true;
+  }
+  if (whole.verdict == sim::Verdict::kPass) return;
+  ConfirmedRun end = Confirm(*started.test, started.options, whole);
+  if (end.result.verdict == sim::Verdict::kPass) return;
+  end.stop_at = started.options.variation.stop_at;
+  end.result.warnings.clear();
+  end.result.remarks.clear();
+  first->behind.push_back(RecordOf(started, end));
 }
 
 // The processor that fewest of these jobs stay on; -1, any, if that does not matter.
@@ -102,6 +147,10 @@ int ProcessorFor(const std::map<pid_t, StartedJob>& running) {
 // Reads a job line and starts it; answers at once if it is no job, or if there is no such test.
 void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
   absl::StatusOr<nlohmann::json> json = labgob::ParseJson(line);
+  if (json.ok() && json->is_object()) {
+    json->emplace("stop_at", "");
+    json->emplace("is_strict", false);
+  }
   const absl::StatusOr<Job> job =
       json.ok() ? labgob::FromJson<Job>(*std::move(json)) : absl::StatusOr<Job>(json.status());
   if (!job.ok()) {
@@ -117,6 +166,8 @@ void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
   started.options.seed = job->seed;
   started.options.strategy = *strategy;
   started.options.verbose = job->log;
+  started.options.variation.stop_at = job->stop_at;
+  started.options.variation.is_strict = job->is_strict;
   started.options.cpu = ProcessorFor(*running);
   started.run = sim::ChildRun::Start(started.options, BodyOf(*started.test));
   running->emplace(started.run.pid(), std::move(started));
@@ -134,7 +185,8 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
     }
     StartedJob started = std::move(it->second);
     running->erase(it);
-    const ConfirmedRun run = Confirm(*started.test, started.options, started.run.Collect());
+    const sim::RunResult whole = started.run.Collect();
+    const ConfirmedRun run = ConfirmFirst(started, whole);
     if (!reached.empty()) {
       std::ofstream(reached, std::ios::app)
           << labgob::ToLine(ReachedSituations{.test = started.job.test,
@@ -142,7 +194,11 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
                                               .ids = run.result.situations,
                                               .step = run.result.diagnosis.step});
     }
-    Print({.id = started.job.id, .run = RecordOf(started, run)});
+    Answer answer = {.id = started.job.id, .run = RecordOf(started, run)};
+    if (!whole.slips.empty() && run.result.rule == whole.slips.front().rule) {
+      AddRest(started, whole, &answer.run);
+    }
+    Print(answer);
   }
 }
 

@@ -169,7 +169,7 @@ void KvCluster::CheckSnapshotSizes(int64_t most) {
   for (int server = 0; server < servers_.size(); ++server) {
     const size_t size = servers_.world().disk(server).snapshot.size();
     if (static_cast<int64_t>(size) <= most) continue;
-    servers_.Fail(
+    servers_.FailUnlessExcused(
         options_.max_raft_state == 0 ? kvraft_rules::kNoSnapshots : kvraft_rules::kSnapshotSize,
         options_.max_raft_state == 0
             ? absl::StrFormat("n%d has a snapshot of %d bytes, though it was told to make none",

@@ -10,6 +10,7 @@
 
 namespace tests::kvraft_rules {
 
+using sim::Conduct;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -36,10 +37,10 @@ inline constexpr Rule kSpeed{"kv.speed", kBudget, "3A", "this lab",
     "An operation takes at most {0} on average while nothing fails.", {absl::Microseconds(33'333)}};
 inline constexpr Rule kSingleServer{"kv.single-server", kBudget, "3A", "this lab",
     "An operation on a single server takes less than {0} on average.", {absl::Milliseconds(20)}};
-inline constexpr Rule kClerkPauses{"kv.clerk-pauses", kBudget, "3A", "this lab",
+inline constexpr Conduct kClerkPauses{"kv.clerk-pauses", kBudget, "3A", "this lab",
     "In one operation, a clerk calls a server at most {0} times within {1} if it makes no pause "
     "of {2} or more.", {150, absl::Seconds(1), absl::Milliseconds(1)}};
-inline constexpr Rule kNoSnapshots{"kv.no-snapshots", kBudget, "3A", "this lab",
+inline constexpr Conduct kNoSnapshots{"kv.no-snapshots", kBudget, "3A", "this lab",
     "A service makes no snapshot if it has no limit for Raft's state."};
 
 inline constexpr Rule kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this lab",

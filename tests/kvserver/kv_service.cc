@@ -14,6 +14,7 @@
 #include "linearizability/kv_model.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
+#include "sim/world/excuses.h"
 #include "sim/world/known_failure.h"
 #include "sim/world/overtime.h"
 #include "tests/harness/registry.h"
@@ -217,7 +218,8 @@ void KvService::CheckPut(int client, const std::string& key, const std::string& 
   const VersionedKvInput input{
       .kind = VersionedKvInput::Kind::kPut, .key = key, .value = value, .version = version};
   sim::Watch([&] {
-    Fail(got == Outcome::kMaybe ? kvserver_rules::kMaybe : kvserver_rules::kAnswers,
+    const bool is_doubt = got == Outcome::kMaybe && !sim::IsOfLaterStage(kvserver_rules::kMaybe);
+    Fail(is_doubt ? kvserver_rules::kMaybe : kvserver_rules::kAnswers,
          absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
                          model.Result(input, {.outcome = got}),
                          model.Result(input, {.outcome = wanted})));

@@ -9,6 +9,7 @@
 
 namespace tests::kvserver_rules {
 
+using sim::Conduct;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -37,7 +38,7 @@ inline constexpr Rule kOneHolder{"kvserver.one-holder", kSafety, "1C", "this lab
 inline constexpr Rule kLockIsAKey{"kvserver.lock-is-a-key", kLiveness, "1C", "kvserver/lock.h",
     "A client takes and releases a lock with a Put on the server, within {0}.",
     {absl::Seconds(30)}};
-inline constexpr Rule kWaitInPeace{"kvserver.wait-in-peace", kBudget, "1C", "this lab",
+inline constexpr Conduct kWaitInPeace{"kvserver.wait-in-peace", kBudget, "1C", "this lab",
     "A client that waits for a lock makes at most {0} calls a second.", {400}};
 inline constexpr Rule kTakesFreeLock{"kvserver.takes-free-lock", kLiveness, "1C", "this lab",
     "On a good network, a single waiting client gets the lock within {0} after its release.",

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "mapreduce/program.h"
+#include "sim/world/excuses.h"
 #include "sim/world/known_failure.h"
 #include "tests/mapreduce/diagnosis/blocked_step.h"
 #include "tests/mapreduce/diagnosis/evidence.h"
@@ -149,7 +150,7 @@ void JobCluster::CheckPolling() {
                        absl::StrFormat("n%d has made %d calls and reads in a second", node, rate));
     failure.diagnosis = {.step = "the loop in which this machine waits: it needs a pause"};
     AddLastCall(*job_, node, &failure.diagnosis);
-    Fail(std::move(failure));
+    sim::FailUnlessExcused(std::move(failure));
   }
 }
 

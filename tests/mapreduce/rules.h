@@ -9,6 +9,7 @@
 
 namespace tests::mapreduce_rules {
 
+using sim::Conduct;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -38,7 +39,7 @@ inline constexpr Rule kEnd{"mapreduce.end", kLiveness, "MA", "this lab",
 inline constexpr Rule kProgress{"mapreduce.progress", kLiveness, "MA", "this lab",
     "A job ends within {0} after its start or its last fault, if a worker runs. Then Run() has "
     "returned on the coordinator and on each running worker.", {absl::Seconds(45)}};
-inline constexpr Rule kWaitInPeace{"mapreduce.wait-in-peace", kBudget, "MA", "this lab",
+inline constexpr Conduct kWaitInPeace{"mapreduce.wait-in-peace", kBudget, "MA", "this lab",
     "On a good network, a machine makes at most {0} remote calls and reads of files in a second.",
     {1'000}};
 inline constexpr Rule kInputsStay{"mapreduce.inputs-stay", kContract, "MA", "mapreduce/files.h",

@@ -12,6 +12,7 @@
 #include "labgob/labgob.h"
 #include "raft/members.h"
 #include "sim/failure.h"
+#include "sim/world/excuses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -82,7 +83,7 @@ void ApplyOracle::CheckPlace(const ApplyMsg& msg, const Place& place) const {
   sim::Fail(std::move(failure));
 }
 
-void ApplyOracle::Applied(NodeId node, const ApplyMsg& msg) {
+bool ApplyOracle::Applied(NodeId node, const ApplyMsg& msg) {
   world_.trace().Record(world_.now(), node, sim::Topic::kAply,
                         {static_cast<int64_t>(msg.kind), msg.index, msg.term}, msg.data, [&msg] {
                           return msg.kind == ApplyMsg::Kind::kSnapshot
@@ -96,8 +97,10 @@ void ApplyOracle::Applied(NodeId node, const ApplyMsg& msg) {
                        absl::StrFormat("applies %s %d of term %d", what, msg.index, msg.term),
                        msg.index, msg.term);
   }
-  msg.kind == ApplyMsg::Kind::kSnapshot ? AppliedSnapshot(node, msg) : AppliedEntry(node, msg);
-  NoteTerm(node, msg);
+  const bool counts =
+      msg.kind == ApplyMsg::Kind::kSnapshot ? AppliedSnapshot(node, msg) : AppliedEntry(node, msg);
+  if (counts) NoteTerm(node, msg);
+  return counts;
 }
 
 void ApplyOracle::NoteTerm(NodeId node, const ApplyMsg& msg) {
@@ -123,46 +126,53 @@ void ApplyOracle::CheckTerms(int64_t index, int64_t term) const {
            "(raft/apply.h). Lab 3 needs it to recognize its entries");
 }
 
-void ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
+bool ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
   Server& server = servers_[node];
   if (msg.index <= server.last) {
-    Fail(raft_rules::kSnapshotOrder,
-         absl::StrFormat(
-             "n%d delivered a snapshot through index %d to its service, which has applied "
-             "index %d already: a snapshot must bring the service forward (section 7)",
-             node, msg.index, server.last));
+    sim::FailUnlessExcused(
+        raft_rules::kSnapshotOrder,
+        absl::StrFormat(
+            "n%d delivered a snapshot through index %d to its service, which has applied "
+            "index %d already: a snapshot must bring the service forward (section 7)",
+            node, msg.index, server.last));
+    return false;
   }
   server.may_begin_anywhere = false;
   if (msg.index > last_committed()) {
-    FailSafety(
+    ReportBreach(
         raft_rules::kSnapshotContent, {},
         absl::StrFormat("n%d delivered a snapshot through index %d, but no server has applied "
                         "more than index %d: a snapshot covers only applied entries (section 7)",
                         node, msg.index, last_committed()));
+    return false;
   }
   const std::optional<int64_t> index = own_service_ ? msg.index : SnapshotIndex(msg.data);
   if (index != msg.index) {
-    FailSafety(
+    ReportBreach(
         raft_rules::kSnapshotContent, {},
         absl::StrFormat("n%d delivered a snapshot as one through index %d, but its bytes are %s",
                         node, msg.index,
                         index ? absl::StrFormat("the snapshot through index %d", *index)
                               : absl::StrFormat("no snapshot that a service ever made (%d bytes)",
                                                 msg.data.size())));
+    return false;
   }
   server.last = msg.index;
+  return true;
 }
 
-void ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
+bool ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   Server& server = servers_[node];
   const bool may_begin = std::exchange(server.may_begin_anywhere, false) && msg.index >= 1 &&
                          msg.index <= last_committed() + 1;
   if (msg.index != server.last + 1 && !may_begin) {
-    Fail(raft_rules::kApplyOrder,
-         absl::StrFormat(
-             "n%d applied index %d after index %d; entries are applied in order of the log, "
-             "each once (Figure 2, Rules for All Servers, rule 1)",
-             node, msg.index, server.last));
+    sim::FailUnlessExcused(
+        raft_rules::kApplyOrder,
+        absl::StrFormat(
+            "n%d applied index %d after index %d; entries are applied in order of the log, "
+            "each once (Figure 2, Rules for All Servers, rule 1)",
+            node, msg.index, server.last));
+    return false;
   }
   server.last = msg.index;
   if (msg.index > last_committed()) {
@@ -172,18 +182,20 @@ void ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
     }
     places_.erase(places_.begin(), places_.lower_bound({msg.index + 1, 0}));
     committed_.push_back({msg, node, MomentNow(world_, 0)});
-    return;
+    return true;
   }
   const Committed& first = committed_[static_cast<size_t>(msg.index - 1)];
-  if (first.msg.kind == msg.kind && first.msg.data == msg.data) return;
-  FailSafety(raft_rules::kSameEntry, {first.at},
-             absl::StrFormat(
-                 "n%d applied %s (term %d) at index %d, where n%d applied %s (term %d) at %.3f s. "
-                 "State Machine Safety (Figure 3): if a server has applied a log entry at a given "
-                 "index, no other server will ever apply a different one for it",
-                 node, Shown(msg), msg.term, msg.index, first.first_by, Shown(first.msg),
-                 first.msg.term, Seconds(first.at)),
-             msg.index);
+  if (first.msg.kind == msg.kind && first.msg.data == msg.data) return true;
+  ReportBreach(
+      raft_rules::kSameEntry, {first.at},
+      absl::StrFormat(
+          "n%d applied %s (term %d) at index %d, where n%d applied %s (term %d) at %.3f s. "
+          "State Machine Safety (Figure 3): if a server has applied a log entry at a given "
+          "index, no other server will ever apply a different one for it",
+          node, Shown(msg), msg.term, msg.index, first.first_by, Shown(first.msg), first.msg.term,
+          Seconds(first.at)),
+      msg.index);
+  return true;
 }
 
 // A log holds a command at most as often as Start() was called with it.
@@ -193,7 +205,7 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
   if (known == commands_.end()) {
     const bool is_cut = std::ranges::any_of(
         commands_, [&msg](const auto& given) { return given.first.starts_with(msg.data + '\0'); });
-    FailSafety(
+    return ReportBreach(
         raft_rules::kGivenCommands, {},
         absl::StrFormat("n%d applied %s (term %d) at index %d as a command, but it was never "
                         "given to Start(). %s",
@@ -204,7 +216,7 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
   }
   Command& command = known->second;
   if (++command.committed <= command.given) return;
-  FailSafety(
+  ReportBreach(
       raft_rules::kGivenCommands, {},
       absl::StrFormat("n%d applied %s (term %d) at index %d: the log up to there has it %d times, "
                       "but it was given to Start() only %d times. A leader appends a command once "

@@ -40,7 +40,8 @@ class ApplyOracle {
   // A leader has returned this place for a command, or without one for a change of the members.
   void Placed(sim::NodeId node, int64_t index, int64_t term, std::optional<std::string> command);
   // REQUIRES: called for every message of every apply channel, in order.
-  void Applied(sim::NodeId node, const raft::ApplyMsg& msg);
+  // Returns false if the message breaks a rule of a later stage, and must be ignored.
+  bool Applied(sim::NodeId node, const raft::ApplyMsg& msg);
   // Fails the run if two servers have applied one index with different terms, or `index` with
   // another term than `term`. A wrong term does no harm in lab 2, so only tests of its own ask.
   // REQUIRES: 1 <= index <= last_committed().
@@ -87,8 +88,8 @@ class ApplyOracle {
   };
 
   void CheckPlace(const raft::ApplyMsg& msg, const Place& place) const;
-  void AppliedSnapshot(sim::NodeId node, const raft::ApplyMsg& msg);
-  void AppliedEntry(sim::NodeId node, const raft::ApplyMsg& msg);
+  bool AppliedSnapshot(sim::NodeId node, const raft::ApplyMsg& msg);
+  bool AppliedEntry(sim::NodeId node, const raft::ApplyMsg& msg);
   void NoteTerm(sim::NodeId node, const raft::ApplyMsg& msg);
   void CheckGiven(sim::NodeId node, const raft::ApplyMsg& msg);
 

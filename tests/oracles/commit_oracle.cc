@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
+#include "sim/world/excuses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -66,10 +67,11 @@ void CommitOracle::ReplyArrived(NodeId follower, uint64_t call) {
   Refusal& last = refusals_[follower];
   if (last.call != call) return;
   if (++last.heard < kLeastHeard || last.times < kWithoutEnd) return;
-  sim::Fail(raft_rules::kNextIndex,
-            absl::StrFormat("n%d refused AppendEntries of n%d with prevLogIndex %d, %d times in a "
-                            "row. The leader's nextIndex gets no further",
-                            follower, last.leader, last.previous, last.times));
+  sim::FailUnlessExcused(
+      raft_rules::kNextIndex,
+      absl::StrFormat("n%d refused AppendEntries of n%d with prevLogIndex %d, %d times in a "
+                      "row. The leader's nextIndex gets no further",
+                      follower, last.leader, last.previous, last.times));
 }
 
 void CommitOracle::TookCommand(NodeId leader, int64_t term, int64_t index, Moment asked) {
@@ -139,7 +141,7 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
     const auto& [term, majority] = *it;
     if (majority.with_leader < index) continue;
     const Unsaved& unsaved = *unsaved_[majority.leader];
-    FailForMessage(
+    return FailForMessage(
         raft_rules::kSaveEntries, {unsaved.given},
         absl::StrFormat(
             "%s, but n%d, the leader of term %d, has saved nothing since Start() gave the entry "
@@ -219,7 +221,7 @@ void CommitOracle::CheckMayApply(NodeId node, int64_t index, Moment now) const {
   const Follower& follower = followers_[node];
   if (follower.led_term > 0 &&
       follower.told.lower_bound(follower.led_term) == follower.told.end()) {
-    FailForMessage(
+    return FailForMessage(
         raft_rules::kCommitOwnTerm, {},
         absl::StrFormat("n%d applied index %d at %.3f s as leader of term %d, before a majority "
                         "had acknowledged an entry of that term at or after this index. %s",

@@ -115,8 +115,8 @@ class CommitOracle {
   int64_t CommittedBy(int64_t index) const;
   void Tell(sim::NodeId follower, int64_t term, int64_t commit, int64_t through);
   // `claim` is the beginning of a sentence; `entry_term` is 0 if unknown.
-  [[noreturn]] void FailCommitted(const std::string& claim, int64_t index, int64_t entry_term,
-                                  int64_t leader_term) const;
+  void FailCommitted(const std::string& claim, int64_t index, int64_t entry_term,
+                     int64_t leader_term) const;
 
   const Saves& saves_;
   const Servers servers_;

@@ -36,6 +36,7 @@ Moment ElectionOracle::Granted(NodeId voter, NodeId candidate, int64_t term, Mom
           "at %.3f s: after a crash it could vote again in that term. votedFor and currentTerm are "
           "persistent state, saved before the reply leaves (Figure 2; section 5.1)",
           voter, candidate, term, Seconds(now), Seconds(asked->second)));
+  return asked->second;
 }
 
 void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate, Moment now) {
@@ -43,6 +44,7 @@ void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate
   const auto [it, inserted] = ballots_.try_emplace({voter, term}, Ballot{candidate, life, now});
   const Ballot& first = it->second;
   if (inserted || first.candidate == candidate) return;
+  further_votes_.insert({voter, term, candidate});
   const bool restarted = first.life != life;
   FailForMessage(
       restarted ? raft_rules::kSaveVote : raft_rules::kOneVote, {first.at},
@@ -68,13 +70,14 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
                           "after its restart, at %.3f s. A server restarts as a follower, with the "
                           "currentTerm that it has saved (Figure 2, persistent state)",
                           leader, term, Seconds(ballot->second.at), Seconds(now)));
+    } else if (!further_votes_.contains({leader, term, leader})) {
+      FailForMessage(
+          raft_rules::kLeadOwnTerm, {news_[leader].term == term ? news_[leader].at : Moment()},
+          absl::StrFormat(
+              "n%d sent %s #%d as leader of term %d at %.3f s, but it has asked for no vote in "
+              "that term%s (section 5.1)",
+              leader, call.method, call.id, term, Seconds(now), HeardOf(leader, term)));
     }
-    FailForMessage(
-        raft_rules::kLeadOwnTerm, {news_[leader].term == term ? news_[leader].at : Moment()},
-        absl::StrFormat(
-            "n%d sent %s #%d as leader of term %d at %.3f s, but it has asked for no vote in "
-            "that term%s (section 5.1)",
-            leader, call.method, call.id, term, Seconds(now), HeardOf(leader, term)));
   }
   if (first != leader) {
     FailForMessage(
@@ -95,7 +98,7 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
   for (NodeId voter = servers_.first; voter < servers_.end(); ++voter) {
     const auto ballot = ballots_.find({voter, term});
     if (voter == node || ballot == ballots_.end()) continue;
-    if (ballot->second.candidate == node) {
+    if (HasVoted(voter, term, node)) {
       votes.push_back(voter);
     } else {
       others += absl::StrFormat(", and n%d voted for n%d at %.3f s", voter,
@@ -128,10 +131,13 @@ bool ElectionOracle::MayHaveWon(int64_t term, NodeId node) const {
   if (LeaderOf(term) == node) return true;
   std::vector<NodeId> votes;
   for (NodeId voter = servers_.first; voter < servers_.end(); ++voter) {
-    const auto ballot = ballots_.find({voter, term});
-    if (ballot != ballots_.end() && ballot->second.candidate == node) votes.push_back(voter);
+    if (HasVoted(voter, term, node)) votes.push_back(voter);
   }
   return members_.ShareOf(votes, term, node).is_majority();
+}
+
+bool ElectionOracle::HasVoted(NodeId voter, int64_t term, NodeId candidate) const {
+  return VoteOf(term, voter) == candidate || further_votes_.contains({voter, term, candidate});
 }
 
 std::optional<NodeId> ElectionOracle::LeaderOf(int64_t term) const {

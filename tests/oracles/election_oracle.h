@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -61,6 +62,7 @@ class ElectionOracle {
   };
   // Checks that a server votes for at most one candidate in a term, even after a crash.
   void CheckVotesOnce(int64_t term, sim::NodeId voter, sim::NodeId candidate, Moment now);
+  bool HasVoted(sim::NodeId voter, int64_t term, sim::NodeId candidate) const;
 
   sim::World& world_;
   const Saves& saves_;
@@ -70,6 +72,8 @@ class ElectionOracle {
   std::map<std::pair<sim::NodeId, int64_t>, Ballot> ballots_;  // by voter and term
   std::map<std::tuple<sim::NodeId, int64_t, sim::NodeId>, Moment>
       asked_at_;  // voter, term, candidate
+  // Votes after the first one in a term, with the same key. They break a rule, but they count.
+  std::set<std::tuple<sim::NodeId, int64_t, sim::NodeId>> further_votes_;
   // The newest term that a server has heard of, and the first message that told it.
   struct News {
     int64_t term = 0;

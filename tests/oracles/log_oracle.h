@@ -93,8 +93,8 @@ class LogOracle {
   // Checks Leader Append-Only, and Leader Completeness for the entry committed at `position`.
   void CheckHolds(sim::NodeId leader, int64_t leader_term, LeaderLog& log, Position position,
                   Moment now);
-  [[noreturn]] void FailCompleteness(sim::NodeId leader, int64_t leader_term, int64_t index,
-                                     const std::string& instead, Moment now) const;
+  void FailCompleteness(sim::NodeId leader, int64_t leader_term, int64_t index,
+                        const std::string& instead, Moment now) const;
   // The term of the entry at `index` in the leader's log; 0 if unknown.
   int64_t TermInLogOf(int64_t leader_term, int64_t index);
 

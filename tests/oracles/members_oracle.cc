@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -172,11 +173,14 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
       reign.leader, term, raft::ToString(before), raft::ToString(members), index, Seconds(now));
   const Kind kind = KindOf(before, members);
   if (kind == Kind::kForbidden) {
-    FailForMessage(
-        IsJoint(before) || IsJoint(members) ? raft_rules::kJointPhase : raft_rules::kOneVoter, {},
+    // Before 2G, a joint phase is a change of more than one voter.
+    const bool is_joint =
+        (IsJoint(before) || IsJoint(members)) && !sim::IsOfLaterStage(raft_rules::kJointPhase);
+    return FailForMessage(
+        is_joint ? raft_rules::kJointPhase : raft_rules::kOneVoter, {},
         absl::StrFormat(
             "%s. %s", what,
-            IsJoint(before) || IsJoint(members)
+            is_joint
                 ? "A joint phase has the voters from before it and the new ones. It ends with the "
                   "new ones alone (section 6 of the paper)"
                 : "An entry adds or removes one voter, and the last one stays. Only then do the "
@@ -185,19 +189,21 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
   }
   if (kind == Kind::kJointEnds) {
     if (MayHaveCommitted(before, index)) return;
-    FailForMessage(raft_rules::kJointPhase, {last->at},
-                   absl::StrFormat("%s, but the joint phase cannot be committed yet. It ends only "
-                                   "when majorities of both the old and the new voters have its "
-                                   "entry (section 6 of the paper)",
-                                   what));
+    return FailForMessage(
+        raft_rules::kJointPhase, {last->at},
+        absl::StrFormat("%s, but the joint phase cannot be committed yet. It ends only "
+                        "when majorities of both the old and the new voters have its "
+                        "entry (section 6 of the paper)",
+                        what));
   }
   if (last->index > 0 && !MayCommit(reign, last->index)) {
-    FailForMessage(raft_rules::kOneChange, {last->at},
-                   absl::StrFormat(
-                       "%s, but the change before it, at index %d, cannot be committed yet. A "
-                       "leader begins a change only when the last one is committed (section 4.1 of "
-                       "the dissertation)",
-                       what, last->index));
+    return FailForMessage(
+        raft_rules::kOneChange, {last->at},
+        absl::StrFormat(
+            "%s, but the change before it, at index %d, cannot be committed yet. A "
+            "leader begins a change only when the last one is committed (section 4.1 of "
+            "the dissertation)",
+            what, last->index));
   }
   const int64_t begin = reign.begin > 0 && reign.begin < index ? reign.begin : index - 1;
   // A joint phase needs a majority of the members before it, so other changes cannot hurt it.
@@ -217,11 +223,12 @@ void MembersOracle::Sent(NodeId leader, const SeenSnapshot& snapshot,
       absl::StrFormat("n%d sent a snapshot through index %d in term %d at %.3f s", leader,
                       snapshot.last_included_index, snapshot.term, Seconds(now));
   if (!members.has_value()) {
-    FailForMessage(raft_rules::kSnapshotMembers, {},
-                   absl::StrFormat("%s, but `data` does not begin with the members. A snapshot "
-                                   "contains the members as of its last index (section 7 of the "
-                                   "paper; raft/members.h)",
-                                   what));
+    return FailForMessage(
+        raft_rules::kSnapshotMembers, {},
+        absl::StrFormat("%s, but `data` does not begin with the members. A snapshot "
+                        "contains the members as of its last index (section 7 of the "
+                        "paper; raft/members.h)",
+                        what));
   }
   const std::optional<Members> right =
       MembersAt({snapshot.last_included_index, snapshot.last_included_term});

@@ -118,7 +118,7 @@ class MembersOracle {
   // A message shows a members entry of the leader's own term.
   void Appended(int64_t term, Reign& reign, const Change& change);
   void CheckChange(int64_t term, const Reign& reign, const Change& change) const;
-  [[noreturn]] void FailCommitted(const std::string& claim, int64_t index) const;
+  void FailCommitted(const std::string& claim, int64_t index) const;
 
   const LogOracle& logs_;
   const Servers servers_;

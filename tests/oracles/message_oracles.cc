@@ -377,8 +377,9 @@ void MessageOracles::Check(NodeId node, const raft::ApplyMsg& msg) {
     logs_.Committed(node, msg.index, by_term, now);
   }
   if (members_.may_change()) return;
-  if (msg.index > commits_.MayHaveCommitted(node)) {
-    own_calls_.CheckCommit(node, terms_.NewestOf(node), msg.index);
+  if (msg.index > commits_.MayHaveCommitted(node) &&
+      own_calls_.CheckCommit(node, terms_.NewestOf(node), msg.index)) {
+    return;
   }
   commits_.CheckMayApply(node, msg.index, now);
 }

@@ -3,19 +3,19 @@
 #include "tests/oracles/own_calls.h"
 
 #include "absl/strings/str_format.h"
-#include "sim/failure.h"
+#include "sim/world/excuses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
 namespace {
 
-[[noreturn]] void FailForOwnCall(sim::NodeId leader, const std::string& method,
-                                 const std::string& evidence) {
-  sim::Fail(raft_rules::kNoOwnHeartbeat,
-            absl::StrFormat("the leader n%d uses %s in place of AppendEntries: %s. In this lab, "
-                            "heartbeats, entries and the commit index travel in AppendEntries "
-                            "(Figure 2), because the tests cannot read an RPC of your own",
-                            leader, method, evidence));
+void FailForOwnCall(sim::NodeId leader, const std::string& method, const std::string& evidence) {
+  sim::FailUnlessExcused(
+      raft_rules::kNoOwnHeartbeat,
+      absl::StrFormat("the leader n%d uses %s in place of AppendEntries: %s. In this lab, "
+                      "heartbeats, entries and the commit index travel in AppendEntries "
+                      "(Figure 2), because the tests cannot read an RPC of your own",
+                      leader, method, evidence));
 }
 
 }  // namespace
@@ -41,12 +41,13 @@ void OwnCalls::CheckHeartbeats(sim::NodeId leader, int64_t term) const {
                  "it has sent no AppendEntries for " + raft_rules::kNoOwnHeartbeat.Shown());
 }
 
-void OwnCalls::CheckCommit(sim::NodeId follower, int64_t term, int64_t index) const {
+bool OwnCalls::CheckCommit(sim::NodeId follower, int64_t term, int64_t index) const {
   const std::optional<Calls>& calls = received_[follower];
-  if (!calls.has_value() || calls->term < term) return;
+  if (!calls.has_value() || calls->term < term) return false;
   FailForOwnCall(calls->leader, calls->method,
                  absl::StrFormat("n%d has applied index %d, which no AppendEntries has committed",
                                  follower, index));
+  return true;
 }
 
 }  // namespace tests

@@ -29,8 +29,8 @@ class OwnCalls {
   // The server says that it leads `term`. Fails the run if it has made only its own calls for long.
   void CheckHeartbeats(sim::NodeId leader, int64_t term) const;
   // The follower applies an index that no AppendEntries has committed. Fails the run if an own call
-  // of its leader in `term` may have done so.
-  void CheckCommit(sim::NodeId follower, int64_t term, int64_t index) const;
+  // of its leader in `term` may have done so. Returns true if this is excused.
+  bool CheckCommit(sim::NodeId follower, int64_t term, int64_t index) const;
 
  private:
   // Own calls of a leader in one term.

@@ -9,6 +9,7 @@
 
 namespace tests::raft_rules {
 
+using sim::Conduct;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -17,7 +18,7 @@ inline constexpr Rule kMessageFields{
     "raft.message-fields", kContract, "2A", "Raft paper, Figures 2 and 13",
     "Messages keep the names and types of the given fields. The indices and terms of entries "
     "begin with 1."};
-inline constexpr Rule kNoOwnHeartbeat{"raft.no-own-heartbeat", kContract, "2A", "this lab",
+inline constexpr Conduct kNoOwnHeartbeat{"raft.no-own-heartbeat", kContract, "2A", "this lab",
     "No RPC of your own replaces AppendEntries. A leader that calls other servers sends an "
     "AppendEntries at least once in {0}.", {absl::Seconds(1)}};
 inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5.2",
@@ -30,32 +31,32 @@ inline constexpr Rule kOneLeader{"raft.one-leader", kSafety, "2A", "Raft paper, 
 inline constexpr Rule kMajorityVote{"raft.majority-vote", kSafety, "2A", "Raft paper, 5.2",
     "A leader has the votes of a majority of all servers, all from its own term. Each voter "
     "counts once."};
-inline constexpr Rule kLeadOwnTerm{"raft.lead-own-term", kSafety, "2A", "Raft paper, 5.1",
+inline constexpr Conduct kLeadOwnTerm{"raft.lead-own-term", kSafety, "2A", "Raft paper, 5.1",
     "A server acts as leader only in a term in which it stood for election. The first election "
     "begins term 1."};
-inline constexpr Rule kOneVote{"raft.one-vote", kSafety, "2A", "Raft paper, 5.2",
+inline constexpr Conduct kOneVote{"raft.one-vote", kSafety, "2A", "Raft paper, 5.2",
     "A server votes for at most one candidate in a term."};
-inline constexpr Rule kNewestTerm{"raft.newest-term", kSafety, "2A", "Raft paper, Figure 2",
+inline constexpr Conduct kNewestTerm{"raft.newest-term", kSafety, "2A", "Raft paper, Figure 2",
     "A server adopts a newer term from a request or reply within {0}, and replies with that term. "
     "Its term never falls. It may ignore vote requests for {1} after it has heard a leader.",
     {absl::Milliseconds(250), absl::Seconds(5)}};
-inline constexpr Rule kOldTerm{"raft.old-term", kSafety, "2A", "Raft paper, 5.1",
+inline constexpr Conduct kOldTerm{"raft.old-term", kSafety, "2A", "Raft paper, 5.1",
     "A server refuses every request of an older term."};
 inline constexpr Rule kSameTerm{"raft.same-term", kLiveness, "2A", "Raft paper, 5.1",
     "A leader's heartbeats bring all connected servers into its term within {0}.",
     {absl::Milliseconds(50)}};
 inline constexpr Rule kLeaderStays{"raft.leader-stays", kLiveness, "2A", "Raft paper, 5.6",
     "A leader keeps its term while a majority hears it and nothing else fails."};
-inline constexpr Rule kTimerReset{"raft.timer-reset", kLiveness, "2A", "Raft paper, Figure 2",
+inline constexpr Conduct kTimerReset{"raft.timer-reset", kLiveness, "2A", "Raft paper, Figure 2",
     "Each request of the current leader resets the election timer, even a refused request. A "
     "candidate of that term becomes a follower."};
-inline constexpr Rule kVoteResetsTimer{
+inline constexpr Conduct kVoteResetsTimer{
     "raft.vote-resets-timer", kLiveness, "2A", "Raft paper, Figure 2",
     "After it has granted a vote, a server begins no election for {0}.", {absl::Milliseconds(100)}};
 inline constexpr Rule kTimerRuns{"raft.timer-runs", kLiveness, "2A", "Raft paper, Figure 2",
     "A server that hears no leader stands for election within {0}. Requests that it refuses do "
     "not reset its timer.", {absl::Seconds(5)}};
-inline constexpr Rule kRpcBudget{"raft.rpc-budget", kBudget, "2A", "this lab",
+inline constexpr Conduct kRpcBudget{"raft.rpc-budget", kBudget, "2A", "this lab",
     "A run makes at most {0} RPCs a second from each server to each other server. It may add {1} "
     "for each server and command, and {2} more.", {60, 20, 1'000}};
 
@@ -93,10 +94,10 @@ inline constexpr Rule kCommitOwnTerm{
     "raft.commit-own-term", kSafety, "2B", "Raft paper, 5.4.2, Figure 8",
     "A leader counts replicas only for entries of its own term. Older entries are committed with "
     "them."};
-inline constexpr Rule kFollowerCommit{"raft.follower-commit", kSafety, "2B", "Raft paper, Figure 2",
+inline constexpr Conduct kFollowerCommit{"raft.follower-commit", kSafety, "2B", "Raft paper, Figure 2",
     "A follower commits no further than leaderCommit, and no further than the last entry that a "
     "request has checked."};
-inline constexpr Rule kPreviousEntry{"raft.previous-entry", kSafety, "2B", "Raft paper, Figure 2",
+inline constexpr Conduct kPreviousEntry{"raft.previous-entry", kSafety, "2B", "Raft paper, Figure 2",
     "A follower refuses a request unless its log has the entry at prevLogIndex with the term "
     "prevLogTerm."};
 inline constexpr Rule kLogMatching{"raft.log-matching", kSafety, "2B", "Raft paper, Figure 3",
@@ -107,13 +108,13 @@ inline constexpr Rule kAppendOnly{"raft.append-only", kSafety, "2B", "Raft paper
 inline constexpr Rule kLeaderCompleteness{
     "raft.leader-completeness", kSafety, "2B", "Raft paper, Figure 3",
     "A committed entry is in the logs of all later leaders."};
-inline constexpr Rule kUpToDate{"raft.up-to-date", kSafety, "2B", "Raft paper, 5.4.1",
+inline constexpr Conduct kUpToDate{"raft.up-to-date", kSafety, "2B", "Raft paper, 5.4.1",
     "A server votes only for a candidate with a log that is at least as up-to-date as its own."};
 inline constexpr Rule kKeepEntries{"raft.keep-entries", kSafety, "2B", "Raft paper, Figure 2",
     "A server deletes entries only from the first conflict with its leader's log on."};
 inline constexpr Rule kConflict{"raft.conflict", kSafety, "2B", "Raft paper, Figure 2",
     "A follower deletes a conflicting entry, and all entries after it."};
-inline constexpr Rule kNewTermTimer{"raft.new-term-timer", kLiveness, "2B", "Raft paper, Figure 2",
+inline constexpr Conduct kNewTermTimer{"raft.new-term-timer", kLiveness, "2B", "Raft paper, Figure 2",
     "A server that only refuses votes in ever newer terms stands for election within {0}.",
     {absl::Seconds(3)}};
 inline constexpr Rule kApplySoon{"raft.apply-soon", kBudget, "2B", "this lab",
@@ -139,13 +140,13 @@ inline constexpr Rule kCommandRpcs{"raft.command-rpcs", kBudget, "2B", "this lab
 inline constexpr Rule kIdleRpcs{"raft.idle-rpcs", kBudget, "2B", "this lab",
     "An idle cluster makes at most {0} RPCs a second for each server.", {20}};
 
-inline constexpr Rule kSaveTerm{"raft.save-term", kSafety, "2C", "Raft paper, Figure 2",
+inline constexpr Conduct kSaveTerm{"raft.save-term", kSafety, "2C", "Raft paper, Figure 2",
     "A server saves a new term before any message of that term leaves. It restarts as a follower "
     "in the saved term.", {}, Rule::kAboutSaves};
-inline constexpr Rule kSaveVote{"raft.save-vote", kSafety, "2C", "Raft paper, Figure 2",
+inline constexpr Conduct kSaveVote{"raft.save-vote", kSafety, "2C", "Raft paper, Figure 2",
     "A server saves its vote before the reply leaves, and keeps the vote after a restart.",
     {}, Rule::kAboutSaves};
-inline constexpr Rule kSaveEntries{"raft.save-entries", kSafety, "2C", "Raft paper, Figure 2",
+inline constexpr Conduct kSaveEntries{"raft.save-entries", kSafety, "2C", "Raft paper, Figure 2",
     "A follower saves entries before it acknowledges them. A leader saves an entry before it "
     "counts itself for that entry.", {}, Rule::kAboutSaves};
 
@@ -164,7 +165,7 @@ inline constexpr Rule kInstallApplies{
     "raft.install-applies", kLiveness, "2D", "Raft paper, Figure 13",
     "The service gets an installed snapshot within {0}, even if no entry follows.",
     {absl::Seconds(2)}};
-inline constexpr Rule kInstallResetsTimer{
+inline constexpr Conduct kInstallResetsTimer{
     "raft.install-resets-timer", kLiveness, "2D", "Raft paper, Figure 13",
     "After each snapshot of its leader, a follower begins no election for {0}.",
     {absl::Milliseconds(120)}};
@@ -177,16 +178,16 @@ inline constexpr Rule kFreeMemory{"raft.free-memory", kBudget, "2D", "this lab",
     "A server's memory grows by at most {0} percent of the size of the commands that snapshots "
     "have replaced.", {75}};
 
-inline constexpr Rule kPreVoteFirst{"raft.pre-vote-first", kSafety, "2E", "dissertation, 9.6",
+inline constexpr Conduct kPreVoteFirst{"raft.pre-vote-first", kSafety, "2E", "dissertation, 9.6",
     "A server begins a term only after a majority has said yes to its PreVote for that term. A "
     "yes counts until the term changes or a leader is heard."};
-inline constexpr Rule kPreVoteKeepsTerm{
+inline constexpr Conduct kPreVoteKeepsTerm{
     "raft.pre-vote-keeps-term", kSafety, "2E", "dissertation, 9.6",
     "A PreVote does not change the receiver's term."};
-inline constexpr Rule kPreVoteTimer{"raft.pre-vote-timer", kLiveness, "2E", "dissertation, 9.6",
+inline constexpr Conduct kPreVoteTimer{"raft.pre-vote-timer", kLiveness, "2E", "dissertation, 9.6",
     "A PreVote does not reset the election timer. A server that hears no leader sends its own "
     "PreVote within {0}.", {absl::Seconds(6)}};
-inline constexpr Rule kLoyalty{"raft.loyalty", kSafety, "2E", "Raft paper, 6",
+inline constexpr Conduct kLoyalty{"raft.loyalty", kSafety, "2E", "Raft paper, 6",
     "A server that has heard its leader in the last {0} refuses a PreVote. It also ignores a "
     "RequestVote and its term.", {absl::Milliseconds(50)}};
 inline constexpr Rule kSteadyLeader{"raft.steady-leader", kLiveness, "2E", "dissertation, 4.2.3",
@@ -199,13 +200,13 @@ inline constexpr Rule kNoLonelyTerm{"raft.no-lonely-term", kLiveness, "2E", "dis
 inline constexpr Rule kLostCandidate{"raft.lost-candidate", kLiveness, "2E", "Raft paper, Figure 2",
     "If one connected server is in a newer term, all servers have the same term within {0}.",
     {absl::Seconds(10)}};
-inline constexpr Rule kVoteNow{"raft.vote-now", kSafety, "2E", "dissertation, 3.10, 4.2.3",
+inline constexpr Conduct kVoteNow{"raft.vote-now", kSafety, "2E", "dissertation, 3.10, 4.2.3",
     "A candidate sends RequestVoteNow only after a TimeoutNow. In that election it sends no "
     "RequestVote."};
 inline constexpr Rule kTransfer{"raft.transfer", kLiveness, "2E", "dissertation, 3.10",
     "A leader hands over to a connected successor within {0}, with one election.",
     {absl::Seconds(2)}};
-inline constexpr Rule kTransferLogFirst{
+inline constexpr Conduct kTransferLogFirst{
     "raft.transfer-log-first", kSafety, "2E", "dissertation, 3.10",
     "A leader sends TimeoutNow only after its successor has received all its entries."};
 inline constexpr Rule kTransferNoCommand{
@@ -223,9 +224,9 @@ inline constexpr Rule kTransferEnds{"raft.transfer-ends", kLiveness, "2E", "diss
 
 inline constexpr Rule kOneVoter{"raft.one-voter", kSafety, "2F", "dissertation, 4.1",
     "A change adds or removes one voter. The last voter stays."};
-inline constexpr Rule kOneChange{"raft.one-change", kSafety, "2F", "dissertation, 4.1",
+inline constexpr Conduct kOneChange{"raft.one-change", kSafety, "2F", "dissertation, 4.1",
     "A leader begins a change only when the last change is committed."};
-inline constexpr Rule kOwnTermFirst{"raft.own-term-first", kSafety, "2F", "this lab",
+inline constexpr Conduct kOwnTermFirst{"raft.own-term-first", kSafety, "2F", "this lab",
     "A leader commits an entry of its own term before it adds or removes a voter."};
 inline constexpr Rule kVotersCommit{"raft.voters-commit", kSafety, "2F", "dissertation, 4.1, 4.2.2",
     "An entry is committed only by a majority of the latest voters in the leader's log. The "

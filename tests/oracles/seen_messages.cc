@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "sim/failure.h"
+#include "sim/world/excuses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -114,7 +115,8 @@ Moment MomentNow(sim::World& world, uint64_t event) {
 constexpr sim::Rule kNoRule;
 
 void FailForMessage(std::initializer_list<Moment> earlier, std::string message) {
-  FailForMessage(kNoRule, earlier, std::move(message));
+  if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
+  FailSafety(kNoRule, earlier, std::move(message));
 }
 
 void FailSafety(std::initializer_list<Moment> earlier, std::string message, int64_t index) {
@@ -124,7 +126,12 @@ void FailSafety(std::initializer_list<Moment> earlier, std::string message, int6
 void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
                     std::string message) {
   if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
-  FailSafety(rule, earlier, std::move(message));
+  ReportBreach(rule, earlier, std::move(message));
+}
+
+void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+                  int64_t index) {
+  if (!sim::Excuse(rule, message)) FailSafety(rule, earlier, std::move(message), index);
 }
 
 void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,

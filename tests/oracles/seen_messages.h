@@ -36,13 +36,17 @@ Moment MomentNow(sim::World& world, uint64_t event);
 // ones that it contradicts.
 [[noreturn]] void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier,
                              std::string message, int64_t index = 0);
-// The same for a rule about messages. Throws SilentFailure if the run looks only for symptoms.
-[[noreturn]] void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
-                                 std::string message);
+// The same, but returns if the rule is excused (sim/world/excuses.h).
+void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+                  int64_t index = 0);
+// ReportBreach for a rule about messages. Throws SilentFailure if the run looks only for symptoms.
+void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
+                    std::string message);
 // Both for oracles without a table of rules.
 [[noreturn]] void FailSafety(std::initializer_list<Moment> earlier, std::string message,
                              int64_t index = 0);
 [[noreturn]] void FailForMessage(std::initializer_list<Moment> earlier, std::string message);
+// Ends all checks of messages in this run.
 struct SilentFailure {};
 
 // No log is longer than this, even if a message claims it.

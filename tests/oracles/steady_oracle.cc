@@ -136,7 +136,7 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
   const bool told = server.told.contains(term);
   if (now_rpc) {
     if (told) return;
-    FailForMessage(
+    return FailForMessage(
         raft_rules::kVoteNow, {},
         absl::StrFormat("n%d sent RequestVoteNow in term %d at %.3f s, but no leader of term %d "
                         "had sent it a TimeoutNow. Only that gives a server the right to "
@@ -146,7 +146,7 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
   const MembersOracle::Share yes = PreVotesOf(candidate, term);
   if (yes.is_majority()) return;
   if (told) {
-    FailForMessage(
+    return FailForMessage(
         raft_rules::kVoteNow, {},
         absl::StrFormat("n%d sent RequestVote in term %d at %.3f s, after a TimeoutNow. Servers "
                         "that hear the leader ignore it. In this election, send RequestVoteNow "

@@ -79,6 +79,7 @@ MultiPaxosOracle::Campaign& MultiPaxosOracle::Use(NodeId proposer, const Ballot&
       absl::StrFormat("n%d uses ballot %s, and n%d has used it at %.3f s. Two proposers "
                       "never have the same ballot (section 2.5)",
                       proposer, Shown(ballot), campaign.proposer, Seconds(campaign.began)));
+  throw SilentFailure();  // all other checks need one proposal for each ballot and slot
 }
 
 void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
@@ -114,6 +115,7 @@ void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
                                    "new ballot (section 2.5)",
                                    call.from, ShownCommand(command), slot, Shown(message.ballot),
                                    ShownCommand(known->second)));
+    throw SilentFailure();  // as in Use()
   }
 }
 
@@ -153,6 +155,7 @@ void MultiPaxosOracle::CheckCommand(const Ballot& ballot, const Campaign& campai
     highest = &entry;
     voter = node;
   }
+  if (highest == nullptr) return;  // it has broken kPromisesFirst
   // Perhaps the leader's own acceptor names a higher ballot than the other promises of a majority.
   Ballot others = highest->ballot;
   for (const auto& [node, promise] : campaign.promises) {

@@ -138,6 +138,7 @@ PaxosOracle::Round& PaxosOracle::Use(NodeId proposer, int64_t slot, const Ballot
       absl::StrFormat("n%d uses ballot %s for slot %d, and n%d has used it at %.3f s. Two "
                       "proposers never have the same ballot (section 2.5)",
                       proposer, Shown(ballot), slot, round.proposer, Seconds(round.began)));
+  throw SilentFailure();  // all other checks need one proposal for each ballot
 }
 
 void PaxosOracle::Proposed(const Call& call, Moment now) {
@@ -153,6 +154,7 @@ void PaxosOracle::Proposed(const Call& call, Moment now) {
                         "crash (section 2.5)",
                         call.from, ShownValue(value), args.slot, Shown(ballot),
                         Seconds(round.proposed), ShownValue(*round.value)));
+    throw SilentFailure();  // as in Use()
   }
   const Slot& slot = slots_[args.slot];
   CheckGiven(
@@ -207,7 +209,7 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
     return CountUpTo(round, limit) + (asks_itself && own <= limit) >= majority();
   };
   if (!round.had_majority.has_value()) {
-    FailForMessage(
+    return FailForMessage(
         paxos_rules::kPromisesFirst, {round.began},
         absl::StrFormat("n%d proposes %s with ballot %s, but it has promises of only %d of "
                         "%d servers for this ballot. Phase 2 begins when a majority has "
@@ -229,7 +231,7 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
   }
   if (asks_itself && OwnMayDecide(slot, ballot, round, value)) return;
   if (highest == nullptr) {
-    FailForMessage(
+    return FailForMessage(
         paxos_rules::kHighestBallot, {round.began},
         absl::StrFormat("n%d proposes %s with ballot %s, but it has accepted another value "
                         "with ballot %s itself. A proposer asks its own acceptor, too "
@@ -346,9 +348,10 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
                      absl::StrFormat("%s, and says that it has accepted %s with ballot %s. Nobody "
                                      "has proposed that to n%d (section 2.2, phase 1(b))",
                                      yes, ShownValue(reply.accepted.value), Shown(named), call.to));
+    } else {
+      // A crash may have stopped the reply to the Accept.
+      round->second.acceptances.emplace(call.to, now);
     }
-    // A crash may have stopped the reply to the Accept.
-    round->second.acceptances.emplace(call.to, now);
   }
   acceptor.promised.emplace(args.ballot, now);
 }
@@ -396,7 +399,8 @@ size_t PaxosOracle::MayHaveAccepted(const Slot& slot, const Ballot& ballot,
     }
   }
   const size_t visible = known.size();
-  if (round.acceptances.contains(round.proposer) || !round.had_majority.has_value()) return visible;
+  if (round.acceptances.contains(round.proposer)) return visible;
+  if (!round.had_majority.has_value()) return visible + 1;  // it has broken kPromisesFirst
   // The proposer's own acceptor needs no message. It accepts nothing if it had promised a higher
   // ballot before phase 2 could begin.
   const auto acceptor = slot.acceptors.find(round.proposer);

@@ -15,6 +15,7 @@ namespace {
 using labrpc::Call;
 
 LAB_TEST(PaxosPA, HighestBallotWins, 6, "The highest ballot counts, not the most votes") {
+  sim::Enforce(paxos_rules::kHighestBallot);
   PaxosCluster cluster(world, {.servers = 7});
   cluster.AwaitFirstDecision(kSlot + 1);
   Director director(cluster.servers());
@@ -26,6 +27,7 @@ LAB_TEST(PaxosPA, HighestBallotWins, 6, "The highest ballot counts, not the most
 }
 
 LAB_TEST(PaxosPA, LatePromise, 5, "A promise counts for its own ballot only") {
+  sim::Enforce(paxos_rules::kPromisesFirst);
   PaxosCluster cluster(world, {});
   cluster.AwaitFirstDecision(kSlot + 1);
   Director director(cluster.servers());
@@ -52,6 +54,7 @@ LAB_TEST(PaxosPA, LatePromise, 5, "A promise counts for its own ballot only") {
 }
 
 LAB_TEST(PaxosPA, AcceptIsAPromise, 5, "An acceptor refuses ballots below an accepted one") {
+  sim::Enforce(paxos_rules::kKeepPromise);
   PaxosCluster cluster(world, {.servers = 5});
   cluster.AwaitFirstDecision(kSlot + 1);
   Director director(cluster.servers());
@@ -86,6 +89,7 @@ LAB_TEST(PaxosPA, AcksOfOneBallot, 5, "Acceptances of different ballots do not a
 }
 
 LAB_TEST(PaxosPA, OwnPromise, 5, "A proposer's own acceptor keeps its promises, too") {
+  sim::Enforce(paxos_rules::kKeepPromise);
   PaxosCluster cluster(world, {});
   cluster.AwaitFirstDecision(kSlot + 1);
   Director director(cluster.servers());

@@ -84,6 +84,8 @@ LAB_TEST(PaxosPA, ChangesSides, 6, "Two majorities choose the same value") {
 }
 
 LAB_TEST(PaxosPA, Latecomer, 6, "A later proposer finds the chosen value") {
+  sim::Enforce(paxos_rules::kHighestBallot);
+  sim::Enforce(paxos_rules::kPromiseNames);
   PaxosCluster cluster(world, {.servers = 5});
   cluster.servers().Partition({0, 1, 2});
   const std::string value = cluster.Start(0, 1);

@@ -98,11 +98,13 @@ void SweepCrashes(PaxosCluster& cluster, int victim, Point point) {
 }
 
 LAB_TEST(PaxosPB, CrashSweepProposer, 14, "A proposer crashes after each message and each save") {
+  sim::Enforce(paxos_rules::kOneProposal);
   PaxosCluster cluster(world, {.unusual_values = DrawUnusual(world)});
   SweepCrashes(cluster, 0, cluster.chance().Chance(1, 2, "save") ? Point::kSave : Point::kMessage);
 }
 
 LAB_TEST(PaxosPB, CrashSweepAcceptor, 14, "An acceptor crashes after each message and each save") {
+  sim::Enforce(paxos_rules::kSaveFirst);
   PaxosCluster cluster(world, {.unusual_values = DrawUnusual(world)});
   SweepCrashes(cluster, 1, cluster.chance().Chance(1, 2, "save") ? Point::kSave : Point::kMessage);
 }
@@ -180,6 +182,7 @@ LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots take no room on the disks") {
 }
 
 LAB_TEST(PaxosPB, ForgottenStays, 14, "A forgotten slot is not an empty one") {
+  sim::Enforce(paxos_rules::kRefuseForgotten);
   PaxosCluster cluster(world, {});
   labrpc::Network& network = cluster.servers().network();
   std::vector<labrpc::Call> old;

@@ -112,6 +112,7 @@ LAB_TEST(PaxosPC, OldProposal, 8, "A follower does not apply the proposal of an 
 }
 
 LAB_TEST(PaxosPC, ForgottenIsNoHole, 8, "A new leader puts no no-op into a forgotten slot") {
+  sim::Enforce(paxos_rules::kPromiseNames);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   const int away = cluster.After(cluster.AwaitOneLeader());

@@ -71,6 +71,7 @@ bool DelayToFirstCommand(Cluster& cluster, Director& director, int old_leader, i
 }
 
 LAB_TEST(PaxosPC, LatePromises, 4, "A promise counts only in its own phase 1") {
+  sim::Enforce(paxos_rules::kPromisesFirst);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   AgreeAgain(cluster, director);

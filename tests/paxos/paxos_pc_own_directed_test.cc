@@ -46,6 +46,7 @@ void PromiseAndRestart(Cluster& cluster, Director& director, int old_leader, int
 }
 
 LAB_TEST(PaxosPC, HighestProposal, 4, "The highest ballot gives the command of a slot") {
+  sim::Enforce(paxos_rules::kHighestBallot);
   Cluster cluster(world, {.servers = 5});
   Director director(cluster);
   for (const bool is_in_own_log : {true, false}) {
@@ -71,6 +72,7 @@ LAB_TEST(PaxosPC, HighestProposal, 4, "The highest ballot gives the command of a
 }
 
 LAB_TEST(PaxosPC, LeaderSaves, 3, "A leader that counts itself has saved the command") {
+  sim::Enforce(paxos_rules::kSaveFirst);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   AgreeAgain(cluster, director);

@@ -10,26 +10,27 @@
 
 namespace tests::paxos_rules {
 
+using sim::Conduct;
 using sim::Rule;
 using enum sim::Verdict;
 
 // clang-format off
 inline constexpr Rule kMessageFields{"paxos.message-fields", kContract, "PA", "paxos/messages.h",
     "Messages keep the names and types of the given fields. The first round of a ballot is 1."};
-inline constexpr Rule kOwnBallot{"paxos.own-ballot", kSafety, "PA", "Paxos Made Simple, 2.5",
+inline constexpr Conduct kOwnBallot{"paxos.own-ballot", kSafety, "PA", "Paxos Made Simple, 2.5",
     "Two proposers never use the same ballot."};
-inline constexpr Rule kOneProposal{"paxos.one-proposal", kSafety, "PA", "Paxos Made Simple, 2.5",
+inline constexpr Conduct kOneProposal{"paxos.one-proposal", kSafety, "PA", "Paxos Made Simple, 2.5",
     "A ballot has one value for a slot, also after a crash."};
-inline constexpr Rule kPromisesFirst{
+inline constexpr Conduct kPromisesFirst{
     "paxos.promises-first", kSafety, "PA", "Paxos Made Simple, 2.2",
     "A proposer begins phase 2 only after a majority has promised its ballot."};
-inline constexpr Rule kHighestBallot{
+inline constexpr Conduct kHighestBallot{
     "paxos.highest-ballot", kSafety, "PA", "Paxos Made Simple, 2.2",
     "Of all proposals that the promises name, the one with the highest ballot gives the value. "
     "The proposer's own acceptor counts, too."};
-inline constexpr Rule kKeepPromise{"paxos.keep-promise", kSafety, "PA", "Paxos Made Simple, 2.2",
+inline constexpr Conduct kKeepPromise{"paxos.keep-promise", kSafety, "PA", "Paxos Made Simple, 2.2",
     "An acceptor refuses all ballots below one that it has promised or accepted."};
-inline constexpr Rule kPromiseNames{"paxos.promise-names", kSafety, "PA", "Paxos Made Simple, 2.2",
+inline constexpr Conduct kPromiseNames{"paxos.promise-names", kSafety, "PA", "Paxos Made Simple, 2.2",
     "A promise names the accepted proposal with the highest ballot, and no proposal that the "
     "acceptor never got."};
 inline constexpr Rule kGivenValue{"paxos.given-value", kSafety, "PA", "Paxos Made Simple, 2.1",
@@ -55,13 +56,13 @@ inline constexpr Rule kSlotCalls{"paxos.slot-calls", kBudget, "PA", "this lab",
     "Three servers with a single proposer make at most {0} calls for each slot. They may add {1} "
     "calls a second, and {2} more.", {15, 10, 10}};
 
-inline constexpr Rule kSaveFirst{"paxos.save-first", kSafety, "PB", "Paxos Made Simple, 2.5",
+inline constexpr Conduct kSaveFirst{"paxos.save-first", kSafety, "PB", "Paxos Made Simple, 2.5",
     "An acceptor saves its promises and accepted proposals before it answers. A proposer counts "
     "its own acceptor only after the save.",
     {}, Rule::kAboutSaves};
 inline constexpr Rule kKeepSlots{"paxos.keep-slots", kSafety, "PB", "this lab",
     "A server forgets a slot only after all services have called Done() for it."};
-inline constexpr Rule kRefuseForgotten{"paxos.refuse-forgotten", kSafety, "PB", "this lab",
+inline constexpr Conduct kRefuseForgotten{"paxos.refuse-forgotten", kSafety, "PB", "this lab",
     "A server refuses each Prepare and Accept for a slot below its Min(). After {0}, it also "
     "begins no new ballot for such a slot.", {absl::Seconds(1)}};
 inline constexpr Rule kForgetSlots{"paxos.forget-slots", kLiveness, "PB", "this lab",

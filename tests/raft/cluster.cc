@@ -147,7 +147,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   const auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
   if (!msg.ok()) FailForBytes(server, "an applied entry", msg.status());
   const NodeId node = NodeOf(server);
-  applies_.Applied(node, *msg);
+  if (!applies_.Applied(node, *msg)) return;
   messages_.Applied(node, *msg);
   journal_->Applied(node, *msg, world().now());
   situations_->Applied(node, *msg);
@@ -332,11 +332,12 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
   if (!reply.has_value()) return std::nullopt;
   if (world().incarnation(NodeOf(server)) != incarnation) return std::nullopt;
   if (reply->term < newest_before) {
-    Fail(raft_rules::kNewestTerm,
-         absl::StrFormat(
-             "n%d was in term %d and is now in term %d; currentTerm only grows (Figure 2: "
-             "latest term server has seen, increases monotonically)",
-             NodeOf(server), newest_before, reply->term));
+    FailUnlessExcused(
+        raft_rules::kNewestTerm,
+        absl::StrFormat(
+            "n%d was in term %d and is now in term %d; currentTerm only grows (Figure 2: "
+            "latest term server has seen, increases monotonically)",
+            NodeOf(server), newest_before, reply->term));
   }
   journal_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
   situations_->Says(NodeOf(server), reply->term, reply->is_leader);

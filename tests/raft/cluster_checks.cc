@@ -222,11 +222,12 @@ void Cluster::CheckRpcBudget() {
   const int64_t allowed = static_cast<int64_t>(Seconds(world().now()) * per_second) +
                           rule.count(1) * size() * starts_ + rule.count(2);
   if (network().rpcs() <= allowed) return;
-  Fail(rule,
-       absl::StrFormat(
-           "%d RPCs in %.1f s of virtual time for %d commands; more than %d means that "
-           "something calls in a loop without a pause (the lab asks for tens of RPCs a second)",
-           network().rpcs(), Seconds(world().now()), starts_, allowed));
+  FailUnlessExcused(
+      rule,
+      absl::StrFormat(
+          "%d RPCs in %.1f s of virtual time for %d commands; more than %d means that "
+          "something calls in a loop without a pause (the lab asks for tens of RPCs a second)",
+          network().rpcs(), Seconds(world().now()), starts_, allowed));
 }
 
 void Cluster::CheckCompacts(int64_t max_raft_state) {

@@ -95,6 +95,8 @@ std::optional<Fate> HoldVoteRequests(const Call& call, int from, int to) {
 
 // Figure 2, Rules for Candidates: the arguments of a RequestVote are for one election only.
 LAB_TEST(Raft2A, OverruledCandidate, 4, "A candidate that hears of a newer term") {
+  sim::Enforce(raft_rules::kNewestTerm);
+  sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 5});
   Director director(cluster);
   const int candidate = cluster.After(cluster.AwaitOneLeader());
@@ -128,6 +130,7 @@ void ShareNoop(Director& director, int leader, const std::vector<int>& followers
 
 // Figure 2, Rules for Leaders: a leader leads only the term in which it was elected.
 LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
+  sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 5});
   Director director(cluster);
   const int leader = cluster.AwaitOneLeader();
@@ -160,6 +163,7 @@ LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
 
 // Figure 2, Rules for All Servers, rule 2: a server adopts the newer term before it replies.
 LAB_TEST(Raft2A, ReplyInNewTerm, 2, "A reply carries the newest term") {
+  sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 5});
   Director director(cluster);
   for (int round = 0; round < 4; ++round) {
@@ -178,6 +182,7 @@ LAB_TEST(Raft2A, ReplyInNewTerm, 2, "A reply carries the newest term") {
 }
 
 LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply") {
+  sim::Enforce(raft_rules::kNewestTerm);
   constexpr int64_t kAhead = 5;
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
@@ -234,6 +239,7 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
 }
 
 LAB_TEST(Raft2A, RefusalDeposesLeader, 2, "A leader adopts a newer term in a reply") {
+  sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] {
@@ -270,6 +276,7 @@ bool IsBeyond(Cluster& cluster, Director& director, int server, int64_t term) {
 // A paused candidate gets two replies at the same moment: the deciding vote, and a refusal with a
 // newer term. It may lead its own term for a moment, but never the newer one.
 LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote and a newer term come at once") {
+  sim::Enforce(raft_rules::kLeadOwnTerm);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   const int candidate = cluster.AwaitOneLeader();

@@ -89,6 +89,7 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
 }
 
 LAB_TEST(Raft2A, VoteOutlastsHeartbeat, 4, "A heartbeat does not clear a vote") {
+  sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] { return SecondCandidateIsRefused(cluster, director); });
@@ -97,6 +98,7 @@ LAB_TEST(Raft2A, VoteOutlastsHeartbeat, 4, "A heartbeat does not clear a vote") 
 // The previous leader is paused while two servers stand for election, term after term. Then it gets
 // the requests of both candidates for one term at the same moment.
 LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the same moment") {
+  sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   // With pre-votes, two candidates seldom meet in other tests. So this one plays more rounds.
@@ -261,6 +263,7 @@ LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the be
 // A server hears of a new term only from its leader, so it has given no vote in that term. Then the
 // lost requests of earlier elections arrive. The oracles check the reply.
 LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request of an older term gets no vote") {
+  sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] {

@@ -225,6 +225,7 @@ LAB_TEST(Raft2B, ReplyOfEarlierTerm, 3, "A leader ignores replies from its earli
 // Figure 2, AppendEntries, rule 5. A request may end before the follower's conflicting entries: it is
 // an empty heartbeat, or the leader has gone back too far and sends only a part of its log.
 LAB_TEST(Raft2B, CommitAfterShortBatch, 2, "A follower commits no further than a batch") {
+  sim::Enforce(raft_rules::kFollowerCommit);
   constexpr int kCommonEntries = 300;  // more than a usual batch
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);

@@ -51,6 +51,8 @@ bool RefusesWhatItLacks(Cluster& cluster, const Director& director, int leader, 
 }
 
 LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the log") {
+  sim::Enforce(raft_rules::kPreviousEntry);
+  sim::Enforce(raft_rules::kFollowerCommit);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] {
@@ -241,6 +243,7 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
 }
 
 LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked entries") {
+  sim::Enforce(raft_rules::kFollowerCommit);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] {

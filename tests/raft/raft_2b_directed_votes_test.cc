@@ -60,6 +60,7 @@ std::optional<Committed> CommitWithOne(Cluster& cluster, Director& director, boo
 }
 
 LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "A longer log of an older term gets no vote") {
+  sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] {
@@ -108,6 +109,7 @@ bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
 }
 
 LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "A shorter log of the same term gets no vote") {
+  sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   int tries = 0;
@@ -124,6 +126,7 @@ LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "A shorter log of the same term gets n
 }
 
 LAB_TEST(Raft2B, VoteByLogNotByCommit, 3, "Votes depend on the log, not on the commit index") {
+  sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.Retry([&] {

@@ -22,6 +22,7 @@ void ElectAndCommit(CrashSweep& sweep) {
 }
 
 LAB_TEST(Raft2C, CrashSweepLeader, 7, "A leader crashes after each of its messages and saves") {
+  sim::Enforce(raft_rules::kSaveEntries);
   Cluster cluster(world, {.servers = 3});
   CrashSweep sweep(cluster);
   const auto scenario = [&] { ElectAndCommit(sweep); };
@@ -32,6 +33,7 @@ LAB_TEST(Raft2C, CrashSweepLeader, 7, "A leader crashes after each of its messag
 }
 
 LAB_TEST(Raft2C, CrashSweepFollower, 7, "A follower crashes after each of its messages and saves") {
+  sim::Enforce(raft_rules::kSaveEntries);
   Cluster cluster(world, {.servers = 3});
   CrashSweep sweep(cluster);
   const auto scenario = [&] { ElectAndCommit(sweep); };
@@ -42,6 +44,8 @@ LAB_TEST(Raft2C, CrashSweepFollower, 7, "A follower crashes after each of its me
 }
 
 LAB_TEST(Raft2C, CrashSweepNewTerm, 6, "Servers crash in the middle of a new term") {
+  sim::Enforce(raft_rules::kSaveTerm);
+  sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
   CrashSweep sweep(cluster);
   // n2 has been cut off from the leader and its entries for so long that it is several terms ahead.

@@ -116,6 +116,7 @@ bool AskWithCopies(Cluster& cluster, Director& director) {
 }
 
 LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
+  sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -134,6 +135,7 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
 }
 
 LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlasts a crash") {
+  sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   const labrpc::Call request = director.SplitVote();
@@ -150,6 +152,7 @@ LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlast
 // A server has voted, and crashes at its first save for the next term. The disk must then have the
 // new term or the old vote.
 LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next term") {
+  sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   for (int round = 0; round < 4 && director.HasTimeForRound(); ++round) {
@@ -183,6 +186,7 @@ const labrpc::Call* NewestVote(const Director& director, int voter) {
 // A voter gets the requests of three terms at the same moment, and then crashes. The last save must
 // have the newest state.
 LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash") {
+  sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   const int voter = director.AwaitSettledLeader();

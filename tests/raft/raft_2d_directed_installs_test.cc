@@ -105,6 +105,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
 }
 
 LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a reply to a snapshot") {
+  sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   int tries = 0;
@@ -129,6 +130,7 @@ LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a rep
 }
 
 LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not reset the timer") {
+  sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {
@@ -222,6 +224,7 @@ LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,
 // A server votes for one of two candidates, and gets a snapshot from the winner. Then the request of
 // the other candidate arrives. The oracles check the reply.
 LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
+  sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   director.Retry([&] {

@@ -329,6 +329,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
 }
 
 LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is compacted") {
+  sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
   int tries = 0;

@@ -44,6 +44,7 @@ void AskBehindSnapshot(Cluster& cluster, Director& director, int leader, int fol
 }
 
 LAB_TEST(Raft2E, OnlyHeartbeatsLost, 3, "A follower hears everything but the heartbeats") {
+  sim::Enforce(raft_rules::kLoyalty);
   Cluster cluster(world, {.servers = 3, .snapshots = true, .steady = true});
   Director director(cluster);
   const Reign reign = AwaitCalm(cluster);
@@ -91,6 +92,7 @@ LAB_TEST(Raft2E, HelpFromTheOldTerm, 4, "A server three terms behind says yes") 
 }
 
 LAB_TEST(Raft2E, LongLogOldTerm, 4, "One server has the longer log, another one the newer term") {
+  sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   cluster.Disconnect(reign.leader);
@@ -157,6 +159,7 @@ std::optional<Call> NewestHeld(Cluster& cluster, int from, int to) {
 
 // With pre-votes, a RequestVote seldom reaches a server that hears a leader. Here it comes late.
 LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a leader") {
+  sim::Enforce(raft_rules::kLoyalty);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
   director.Retry([&] {
@@ -212,6 +215,7 @@ LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a
 // n0 and n1 stand in the same term, and n2 votes for n0. The requests of n1 reach n2 after a PreVote
 // of n1, and n0 after it has stepped down.
 LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
+  sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3, .steady = true});
   cluster.AwaitOneLeader();
   Director director(cluster);
@@ -339,6 +343,7 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no 
 }
 
 LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow of an earlier leader changes nothing") {
+  sim::Enforce(raft_rules::kVoteNow);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
   const Reign first = AwaitCalm(cluster);

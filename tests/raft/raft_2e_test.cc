@@ -28,6 +28,7 @@ std::vector<int> MinorityWithout(const Cluster& cluster, int leader) {
 }
 
 LAB_TEST(Raft2E, QuietReturn, 6, "A server that was away deposes nobody") {
+  sim::Enforce(raft_rules::kPreVoteFirst);
   Cluster cluster(world, {.servers = ThreeOrFive(world), .steady = true});
   const Reign reign = AwaitCalm(cluster);
   const std::vector<int> away = MinorityWithout(cluster, reign.leader);
@@ -46,6 +47,8 @@ LAB_TEST(Raft2E, QuietReturn, 6, "A server that was away deposes nobody") {
 // In November 2020, a broken switch did this to an etcd cluster of Cloudflare. One server called
 // election after election, and the cluster took no more writes.
 LAB_TEST(Raft2E, PartialPartition, 8, "A leader and one follower do not reach each other") {
+  sim::Enforce(raft_rules::kPreVoteKeepsTerm);
+  sim::Enforce(raft_rules::kPreVoteFirst);
   Cluster cluster(world, {.servers = 3, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   const int apart = cluster.After(reign.leader);

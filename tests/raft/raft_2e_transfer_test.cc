@@ -69,6 +69,7 @@ void DelayVotes(Cluster& cluster, Director& director, int leader, int successor)
 }
 
 LAB_TEST(Raft2E, Transfer, 7, "A leader hands over to a chosen server") {
+  sim::Enforce(raft_rules::kVoteNow);
   const auto slowest_save = absl::Milliseconds(world.options().seed % 2 * 8);
   Cluster cluster(world, {.servers = 5, .slowest_save = slowest_save, .steady = true});
   Director director(cluster);
@@ -90,6 +91,7 @@ LAB_TEST(Raft2E, Transfer, 7, "A leader hands over to a chosen server") {
 }
 
 LAB_TEST(Raft2E, TransferToLaggard, 5, "The successor lacks hundreds of entries") {
+  sim::Enforce(raft_rules::kTransferLogFirst);
   const bool snapshots = world.choices("test").Chance(1, 2, "snapshots");
   Cluster cluster(world, {.servers = 3, .snapshots = snapshots, .steady = true});
   const Reign reign = AwaitCalm(cluster);

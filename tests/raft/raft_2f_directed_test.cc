@@ -38,6 +38,7 @@ bool Begins(Cluster& cluster, int leader, raft::Change change, int server) {
 //
 // So both changes could be committed at the same index.
 LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same members") {
+  sim::Enforce(raft_rules::kOwnTermFirst);
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
   Director director(cluster);
@@ -71,6 +72,7 @@ LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same members") {
 }
 
 LAB_TEST(Raft2F, OneAtATime, 6, "A second change is asked for before the first is committed") {
+  sim::Enforce(raft_rules::kOneChange);
   Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2, 3, 4}});
   Administrator administrator(cluster);
   Director director(cluster);

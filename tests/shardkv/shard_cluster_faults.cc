@@ -153,7 +153,7 @@ void ShardCluster::CheckLogSizes() {
     for (int server = 0; limit == 0 && server < servers.size(); ++server) {
       const size_t size = servers.world().disk(servers.NodeOf(server)).snapshot.size();
       if (size == 0) continue;
-      servers.Fail(
+      servers.FailUnlessExcused(
           kvraft_rules::kNoSnapshots,
           absl::StrFormat("n%d has a snapshot of %d bytes, though it was told to make none",
                           servers.NodeOf(server), size));

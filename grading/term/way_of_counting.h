@@ -1,0 +1,33 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// All students of a stage must get their points in the same way (docs/points.md). So a folder of
+// grades remembers the way of each stage.
+
+#ifndef RAFTLAB_GRADING_TERM_WAY_OF_COUNTING_H_
+#define RAFTLAB_GRADING_TERM_WAY_OF_COUNTING_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "grading/term/store.h"
+#include "runner/catalog.h"
+
+namespace grading {
+
+// Returns those stages of the catalog that are counted strictly. A stage's way is the first of these:
+// `asked`, the course's, the stored one, and counting by mistake.
+absl::StatusOr<std::vector<std::string>> ChooseStrictStages(const Catalog& catalog,
+                                                            const std::string& asked,
+                                                            const Store& store);
+
+// Notes the way of each stage of the catalog.
+void RememberCounting(const Catalog& catalog, const std::vector<std::string>& strict_stages,
+                      ClassGrades* settings);
+
+// Adds a remark for each stage that has grades of both ways.
+void RemarkOnMixedCounting(ClassGrades* grades);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_WAY_OF_COUNTING_H_

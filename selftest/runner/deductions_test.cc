@@ -1,0 +1,153 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/results/deductions.h"
+
+#include <random>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "runner/results/points_text.h"
+#include "selftest/runner/some_results.h"
+
+namespace grading {
+namespace {
+
+constexpr sim::Conduct kSaveTerm{"save-term", Verdict::kSafety, "2C", "", ""};
+constexpr sim::Conduct kSaveVote{"save-vote", Verdict::kSafety, "2C", "", ""};
+constexpr sim::Conduct kSaveLog{"save-log", Verdict::kSafety, "2C", "", ""};
+constexpr sim::Conduct kOneVote{"one-vote", Verdict::kSafety, "2A", "", ""};
+constexpr sim::Conduct kOldTerm{"old-term", Verdict::kSafety, "2A", "", ""};
+constexpr sim::Conduct kUpToDate{"up-to-date", Verdict::kSafety, "2B", "", ""};
+constexpr sim::Conduct kFewCalls{"few-calls", Verdict::kBudget, "2A", "", ""};
+constexpr sim::Rule kSameEntry{"same-entry", Verdict::kSafety, "2B", "", ""};
+constexpr sim::Rule kAgreement{"agreement", Verdict::kLiveness, "2B", "", ""};
+constexpr sim::Rule kSkipped{"", Verdict::kSkip, "", "", ""};
+
+using RuleList = std::vector<const sim::Rule*>;
+
+// Stage 2C with 20 tests of 5 points. Each has passed with two seeds.
+class DeductionsTest : public testing::Test {
+ protected:
+  DeductionsTest() {
+    for (int i = 0; i < 20; ++i) {
+      results_.push_back(MakeResult("Raft2C.T" + std::to_string(i), "2C", {kPass, kPass}));
+      tests_.push_back(results_.back().test);
+    }
+  }
+
+  // The run has broken the excused rules, and then `end`, unless that is null.
+  void Break(size_t test, size_t seed, RuleList excused, const sim::Rule* end = nullptr) {
+    std::vector<grading::Run> parts;
+    if (end != nullptr) excused.push_back(end);
+    for (const sim::Rule* rule : excused) {
+      parts.push_back(MakeRun(tests_[test].name, seed, rule->verdict));
+      parts.back().rule = {.id = std::string(rule->id),
+                           .stage = std::string(rule->stage),
+                           .is_conduct = rule->is_conduct};
+      parts.back().is_excused = true;
+    }
+    parts.back().is_excused = end == nullptr;
+    grading::Run& run = results_[test].runs[seed - 1] = parts.front();
+    run.behind.assign(parts.begin() + 1, parts.end());
+  }
+  void BreakInBoth(size_t test, const RuleList& excused, const sim::Rule* end = nullptr) {
+    for (const size_t seed : {1, 2}) Break(test, seed, excused, end);
+  }
+
+  StageScore Score(const std::set<std::string>& strict = {}) const {
+    return MakeScoreSheet({stage_}, tests_, results_, strict).stages[0];
+  }
+
+  const Stage stage_ = {.name = "2C", .lab = "2", .percent = 100};
+  std::vector<grading::Test> tests_;
+  std::vector<TestResult> results_;
+};
+
+TEST_F(DeductionsTest, ConductCostsTheSameHoweverOftenItShows) {
+  Break(0, 1, {&kSaveTerm});
+  EXPECT_EQ(Score().points, 90);
+  for (size_t test = 0; test < tests_.size(); ++test) BreakInBoth(test, {&kSaveTerm});
+  EXPECT_EQ(Score().points, 90);
+}
+
+TEST_F(DeductionsTest, AnEarlierStageHalvesTheShareAndSoDoesLessHarm) {
+  Break(0, 1, {&kOneVote});
+  EXPECT_EQ(Score().points, 95);
+  Break(0, 1, {&kFewCalls});
+  EXPECT_EQ(Score().points, 97.5);
+}
+
+TEST_F(DeductionsTest, ConductHasBounds) {
+  Break(0, 1, {&kOneVote, &kOldTerm, &kUpToDate});
+  EXPECT_EQ(Score().points, 90);
+  Break(1, 1, {&kSaveTerm, &kSaveVote, &kSaveLog});
+  EXPECT_EQ(Score().points, 75);
+}
+
+TEST_F(DeductionsTest, TheTestsAboutADutyCountTowardsTheBound) {
+  BreakInBoth(0, {}, &kSaveTerm);
+  EXPECT_EQ(Score().points, 85);
+  for (const size_t test : {1, 2, 3}) BreakInBoth(test, {}, &kSaveTerm);
+  EXPECT_EQ(Score().points, 75);
+}
+
+TEST_F(DeductionsTest, AWrongAnswerCostsMoreThanASlip) {
+  Break(0, 1, {}, &kSameEntry);
+  EXPECT_EQ(Score().points, 80);
+  for (const size_t test : {0, 1, 2, 3, 4}) BreakInBoth(test, {}, &kSameEntry);
+  EXPECT_EQ(Score().points, 75);
+  EXPECT_THAT(Score().deductions, testing::IsEmpty());
+}
+
+TEST_F(DeductionsTest, StrictCountingHasNoDeductions) {
+  BreakInBoth(0, {}, &kSameEntry);
+  BreakInBoth(1, {}, &kSaveTerm);
+  StageScore score = Score({"2C"});
+  EXPECT_EQ(score.points, 90);
+  Recount(tests_, results_, &score);
+  EXPECT_EQ(score.points, 90);
+}
+
+TEST_F(DeductionsTest, ASkipBehindASlipLeavesNoPointsOpen) {
+  Break(0, 1, {&kSaveTerm}, &kSkipped);
+  EXPECT_EQ(Score().points, 90);
+  Break(0, 2, {&kSaveTerm}, &kSkipped);
+  EXPECT_TRUE(Score().tests[0].graded);
+  EXPECT_EQ(Score().points, 85);
+}
+
+TEST_F(DeductionsTest, TheTerminalAddsUpByMistake) {
+  BreakInBoth(0, {&kSaveTerm}, &kAgreement);
+  BreakInBoth(1, {}, &kSaveTerm);
+  EXPECT_THAT(PointsText({stage_}, tests_, MakeResults(results_)),
+              testing::EndsWith("  2C: 80.0 of 100.0\n"
+                                "     15.0 lost by save-term (conduct): seen in 2 tests, fails 1\n"
+                                "      5.0 lost by agreement: fails 1 test\n"));
+}
+
+TEST_F(DeductionsTest, PricesAddUpAndAnotherMistakeNeverGainsPoints) {
+  const RuleList duties = {&kSaveTerm, &kSaveVote, &kSaveLog, &kOneVote, &kOldTerm, &kFewCalls};
+  const RuleList ends = {nullptr, nullptr, &kSameEntry, &kAgreement, &kSaveVote, &kOldTerm};
+  const std::vector<TestResult> clean = results_;
+  for (unsigned seed = 1; seed <= 100; ++seed) {
+    std::mt19937 chance(seed);
+    results_ = clean;
+    double before = 100;
+    for (size_t test = 0; test < tests_.size(); ++test) {
+      Break(test, 1, {duties[chance() % duties.size()]}, ends[chance() % ends.size()]);
+      const StageScore score = Score();
+      double lost = 0;
+      for (const Cause& cause : FindCauses(results_)) lost += PriceOf(cause, score);
+      ASSERT_NEAR(lost, 100 - score.points, 1e-6) << seed;
+      ASSERT_LE(score.points, before) << seed;
+      before = score.points;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace grading

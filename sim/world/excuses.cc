@@ -1,0 +1,72 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/excuses.h"
+
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "sim/world/world.h"
+
+namespace sim {
+namespace {
+
+// Each run is a process of its own.
+struct Excuses {
+  std::string stage;
+  std::set<const Rule*> enforced;
+  std::set<const Rule*> broken;
+  std::vector<Slip> slips;
+};
+
+Excuses& ExcusesOfRun() {
+  static auto* const excuses = new Excuses;
+  return *excuses;
+}
+
+bool IsExcused(const Rule& rule, const World::Variation& variation) {
+  if (variation.is_strict || variation.stop_at == rule.id) return false;
+  if (IsOfLaterStage(rule)) return true;
+  return rule.is_conduct && !variation.stop_at.empty() && !ExcusesOfRun().enforced.contains(&rule);
+}
+
+}  // namespace
+
+void Enforce(const Rule& rule) { ExcusesOfRun().enforced.insert(&rule); }
+
+bool Excuse(const Rule& rule, std::string_view message) {
+  World* const world = World::CurrentOrNull();
+  if (world == nullptr || !IsExcused(rule, world->options().variation)) return false;
+  if (!ExcusesOfRun().broken.insert(&rule).second) return true;
+  if (IsOfLaterStage(rule)) {
+    world->Remark(absl::StrFormat(
+        "the rule %s is broken. It belongs to stage %s, and costs nothing before that stage. For "
+        "its report, replay the run with --stop-at %s",
+        std::string(rule.id), std::string(rule.stage), std::string(rule.id)));
+    return true;
+  }
+  const Slip& slip = ExcusesOfRun().slips.emplace_back(
+      Slip{.verdict = rule.verdict,
+           .rule = rule.Broken(),
+           .message = FailureContext::words() + std::string(message),
+           .hash = world->trace().hash()});
+  world->trace().Line(world->now(), kJudge, Topic::kWarn,
+                      "the run goes on after " + slip.rule.id + ": " + slip.message);
+  return true;
+}
+
+void FailUnlessExcused(Failure failure) {
+  if (failure.rule == nullptr || !Excuse(*failure.rule, failure.message)) Fail(std::move(failure));
+}
+
+void FailUnlessExcused(const Rule& rule, std::string message) {
+  FailUnlessExcused(FailureOf(rule, std::move(message)));
+}
+
+void SetStageOfTest(std::string_view stage) { ExcusesOfRun().stage = stage; }
+
+bool IsOfLaterStage(const Rule& rule) { return IsLaterStage(rule.stage, ExcusesOfRun().stage); }
+
+const std::vector<Slip>& Slips() { return ExcusesOfRun().slips; }
+
+}  // namespace sim
