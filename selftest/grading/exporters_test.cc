@@ -90,7 +90,9 @@ TEST(JsonReportTest, KeepsTheSchema) {
    "rule": {
     "id": "",
     "sentence": "",
-    "source": ""
+    "source": "",
+    "stage": "",
+    "is_conduct": false
    },
    "place": "",
    "may_be_memory_error": false,
@@ -108,7 +110,10 @@ TEST(JsonReportTest, KeepsTheSchema) {
    "commits": 11,
    "warnings": [],
    "notes": [],
-   "faults": []
+   "faults": [],
+   "stop_at": "",
+   "is_excused": false,
+   "behind": []
   }
  ]
 }

@@ -52,7 +52,7 @@ TEST(Report, ARuleHasItsLimitsInItsSentence) {
   constexpr Rule kRule{
       "a.b",    Verdict::kBudget,    "2A",
       "a book", "{2}, {1} and {0}.", {absl::Seconds(5), absl::Microseconds(33'333), 1'234'567}};
-  EXPECT_EQ(kRule.Broken(), (BrokenRule{"a.b", "1,234,567, 33.333 ms and 5 s.", "a book"}));
+  EXPECT_EQ(kRule.Broken(), (BrokenRule{"a.b", "1,234,567, 33.333 ms and 5 s.", "a book", "2A"}));
 }
 
 TEST(Report, TheRuleDecidesWhetherSavesAreShown) {

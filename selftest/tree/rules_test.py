@@ -25,7 +25,7 @@ def code_of(path):
 
 # All code that can fail a graded test. Hidden tests belong to an instructor, and need no rules.
 SOURCES = {path: code_of(path) for pattern in ("tests/*/*", "sim/**/*", "labrpc/*") for path in sorted(ROOT.glob(pattern))
-           if path.suffix in (".h", ".cc") and path.name not in ("rule.h", "rules.h", "verdict.h")
+           if path.suffix in (".h", ".cc") and path.name not in ("rule.h", "rules.h", "verdict.h", "excuses.h")
            and not path.name.endswith("_hidden_test.cc")}
 
 
@@ -39,7 +39,8 @@ def failures_without_rule(code):
 def rules_in(path):
     """The names of the rules in a source, and in the sources that it includes as text."""
     included = re.findall(r'#include "(.*\.cc)"', path.read_text(errors="replace"))
-    return set(re.findall(r"\w+_rules::k\w+", SOURCES[path])).union(*(rules_in(ROOT / other) for other in included))
+    code = re.sub(r"Enforce\([^;]*;", "", SOURCES[path])  # this demands nothing, unless another check names the rule
+    return set(re.findall(r"\w+_rules::k\w+", code)).union(*(rules_in(ROOT / other) for other in included))
 
 
 class TreeTest(unittest.TestCase):
