@@ -20,7 +20,7 @@ namespace {
 constexpr absl::Duration kLook = absl::Milliseconds(100);
 constexpr int kAttempts = 2;  // for each submission
 
-// Sends a line to the parent process: "runs DONE LEFT", "kept" or "fault WHY".
+// Sends a line to the parent process: "files DONE of ALL", "runs DONE LEFT", "kept" or "fault WHY".
 void Tell(const std::string& line) {
   const std::string text = line + "\n";
   // If the parent no longer reads, it is about to end this process.
@@ -28,8 +28,9 @@ void Tell(const std::string& line) {
 }
 
 // Runs in a child process and returns its exit code.
-int GradeHere(const GradingPlan& plan, const SubmissionPath& from, const std::string& out,
+int GradeHere(GradingPlan plan, const SubmissionPath& from, const std::string& out,
               const Site& site, const Sandbox& sandbox) {
+  plan.on_compile = [](int done, int all) { Tell(absl::StrCat("files ", done, " of ", all)); };
   const absl::StatusOr<bool> ran =
       GradeSubmission(plan, from, out, site, sandbox,
                       [](int done, int left) { Tell(absl::StrCat("runs ", done, " ", left)); });
@@ -44,6 +45,7 @@ struct Grading {
   int attempt = 1;
   Child process;
   std::string unread;
+  std::string compiled;  // "3 of 9", until a run ends
   int done = 0;
   int left = 0;
   bool kept = false;
@@ -57,7 +59,9 @@ void ReadLines(Grading* grading) {
         absl::StrSplit(grading->unread.substr(0, end), absl::MaxSplits(' ', 1));
     if (words[0] == "kept") grading->kept = true;
     if (words[0] == "fault" && words.size() == 2) grading->fault = words[1];
+    if (words[0] == "files" && words.size() == 2) grading->compiled = words[1];
     if (words[0] != "runs" || words.size() != 2) continue;
+    grading->compiled.clear();
     const std::pair<std::string, std::string> numbers = absl::StrSplit(words[1], ' ');
     (void)absl::SimpleAtoi(numbers.first, &grading->done);
     (void)absl::SimpleAtoi(numbers.second, &grading->left);
@@ -139,7 +143,10 @@ class ClassRun {
     for (const Grading& grading : gradings_) {
       if (grading.done > 0) done += std::max(0, runs_each_ - grading.left);
       absl::StrAppend(&names, names.empty() ? "" : ", ", grading.from->name);
+      if (!grading.compiled.empty())
+        absl::StrAppend(&names, " (", grading.compiled, " files compiled)");
     }
+    if (done == 0) return bar_.ShowWork("building " + names);
     bar_.Update(done, std::nullopt, names);
   }
 

@@ -17,6 +17,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "grading/submissions/intake.h"
+#include "grading/submissions/student_build.h"
 #include "runner/catalog.h"
 #include "runner/results/grade.h"
 #include "runner/system/sandbox.h"
@@ -38,6 +39,7 @@ struct GradingPlan {
   std::map<std::string, std::string> judges;  // JudgeVersion() of each program
   std::string framework;                      // the project's version and commit
   std::string compiler;
+  OnCompile on_compile;
 };
 
 // Does one of the stages need a Raft below its services?

@@ -211,7 +211,7 @@ int RunMutants(const MutantsOptions& options, const Site& site) {
   CatchInterrupts();
   std::vector<ZooEntry> entries;
   int bad = 0;
-  ProgressBar bar(static_cast<int>(zoo.size()), /*enabled=*/true);
+  ProgressBar bar(static_cast<int>(zoo.size()), /*enabled=*/true, "solution");
   status = RunZoo(
       run, zoo,
       [&](const ZooEntry& entry) {

@@ -3,6 +3,7 @@
 #include "grading/stage_build.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 #include <utility>
 
@@ -13,6 +14,7 @@
 #include "grading/reports/export.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/source_text.h"
+#include "runner/results/terminal.h"
 #include "runner/system/files.h"
 
 namespace grading {
@@ -159,7 +161,8 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, std::vector<Stage> st
                                  .untouched = submission.untouched,
                                  .tree = site.root,
                                  .sdk = SdkOfStage(plan, stages[0], site),
-                                 .library = absl::StrCat(folder, "/", lab.folder, ".so")};
+                                 .library = absl::StrCat(folder, "/", lab.folder, ".so"),
+                                 .on_compile = plan.on_compile};
   for (const TakenFile& file : submission.files) {
     if (IsStudents(request.sdk, file.path)) request.taken.push_back(file.path);
   }
@@ -205,6 +208,11 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
     return absl::InvalidArgumentError(absl::StrCat(
         "--submission ", path, " has ", found->submissions.size(), " submissions: name one."));
   }
+  std::fprintf(stderr, "compiling the submission in the sandbox\n");
+  ProgressBar bar(1, /*enabled=*/true);
+  plan.on_compile = [&](int done, int all) {
+    bar.ShowWork(absl::StrCat("compiling, ", done, " of ", all, " files"));
+  };
   const Sandbox sandbox = FindSandbox().sandbox;
   const auto scratch = ScratchFolder::Make();
   if (!scratch.ok()) return scratch.status();

@@ -1,7 +1,16 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Messages for the user."""
 
+import re
+import subprocess
 import sys
+import threading
+import time
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import TypeVar
+
+Item = TypeVar("Item")
 
 
 class Problem(Exception):
@@ -13,3 +22,52 @@ class Problem(Exception):
 
 def say(sentence: str) -> None:
     print(f"lab: {sentence}", file=sys.stderr)
+    Progress.silent_since = time.monotonic()
+
+
+class Progress:
+    """In a `with` block, breaks each silence with the work and its state: "lab: compiling raft/, 3 of 9, 12 s"."""
+
+    longest_silence = 4.0  # seconds
+    silent_since = time.monotonic()
+
+    def __init__(self, work: str, total: int = 0) -> None:
+        self.work, self.done, self.total = work, 0, total
+        self._start = time.monotonic()
+        self._has_ended = threading.Event()
+        self._speaker = threading.Thread(target=self._speak, daemon=True)
+
+    def __enter__(self) -> "Progress":
+        self._speaker.start()
+        return self
+
+    def __exit__(self, *failure: object) -> None:
+        self._has_ended.set()
+        self._speaker.join()
+
+    def _speak(self) -> None:
+        while not self._has_ended.wait(self.longest_silence / 8):
+            now = time.monotonic()
+            if now - Progress.silent_since >= self.longest_silence:
+                say(f"{self.work}, {f'{self.done} of {self.total}, ' if self.total else ''}{now - self._start:.0f} s")
+
+
+def counted(work: str, items: Collection[Item]) -> Iterator[Item]:
+    """Yields the items, with a Progress of the caller's loop."""
+    with Progress(work, len(items)) as progress:
+        for progress.done, item in enumerate(items):
+            yield item
+
+
+def run_with_progress(work: str, command: Sequence[str | Path], folder: Path,
+                      environment: Mapping[str, str] | None = None) -> tuple[int, str]:
+    """Returns the exit code and all output. The progress is that of ninja's steps, or of the tool's runs."""
+    output = ""
+    with Progress(work) as progress, subprocess.Popen(
+            command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT, encoding="utf-8", errors="replace") as child:
+        for line in child.stdout or ():
+            output += line
+            if found := re.match(r"\[?(\d+)(?:/| of )(\d+)(?:\] | runs)", line.replace(",", "")):
+                progress.done, progress.total = int(found[1]), int(found[2])
+    return child.returncode, output

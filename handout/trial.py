@@ -11,10 +11,10 @@ from typing import TypedDict
 
 from handout.commit import Commit
 from handout.cut import skeleton_of, solution_of
-from handout.files import Files, text_of, write_files
+from handout.files import Files, write_files
 from handout.labs import Lab
 from handout.leaks import secret_strings
-from handout.problem import Problem, say
+from handout.problem import Problem, run_with_progress, say
 
 _MISSING_WORK = ("safety", "liveness", "budget", "contract")
 
@@ -84,10 +84,10 @@ class Trial:
             environment.setdefault("CCACHE_DIR", str(self._commit.root / "build/ccache"))
         results = self._folder / "build/results.json"
         results.unlink(missing_ok=True)
-        done = subprocess.run(["./lab", "test", "--json", results, *words], cwd=self._folder, env=environment,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-        log = text_of(done.stdout).splitlines() or ["(none)"]
-        if done.returncode not in (0, 1) or not results.exists():
+        code, output = run_with_progress(f"building and testing {what}", ["./lab", "test", "--json", results, *words],
+                                         self._folder, environment)
+        log = output.splitlines() or ["(none)"]
+        if code not in (0, 1) or not results.exists():
             _refuse(f"the students' tree with {what} cannot be built and run; the end of its output:", log)
         log += (self._folder / "build/release/configure.log").read_text(errors="replace").splitlines()
         _refuse(f"the students' tree with {what} does not build without warnings:",

@@ -19,7 +19,7 @@ from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_
                            write_files)
 from handout.merge import Merge
 from handout.pieces import digests_of, pieces_of
-from handout.problem import Problem, say
+from handout.problem import Problem, Progress, say
 
 STAGING = ".update"
 RECEIPT = "handout/received.json"
@@ -168,15 +168,19 @@ def _keys_without_code(skeleton: Files) -> set[str]:
 
 def _compiles(root: Path, lab: str, files: Files) -> bool:
     compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-I.", f"-I{root}", f"-iquote{root / lab}"]
-    with tempfile.TemporaryDirectory() as folder:
+    sources = [path for path in files if path.endswith(SOURCE_SUFFIXES)]
+    with tempfile.TemporaryDirectory() as folder, Progress(f"compiling your files in {lab}/", len(sources)) as progress:
         def passes(*words: str) -> bool:
             return subprocess.run([*compiler, *words], cwd=folder, capture_output=True, check=False).returncode == 0
 
         write_files(Path(folder), files | {"common.h": '#include "cmake/precompiled.h"\n'})
         passes("-x", "c++-header", "common.h")  # only saves time
-        sources = [path for path in files if path.endswith(SOURCE_SUFFIXES)]
         with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as pool:
-            return all(pool.map(lambda path: passes("-fsyntax-only", "-include", "common.h", path), sources))
+            for has_passed in pool.map(lambda path: passes("-fsyntax-only", "-include", "common.h", path), sources):
+                if not has_passed:
+                    return False
+                progress.done += 1
+    return True
 
 
 if __name__ == "__main__":

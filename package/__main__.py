@@ -13,7 +13,7 @@ from pathlib import Path
 
 from handout.files import Files, bytes_of
 from handout.labs import ROOT, stages_of
-from handout.problem import Problem, say
+from handout.problem import Problem, Progress, say
 from package.secrets import secrets_in_binaries, secrets_in_texts
 from package.sources import Sources, shared_files, students_tree
 from practice.pages import pages_of
@@ -98,7 +98,8 @@ def _link(path: Path, target: Path) -> None:
 def main(component: str, version: str, prefix: str) -> int:
     os.umask(0o022)
     try:
-        {"student": install_student, "staff": install_staff}[component](Sources(ROOT), version, Path(prefix))
+        with Progress(f"installing and checking the files of the part '{component}'"):
+            {"student": install_student, "staff": install_staff}[component](Sources(ROOT), version, Path(prefix))
     except Problem as problem:
         print(problem, file=sys.stderr)
         return 1

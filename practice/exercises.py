@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from handout.labs import Lab
+from handout.problem import Progress
 from practice.answers import first_difference, offence_in, other_signs, same_action
 from practice.events import Censor, Event, without_repeats
 from practice.material import Bug, bugs_of, clear_rules, draw, notes_of, sentence_of, shuffled, stages_through
@@ -69,10 +70,14 @@ class Search:
         self._programs.make("tests_loaded")
         self._find_tests()
         searches = [self._wrong_runs(bug) for bug in bugs]
-        found = list(itertools.islice((one for search in searches * 2 if (one := next(search, None))), wanted))
-        correct = (len(found) + 2 + draw(3, self._stage)) // 4 or min(len(found), 1)
-        twins = (twin for search in searches for one in search if (twin := self._twin_of(one)))
-        found += itertools.islice(itertools.chain(self._alarming_runs(), twins), correct)
+        found = []
+        with Progress(f"finding runs for the exercises of {self._stage}", wanted) as progress:
+            for run in itertools.islice((one for search in searches * 2 if (one := next(search, None))), wanted):
+                found.append(run)
+                progress.done += 1
+            correct = (len(found) + 2 + draw(3, self._stage)) // 4 or min(len(found), 1)
+            twins = (twin for search in searches for one in search if (twin := self._twin_of(one)))
+            found += itertools.islice(itertools.chain(self._alarming_runs(), twins), correct)
         return sorted(map(self._cut, found), key=lambda exercise: int(exercise.pop("difficulty")))
 
     def _likely_bugs(self) -> list[Bug]:

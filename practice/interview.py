@@ -6,7 +6,7 @@ from pathlib import Path
 
 from handout.files import write_whole
 from handout.labs import Lab, load_labs
-from handout.problem import say
+from handout.problem import Progress, say
 from practice.material import notes_of
 from practice.moments import moments_of
 from practice.programs import NoBuild, Programs
@@ -40,9 +40,11 @@ def interview(lab: Lab, stage: str, grades: Grades, out: Path, jobs: int, option
     done = []
     pool = ThreadPoolExecutor(jobs)
     try:
-        for one in pool.map(prepare, grades.students):
-            done.append(one)
-            print(f"{one.student.id}: {one.remark or f'{len(one.moments)} moments'}", flush=True)
+        with Progress("compiling and running the students' code", len(grades.students)) as progress:
+            for one in pool.map(prepare, grades.students):
+                done.append(one)
+                progress.done += 1
+                print(f"{one.student.id}: {one.remark or f'{len(one.moments)} moments'}", flush=True)
     finally:
         pool.shutdown(cancel_futures=True)
     for name, with_answers in (("sheets", False), ("answers", True)):

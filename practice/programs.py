@@ -14,7 +14,7 @@ from typing import Any
 
 from handout.files import read_text
 from handout.labs import Lab
-from handout.problem import Problem
+from handout.problem import Problem, run_with_progress
 from practice.recording import Recording
 
 Json = dict[str, Any]
@@ -102,16 +102,17 @@ class Programs:
                 return
             code = lender.wait()
             said.seek(0)
-            raise (NoBuild if code == 1 else Problem)(said.read().decode(errors="replace").strip().removeprefix("lab: "))
+            before, _, complaint = said.read().decode(errors="replace").strip().partition("lab: ")  # it follows the progress
+            raise (NoBuild if code == 1 else Problem)(complaint or before)
 
     def _loaded(self, library: str) -> Tester:
         return Tester(str(self.build / "grading" / f"{self.lab.folder}_tests_loaded"), ["--server", library])
 
     def _run_build(self, *command: str) -> None:
-        done = subprocess.run(["flock", self.build.parent / f".lock-{self.build.name}", *command], cwd=self.lab.root,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
-        if done.returncode != 0:
-            raise Problem(f"the programs of lab {self.lab.name} cannot be built:\n{done.stdout[-2000:]}")
+        code, output = run_with_progress(f"building the programs of lab {self.lab.name}",
+                                         ["flock", self.build.parent / f".lock-{self.build.name}", *command], self.lab.root)
+        if code != 0:
+            raise Problem(f"the programs of lab {self.lab.name} cannot be built:\n{output[-2000:]}")
 
 
 def build_of(root: Path) -> Path:

@@ -18,7 +18,7 @@ from handout.commit import LONG_AGO, Commit
 from handout.cxx import declarations_of, tokens_of
 from handout.files import CXX_SUFFIXES, Files, read_text, write_files, write_whole
 from handout.labs import Lab, load_labs
-from handout.problem import Problem, say
+from handout.problem import Problem, Progress, say
 from handout.release import solution_with_readme
 from practice.material import Bug, bugs_of, draw, shuffled
 from practice.programs import NoBuild, Programs
@@ -130,9 +130,11 @@ def repair(lab: Lab, stage: str, grades: Grades, key_file: Path, out: Path, coun
     key = grades.key(key_file).hex()
     commit = Commit(lab.root, "a handout for repair")
     bugs = [bug for bug in bugs_of(lab, stage) if bug.hard == hard and bug.header.get("Class") in _CLASSES]
-    say(f"trying known bugs of {stage} with the seeds of the course key; each takes some seconds")
     found = Workshop(lab, stage, key_file, options).copies(shuffled(bugs, key, stage))
-    copies = [copy for _, copy in zip(range(min(count, len(grades.students))), found)]
+    copies = []
+    with Progress(f"finding known bugs of {stage} that the seeds of the course key notice", min(count, len(grades.students))) as progress:
+        for progress.done, copy in zip(range(1, progress.total + 1), found):
+            copies.append(copy)
     if not copies:
         raise Misuse(f"no known bug of {stage} with --hard {hard} is small, and certain to be noticed; try another --hard.")
     table = io.StringIO()

@@ -158,8 +158,13 @@ absl::StatusOr<Paths> BuildCopy(CopyCompiler* compiler, const Sdk& sdk, const Pa
     const bool is_listed = std::ranges::count(listed, path) > 0;
     if (IsSource(path)) sources.push_back({path, is_listed ? Role::kListed : Role::kAdded});
   }
-  const auto linking =
-      ChooseSources(sources, [&](const std::string& path) { return compiler->Compile(path); });
+  ProgressBar bar(static_cast<int>(sources.size()), /*enabled=*/true, "file");
+  int done = 0;
+  const auto linking = ChooseSources(sources, [&](const std::string& path) {
+    bar.Update(done++, std::nullopt, "compiling " + path);
+    return compiler->Compile(path);
+  });
+  bar.Clear();
   if (!linking.ok()) return linking.status();
   if (!linking->broken.empty() && (!linking->ok || linking->broken[0].role == Role::kListed)) {
     return NotPacked("your files do not build in a fresh copy.\n" +

@@ -52,6 +52,20 @@ class Builder {
   using Role = LinkSource::Role;
   using LinkSources = std::vector<LinkSource>;
 
+  absl::StatusOr<Compilation> Compile(const std::string& path) {
+    const Sdk& sdk = request_.sdk;
+    std::set<std::string> all = compiled_;
+    for (const auto* paths : {&sdk.unseen, &sdk.sources, &sdk.replaceable, &request_.taken}) {
+      for (const std::string& it : *paths) {
+        if (IsSource(it)) all.insert(it);
+      }
+    }
+    if (request_.on_compile) request_.on_compile(std::ssize(compiled_), std::ssize(all));
+    const Unit sources = units_.contains(path) ? units_[path] : Unit{path};
+    compiled_.insert(sources.begin(), sources.end());
+    return compiler_.Compile(path);
+  }
+
   // Copies a file into the compiler's reach, and returns its text.
   absl::StatusOr<std::string> Copy(const std::string& root, const std::string& path) {
     std::optional<std::string> text = ReadFileBelow(root, path, kLargestSource);
@@ -93,7 +107,7 @@ class Builder {
     const absl::StatusOr<LinkSources> joined = Join(sources, /*only_members=*/false);
     if (!joined.ok()) return joined.status();
     for (const LinkSource& source : *joined) {
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile(source.path);
+      const absl::StatusOr<Compilation> compiled = Compile(source.path);
       if (!compiled.ok()) return compiled.status();
       if (!compiled->ok()) {
         return absl::InternalError(absl::StrCat(NameOf(source), " of this tree does not compile."));
@@ -149,7 +163,7 @@ class Builder {
       units_[path] = unit;
       const std::string text = "#include \"" + absl::StrJoin(unit, "\"\n#include \"") + "\"\n";
       if (absl::Status status = compiler_.Write(path, text); !status.ok()) return status;
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile(path);
+      const absl::StatusOr<Compilation> compiled = Compile(path);
       if (!compiled.ok()) return compiled.status();
       if (absl::Status status = compiler_.Remove(path); !status.ok()) return status;
       if (!compiled->ok()) continue;
@@ -162,7 +176,7 @@ class Builder {
   // If a unit may be the cause of a problem, each source is compiled alone.
   absl::StatusOr<Linking> Choose(const LinkSources& sources) {
     const auto compile = [&](const std::string& path) -> absl::StatusOr<std::optional<Symbols>> {
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile(path);
+      const absl::StatusOr<Compilation> compiled = Compile(path);
       if (!compiled.ok()) return compiled.status();
       if (!compiled->ok()) return std::nullopt;
       return ParseSymbols(compiled->symbols, request_.sdk.folders);
@@ -180,7 +194,7 @@ class Builder {
     std::set<std::string> read;
     std::vector<std::string> objects;
     for (const LinkSource& source : linking.linked) {
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile(source.path);
+      const absl::StatusOr<Compilation> compiled = Compile(source.path);
       if (!compiled.ok()) return compiled.status();
       objects.push_back(source.path);
       if (std::ranges::count(reference_, source.path, &LinkSource::path) > 0) continue;
@@ -207,7 +221,7 @@ class Builder {
   absl::Status Explain(const Linking& linking) {
     if (!linking.broken.empty()) {
       result_.broken = linking.broken[0].path;
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile(result_.broken);
+      const absl::StatusOr<Compilation> compiled = Compile(result_.broken);
       if (!compiled.ok()) return compiled.status();
       Quote(*compiled);
       Fail(absl::StrCat("compiler of ", result_.broken, " ", compiled->failure));
@@ -276,6 +290,7 @@ class Builder {
   SandboxedCompiler compiler_;
   std::vector<std::string> taken_;
   std::vector<std::string> stand_ins_;
+  std::set<std::string> compiled_;
   LinkSources reference_;                                // compiled already
   std::map<std::string, Outline> outlines_;              // of the files that are not given
   std::map<std::string, Unit> units_;                    // by the file that includes their sources

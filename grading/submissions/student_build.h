@@ -9,6 +9,7 @@
 #define RAFTLAB_GRADING_SUBMISSIONS_STUDENT_BUILD_H_
 
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -19,6 +20,9 @@
 #include "runner/system/sandbox.h"
 
 namespace grading {
+
+// Is called before each run of the compiler, with numbers of sources.
+using OnCompile = std::function<void(int done, int all)>;
 
 struct StudentBuildRequest {
   std::string files;                // the folder with the student's files: TakeSubmission()
@@ -33,6 +37,7 @@ struct StudentBuildRequest {
                           .memory_bytes = int64_t{2} << 30,
                           .file_bytes = int64_t{64} << 20,
                           .output_bytes = 64 << 10};
+  OnCompile on_compile;
 };
 
 struct StudentBuild {

@@ -24,7 +24,7 @@ from handout.course.model import Course
 from handout.course.published import PUBLISHED
 from handout.files import Files, bytes_of, read_text, sha256_of, text_of, write_whole
 from handout.marks import without_marked
-from handout.problem import Problem, say
+from handout.problem import Problem, run_with_progress, say
 
 _MOST_LINES = 30  # of a compiler's output
 
@@ -137,12 +137,11 @@ def _build(course: Course, workshop: Path, preset: str, labs: list[str]) -> Prog
 
 
 def _run(course: Course, workshop: Path, failure: str, command: list[str]) -> None:
-    done = subprocess.run(command, cwd=workshop, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, check=False)
-    if done.returncode == 0:
+    code, output = run_with_progress("building the course's tests and labs", command, workshop)
+    if code == 0:
         return
     # The line after "FAILED: " is the compiler's whole command.
-    output = re.sub(r"^(FAILED: .*\n.*|ninja: (Entering|build stopped).*|-- .*)\n", "", text_of(done.stdout), flags=re.MULTILINE)
+    output = re.sub(r"^(FAILED: .*\n.*|ninja: (Entering|build stopped).*|-- .*)\n", "", output, flags=re.MULTILINE)
     output = re.sub(rf"{re.escape(str(workshop))}/([\w./+-]*)",
                     lambda path: str((course.folder if path[1] in course.files else course.root) / path[1]), output)
     raise Problem("\n".join([f"{failure}:", *output.splitlines()[:_MOST_LINES]]))

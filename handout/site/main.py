@@ -13,7 +13,7 @@ sys.dont_write_bytecode = True
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
 from handout.labs import ROOT  # noqa: E402
-from handout.problem import Problem, say  # noqa: E402
+from handout.problem import Problem, Progress, say  # noqa: E402
 from handout.site.exercises import add_exercises  # noqa: E402
 from handout.site.folder import check_folder, replace_site  # noqa: E402
 from handout.site.generator import generate  # noqa: E402
@@ -54,7 +54,7 @@ def write_site(site: Site, out: Path, has_runs: bool) -> None:
     site.remove_markers_and_dead_links()
     if site.is_for_students and (secrets := list(secrets_in(site))):
         raise Problem(*secrets, "no site was written: repair the problems above.")
-    with tempfile.TemporaryDirectory() as work:
+    with tempfile.TemporaryDirectory() as work, Progress("writing the pages with MkDocs"):
         replace_site(out, generate(site, Path(work)))
     pages = sum(path.endswith(".md") for path in site.files)
     say(f"wrote {pages} pages for {'students' if site.is_for_students else 'the staff'}: open {out / 'index.html'}")

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from handout.labs import load_labs, stages_of
 from handout.manual.runs import COMMAND, MARKED, STORIES, build_bugs, data_of, program_of, public_tests, stage_of, with_data
-from handout.problem import Problem, say
+from handout.problem import Problem, Progress, counted, say
 from handout.site.pages import Site
 
 _IMAGE = re.compile(r"!\[[^\]]*\]\([^)\s]*?figures/([^)\s/]+)\.svg\)")
@@ -37,11 +37,11 @@ def add_pictures(site: Site, build: Path) -> None:
         say(f"the figure {name} stays a still image, because {runs.pop(name).test} is none of Raftlab's public tests.")
     if not runs:
         return
-    say(f"drawing the runs of {len(runs)} figures")
-    bugs = build_bugs(build / "grading/raftlab_staff", {run.bug for run in runs.values() if not run.is_story} - {""})
+    with Progress("compiling the known bugs of the figures"):
+        bugs = build_bugs(build / "grading/raftlab_staff", {run.bug for run in runs.values() if not run.is_story} - {""})
     any_test = min(test for test in public if stage_of(test) == stages_of(labs)[0])
     empty_page = _picture_of(program_of(build, labs, any_test), Run(any_test, "1"))
-    for name, run in runs.items():
+    for name, run in counted("drawing the runs of the figures", runs.items()):
         data = _story_of(name) if run.is_story else data_of(_picture_of(program_of(build, labs, run.test, bugs.get(run.bug, "")), run))
         site.files[f"runs/{name}.html"] = with_data(empty_page, without_design(data) if site.is_for_students else data)
     for page in [path for path in site.files if path.endswith(".md")]:

@@ -2,10 +2,12 @@
 
 #include "runner/results/terminal.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <sys/ioctl.h>
 #include <unistd.h>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -17,7 +19,7 @@ namespace grading {
 namespace {
 
 constexpr absl::Duration kRedraw = absl::Milliseconds(100);
-constexpr absl::Duration kPlainLine = absl::Seconds(10);
+constexpr absl::Duration kPlainLine = absl::Seconds(4);
 constexpr int kBarWidth = 24;
 
 }  // namespace
@@ -55,30 +57,41 @@ std::string Paint(Verdict verdict, std::string_view text, bool colour) {
   return absl::StrCat(code, plain, "\x1b[0m");
 }
 
-ProgressBar::ProgressBar(int runs, bool enabled)
+ProgressBar::ProgressBar(int runs, bool enabled, std::string unit)
     : runs_(runs),
+      unit_(std::move(unit)),
       enabled_(enabled),
       terminal_(isatty(STDERR_FILENO) == 1),
       start_(absl::Now()),
       last_(start_) {}
 
 void ProgressBar::Update(int done, std::optional<int> failed, std::string_view now_running) {
-  const absl::Time now = absl::Now();
-  if (!enabled_ || now - last_ < (terminal_ ? kRedraw : kPlainLine)) return;
-  last_ = now;
+  if (!IsDue()) return;
   const std::string text =
-      absl::StrFormat("%s of %s%s, %.0f s, %s", WithCommas(done), Plural(runs_, "run"),
+      absl::StrFormat("%s of %s%s, %.0f s, %s", WithCommas(done), Plural(runs_, unit_),
                       failed ? absl::StrCat(", ", *failed, " failed") : "",
-                      absl::ToDoubleSeconds(now - start_), std::string(now_running));
-  if (!terminal_) {
-    std::fprintf(stderr, "%s\n", text.c_str());
-    return;
-  }
-  const int full = static_cast<int>(int64_t{kBarWidth} * done / runs_);
-  const std::string bar = std::string(full, '=') + std::string(kBarWidth - full, ' ');
-  std::fprintf(stderr, "\r\x1b[K[%s] %s", bar.c_str(), text.substr(0, 78 - kBarWidth - 3).c_str());
+                      absl::ToDoubleSeconds(last_ - start_), std::string(now_running));
+  if (!terminal_) return Show(text);
+  const int full = static_cast<int>(int64_t{kBarWidth} * std::min(done, runs_) / runs_);
+  Show("[" + std::string(full, '=') + std::string(kBarWidth - full, ' ') + "] " + text);
+}
+
+void ProgressBar::ShowWork(std::string_view work) {
+  if (!IsDue()) return;
+  Show(absl::StrFormat("%s, %.0f s", std::string(work), absl::ToDoubleSeconds(last_ - start_)));
+}
+
+bool ProgressBar::IsDue() {
+  const absl::Time now = absl::Now();
+  if (!enabled_ || now - last_ < (terminal_ ? kRedraw : kPlainLine)) return false;
+  last_ = now;
+  return true;
+}
+
+void ProgressBar::Show(const std::string& text) {
+  std::fprintf(stderr, terminal_ ? "\r\x1b[K%.78s" : "%s\n", text.c_str());
   std::fflush(stderr);
-  shown_ = true;
+  shown_ = terminal_;
 }
 
 void ProgressBar::Clear() {

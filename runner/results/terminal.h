@@ -30,18 +30,24 @@ bool UseColour();
 void TellWidth();
 std::string Paint(Verdict verdict, std::string_view text, bool colour);
 
-// Shows progress in the last line of a terminal, or else prints a plain line every ten seconds.
+// Shows progress in the last line of a terminal, or else prints a plain line every four seconds.
 class ProgressBar {
  public:
-  ProgressBar(int runs, bool enabled);
+  ProgressBar(int runs, bool enabled, std::string unit = "run");
   ~ProgressBar() { Clear(); }
 
   // Without `failed`, the line does not count the failures.
   void Update(int done, std::optional<int> failed, std::string_view now_running);
+  // Shows other work in place of the runs, such as "compiling ada, 3 of 9 files".
+  void ShowWork(std::string_view work);
   void Clear();  // before anything else is printed
 
  private:
+  bool IsDue();
+  void Show(const std::string& text);
+
   const int runs_;
+  const std::string unit_;
   const bool enabled_;
   const bool terminal_;
   absl::Time start_;
