@@ -40,6 +40,12 @@ def read_options(build: Path) -> dict[Path, list[str]]:
     return options
 
 
+def read_units(build: Path) -> dict[Path, Path]:
+    """Returns the unit of each source that the build compiles together with others."""
+    files = [Path(entry["file"]) for entry in json.loads((build / "compile_commands.json").read_text())]
+    return {Path(source): file for file in files if file.parent.name == "Unity" for source in includes_of(file)}
+
+
 def options_for(file: Path, known: dict[Path, list[str]]) -> list[str]:
     """A header, or a source outside the build, gets the options of its nearest neighbor."""
     if file in known:

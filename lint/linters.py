@@ -21,6 +21,7 @@ class Job:
     files: list[Path]  # the files that it checks
     inputs: list[Path]  # all other files that can change its result
     environment: dict[str, str] = field(default_factory=dict)
+    batch: tuple[str, ...] = ()  # jobs with the same batch can run as one (batches.py)
 
     @property
     def program(self) -> str:
@@ -44,6 +45,7 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
     """A header is checked with the sources that include it. Only an unused header runs alone."""
     files = [tree.root / path for path in tree.linted_in(Language.CXX)]
     known = compilation.read_options(build) if files else {}
+    units = compilation.read_units(build) if files else {}
     settings = SETTINGS / "clang-tidy.yaml"
     covered: set[Path] = set()
     for file in sorted(files, key=lambda file: file.suffix == ".h"):
@@ -62,9 +64,11 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
         covered.update(linted)
         paths = [path.relative_to(tree.root) for path in [file, *linted]]
         header_filter = "|".join(f"/{_as_included(path)}$" for path in paths)
+        # CMake's units are known to compile as one file.
+        batch = (str(units.get(file, file.parent)), *checks, *options) if file.suffix == ".cc" else ()
         yield Job(["clang-tidy", "--quiet", f"--config-file={settings}", *checks,
                    f"--header-filter={header_filter}", str(file), "--", "-xc++", *options],
-                  paths, [settings, *sorted(headers)])
+                  paths, [settings, *sorted(headers)], batch=batch)
 
 
 def shellcheck(tree: Tree) -> Iterator[Job]:

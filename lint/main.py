@@ -3,6 +3,7 @@
 """Runs the linters on all source files that are not in lint/exempt.txt. See docs/checks.md."""
 
 import argparse
+import itertools
 import os
 import re
 import shutil
@@ -12,7 +13,9 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from batches import batches_of, find_suspects
 from clean_results import CleanResults
+from handout.problem import Progress
 from linters import Job, all_jobs
 from sources import Tree, read_tree
 
@@ -55,19 +58,27 @@ def without_missing_programs(jobs: list[Job]) -> list[Job]:
     return [job for job in jobs if job.program not in missing]
 
 
-def run_job(job: Job, root: Path, clean: CleanResults) -> Outcome:
-    mark = clean.mark_of(job)
-    if mark.exists():
-        return Outcome(job, was_known=True)
+def findings_of(job: Job, root: Path) -> str:
     run = subprocess.run(job.command, cwd=root, env=os.environ | job.environment, text=True,
                          errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    if run.returncode != 0:
-        # clang-tidy also counts the findings in libraries, which it does not show.
-        findings = re.sub(r"(?m)^\d+ warnings? generated\.\n", "", run.stdout).strip()
-        return Outcome(job, findings or f"{job.files[0]}: exit code {run.returncode}")
-    if mark == clean.mark_of(job):  # otherwise a file was edited meanwhile
-        mark.touch()
-    return Outcome(job)
+    if run.returncode == 0:
+        return ""
+    # clang-tidy also counts the findings in libraries, which it does not show.
+    findings = re.sub(r"(?m)^\d+ warnings? generated\.\n", "", run.stdout).strip()
+    return findings or f"{job.files[0]}: exit code {run.returncode}"
+
+
+def run_batch(batch: list[Job], root: Path, clean: CleanResults) -> list[Outcome]:
+    marks = [clean.mark_of(job) for job in batch]
+    unknown = [job for job, mark in zip(batch, marks) if not mark.exists()]
+    suspects = find_suspects(unknown, root)
+    outcomes = []
+    for job, mark in zip(batch, marks):
+        findings = findings_of(job, root) if job in suspects else ""
+        if not findings and mark == clean.mark_of(job):  # otherwise a file was edited meanwhile
+            mark.touch()
+        outcomes.append(Outcome(job, findings, was_known=job not in unknown))
+    return outcomes
 
 
 def print_summary(outcomes: list[Outcome]) -> None:
@@ -93,11 +104,13 @@ def main() -> int:
     if not jobs:
         print("All of these files are exempt. To check such a file, name it.")
     clean = CleanResults(root, build / "lint/clean")
+    jobs = without_missing_programs(jobs)
     outcomes = []
-    with ThreadPoolExecutor(arguments.jobs) as pool:
-        for outcome in pool.map(lambda job: run_job(job, root, clean),
-                                without_missing_programs(jobs)):
+    with ThreadPoolExecutor(arguments.jobs) as pool, Progress("linting", len(jobs)) as progress:
+        batches = pool.map(lambda batch: run_batch(batch, root, clean), batches_of(jobs))
+        for outcome in itertools.chain.from_iterable(batches):
             outcomes.append(outcome)
+            progress.done += 1
             if outcome.findings:
                 print(f"==== {outcome.job.program} ====\n{outcome.findings}\n", flush=True)
     print_summary(outcomes)
