@@ -42,8 +42,9 @@ write_basic_package_version_file(${package}/raftlabConfigVersion.cmake COMPATIBI
 # target raftlab_libraries.
 install(TARGETS ${libraries} raftlab_harness EXPORT raftlab ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab)
 install(TARGETS ${libraries} ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab_library EXCLUDE_FROM_ALL)
+set(raftlab_header_folders labgob viewer sim labrpc linearizability tests/harness tests/cluster)
 foreach(component "COMPONENT;raftlab" "COMPONENT;raftlab_library;EXCLUDE_FROM_ALL")
-  foreach(folder labgob viewer sim labrpc linearizability tests/harness tests/cluster)
+  foreach(folder ${raftlab_header_folders})
     install(DIRECTORY ${folder}/ DESTINATION include/raftlab/${folder} ${component} FILES_MATCHING PATTERN *.h)
   endforeach()
   install(DIRECTORY ${package}/ DESTINATION lib/cmake/raftlab ${component})

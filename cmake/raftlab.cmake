@@ -358,15 +358,17 @@ endfunction()
 
 # raftlab_check(NAME [LONG|SOAK] [RANK n] [NEEDS programs...] COMMAND words...): a test that is a command; exit code 77
 # skips it. So does a missing program. Without LONG or SOAK, it is part of the everyday `./lab selftest`.
-# A LONG or SOAK check is a step with a recorded result (selftest/step.sh). Steps with a RANK start first: 1, 2, 3...
+# Each check is a step with a recorded result and CPU time (selftest/step.sh). Steps with a RANK start first: 1, 2, 3...
 function(raftlab_check name)
   cmake_parse_arguments(ARG "LONG;SOAK" "RANK" "NEEDS;COMMAND" ${ARGN})
   if(ARG_NEEDS)
     list(PREPEND ARG_COMMAND ${PROJECT_SOURCE_DIR}/selftest/needs.sh ${ARG_NEEDS} --)
   endif()
-  if(ARG_LONG OR ARG_SOAK)
-    list(PREPEND ARG_COMMAND ${PROJECT_SOURCE_DIR}/selftest/step.sh ${name})
+  list(GET ARG_COMMAND 0 program)
+  if(TARGET ${program})
+    list(TRANSFORM ARG_COMMAND REPLACE ".+" "$<TARGET_FILE:\\0>" AT 0)
   endif()
+  list(PREPEND ARG_COMMAND ${PROJECT_SOURCE_DIR}/selftest/step.sh ${name})
   add_test(NAME ${name} COMMAND ${ARG_COMMAND})
   set_tests_properties(${name} PROPERTIES LABELS framework TIMEOUT 1200 SKIP_RETURN_CODE 77)
   if(ARG_LONG)

@@ -69,7 +69,10 @@ def _lines_of_the_solution(commit: Commit, tree: Files) -> Iterator[str]:
     given = commit.read([path for path in commit.paths if path.endswith(CXX_SUFFIXES)
                          and not re.match("(bench|grading|selftest|handout|tests/[^/]*/(known_bugs|variants))/", path)
                          and not any(lab.is_solution(path) for lab in commit.labs)])
+    words = set(everything.split())
     for line, place in solution_lines(commit.labs).items():
+        if not words.issuperset(line.split()[1:-1]):  # this saves most of the slow searches
+            continue
         if line in everything and not any(line in text and _folder_of(path) != _folder_of(place)
                                           for path, text in given.items()):
             yield from _lines_with(tree, re.escape(line), "has a line of the solution", lambda _: f"{line} ({place})")

@@ -3,8 +3,7 @@
 #
 #   RAFTLAB_BUILD=BUILD selftest/selftest.sh selftest|soak [OPTION...] [CHECK...]
 #
-# Implements `./lab selftest` and `./lab soak` (docs/checks.md). ctest schedules the checks, and step.sh records the
-# slow ones.
+# Implements `./lab selftest` and `./lab soak` (docs/checks.md). ctest schedules the checks, and step.sh records them.
 set -uo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
@@ -46,17 +45,7 @@ if ((${#names[@]} > 0)); then
 fi
 [[ -z $list ]] || { selected_checks; exit; }
 
-if [[ $kind == everyday ]]; then
-  [[ ! -f $build/long_run.txt ]] || echo "The last long run: $(tail -n 1 "$build/long_run.txt")"
-  exec "${ctest[@]}" -j "$everyday_jobs" "${selection[@]}"
-fi
-
-# ---- The long run and the soak tests. ----
-
-# Prints a digest of the tree as it is now, with its new files. Outside git, no two runs have the same.
-tree_digest() {
-  { git ls-files -z --cached --others --exclude-standard || date +%s%N; } 2>/dev/null | xargs -0 sha256sum 2>&1 | sha256sum
-}
+steps=$build/${kind}_run
 
 # report STEP...: prints a table of the results. Fails unless each step has passed or was skipped.
 report() {
@@ -73,7 +62,24 @@ report() {
     }'
 }
 
-steps=$build/${kind}_run
+if [[ $kind == everyday ]]; then
+  [[ ! -f $build/long_run.txt ]] || echo "The last long run: $(tail -n 1 "$build/long_run.txt")"
+  rm -rf "$steps" && mkdir -p "$steps" || exit 3
+  RAFTLAB_STEPS=$steps "${ctest[@]}" -j "$everyday_jobs" "${selection[@]}"
+  code=$?
+  mapfile -t all_steps < <(find "$steps" -name '*.result' -printf '%f\n' | sed 's/.result$//')
+  report "${all_steps[@]}" >"$steps.txt"
+  echo && sed '$d' "$steps.txt" | head -n 11 && echo "All checks are in $steps.txt."
+  exit "$code"
+fi
+
+# ---- The long run and the soak tests. ----
+
+# Prints a digest of the tree as it is now, with its new files. Outside git, no two runs have the same.
+tree_digest() {
+  { git ls-files -z --cached --others --exclude-standard || date +%s%N; } 2>/dev/null | xargs -0 sha256sum 2>&1 | sha256sum
+}
+
 digest=$(tree_digest)
 [[ -f $steps/tree && $(<"$steps/tree") == "$digest" ]] || rm -rf "$steps"
 mkdir -p "$steps" && echo "$digest" >"$steps/tree" || exit 3

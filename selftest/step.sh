@@ -3,7 +3,7 @@
 #
 #   selftest/step.sh NAME COMMAND...
 #
-# Runs one step of the long run or of the soak tests. selftest.sh names a folder in RAFTLAB_STEPS. The step's output goes
+# Runs one check, and records it. selftest.sh names a folder in RAFTLAB_STEPS. The step's output goes
 # to NAME.log there, and its result to NAME.result: "RESULT WALL_SECONDS CPU_SECONDS". A step that has passed does not
 # run again. Without RAFTLAB_STEPS, as under a plain ctest, this only runs the command.
 set -uo pipefail
@@ -17,7 +17,7 @@ if grep -qs '^passed ' "$folder/$name.result"; then
   exit 0
 fi
 echo 'unfinished 0 0' >"$folder/$name.result"
-TIMEFORMAT='%0R %0U %0S'
+TIMEFORMAT='%0R %3U %3S'
 times=$({ time "$@" >"$folder/$name.log" 2>&1 </dev/null; } 2>&1)
 code=$?
 read -r wall user system < <(tail -n 1 <<<"$times")
@@ -26,7 +26,7 @@ case $code in
   77) result=skipped ;;
   *) result=failed ;;
 esac
-echo "$result $wall $((user + system))" >"$folder/$name.result"
-tail -n 60 "$folder/$name.log"
+echo "$result $wall $(((10#${user/[.,]} + 10#${system/[.,]} + 500) / 1000))" >"$folder/$name.result"
+tail -n 100 "$folder/$name.log"
 echo "All output is in $folder/$name.log"
 exit "$code"

@@ -14,7 +14,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
@@ -22,7 +21,7 @@ from pathlib import Path
 
 from handout.course.model import Course
 from handout.course.published import PUBLISHED
-from handout.files import Files, bytes_of, read_text, sha256_of, text_of, write_whole
+from handout.files import Files, bytes_of, read_text, sha256_of, write_whole
 from handout.marks import without_marked
 from handout.problem import Problem, run_with_progress, say
 

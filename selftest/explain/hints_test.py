@@ -2,7 +2,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Checks that the report of each bug in zoo/ has the bug's `Message` under "where to look".
 
-  hints_test.py RAFTLAB_STAFF
+  hints_test.py RAFTLAB_STAFF [BUG...]
 
 In each of these runs, the failure shows in a correct function, and the mistake is in another one.
 The table of the servers must not contradict the rest of a report.
@@ -33,10 +33,11 @@ def is_right(bug):
 
 
 def main():
+    names = sys.argv[2:]
     with tempfile.TemporaryDirectory() as out:
-        subprocess.run([sys.argv[1], "mutants", "--zoo", ZOO, "--quick", "--sample", "all", "--out", out], check=True)
+        subprocess.run([sys.argv[1], "mutants", "--zoo", ZOO, "--quick", "--sample", "all", "--out", out, *names], check=True)
         bugs = json.loads(pathlib.Path(out, "mutants.json").read_text())["mutants"]
-    assert len(bugs) == len(list(ZOO.glob("*/known_bugs/*.bug"))) > 0
+    assert len(bugs) == len(names or list(ZOO.glob("*/known_bugs/*.bug"))) > 0
     wrong = [bug for bug in bugs if not is_right(bug)]
     for bug in wrong:
         print(f"{bug['name']}: wanted \"{bug['message']}\" in:\n{bug['result']['witness']['report']}")

@@ -13,25 +13,27 @@ raftlab_unit_test(submissions_test
   SOURCES added_files_test.cc archive_test.cc crypto_test.cc intake_test.cc selection_test.cc skeletons_test.cc
           split_build_test.cc student_build_test.cc submissions_test.cc suspicious_test.cc units_test.cc
   LONG StudentBuildTest.TheReferenceBuilds StudentBuildTest.AServiceOn* StudentBuildTest.ShardsDoNot*
+       StudentBuildTest.*Bomb* StudentBuildTest.ALargeObject* SplitBuildTest.Stray* SplitBuildTest.Rivals* SplitBuildTest.TheWork*
   DEPS submissions LibArchive::LibArchive)
 target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(html_reports COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class>)
+raftlab_check(large_html_reports LONG COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class> --large)
 raftlab_check(export_command COMMAND ${here}/export_test.sh ${tool} $<TARGET_FILE:made_up_class>)
 
-# A class and attacks on the grader: of each kind one, and all.
+# Each graded submission costs seconds of compiling. So own_files is the everyday case of a class.
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
-raftlab_check(class COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
-raftlab_check(handing_in COMMAND ${here}/handing_in_test.sh ${tool})
+raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
+raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(own_files COMMAND ${here}/own_files_test.sh ${tool})
 raftlab_check(counting NEEDS python3 COMMAND ${here}/counting_test.py ${tool})
 raftlab_check(opaque_raft NEEDS python3 COMMAND ${here}/opaque_test.py)
-raftlab_check(term COMMAND ${here}/term_test.sh ${tool})
+raftlab_check(term LONG COMMAND ${here}/term_test.sh ${tool})
 raftlab_check(small_term LONG COMMAND ${here}/whole_term_test.sh ${tool} 20)
 raftlab_check(whole_term SOAK COMMAND ${here}/whole_term_test.sh ${tool})
 raftlab_check(whole_class SOAK COMMAND ${class_test} --seeds 2 --interrupt)
-raftlab_check(attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass reads_files zip_slip)
+raftlab_check(attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass zip_slip)
 raftlab_check(all_attacks LONG RANK 5 COMMAND ${here}/attacks_test.sh ${tool})
 raftlab_check(large_class SOAK COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 
@@ -48,5 +50,5 @@ raftlab_check(mutants SOAK COMMAND ${tool} mutants)
 
 # The autograder from the zip to the results, as at Gradescope.
 set(autograder_test ${PROJECT_SOURCE_DIR}/grading/gradescope/autograder_test.sh ${tool} ${PROJECT_SOURCE_DIR})
-raftlab_check(gradescope COMMAND ${autograder_test} ${PROJECT_BINARY_DIR}/gradescope ${PROJECT_BINARY_DIR})
+raftlab_check(gradescope LONG COMMAND ${autograder_test} ${PROJECT_BINARY_DIR}/gradescope ${PROJECT_BINARY_DIR})
 raftlab_check(gradescope_image SOAK COMMAND ${autograder_test} ${PROJECT_BINARY_DIR}/gradescope_image)

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
-#   html_test.sh MADE_UP_CLASS
+#   html_test.sh MADE_UP_CLASS [--large]
 #
-# Tests the HTML reports in a headless browser, also with a class of 300. Hostile text must stay text, rows and totals
-# must be there, and the console must stay empty. Sorting and filtering must work by click, by typing and by address.
+# Tests the HTML reports in a headless browser, with --large also for a class of 300. Hostile text must stay text, rows and
+# totals must be there, and the console must stay empty. Sorting and filtering must work by click, by typing and by address.
 # Without Chromium the exit code is 77, which ctest reports as a skip.
 set -uo pipefail
 made_up_class=$1
@@ -83,13 +83,15 @@ has partial '2 of 4 seeds failed: liveness 2 (seeds 2, 4)'
 [[ $(stat -c %s "$work/some/submissions/megabyte/report.html") -lt 500000 ]] ||
   fail "a megabyte of output is not cut"
 
-"$made_up_class" "$work/large" 300 30 || exit 1
-load "$work/large/grades.html" 'for (const key of ["2A", "2B", "total", "submission", "status"]) {
-  document.querySelector(`th[data-key="${key}"] button`).click(); }
-  document.body.dataset.rows = document.querySelectorAll("#grades tbody tr").length;'
-safe large 2
-has large 'data-rows="300"'
-has large '300 of 300 students'
+if [[ ${2-} == --large ]]; then
+  "$made_up_class" "$work/large" 300 30 || exit 1
+  load "$work/large/grades.html" 'for (const key of ["2A", "2B", "total", "submission", "status"]) {
+    document.querySelector(`th[data-key="${key}"] button`).click(); }
+    document.body.dataset.rows = document.querySelectorAll("#grades tbody tr").length;'
+  safe large 2
+  has large 'data-rows="300"'
+  has large '300 of 300 students'
+fi
 
 [[ $failures == 0 ]] && echo "all passed"
 exit $((failures > 0))

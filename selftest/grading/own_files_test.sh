@@ -53,7 +53,7 @@ for name in clerk.h clerk.cc server.h messages.h 'my store.cpp' own.hpp; do
 done
 grade
 is 'the grade' "$(row ada_7)" graded,100
-expect 0 replay Kv1A.Versions --seed 1 --submission "$grades/submissions/ada_7"
+expect 0 replay Kv1A.Versions --seed 1 --submission "$grades/submissions/ada_7" && says '^compiling the submission'
 expect 0 export jplag "$grades" --stage 1A --out "$work/jplag"
 [[ -f $work/jplag/submissions/ada_7/kvserver/my_store-1.cpp ]] || fail "the export lacks an added file"
 cmp -s "$work/jplag/skeleton/kvserver/server.cc" handout/skeletons/kvserver/server.cc || fail "the base code is no skeleton"

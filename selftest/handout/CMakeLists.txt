@@ -2,7 +2,7 @@
 set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} CXX=${CMAKE_CXX_COMPILER}
     HANDOUT_WORK=${PROJECT_BINARY_DIR}/handout-test python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
-foreach(name stages merge update)
+foreach(name stages merge update progress)
   raftlab_check(handout_${name} COMMAND ${python} ${here}/${name}_test.py)
 endforeach()
 if(LAB_SOLUTION)
@@ -10,12 +10,15 @@ if(LAB_SOLUTION)
 endif()
 
 # These checks use one folder, and so one compiler cache.
-raftlab_check(handout RANK 1 COMMAND ${python} ${here}/release_test.py)
+raftlab_check(handout COMMAND ${python} ${here}/release_test.py -k handout_of_2a -k new_lab -k test_solution
+              -k line_of_the_solution -k needs_a_stage)
+raftlab_check(handout_contents LONG RANK 7 COMMAND ${python} ${here}/release_test.py)
 raftlab_check(handouts LONG RANK 7 COMMAND ${python} ${here}/trial_test.py)
-raftlab_check(course LONG RANK 7 COMMAND ${python} ${here}/course_test.py)
-set_tests_properties(handout handouts course PROPERTIES RESOURCE_LOCK release_test)
+raftlab_check(course LONG RANK 7 COMMAND ${python} ${here}/course_test.py CourseTest)
+raftlab_check(whole_course SOAK COMMAND ${python} ${here}/course_test.py WholeCourseTest)
+set_tests_properties(handout handout_contents handouts course whole_course PROPERTIES RESOURCE_LOCK release_test)
 
-# The long run releases the last stage of each lab. Its tests then stay in the compiler's cache for the next lab.
+# The long run releases the last stage of labs 1 to 3. Its tests then stay in the compiler's cache for the next lab.
 set(release ${PROJECT_SOURCE_DIR}/handout/release.sh)
 foreach(lab ${raftlab_labs})
   execute_process(COMMAND grep -rqF LAB_GUIDE ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab}
@@ -23,7 +26,7 @@ foreach(lab ${raftlab_labs})
   list(GET ${lab}_stages -1 last_stage)
   foreach(stage ${${lab}_stages})
     set(kind SOAK)
-    if(stage STREQUAL last_stage)
+    if(stage STREQUAL last_stage AND stage MATCHES "^[1-3]")
       set(kind LONG RANK 2)
     endif()
     raftlab_check(handout_${stage} ${kind} COMMAND ${release} ${stage} ${PROJECT_BINARY_DIR}/handout-${stage}.tar.gz)

@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Two students take lab 2 from its first handout through all updates. One has our layout, and one has another."""
+"""Two students take lab 2 from its first handout through the updates. One has our layout, and one has another.
+
+CourseTest has the first updates, and WholeCourseTest has all.
+"""
 
 import re
 import unittest
@@ -27,7 +30,7 @@ def own_files():
             if RAFT.is_solution(f"raft/{path.name}")}
 
 
-class CourseTest(RepositoryCase):
+class Student(RepositoryCase):
     def replace_own_files(self, files):
         for path in own_files().keys() - files.keys():
             (STUDENT / path).unlink()
@@ -48,10 +51,10 @@ class CourseTest(RepositoryCase):
         self.expect(0, "sha256sum", "--check", "--quiet", "MANIFEST.sha256", cwd=STUDENT)
         self.assertFalse((STUDENT / ".update").exists())
 
-    def take_course(self, kind, layout):
+    def take_course(self, kind, layout, last):
         self.released("--skeleton", kind, "2A")
         self.unpack(fresh=True)
-        for earlier, stage in zip(["", *RAFT.stages], RAFT.stages):
+        for earlier, stage in zip(["", *RAFT.stages], RAFT.stages[:RAFT.stages.index(last) + 1]):
             if earlier:
                 self.released("--skeleton", kind, "--update", stage, out=f"update-{stage}.tar.gz")
                 self.take_update(stage, earlier)
@@ -59,11 +62,13 @@ class CourseTest(RepositoryCase):
             self.lab("test", stage, "--seeds", "2")
         self.lab("test", "2", "--seeds", "1")
 
+
+class WholeCourseTest(Student):
     def test_our_layout(self):
-        self.take_course("guided", lambda solution: solution)
+        self.take_course("guided", lambda solution: solution, "2H")
 
     def test_own_layout(self):
-        self.take_course("bare", own_layout)
+        self.take_course("bare", own_layout, "2H")
         self.lab("submit", "2H")
 
     def test_a_service_on_the_published_raft(self):
@@ -75,6 +80,15 @@ class CourseTest(RepositoryCase):
         self.released("--solution", "2D")
         self.unpack()
         self.lab("--preset", "our_raft", "test", "3A", "--seeds", "1")
+
+
+class CourseTest(Student):
+    def test_our_layout(self):
+        self.take_course("guided", lambda solution: solution, "2D")
+
+    def test_own_layout(self):
+        self.take_course("bare", own_layout, "2B")
+        self.lab("submit", "2B")
 
     def test_commands_of_a_student(self):
         self.released("2A")

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The contents of released archives, and the mistakes that a release finds without a build. Only 0A is built."""
+"""The contents of released archives, and the mistakes that a release finds without a build."""
 
 import json
 import re
@@ -28,9 +28,6 @@ class ReleaseTest(RepositoryCase):
             self.expect(0, "clang-format-14", "--dry-run", "-Werror", *skeleton, cwd=STUDENT)
 
     def test_a_new_lab_consists_of_new_files(self):
-        said = self.release("--without-explain", "0A")
-        self.assertIn("on the skeleton, 2 of 2 runs of 1 tests fail as they should", said)
-        self.assertIn("isolated, it passes as well", said)
         files = self.released("--without-explain", "0A")
         self.assert_paths(files, "lab toy/sum.cc toy/program.cc tests/toy/toy_0a_test.cc handout/pages/0A.md",
                           "raft/ tests/explain/ tests/oracles/")
@@ -121,11 +118,14 @@ class ReleaseTest(RepositoryCase):
         self.assertEqual([files["toy/sum.cc"], self.released("--solution", "0A")["solution-0A/toy/sum.cc"]], wanted)
         self.assertEqual(json.loads(files["toy/lab.json"])["given"], ["program.cc", "sum.h"])
 
-    def test_mistakes_in_files_are_refused_with_their_place(self):
+    def test_a_line_of_the_solution_is_refused(self):
         line, place = next(item for item in solution_lines(Commit(REPOSITORY).labs).items() if "voted_for = " in item[0])
+        number = append(REPOSITORY / "handout/student_README.md", f"   //  {line}")
+        self.assert_refused(f"README.md:{number} has a line of the solution: {line} ({place})")
+
+    def test_mistakes_in_files_are_refused_with_their_place(self):
         readme = "handout/student_README.md"
         mistakes = [
-            (readme, f"   //  {line}", f"README.md:@ has a line of the solution: {line} ({place})"),
             ("sim/world/world.h", "// #if LAB_SOLUTION", "world.h:@ has a mark of text that is not for students"),
             ("sim/CMakeLists.txt", "# LAB_STAFF begin", "CMakeLists.txt has no LAB_STAFF end for the begin in line @"),
             ("labrpc/labrpc.cc", "#if LAB_SOLUTION\n#endif", "labrpc/labrpc.cc holds a part of the solution"),

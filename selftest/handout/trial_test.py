@@ -23,6 +23,11 @@ class TrialTest(RepositoryCase):
     def test_solution(self):
         self.assertIn("with the solution in it, ", self.release("--solution", "2B"))
 
+    def test_a_new_lab(self):
+        said = self.release("--without-explain", "0A")
+        self.assertIn("on the skeleton, 2 of 2 runs of 1 tests fail as they should", said)
+        self.assertIn("isolated, it passes as well", said)
+
     def test_a_lab_in_one_source(self):
         write_toy_in_one_source()
         self.assertIn("isolated, it passes as well", self.release("0A"))

@@ -5,6 +5,6 @@ if(LAB_SOLUTION AND NOT LAB_SANITIZE AND NOT CMAKE_CXX_COMPILER_ID MATCHES Clang
   set(here ${CMAKE_CURRENT_SOURCE_DIR})
   raftlab_check(practice COMMAND ${python} ${here}/exercises_test.py)
   raftlab_check(practice_all_stages LONG COMMAND ${python} ${here}/all_stages_test.py)
-  raftlab_check(interview COMMAND ${python} ${here}/interview_test.py)
+  raftlab_check(interview LONG COMMAND ${python} ${here}/interview_test.py)
   raftlab_check(repair_and_interviews LONG NEEDS clang-format-14 COMMAND ${python} ${here}/class_test.py)
 endif()

@@ -20,7 +20,7 @@ raftlab_check(serve_same_as_redis_lab4 LONG ${same_as_redis} 4 200 3)
 set(real_clients COMMAND ${python} ${here}/real_clients_test.py ${serve})
 raftlab_check(serve_redis_tools NEEDS redis-cli redis-benchmark ${real_clients} tools)
 raftlab_check(serve_python_client ${real_clients} python)
-raftlab_check(serve_node_clients NEEDS node npm ${real_clients} node ${PROJECT_BINARY_DIR}/npm)
+raftlab_check(serve_node_clients LONG NEEDS node npm ${real_clients} node ${PROJECT_BINARY_DIR}/npm)
 
 # Disks and peers.
 raftlab_check(serve_data COMMAND ${python} ${here}/data_test.py ${serve})

@@ -8,6 +8,8 @@ raftlab_check(launcher COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launcher_test.sh ${PR
 # The commands that run these checks, on a small project.
 raftlab_check(long_run COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/long_run_test.sh ${PROJECT_SOURCE_DIR})
 
+raftlab_check(reconfigure COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reconfigure_test.sh ${PROJECT_SOURCE_DIR})
+
 # Does the editor's debugger stop in every lab?
 raftlab_check(launch_json LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launch_test.py ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 
@@ -15,7 +17,10 @@ raftlab_check(launch_json LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launch_test.p
 raftlab_check(container SOAK COMMAND ${PROJECT_SOURCE_DIR}/.ci/in-container ./lab list)
 raftlab_check(handout_container SOAK COMMAND ${PROJECT_SOURCE_DIR}/.ci/in-container --handout 2A ./lab list)
 
-raftlab_check(headers LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.sh ${PROJECT_SOURCE_DIR} ${CMAKE_CXX_COMPILER})
+set(headers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.sh ${PROJECT_SOURCE_DIR} ${CMAKE_CXX_COMPILER})
+list(TRANSFORM raftlab_header_folders APPEND /*.h OUTPUT_VARIABLE installed)
+raftlab_check(headers LONG ${headers} ${installed})
+raftlab_check(all_headers SOAK ${headers})
 
 # Do all known bugs fit the references, and do they still fit after harmless changes?
 raftlab_check(freedoms NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/freedoms_test.py)
@@ -28,7 +33,11 @@ raftlab_check(format NEEDS clang-format-14
 
 foreach(lab ${raftlab_labs})
   set(situations python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/situations_test.py ${lab} $<TARGET_FILE:${lab}_tests>)
-  raftlab_check(${lab}_situations NEEDS python3 COMMAND ${situations})
+  if(lab MATCHES "^(kvraft|shardkv)$")  # their runs are the longest
+    raftlab_check(${lab}_situations LONG NEEDS python3 COMMAND ${situations})
+  else()
+    raftlab_check(${lab}_situations NEEDS python3 COMMAND ${situations})
+  endif()
   raftlab_check(${lab}_situations_all_seeds LONG NEEDS python3 COMMAND ${situations} --all)
   set(isolated_determinism ${CMAKE_CURRENT_SOURCE_DIR}/isolated_determinism_test.sh $<TARGET_FILE:${lab}_tests>
       $<TARGET_FILE:${lab}_judge> $<TARGET_FILE:node_host> $<TARGET_FILE:${lab}_server>)
@@ -54,12 +63,13 @@ if(LAB_SOLUTION AND NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
   endforeach()
 endif()
 raftlab_check(benchmarks LONG COMMAND ${CMAKE_COMMAND} --build ${PROJECT_BINARY_DIR} --target bench/all)
+raftlab_check(asan LONG RANK 4 COMMAND ${launcher} --preset asan test --seeds 2)
+raftlab_check(ubsan LONG RANK 4 COMMAND ${launcher} --preset ubsan test 2 --seeds 2)
 foreach(sanitizer asan ubsan)
-  raftlab_check(${sanitizer} LONG RANK 4 COMMAND ${launcher} --preset ${sanitizer} test --seeds 2)
   raftlab_check(${sanitizer}_many_seeds SOAK COMMAND ${launcher} --preset ${sanitizer} test --seeds 20)
 endforeach()
 # The reference's services on Multi-Paxos.
-raftlab_check(on_paxos LONG RANK 4 COMMAND ${launcher} --preset paxos test 3 4 --seeds 3)
+raftlab_check(on_paxos LONG RANK 4 COMMAND ${launcher} --preset paxos test 3 --seeds 3)
 raftlab_check(on_paxos_many_seeds SOAK COMMAND ${launcher} --preset paxos test 3 4 --seeds 20)
 raftlab_check(many_seeds SOAK COMMAND ${tool} test --seeds 2000)
 foreach(release 12 13)

@@ -3,8 +3,8 @@
 #
 #   selftest/tree/headers_test.sh ROOT COMPILER [PATHSPEC...]
 #
-# Compiles every header of the repository ROOT alone. It must pass on every supported system, since each version of the
-# C++ library includes other headers indirectly.
+# Compiles the named headers of the repository ROOT alone, by default all. It must pass on every supported system,
+# since each version of the C++ library includes other headers indirectly.
 set -uo pipefail
 cd "${1:?the folder of the repository}" || exit 2
 export compiler=${2:?the compiler}

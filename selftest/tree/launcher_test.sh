@@ -94,6 +94,7 @@ system "$all" "$all libboost-fiber-dev=1.74.0.3 libboost-fiber1.74-dev=1.74.0 li
 lab test 2A
 expect 0 $? 'the tool runs: test 2A'
 grep -q 'install .* libboost-fiber1.81-dev$' "$work/apt" || fail "Boost 1.81 was not chosen where 1.74 is the default"
+! grep -q -e -qq "$work/apt" || fail "apt would wait for its lock in silence"
 
 system "$all" "$all libboost-fiber-dev=1.83.0.2 libboost-fiber1.83-dev=1.83.0 libboost-fiber1.88-dev=1.88.0"
 lab build

@@ -41,6 +41,8 @@ expect() {
 says() { grep -qE -- "$1" "$work/said" || fail "no word of \"$1\""; }
 
 expect 0 daily selftest
+says '^daily +passed +[0-9]+ +[0-9]+$'
+expect 0 daily selftest  # an everyday check always runs again
 expect 0 endless soak
 expect 1 'first second fragile daily' selftest --long
 says '^fragile +failed +[0-9]+ +[0-9]+$'
