@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/submissions/downloads.h"
 #include "grading/submissions/unpack.h"
+#include "grading/tables/times.h"
 #include "grading/term/store.h"
 
 namespace grading {
@@ -27,10 +28,13 @@ std::string KeyOfPaths(const std::vector<std::string>& paths, const GradeOptions
   return key;
 }
 
-absl::Status AddPath(const std::string& path, const std::string& out,
+absl::Status AddPath(const std::string& path, const GradeOptions& options,
                      const std::vector<std::string>& editable,
                      std::vector<SubmissionPath>* submissions, Remarks* remarks) {
-  const auto unpacked = UnpackDownload(path, out + "/downloads", editable, remarks);
+  const std::string& out = options.out;
+  // The parts of a plan need their files until the last one is graded.
+  const auto unpacked = UnpackDownload(
+      path, out + (options.plan ? "/downloads/.plan" : "/downloads"), editable, remarks);
   if (!unpacked.ok()) return unpacked.status();
   const auto found = FindSubmissions(*unpacked, editable);
   if (!found.ok()) return found.status();
@@ -53,6 +57,12 @@ absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& opt
                                                          const std::vector<Lab>& labs) {
   std::vector<std::string> editable;
   for (const Lab& lab : labs) std::ranges::copy(lab.EditedPaths(), std::back_inserter(editable));
+  const absl::StatusOr<TimeSpan> collected =
+      options.collected.empty() ? TimeSpan() : ParseTime(options.collected);
+  if (!collected.ok()) {
+    return absl::InvalidArgumentError(absl::StrCat("--collected ", Quoted(options.collected), ": ",
+                                                   collected.status().message(), "."));
+  }
   std::vector<std::string> paths = options.submissions;
   std::stable_partition(paths.begin(), paths.end(), std::not_fn(IsTableName));
   std::vector<SubmissionPath> submissions;
@@ -60,12 +70,16 @@ absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& opt
   for (const std::string& path : paths) {
     const absl::Status status =
         IsTableName(path) ? ApplyWorksheet(path, &submissions, &remarks[path])
-                          : AddPath(path, options.out, editable, &submissions, &remarks[path]);
+                          : AddPath(path, options, editable, &submissions, &remarks[path]);
     if (!status.ok()) return status;
   }
   if (submissions.empty()) {
     return absl::InvalidArgumentError(
         "name the submissions too, as in `./lab grade download.zip worksheet.csv`.");
+  }
+  for (SubmissionPath& one : submissions) {
+    one.git = {.branch = options.branch, .tag = options.tag};
+    if (one.handed_in == 0 && one.number == 0) one.handed_in = collected->last_second;
   }
   absl::Status status = CheckNames(submissions);
   for (const auto& [path, of_path] : remarks) {

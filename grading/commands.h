@@ -25,8 +25,11 @@ struct GradeOptions {
   std::vector<std::string> strict_stages;  // the result of this choice
   std::string raft;                        // the Raft below the services: "own", "reference"
   std::string out;
-  std::string key;          // path of the course key
-  std::string budget;       // real seconds for each submission
+  std::string key;     // path of the course key
+  std::string budget;  // real seconds for each submission
+  std::string branch;  // of repositories
+  std::string tag;
+  std::string collected;    // the time of the submissions that have none from a platform
   bool no_sandbox = false;  // grade even without a sandbox
   // On several machines (parts.h):
   bool plan = false;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <fcntl.h>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -27,9 +28,11 @@
 #include "grading/reports/student_html.h"
 #include "grading/reports/worksheet_csv.h"
 #include "grading/tables/numbers.h"
+#include "grading/term/folder_lock.h"
 #include "grading/term/term.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
+#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
@@ -40,7 +43,7 @@ namespace {
 // The exporters of one format, for a class and for one submission. Some formats have only one.
 struct Format {
   std::function<absl::StatusOr<std::string>(const ClassGrades&)> of_class;
-  std::function<std::string(const Grade&)> of_grade;
+  std::function<absl::StatusOr<std::string>(const Grade&)> of_grade;
 };
 
 absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades& grades,
@@ -69,13 +72,19 @@ absl::StatusOr<std::string> Worksheet(const ExportOptions& options, const ClassG
   return MoodleWorksheet(grades, options.roster, *stage, remarks);
 }
 
+absl::StatusOr<std::string> ForClassroom50(const Grade& grade) {
+  constexpr int64_t kLargestResult = 10 << 20;
+  return Classroom50Result(
+      grade, ReadRegularFile(AT_FDCWD, grade.source + "/result.json", kLargestResult).value_or(""));
+}
+
 std::map<std::string, Format> Formats(const ExportOptions& options, const ColumnWishes& wishes,
                                       const GradescopeOptions& gradescope, Remarks* remarks) {
   const auto gradebook = [&wishes, remarks](auto write) {
     return [&wishes, remarks, write](const ClassGrades& grades) -> absl::StatusOr<std::string> {
       const auto columns = ChooseColumns(grades, wishes, remarks);
       if (!columns.ok()) return columns.status();
-      return write(grades, *columns);
+      return write(grades, *columns, remarks);
     };
   };
   return {
@@ -93,6 +102,7 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
       {"mail",
        {[&options, remarks](const ClassGrades& grades) { return Mail(options, grades, remarks); },
         nullptr}},
+      {"classroom50", {nullptr, ForClassroom50}},
       {"github", {nullptr, GithubClassroomOutputs}},
       {"gradescope",
        {nullptr, [&](const Grade& grade) { return GradescopeResults(grade, gradescope); }}},
@@ -169,7 +179,8 @@ absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format&
 }
 
 // Standard output may be the exported file, so the remarks go to standard error.
-void PrintRemarks(const ClassGrades& grades, const Remarks& more) {
+void PrintRemarks(const Term& term, const Remarks& more) {
+  const ClassGrades& grades = term.grades;
   Remarks remarks = grades.remarks;
   const Balance balance = BalanceOf(grades);
   if (!balance.strangers.empty()) remarks.push_back(BalanceNotes(balance).front());
@@ -182,6 +193,7 @@ void PrintRemarks(const ClassGrades& grades, const Remarks& more) {
   for (const std::string& remark : remarks) {
     std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
   }
+  std::fputs(ChangesText(term).c_str(), stderr);
 }
 
 absl::StatusOr<Store> ReadGradedStore(const std::string& out_dir) {
@@ -221,6 +233,8 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
     if (!opened.ok()) return opened.status();
     file.emplace(*std::move(opened));
   }
+  const FolderLock lock(options.out_dir, options.format == "all" ? FolderLock::Use::kAlone
+                                                                 : FolderLock::Use::kShared);
   const absl::StatusOr<Store> store = ReadGradedStore(options.out_dir);
   if (!store.ok()) return store.status();
   const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
@@ -229,14 +243,14 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
   if (!tables.ok()) return tables.status();
   Term term = CountTerm(*catalog, *tables, *store);
   if (is_folder) {
-    const absl::Status status = ExportFolder(options, site, *store, *wishes, &term.grades);
-    if (status.ok()) PrintRemarks(term.grades, remarks);
+    const absl::Status status = ExportFolder(options, site, *store, *wishes, &term);
+    if (status.ok()) PrintRemarks(term, remarks);
     return status;
   }
   const absl::StatusOr<std::string> text = MakeText(options, format->second, term);
   if (!text.ok()) return text.status();
   // The remarks name other students, and a platform may show them to this one.
-  if (format->second.of_class && options.submission.empty()) PrintRemarks(term.grades, remarks);
+  if (format->second.of_class && options.submission.empty()) PrintRemarks(term, remarks);
   if (file) return file->Write(*text);
   Print(*text);
   return absl::OkStatus();

@@ -75,16 +75,16 @@ absl::StatusOr<std::string> ChooseStage(const ExportOptions& options, const Clas
 }
 
 absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Store& store,
-                          const ColumnWishes& wishes, ClassGrades* grades) {
-  if (options.format != "all") return ExportFiles(options, site, *grades);
-  if (options.anonymous) return ExportAnonymous(options, *grades);
+                          const ColumnWishes& wishes, Term* term) {
+  if (options.format != "all") return ExportFiles(options, site, term->grades);
+  if (options.anonymous) return ExportAnonymous(options, term->grades);
   if (!options.out.empty() || !options.submission.empty()) {
     return absl::InvalidArgumentError(
         "all writes every file of the folder anew: leave out --out and --submission.");
   }
   absl::Status status = RememberCourse(site, options.out_dir);
   if (status.ok()) status = ConvertStore(options.out_dir, store);
-  return status.ok() ? WriteTerm(grades, store, options.out_dir, wishes) : status;
+  return status.ok() ? WriteTerm(term, store, options.out_dir, wishes) : status;
 }
 
 }  // namespace grading

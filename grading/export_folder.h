@@ -11,7 +11,7 @@
 #include "absl/status/statusor.h"
 #include "grading/commands.h"
 #include "grading/reports/columns.h"
-#include "grading/term/store.h"
+#include "grading/term/term.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -20,7 +20,7 @@ bool IsFolderFormat(const std::string& format);
 
 // `grades` were counted from `store`. They may get more remarks.
 absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Store& store,
-                          const ColumnWishes& wishes, ClassGrades* grades);
+                          const ColumnWishes& wishes, Term* term);
 
 // For formats of one stage: the one that was asked for, or the only one of the class.
 absl::StatusOr<std::string> ChooseStage(const ExportOptions& options, const ClassGrades& grades);

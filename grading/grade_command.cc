@@ -22,6 +22,7 @@
 #include "grading/parts.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/grade_view.h"
+#include "grading/term/folder_lock.h"
 #include "grading/term/term.h"
 #include "grading/term/way_of_counting.h"
 #include "runner/results/terminal.h"
@@ -62,6 +63,10 @@ std::string LineOf(const Grade& grade, bool kept, int width) {
     absl::StrAppendFormat(&line, "  %s %5s", stage.stage.name,
                           stage.possible > 0 ? PointsWithDecimals(stage.points) : "-");
   }
+  for (const StageScore& stage : grade.sheet.stages) {
+    const std::string late = LatenessOf(grade, stage.stage.name);
+    if (!late.empty()) absl::StrAppend(&line, "  ", stage.stage.name, " ", late);
+  }
   if (NeedsALook(grade)) {
     line += "  needs a look";
   } else if (const auto warnings = std::ranges::count(grade.findings, Finding::Severity::kWarning,
@@ -86,7 +91,11 @@ std::string LinesOf(const Term& term, const std::vector<SubmissionPath>& submiss
   }
   std::string text;
   for (const auto& [student, is_kept] : students) {
-    text += LineOf(term.grades.grades[student], is_kept, width);
+    const Grade& grade = term.grades.grades[student];
+    const bool has_changed = std::ranges::any_of(term.changes, [&](const std::string& line) {
+      return line.starts_with(grade.submission + " ");
+    });
+    text += LineOf(grade, is_kept && !has_changed, width);
   }
   return text;
 }
@@ -105,9 +114,49 @@ absl::Status CheckSandbox(const GradeOptions& options, const FoundSandbox& found
                    " --no-sandbox grades without one: only submissions that you trust."));
 }
 
-absl::StatusOr<NameSet> GradeAll(const GradeOptions& options,
+// For each of the submissions that needs one, an earlier commit that is not among the `tried` ones.
+absl::StatusOr<std::vector<SubmissionPath>> NextCommits(
+    const Prepared& prepared, const std::vector<SubmissionPath>& submissions,
+    std::set<NeededCommit>* tried) {
+  const std::string& out = prepared.options.out;
+  std::map<std::string, SubmissionPath> repositories;
+  for (const SubmissionPath& from : submissions) {
+    const auto results = ReadResults(out, from.name);
+    if (!results.ok()) return results.status();
+    for (const Grade& result : *results) {
+      const auto is_commit = [](const Arrival& it) { return !it.ref.empty(); };
+      if (std::ranges::any_of(result.origins[0].arrivals, is_commit))
+        repositories[from.name] = from;
+    }
+  }
+  std::vector<SubmissionPath> next;
+  if (repositories.empty()) return next;
+  const absl::StatusOr<Store> store = ReadStore(out);
+  if (!store.ok()) return store.status();
+  for (const NeededCommit& needed : CountTerm(prepared.catalog, prepared.tables, *store).commits) {
+    const auto found = repositories.find(needed.submission);
+    if (found == repositories.end() || tried->contains(needed) ||
+        std::ranges::count(prepared.plan.catalog.stages, needed.stage, &Stage::name) == 0) {
+      continue;
+    }
+    SubmissionPath& from = found->second;
+    if (from.git.commit.empty()) from.git.commit = needed.commit;
+    if (from.git.commit != needed.commit) continue;
+    from.stages.push_back(needed.stage);
+    tried->insert(needed);
+  }
+  for (const auto& [name, from] : repositories) {
+    if (!from.stages.empty()) next.push_back(from);
+  }
+  return next;
+}
+
+// Grades the submissions, and then the earlier commits that their grades need. Returns the names
+// that needed no run.
+absl::StatusOr<NameSet> GradeAll(const Prepared& prepared,
                                  const std::vector<SubmissionPath>& submissions, const Site& site,
-                                 const Sandbox& sandbox, GradingPlan plan) {
+                                 const Sandbox& sandbox) {
+  const GradeOptions& options = prepared.options;
   Print(Protection(sandbox) + "\n");
   // All temporary files are below this folder and are deleted with it, even if the grading of a
   // submission is interrupted.
@@ -116,10 +165,23 @@ absl::StatusOr<NameSet> GradeAll(const GradeOptions& options,
   setenv("TMPDIR", scratch->path().c_str(), 1);
   const auto jobs = ParseJobs(options.campaign.jobs);
   if (!jobs.ok()) return jobs.status();
-  const int at_once = std::min(*jobs, static_cast<int>(submissions.size()));
-  plan.jobs = std::max(1, *jobs / at_once);
   CatchInterrupts();
-  return GradeClass(plan, submissions, at_once, options.out, site, sandbox);
+  NameSet kept;
+  for (const SubmissionPath& from : submissions) kept.insert(from.name);
+  std::set<NeededCommit> tried;
+  absl::StatusOr<std::vector<SubmissionPath>> next = submissions;
+  for (; next.ok() && !next->empty(); next = NextCommits(prepared, submissions, &tried)) {
+    const int at_once = std::min(*jobs, static_cast<int>(next->size()));
+    GradingPlan plan = prepared.plan;
+    plan.jobs = std::max(1, *jobs / at_once);
+    const auto unrun = GradeClass(plan, *next, at_once, options.out, site, sandbox);
+    if (!unrun.ok()) return unrun.status();
+    for (const SubmissionPath& from : *next) {
+      if (!unrun->contains(from.name)) kept.erase(from.name);
+    }
+  }
+  if (!next.ok()) return next.status();
+  return kept;
 }
 
 // Counts all grades of the folder, and writes the reports.
@@ -132,20 +194,22 @@ absl::StatusOr<Term> Finish(const Prepared& prepared) {
   if (!store.ok()) return store.status();
   store->settings = prepared.store.settings;
   Term term = CountTerm(prepared.catalog, prepared.tables, *store);
-  const absl::Status status = WriteTerm(&term.grades, *store, out, {});
+  const absl::Status status = WriteTerm(&term, *store, out, {});
   if (!status.ok()) return status;
   return term;
 }
 
-void PrintBalance(const ClassGrades& grades) {
+void PrintBalance(const Term& term) {
+  const ClassGrades& grades = term.grades;
   std::string text = "\n";
   for (const std::string& remark : grades.remarks) absl::StrAppend(&text, PlainText(remark), "\n");
-  Print(absl::StrCat(text, BalanceText(grades), "\n"));
+  Print(absl::StrCat(text, BalanceText(grades), "\n", ChangesText(term),
+                     term.changes.empty() ? "" : "\n"));
 }
 
-int SavePlan(const GradeOptions& options, const std::string& version,
+int SavePlan(const GradeOptions& options, const GradingPlan& plan,
              const std::vector<SubmissionPath>& submissions) {
-  const absl::Status status = WriteParts(options, version, submissions);
+  const absl::Status status = WriteParts(options, plan, submissions);
   if (!status.ok()) return Complain(status);
   Print(absl::StrCat(
       submissions.size(), " parts. Grade all of them, with one of these lines:\n",
@@ -159,7 +223,7 @@ int Merge(const Prepared& prepared) {
   const std::string& out = prepared.options.out;
   const absl::StatusOr<Term> term = Finish(prepared);
   if (!term.ok()) return Complain(term.status());
-  PrintBalance(term->grades);
+  PrintBalance(*term);
   const std::vector<int> left = PartsLeft(out);
   if (left.empty()) {
     Print(absl::StrCat("All parts are graded: see ", out, "/grades.html\n"));
@@ -175,7 +239,7 @@ int Merge(const Prepared& prepared) {
 absl::Status ChooseCounting(Prepared* prepared) {
   GradeOptions& options = prepared->options;
   const Catalog& catalog = prepared->plan.catalog;
-  if (!options.merge) {
+  if (!options.merge && options.part == 0) {
     auto strict = ChooseStrictStages(catalog, options.counting, prepared->store);
     if (!strict.ok()) return strict.status();
     options.strict_stages = *std::move(strict);
@@ -198,7 +262,7 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
         "the folder for the grades is missing: add --out, as in --out grades/.");
   }
   absl::StatusOr<std::string> version = std::string();
-  if (has_plan) version = ReadPlan(&options);
+  if (has_plan) version = ReadPlan(&options, &prepared->plan.early_stages);
   if (!version.ok()) return version.status();
   auto catalog = LoadCatalog(site);
   if (!catalog.ok()) return catalog.status();
@@ -210,9 +274,8 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
         "the plan was made with other tests or another compiler, so the grades could differ: make "
         "it again, and use the same ones on all machines.");
   }
-  prepared->plan.strict_stages = {options.strict_stages.begin(), options.strict_stages.end()};
-  if (options.part > 0) return absl::OkStatus();  // the plan has checked the folder
-  auto store = ReadStore(options.out);
+  // The plan has checked the folder for its parts.
+  auto store = options.part > 0 ? Store() : ReadStore(options.out);
   if (!store.ok()) return store.status();
   prepared->store = *std::move(store);
   if (absl::Status status = ChooseCounting(prepared); !status.ok()) return status;
@@ -230,11 +293,18 @@ absl::StatusOr<std::vector<SubmissionPath>> FindAll(const Prepared& prepared) {
   return std::vector<SubmissionPath>{*std::move(part)};
 }
 
+// A new row of a table is about the files that count now, and not about those that come next.
+absl::Status KeepDecisions(const Prepared& prepared) {
+  if (std::ranges::none_of(prepared.tables.rules, &Rule::is_decision)) return absl::OkStatus();
+  return WriteDecisions(prepared.options.out,
+                        CountTerm(prepared.catalog, prepared.tables, prepared.store).decisions);
+}
+
 int GradeAndReport(const Prepared& prepared, const std::vector<SubmissionPath>& submissions,
                    const Site& site, const Sandbox& sandbox) {
   const GradeOptions& options = prepared.options;
   const absl::Time start = absl::Now();
-  const absl::StatusOr<NameSet> kept = GradeAll(options, submissions, site, sandbox, prepared.plan);
+  const absl::StatusOr<NameSet> kept = GradeAll(prepared, submissions, site, sandbox);
   if (absl::IsCancelled(kept.status())) {
     Print("Interrupted. Type the same command again to go on from here.\n");
     return kInterrupted + InterruptSignal();
@@ -248,16 +318,14 @@ int GradeAndReport(const Prepared& prepared, const std::vector<SubmissionPath>& 
   const absl::StatusOr<Term> term = Finish(prepared);
   if (!term.ok()) return Complain(term.status());
   Print(LinesOf(*term, submissions, *kept));
-  PrintBalance(term->grades);
+  PrintBalance(*term);
   Print(absl::StrFormat("%d graded in %.0f s: see %s\n", submissions.size(),
                         absl::ToDoubleSeconds(absl::Now() - start),
                         (std::filesystem::path(options.out) / "grades.html").string()));
   return ExitCodeOf(term->grades);
 }
 
-}  // namespace
-
-int GradeCommand(const GradeOptions& given, const Site& site) {
+int GradeInFolder(const GradeOptions& given, const Site& site) {
   Prepared prepared = {.options = given};
   const GradeOptions& options = prepared.options;
   absl::Status status = Prepare(site, &prepared);
@@ -269,15 +337,29 @@ int GradeCommand(const GradeOptions& given, const Site& site) {
   status = submissions.status();
   if (status.ok()) status = CheckSandbox(options, found);
   if (status.ok()) status = MakeFolder("--out", options.out);
-  if (status.ok()) status = ReadKey(options, &prepared.plan, &prepared.store.settings);
+  if (status.ok()) status = ReadKey(options, &prepared.plan, &prepared.store);
   if (status.ok() && options.part == 0) status = RememberCourse(site, options.out);
   if (status.ok() && options.part == 0) status = ConvertStore(options.out, prepared.store);
+  if (status.ok() && options.part == 0) status = KeepDecisions(prepared);
   if (status.ok() && options.part == 0) status = MarkUnfinished(options, true);
   if (!status.ok()) return Complain(status);
   prepared.store.results.clear();  // the processes that grade need no copy of them
   if (options.merge) return Merge(prepared);
-  if (options.plan) return SavePlan(options, VersionOf(prepared.plan), *submissions);
+  if (options.plan) return SavePlan(options, prepared.plan, *submissions);
   return GradeAndReport(prepared, *submissions, site, found.sandbox);
+}
+
+}  // namespace
+
+int GradeCommand(const GradeOptions& options, const Site& site) {
+  // The folder must be there for its lock. A refused command leaves no empty one.
+  std::error_code ignored;
+  const bool is_new = std::filesystem::create_directories(options.out, ignored);
+  const FolderLock lock(options.out,
+                        options.part > 0 ? FolderLock::Use::kShared : FolderLock::Use::kAlone);
+  const int code = GradeInFolder(options, site);
+  if (is_new) std::filesystem::remove(options.out, ignored);
+  return code;
 }
 
 }  // namespace grading

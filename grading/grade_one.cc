@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -16,8 +15,9 @@
 #include "grading/rounds.h"
 #include "grading/run_findings.h"
 #include "grading/stage_build.h"
-#include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"
+#include "grading/submissions/machine_faults.h"
+#include "grading/term/arrival_set.h"
 #include "grading/term/stages.h"
 #include "grading/term/store.h"
 #include "runner/campaign.h"
@@ -26,12 +26,12 @@
 namespace grading {
 namespace {
 
-absl::StatusOr<std::vector<uint64_t>> SeedsFor(const GradingPlan& plan) {
+absl::StatusOr<std::vector<uint64_t>> SeedsFor(const GradingPlan& plan, const Stage& stage) {
   if (plan.key_file.empty()) return plan.seeds;
   // The key is read only now, after the process that read the submission's archive has ended.
   const auto key = ReadKeyFile(plan.key_file);
   if (!key.ok()) return key.status();
-  return DeriveSeeds(*key, plan.seed_count);
+  return DeriveSeeds(SeedKey(plan, *key, stage.name), plan.seed_count);
 }
 
 // A test that could not run gives 0 of its points, because the submission caused the problem.
@@ -56,8 +56,18 @@ ScoreSheet SheetOf(const GradingPlan& plan, const std::vector<TestResult>& ran) 
   return sheet;
 }
 
+std::vector<Stage> StagesOf(const GradingPlan& plan, const SubmissionPath& from) {
+  std::vector<Stage> stages = plan.catalog.stages;
+  std::erase_if(stages, [&](const Stage& it) {
+    return !from.stages.empty() && std::ranges::count(from.stages, it.name) == 0;
+  });
+  return stages;
+}
+
 // The result of the stage before any file is read.
-Grade PlannedResult(const GradingPlan& plan, const SubmissionPath& from, const Stage& stage) {
+Grade PlannedResult(const GradingPlan& plan, const SubmissionPath& from, const Arrival& git,
+                    const Stage& stage) {
+  const std::string& assignment = plan.catalog.stages.back().name;
   Grade grade;
   grade.submission = from.name;
   grade.source = from.path;
@@ -73,8 +83,9 @@ Grade PlannedResult(const GradingPlan& plan, const SubmissionPath& from, const S
                     .graded = absl::ToUnixSeconds(absl::Now()),
                     .handed_in = from.handed_in,
                     .submission = from.name,
-                    .assignment = plan.catalog.stages.back().name,
-                    .late = from.late}};
+                    .assignment = assignment,
+                    .late = from.late,
+                    .arrivals = {ArrivalOf(from, git, assignment)}}};
   grade.results.command = "grade";
   grade.results.strategy = plan.strategy;
   return grade;
@@ -117,43 +128,6 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
   Origin& origin = result->origins[0];
   origin.files = DigestOf(result->files);
   origin.plan = Sha256Hex(runs);
-  // The platform's word counts before the time of a commit, which a student can set.
-  if (origin.handed_in != 0 || origin.late) return;
-  const Lab& lab = LabOf(plan.catalog.labs, stage.program);
-  for (const TakenFile& file : result->files) {
-    if (FirstNeed(lab, file.path) > StageNumber(lab, stage.name)) continue;
-    origin.handed_in = std::max(origin.handed_in, submission.committed.at(file.path));
-  }
-}
-
-// Files that come again keep their first arrival. Only the platform can correct it, with facts about
-// the same assignment or with facts that were missing.
-void KeepArrival(const Grade& stored, const SubmissionPath& from, Grade* result) {
-  const Origin& old = stored.origins[0];
-  Origin& now = result->origins[0];
-  const bool is_same_assignment = old.assignment == now.assignment;
-  const bool takes_time = from.handed_in != 0
-                              ? is_same_assignment || old.handed_in == 0
-                              : is_same_assignment && old.handed_in == 0 && !old.late;
-  if (!takes_time) now.handed_in = old.handed_in;
-  now.late = old.late && (now.late || !is_same_assignment);
-  now.assignment = std::min(old.assignment, now.assignment);
-  const auto has_address = [](const Grade& grade) {
-    return std::ranges::any_of(SendersOf(grade.owners),
-                               [](const Student& it) { return !it.email.empty(); });
-  };
-  if (has_address(stored) && !(is_same_assignment && has_address(*result))) {
-    result->owners = stored.owners;
-  }
-  result->has_namesake |= stored.has_namesake;
-}
-
-// Is this an earlier command again, after a later one has graded other files?
-bool IsRepeated(const Grade& same, const Grade& newest, const Grade& result) {
-  const auto command = [](const Grade& it) {
-    return std::tie(it.source, it.origins[0].assignment);
-  };
-  return command(same) == command(result) && command(newest) != command(result);
 }
 
 // A course may take back a test that it had dropped.
@@ -165,35 +139,45 @@ bool HasAllTests(const Grade& result, const std::vector<Test>& tests) {
   });
 }
 
-// Compares a new result with those that are stored for its submission. Returns true if its runs
-// would end as before. Then `result` is the stored one, with today's facts about its senders.
-bool Reuse(const std::vector<Grade>& stored, const SubmissionPath& from,
-           const std::vector<Test>& tests, Grade* result) {
-  Origin& now = result->origins[0];
+// With the reference's Raft, the same upload has fewer files than with its own.
+bool HasSameUpload(const Grade& a, const Grade& b) {
+  if (a.origins[0].stage != b.origins[0].stage || a.sheet.stages[0].possible == 0) return false;
+  if (a.origins[0].files == b.origins[0].files) return true;
+  const auto is_within = [](const Grade& part, const Grade& whole) {
+    return part.raft == "reference" && whole.raft == "own" && !part.files.empty() &&
+           std::ranges::all_of(part.files, [&](const TakenFile& file) {
+             return std::ranges::count(whole.files, file) > 0;
+           });
+  };
+  return is_within(a, b) || is_within(b, a);
+}
+
+// The next grading tries again if the machine or the framework may have cost points.
+bool MayEndBetter(const Grade& result) {
+  if (result.results.faulty_tests() > 0) return true;
+  const std::string& output = result.build.output;
+  // Without an error, the compiler has met a limit, and the machine may have been slow.
+  return !result.build.ok && !output.empty() &&
+         (BlamesTheMachine(output) || output.find("error") == output.npos);
+}
+
+// Adds the stored arrivals of its files to a new result. Returns true if its runs would end as
+// before. Then `result` is the stored one, with today's facts about its senders.
+bool Reuse(const std::vector<Grade>& stored, const std::vector<Test>& tests, Grade* result) {
+  const Origin& now = result->origins[0];
   const Grade* same = nullptr;
-  const Grade* newest = nullptr;  // with other files
   for (const Grade& old : stored) {
-    const Origin& origin = old.origins[0];
-    if (origin.stage != now.stage || old.sheet.stages[0].possible == 0) continue;
-    if (origin.files == now.files) {
-      same = &old;
-    } else if (newest == nullptr || origin.graded > newest->origins[0].graded) {
-      newest = &old;
-    }
+    if (!HasSameUpload(old, *result)) continue;
+    KeepArrivals(old, result);
+    if (old.origins[0].files == now.files) same = &old;
   }
-  // `graded` gives the order of the submissions that have no time.
-  const int64_t newest_time = newest == nullptr ? 0 : newest->origins[0].graded;
-  now.graded = std::max(now.graded, newest_time + 1);
-  if (same == nullptr) return false;
-  const Origin& old = same->origins[0];
-  const bool is_reused =
-      old.judge == now.judge && old.plan == now.plan && HasAllTests(*same, tests);
-  const bool is_last = newest == nullptr || old.graded > newest_time;
-  if (is_last ? is_reused : IsRepeated(*same, *newest, *result)) now.graded = old.graded;
-  KeepArrival(*same, from, result);
-  if (!is_reused) return false;
+  if (same == nullptr || same->origins[0].judge != now.judge || same->origins[0].plan != now.plan ||
+      !HasAllTests(*same, tests) || MayEndBetter(*same)) {
+    return false;
+  }
   Grade kept = *same;
-  kept.origins = result->origins;
+  kept.origins[0].arrivals = now.arrivals;
+  kept.source = result->source;
   kept.owners = result->owners;
   kept.has_namesake = result->has_namesake;
   *result = std::move(kept);
@@ -270,12 +254,13 @@ absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Si
   std::ranges::copy_if(plan.catalog.tests, std::back_inserter(campaign.tests), [&](const Test& it) {
     return open->contains(it.stage) && open->at(it.stage).build.ok;
   });
-  campaign.seeds = open->begin()->second.results.seeds;
+  Rounds::Seeds seeds;
+  for (const auto& [stage, result] : *open) seeds[stage] = result.results.seeds;
   campaign.strategy = plan.strategy;
   campaign.strict_stages = plan.strict_stages;
   campaign.jobs = plan.jobs;
   const absl::Time start = absl::Now();
-  Rounds rounds(std::move(campaign), plan.budget, site, on_run);
+  Rounds rounds(std::move(campaign), std::move(seeds), plan.budget, site, on_run);
   if (absl::Status status = rounds.Run(); !status.ok()) return status;
   const Results all = {.tests = rounds.TakeResults(),
                        .real_seconds = absl::ToDoubleSeconds(absl::Now() - start)};
@@ -286,6 +271,11 @@ absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Si
 }
 
 }  // namespace
+
+std::string SeedKey(const GradingPlan& plan, const std::string& course_key,
+                    const std::string& stage) {
+  return plan.early_stages.contains(stage) ? course_key : StageKey(course_key, stage);
+}
 
 bool RunsOnRaft(const Catalog& catalog) {
   return std::ranges::any_of(catalog.stages, [&](const Stage& stage) {
@@ -300,30 +290,31 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
   const auto scratch = ScratchFolder::Make();
   if (!scratch.ok()) return scratch.status();
   const auto submission = TakeSubmission(from, plan.editable, sandbox, scratch->path());
+  if (absl::IsNotFound(submission.status()) && !from.git.commit.empty()) return false;
   if (!submission.ok()) return submission.status();
-  const auto seeds = SeedsFor(plan);
-  if (!seeds.ok()) return seeds.status();
+  const std::vector<Stage> stages = StagesOf(plan, from);
   const auto stored = ReadResults(out_dir, from.name);
   if (!stored.ok()) return stored.status();
   for (const Grade& old : *stored) {
-    const bool is_asked =
-        std::ranges::count(plan.catalog.stages, old.origins[0].stage, &Stage::name);
+    const bool is_asked = std::ranges::count(stages, old.origins[0].stage, &Stage::name);
     if (is_asked && old.sheet.stages[0].possible == 0) RemoveResult(out_dir, old);
   }
   absl::Status status;
   OpenResults open;
   const auto reuse_or_open = [&](const Stage& stage, const Submission& files) {
-    Grade result = PlannedResult(plan, from, stage);
+    const auto seeds = SeedsFor(plan, stage);
+    if (!seeds.ok()) return status.Update(seeds.status());
+    Grade result = PlannedResult(plan, from, files.git, stage);
     result.results.seeds = *seeds;
     AddIntake(plan, stage, files, site, &result);
     open.erase(stage.name);
-    if (!Reuse(*stored, from, plan.catalog.tests, &result)) {
+    if (!Reuse(*stored, plan.catalog.tests, &result)) {
       open[stage.name] = std::move(result);
     } else if (std::ranges::count(*stored, result) == 0) {
       status.Update(WriteResult(out_dir, result, ""));
     }
   };
-  for (const Stage& stage : plan.catalog.stages) reuse_or_open(stage, *submission);
+  for (const Stage& stage : stages) reuse_or_open(stage, *submission);
   auto builds = BuildLabs(plan, *submission, scratch->path(), site, sandbox, open);
   if (!builds.ok()) return builds.status();
   for (const Stage& stage : plan.catalog.stages) {
@@ -338,6 +329,10 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
     result.sheet = SheetOf(plan, result.results.tests);
     AddOpenPoints(result.sheet, result.results, &result.findings);
     status = WriteResult(out_dir, OnlyStage(result, stage), scratch->path());
+    for (const Grade& old : *stored) {
+      const bool has_other_home = old.origins[0].files != result.origins[0].files;
+      if (status.ok() && has_other_home && HasSameUpload(old, result)) RemoveResult(out_dir, old);
+    }
   }
   if (!status.ok()) return status;
   return !open.empty();
@@ -346,9 +341,8 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
 absl::Status WriteFault(const GradingPlan& plan, const SubmissionPath& from, const std::string& why,
                         const std::string& out_dir) {
   absl::Status status;
-  for (const Stage& stage : plan.catalog.stages) {
-    Grade result = PlannedResult(plan, from, stage);
-    ++result.origins[0].graded;  // after every result that this command has written
+  for (const Stage& stage : StagesOf(plan, from)) {
+    Grade result = PlannedResult(plan, from, {}, stage);
     result.results.fault = why;
     result.findings.push_back({Finding::Severity::kError, "framework-fault",
                                absl::StrCat("The framework could not grade this: ", why,

@@ -34,6 +34,7 @@ struct GradingPlan {
   std::vector<uint64_t> seeds;          // used without a key
   int seed_count = 0;
   std::string key_file;  // seeds are derived from this key (crypto.h); empty: use `seeds`
+  std::set<std::string> early_stages;  // these began before each stage had its own key
   absl::Duration budget = absl::InfiniteDuration();  // real time for a submission's runs
   int jobs = 1;
   std::map<std::string, std::string> judges;  // JudgeVersion() of each program
@@ -42,10 +43,14 @@ struct GradingPlan {
   OnCompile on_compile;
 };
 
+// The key from which the seeds of the stage come.
+std::string SeedKey(const GradingPlan& plan, const std::string& course_key,
+                    const std::string& stage);
+
 // Does one of the stages need a Raft below its services?
 bool RunsOnRaft(const Catalog& catalog);
 
-// Stores a result for each stage of the plan (term/store.h). A stored result stays if its runs would
+// Stores a result for each stage of the plan and of `from` (term/store.h). A stored result stays if its runs would
 // end as before. Returns false if all stay. `on_run` is called with the number of runs that have
 // ended, and of those that are still to come at most.
 //

@@ -47,7 +47,7 @@ int LendJudge(const LendOptions& options, const Site& site) {
   if (!options.key.empty()) {
     const absl::StatusOr<std::string> key = ReadKeyFile(options.key);
     if (!key.ok()) return Complain(key.status());
-    loan.seeds = DeriveSeeds(*key, kFirstSeeds);
+    loan.seeds = DeriveSeeds(StageKey(*key, loan.tests.at(0).stage), kFirstSeeds);
   }
   const Test& test = loan.tests.at(0);
   const absl::StatusOr<Isolation> isolation = BuildServers(options.submission, test, site);

@@ -36,6 +36,9 @@ Action AddGrade(CLI::App* app) {
   grade->add_option("--part", options->part)->check(CLI::PositiveNumber);
   grade->add_flag("--merge", options->merge);
   grade->add_option("--budget", options->budget);
+  grade->add_option("--branch", options->branch);
+  grade->add_option("--tag", options->tag)->excludes("--branch");
+  grade->add_option("--collected", options->collected);
   // A class always shares its seeds. Scripts may still have this flag.
   grade->add_flag("--shared-seeds")->group("");
   AddCampaignOptions(grade, &options->campaign);

@@ -2,6 +2,7 @@
 
 #include "grading/make_plan.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -74,7 +75,8 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
   return absl::OkStatus();
 }
 
-absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, ClassGrades* grades) {
+absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, Store* store) {
+  ClassGrades* grades = &store->settings;
   grades->strategy = plan->strategy;
   grades->seeds = plan->seed_count;
   grades->seed_commitment.clear();
@@ -92,8 +94,16 @@ absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, ClassGrades
   if (!key.ok()) return key.status();
   grades->seed_policy = "keyed";
   grades->seed_commitment = KeyCommitment(*key);
-  Print(absl::StrCat("Seeds come from ", plan->key_file,
-                     ": keep it, and keep it secret until the deadline has passed.\n"));
+  const uint64_t first_of_course = DeriveSeeds(*key, 1)[0];
+  for (const Grade& result : store->results) {
+    if (std::ranges::count(result.results.seeds, first_of_course) == 0) continue;
+    plan->early_stages.insert(result.origins[0].stage);
+  }
+  for (const Stage& stage : plan->catalog.stages) {
+    const SeedProof proof = {stage.name, KeyCommitment(SeedKey(*plan, *key, stage.name))};
+    if (std::ranges::count(grades->seed_proofs, proof) == 0) grades->seed_proofs.push_back(proof);
+  }
+  Print(absl::StrCat("Seeds come from ", plan->key_file, ": keep it, and keep it secret.\n"));
   return absl::OkStatus();
 }
 

@@ -7,6 +7,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "grading/make_plan.h"
 #include "grading/reports/export.h"
 #include "labgob/json.h"
 #include "runner/system/output_file.h"
@@ -24,10 +25,11 @@ struct SavedPlan {
   std::string budget;
   bool no_sandbox = false;
   std::string version;
+  std::vector<std::string> early_stages;
 };
 BOOST_DESCRIBE_STRUCT(SavedPlan, (),
                       (stages, strict_stages, raft, seeds, strategy, key, budget, no_sandbox,
-                       version))
+                       version, early_stages))
 
 std::string PartsFolder(const std::string& out) { return out + "/parts"; }
 std::string PathOf(const std::string& out, const std::string& name) {
@@ -50,7 +52,7 @@ absl::StatusOr<T> ReadJson(const std::string& path) {
 
 }  // namespace
 
-absl::Status WriteParts(const GradeOptions& options, const std::string& version,
+absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
                         const std::vector<SubmissionPath>& submissions) {
   std::error_code error;
   std::filesystem::remove_all(PartsFolder(options.out), error);
@@ -65,7 +67,8 @@ absl::Status WriteParts(const GradeOptions& options, const std::string& version,
                           .key = options.key.empty() ? "" : std::filesystem::absolute(options.key),
                           .budget = options.budget,
                           .no_sandbox = options.no_sandbox,
-                          .version = version},
+                          .version = VersionOf(plan),
+                          .early_stages = {plan.early_stages.begin(), plan.early_stages.end()}},
                 PathOf(options.out, "plan"));
   for (size_t i = 0; i < submissions.size(); ++i) {
     status.Update(WriteJson(submissions[i], PathOf(options.out, absl::StrCat(i + 1))));
@@ -73,7 +76,7 @@ absl::Status WriteParts(const GradeOptions& options, const std::string& version,
   return status;
 }
 
-absl::StatusOr<std::string> ReadPlan(GradeOptions* options) {
+absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string>* early_stages) {
   const auto plan = ReadJson<SavedPlan>(PathOf(options->out, "plan"));
   if (!plan.ok()) {
     return absl::InvalidArgumentError(absl::StrCat("there is no plan in ", options->out,
@@ -88,6 +91,7 @@ absl::StatusOr<std::string> ReadPlan(GradeOptions* options) {
   options->key = plan->key;
   options->budget = plan->budget;
   options->no_sandbox = plan->no_sandbox;
+  early_stages->insert(plan->early_stages.begin(), plan->early_stages.end());
   return plan->version;
 }
 

@@ -10,22 +10,24 @@
 #ifndef RAFTLAB_GRADING_PARTS_H_
 #define RAFTLAB_GRADING_PARTS_H_
 
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/commands.h"
+#include "grading/grade_one.h"
 #include "grading/submissions/submissions.h"
 
 namespace grading {
 
-// `version` is what must be the same on all machines.
-absl::Status WriteParts(const GradeOptions& options, const std::string& version,
+absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
                         const std::vector<SubmissionPath>& submissions);
 
-// Adds the options of the plan to `options`, which has the folder `out`. Returns the version.
-absl::StatusOr<std::string> ReadPlan(GradeOptions* options);
+// Adds the options of the plan to `options`, which has the folder `out`. Returns the version, which
+// must be the same on all machines.
+absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string>* early_stages);
 
 absl::StatusOr<SubmissionPath> ReadPart(const std::string& out, int number);
 absl::Status RemovePart(const std::string& out, int number);

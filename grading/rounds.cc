@@ -24,9 +24,13 @@ constexpr double kSlowServers = 10;
 
 }  // namespace
 
-Rounds::Rounds(Campaign campaign, absl::Duration budget, const Site& site,
+Rounds::Rounds(Campaign campaign, Seeds seeds, absl::Duration budget, const Site& site,
                std::function<void(int done, int left)> on_run)
-    : campaign_(std::move(campaign)), budget_(budget), site_(site), on_run_(std::move(on_run)) {
+    : campaign_(std::move(campaign)),
+      seeds_(std::move(seeds)),
+      budget_(budget),
+      site_(site),
+      on_run_(std::move(on_run)) {
   for (const Test& test : campaign_.tests) {
     index_[test.name] = results_.size();
     results_.push_back({.test = test, .runs = {}});
@@ -34,7 +38,7 @@ Rounds::Rounds(Campaign campaign, absl::Duration budget, const Site& site,
 }
 
 absl::Status Rounds::Run() {
-  const std::vector<uint64_t> seeds = std::exchange(campaign_.seeds, {});
+  const std::vector<uint64_t>& seeds = seeds_.begin()->second;
   const absl::Time start = absl::Now();
   const bool hurried = budget_ != absl::InfiniteDuration();
   size_t begun = 0;
@@ -47,16 +51,26 @@ absl::Status Rounds::Run() {
     size_t until = begun == 0 ? 1 : begun < kSeedsWithoutPass ? kSeedsWithoutPass : seeds.size();
     if (hurried) until = begun + 1;
     until = std::min(until, seeds.size());
-    campaign_.seeds = {seeds.begin() + static_cast<ptrdiff_t>(begun),
-                       seeds.begin() + static_cast<ptrdiff_t>(until)};
     left_ = static_cast<int>(campaign_.tests.size() * (seeds.size() - begun));
-    begun = until;
-    const absl::Status status = RunPools(
-        campaign_, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {});
+    const absl::Status status = RunRound(std::exchange(begun, until), until);
     if (!status.ok()) return status;
     DropHopeless();
   }
   CountMissing(seeds.size());
+  return absl::OkStatus();
+}
+
+absl::Status Rounds::RunRound(size_t begin, size_t end) {
+  for (const auto& [stage, seeds] : seeds_) {
+    Campaign part = campaign_;
+    std::erase_if(part.tests, [&name = stage](const Test& test) { return test.stage != name; });
+    if (part.tests.empty()) continue;
+    part.seeds = {seeds.begin() + static_cast<ptrdiff_t>(begin),
+                  seeds.begin() + static_cast<ptrdiff_t>(end)};
+    const absl::Status status = RunPools(
+        part, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {});
+    if (!status.ok()) return status;
+  }
   return absl::OkStatus();
 }
 

@@ -20,9 +20,12 @@ namespace grading {
 
 class Rounds {
  public:
+  // The seeds of each stage. All have the same number of them.
+  using Seeds = std::map<std::string, std::vector<uint64_t>>;
+
   // `budget` is the real time for all runs. `on_run` is called as in GradeSubmission. `site` must
   // outlive this object.
-  Rounds(Campaign campaign, absl::Duration budget, const Site& site,
+  Rounds(Campaign campaign, Seeds seeds, absl::Duration budget, const Site& site,
          std::function<void(int done, int left)> on_run);
 
   // Runs all rounds. Call once.
@@ -36,12 +39,15 @@ class Rounds {
   const std::string& out_of_time() const { return out_of_time_; }
 
  private:
+  // Runs the seeds at these places of each stage's list.
+  absl::Status RunRound(size_t begin, size_t end);
   void Take(grading::Run run);
   void DropHopeless();
   // Counts the missing seeds of the tests that were unfinished when the time was over.
   void CountMissing(size_t seeds);
 
   Campaign campaign_;
+  const Seeds seeds_;
   const absl::Duration budget_;
   const Site& site_;
   const std::function<void(int, int)> on_run_;

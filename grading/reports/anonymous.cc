@@ -126,7 +126,10 @@ void Anonymizer::Hide(Grade* grade) const {
   grade->source.clear();
   grade->owners.clear();
   grade->student = {};
-  for (Origin& origin : grade->origins) origin.submission = names.code;
+  for (Origin& origin : grade->origins) {
+    origin.submission = names.code;
+    origin.commit.clear();
+  }
   for (Past& past : grade->history) past.submission = names.code;
 }
 

@@ -48,7 +48,8 @@ std::vector<std::string> BalanceNotes(const Balance& balance) {
   std::vector<std::string> notes;
   if (balance.in_roster == 0) {
     notes.emplace_back(
-        "There is no roster.csv, so students who have handed in nothing cannot be counted.");
+        "There is no roster.csv with students, so those who have handed in nothing cannot be "
+        "counted.");
   }
   if (!balance.strangers.empty()) {
     notes.push_back(absl::StrCat(

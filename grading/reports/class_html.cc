@@ -52,8 +52,11 @@ std::string StageCell(const Grade& grade, const std::string& name) {
     absl::StrAppend(&strip, "<i class=\"", ColourOf(test), "\" title=\"",
                     XmlEscape(absl::StrCat(test.score->test, ": ", test.verdict)), "\"></i>");
   }
+  const std::string late = LatenessOf(grade, name);
   return Cell(Value(StagePercent(*stage)),
-              absl::StrCat(PercentText(StagePercent(*stage)), strip, "</span>"), Align::kRight);
+              absl::StrCat(PercentText(StagePercent(*stage)), strip, "</span>",
+                           late.empty() ? "" : Element("small", "class=\"part\"", late)),
+              Align::kRight);
 }
 
 std::string FindingsCell(const Grade& grade) {
@@ -72,6 +75,7 @@ std::string FindingsCell(const Grade& grade) {
 std::string FilterText(const Grade& grade, const std::string& who) {
   std::set<std::string> words;
   for (const StageScore& stage : grade.sheet.stages) {
+    if (!LatenessOf(grade, stage.stage.name).empty()) words.insert("late");
     for (const TestView& test : TestsOf(grade, stage)) {
       if (test.passed()) continue;
       words.insert(test.score->test);
@@ -319,9 +323,27 @@ std::string Versions(const ClassGrades& grades) {
   return versions.empty() ? "" : "; Raftlab " + absl::StrJoin(versions, " and ");
 }
 
+// "2A: 20 seeds a test, the same for all". Empty if no test of the stage has run.
+std::string SeedsText(const ClassGrades& grades, const std::string& stage) {
+  std::set<std::vector<uint64_t>> lists;
+  for (const Grade& grade : grades.grades) {
+    const Origin* origin = OriginOf(grade, stage);
+    if (origin != nullptr && !origin->seeds.empty()) lists.insert(origin->seeds);
+  }
+  if (lists.empty()) return "";
+  std::string text = stage + ": the students have different seeds";
+  if (lists.size() == 1) {
+    text = absl::StrCat(stage, ": ", Plural(std::ssize(*lists.begin()), "seed"),
+                        " a test, the same for all");
+  }
+  for (const SeedProof& proof : grades.seed_proofs) {
+    if (proof.stage == stage) absl::StrAppend(&text, "; SHA-256 of their key: ", proof.digest);
+  }
+  return Element("p", "class=\"soft\"", text) + "\n";
+}
+
 std::string Head(const ClassGrades& grades) {
-  std::string seeds = absl::StrCat(Plural(grades.seeds, "seed"),
-                                   " a test, the same for all; schedules: ", grades.strategy);
+  std::string seeds = "Schedules: " + grades.strategy;
   if (std::ranges::any_of(grades.grades,
                           [](const Grade& grade) { return grade.raft == "reference"; })) {
     seeds += "; services ran on the reference's Raft";
@@ -329,10 +351,7 @@ std::string Head(const ClassGrades& grades) {
   std::string text =
       absl::StrCat("<header>\n", Element("h1", "", "Grades: " + absl::StrJoin(grades.stages, ", ")),
                    "\n<p class=\"soft\">", XmlEscape(seeds), XmlEscape(Versions(grades)), "</p>\n");
-  if (!grades.seed_commitment.empty()) {
-    text += Element("p", "class=\"soft\"", "SHA-256 of the course key: " + grades.seed_commitment) +
-            "\n";
-  }
+  for (const std::string& stage : grades.stages) text += SeedsText(grades, stage);
   if (const auto open = std::ranges::count_if(grades.grades, NeedsALook); open > 0) {
     absl::StrAppend(&text, "<p><a href=\"#filter=needs%20a%20look\">", Plural(open, "grade"),
                     "</a> not final: a person must decide.</p>\n");

@@ -18,8 +18,11 @@ CsvRow& CsvRow::Text(std::string_view bytes) {
   // PlainText() replaces a carriage return, so this check uses the original bytes.
   const bool formula =
       !bytes.empty() && bytes != "-" && std::string_view("=+-@\t\r\n").find(bytes[0]) != bytes.npos;
-  const std::string text = (formula ? "'" : "") + PlainText(bytes);
-  if (text.find_first_of(",\"\n") == text.npos) {
+  return Verbatim((formula ? "'" : "") + PlainText(bytes));
+}
+
+CsvRow& CsvRow::Verbatim(const std::string& text) {
+  if (text.find_first_of(",\"\r\n") == text.npos) {
     Cell(text);
   } else {
     Cell(absl::StrCat("\"", absl::StrReplaceAll(text, {{"\"", "\"\""}}), "\""));

@@ -16,6 +16,7 @@ namespace grading {
 class CsvRow {
  public:
   CsvRow& Text(std::string_view bytes);
+  CsvRow& Verbatim(const std::string& text);     // for a cell that goes back to where it came from
   CsvRow& Points(std::optional<double> points);  // at most two decimals; empty without a value
 
   std::string str() const { return row_ + "\r\n"; }

@@ -72,8 +72,8 @@ absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out
   status.Update(WriteReport(out_dir + "/grades.csv", PlainCsv(grades)));
   Remarks choices;
   if (const auto columns = ChooseColumns(grades, wishes, &choices); columns.ok()) {
-    status.Update(WriteReport(out_dir + "/canvas.csv", CanvasCsv(grades, *columns)));
-    status.Update(WriteReport(out_dir + "/moodle.csv", MoodleCsv(grades, *columns)));
+    status.Update(WriteReport(out_dir + "/canvas.csv", CanvasCsv(grades, *columns, &choices)));
+    status.Update(WriteReport(out_dir + "/moodle.csv", MoodleCsv(grades, *columns, &choices)));
   } else {
     std::error_code ignored;
     std::filesystem::remove(out_dir + "/canvas.csv", ignored);

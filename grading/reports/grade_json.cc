@@ -76,6 +76,11 @@ void RunToFormat6(Document& run) {
 
 // Earlier formats have only the strict way of counting.
 void GradeToFormat6(Document& grade) {
+  AddNewFields<Grade>({"roster_row"}, grade);
+  ForEachIn(grade, "origins", [](Document& origin) {
+    AddNewFields<Origin>({"arrivals", "seeds", "commit", "late_days"}, origin);
+  });
+  ForEachIn(grade, "history", [](Document& past) { AddNewFields<Past>({"plan"}, past); });
   if (!grade.contains("results") || !grade.contains("sheet")) return;
   ForEachIn(grade["results"], "tests",
             [](Document& test) { ForEachIn(test, "runs", RunToFormat6); });
@@ -85,18 +90,26 @@ void GradeToFormat6(Document& grade) {
   });
 }
 
+// Earlier formats have one key for all stages.
 void ClassToFormat6(Document& grades) {
-  AddNewFields<ClassGrades>({"countings"}, grades);
+  AddNewFields<ClassGrades>({"seed_proofs", "countings"}, grades);
   ForEachIn(grades, "grades", GradeToFormat6);
+  if (grades.contains("roster")) {
+    ForEachIn(grades["roster"], "columns", [](Document& column) {
+      AddNewFields<Column>({"cells", "comments"}, column);
+    });
+  }
+  const Document digest = grades.value("seed_commitment", Document(""));
+  ForEachIn(grades, "stages", [&](const Document& stage) {
+    if (digest != "") grades["seed_proofs"].push_back({{"stage", stage}, {"digest", digest}});
+  });
 }
 
 struct DocumentKind {
   const char* name;  // for sentences
   std::string schema;
   absl::StatusOr<Document> (*to_format3)(Document);
-  void (*to_format4)(Document&);
-  void (*to_format5)(Document&);
-  void (*to_format6)(Document&);
+  std::vector<void (*)(Document&)> steps;  // from format 3 to 4, from 4 to 5, ...
 };
 
 std::string SchemaOf(const Document& document) {
@@ -116,17 +129,16 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
   if (!schema.starts_with(prefix)) {
     return is_not(absl::StrCat("its \"schema\" is not \"", kind.schema, "\""));
   }
-  const bool has_format5 = schema == kind.schema || schema == prefix + "5";
-  if (!has_format5 && schema != prefix + "4") {
+  size_t step = kind.steps.size();  // the first that the document needs
+  while (step > 0 && schema != absl::StrCat(prefix, 3 + step)) --step;
+  if (step == 0) {
     document = kind.to_format3(*std::move(document));
     if (!document.ok()) {
       return absl::UnimplementedError(absl::StrCat(
           "has the format ", PlainText(schema), ", which Raftlab ", Version(), " does not know"));
     }
-    kind.to_format4(*document);
   }
-  if (!has_format5) kind.to_format5(*document);
-  if (schema != kind.schema) kind.to_format6(*document);
+  for (; step < kind.steps.size(); ++step) kind.steps[step](*document);
   document->erase("schema");
   absl::StatusOr<T> value = labgob::FromJson<T>(*std::move(document));
   return value.ok() ? value : is_not(value.status().message());
@@ -141,17 +153,21 @@ std::string GradeJson(const Grade& grade) {
 std::string ClassJson(const ClassGrades& grades) {
   ClassGrades small = grades;
   for (Grade& grade : small.grades) grade = Abridged(std::move(grade));
+  for (Column& column : small.roster.columns) column.cells = column.comments = {};
   return labgob::WriteDocument(kClassSchema, small);
 }
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
-  return Read<Grade>(text, {"a grade", kGradeSchema, GradeToFormat3, GradeToFormat4, GradeToFormat5,
-                            GradeToFormat6});
+  return Read<Grade>(
+      text,
+      {"a grade", kGradeSchema, GradeToFormat3, {GradeToFormat4, GradeToFormat5, GradeToFormat6}});
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
-  return Read<ClassGrades>(text, {"the grades of a class", kClassSchema, ClassToFormat3,
-                                  ClassToFormat4, ClassToFormat5, ClassToFormat6});
+  return Read<ClassGrades>(text, {"the grades of a class",
+                                  kClassSchema,
+                                  ClassToFormat3,
+                                  {ClassToFormat4, ClassToFormat5, ClassToFormat6}});
 }
 
 std::string EarlierFormatOf(std::string_view text) {

@@ -80,6 +80,11 @@ const StageScore* StageOf(const Grade& grade, std::string_view stage) {
   return found == grade.sheet.stages.end() ? nullptr : &*found;
 }
 
+const Origin* OriginOf(const Grade& grade, std::string_view stage) {
+  const auto found = std::ranges::find(grade.origins, stage, &Origin::stage);
+  return found == grade.origins.end() ? nullptr : &*found;
+}
+
 std::string FailureReport(const TestView& test, size_t most) {
   if (test.shown == nullptr) return "";
   const Run& run = *test.shown;
@@ -105,7 +110,8 @@ std::optional<double> TotalPercent(const Grade& grade) {
 
 bool AsksForALook(const Finding& finding) {
   static const auto* const kinds = new std::set<std::string>{
-      kAmbiguous, kUncommitted, kSkeleton, kLateWithoutTime, kOtherTests, kUnclearStudent};
+      kAmbiguous,    kUncommitted, kSkeleton,       kLateWithoutTime, kOtherTests,  kUnclearStudent,
+      kDoubtfulDate, kOtherBranch, kUngradedCommit, kDraft,           kOldDecision, kImplausible};
   return finding.severity == Finding::Severity::kError || kinds->contains(finding.kind);
 }
 
@@ -143,6 +149,13 @@ std::vector<std::string> ReasonsToLook(const Grade& grade) {
 }
 
 bool NeedsALook(const Grade& grade) { return !ReasonsToLook(grade).empty(); }
+
+std::string LatenessOf(const Grade& grade, std::string_view stage) {
+  const Origin* origin = OriginOf(grade, stage);
+  if (origin == nullptr) return "";
+  if (origin->late_days > 0) return Plural(std::llround(origin->late_days), "day") + " late";
+  return origin->late && origin->handed_in == 0 ? "late" : "";
+}
 
 bool HasHandedIn(const Grade& grade) {
   return std::ranges::any_of(grade.sheet.stages,

@@ -39,6 +39,9 @@ const StageScore* StageOf(const Grade& grade, std::string_view stage);
 // replay command. It has about `most` bytes at most. It is empty if no run is shown.
 std::string FailureReport(const TestView& test, size_t most);
 
+// The origin of the stage with this name, or nullptr.
+const Origin* OriginOf(const Grade& grade, std::string_view stage);
+
 // 0 to 100. Nothing if the framework could not grade the stage.
 std::optional<double> StagePercent(const StageScore& stage);
 
@@ -52,12 +55,21 @@ inline constexpr char kSkeleton[] = "skeleton";
 inline constexpr char kLateWithoutTime[] = "late-without-time";
 inline constexpr char kOtherTests[] = "other-tests";
 inline constexpr char kUnclearStudent[] = "unclear-student";
+inline constexpr char kDoubtfulDate[] = "doubtful-date";
+inline constexpr char kOtherBranch[] = "other-branch";
+inline constexpr char kUngradedCommit[] = "ungraded-commit";
+inline constexpr char kDraft[] = "draft";
+inline constexpr char kOldDecision[] = "old-decision";
+inline constexpr char kImplausible[] = "implausible";
 bool AsksForALook(const Finding& finding);
 
 // A person must decide about points or grade again before the grade is final. Each reason is a
 // sentence.
 std::vector<std::string> ReasonsToLook(const Grade& grade);
 bool NeedsALook(const Grade& grade);
+
+// "2 days late", or "late" if only the platform says so. Empty for a punctual stage.
+std::string LatenessOf(const Grade& grade, std::string_view stage);
 
 bool HasHandedIn(const Grade& grade);
 

@@ -3,11 +3,14 @@
 #include "grading/reports/gradebook_csv.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/csv_row.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook_cells.h"
 #include "grading/students/owners.h"
 #include "runner/system/plain_text.h"
 
@@ -24,6 +27,14 @@ std::optional<double> StageColumn(const Grade& grade, const std::string& stage) 
 std::optional<double> PointsIn(const Column& column, const Grade& grade, const std::string& stage) {
   const std::optional<double> percent = StageColumn(grade, stage);
   return percent ? std::optional(*percent * column.possible / 100) : std::nullopt;
+}
+
+// `cells` are the present grades or comments of the stage's column.
+GradebookCell CellOf(const std::vector<std::string>& cells, const Grade& grade,
+                     const std::string& stage) {
+  const auto row = static_cast<size_t>(grade.roster_row);
+  return {absl::StrCat(NameOf(grade), " in ", stage),
+          grade.in_roster && row < cells.size() ? cells[row] : ""};
 }
 
 // The labs of the requested stages, each once.
@@ -80,7 +91,8 @@ std::string PlainCsv(const ClassGrades& grades) {
   return text;
 }
 
-std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& columns) {
+std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& columns,
+                      Remarks* remarks) {
   std::vector<std::string> header = {"Student", "ID", "SIS User ID", "SIS Login ID", "Section"};
   CsvRow possible;
   possible.Text("Points Possible").Text("").Text("").Text("").Text("");
@@ -95,26 +107,46 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& colu
     row.Text(student.student).Text(student.id).Text(student.sis_user_id);
     row.Text(student.sis_login_id).Text(student.section);
     for (size_t i = 0; i < columns.size(); ++i) {
-      row.Points(PointsIn(columns[i], grade, grades.stages[i]));
+      const std::string& stage = grades.stages[i];
+      AddPoints(CellOf(columns[i].cells, grade, stage), PointsIn(columns[i], grade, stage),
+                /*most=*/std::nullopt, &row, remarks);
     }
     text += row.str();
   }
   return text;
 }
 
-std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& columns) {
+std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& columns,
+                      Remarks* remarks) {
   std::vector<std::string> header = {"Username", "Email address"};
   for (const Column& column : columns) {
     header.insert(header.end(), {column.title, column.title + " feedback"});
   }
   std::string text = CsvHeader(header);
+  const auto is_used = [&](std::string Student::*field) {
+    return std::ranges::any_of(grades.grades,
+                               [&](const Grade& it) { return !(ForImport(it).*field).empty(); });
+  };
+  const std::array<std::tuple<std::string Student::*, const char*, bool>, 2> names = {
+      {{&Student::sis_login_id, "login", is_used(&Student::sis_login_id)},
+       {&Student::email, "address", is_used(&Student::email)}}};
   for (const Grade& grade : grades.grades) {
     const Student student = ForImport(grade);
     CsvRow row;
-    row.Text(student.sis_login_id).Text(student.email);
+    for (const auto& [field, word, used] : names) {
+      // Moodle gives a row with an empty name to the student of the row before it.
+      const bool is_gap = (student.*field).empty() && used;
+      row.Text(is_gap ? "unknown-" + grade.submission : student.*field);
+      if (!is_gap) continue;
+      remarks->push_back(absl::StrCat(NameOf(grade), " has no ", word,
+                                      ", so Moodle cannot find the students by that column."));
+    }
     for (size_t i = 0; i < columns.size(); ++i) {
-      row.Points(PointsIn(columns[i], grade, grades.stages[i]));
-      row.Text(Feedback(grade, grades.stages[i]));
+      const std::string& stage = grades.stages[i];
+      const std::optional<double> points = PointsIn(columns[i], grade, stage);
+      AddPoints(CellOf(columns[i].cells, grade, stage), points, columns[i].possible, &row, remarks);
+      AddComment(CellOf(columns[i].comments, grade, stage),
+                 points ? std::optional(Feedback(grade, stage)) : std::nullopt, &row, remarks);
     }
     text += row.str();
   }

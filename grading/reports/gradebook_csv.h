@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// CSV files for gradebooks. The cell is empty if a stage could not be graded, or if nothing was
-// handed in.
+// CSV files for gradebooks. If a stage could not be graded, or nothing was handed in, the cell stays as
+// it is in the roster (gradebook_cells.h).
 
 #ifndef RAFTLAB_GRADING_REPORTS_GRADEBOOK_CSV_H_
 #define RAFTLAB_GRADING_REPORTS_GRADEBOOK_CSV_H_
@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "grading/tables/text.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -19,10 +20,12 @@ std::string PlainCsv(const ClassGrades& grades);
 // For Canvas's import of grades: Student,ID,SIS User ID,SIS Login ID,Section, then the stages, and
 // a row of Points Possible. Canvas finds a student by ID, else SIS User ID, else SIS Login ID.
 // `columns` has one column for each of the class's stages (columns.h).
-std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& columns);
+std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& columns,
+                      Remarks* remarks);
 
 // For Moodle's import of grades: Username,Email address, then each stage and its feedback.
-std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& columns);
+std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& columns,
+                      Remarks* remarks);
 
 // Explains the points of a stage to the student, with one line for each test and each change.
 std::string Feedback(const Grade& whole, const std::string& stage);

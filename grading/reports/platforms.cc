@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -171,6 +172,9 @@ Json GithubStage(const Grade& grade, const StageScore& stage) {
   for (const Change& change : ChangesOf(stage)) {
     tests.push_back(GithubTest(PlainText(change.why), "pass", change.points, "", ""));
   }
+  double sum = 0;
+  for (const Json& test : tests) sum += test["score"].get<double>();
+  if (sum < 0) tests.push_back(GithubTest("a stage has at least 0 points", "pass", -sum, "", ""));
   const auto passed = [](const Json& test) { return test["status"] == "pass"; };
   const char* status = std::ranges::all_of(tests, passed) ? "pass" : "fail";
   return {{"version", 1},
@@ -213,7 +217,9 @@ std::string GradescopeResults(const Grade& whole, const GradescopeOptions& optio
         {{"name", "bytes"}, {"value", SumOfMedians(grade, &Run::bytes)}, {"order", "asc"}}};
   }
   std::string text = Dump(json, 1) + "\n";
-  if (options.secret_seeds) HideSeeds(grade.results.seeds, &text);
+  if (!options.secret_seeds) return text;
+  HideSeeds(grade.results.seeds, &text);
+  for (const Origin& origin : grade.origins) HideSeeds(origin.seeds, &text);
   return text;
 }
 
@@ -225,6 +231,36 @@ std::string GithubClassroomOutputs(const Grade& whole) {
                     absl::Base64Escape(Dump(GithubStage(grade, stage), -1)), "\n");
   }
   return text;
+}
+
+absl::StatusOr<std::string> Classroom50Result(const Grade& whole, std::string_view earlier) {
+  const Grade grade = ForStudents(whole);
+  const Json known = Json::parse(earlier, nullptr, /*allow_exceptions=*/false);
+  Json json = {{"schema", "classroom50/result/v1"}};
+  for (const char* key : {"classroom", "assignment", "assignment_type", "owner", "submission",
+                          "commit", "release", "review", "datetime"}) {
+    if (known.contains(key) && known[key].is_string()) json[key] = known[key];
+  }
+  if (!json.contains("classroom") || !json.contains("submission")) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(grade.source,
+                     " has no result.json of Classroom 50, which names the assignment: "
+                     "download it with `gh teacher download`."));
+  }
+  // Scores are whole numbers up to the maximum, so each stage is one test.
+  Json tests = Json::array();
+  int64_t sum = 0;
+  for (const StageScore& stage : grade.sheet.stages) {
+    if (stage.possible == 0) continue;
+    const int64_t score = std::llround(std::min(100.0, stage.points));
+    sum += score;
+    tests.push_back({{"test-name", absl::StrCat(stage.stage.name, ": ", stage.stage.title)},
+                     {"passed", score == 100},
+                     {"score", score},
+                     {"max-score", 100}});
+  }
+  json.update({{"score", sum}, {"max-score", 100 * tests.size()}, {"tests", tests}});
+  return Dump(json, 1) + "\n";
 }
 
 std::string AutolabOutput(const Grade& whole) {
@@ -270,7 +306,7 @@ std::string PrairieLearnResults(const Grade& whole) {
   }
   const std::optional<double> total = TotalPercent(grade);
   Json json = {{"gradable", grade.build.ok && total.has_value()},
-               {"score", total.value_or(0) / 100},
+               {"score", std::min(1.0, total.value_or(0) / 100)},
                {"message", OutcomeOf(grade)},
                {"output", Summary(grade)},
                {"tests", tests}};

@@ -9,7 +9,9 @@
 
 #include <set>
 #include <string>
+#include <string_view>
 
+#include "absl/status/statusor.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -36,6 +38,10 @@ std::string GradescopeResults(const Grade& grade, const GradescopeOptions& optio
 // Returns a line "stage2A=BASE64" for each stage, for $GITHUB_OUTPUT in a step of GitHub Classroom.
 // Its reporter then gets STAGE2A_RESULTS: ${{steps.ID.outputs.stage2A}} and runners: stage2A.
 std::string GithubClassroomOutputs(const Grade& grade);
+
+// Returns result.json of Classroom 50 with the points of the grade. The names of the classroom, the
+// assignment and the submission come from `earlier`, the text of the download's result.json.
+absl::StatusOr<std::string> Classroom50Result(const Grade& whole, std::string_view earlier);
 
 // Returns the output of Autolab: the failures as text, a line with the checks of each stage
 // ("semantic" presentation), and a last line with the scores. Each stage is a problem.

@@ -85,9 +85,12 @@ std::string StageSection(const Grade& grade, const StageScore& stage) {
           "p", "class=\"soft\"",
           absl::StrCat(points, "; ", Number(stage.stage.percent), "% of lab ", stage.stage.lab)),
       "\n");
-  const auto origin = std::ranges::find(grade.origins, stage.stage.name, &Origin::stage);
-  if (origin != grade.origins.end() && origin->handed_in != 0) {
+  const Origin* origin = OriginOf(grade, stage.stage.name);
+  if (origin != nullptr && origin->handed_in != 0) {
     text += Element("p", "class=\"soft\"", "Handed in: " + TimeText(origin->handed_in)) + "\n";
+  }
+  if (origin != nullptr && !origin->commit.empty()) {
+    text += Element("p", "class=\"soft\"", "Commit: " + origin->commit) + "\n";
   }
   const bool ran = std::ranges::any_of(
       stage.tests, [](const TestScore& test) { return test.hidden || test.tally != Tally{}; });
@@ -289,7 +292,7 @@ std::string Provenance(const Grade& grade) {
                    Fact("SHA-256 of the files", grade.digest), Fact("Raftlab", grade.framework),
                    Fact("Compiler", grade.compiler), Fact("Raft below services", RaftText(grade)),
                    Fact("Strategy", grade.results.strategy),
-                   Fact("Seeds", SeedRanges(grade.results.seeds)), "</dl>\n");
+                   Fact("Seeds of each test", absl::StrCat(grade.results.seeds.size())), "</dl>\n");
   if (!grade.files.empty()) {
     text += "<details><summary>Files taken</summary>\n<ul>\n";
     for (const TakenFile& file : grade.files) {

@@ -7,9 +7,9 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "grading/reports/csv_row.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook_cells.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/students/titles.h"
 #include "grading/students/worksheet.h"
@@ -30,25 +30,28 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
     if (grade.in_roster && !grade.student.id.empty()) by_id[grade.student.id] = &grade;
   }
   std::string text = CsvHeader(table->titles);
-  for (TableRow& row : table->rows) {
+  for (const TableRow& row : table->rows) {
     const auto found = by_id.find(row[ids]);
     const StageScore* score = found == by_id.end() ? nullptr : StageOf(*found->second, stage);
-    if (score != nullptr && score->possible > 0) {
-      const double maximum = ParseNumber(row[maxima]).value_or(0);
-      if (maximum <= 0) {
-        return absl::InvalidArgumentError(
-            absl::StrCat(table->PlaceOf(row), ": the maximum grade ", Quoted(row[maxima]),
-                         " is no clear number; write it as in 1000 or 12.5."));
-      }
-      // Moodle skips a grade above the maximum without a word.
-      if (score->points > 100) {
-        remarks->push_back(absl::StrCat(found->second->submission, " has ", Number(score->points),
-                                        "%, and gets the maximum: Moodle takes no higher grade."));
-      }
-      row.cells[*points] = Number(std::min(score->points, 100.0) * maximum / 100);
-      if (feedback) row.cells[*feedback] = Feedback(*found->second, stage);
+    const bool is_graded = score != nullptr && score->possible > 0;
+    const double maximum = ParseNumber(row[maxima]).value_or(0);
+    if (is_graded && maximum <= 0) {
+      return absl::InvalidArgumentError(
+          absl::StrCat(table->PlaceOf(row), ": the maximum grade ", Quoted(row[maxima]),
+                       " is no clear number; write it as in 1000 or 12.5."));
     }
-    text += CsvHeader(row.cells);
+    CsvRow filled;
+    for (size_t i = 0; i < row.saved.size(); ++i) {
+      if (!is_graded || (i != points && i != feedback)) {
+        filled.Verbatim(row.saved[i]);
+        continue;
+      }
+      const Grade& grade = *found->second;
+      const GradebookCell cell = {absl::StrCat(NameOf(grade), " in ", stage), row.saved[i]};
+      if (i == points) AddPoints(cell, score->points * maximum / 100, maximum, &filled, remarks);
+      if (i == feedback) AddComment(cell, Feedback(grade, stage), &filled, remarks);
+    }
+    text += filled.str();
   }
   return text;
 }

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_join.h"
+#include "absl/strings/ascii.h"
 #include "grading/students/owners.h"
 #include "grading/tables/text.h"
 
@@ -57,7 +57,14 @@ std::set<std::string> NameKeys(const std::string& name) {
   std::vector<std::string> words = WordsIn(name);
   std::set<std::string> keys;
   for (size_t i = 0; i < std::min(words.size(), kMostWords); ++i) {
-    keys.insert(absl::StrJoin(words, ""));
+    std::string key;
+    for (const std::string& word : words) {
+      // "Group 1 12" is not "Group 11 2".
+      if (!key.empty() && absl::ascii_isdigit(key.back()) && absl::ascii_isdigit(word[0]))
+        key += '.';
+      key += word;
+    }
+    keys.insert(key);
     std::rotate(words.begin(), words.begin() + 1, words.end());
   }
   return keys;
@@ -145,6 +152,10 @@ Directory::Found Directory::Find(const Student& student) const {
     if (!Contradict(facts, persons_[person])) found.persons.push_back(person);
   }
   return found;
+}
+
+bool Directory::HasLogin(const std::string& login) const {
+  return !WhoHas(kLogin, {PlainId(login)}).empty();
 }
 
 Directory::Found Directory::FindWord(const std::string& word) const {

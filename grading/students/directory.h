@@ -42,6 +42,8 @@ class Directory {
   // Finds the person that a word names: an id, a login, an address or a full name.
   Found FindWord(const std::string& word) const;
 
+  bool HasLogin(const std::string& login) const;
+
  private:
   // Values by their kind.
   using Facts = std::map<char, std::set<std::string>>;

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "grading/students/accounts.h"
 #include "grading/students/owners.h"
 
 namespace grading {
@@ -54,10 +55,17 @@ People::People(const std::vector<Student>& roster, const std::vector<Student>& o
   }
   std::set<size_t> taken;
   for (const Student& row : others) AddOtherRow(row, &taken);
+  std::set<std::string> repositories;
   for (const SignedSubmission& submission : submissions) {
+    if (submission.is_repository && submission.senders.empty())
+      repositories.insert(submission.name);
     if (!submission.has_namesake) continue;
+    if (submission.senders.empty()) shared_names_.merge(NameKeys(submission.name));
     for (const Student& sender : submission.senders) shared_names_.merge(NameKeys(sender.student));
   }
+  accounts_ = AccountsIn(repositories, [&](const std::string& account) {
+    return directory_.HasLogin(account) || listed_.contains(SubmissionKey(account));
+  });
   std::vector<size_t> order(submissions.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::stable_sort(order, {}, [&](size_t i) { return Vagueness(submissions[i]); });
@@ -122,17 +130,41 @@ void People::List(size_t person, const std::string& submissions) {
   }
 }
 
+// A roster that names a team's submission for the partners does not take it from its uploader.
+void People::AddUploader(const SignedSubmission& submission, std::vector<size_t>* persons) {
+  for (const Student& sender : submission.senders) {
+    const Directory::Found found = directory_.Find(sender);
+    if (!found.is_one() || found.by_name) continue;
+    const Person& uploader = persons_[found.persons[0]];
+    if (uploader.in_roster && uploader.student.submission.empty())
+      AddOnce(found.persons[0], persons);
+  }
+}
+
 std::vector<size_t> People::FindSenders(const SignedSubmission& submission) {
   std::vector<size_t> persons;
-  for (const std::string& stage : {std::string(), submission.stage}) {
-    const auto listed = listed_.find(SubmissionKey(submission.name, stage));
-    if (listed == listed_.end()) continue;
-    for (const size_t person : listed->second) AddOnce(person, &persons);
+  const auto add_listed = [&](const std::string& name) {
+    bool is_listed = false;
+    for (const std::string& stage : {std::string(), submission.stage}) {
+      const auto listed = listed_.find(SubmissionKey(name, stage));
+      if (name.empty() || listed == listed_.end()) continue;
+      for (const size_t person : listed->second) AddOnce(person, &persons);
+      is_listed = true;
+    }
+    return is_listed;
+  };
+  if (add_listed(submission.name)) {
+    AddUploader(submission, &persons);
+    return persons;
   }
-  if (!persons.empty()) return persons;
   std::vector<Student> senders = submission.senders;
-  if (senders.empty()) senders.push_back({.submission = submission.name});
+  if (senders.empty()) {
+    const auto account = accounts_.find(submission.name);
+    senders.push_back(
+        {.submission = account == accounts_.end() ? submission.name : account->second});
+  }
   for (const Student& sender : senders) {
+    if (add_listed(sender.submission)) continue;
     std::vector<std::string> key = OwnersOf({sender});
     key.push_back(submission.name);
     if (!matched_.contains(key)) matched_[key] = Match(submission.name, sender);
@@ -151,14 +183,23 @@ void People::Give(const SignedSubmission& submission, size_t person) {
   }
 }
 
+// `sender.submission` is a word that may name the sender: an account, or the name of a folder.
+Directory::Found People::Search(const std::string& submission, const Student& sender) const {
+  Directory::Found found = directory_.Find(sender);
+  if (sender.submission.empty()) return found;
+  for (const std::string& word : {sender.submission, submission}) {
+    if (!found.persons.empty() && !found.by_name) break;
+    const Directory::Found named = directory_.FindWord(word);
+    if (!named.persons.empty() && (!named.by_name || IsPlain(sender))) found = named;
+  }
+  return found;
+}
+
 size_t People::Match(const std::string& submission, const Student& sender) {
   const bool is_plain = IsPlain(sender);
-  const std::string plain_key = SubmissionKey(sender.submission);
-  if (const auto same = plain_.find(plain_key); is_plain && same != plain_.end()) {
-    return same->second;
-  }
-  Directory::Found found =
-      is_plain ? directory_.FindWord(sender.submission) : directory_.Find(sender);
+  const std::string plain_key = sender.submission.empty() ? "" : SubmissionKey(sender.submission);
+  if (const auto same = plain_.find(plain_key); same != plain_.end()) return same->second;
+  const Directory::Found found = Search(submission, sender);
   const bool is_shared =
       found.by_name && IsSharedName(is_plain ? sender.submission : sender.student);
   size_t person = 0;
@@ -174,7 +215,7 @@ size_t People::Match(const std::string& submission, const Student& sender) {
         std::ranges::any_of(found.persons, [&](size_t other) { return persons_[other].in_roster; });
     persons_[person].is_doubtful = fits_roster || (!found.persons.empty() && !has_id);
   }
-  if (is_plain) plain_[plain_key] = person;
+  if (!plain_key.empty()) plain_[plain_key] = person;
   if (!persons_[person].is_doubtful) return person;
   std::vector<std::string> candidates;
   candidates.reserve(found.persons.size());

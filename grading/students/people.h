@@ -25,6 +25,7 @@ struct SignedSubmission {
   std::string stage;
   std::vector<Student> senders;  // empty for a plain folder or archive
   bool has_namesake = false;     // another student in the same download has the same name
+  bool is_repository = false;
 };
 
 struct Person {
@@ -61,6 +62,8 @@ class People {
   void List(size_t person, const std::string& submissions);
   std::vector<size_t> FindSenders(const SignedSubmission& submission);
   void Give(const SignedSubmission& submission, size_t person);
+  void AddUploader(const SignedSubmission& submission, std::vector<size_t>* persons);
+  Directory::Found Search(const std::string& submission, const Student& sender) const;
   size_t Match(const std::string& submission, const Student& sender);
   bool IsSharedName(const std::string& name) const;
 
@@ -70,9 +73,10 @@ class People {
   // By the folded name of a submission, alone or with ':' and a stage:
   std::map<std::string, std::vector<size_t>> listed_;  // the roster names these persons
   std::map<std::string, std::vector<size_t>> senders_;
-  std::map<std::string, size_t> plain_;  // submissions that have nothing but their name
+  std::map<std::string, size_t> plain_;  // by an account, or by the name of a plain submission
   // By the name of a submission and the facts about one sender.
   std::map<std::vector<std::string>, size_t> matched_;
+  std::map<std::string, std::string> accounts_;  // by the name of a repository
   std::vector<std::string> joined_by_name_;
   Remarks remarks_;
 };

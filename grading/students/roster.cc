@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/students/titles.h"
@@ -20,7 +21,7 @@ namespace {
 TableForm RosterForm() {
   const PlatformTitles& known = KnownTitles();
   return {.columns = {known.submission, known.name, known.first_name, known.last_name, known.id,
-                      known.student_number, known.login, known.section, known.email},
+                      known.student_number, known.login, known.section, known.email, known.github},
           .wanted =
               "the gradebook that Canvas, Moodle or Gradescope exports, or columns as in "
               "student,email,submission"};
@@ -47,6 +48,20 @@ bool TakesNoPoints(const std::string& title) {
   return title.empty() || title.size() > kLongest || std::regex_search(Folded(title), *computed);
 }
 
+// Gradescope has the maximum in a column of its own, and Brightspace in the title. 0 if unknown.
+double MaximumOf(const Table& table, size_t column) {
+  static const auto* const in_title = new std::regex(R"(MaxPoints:([\d.]+))");
+  const std::string& title = table.titles[column];
+  if (std::smatch parts; std::regex_search(title, parts, *in_title)) {
+    return ParseNumber(parts[1].str()).value_or(0);
+  }
+  const ColumnNumber maxima = table.Find({title + " - Max Points"});
+  for (const TableRow& row : table.rows) {
+    if (const auto points = ParseNumber(row[maxima])) return std::max(0.0, *points);
+  }
+  return 0;
+}
+
 // Some programs save the whole number 4001 as 4001.0.
 std::string WithoutDecimals(const std::string& id) {
   const size_t mark = id.find_first_not_of("0123456789");
@@ -62,7 +77,10 @@ class RosterReader {
     for (size_t i = 0; i < table.titles.size(); ++i) {
       if (students_.Has(i) || TakesNoPoints(table.titles[i])) continue;
       assignments_.push_back(i);
-      roster_.columns.push_back({.title = table.titles[i]});
+      roster_.columns.push_back({.title = table.titles[i], .possible = MaximumOf(table, i)});
+      // Moodle has "Lab 2A (Real)" and "Lab 2A (Feedback)".
+      const std::string& title = table.titles[i];
+      comments_.push_back(table.Find({title.substr(0, title.rfind(" (")) + " (Feedback)"}));
     }
   }
 
@@ -98,7 +116,7 @@ class RosterReader {
 
  private:
   bool IsStaff(const TableRow& row) const {
-    const std::set<std::string> staff = {"instructor", "ta", "reader", "teacher"};
+    const std::set<std::string> staff = {"instructor", "ta", "hta", "reader", "teacher"};
     return role_ && staff.contains(KeyOf(row[role_]));
   }
 
@@ -132,7 +150,13 @@ class RosterReader {
     const std::string key = Folded(absl::StrCat(student.student, "\n", absl::StrJoin(ids, "\n"),
                                                 "\n", has_id ? "" : student.submission));
     const auto [known, is_new] = places_.emplace(key, roster_.students.size());
-    if (is_new) return roster_.students.push_back(std::move(student));
+    if (is_new) {
+      for (size_t i = 0; i < assignments_.size(); ++i) {
+        roster_.columns[i].cells.push_back(row.cells[assignments_[i]]);
+        roster_.columns[i].comments.push_back(comments_[i] ? row.saved[*comments_[i]] : "");
+      }
+      return roster_.students.push_back(std::move(student));
+    }
     Student& first = roster_.students[known->second];
     if (student.submission.empty() || student.submission == first.submission) {
       return LeaveOut(row, absl::StrCat(Quoted(student.student), " is there twice"));
@@ -145,6 +169,7 @@ class RosterReader {
   const ColumnNumber role_;
   Remarks* remarks_;
   std::vector<size_t> assignments_;       // the table's column for each of roster_.columns
+  std::vector<ColumnNumber> comments_;    // the same, for their comments
   std::map<std::string, size_t> places_;  // in roster_.students, by name and ids
   Roster roster_;
 };
@@ -170,6 +195,9 @@ StudentColumns::StudentColumns(const Table& table) {
   login_ = table.Find(known.login);
   section_ = table.Find(known.section);
   email_ = table.Find(known.email);
+  github_ = table.Find(known.github);
+  // In a roster of GitHub Classroom, the identifier is any text that the instructor has chosen.
+  if (github_ && id_ == table.Find({"Identifier"})) std::swap(id_, free_id_);
   if (!email_) email_ = ColumnOfAddresses(table, login_);
 }
 
@@ -179,22 +207,37 @@ Student StudentColumns::StudentIn(const TableRow& row) const {
     const std::string first = row[first_name_], last = row[last_name_];
     name = absl::StrCat(last, first.empty() || last.empty() ? "" : ", ", first);
   }
-  return {.submission = row[submission_],
-          .student = name,
-          .id = WithoutDecimals(row[id_]),
-          .sis_user_id = WithoutDecimals(row[number_]),
-          .sis_login_id = row[login_],
-          .section = row[section_],
-          .email = row[email_]};
+  Student student = {.submission = row[submission_],
+                     .student = name,
+                     .id = WithoutDecimals(row[id_]),
+                     .sis_user_id = WithoutDecimals(row[number_]),
+                     .sis_login_id = row[login_],
+                     .section = row[section_],
+                     .email = row[email_]};
+  if (const std::string account = row[github_]; !account.empty()) {
+    absl::StrAppend(&student.submission, student.submission.empty() ? "" : ";", account);
+  }
+  const std::string id = row[free_id_];
+  if (id.find('@') != id.npos) {
+    student.email = id;
+  } else if (id.find_first_of(", ") != id.npos) {
+    student.student = id;
+  } else if (!id.empty()) {
+    (absl::ascii_isdigit(id[0]) ? student.sis_user_id : student.sis_login_id) = id;
+  }
+  return student;
 }
 
 bool StudentColumns::Has(size_t column) const {
-  const std::set<ColumnNumber> all = {submission_, name_,  first_name_, last_name_, id_,
-                                      number_,     login_, section_,    email_};
+  const std::set<ColumnNumber> all = {submission_, name_,   first_name_, last_name_,
+                                      id_,         number_, login_,      section_,
+                                      email_,      github_, free_id_};
   return all.contains(column);
 }
 
-bool StudentColumns::HasAnyId() const { return submission_ || id_ || number_ || login_ || email_; }
+bool StudentColumns::HasAnyId() const {
+  return submission_ || id_ || number_ || login_ || email_ || github_;
+}
 
 absl::StatusOr<Roster> ParseRoster(std::string_view bytes, const std::string& name,
                                    Remarks* remarks) {

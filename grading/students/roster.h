@@ -32,6 +32,7 @@ class StudentColumns {
 
  private:
   ColumnNumber submission_, name_, first_name_, last_name_, id_, number_, login_, section_, email_;
+  ColumnNumber github_, free_id_;
 };
 
 }  // namespace grading

@@ -30,6 +30,7 @@ struct PlatformTitles {
                            "ID number",
                            "Student ID",
                            "Student number",
+                           "OrgDefinedId",
                            "ID-Nummer",
                            "Matrikelnummer",
                            "Numéro d'identification",
@@ -50,9 +51,13 @@ struct PlatformTitles {
                   "Dirección de correo", "Endereço de email",
                   "Indirizzo email",     "E-mailadres"};
   Titles role = {"Role"};
+  Titles github = {"GitHub username", "GitHub login", "GitHub"};
 
   // In Moodle's grading worksheet:
   Titles group = {"Group", "Gruppe", "Groupe", "Grupo", "Gruppo", "Groep"};
+  Titles status = {"Status", "Statut", "Estado", "Stato"};
+  Titles drafts = {"Draft",    "Entwurf", "Brouillon", "Borrador",
+                   "Rascunho", "Bozza",   "Kladwerk",  "Concept"};  // the first word of a status
   Titles grade = {"Grade", "Bewertung", "Note",        "Calificación",
                   "Nota",  "Avaliação", "Valutazione", "Cijfer"};
   Titles maximum = {"Maximum grade", "Bestwertung",         "Note maximale",  "Calificación máxima",

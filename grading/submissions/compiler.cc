@@ -11,6 +11,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "grading/submissions/machine_faults.h"
 #include "runner/linking.h"
 #include "runner/sdk.h"
 #include "runner/system/files.h"
@@ -75,6 +76,7 @@ absl::Status SandboxedCompiler::Prepare() {
   fs::permissions(hidden_, fs::perms::owner_all, error);  // for a machine without a sandbox
   // The compiler reads the header's text instead if the flags differ or this file is missing.
   fs::copy_file(PrecompiledHeaders(), precompiled, error);
+  if (error) fs::remove(precompiled, error);
   return GiveToSandbox(objects_);
 }
 
@@ -151,13 +153,23 @@ absl::StatusOr<Compilation> SandboxedCompiler::Run(std::vector<std::string> argu
     return Compilation{.failure = "did not start, because the other files took too long"};
   }
   arguments.insert(arguments.begin(), CompilerPath());
-  const auto run = RunLimited(sandbox_.Command(spec_, limits_, arguments), limits_);
+  auto run = RunLimited(sandbox_.Command(spec_, limits_, arguments), limits_);
+  // A disk may have been full for a moment.
+  if (run.ok() && !run->ok() && run->limit.empty() && BlamesTheMachine(run->output)) {
+    if (absl::Status room = CheckRoom(objects_, limits_.file_bytes); !room.ok()) return room;
+    run = RunLimited(sandbox_.Command(spec_, limits_, arguments), limits_);
+  }
   if (!run.ok()) return run.status();
   cpu_seconds_ += run->cpu_seconds;
   Compilation result = {.output = run->output, .output_cut = run->output_cut};
   if (run->ok()) return result;
   stopped_runs_ += !run->limit.empty();
-  // A broken sandbox must not cost the student points.
+  // A broken machine or sandbox must not cost the student points.
+  if (absl::Status room = CheckRoom(objects_); !room.ok()) return room;
+  if (run->limit.empty() && absl::StrContains(run->output, "fatal error: Killed signal")) {
+    return absl::UnavailableError(
+        "the system has killed the compiler, perhaps for lack of memory.");
+  }
   const absl::StatusOr<LimitedRun> check = RunTool({"true"});
   if (!check.ok()) return check.status();
   if (!check->ok()) {

@@ -56,6 +56,10 @@ std::string HmacSha256(std::string_view key, std::string_view bytes) {
   return digest;
 }
 
+std::string StageKey(std::string_view course_key, const std::string& stage) {
+  return absl::BytesToHexString(HmacSha256(course_key, "raftlab stage " + stage));
+}
+
 std::vector<uint64_t> DeriveSeeds(std::string_view key, int count) {
   std::vector<uint64_t> seeds;
   std::set<uint64_t> known = {0};

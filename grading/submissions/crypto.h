@@ -1,8 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Digests, and the seeds of graded runs. The seeds come from a course key. The key stays
-// secret until the grades are out, so nobody can tune a Raft to the seeds. Later everybody can
-// compute them again.
+// Digests, and the seeds of graded runs. Each stage has its own key, which comes from the course key.
+// It stays secret until the grades are out, so nobody can tune a Raft to the seeds. Later everybody
+// can compute them again, and learns nothing about other stages.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_CRYPTO_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_CRYPTO_H_
@@ -25,6 +25,9 @@ std::string Sha256Hex(std::string_view bytes);
 
 // 32 bytes (RFC 2104).
 std::string HmacSha256(std::string_view key, std::string_view bytes);
+
+// The HMAC of "raftlab stage 2A" under the course key, as 64 hexadecimal digits.
+std::string StageKey(std::string_view course_key, const std::string& stage);
 
 // `count` different seeds from 1 to kLargestSeed. The same key always gives the same seeds, and a
 // larger count continues the list. Candidate i, from 0, is the first 8 bytes of the HMAC of

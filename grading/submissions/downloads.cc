@@ -10,14 +10,18 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "grading/students/directory.h"
 #include "grading/students/owners.h"
 #include "grading/students/roster.h"
 #include "grading/students/titles.h"
 #include "grading/students/worksheet.h"
+#include "grading/submissions/file_names.h"
 #include "grading/submissions/gradescope_export.h"
 #include "grading/tables/times.h"
 
@@ -31,6 +35,7 @@ struct NamedEntry {
   std::string file;  // the student's own name for it; empty for a folder
   bool late = false;
   bool is_upload = true;  // false for a link or a text that was typed into the platform
+  int64_t number = 0;     // of the upload
 };
 using NamedEntries = std::map<std::string, NamedEntry>;  // by the entry's name
 
@@ -42,18 +47,26 @@ std::optional<NamedEntry> ParseCanvas(const std::string& entry) {
       new std::regex(R"((.*?(?:_\d\d?(?=_(?:LATE_|late_)?\d{3,}_(?:\d{3,}_|link\.|text\.)))?))"
                      R"(_(LATE_|late_)?(\d+)_(?:\d+_(.+)|((?:link|text)\.html)))");
   std::smatch parts;
+  // The number of the upload stands between the student's part and the name of the file.
+  const auto number_after = [&](int part) {
+    const std::string rest(parts[part].second + 1, entry.end());
+    int64_t number = 0;
+    return absl::SimpleAtoi(rest.substr(0, rest.find('_')), &number) ? number : 0;
+  };
   if (std::regex_match(entry, parts, *anonymous)) {
     return NamedEntry{.submission = parts[2],
                       .file = parts[3].str() + parts[4].str(),
                       .late = parts[1].matched,
-                      .is_upload = parts[3].matched};
+                      .is_upload = parts[3].matched,
+                      .number = number_after(2)};
   }
   if (!std::regex_match(entry, parts, *named)) return std::nullopt;
   return NamedEntry{.submission = absl::StrCat(parts[1].str(), "_", parts[3].str()),
                     .sender = {.student = parts[1], .id = parts[3]},
                     .file = parts[4].str() + parts[5].str(),
                     .late = parts[2].matched,
-                    .is_upload = parts[4].matched};
+                    .is_upload = parts[4].matched,
+                    .number = number_after(3)};
 }
 
 // Moodle's mod/assign/classes/downloader.php writes these names. The default group has no number.
@@ -87,8 +100,22 @@ NamedEntries ParseAll(const std::vector<std::string>& entries,
   return named;
 }
 
+// Has one of the students uploaded the same thing twice? Each archive or folder is a whole solution.
+bool HasTwins(const NamedEntries& named) {
+  std::set<std::pair<std::string, std::string>> seen;
+  return std::ranges::any_of(named, [&](const auto& entry) {
+    std::string thing = Folded(entry.second.file);
+    std::erase_if(thing, absl::ascii_isdigit);
+    const bool is_folder =
+        !absl::StrContains(thing, '.') && thing != "makefile" && thing != "readme";
+    if (is_folder || HasArchiveSuffix(entry.first)) thing.clear();
+    return !seen.emplace(entry.second.submission, thing).second;
+  });
+}
+
 // Plain names such as "ada_2026_10_lab.zip" look like those of Canvas. But there a number belongs
-// to one name, and most entries have that form.
+// to one name, and most entries have that form. If all entries begin with one word, as in
+// "lab_1_4001_ada", that word may be no student.
 NamedEntries NamedEntriesOf(const std::vector<std::string>& entries) {
   NamedEntries named = ParseAll(entries, ParseMoodle);
   if (!named.empty()) return named;
@@ -98,6 +125,9 @@ NamedEntries NamedEntriesOf(const std::vector<std::string>& entries) {
     const Student& sender = one.sender;
     if (names.emplace(sender.id, sender.student).first->second != sender.student) return {};
   }
+  const auto has_first_name = [&](const auto& it) { return it.second == names.begin()->second; };
+  if (!names.contains("") && std::ranges::all_of(names, has_first_name) && HasTwins(named))
+    return {};
   const bool is_most = 2 * named.size() >= entries.size();
   return is_most || names.size() > 2 ? named : NamedEntries();
 }
@@ -107,6 +137,7 @@ void AddEntry(const std::string& path, const NamedEntry& entry, SubmissionPath* 
   submission->name = entry.submission;
   submission->owners = OwnersOf({entry.sender});
   submission->late |= entry.late;
+  submission->number = std::max(submission->number, entry.number);
   std::error_code ignored;
   if (entry.file.empty() || std::filesystem::is_directory(path, ignored)) {
     submission->path = path;
@@ -120,9 +151,15 @@ Download FromNames(const std::string& folder, const std::vector<std::string>& en
   const NamedEntries named = NamedEntriesOf(entries);
   Download download;
   std::map<std::string, SubmissionPath> submissions;
+  std::map<std::string, int> uploads;
+  for (const auto& [entry, one] : named) uploads[one.submission] += one.is_upload ? 1 : 0;
   for (const std::string& entry : entries) {
     const auto found = named.find(entry);
-    if (found == named.end()) {
+    // A submission has loose files or one folder. Any further folder would be lost in it.
+    std::error_code ignored;
+    if (found == named.end() ||
+        (found->second.is_upload && uploads[found->second.submission] > 1 &&
+         std::filesystem::is_directory(absl::StrCat(folder, "/", entry), ignored))) {
       download.others.push_back(entry);
     } else if (found->second.is_upload) {
       AddEntry(absl::StrCat(folder, "/", entry), found->second,
@@ -143,41 +180,53 @@ Download FromNames(const std::string& folder, const std::vector<std::string>& en
   return download;
 }
 
-void MarkNamesakes(std::vector<SubmissionPath>* submissions) {
-  std::map<std::string, SubmissionPath*> first;  // by the keys of names
-  for (SubmissionPath& submission : *submissions) {
-    for (const Student& sender : SendersOf(submission.owners)) {
-      for (const std::string& key : NameKeys(sender.student)) {
-        SubmissionPath* other = first.emplace(key, &submission).first->second;
-        if (other != &submission) other->has_namesake = submission.has_namesake = true;
-      }
-    }
-  }
-}
-
-// The words of a name, without the characters that Moodle removes from the name of a file.
-std::vector<std::string> WordsInFileName(std::string name) {
+// A name without the characters that Moodle removes from the name of a file.
+std::string AsInFileName(std::string name) {
   std::erase_if(name, [](char c) { return absl::StrContains(R"(&<>"`|':\/)", c); });
-  return WordsIn(name);
+  return absl::StrJoin(absl::StrSplit(Folded(name), absl::ByAnyChar(" _"), absl::SkipEmpty()), " ");
 }
 
-std::string GroupKey(const std::string& name) {
-  return "group " + absl::StrJoin(WordsInFileName(name), " ");
-}
+std::string GroupKey(const std::string& name) { return "group " + AsInFileName(name); }
 
-// Moodle's submissions by "participant 501", and by the name, which may be that of a group.
-std::map<std::string, SubmissionPath*> MoodleSubmissions(std::vector<SubmissionPath>* submissions) {
+// Moodle's submissions by "participant 501", and by the name, which may be that of a group. A name
+// that fits two submissions or two of the `groups` finds nothing.
+std::map<std::string, SubmissionPath*> MoodleSubmissions(std::vector<SubmissionPath>* submissions,
+                                                         const std::set<std::string>& groups) {
   std::map<std::string, SubmissionPath*> found;
+  std::set<std::string> seen, unclear = {"", GroupKey("")};
+  for (const std::string& group : groups) {
+    if (!seen.insert(GroupKey(group)).second) unclear.insert(GroupKey(group));
+  }
   for (SubmissionPath& submission : *submissions) {
     const std::string& path = submission.loose.empty() ? submission.path : submission.loose[0].path;
-    const std::optional<NamedEntry> entry = ParseMoodle(path.substr(path.rfind('/') + 1));
+    const std::optional<NamedEntry> entry = ParseMoodle(LastPart(path));
     if (!entry) continue;
-    found[entry->sender.id] = &submission;
-    found[GroupKey(entry->sender.student)] = &submission;
+    for (const std::string& key : {entry->sender.id, GroupKey(entry->sender.student)}) {
+      if (!found.emplace(key, &submission).second) unclear.insert(key);
+    }
   }
-  found.erase("");
-  found.erase("group ");
+  for (const std::string& key : unclear) found.erase(key);
   return found;
+}
+
+// Reads a status such as "Draft (not submitted) - Extension granted until: 8 October 2026". In each
+// language, only an extension has a year. Returns false if its date cannot be read.
+bool ReadStatus(const std::string& status, DateOrder order, SubmissionPath* submission) {
+  static const auto* const year = new std::regex(R"(\b20\d\d\b)");
+  submission->draft = std::ranges::any_of(KnownTitles().drafts, [&](const std::string& word) {
+    return Folded(status).starts_with(Folded(word));
+  });
+  for (const std::string& part : std::vector<std::string>(absl::StrSplit(status, " - "))) {
+    if (part.size() > 200 || !std::regex_search(part, *year)) continue;
+    for (size_t at = part.find(' '); at != part.npos; at = part.find(' ', at + 1)) {
+      const absl::StatusOr<TimeSpan> time = ParseTime(part.substr(at), order);
+      if (!time.ok()) continue;
+      submission->extension = std::max(submission->extension, time->last_second);
+      return true;
+    }
+    return false;
+  }
+  return true;
 }
 
 // A worksheet of another assignment may have the same number for somebody else. Before Moodle 4.1,
@@ -186,8 +235,8 @@ bool HasOtherName(const SubmissionPath& submission, const Student& student) {
   const std::vector<Student> senders = SendersOf(submission.owners);
   if (senders.empty() || senders[0].student.empty()) return false;
   const auto has_words = [](const std::string& whole, const std::string& part) {
-    const std::vector<std::string> words = WordsInFileName(whole);
-    return std::ranges::all_of(WordsInFileName(part), [&](const std::string& word) {
+    const std::vector<std::string> words = WordsIn(AsInFileName(whole));
+    return std::ranges::all_of(WordsIn(AsInFileName(part)), [&](const std::string& word) {
       return std::ranges::count(words, word) > 0;
     });
   };
@@ -196,6 +245,20 @@ bool HasOtherName(const SubmissionPath& submission, const Student& student) {
 }
 
 }  // namespace
+
+void MarkNamesakes(std::vector<SubmissionPath>* submissions) {
+  std::map<std::string, SubmissionPath*> first;  // by the keys of names
+  for (SubmissionPath& submission : *submissions) {
+    std::vector<Student> senders = SendersOf(submission.owners);
+    if (senders.empty()) senders.push_back({.student = submission.name});
+    for (const Student& sender : senders) {
+      for (const std::string& key : NameKeys(sender.student)) {
+        SubmissionPath* other = first.emplace(key, &submission).first->second;
+        if (other != &submission) other->has_namesake = submission.has_namesake = true;
+      }
+    }
+  }
+}
 
 size_t StudentsInDownload(const std::vector<std::string>& entries) {
   if (std::ranges::count(entries, kGradescopeMetadata) > 0) {
@@ -223,11 +286,16 @@ absl::Status ApplyWorksheet(const std::string& path, std::vector<SubmissionPath>
   const StudentColumns students(*table);
   const ColumnNumber times = table->Find(KnownTitles().handed_in);
   const ColumnNumber groups = table->Find(KnownTitles().group);
+  const ColumnNumber status = table->Find(KnownTitles().status);
   std::vector<std::string> texts;
-  texts.reserve(table->rows.size());
-  for (const TableRow& row : table->rows) texts.push_back(row[times]);
+  std::set<std::string> names_of_groups;
+  for (const TableRow& row : table->rows) {
+    texts.push_back(row[times]);
+    names_of_groups.insert(row[groups]);
+  }
   const DateOrder order = OrderOfDates(texts);
-  const std::map<std::string, SubmissionPath*> known = MoodleSubmissions(submissions);
+  const std::map<std::string, SubmissionPath*> known =
+      MoodleSubmissions(submissions, names_of_groups);
   std::map<SubmissionPath*, std::vector<Student>> senders;
   for (const TableRow& row : table->rows) {
     Student student = students.StudentIn(row);
@@ -245,6 +313,10 @@ absl::Status ApplyWorksheet(const std::string& path, std::vector<SubmissionPath>
       continue;
     }
     senders[found->second].push_back(student);
+    if (!ReadStatus(row[status], order, found->second)) {
+      remarks->push_back(absl::StrCat(place, ": the date in ", Quoted(row[status]),
+                                      " is not used. Write an extension into deadlines.csv."));
+    }
     if (!has_time) continue;
     const absl::StatusOr<TimeSpan> time = ParseTime(row[times], order);
     if (time.ok()) {

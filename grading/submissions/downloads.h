@@ -31,7 +31,10 @@ struct Download {
 absl::StatusOr<Download> ReadDownload(const std::string& folder,
                                       const std::vector<std::string>& entries);
 
-// Adds the addresses and the times in Moodle's grading worksheet to the submissions. An error says
+// Marks the submissions whose senders have the same name. Without a sender, its own name counts.
+void MarkNamesakes(std::vector<SubmissionPath>* submissions);
+
+// Adds the addresses, times, extensions and drafts in Moodle's grading worksheet to the submissions. An error says
 // why the file is no such worksheet.
 absl::Status ApplyWorksheet(const std::string& path, std::vector<SubmissionPath>* submissions,
                             Remarks* remarks);

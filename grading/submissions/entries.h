@@ -39,7 +39,7 @@ struct Entry {
   int64_t bytes = 0;   // for files
   // For wanted files that are not larger than kLargestFile.
   std::optional<std::string> content;
-  int64_t committed = 0;  // the last commit that changed a wanted file, as Unix time; 0 without git
+  int64_t committed = 0;  // the time of its commit; 0 without git
   std::string archive;    // the path of the inner archive that has it; `path` begins with that
 };
 
@@ -48,6 +48,7 @@ struct Entries {
   std::set<std::string> build_folders;  // their contents were not read
   std::vector<Finding> findings;
   bool broken = false;  // nothing may be taken; `findings` has the reason
+  Arrival git;  // from a repository: the commit with its time, `ref`, `history` and `doubts`
 };
 
 // Is the content of the file at this path wanted?
@@ -71,12 +72,15 @@ Entries ReadLoose(const std::vector<LooseFile>& files, Wanted wanted);
 // the name. A child process with limits on time and memory reads the archive.
 absl::StatusOr<Entries> ReadArchive(const std::string& path, Wanted wanted);
 
-// The tree of the last commit in a repository. `path` is its .git folder or a bare repository. Git
+// The tree of a commit in a repository. `path` is its .git folder or a bare repository. Git
 // sees a copy without the configuration, hooks, attributes and links to other repositories.
-absl::StatusOr<Entries> ReadGit(const std::string& path, const Sandbox& sandbox, Wanted wanted);
+// NotFound if `choice` names a commit that is not in the history.
+absl::StatusOr<Entries> ReadGit(const std::string& path, const GitChoice& choice,
+                                const Sandbox& sandbox, Wanted wanted);
 
 // The same for a file that `git bundle create` made.
-absl::StatusOr<Entries> ReadBundle(const std::string& path, const Sandbox& sandbox, Wanted wanted);
+absl::StatusOr<Entries> ReadBundle(const std::string& path, const GitChoice& choice,
+                                   const Sandbox& sandbox, Wanted wanted);
 
 }  // namespace grading
 

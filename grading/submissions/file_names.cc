@@ -95,11 +95,12 @@ bool IsBuildFolder(std::string_view name) {
 // The part of a name that may be a student's: "ada" for "ada_lab2_final", and "" for "old".
 std::string AuthorIn(const Words& words, const std::set<std::string>& labs) {
   static const auto* const common = new std::set<std::string>{
-      "old",     "new",      "final",   "backup",   "handout", "handin", "skeleton", "starter",
-      "mine",    "my",       "version", "try",      "attempt", "fixed",  "update",   "solution",
-      "lab",     "raftlab",  "src",     "include",  "tests",   "serve",  "runner",   "original",
-      "given",   "template", "code",    "work",     "first",   "second", "latest",   "draft",
-      "current", "part",     "stage",   "selftest", "macosx",  "submit", "bench",    "grading"};
+      "old",      "new",      "final",    "backup",  "handout",  "handin",    "skeleton",
+      "starter",  "mine",     "my",       "version", "try",      "attempt",   "fixed",
+      "update",   "solution", "lab",      "raftlab", "src",      "include",   "tests",
+      "serve",    "runner",   "original", "given",   "template", "code",      "work",
+      "first",    "second",   "latest",   "draft",   "current",  "part",      "stage",
+      "selftest", "macosx",   "submit",   "bench",   "grading",  "submission"};
   std::string author;
   bool follows_common = false, follows_number = false;
   for (const std::string& word : words) {
@@ -130,7 +131,31 @@ Words AuthorsWords(const std::string& path, const std::vector<std::string>& edit
   return {};
 }
 
+// A platform may put the class into a folder, beside a list of the students.
+std::vector<std::string> AuthorsInInnerFolder(const std::vector<std::string>& paths,
+                                              const std::vector<std::string>& editable) {
+  std::map<std::string, std::vector<std::string>> folders;
+  for (const std::string& path : paths) {
+    const size_t slash = path.find('/');
+    // A source or a lab's folder at this level shows that the rest belongs to one student.
+    if (slash == path.npos && ResemblesAny(path, editable)) return {};
+    if (slash != path.npos) folders[path.substr(0, slash)].push_back(path.substr(slash + 1));
+  }
+  for (const std::string& path : editable) {
+    if (folders.contains(ParentOf(path))) return {};
+  }
+  for (const auto& [folder, inner] : folders) {
+    std::vector<std::string> authors = SeveralAuthors(inner, editable);
+    if (!authors.empty()) return authors;
+  }
+  return {};
+}
+
 }  // namespace
+
+bool MayNameAStudent(const std::string& name, const std::set<std::string>& labs) {
+  return !AuthorIn(WordsIn(name), labs).empty();
+}
 
 std::optional<Likeness> LikenessOf(std::string_view path, const std::string& wanted,
                                    const std::vector<std::string>& editable) {
@@ -206,7 +231,7 @@ std::vector<std::string> SeveralAuthors(const std::vector<std::string>& paths,
       has_rivals = authors_of[wanted].size() > 1;
     }
   }
-  if (!has_rivals) return {};
+  if (!has_rivals) return AuthorsInInnerFolder(paths, editable);
   std::vector<std::string> names;
   names.reserve(entries.size());
   for (const auto& [author, entry] : entries) names.push_back(Quoted(entry));

@@ -7,6 +7,7 @@
 #define RAFTLAB_GRADING_SUBMISSIONS_FILE_NAMES_H_
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +43,9 @@ std::string BuildFolderOf(std::string_view path);
 // "bob.zip". Empty for the versions of one student, such as "old/raft.cc" and "final/raft.cc".
 std::vector<std::string> SeveralAuthors(const std::vector<std::string>& paths,
                                         const std::vector<std::string>& editable);
+
+// False for a name that any student could give to a submission: "lab2", "handin-2A", "raft_final".
+bool MayNameAStudent(const std::string& name, const std::set<std::string>& labs);
 
 // "raft.cc" and "lab/raft" for "lab/raft/raft.cc".
 std::string LastPart(std::string_view path);

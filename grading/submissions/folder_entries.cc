@@ -127,6 +127,7 @@ void AddInnerArchive(const std::string& archive, Entries inner, Entries* entries
     entries->findings.push_back(std::move(finding));
   }
   if (inner.broken) return;
+  if (entries->git.commit.empty()) entries->git = std::move(inner.git);
   for (Entry& entry : inner.entries) {
     // Windows writes backslashes, and they count only in a path without slashes.
     if (entry.path.find('/') == std::string::npos) std::ranges::replace(entry.path, '\\', '/');

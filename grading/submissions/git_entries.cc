@@ -16,17 +16,13 @@
 #include "absl/strings/str_split.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
+#include "grading/submissions/git.h"
+#include "grading/submissions/git_history.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
-#include "runner/system/run_limited.h"
 
 namespace grading {
 namespace {
-
-constexpr int64_t kLargestList = 16 << 20;                  // bytes of git's output
-constexpr int64_t kLargestRepository = int64_t{512} << 20;  // bytes
-constexpr char kRepository[] = "/repository";               // in the sandbox
-constexpr char kBundle[] = "/bundle";
 
 // Replaces the configuration of the repository.
 constexpr char kConfig[] = "[core]\n\trepositoryformatversion = 0\n\tbare = true\n";
@@ -73,44 +69,6 @@ absl::StatusOr<bool> CopyRepository(const std::string& path, const std::string& 
   return true;
 }
 
-class Git {
- public:
-  Git(const Sandbox& sandbox, const std::string& repository) : sandbox_(sandbox) {
-    spec_.environment = {{"GIT_CONFIG_NOSYSTEM", "1"}, {"GIT_CONFIG_GLOBAL", "/dev/null"},
-                         {"GIT_ATTR_NOSYSTEM", "1"},   {"GIT_TERMINAL_PROMPT", "0"},
-                         {"GIT_OPTIONAL_LOCKS", "0"},  {"HOME", "/nonexistent"}};
-    spec_.read_only = {{.host = repository, .inside = kRepository}};
-  }
-
-  // Makes the repository writable, so that git can fetch the bundle into it.
-  void Fill(const std::string& bundle) {
-    spec_.writable = std::move(spec_.read_only);
-    spec_.read_only = {{.host = bundle, .inside = kBundle}};
-    spec_.devices = true;  // /dev/urandom, for the names of temporary files
-  }
-  std::string bundle() const { return sandbox_.PathOf(spec_, kBundle); }
-
-  // Runs `git ARGUMENTS` and returns its output.
-  absl::StatusOr<LimitedRun> Run(const std::vector<std::string>& arguments, int64_t most) const {
-    const SandboxLimits limits = {.cpu = absl::Seconds(30),
-                                  .wall = absl::Seconds(120),
-                                  .memory_bytes = int64_t{2} << 30,
-                                  .file_bytes = kLargestRepository,
-                                  .output_bytes = most};
-    std::vector<std::string> command = {
-        "git", "--no-replace-objects",     "--git-dir", sandbox_.PathOf(spec_, kRepository),
-        "-c",  "core.hooksPath=/dev/null", "-c",        "core.fsmonitor=false",
-        "-c",  "protocol.allow=never",     "-c",        "protocol.file.allow=always",
-        "-c",  "safe.directory=*"};
-    command.insert(command.end(), arguments.begin(), arguments.end());
-    return RunLimited(sandbox_.Command(spec_, limits, command), limits, Streams::kOutput);
-  }
-
- private:
-  const Sandbox& sandbox_;
-  SandboxSpec spec_;
-};
-
 void GitFailed(const std::string& what, const LimitedRun& run, Entries* entries) {
   Break(
       "damaged",
@@ -142,8 +100,12 @@ std::optional<TreeRow> ParseRow(const std::string& row) {
   return parsed;
 }
 
-absl::Status ReadTree(const Git& git, Wanted wanted, Entries* entries) {
-  const auto list = git.Run({"ls-tree", "-r", "-l", "-z", "--full-tree", "HEAD"}, kLargestList);
+absl::Status ReadTree(const Git& git, const GitChoice& choice, Wanted wanted, Entries* entries) {
+  const absl::StatusOr<Arrival> found = FindCommit(git, choice);
+  if (!found.ok()) return found.status();
+  entries->git = *found;
+  const std::string commit = found->commit.empty() ? "HEAD" : found->commit;
+  const auto list = git.Run({"ls-tree", "-r", "-l", "-z", "--full-tree", commit}, kLargestList);
   if (!list.ok()) return list.status();
   if (!list->ok() || list->output_cut) {
     GitFailed("list the files of its last commit", *list, entries);
@@ -168,10 +130,7 @@ absl::Status ReadTree(const Git& git, Wanted wanted, Entries* entries) {
         return absl::OkStatus();
       }
       entry.content = blob->output;
-      const auto time = git.Run(
-          {"log", "-1", "--format=%ct", "HEAD", "--", ":(literal)" + entry.path}, kLargestList);
-      if (!time.ok()) return time.status();
-      (void)absl::SimpleAtoi(time->output, &entry.committed);
+      entry.committed = found->time;
       ++kept;
     }
     entries->entries.push_back(std::move(entry));
@@ -180,7 +139,7 @@ absl::Status ReadTree(const Git& git, Wanted wanted, Entries* entries) {
 }
 
 // The reference in a bundle that the student most likely means, or "" if that is unclear.
-std::string ChooseReference(const std::string& heads) {
+std::string ChooseReference(const std::string& heads, const GitChoice& choice) {
   std::vector<std::string> names;
   for (const std::string& line :
        std::vector<std::string>(absl::StrSplit(heads, '\n', absl::SkipEmpty()))) {
@@ -188,7 +147,9 @@ std::string ChooseReference(const std::string& heads) {
         absl::StrSplit(line, absl::MaxSplits(' ', 1));
     names.push_back(fields.second);
   }
-  for (const char* name : {"HEAD", "refs/heads/main", "refs/heads/master"}) {
+  for (const std::string& name :
+       std::vector<std::string>{"HEAD", "refs/heads/main", "refs/heads/master",
+                                "refs/heads/" + choice.branch, "refs/tags/" + choice.tag}) {
     if (std::find(names.begin(), names.end(), name) != names.end()) return name;
   }
   return names.size() == 1 && !absl::StartsWith(names[0], "-") ? names[0] : "";
@@ -207,7 +168,8 @@ absl::Status MakeRepository(const std::string& path) {
 
 }  // namespace
 
-absl::StatusOr<Entries> ReadGit(const std::string& path, const Sandbox& sandbox, Wanted wanted) {
+absl::StatusOr<Entries> ReadGit(const std::string& path, const GitChoice& choice,
+                                const Sandbox& sandbox, Wanted wanted) {
   Entries entries;
   absl::StatusOr<ScratchFolder> copy = ScratchFolder::Make();
   if (!copy.ok()) return copy.status();
@@ -221,12 +183,13 @@ absl::StatusOr<Entries> ReadGit(const std::string& path, const Sandbox& sandbox,
   if (absl::Status status = WriteNewFile(copy->path(), "config", kConfig); !status.ok()) {
     return status;
   }
-  const absl::Status status = ReadTree(Git(sandbox, copy->path()), wanted, &entries);
+  const absl::Status status = ReadTree(Git(sandbox, copy->path()), choice, wanted, &entries);
   if (!status.ok()) return status;
   return entries;
 }
 
-absl::StatusOr<Entries> ReadBundle(const std::string& path, const Sandbox& sandbox, Wanted wanted) {
+absl::StatusOr<Entries> ReadBundle(const std::string& path, const GitChoice& choice,
+                                   const Sandbox& sandbox, Wanted wanted) {
   Entries entries;
   absl::StatusOr<ScratchFolder> scratch = ScratchFolder::Make();
   if (!scratch.ok()) return scratch.status();
@@ -248,21 +211,22 @@ absl::StatusOr<Entries> ReadBundle(const std::string& path, const Sandbox& sandb
     GitFailed("read its bundle", *heads, &entries);
     return entries;
   }
-  const std::string reference = ChooseReference(heads->output);
+  const std::string reference = ChooseReference(heads->output, choice);
   if (reference.empty()) {
     Break("damaged", "its bundle has several branches and none of them is HEAD, main or master",
           &entries);
     return entries;
   }
   const auto fetched = git.Run({"fetch", "--quiet", "--no-tags", "--no-write-fetch-head",
-                                git.bundle(), absl::StrCat(reference, ":refs/heads/submission")},
+                                git.bundle(), absl::StrCat(reference, ":refs/heads/submission"),
+                                "refs/heads/*:refs/remotes/origin/*", "refs/tags/*:refs/tags/*"},
                                kLargestList);
   if (!fetched.ok()) return fetched.status();
   if (!fetched->ok()) {
     GitFailed("unpack its bundle", *fetched, &entries);
     return entries;
   }
-  status = ReadTree(git, wanted, &entries);
+  status = ReadTree(git, choice, wanted, &entries);
   if (!status.ok()) return status;
   return entries;
 }

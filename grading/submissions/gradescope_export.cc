@@ -2,6 +2,7 @@
 
 #include "grading/submissions/gradescope_export.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <fcntl.h>
 #include <set>
@@ -12,6 +13,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "grading/students/owners.h"
 #include "grading/tables/times.h"
 #include "runner/system/files.h"
@@ -23,12 +25,19 @@ constexpr int64_t kLargestMetadata = int64_t{512} << 20;
 
 // The metadata also has each autograder's output. That part can be huge, and is not always valid
 // YAML. Ruby indents all of it by more than a submission's own keys, except for a closing quote.
+// Of the student's other submissions, only the times stay: under keys that begin with ":other".
 std::string WithoutResults(const std::string& metadata) {
   std::string kept;
-  bool in_results = false;
+  bool in_results = false, in_history = false;
   for (const absl::string_view line : absl::StrSplit(metadata, '\n')) {
     if (absl::StartsWith(line, "  :") || absl::StartsWith(line, "submission_")) {
-      in_results = absl::StartsWith(line, "  :results:") || absl::StartsWith(line, "  :history:");
+      in_history = absl::StartsWith(line, "  :history:");
+      in_results = in_history || absl::StartsWith(line, "  :results:");
+    }
+    absl::string_view time = line;
+    if (in_history && (absl::ConsumePrefix(&time, "  - :created_at:") ||
+                       absl::ConsumePrefix(&time, "    :created_at:"))) {
+      absl::StrAppend(&kept, "  :other", kept.size(), ":", time, "\n");
     }
     if (!in_results && !absl::StartsWith(line, "...")) absl::StrAppend(&kept, line, "\n");
   }
@@ -69,6 +78,12 @@ SubmissionPath ReadOne(const std::string& folder, const std::string& entry, cons
   } else {
     remarks->push_back(absl::StrCat(kGradescopeMetadata, " has no clear time for ", entry, ": ",
                                     Quoted(created), "."));
+  }
+  // The export has the active submission. That is the last one, unless the student chose another.
+  for (const auto& field : about.IsMap() ? about : YAML::Node()) {
+    if (!field.first.Scalar().starts_with(":other")) continue;
+    const int64_t other = ParseTime(field.second.Scalar()).value_or(TimeSpan()).first_second;
+    if (one.handed_in != 0 && other > one.handed_in) one.chosen = std::max(one.chosen, other);
   }
   return one;
 }

@@ -14,6 +14,7 @@
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
+#include "grading/submissions/machine_faults.h"
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/selection.h"
 #include "runner/system/files.h"
@@ -28,8 +29,9 @@ using Severity = Finding::Severity;
 // Reads a submission and selects its editable files. The findings go to `submission`.
 class Taker {
  public:
-  Taker(const std::vector<EditableFile>& editable, const Sandbox& sandbox, Submission* submission)
-      : editable_(editable), sandbox_(sandbox), submission_(submission) {}
+  Taker(const GitChoice& choice, const std::vector<EditableFile>& editable, const Sandbox& sandbox,
+        Submission* submission)
+      : choice_(choice), editable_(editable), sandbox_(sandbox), submission_(submission) {}
 
   // A whole tree has too many C++ files to read all. So the first pass finds the listed files, and a
   // second pass also reads the files beside them.
@@ -75,7 +77,7 @@ class Taker {
       Add(Severity::kWarning, "git",
           "Its .git is not a folder and was not followed; the files were taken from the folder.");
     } else if (IsBare(path)) {
-      return SelectFrom(ReadGit(path, sandbox_, wanted));
+      return SelectFrom(ReadGit(path, choice_, sandbox_, wanted));
     }
     const absl::StatusOr<Entries> folder = ReadFolder(path, wanted);
     if (!folder.ok()) return folder.status();
@@ -105,6 +107,8 @@ class Taker {
     Add(entries->findings);
     if (entries->broken) return Selection();
     Selection selection = Choose(*entries);
+    const auto is_committed = [](const auto& file) { return file.second != 0; };
+    if (std::ranges::all_of(selection.committed, is_committed)) submission_->git = entries->git;
     Add(selection.findings);
     return selection;
   }
@@ -112,7 +116,7 @@ class Taker {
   absl::StatusOr<Entries> ReadPacked(const std::string& path) {
     const auto wanted = [this](std::string_view file) { return IsWanted(file); };
     const bool is_bundle = absl::EndsWithIgnoreCase(path, ".bundle");
-    return is_bundle ? ReadBundle(path, sandbox_, wanted) : ReadArchive(path, wanted);
+    return is_bundle ? ReadBundle(path, choice_, sandbox_, wanted) : ReadArchive(path, wanted);
   }
 
   // Also looks into the archives among the entries. `path_of` gives the path of one on the disk.
@@ -136,8 +140,12 @@ class Taker {
 
   // Takes the committed files. If no work was committed, takes the files in the folder.
   absl::StatusOr<Selection> TakeWorkingCopy(const std::string& path, Wanted wanted) {
-    absl::StatusOr<Entries> committed = ReadGit(path + "/.git", sandbox_, wanted);
+    absl::StatusOr<Entries> committed = ReadGit(path + "/.git", choice_, sandbox_, wanted);
     if (!committed.ok()) return committed.status();
+    // The folder belongs to the last commit of HEAD.
+    const Arrival& git = committed->git;
+    if (!git.commit.empty() && (git.ref != "HEAD" || git.history.empty()))
+      return SelectFrom(committed);
     const absl::StatusOr<Entries> folder = ReadFolder(path, wanted);
     if (!folder.ok()) return folder.status();
     const Selection uncommitted = Choose(*folder);
@@ -152,15 +160,18 @@ class Taker {
     }
     Add(committed->findings);
     Add(selection.findings);
+    submission_->git = git;
     for (const auto& [file, content] : selection.contents) {
       const auto there = uncommitted.contents.find(file);
       if (there == uncommitted.contents.end() || there->second == content) continue;
-      Add(Severity::kWarning, "uncommitted",
-          absl::StrCat(file, " was changed after the last commit; the committed one was taken."));
+      submission_->git.doubts.push_back(
+          {Severity::kWarning, "uncommitted",
+           absl::StrCat(file, " was changed after the last commit; the committed one was taken.")});
     }
     return selection;
   }
 
+  const GitChoice& choice_;
   const std::vector<EditableFile>& editable_;
   const Sandbox& sandbox_;
   Submission* submission_;
@@ -176,9 +187,14 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
   Submission submission;
   submission.name = from.name;
   submission.source = from.path;
-  const absl::StatusOr<Selection> selection = Taker(editable, sandbox, &submission).Take(from);
+  const absl::StatusOr<Selection> selection =
+      Taker(from.git, editable, sandbox, &submission).Take(from);
   if (!selection.ok()) return selection.status();
-  submission.committed = selection->committed;
+  // Archives and repositories are read with temporary files.
+  if (std::ranges::any_of(submission.findings,
+                          [](const Finding& it) { return it.severity != Severity::kNote; })) {
+    if (absl::Status room = CheckRoom(destination); !room.ok()) return room;
+  }
   submission.untouched = selection->untouched;
   submission.added = selection->added;
   for (const auto& [path, content] : selection->contents) {

@@ -5,7 +5,6 @@
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_INTAKE_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_INTAKE_H_
 
-#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -31,14 +30,14 @@ struct EditableFile {
 
 struct Submission {
   std::string name;
-  std::string source;                        // the path it was read from
-  std::map<std::string, int64_t> committed;  // the last commit of each file; 0 without git
-  std::vector<Finding> findings;             // in the order of their detection
-  std::vector<TakenFile> files;              // by path
-  std::set<std::string> untouched;           // the paths of files that equal their skeleton
-  std::set<std::string> added;               // the paths of files that no manifest lists
-  std::string digest;                        // DigestOf(files)
-  bool complete = false;                     // all required files were taken
+  std::string source;               // the path it was read from
+  Arrival git;                      // as in Entries (entries.h), if the files are those of a commit
+  std::vector<Finding> findings;    // in the order of their detection
+  std::vector<TakenFile> files;     // by path
+  std::set<std::string> untouched;  // the paths of files that equal their skeleton
+  std::set<std::string> added;      // the paths of files that no manifest lists
+  std::string digest;               // DigestOf(files)
+  bool complete = false;            // all required files were taken
 };
 
 // The SHA-256 of the output of `sha256sum FILE...`, with the files sorted by path. Empty without
@@ -49,10 +48,11 @@ std::string DigestOf(const std::vector<TakenFile>& files);
 bool IsComplete(const std::vector<TakenFile>& files, const std::vector<EditableFile>& editable,
                 const std::string& stage = "");
 
-// Reads `from`: a folder, an archive, a git repository (its last commit) or a bundle. selection.h
+// Reads `from`: a folder, an archive, a git repository (the commit `from.git`) or a bundle. selection.h
 // says which files are taken. They are written below `destination`, an empty folder.
 //
-// An error is a fault of the framework (a full disk), or an interrupt (Cancelled).
+// An error is a fault of the framework (a full disk), an interrupt (Cancelled), or NotFound
+// for a commit that the repository lacks.
 absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
                                           const std::vector<EditableFile>& editable,
                                           const Sandbox& sandbox, const std::string& destination);

@@ -14,6 +14,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "grading/students/owners.h"
+#include "grading/submissions/classroom.h"
 #include "grading/submissions/downloads.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
@@ -178,6 +179,7 @@ absl::StatusOr<FoundSubmissions> InFolder(const fs::path& folder,
                          return MayBeSubmission(folder / entry);
                        }) == 1;
   for (const std::string& entry : entries) {
+    if (entry == kClassroomScores) continue;
     if (!has_one || ClassIn(folder / entry, /*fewest=*/1, editable).empty()) {
       AddEntry(folder / entry, editable, &found);
       continue;
@@ -188,6 +190,8 @@ absl::StatusOr<FoundSubmissions> InFolder(const fs::path& folder,
     found.remarks.insert(found.remarks.end(), inner->remarks.begin(), inner->remarks.end());
   }
   JoinVersions(&found.submissions);
+  ReadClassroom(folder, &found);
+  MarkNamesakes(&found.submissions);
   return found;
 }
 

@@ -24,6 +24,14 @@ struct LooseFile {
 };
 BOOST_DESCRIBE_STRUCT(LooseFile, (), (name, path))
 
+// The commit of a repository that is read. By default, it is the last one of HEAD.
+struct GitChoice {
+  std::string branch;
+  std::string tag;     // a name, or a pattern such as submit/*
+  std::string commit;  // an earlier one in their history
+};
+BOOST_DESCRIBE_STRUCT(GitChoice, (), (branch, tag, commit))
+
 struct SubmissionPath {
   std::string name;  // a SafeName() (tables/text.h); unique, even if case is ignored
   std::string path;  // of loose files: their folder, and the name
@@ -32,9 +40,17 @@ struct SubmissionPath {
   int64_t handed_in = 0;                 // Unix time, or 0 if the platform did not say
   bool late = false;                     // the platform says so
   bool has_namesake = false;             // another student in the download has the same name
+  // As in an Arrival (runner/results/grade.h):
+  int64_t number = 0;
+  bool draft = false;
+  int64_t chosen = 0;
+  int64_t extension = 0;
+  GitChoice git = {};
+  std::vector<std::string> stages = {};  // only these are graded; empty means all of the command
 };
 BOOST_DESCRIBE_STRUCT(SubmissionPath, (),
-                      (name, path, loose, owners, handed_in, late, has_namesake))
+                      (name, path, loose, owners, handed_in, late, has_namesake, number, draft,
+                       chosen, extension, git, stages))
 
 // The result for one path.
 struct FoundSubmissions {

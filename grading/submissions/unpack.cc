@@ -20,6 +20,7 @@
 #include "grading/submissions/archive_reader.h"
 #include "grading/submissions/downloads.h"
 #include "grading/submissions/file_names.h"
+#include "grading/submissions/machine_faults.h"
 #include "grading/submissions/plain_files.h"
 #include "runner/system/process.h"
 
@@ -99,6 +100,8 @@ std::string Extract(archive* source, archive_entry* entry, const fs::path& folde
   const absl::Cleanup close_it = [&] { close(file); };
   if (archive_read_data_into_fd(source, file) == ARCHIVE_OK) return "";
   fs::resize_file(path, 0, error);
+  const std::string cause = std::generic_category().message(archive_errno(source));
+  if (BlamesTheMachine(cause)) return cause;
   const char* why = archive_error_string(source);
   return why == nullptr ? "it is damaged" : why;
 }
@@ -189,6 +192,13 @@ absl::StatusOr<std::string> UnpackDownload(const std::string& path, const std::s
       });
   if (!unpacked.ok()) return unpacked.status();
   if (!unpacked->is_whole) return damaged();
+  // A file that did not fit on the disk has been emptied, so the disk may have room again.
+  const auto blamed = std::ranges::find_if(unpacked->texts, [](const std::string& text) {
+    return BlamesTheMachine(text.substr(text.rfind(':')));
+  });
+  if (blamed != unpacked->texts.end()) {
+    return absl::UnavailableError(absl::StrCat(path, " in ", folder, ": ", *blamed));
+  }
   remarks->insert(remarks->end(), unpacked->texts.begin(), unpacked->texts.end());
   return to / root;
 }

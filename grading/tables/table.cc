@@ -82,8 +82,15 @@ absl::Status FitToTitles(const Table& table, bool ends_in_text, TableRow* row) {
 
 absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, bool ends_in_text,
                      Table* table) {
+  // Brightspace begins each id with '#'.
+  const bool has_marks = table->Find({"End-of-Line Indicator"}).has_value();
   for (size_t i = 0; i < records.size(); ++i) {
-    TableRow row = {.line = records[i].line, .cells = FilledCells(records[i])};
+    TableRow row = {
+        .line = records[i].line, .cells = FilledCells(records[i]), .saved = records[i].cells};
+    row.saved.resize(table->titles.size());
+    for (std::string& cell : row.cells) {
+      if (has_marks && cell.starts_with('#')) cell.erase(0, 1);
+    }
     if (records[i].unclosed) {
       return absl::InvalidArgumentError(
           absl::StrCat(table->PlaceOf(row), " opens a quote that never ends: close it."));

@@ -32,6 +32,7 @@ using ColumnNumber = std::optional<size_t>;
 struct TableRow {
   int line = 0;
   std::vector<std::string> cells;  // one for each title, without white space at the ends
+  std::vector<std::string> saved;  // the same, exactly as in the file
 
   std::string operator[](ColumnNumber column) const { return column ? cells[*column] : ""; }
 };

@@ -81,29 +81,40 @@ void CutClock(std::string* text, WrittenTime* time) {
   static const auto* const hour = new std::regex(R"(\b(\d{1,2}) *([ap]m)\b)");
   static const auto* const with_point = new std::regex(R"((\d{4},? +\d\d?)\.(\d\d)(?![\d.]))");
   *text = std::regex_replace(*text, *with_point, "$1:$2");
+  // In the dates of git, the year stands between the clock and its offset.
+  static const auto* const apart =
+      new std::regex(R"((?:(?:utc|gmt) *| (?=[-+]\d\d:?\d\d\W*$))([-+])(\d\d?):?(\d\d)?\b)");
+  const auto read_offset = [&](const std::vector<std::string>& parts, size_t sign) {
+    if (parts.empty() || parts[sign].empty()) return;
+    const int minutes = Integer(parts[sign + 1]) * 60 + Integer(parts[sign + 2]);
+    time->offset = (parts[sign] == "-" ? -60 : 60) * minutes;
+  };
   if (const auto parts = CutMatch(*clock, text); !parts.empty()) {
     time->hour = Integer(parts[1]);
     time->minute = Integer(parts[2]);
     time->second = Integer(parts[3]);
     *text += " " + parts[4];
-    const int minutes = Integer(parts[6]) * 60 + Integer(parts[7]);
-    if (!parts[5].empty()) time->offset = (parts[5] == "-" ? -60 : 60) * minutes;
+    read_offset(parts, 5);
   } else if (const auto whole = CutMatch(*hour, text); !whole.empty()) {
     time->hour = Integer(whole[1]);
     *text += " " + whole[2];
   }
+  if (!time->offset) read_offset(CutMatch(*apart, text), 1);
 }
 
 WrittenTime SplitTime(std::string_view written) {
   constexpr size_t kLongest = 200;
-  static const auto* const region = new std::regex(R"([A-Z][A-Za-z]+(/[A-Z][A-Za-z_-]+)+)");
+  static const auto* const region =
+      new std::regex(R"(Etc/GMT[-+]\d+|[A-Z][A-Za-z]+(/[A-Z][A-Za-z_-]+)+)");
+  static const auto* const label = new std::regex(R"(^(author|commit)?date:)");
   static const auto* const half = new std::regex(R"(([ap])\. ?m\b\.?)");
   static const auto* const points = new std::regex(R"(\d\. ?\d+\. ?\d)");
   WrittenTime time;
   if (written.size() > kLongest) return time;
   std::string text(written);
   if (const auto zone = CutMatch(*region, &text); !zone.empty()) time.zone = zone[0];
-  text = std::regex_replace(absl::StrReplaceAll(Folded(text), {{"\u2212", "-"}}), *half, "$1m");
+  text = absl::StrReplaceAll(Folded(text), {{"\u2212", "-"}, {"anywhere on earth", "aoe"}});
+  text = std::regex_replace(std::regex_replace(text, *label, ""), *half, "$1m");
   CutClock(&text, &time);
   time.has_points = std::regex_search(text, *points);
   for (const std::string& word : WordsIn(text)) {
@@ -187,6 +198,11 @@ DateOrder OrderOfDates(const std::vector<std::string>& texts) {
 }
 
 absl::StatusOr<TimeSpan> ParseTime(std::string_view text, DateOrder order) {
+  static const auto* const unix_time = new std::regex(R"(@?(1\d{9})( [-+]\d{4})?)");
+  if (std::match_results<std::string_view::const_iterator> parts;
+      std::regex_match(text.begin(), text.end(), parts, *unix_time)) {
+    return TimeSpan{.first_second = Integer(parts[1]), .last_second = Integer(parts[1])};
+  }
   const WrittenTime time = SplitTime(text);
   const std::set<DateWords> meanings = ReadDateWords(time.words);
   if (meanings.empty()) return NoTime("it has a word that names no month and no single time zone");

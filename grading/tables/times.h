@@ -3,7 +3,7 @@
 // Reads dates and times as people, spreadsheets and course platforms write them:
 //
 //   2026-10-01 23:59      2026-10-01T23:59:30+02:00      1.10.2026 23:59 Europe/Berlin
-//   10/15/2026 11:59 PM   Samstag, 3. Oktober 2026, 12:00
+//   10/15/2026 11:59 PM   Samstag, 3. Oktober 2026, 12:00      Thu Oct 1 20:00:00 2026 -0700
 //
 // A time without a zone is in this machine's zone.
 

@@ -9,8 +9,8 @@
 
 namespace grading {
 
-// Marks each grade that was made with other tests than most of the class. Adds remarks about missing
-// times.
+// Marks each grade that was made with other tests or seeds than most of the class. Adds remarks about
+// missing times and implausible results.
 void CheckClass(ClassGrades* grades);
 
 // Asks for a look at a grade whose submission fits several students.

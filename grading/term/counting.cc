@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/old_formats.h"
-#include "grading/term/lateness.h"
 #include "grading/term/stages.h"
 
 namespace grading {
@@ -23,19 +23,26 @@ void NotUsed(const Rule& rule, const std::string& why, RemarkSet* remarks) {
   remarks->insert(absl::StrCat(rule.place, " is not used, because ", why, "."));
 }
 
+// More points than this suggest "80" in place of "set 80".
+constexpr double kImplausiblePoints = 125;
+
 // A student's own rule comes before that for everybody, and a later row before an earlier one.
 LateTerms TermsOf(const std::vector<const Rule*>& rules, RemarkSet* remarks) {
   std::map<std::tuple<bool, Kind, std::string>, const Rule*> last;
+  LateTerms terms;
   for (const Rule* rule : rules) {
-    if (rule->is_adjustment()) continue;
+    if (rule->kind == Kind::kHandedIn) terms.handed_in.push_back(rule);
+    if (rule->kind == Kind::kHandedIn || rule->is_adjustment()) continue;
     const Rule*& place = last[{!rule->who.empty(), rule->kind, rule->stage}];
     if (place != nullptr) NotUsed(*place, absl::StrCat(rule->place, " replaces it"), remarks);
     place = rule;
   }
-  LateTerms terms;
   for (const auto& [key, rule] : last) {
+    if (rule->kind == Kind::kDeadline && rule->time < terms.DeadlineOf(rule->stage)) {
+      remarks->insert(absl::StrCat(rule->place, " gives ", rule->who, " an earlier deadline for ",
+                                   rule->stage, " than the class has. Is it an old extension?"));
+    }
     if (rule->kind == Kind::kDeadline) terms.deadlines[rule->stage] = rule->time;
-    if (rule->kind == Kind::kHandedIn) terms.handed_in[rule->stage] = rule->time;
     if (rule->kind == Kind::kPercentADay) terms.percent_a_day = rule->number;
     if (rule->kind == Kind::kFreeDays) terms.free_days = rule->number;
   }
@@ -87,8 +94,80 @@ StageScore* AdjustedStage(const Catalog& catalog, const std::set<std::string>& g
   return nullptr;
 }
 
-void Adjust(const Rule& rule, StageScore* score, Grade* grade) {
-  if (rule.kind == Kind::kSet || rule.kind == Kind::kAccept) grade->settled.push_back(rule.stage);
+void OtherFilesCount(const Rule& rule, const Grade* counted, Grade* grade) {
+  grade->findings.push_back(
+      {Finding::Severity::kWarning,
+       kOldDecision,
+       absl::StrCat(rule.place, " was written for other files of ", rule.stage,
+                    ". Remove the row, or write ", FilesWord(counted).substr(0, 12),
+                    " into its column \"files\"."),
+       {rule.stage}});
+}
+
+// Returns false if the row was made for other files than those that count. `counted` is null if
+// nothing was handed in.
+bool CheckDecision(const Rule& rule, const Grade* counted, Grade* grade, CountingNotes* notes) {
+  if (!rule.is_decision()) return true;
+  // Only "set" says something about a stage without files.
+  if (counted == nullptr && (rule.kind != Kind::kSet || !rule.files.empty())) return true;
+  if (rule.files.empty()) notes->decisions[rule.Key()].insert(FilesWord(counted));
+  if (rule.files.empty() || rule.IsAbout(counted)) return true;
+  OtherFilesCount(rule, counted, grade);
+  return false;
+}
+
+void CheckWrittenTime(const Rule& rule, const Choice* choice, const LateTerms& terms, Grade* grade,
+                      CountingNotes* notes) {
+  if (choice == nullptr) {
+    return NotUsed(rule, absl::StrCat(rule.who, " has no submission of ", rule.stage),
+                   &notes->remarks);
+  }
+  if (choice->result.sheet.stages[0].possible == 0) return;
+  if (!terms.deadlines.contains(rule.stage)) {
+    notes->remarks.insert(
+        absl::StrCat(rule.place, " costs nothing, because ", rule.stage, " has no deadline."));
+  }
+  const auto found = choice->written.find(&rule);
+  if (found == choice->written.end()) {
+    NotUsed(rule, "another row replaces it, or its files are not there", &notes->remarks);
+  } else if (rule.files.empty()) {
+    notes->decisions[rule.Key()].insert(found->second);
+  }
+  const bool has_own_time = std::ranges::any_of(
+      choice->written, [&](const auto& it) { return it.second == FilesWord(&choice->result); });
+  if (!has_own_time && !rule.files.empty()) OtherFilesCount(rule, &choice->result, grade);
+}
+
+// An "ok" or a "set" decides the doubts of its own time, and no later ones.
+bool DecidesAllDoubts(const Rule& rule, const Grade& grade, CountingNotes* notes) {
+  if (!rule.is_decision()) return true;
+  std::set<std::string> doubts;
+  for (const Finding& finding : grade.findings) {
+    if (!AsksForALook(finding) || std::ranges::count(finding.stages, rule.stage) == 0) continue;
+    doubts.insert(finding.text);
+  }
+  const Origin* origin = OriginOf(grade, rule.stage);
+  if (origin == nullptr) return true;
+  const std::string key = absl::StrCat(rule.Key(), " decides about ", origin->files);
+  const auto known = notes->stored.find(key);
+  if (known != notes->stored.end()) return std::ranges::includes(known->second, doubts);
+  notes->decisions[key].merge(doubts);
+  return true;
+}
+
+void AddUp(StageScore* score, Grade* grade) {
+  for (const Change& change : score->changes) score->points += change.points;
+  score->points = std::max(0.0, score->points);
+  if (score->points <= kImplausiblePoints) return;
+  grade->findings.push_back({Finding::Severity::kWarning,
+                             kImplausible,
+                             absl::StrCat(score->stage.name, " has ", Number(score->points),
+                                          " of 100 points. In adjustments.csv, \"80\" adds points, "
+                                          "and \"set 80\" replaces them."),
+                             {score->stage.name}});
+}
+
+void Adjust(const Rule& rule, StageScore* score) {
   if (rule.kind == Kind::kAccept) return;
   double points = rule.number;
   if (rule.kind == Kind::kAddPercent) points *= score->points / 100;
@@ -101,54 +180,67 @@ void Adjust(const Rule& rule, StageScore* score, Grade* grade) {
 
 // The reason why the points or the files differ from those before.
 std::string Reason(const Past& before, const Past& now) {
-  if (before.files != now.files) return "another submission counts";
-  if (before.judge != now.judge) return "the tests have changed";
-  if (before.changes == now.changes) return "the tests are worth other points";
-  return now.changes.empty() ? "points are no longer changed by hand" : now.changes;
+  std::vector<std::string> reasons;
+  if (before.files != now.files) {
+    reasons.emplace_back("another submission counts");
+  } else if (before.judge != now.judge) {
+    reasons.emplace_back("the tests have changed");
+  } else if (before.plan != now.plan && !before.plan.empty()) {
+    reasons.emplace_back("the tests ran with other seeds or options");
+  }
+  if (before.changes != now.changes) {
+    reasons.push_back(now.changes.empty() ? "no longer: " + before.changes : now.changes);
+  }
+  return reasons.empty() ? "the tests are worth other points" : absl::StrJoin(reasons, "; ");
 }
 
 }  // namespace
 
 Grade CountStudent(const Catalog& catalog, const std::set<std::string>& graded,
                    std::vector<Grade> results, const std::vector<const Rule*>& rules,
-                   std::set<std::string>* remarks) {
+                   CountingNotes* notes) {
+  RemarkSet* remarks = &notes->remarks;
   LateTerms terms = TermsOf(rules, remarks);
   // The earliest deadline gets the free days first.
   std::map<std::pair<int64_t, std::string>, std::vector<Grade>> by_stage;
   for (Grade& result : results) {
     CountTests(catalog, &result, remarks);
     const std::string stage = result.origins[0].stage;
-    const auto deadline = terms.deadlines.find(stage);
-    by_stage[{deadline == terms.deadlines.end() ? 0 : deadline->second, stage}].push_back(
-        std::move(result));
+    by_stage[{terms.DeadlineOf(stage).value_or(0), stage}].push_back(std::move(result));
   }
+  std::map<std::string, Choice> choices;
   std::vector<Grade> chosen;
-  chosen.reserve(by_stage.size());
-  for (auto& [key, of_stage] : by_stage) {
-    chosen.push_back(ChooseSubmission(std::move(of_stage), &terms));
+  for (const auto& [key, of_stage] : by_stage) {
+    const Choice& choice = choices[key.second] = ChooseSubmission(of_stage, &terms);
+    notes->commits.insert(choice.commits.begin(), choice.commits.end());
+    chosen.push_back(choice.result);
   }
   Grade grade = JoinStages(std::move(chosen));
+  std::vector<const Rule*> verdicts;
   for (const Rule* rule : rules) {
-    if (rule->is_adjustment()) {
-      StageScore* score = AdjustedStage(catalog, graded, *rule, &grade, remarks);
-      if (score != nullptr) Adjust(*rule, score, &grade);
-    } else if (rule->kind == Kind::kHandedIn &&
-               std::ranges::count(grade.origins, rule->stage, &Origin::stage) == 0) {
-      NotUsed(*rule, absl::StrCat(rule->who, " has no submission of ", rule->stage), remarks);
-    } else if (rule->kind == Kind::kHandedIn && !terms.deadlines.contains(rule->stage)) {
-      remarks->insert(
-          absl::StrCat(rule->place, " costs nothing, because ", rule->stage, " has no deadline."));
-    }
+    const Choice* choice = choices.contains(rule->stage) ? &choices.at(rule->stage) : nullptr;
+    if (rule->kind == Kind::kHandedIn) CheckWrittenTime(*rule, choice, terms, &grade, notes);
+    if (!rule->is_adjustment()) continue;
+    StageScore* score = AdjustedStage(catalog, graded, *rule, &grade, remarks);
+    if (score == nullptr) continue;
+    Adjust(*rule, score);
+    // A row that is older than the stage's first grading waits for the files.
+    const bool holds =
+        !graded.contains(rule->stage) ||
+        CheckDecision(*rule, choice == nullptr ? nullptr : &choice->result, &grade, notes);
+    if (holds && (rule->kind == Kind::kSet || rule->kind == Kind::kAccept))
+      verdicts.push_back(rule);
   }
-  for (StageScore& score : grade.sheet.stages) {
-    for (const Change& change : score.changes) score.points += change.points;
-    score.points = std::max(0.0, score.points);
+  for (StageScore& score : grade.sheet.stages) AddUp(&score, &grade);
+  for (const Rule* rule : verdicts) {
+    if (DecidesAllDoubts(*rule, grade, notes)) grade.settled.push_back(rule->stage);
   }
   SortStages(&grade.sheet);
   return grade;
 }
 
-void Remember(absl::Time now, Grade* grade) {
+std::vector<std::string> Remember(absl::Time now, Grade* grade) {
+  std::vector<std::string> lines;
   for (const StageScore& score : grade->sheet.stages) {
     if (score.possible == 0) continue;
     Past past = {
@@ -163,15 +255,22 @@ void Remember(absl::Time now, Grade* grade) {
       past.files = origin->files;
       past.judge = origin->judge;
       past.submission = origin->submission;
+      past.plan = origin->plan;
     }
     const auto before =
         std::ranges::find(grade->history.rbegin(), grade->history.rend(), past.stage, &Past::stage);
     if (before != grade->history.rend()) {
       if (Number(before->points) == Number(past.points) && before->files == past.files) continue;
       past.why = Reason(*before, past);
+      if (Number(before->points) != Number(past.points)) {
+        lines.push_back(absl::StrCat(grade->submission, " ", past.stage, ": from ",
+                                     Number(before->points), " to ", Number(past.points), " (",
+                                     past.why, ")"));
+      }
     }
     grade->history.push_back(std::move(past));
   }
+  return lines;
 }
 
 }  // namespace grading

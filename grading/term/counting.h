@@ -11,21 +11,31 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "grading/term/lateness.h"
 #include "grading/term/rules.h"
+#include "grading/term/store.h"
 #include "runner/catalog.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
+// The facts that the counting finds beside the grades.
+struct CountingNotes {
+  const Decisions& stored;
+  std::set<std::string> remarks;  // about rules without effect
+  Decisions decisions;            // the stored and the new ones
+  std::set<NeededCommit> commits;
+};
+
 // `results` have one stage each (store.h). `rules` are those for everybody and those for this
 // student, in the order of their rows. `graded` has the stages that anybody has results for.
-// Rules without effect get a remark.
 Grade CountStudent(const Catalog& catalog, const std::set<std::string>& graded,
                    std::vector<Grade> results, const std::vector<const Rule*>& rules,
-                   std::set<std::string>* remarks);
+                   CountingNotes* notes);
 
 // Adds the stages whose points or files have changed to the grade's history, with the reason.
-void Remember(absl::Time now, Grade* grade);
+// Returns a line for each change of earlier points: "ada 2A: from 100 to 80 (REASON)".
+std::vector<std::string> Remember(absl::Time now, Grade* grade);
 
 }  // namespace grading
 

@@ -1,39 +1,52 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Chooses the submission that counts for a stage, and counts its late days.
+// Chooses the attempt that counts for a stage, and counts its late days.
 //
-// The last punctual submission counts, unless a late one has more points after its late days.
-// A submission without a time is punctual, with three exceptions. The platform calls it late, or it
-// follows a late one, or it was made for a later assignment. Then it counts only if nothing else
-// does, and it asks for a look if its time could change the points.
+// An attempt counts if it has the most points after its late days. So a later one never lowers a
+// grade. Only these attempts are left out:
+//
+//   - A punctual one that the student has replaced by another punctual one of the same assignment.
+//   - One that came before the student chose an older one at the platform.
+//   - A commit with a successor that costs the same.
+//   - One without a time that may be late: the platform says so, or it follows a late one, or it is
+//     for a later assignment. It counts if nothing else does, and asks for a look if it is better.
 
 #ifndef RAFTLAB_GRADING_TERM_LATENESS_H_
 #define RAFTLAB_GRADING_TERM_LATENESS_H_
 
-#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "grading/term/attempts.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
-// The rules of deadlines.csv for one student.
-struct LateTerms {
-  std::map<std::string, int64_t> deadlines;  // the last second, by stage
-  std::map<std::string, int64_t> handed_in;  // times that people have written, by stage
-  double percent_a_day = 0;
-  double free_days = 0;  // that are left
+// The kinds of findings for a stage that has a deadline but no time, and for versions in an unknown
+// order.
+inline constexpr char kNoTime[] = "no-time";
+inline constexpr char kNoOrder[] = "no-order";
+
+// A commit on which a student's grade depends.
+struct NeededCommit {
+  std::string submission;
+  std::string commit;
+  std::string stage;
+
+  auto operator<=>(const NeededCommit&) const = default;
 };
 
-// The kind of the finding for a stage that has a deadline, and a submission without a time.
-inline constexpr char kNoTime[] = "no-time";
+struct Choice {
+  Grade result;  // with a change for its late days, and findings about the choice
+  std::map<const Rule*, std::string> written;  // the files that each row "handed in" has found
+  // The graded commits that compete, and one that would win if it earned all points.
+  std::vector<NeededCommit> commits;
+};
 
-// Returns the result that counts, with a change for its late days and findings about the choice.
 // Takes the free days that it uses from `terms`. REQUIRES: `results` is not empty, and has the
 // counted results of one student in one stage.
-Grade ChooseSubmission(std::vector<Grade> results, LateTerms* terms);
+Choice ChooseSubmission(const std::vector<Grade>& results, LateTerms* terms);
 
 }  // namespace grading
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -89,6 +90,18 @@ bool ParsePoints(const std::string& cell, Rule* rule) {
   return number.has_value();
 }
 
+// Reads the optional column "files".
+absl::Status ParseFiles(const Table& table, const TableRow& row, Rule* rule) {
+  const std::string word = Folded(row[table.Find({"files"})]);
+  if (word.empty()) return absl::OkStatus();
+  const bool is_digest = word.size() >= 6 && std::ranges::all_of(word, absl::ascii_isxdigit);
+  if (!is_digest && word != "none") {
+    return WrongRow(table, row, "the column \"files\" takes a digest as in the report, or none");
+  }
+  rule->files = {word};
+  return absl::OkStatus();
+}
+
 // Is the comment only the decimals of the number before it, as in -2,5?
 bool IsSplitNumber(const Table& table, const std::string& comment) {
   const std::string digits = comment.substr(0, comment.find_first_of(",%"));
@@ -99,7 +112,7 @@ bool IsSplitNumber(const Table& table, const std::string& comment) {
 absl::Status ReadAdjustments(const std::vector<Stage>& stages, const std::string& out_dir,
                              std::vector<Rule>* rules, Remarks* remarks) {
   const Titles comments = {"comment", "comments", "reason"};
-  const TableForm form = {.columns = {WhoTitles(), {"stage"}, {"points"}, comments},
+  const TableForm form = {.columns = {WhoTitles(), {"stage"}, {"points"}, comments, {"files"}},
                           .wanted = "\"submission,stage,points,comment\"",
                           .free_text = comments};
   const auto table = ReadRuleTable(out_dir + "/adjustments.csv", form, 3, remarks);
@@ -119,6 +132,7 @@ absl::Status ReadAdjustments(const std::vector<Stage>& stages, const std::string
     if (IsSplitNumber(*table, rule.comment)) {
       return WrongRow(*table, row, "a decimal comma has split the points; write them as in 2.5");
     }
+    if (absl::Status status = ParseFiles(*table, row, &rule); !status.ok()) return status;
     if (rule.comment.empty()) rule.comment = "changed by hand";
     rules->push_back(std::move(rule));
   }
@@ -161,8 +175,9 @@ absl::Status ParseDeadline(const std::vector<Stage>& stages, const std::string& 
 absl::Status ReadDeadlines(const std::vector<Stage>& stages, const std::string& out_dir,
                            std::vector<Rule>* rules, Remarks* remarks) {
   const Titles values = {"value", "time", "date", "deadline"};
-  const TableForm form = {.columns = {{"what", "stage"}, WhoTitles(), values, {"comment"}},
-                          .wanted = "\"what,submission,value\""};
+  const TableForm form = {
+      .columns = {{"what", "stage"}, WhoTitles(), values, {"comment"}, {"files"}},
+      .wanted = "\"what,submission,value\""};
   const auto table = ReadRuleTable(out_dir + "/deadlines.csv", form, 3, remarks);
   if (!table.ok()) return table.status();
   const ColumnNumber what = table->Find(form.columns[0]), who = table->Find(form.columns[1]);
@@ -177,6 +192,11 @@ absl::Status ReadDeadlines(const std::vector<Stage>& stages, const std::string& 
     if (rule.stage.empty() && IsSplitNumber(*table, row[table->Find(form.columns[3])])) {
       return WrongRow(*table, row, "a decimal comma has split the value; write it as in 2.5");
     }
+    if (absl::Status files = ParseFiles(*table, row, &rule); !files.ok()) return files;
+    if (rule.kind == Rule::Kind::kPercentADay && rule.number > 0 && rule.number < 1) {
+      remarks->push_back(absl::StrCat(rule.place, ": a late day costs only ", rule.number,
+                                      "% of the points. Write 10 for a tenth of them."));
+    }
     if (rule.kind == Rule::Kind::kDeadline && TimeText(rule.time).ends_with(" 00:00")) {
       remarks->push_back(absl::StrCat(rule.place, ": the deadline ", TimeText(rule.time),
                                       " is the beginning of that day. Write 23:59 for its end."));
@@ -188,12 +208,29 @@ absl::Status ReadDeadlines(const std::vector<Stage>& stages, const std::string& 
 
 }  // namespace
 
+std::string FilesWord(const Grade* result) {
+  if (result == nullptr) return "nothing";
+  return result->origins[0].files.empty() ? "none" : result->origins[0].files;
+}
+
+bool Rule::IsAbout(const Grade* result) const {
+  return std::ranges::any_of(
+      files, [&](const std::string& word) { return FilesWord(result).starts_with(word); });
+}
+
+std::string Rule::Key() const {
+  return absl::StrCat(static_cast<int>(kind), " ", stage, " ", Folded(who), " ", number, " ", time,
+                      " ", copies, " ", comment);
+}
+
 absl::StatusOr<std::vector<Rule>> ReadRules(const std::vector<Stage>& stages,
                                             const std::string& out_dir, Remarks* remarks) {
   std::vector<Rule> rules;
   absl::Status status = ReadAdjustments(stages, out_dir, &rules, remarks);
   if (status.ok()) status = ReadDeadlines(stages, out_dir, &rules, remarks);
   if (!status.ok()) return status;
+  std::map<std::string, int> seen;
+  for (Rule& rule : rules) rule.copies = seen[rule.Key()]++;
   return rules;
 }
 

@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/tables/text.h"
-#include "runner/results/results.h"
+#include "runner/results/grade.h"
 
 namespace grading {
 
@@ -37,9 +37,22 @@ struct Rule {
   double number = 0;
   int64_t time = 0;  // Unix time; a deadline's last second
   std::string comment;
+  // The digests of the files that a decision was made for, or their beginnings: from the column
+  // "files", or else from the store. Empty for a new row.
+  std::vector<std::string> files;
+  int copies = 0;  // of this row before it; a row that is written again is a new decision
 
   bool is_adjustment() const { return kind >= Kind::kAdd; }
+  // Is it about the files of some students? A row for everybody is not.
+  bool is_decision() const { return !who.empty() && (is_adjustment() || kind == Kind::kHandedIn); }
+  // Does `files` name those of this result? A null `result` means that nothing was handed in.
+  bool IsAbout(const Grade* result) const;
+  // The row's meaning as a text, which does not change with its place or the table's form.
+  std::string Key() const;
 };
+
+// The word for the files of a result in Rule::files.
+std::string FilesWord(const Grade* result);
 
 // Reads the tables in `out_dir` that are there. An error names the row and the way out.
 absl::StatusOr<std::vector<Rule>> ReadRules(const std::vector<Stage>& stages,

@@ -32,6 +32,36 @@ struct StoredRemarks {
 };
 BOOST_DESCRIBE_STRUCT(StoredRemarks, (), (downloads))
 
+constexpr char kDecisionsSchema[] = "raftlab-decisions-1";
+
+struct StoredDecision {
+  std::string row;
+  std::vector<std::string> files;
+};
+BOOST_DESCRIBE_STRUCT(StoredDecision, (), (row, files))
+
+struct StoredDecisions {
+  std::vector<StoredDecision> decisions;
+};
+BOOST_DESCRIBE_STRUCT(StoredDecisions, (), (decisions))
+
+std::string DecisionsPath(const std::string& out_dir) {
+  return out_dir + "/received/decisions.json";
+}
+
+absl::Status ReadDecisions(const std::string& out_dir, Decisions* decisions) {
+  const auto text = ReadTextFile(DecisionsPath(out_dir));
+  if (!text.ok()) return absl::OkStatus();
+  const auto stored = labgob::ReadDocument<StoredDecisions>(kDecisionsSchema, *text);
+  if (!stored.ok()) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        DecisionsPath(out_dir), " cannot be read: ", stored.status().message(), "; restore it."));
+  }
+  for (const auto& [row, files] : stored->decisions)
+    (*decisions)[row] = {files.begin(), files.end()};
+  return absl::OkStatus();
+}
+
 std::string RemarksPath(const std::string& out_dir) { return out_dir + "/received/remarks.json"; }
 
 absl::StatusOr<StoredRemarks> ReadRemarks(const std::string& out_dir) {
@@ -69,7 +99,8 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
     for (const Grade& result : own) {
       if (!stored.contains(FolderOf(out_dir, result.origins[0]))) store->results.push_back(result);
     }
-    store->students[name] = {.origins = grade->origins, .history = grade->history};
+    store->students[name] = {
+        .origins = grade->origins, .sheet = grade->sheet, .history = grade->history};
   }
   return absl::OkStatus();
 }
@@ -120,6 +151,7 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
     std::ranges::move(*results, std::back_inserter(store.results));
   }
   if (absl::Status status = ReadStudents(out_dir, &store); !status.ok()) return status;
+  if (absl::Status status = ReadDecisions(out_dir, &store.decisions); !status.ok()) return status;
   const absl::StatusOr<StoredRemarks> remarks = ReadRemarks(out_dir);
   if (!remarks.ok()) return remarks.status();
   for (const DownloadRemarks& about : remarks->downloads) {
@@ -190,6 +222,17 @@ absl::Status WriteRemarks(const std::string& out_dir, const std::string& downloa
   const absl::Status status = MakeFolder("--out", out_dir + "/received");
   if (!status.ok()) return status;
   return WriteReport(RemarksPath(out_dir), labgob::WriteDocument(kRemarksSchema, *stored));
+}
+
+absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisions) {
+  if (decisions.empty()) return absl::OkStatus();
+  StoredDecisions stored;
+  for (const auto& [row, files] : decisions) {
+    stored.decisions.push_back({row, {files.begin(), files.end()}});
+  }
+  const absl::Status status = MakeFolder("--out", out_dir + "/received");
+  if (!status.ok()) return status;
+  return WriteReport(DecisionsPath(out_dir), labgob::WriteDocument(kDecisionsSchema, stored));
 }
 
 absl::Status LinkFiles(const std::string& from, const std::string& to) {

@@ -5,6 +5,7 @@
 //   received/SUBMISSION/STAGE-DIGEST/grade.json   a result: the runs of these files in this stage
 //   received/SUBMISSION/STAGE-DIGEST/files/       the files
 //   received/remarks.json                         the entries of downloads that were not graded
+//   received/decisions.json                       the files that each row of a table was made for
 //   submissions/STUDENT/grade.json                only its history; the rest is counted anew
 //   grades.json                                   only the seeds and the strategy
 //   originals/FORMAT/                             documents of earlier formats, as they were
@@ -16,6 +17,7 @@
 #define RAFTLAB_GRADING_TERM_STORE_H_
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,12 +28,17 @@
 
 namespace grading {
 
+// Rule::files by Rule::Key() (rules.h). Under a longer key, an "ok" or a "set" also has the doubts
+// that it has decided.
+using Decisions = std::map<std::string, std::set<std::string>>;
+
 struct Store {
   ClassGrades settings;                   // without grades
-  std::vector<Grade> results;             // each has one stage, with its origin
-  std::map<std::string, Grade> students;  // as last written, with only origins and history
-  Remarks remarks;                        // about all downloads
-  std::vector<std::string> unconverted;   // students whose results are still in submissions/
+  std::vector<Grade> results;             // each has one stage, with its origin and arrivals
+  std::map<std::string, Grade> students;  // as last written, with only origins, points and history
+  Decisions decisions;
+  Remarks remarks;                       // about all downloads
+  std::vector<std::string> unconverted;  // students whose results are still in submissions/
 };
 
 // Reads everything and changes nothing. An empty store if the folder does not exist. A document of
@@ -53,6 +60,8 @@ void RemoveResult(const std::string& out_dir, const Grade& result);
 // Replaces the remarks about the download with this name.
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,
                           const Remarks& remarks);
+
+absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisions);
 
 // Replaces the folder `to` by a copy of the folder `from`. On the disk they share their files.
 absl::Status LinkFiles(const std::string& from, const std::string& to);

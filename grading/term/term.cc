@@ -5,14 +5,18 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
+#include <iterator>
 #include <set>
 #include <thread>
 #include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "grading/reports/export.h"
+#include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook_csv.h"
 #include "grading/students/owners.h"
 #include "grading/students/people.h"
 #include "grading/students/roster.h"
@@ -23,15 +27,16 @@
 #include "grading/term/names.h"
 #include "grading/term/rule_owners.h"
 #include "grading/term/way_of_counting.h"
+#include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {
 
 namespace fs = std::filesystem;
 
-// The results in the order of their grading. A team at Gradescope can change its members, and so the
+// The results by stage and name. A team at Gradescope can change its members, and so the
 // name of its submission. Then only the result with the last members stays.
-std::vector<const Grade*> InOrderOfGrading(const Store& store) {
+std::vector<const Grade*> CurrentResults(const Store& store) {
   std::vector<const Grade*> results;
   for (const Grade& result : store.results) results.push_back(&result);
   std::ranges::stable_sort(results, {}, [](const Grade* it) { return it->origins[0].graded; });
@@ -46,6 +51,9 @@ std::vector<const Grade*> InOrderOfGrading(const Store& store) {
   std::erase_if(results, [&](const Grade* it) {
     return it->origins[0].handed_in != 0 && last.at(key(it)) != it;
   });
+  std::ranges::sort(results, {}, [](const Grade* it) {
+    return std::tie(it->origins[0].stage, it->origins[0].submission, it->origins[0].files);
+  });
   return results;
 }
 
@@ -53,7 +61,9 @@ SignedSubmission Signed(const Grade* result) {
   return {.name = result->origins[0].submission,
           .stage = result->origins[0].stage,
           .senders = SendersOf(result->owners),
-          .has_namesake = result->has_namesake};
+          .has_namesake = result->has_namesake,
+          .is_repository = std::ranges::any_of(
+              result->origins[0].arrivals, [](const Arrival& it) { return !it.commit.empty(); })};
 }
 
 // Sorts the grades by name, with the students who have handed in nothing at the end.
@@ -70,6 +80,42 @@ Term Sorted(std::vector<std::pair<Grade, const Person*>> counted) {
     term.grades.grades.push_back(std::move(grade));
   }
   return term;
+}
+
+// The rules, each with the files that it was first used for.
+std::vector<Rule> WithTheirFiles(std::vector<Rule> rules, const Decisions& decisions) {
+  for (Rule& rule : rules) {
+    const auto known = decisions.find(rule.Key());
+    if (known == decisions.end() || !rule.files.empty()) continue;
+    rule.files = {known->second.begin(), known->second.end()};
+  }
+  return rules;
+}
+
+// Adds a line for each stage that had points, and has none now.
+void AddLostGrades(const Store& store, Term* term) {
+  std::set<std::tuple<std::string, std::string>> graded;
+  for (const Grade& grade : term->grades.grades) {
+    for (const StageScore& score : grade.sheet.stages) {
+      if (score.possible > 0) graded.emplace(grade.submission, score.stage.name);
+    }
+  }
+  for (const auto& [name, before] : store.students) {
+    for (const StageScore& score : before.sheet.stages) {
+      const std::string& stage = score.stage.name;
+      if (score.possible == 0 || graded.contains({name, stage})) continue;
+      const Origin* origin = OriginOf(before, stage);
+      const auto heirs = term->students_of.find(origin == nullptr ? "" : origin->submission);
+      std::string why = "its submission or its row is gone";
+      if (heirs != term->students_of.end()) {
+        const std::string& heir = term->grades.grades[heirs->second[0]].submission;
+        why = heir == name ? "that stage is not graded now" : "its submission counts for " + heir;
+      }
+      term->changes.push_back(absl::StrCat(name, " ", stage, ": from ", Number(score.points),
+                                           " to no grade (", why, ")"));
+    }
+  }
+  std::ranges::sort(term->changes);
 }
 
 // Gives the student's folder the files that count, for `./lab replay --submission`.
@@ -126,7 +172,7 @@ absl::StatusOr<TermTables> ReadTables(const std::vector<Stage>& stages, const st
 }
 
 Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store) {
-  const std::vector<const Grade*> results = InOrderOfGrading(store);
+  const std::vector<const Grade*> results = CurrentResults(store);
   std::vector<SignedSubmission> submissions;
   std::set<std::string> stages;
   for (const Grade* result : results) {
@@ -136,23 +182,25 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   const People people(tables.roster.students, tables.other_rows, submissions);
   std::vector<NamedPerson> named = NamePeople(people, store.students);
   Remarks remarks = tables.remarks;
-  const std::vector<std::vector<const Rule*>> rules =
-      RulesOfPeople(tables.rules, people, named, &remarks);
-  std::set<std::string> unused;
+  const std::vector<Rule> rows = WithTheirFiles(tables.rules, store.decisions);
+  const std::vector<std::vector<const Rule*>> rules = RulesOfPeople(rows, people, named, &remarks);
+  CountingNotes notes = {.stored = store.decisions, .decisions = store.decisions};
+  std::vector<std::string> changes;
   std::vector<std::pair<Grade, const Person*>> counted;
   const absl::Time now = absl::Now();
   for (size_t i = 0; i < named.size(); ++i) {
     const Person& person = people.all()[i];
     std::vector<Grade> own;
     for (const size_t result : person.signed_ones) own.push_back(*results[result]);
-    Grade grade = CountStudent(catalog, stages, std::move(own), rules[i], &unused);
+    Grade grade = CountStudent(catalog, stages, std::move(own), rules[i], &notes);
     if (!person.in_roster && grade.sheet.stages.empty()) continue;
     grade.submission = named[i].name;
     grade.student = person.student;
     grade.in_roster = person.in_roster;
+    grade.roster_row = person.in_roster ? static_cast<int>(i) : 0;
     grade.history = std::move(named[i].history);
     if (person.is_doubtful) MarkUnclearStudent(&grade);
-    Remember(now, &grade);
+    std::ranges::move(Remember(now, &grade), std::back_inserter(changes));
     counted.emplace_back(std::move(grade), &person);
   }
   Term term = Sorted(std::move(counted));
@@ -165,7 +213,8 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   grades.all_stages = catalog.stages;
   grades.roster = tables.roster;
   grades.remarks = store.remarks;
-  for (const Remarks& more : {remarks, Remarks(unused.begin(), unused.end()), people.remarks()}) {
+  for (const Remarks& more :
+       {remarks, Remarks(notes.remarks.begin(), notes.remarks.end()), people.remarks()}) {
     grades.remarks.insert(grades.remarks.end(), more.begin(), more.end());
   }
   grades.time_zone = ZoneText();
@@ -180,11 +229,22 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   CountCourse(catalog, &grades);
   RemarkOnMixedCounting(&grades);
   term.grades = std::move(grades);
+  term.decisions = std::move(notes.decisions);
+  term.commits = std::move(notes.commits);
+  term.changes = std::move(changes);
+  AddLostGrades(store, &term);
   return term;
 }
 
-absl::Status WriteTerm(ClassGrades* grades, const Store& store, const std::string& out_dir,
+std::string ChangesText(const Term& term) {
+  if (term.changes.empty()) return "";
+  return PlainText(absl::StrCat("Changed grades:\n  ", absl::StrJoin(term.changes, "\n  "), "\n"));
+}
+
+absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
                        const ColumnWishes& wishes) {
+  if (absl::Status status = WriteDecisions(out_dir, term->decisions); !status.ok()) return status;
+  ClassGrades* grades = &term->grades;
   std::vector<absl::Status> written(grades->grades.size());
   std::atomic<size_t> next = 0;
   const auto work = [&] {
@@ -205,7 +265,15 @@ absl::Status WriteTerm(ClassGrades* grades, const Store& store, const std::strin
     if (!names.contains(name)) RemoveStudent(FolderOf(out_dir, name));
   }
   Remarks choices;
-  if (const auto columns = ChooseColumns(*grades, wishes, &choices); !columns.ok()) {
+  if (const auto columns = ChooseColumns(*grades, wishes, &choices); columns.ok()) {
+    Remarks replaced;
+    CanvasCsv(*grades, *columns, &replaced);
+    if (!replaced.empty()) {
+      grades->remarks.push_back(absl::StrCat(
+          "The roster has other grades in ", Plural(std::ssize(replaced), "cell"),
+          " already. Before an import, type ./lab export canvas or moodle: it names each one."));
+    }
+  } else {
     grades->remarks.push_back(absl::StrCat("canvas.csv and moodle.csv are not written, because ",
                                            columns.status().message(),
                                            " That is an option of ./lab export."));

@@ -7,12 +7,14 @@
 #define RAFTLAB_GRADING_TERM_TERM_H_
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/reports/columns.h"
+#include "grading/term/lateness.h"
 #include "grading/term/rules.h"
 #include "grading/term/store.h"
 #include "runner/catalog.h"
@@ -36,14 +38,21 @@ struct Term {
   ClassGrades grades;  // complete, with all remarks
   // The positions in `grades.grades` of each submission's students, by the submission's name.
   std::map<std::string, std::vector<size_t>> students_of;
+  Decisions decisions;  // those of the store, and the new ones
+  std::set<NeededCommit> commits;
+  // A line for each grade that differs from the one that was last written.
+  std::vector<std::string> changes;
 };
+
+// The changes under a title, for the terminal. Empty if there are none.
+std::string ChangesText(const Term& term);
 
 Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store);
 
 // Writes the files of each student and of the class. Removes the folders in submissions/ that are no
-// longer any student's. If the columns of the gradebook are unclear, `grades` gets a remark.
+// longer any student's. If the columns of the gradebook are unclear, the grades get a remark.
 // REQUIRES: ConvertStore() has run.
-absl::Status WriteTerm(ClassGrades* grades, const Store& store, const std::string& out_dir,
+absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
                        const ColumnWishes& wishes);
 
 }  // namespace grading

@@ -16,6 +16,7 @@ CONTENTS = {
     },
     "Graders": {
         "docs/grading.md": "From download to gradebook",
+        "docs/git.md": "Git and Classroom 50",
         "docs/points.md": "Points",
         "docs/deadlines.md": "Deadlines and adjustments",
         "docs/disputes.md": "Disputes",

@@ -60,6 +60,37 @@ struct BuildOutcome {
 };
 BOOST_DESCRIBE_STRUCT(BuildOutcome, (), (ok, output, cpu_seconds))
 
+// A commit in the history of a repository.
+struct Commit {
+  std::string id;
+  int64_t time = 0;    // Unix time; never before that of its parent
+  int64_t number = 0;  // its place in the history, from 1
+
+  bool operator==(const Commit&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Commit, (), (id, time, number))
+
+// One hand-in of some files, as a download has shown it. Times are Unix times, and 0 if unknown.
+struct Arrival {
+  std::string assignment;  // the last of the stages that were graded together
+  int64_t time = 0;
+  int64_t number = 0;      // grows with each hand-in: Canvas's number of the upload; 0 if unknown
+  bool late = false;       // the platform says so
+  bool draft = false;      // the student has not confirmed it
+  int64_t chosen = 0;      // the time of a newer hand-in, if the student has preferred this one
+  int64_t extension = 0;   // the student's own deadline at the platform
+  bool converted = false;  // from a format before 6; `number` is then the time of its grading
+  std::string commit;
+  std::string ref;              // "HEAD", a branch or a tag, if the dates of its commits count
+  std::vector<Commit> history;  // of `ref`, if `commit` was its last one
+  std::vector<Finding> doubts;  // about the repository
+
+  bool operator==(const Arrival&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Arrival, (),
+                      (assignment, time, number, late, draft, chosen, extension, converted, commit,
+                       ref, history, doubts))
+
 // The submission of a stage, and all that its runs depend on. The stage is run again only if
 // `files`, `judge` or `plan` has changed.
 struct Origin {
@@ -68,15 +99,22 @@ struct Origin {
   std::string judge;   // the version of the judge and of the given files
   std::string plan;    // SHA-256 over the compiler, the Raft below the services, seeds, schedules
   int64_t graded = 0;  // when the runs began, as Unix time
-  int64_t handed_in = 0;   // the same, for the files; 0 if nobody knows
+  // In a student's grade, `handed_in`, `assignment` and `late` are of the arrival that counts.
+  int64_t handed_in = 0;
   std::string submission;  // its name in the download
-  std::string assignment;  // the last of the stages that were graded together
-  bool late = false;       // the platform says so
+  std::string assignment;
+  bool late = false;
+  std::vector<Arrival> arrivals;  // only in a result, and not in one of a format before 6
+  // Only a student's grade has the rest.
+  std::vector<uint64_t> seeds;
+  std::string commit;
+  double late_days = 0;
 
   bool operator==(const Origin&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Origin, (),
-                      (stage, files, judge, plan, graded, handed_in, submission, assignment, late))
+                      (stage, files, judge, plan, graded, handed_in, submission, assignment, late,
+                       arrivals, seeds, commit, late_days))
 
 // The points of a stage, from this time on.
 struct Past {
@@ -88,10 +126,11 @@ struct Past {
   std::string judge;
   std::string changes;     // made by hand, or for lateness
   std::string submission;  // the source of `files`
+  std::string plan;
 
   bool operator==(const Past&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Past, (), (time, stage, points, why, files, judge, changes, submission))
+BOOST_DESCRIBE_STRUCT(Past, (), (time, stage, points, why, files, judge, changes, submission, plan))
 
 // A student in the platform's gradebook. Texts that it does not have are empty.
 struct Student {
@@ -133,6 +172,7 @@ struct Grade {
   // Only a student's grade has the rest.
   Student student;
   bool in_roster = false;
+  int roster_row = 0;                // the place among the roster's students
   std::vector<std::string> settled;  // stages that a person has decided
   std::vector<Past> history;         // each time that the points or the files of a stage changed
 
@@ -140,17 +180,20 @@ struct Grade {
 };
 BOOST_DESCRIBE_STRUCT(Grade, (),
                       (submission, source, owners, has_namesake, digest, framework, compiler, raft,
-                       origins, findings, files, build, results, sheet, student, in_roster, settled,
-                       history))
+                       origins, findings, files, build, results, sheet, student, in_roster,
+                       roster_row, settled, history))
 
 // A column of the gradebook, for an assignment.
 struct Column {
   std::string title;
   double possible = 0;  // points; 0 if the gradebook does not say
+  // Its present grades and comments, for each of the roster's students. They are never stored.
+  std::vector<std::string> cells;
+  std::vector<std::string> comments;
 
   bool operator==(const Column&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Column, (), (title, possible))
+BOOST_DESCRIBE_STRUCT(Column, (), (title, possible, cells, comments))
 
 struct Roster {
   std::vector<Student> students;
@@ -169,12 +212,22 @@ struct Counting {
 };
 BOOST_DESCRIBE_STRUCT(Counting, (), (stage, is_strict))
 
+// The SHA-256 of a key from which seeds of the stage have come.
+struct SeedProof {
+  std::string stage;
+  std::string digest;
+
+  bool operator==(const SeedProof&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(SeedProof, (), (stage, digest))
+
 struct ClassGrades {
   std::vector<std::string> stages;  // as requested: "2A", "2B"
   std::string strategy;
   int seeds = 0;                // per test
   std::string seed_policy;      // "fixed", or "keyed"
   std::string seed_commitment;  // SHA-256 of the course key; empty if fixed
+  std::vector<SeedProof> seed_proofs;
   std::string
       time_zone;  // the machine's offsets in January and July, when points were last counted
   std::vector<Stage> all_stages;  // of all labs
@@ -186,8 +239,8 @@ struct ClassGrades {
   bool operator==(const ClassGrades&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ClassGrades, (),
-                      (stages, strategy, seeds, seed_policy, seed_commitment, time_zone, all_stages,
-                       roster, grades, remarks, countings))
+                      (stages, strategy, seeds, seed_policy, seed_commitment, seed_proofs,
+                       time_zone, all_stages, roster, grades, remarks, countings))
 
 }  // namespace grading
 

@@ -7,7 +7,8 @@ raftlab_unit_test(reports_test
 target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports")
 
 raftlab_unit_test(term_test
-  SOURCES tables_test.cc term_people_test.cc term_property_test.cc term_rules_test.cc DEPS term)
+  SOURCES tables_test.cc term_arrivals_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
+          term_rules_test.cc DEPS term)
 
 raftlab_unit_test(submissions_test
   SOURCES added_files_test.cc archive_test.cc crypto_test.cc intake_test.cc selection_test.cc skeletons_test.cc
@@ -26,6 +27,8 @@ raftlab_check(export_command COMMAND ${here}/export_test.sh ${tool} $<TARGET_FIL
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
 raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
+raftlab_check(repositories COMMAND ${here}/repositories_test.sh ${tool})
+raftlab_check(classroom50 NEEDS python3 COMMAND ${here}/classroom50_test.py)
 raftlab_check(own_files COMMAND ${here}/own_files_test.sh ${tool})
 raftlab_check(counting NEEDS python3 COMMAND ${here}/counting_test.py ${tool})
 raftlab_check(opaque_raft NEEDS python3 COMMAND ${here}/opaque_test.py)

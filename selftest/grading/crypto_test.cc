@@ -44,6 +44,12 @@ TEST(Crypto, SeedsAreKnown) {
               ElementsAre(8867816627171899u, 7564230526512829u, 7695188407559560u));
 }
 
+TEST(Crypto, EachStageHasItsOwnKey) {
+  EXPECT_EQ(StageKey(kKey, "2A"),
+            "18666f657bf8a019546243b380b3a0c70e93e8f4e3bb8df7b88de441ce4b21dc");
+  EXPECT_NE(StageKey(kKey, "2A"), StageKey(kKey, "2B"));
+}
+
 TEST(Crypto, SeedsDifferAndContinue) {
   const std::vector<uint64_t> many = DeriveSeeds(kKey, 1000);
   EXPECT_EQ(std::set<uint64_t>(many.begin(), many.end()).size(), 1000u);

@@ -57,9 +57,13 @@ std::vector<Column> ColumnsFor(const ClassGrades& grades, const ColumnWishes& wi
   return ChooseColumns(grades, wishes, &ignored).value();
 }
 std::string ForCanvas(const ClassGrades& grades, const ColumnWishes& wishes = {}) {
-  return CanvasCsv(grades, ColumnsFor(grades, wishes));
+  Remarks ignored;
+  return CanvasCsv(grades, ColumnsFor(grades, wishes), &ignored);
 }
-std::string ForMoodle(const ClassGrades& grades) { return MoodleCsv(grades, ColumnsFor(grades)); }
+std::string ForMoodle(const ClassGrades& grades) {
+  Remarks ignored;
+  return MoodleCsv(grades, ColumnsFor(grades), &ignored);
+}
 
 TEST(CsvTest, Rfc4180) {
   EXPECT_EQ(CsvHeader({"a", "b c", "d,e", "f\"g", "h\ni", ""}),
@@ -182,6 +186,9 @@ TEST(GradebookTest, MoodlesWorksheetIsFilledIn) {
   };
   EXPECT_EQ(fill("Identifier,Grade,Maximum Grade,Last\nP 1,,20.00,-\nP 9,,20.00,-\n"),
             "Identifier,Grade,Maximum Grade,Last\r\nP 1,14,20.00,-\r\nP 9,,20.00,-\r\n");
+  EXPECT_THAT(
+      fill("Identifier,Grade,Maximum Grade,Feedback comments\nP 9,15.00,20.00,- on paper\n"),
+      HasSubstr("\nP 9,15.00,20.00,- on paper\r\n"));
   EXPECT_THAT(fill("ID;Bewertung;Bestwertung;Feedback als Kommentar\nP 1;;20,00;\n"),
               HasSubstr("P 1,14,\"20,00\",\"Raft2A.X: pass"));
   EXPECT_THAT(fill("Identifier,Grade,Scale\n"), HasSubstr("has no column \"Maximum grade\""));

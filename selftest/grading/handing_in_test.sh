@@ -84,15 +84,18 @@ Teilnehmer/in2,"大文 陈",chen@example.edu,,"20,00","Donnerstag, 1. Oktober 20
 Teilnehmer/in5,"Eli Orr",eli@example.edu,,"20,00",-
 END
 grade "$work/worksheet.csv"
-says '^Jürgen_Brück_1  1A  80.0  1C 100.0  \(as before\)'
+says '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late$'
+says '^  Jürgen_Brück_1 1A: from 100 to 80 \(2 days late'
+grep -q '>2 days late</small>' "$grades/grades.html" || fail "the class's page does not show the lateness"
 expect 0 export worksheet "$grades" --stage 1A --roster "$work/worksheet.csv" --out "$work/filled.csv"
 is 'the filled grades' "$(tail -n +2 "$work/filled.csv" | cut -d, -f 4 | paste -sd ' ')" '16 20 '
 
+# The same files, saved again, keep their first time.
 sed -i 's/3. Oktober/4. Oktober/' "$work/worksheet.csv"
 grade "$work/worksheet.csv"
-says '^Jürgen_Brück_1  1A  70.0  1C 100.0  \(as before\)'
+says '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  \(as before\)'
 
-# ---- The time of a commit counts only for the stages that need its files, and never against the platform. ----
+# ---- A later commit does not make a stage late, and its time never counts against the platform. ----
 
 commit() {
   git -C "$work/git" add "${@:2}" &&

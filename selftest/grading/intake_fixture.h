@@ -39,13 +39,13 @@ class IntakeFixture : public ::testing::Test {
   }
 
   // Takes the submission at the path. Checks that only editable files were written.
-  Submission Take(const std::string& path) {
+  Submission Take(const std::string& path, const GitChoice& git = {}) {
     const std::filesystem::path out = folder_ / "out";
     std::filesystem::remove_all(out);
     std::filesystem::create_directories(out / "taken");
     const std::string before = Listing();
     const absl::StatusOr<Submission> taken = TakeSubmission(
-        {.name = "alice", .path = folder_ / path}, editable_, sandbox_, out / "taken");
+        {.name = "alice", .path = folder_ / path, .git = git}, editable_, sandbox_, out / "taken");
     EXPECT_TRUE(taken.ok()) << taken.status();
     if (!taken.ok()) return {};
     EXPECT_EQ(Listing(), before);

@@ -135,6 +135,17 @@ class GitIntake : public IntakeFixture {
         "git config user.name a && mkdir raft && echo header > raft/raft.h && "
         "echo source > raft/raft.cc && git add . && git commit -qm one");
   }
+
+  // Commits `text` as raft.cc, on this day of October 2040.
+  void CommitOn(int day, const std::string& text) {
+    Bash(absl::StrCat("cd alice && echo ", text, " > raft/raft.cc && GIT_COMMITTER_DATE=2040-10-",
+                      day, "T12:00:00Z git commit -qam work"));
+  }
+  static std::vector<std::string> Doubts(const Submission& submission) {
+    std::vector<std::string> texts;
+    for (const Finding& doubt : submission.git.doubts) texts.push_back(doubt.text);
+    return texts;
+  }
 };
 
 TEST_F(GitIntake, TakesTheLastCommit) {
@@ -142,9 +153,42 @@ TEST_F(GitIntake, TakesTheLastCommit) {
   EXPECT_THAT(Lines(taken), ElementsAre(HasSubstr("raft/messages.h is missing")));
   EXPECT_THAT(contents_, ElementsAre("source\n", "header\n"));
   Bash("echo edited > alice/raft/raft.cc");
-  EXPECT_THAT(Lines(Take("alice")), Contains("warning uncommitted: raft/raft.cc was changed after "
-                                             "the last commit; the committed one was taken."));
+  EXPECT_THAT(Doubts(Take("alice")), ElementsAre("raft/raft.cc was changed after the last commit; "
+                                                 "the committed one was taken."));
   EXPECT_THAT(contents_, ElementsAre("source\n", "header\n"));
+}
+
+TEST_F(GitIntake, TakesAnEarlierCommitATagOrABranch) {
+  CommitOn(11, "tagged");
+  Bash("cd alice && git tag -a -m x submit/1");
+  CommitOn(12, "last");
+  Bash("cd alice && git switch -qc other");
+  CommitOn(13, "other");
+  Bash(
+      "cd alice && git switch -q main && git bundle create -q ../a.bundle --all && git clone -q . "
+      "../b");
+  for (const char* path : {"alice", "a.bundle", "b"}) {
+    const Submission head = Take(path);
+    ASSERT_EQ(head.git.history.size(), 3U) << path;
+    EXPECT_THAT(Doubts(head), ElementsAre(HasSubstr("other\" has newer work")));
+    Take(path, {.commit = head.git.history[0].id});
+    EXPECT_EQ(contents_[0], "source\n");
+    EXPECT_EQ(Take(path, {.tag = "submit/*"}).git.commit, head.git.history[1].id);
+    EXPECT_EQ(contents_[0], "tagged\n");
+    EXPECT_THAT(Doubts(Take(path, {.branch = "other"})), IsEmpty());
+    EXPECT_EQ(contents_[0], "other\n");
+  }
+  EXPECT_THAT(Doubts(Take("alice", {.tag = "none"})), Contains(HasSubstr("has no tag none")));
+}
+
+TEST_F(GitIntake, DoubtsACutHistoryAndABackdatedCommit) {
+  CommitOn(20, "late");
+  CommitOn(10, "backdated");
+  const Submission taken = Take("alice");
+  EXPECT_EQ(taken.git.time, 2234347200) << "20 October";
+  EXPECT_THAT(Doubts(taken), ElementsAre(HasSubstr("an earlier date than its parent")));
+  Bash("git clone -q --depth 1 file://$PWD/alice cut");
+  EXPECT_THAT(Doubts(Take("cut")), ElementsAre(HasSubstr("is cut")));
 }
 
 TEST_F(GitIntake, ReadsBareRepositoriesAndBundles) {

@@ -129,6 +129,7 @@ TEST_F(SubmissionsTest, DownloadsFromCanvas) {
   EXPECT_EQ((*found)[0].name, "babbagecharles_77");
   EXPECT_EQ((*found)[1].name, "lovelaceada_4321");
   EXPECT_THAT((*found)[1].owners, ElementsAre("name lovelaceada", "id 4321"));
+  EXPECT_EQ((*found)[1].number, 98766);
   EXPECT_TRUE((*found)[0].late);
   EXPECT_FALSE((*found)[1].late);
   ASSERT_EQ((*found)[1].loose.size(), 2u);
@@ -162,6 +163,53 @@ TEST_F(SubmissionsTest, AClassNeverBecomesOneSubmission) {
   EXPECT_THAT(Find({"in"})[0], HasSubstr("it is the download of a class"));
   Touch("plain/raft.cc");
   EXPECT_THAT(Find({"plain"})[0], HasSubstr("but also the work of several students"));
+}
+
+TEST_F(SubmissionsTest, ACommonBeginningOfNamesIsNoStudent) {
+  for (const char* name :
+       {"dirs/lab_1_4001_ada/raft.cc", "dirs/lab_1_4002_bob/raft.cc", "zips/hw_2_71_ada.zip",
+        "zips/hw_2_72_bob.zip", "ilias/list.xlsx", "ilias/all/Quill_Ada_7/handin.zip",
+        "ilias/all/Reed_Bob_8/handin.zip", "board/Lab_1_2026401_attempt_10-00_raft.cc",
+        "board/Lab_1_2026402_attempt_11-30_raft.cc"}) {
+    Touch(name);
+  }
+  EXPECT_EQ(Find({"dirs", "zips"}).size(), 4U);
+  for (const char* name : {"zips", "ilias", "board"}) {
+    EXPECT_THAT(Unpack(name), HasSubstr("seems to have the work of several students"));
+  }
+}
+
+TEST_F(SubmissionsTest, DownloadsFromClassrooms) {
+  for (const char* name : {"cs-lab-1-ada", "cs-lab-1-bo-b", "cs-lab-1-group-1"}) {
+    Touch(absl::StrCat("cs-lab-1_submissions_2026_10_02_T_08_00_00/", name, "/.git/HEAD"));
+    Touch(absl::StrCat("named/", name, "/.git/HEAD"));
+  }
+  const auto bare = In("cs-lab-1_submissions_2026_10_02_T_08_00_00").value();
+  EXPECT_THAT(bare[1].owners, ElementsAre("submission bo-b"));
+  EXPECT_THAT(bare[2].owners, ElementsAre());
+  std::ofstream(folder_ / "named/scores.csv")
+      << "username,first_name,last_name,email,review_url\nAda,Ada,Quill,a@x.edu,\nbo-b,,,,\nb,,,,\n"
+         "cy,,,,https://example.com/org/cs-lab-1-group-1/compare/a...b\n";
+  const auto named = In("named").value();
+  EXPECT_THAT(named[0].owners, ElementsAre("name Quill, Ada", "email a@x.edu", "submission Ada"));
+  EXPECT_THAT(named[1].owners, ElementsAre("submission bo-b"));
+  EXPECT_THAT(named[2].owners, ElementsAre("submission cy"));
+}
+
+TEST_F(SubmissionsTest, MoodlesStatusHasExtensionsAndDrafts) {
+  setenv("TZ", "UTC", 1);
+  for (const char* name : {"G 1.2_7", "G 1 2_8"}) {
+    Touch(absl::StrCat("moodle/", name, "_assignsubmission_file/raft.cc"));
+  }
+  std::ofstream(folder_ / "moodle/worksheet.csv")
+      << "Identifier;Full name;Group;Status;Last modified (submission)\n"
+         "Participant 1;Ada;G 1 2;Entwurf (nicht abgegeben);-\n"
+         "Participant 2;Bob;G 1.2;Submitted for grading - Extension granted until: Thursday, 1 "
+         "October 2026, 11:59 PM - Graded;-\n";
+  const auto found = In("moodle").value();
+  EXPECT_TRUE(found[0].draft && !found[1].draft);
+  EXPECT_EQ(found[0].extension, 0);
+  EXPECT_EQ(found[1].extension, 1790899199);
 }
 
 TEST_F(SubmissionsTest, AClassMayLieDeep) {
@@ -243,6 +291,9 @@ submission_5:
     :email: charles@example.edu
   :created_at: 2026-10-01 21:07:08.123456000 -07:00
   :score: 7.5
+  :history:
+  - :created_at: 2026-10-01 21:08:08.000000000 -07:00
+    :score: 1.0
   :results:
     output: 'two
 
@@ -263,6 +314,7 @@ submission_6:
               ElementsAre("name Ada Lovelace", "sid 0042", "email ada@example.edu", "name Charles",
                           "email charles@example.edu"));
   EXPECT_EQ((*found)[0].handed_in, 1790914028);
+  EXPECT_EQ((*found)[0].chosen, 1790914088) << "the student has preferred it to a newer one";
   write("- {");
   EXPECT_THAT(Find({"export"})[0], HasSubstr("download the submissions from Gradescope again"));
 }

@@ -38,7 +38,7 @@ class TermFixture : public ::testing::Test {
     std::ofstream(folder_ + "/" + name, std::ios::binary) << text;
   }
 
-  // Stores a result. 2A earns 0, 40, 60 or 100 points, and 2B earns 0, 30, 70 or 100.
+  // Stores a result of format 5, which has no arrivals. 2A earns 0, 40, 60 or 100 points, and 2B earns 0, 30, 70 or 100.
   Grade& HandIn(const std::string& name, const std::string& stage, int points,
                 const std::string& time = "") {
     const std::vector<Verdict> pass = {Verdict::kPass}, fail = {Verdict::kCrash};
@@ -55,17 +55,22 @@ class TermFixture : public ::testing::Test {
     return store_.results.emplace_back(result);
   }
 
-  // Counts the class as a command does, and keeps the histories for the next call.
-  ClassGrades Class(const std::string& roster = "") {
+  Term CountOnly(const std::string& roster = "") {
     const auto tables = ReadTables(catalog_.stages, folder_, roster);
     EXPECT_TRUE(tables.ok()) << tables.status();
-    ClassGrades grades = CountTerm(catalog_, tables.value_or(TermTables()), store_).grades;
+    return CountTerm(catalog_, tables.value_or(TermTables()), store_);
+  }
+  // Counts the class as a command does, and keeps the histories and decisions for the next call.
+  Term Count(const std::string& roster = "") {
+    Term term = CountOnly(roster);
+    store_.decisions = term.decisions;
     store_.students.clear();
-    for (const Grade& grade : grades.grades) {
+    for (const Grade& grade : term.grades.grades) {
       if (!grade.sheet.stages.empty()) store_.students[grade.submission] = grade;
     }
-    return grades;
+    return term;
   }
+  ClassGrades Class(const std::string& roster = "") { return Count(roster).grades; }
   std::string WhyNot() {
     return std::string(ReadTables(catalog_.stages, folder_, "").status().message());
   }

@@ -9,7 +9,7 @@ import unittest
 
 from sample_case import ROOT, STAFF_TOOL, SampleCase, files_of
 
-FORMATS = (1, 2, 3, 4)
+FORMATS = (1, 2, 3, 4, 5)
 
 
 def grades_in(folder):
@@ -106,6 +106,18 @@ class GradesTest(SampleCase):
                 self.assertEqual(points_of(grades_in(folder)["ada"])["1C"], 100)
                 self.assert_kept(stored, folder)
                 self.assert_originals(before, folder)
+
+    def test_a_stage_that_has_begun_keeps_its_seeds(self):
+        folder = self.unpack("grades-5")
+        (self.work / "key").write_text("the key of no real course\n")
+        seeds, digest = grades_in(folder)["bob"]["results"]["seeds"], json.loads((folder / "grades.json").read_text())["seed_commitment"]
+        self.expect(0, STAFF_TOOL, "grade", self.hand_in("zoe", "kvserver"), "--stages", "1B,1C", "--seeds", "2", "--key", "key",
+                    "--out", folder)
+        begun, new = grades_in(folder)["zoe"]["origins"]
+        self.assertEqual(begun["seeds"], seeds)
+        self.assertFalse(set(new["seeds"]) & set(seeds))
+        proofs = json.loads((folder / "grades.json").read_text())["seed_proofs"]
+        self.assertEqual([(proof["stage"], proof["digest"] == digest) for proof in proofs], [("1A", True), ("1B", True), ("1C", False)])
 
     def test_deadlines_and_adjustments_apply_to_converted_grades(self):
         for number in (1, 2):

@@ -1,0 +1,50 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/reports/gradebook_cells.h"
+
+#include "absl/strings/str_cat.h"
+#include "grading/reports/grade_view.h"
+#include "grading/tables/numbers.h"
+
+namespace grading {
+
+void AddPoints(const GradebookCell& cell, std::optional<double> points, std::optional<double> most,
+               CsvRow* row, Remarks* remarks) {
+  if (points && KeyOf(cell.old) == "ex") {
+    remarks->push_back(absl::StrCat(cell.place, " is excused, so EX stays in place of ",
+                                    Number(*points), " points."));
+    points.reset();
+  }
+  if (!points) {
+    row->Verbatim(cell.old);
+    return;
+  }
+  if (most && *points > *most + 0.005) {
+    remarks->push_back(
+        absl::StrCat(cell.place, " has ", Number(*points),
+                     " points, and gets the maximum: Moodle takes no higher grade."));
+    points = most;
+  }
+  const std::optional<double> old = ParseNumber(Trimmed(cell.old));
+  // Moodle writes "-" for no grade.
+  if (!KeyOf(cell.old).empty() && !(old && Number(*old) == Number(*points))) {
+    remarks->push_back(absl::StrCat(cell.place, ": ", Number(*points), " replaces the grade ",
+                                    Quoted(cell.old), "."));
+  }
+  row->Points(points);
+}
+
+void AddComment(const GradebookCell& cell, const std::optional<std::string>& comment, CsvRow* row,
+                Remarks* remarks) {
+  if (!comment) {
+    row->Verbatim(cell.old);
+    return;
+  }
+  if (!KeyOf(cell.old).empty() && KeyOf(cell.old) != KeyOf(*comment)) {
+    remarks->push_back(
+        absl::StrCat(cell.place, ": the feedback replaces the comment ", Quoted(cell.old), "."));
+  }
+  row->Text(*comment);
+}
+
+}  // namespace grading

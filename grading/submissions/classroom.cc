@@ -1,0 +1,104 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/submissions/classroom.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <regex>
+#include <set>
+#include <vector>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "grading/students/accounts.h"
+#include "grading/students/owners.h"
+#include "grading/students/roster.h"
+#include "grading/students/titles.h"
+#include "grading/submissions/file_names.h"
+
+namespace grading {
+namespace {
+
+struct Member {
+  Student student;
+  std::string review;  // a link into the repository for which the classroom has given points
+};
+using Members = std::map<std::string, Member>;  // by folded account
+
+Members ReadMembers(const std::string& path, Remarks* remarks) {
+  std::error_code ignored;
+  if (!std::filesystem::exists(path, ignored)) return {};
+  const TableForm form = {.columns = {{"username"}, {"submission_tag"}, KnownTitles().email},
+                          .wanted = "the table of Classroom 50, with the column username"};
+  absl::StatusOr<Table> table = ReadTable(path, form);
+  if (table.ok() && !table->Find(form.columns[0])) table = LacksColumn(*table, "username", form);
+  if (!table.ok()) {
+    remarks->push_back(
+        absl::StrCat(Quoted(kClassroomScores), " is not used: ", table.status().message()));
+    return {};
+  }
+  const StudentColumns columns(*table);
+  const ColumnNumber review = table->Find({"review_url"});
+  Members members;
+  for (const TableRow& row : table->rows) {
+    const Student known = columns.StudentIn(row);
+    // An account at GitHub may differ from the login in the course's roster.
+    members.emplace(
+        Folded(known.sis_login_id),
+        Member{{.submission = known.sis_login_id, .student = known.student, .email = known.email},
+               Folded(row[review])});
+  }
+  members.erase("");
+  return members;
+}
+
+// The account that follows the name of the download's folder. Teams of two assignments may have one
+// name and other members, so a team's name is no account.
+std::string AccountAfterFolder(const std::string& folder, const std::string& name) {
+  static const auto* const download = new std::regex("(.+)[-_]submissions(_[0-9_t]+)?");
+  static const auto* const team = new std::regex("(group|team)([-_0-9].*)?");
+  const std::string around = Folded(LastPart(folder));
+  std::smatch parts;
+  if (!std::regex_match(around, parts, *download) || !name.starts_with(parts[1].str() + "-")) {
+    return "";
+  }
+  const std::string account = name.substr(parts[1].length() + 1);
+  return std::regex_match(account, *team) ? "" : account;
+}
+
+}  // namespace
+
+void ReadClassroom(const std::string& folder, FoundSubmissions* found) {
+  const Members members = ReadMembers(absl::StrCat(folder, "/", kClassroomScores), &found->remarks);
+  std::set<std::string> names, with_repository;
+  for (const SubmissionPath& one : found->submissions) names.insert(Folded(one.name));
+  std::map<std::string, std::string> accounts =
+      AccountsIn(names, [&](const std::string& account) { return members.contains(account); });
+  for (const std::string& name : names) {
+    const std::string account = AccountAfterFolder(folder, name);
+    if (!account.empty()) accounts[name] = account;
+    with_repository.insert(accounts[name]);
+  }
+  for (SubmissionPath& one : found->submissions) {
+    if (!one.owners.empty()) continue;
+    const std::string account = accounts[Folded(one.name)];
+    std::vector<Student> senders;
+    if (members.contains(account)) {
+      senders.push_back(members.at(account).student);
+    } else if (!account.empty()) {
+      senders.push_back({.submission = account});
+    }
+    for (const auto& [other, member] : members) {
+      const bool is_partner = !with_repository.contains(other) &&
+                              absl::StrContains(member.review, "/" + Folded(one.name) + "/");
+      if (!is_partner) continue;
+      senders.push_back(member.student);
+      found->remarks.push_back(absl::StrCat(Quoted(one.name), " counts for ", Quoted(other),
+                                            ", as in ", kClassroomScores, "."));
+    }
+    one.owners = OwnersOf(senders);
+  }
+}
+
+}  // namespace grading

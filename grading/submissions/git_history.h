@@ -1,0 +1,24 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Finds the commits that a student has handed in. The history of a branch follows the first parents,
+// so the commits of a merged branch count from the merge on. The history of a tag has the commits of
+// the tags that fit its pattern.
+
+#ifndef RAFTLAB_GRADING_SUBMISSIONS_GIT_HISTORY_H_
+#define RAFTLAB_GRADING_SUBMISSIONS_GIT_HISTORY_H_
+
+#include "absl/status/statusor.h"
+#include "grading/submissions/git.h"
+#include "grading/submissions/submissions.h"
+#include "runner/results/grade.h"
+
+namespace grading {
+
+// Returns the chosen commit with its time and number. Only the last commit has the history and the
+// doubts. If the branch or tag is missing, HEAD takes its place, with a doubt. The commit is empty if
+// git cannot read any. NotFound if `choice.commit` is not in the history.
+absl::StatusOr<Arrival> FindCommit(const Git& git, const GitChoice& choice);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_SUBMISSIONS_GIT_HISTORY_H_

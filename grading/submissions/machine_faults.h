@@ -1,0 +1,25 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Tells the faults of the grader's machine from those of a submission.
+
+#ifndef RAFTLAB_GRADING_SUBMISSIONS_MACHINE_FAULTS_H_
+#define RAFTLAB_GRADING_SUBMISSIONS_MACHINE_FAULTS_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+
+namespace grading {
+
+// An error, as a sentence, unless a file of this size can be written into the folder.
+absl::Status CheckRoom(const std::string& folder, int64_t bytes = int64_t{4} << 20);
+
+// Does a program's output complain about the machine? A student can forge such words, so they are
+// only a reason to try again.
+bool BlamesTheMachine(std::string_view output);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_SUBMISSIONS_MACHINE_FAULTS_H_

@@ -1,0 +1,31 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Makes the commands on one folder of grades wait for each other.
+
+#ifndef RAFTLAB_GRADING_TERM_FOLDER_LOCK_H_
+#define RAFTLAB_GRADING_TERM_FOLDER_LOCK_H_
+
+#include <string>
+
+namespace grading {
+
+// Holds the lock until it is destroyed, or the process ends. A folder that does not exist, or lies
+// on a disk without locks, is not locked.
+class FolderLock {
+ public:
+  // Commands that only read, and the parts of a plan, can share the folder.
+  enum class Use { kShared, kAlone };
+
+  // Waits, and says so on standard error.
+  FolderLock(const std::string& folder, Use use);
+  FolderLock(const FolderLock&) = delete;
+  FolderLock& operator=(const FolderLock&) = delete;
+  ~FolderLock();
+
+ private:
+  int file_ = -1;
+};
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_FOLDER_LOCK_H_

@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# Part of Raftlab, under the MIT License (see LICENSE).
+#
+#   repositories_test.sh TOOL
+#
+# Grades a download of Classroom 50 with commits on both sides of the deadline. Also checks the seeds of each stage, the
+# lock of the folder, and a build that failed on a full disk.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit 1
+tool=$1
+export TZ=UTC
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+grades=$work/grades class=$work/cs-lab-1_submissions_2026_10_06_T_08_00_00
+failures=0
+
+fail() {
+  echo "FAILED: $1"
+  tail -n 30 "$work/said" | cut -c 1-300 | sed 's/^/    | /'
+  failures=$((failures + 1))
+}
+run() { "$tool" "$@" >"$work/said" 2>&1 || fail "$* ended with $?"; }
+grade() { run grade "$class" --seeds 1 --out "$grades" "$@"; }
+says() { grep -qF -- "$1" "$work/said" || fail "wanted: $1"; }
+is() { [[ $2 == "$3" ]] || fail "$1 is $2, wanted $3"; }
+
+ada=$class/cs-lab-1-ada
+commit() {
+  git -C "$ada" add . && GIT_COMMITTER_DATE=$1 git -C "$ada" -c user.name=a -c user.email=a@example.edu commit --quiet --message=work
+}
+git init --quiet "$ada" && cp -r kvserver "$ada" && commit 2026-09-30T12:00:00Z
+punctual=$(git -C "$ada" rev-parse HEAD)
+rm "$ada/kvserver/server.h" && commit 2026-10-05T12:00:00Z
+echo '{"classroom": "cs", "assignment": "lab-1", "submission": "submit/x", "score": 1}' >"$ada/result.json"
+printf 'username,first_name,last_name,email,section\nada,Ada,Quill,aq@example.edu,\n' >"$class/scores.csv"
+
+# ---- The deadline comes after the first grading. ----
+
+grade --stages 1A,1B
+printf 'what,submission,value\n1A,,2026-10-01 23:59\n1B,,2026-10-01 23:59\npercent a day,,10\n' >"$grades/deadlines.csv"
+run export all "$grades"
+grep -q "The commit ${punctual:0:12} .* is not graded" "$grades/grades.html" || fail "nobody asks for the punctual commit"
+grade --stages 1A,1B
+says 'cs-lab-1-ada 1A: from 0 to 100 (another submission counts)'
+is ada "$(grep '^cs-lab-1-ada,' "$grades/grades.csv" | cut -d, -f 2-4)" graded,100,100
+grep -q "Commit: $punctual" "$grades/submissions/cs-lab-1-ada/report.html" || fail "the report does not name the commit"
+grep -q aq@example.edu "$grades/moodle.csv" || fail "scores.csv was not read"
+run export classroom50 "$grades"
+is result.json "$(jq -c '[.schema, .assignment, .score, ."max-score"]' "$work/said")" '["classroom50/result/v1","lab-1",200,200]'
+
+# ---- Each stage has its own seeds, and the manual's commands give its key and digest. ----
+
+is 'different seeds' "$(jq '[.grades[0].origins[].seeds[0]] | unique | length' "$grades/grades.json")" 2
+key=$(printf 'raftlab stage 1B' | openssl dgst -sha256 -r -hmac "$(cat "$grades/course.key")" | cut -c 1-64)
+grep -q "1B: 1 seed .*$(printf %s "$key" | sha256sum | cut -c 1-64)" "$grades/grades.html" || fail "the digest of 1B is missing"
+
+# ---- A stored build that failed on a full disk is tried again. A second command waits for the first. ----
+
+for result in "$grades"/received/*/1A-*/grade.json; do
+  jq '.build = {ok: false, output: "Fatal error: No space left on device", cpu_seconds: 1}' "$result" >"$work/full"
+  jq -e '.origins[0].arrivals[0].history == []' "$result" >"$work/said" && mv "$work/full" "$result"
+done
+exec {lock}<"$grades" && flock "$lock"
+"$tool" grade "$class" --stages 1A --seeds 1 --out "$grades" >"$work/said" 2>&1 {lock}<&- &
+until grep -q 'waiting for it' "$work/said" || ! kill -0 $!; do sleep 0.1; done
+says 'another command uses'
+exec {lock}<&-
+wait $! || fail "the second command ended with $?"
+! grep -rq 'No space left' "$grades/received" || fail "the failed build stays"
+
+[[ $failures == 0 ]] && echo "all passed"
+exit $((failures > 0))
