@@ -15,6 +15,7 @@
 #include "runner/pool.h"
 #include "runner/results/json_report.h"
 #include "runner/results/junit_report.h"
+#include "runner/results/points.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
@@ -207,7 +208,9 @@ Results RunCampaign(const Campaign& campaign, const Site& site) {
 int ExitCodeOf(const Results& results) {
   if (results.interrupted_by != 0) return kInterrupted + results.interrupted_by;
   if (!results.fault.empty() || results.faulty_tests() > 0) return kFault;
-  return results.failed_tests() > 0 ? kFailed : kPassed;
+  const auto is_open = [](const TestResult& test) { return !HasEnoughRuns(TallyOf(test)); };
+  return results.failed_tests() > 0 || std::ranges::any_of(results.tests, is_open) ? kFailed
+                                                                                   : kPassed;
 }
 
 absl::StatusOr<ReportFiles> ReportFiles::Open(const CampaignOptions& options) {

@@ -160,5 +160,17 @@ TEST(ElectionOracle, AFieldMoreChangesNoRule) {
               StartsWith("remark: Raft.PreVote is none of the paper's RPCs"));
 }
 
+// n2 hears the leader, saves a vote for it, and then gets the leader's late RequestVote.
+TEST(ElectionOracle, AVoteMayBeSavedWithTheFirstHeartbeat) {
+  EXPECT_THAT(Verdict([](OracleScript& run) {
+                run.Elect(0, 1, {1});
+                const auto late = run.AskVote(0, 2, 1);
+                run.Accept(run.Append(0, 2, 1, {}), 1);
+                run.Arrive(late);
+                run.Vote(late, 1);
+              }),
+              IsEmpty());
+}
+
 }  // namespace
 }  // namespace tests

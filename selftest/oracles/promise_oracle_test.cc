@@ -43,6 +43,33 @@ TEST(PromiseOracle, NobodyAcknowledgesWhatNeverCame) {
               IsEmpty());
 }
 
+// n0 creates an entry in term 1, and sends it only as the leader of term 2.
+TEST(PromiseOracle, ASilentLeaderHoldsItsOwnEntries) {
+  const auto acknowledge = [](OracleScript& run, int follower) {
+    run.Elect(0, 1, {1});
+    run.Elect(0, 2, {1}, 1, 1);
+    run.Accept(run.Append(0, 1, 2, {.terms = {1}}), 2);
+    run.Elect(1, 3, {2}, 1, 1);
+    run.Accept(run.Append(1, follower, 3, {.prev_index = 1, .prev_term = 1, .terms = {3}}), 3);
+  };
+  EXPECT_THAT(Verdict([&](OracleScript& run) { acknowledge(run, 0); }), IsEmpty());
+  EXPECT_THAT(Verdict([&](OracleScript& run) { acknowledge(run, 2); }),
+              HasSubstr("cannot hold the entry 1/1"));
+}
+
+TEST(PromiseOracle, AReplyCountsAfterAFloodOfRequests) {
+  EXPECT_THAT(Verdict([](OracleScript& run) {
+                run.Elect(0, 1, {1});
+                const auto first = run.Append(0, 1, 1, {.terms = {1}});
+                run.Arrive(first);
+                for (int i = 0; i < 1100; ++i) run.Arrive(run.Append(0, 1, 1, {}));
+                run.Save(1);
+                run.Reply(first, 1);
+                run.Apply(0, 1);
+              }),
+              IsEmpty());
+}
+
 TEST(PromiseOracle, AHeartbeatThatIsNotLookedAtDoesNotCount) {
   const auto beat = [](OracleScript& run, int64_t commit) {
     run.Elect(0, 1, {1});

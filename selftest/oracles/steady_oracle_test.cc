@@ -66,6 +66,32 @@ TEST(SteadyOracle, ALateYesDoesNotHideANewerOne) {
               IsEmpty());
 }
 
+TEST(SteadyOracle, ARequestMayLeaveAfterTheNextPreVotes) {
+  EXPECT_THAT(SteadyVerdict([](OracleScript& run) {
+                PreVote(run, 0, 1, 1);
+                const auto next = run.AskPreVote(0, 1, 2);
+                run.Arrive(next);
+                run.WouldVote(next, 0);
+                run.Receive(next);
+                run.Elect(0, 1, {1});
+              }),
+              IsEmpty());
+}
+
+TEST(SteadyOracle, AnOwnRpcMayCarryATerm) {
+  const auto answer = [](OracleScript& run, bool is_told) {
+    Elect0(run);
+    if (is_told) run.Arrive(run.Send(1, 2, "Gossip", raft::TimeoutNowReply{.term = 1}));
+    const auto question = run.AskPreVote(1, 2, 2);
+    run.Arrive(question);
+    run.WouldVote(question, 1);
+  };
+  EXPECT_THAT(SteadyVerdict([&](OracleScript& run) { answer(run, true); }),
+              StartsWith("remark: Raft.Gossip"));
+  EXPECT_THAT(SteadyVerdict([&](OracleScript& run) { answer(run, false); }),
+              HasSubstr("No other message has told it of that term"));
+}
+
 TEST(SteadyOracle, AYesEndsWhenALeaderIsHeard) {
   EXPECT_THAT(SteadyVerdict([](OracleScript& run) {
                 Elect0(run);

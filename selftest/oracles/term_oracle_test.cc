@@ -181,5 +181,19 @@ TEST(TermOracle, InstallSnapshotIsAnsweredInItsTerm) {
   EXPECT_THAT(Verdict([&](OracleScript& run) { install(run, 2); }), IsEmpty());
 }
 
+TEST(TermOracle, AReplyWithoutATermAccusesNoSave) {
+  EXPECT_THAT(Verdict([](OracleScript& run) {
+                run.Elect(0, 2, {1});
+                run.Restart(1);
+                const auto first = run.Append(0, 1, 2, {.prev_index = 1, .prev_term = 1});
+                run.Arrive(first);
+                run.Reply(first, 0, /*success=*/false);
+                const auto second = run.Append(0, 1, 2, {});
+                run.Arrive(second);
+                run.Reply(second, 2);
+              }),
+              StartsWith("warning: n1 answered"));
+}
+
 }  // namespace
 }  // namespace tests

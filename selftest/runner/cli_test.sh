@@ -53,6 +53,7 @@ expect 1 'failed so: Raft2B.Backup (1 of 10)' test 2B
 expect 1 'replay it: ./lab replay Raft2B.Backup --seed 4 --strategy fifo' test 2B --strategy fifo
 expect 0 '9/9' test Count
 expect 0 'It counts neither for nor against you' test Count
+expect 1 'open (Raft2B.Count)' test Count --seeds 2..2
 with FAKE_RULES='Raft2B.Backup:1:contract' # with invalid UTF-8 and an escape in its report
 expect 1 'contract' test Backup --junit "$work/junit.xml" --json "$work/results.json"
 grep -q $'\x1b' "$work/output" && fail "an escape reached the terminal"

@@ -46,7 +46,12 @@ class Explainer {
   int Explain(const std::string& page) {
     failed_ = laboratory_.Run(best_);
     const std::string name = absl::StrCat(test_.about.name, ", seed ", best_.seed);
-    if (failed_.verdict == sim::Verdict::kPass || failed_.verdict == sim::Verdict::kSkip) {
+    if (failed_.verdict == sim::Verdict::kSkip) {
+      std::cout << name << " is skipped, so it has neither passed nor failed:\n  "
+                << failed_.message << "\n";
+      return 1;
+    }
+    if (failed_.verdict == sim::Verdict::kPass) {
       std::cout << name << " passes: there is nothing to explain\n"
                 << "If it has failed before, it depends on more than its seed: see\n  "
                 << ReplayCommand(test_, best_) << " --check-determinism\n";

@@ -20,7 +20,7 @@
 
 namespace tests {
 
-// Returns the exit code: 0 if the run passes, so that there is nothing to explain, and otherwise 1.
+// Returns the exit code: 0 if the run passes, and 1 if it fails or is skipped.
 // `page` is a file for the picture, or empty.
 int Explain(const LabTest& test, const sim::RunOptions& options, const std::string& page);
 

@@ -38,6 +38,14 @@ void RenewClerks(KvCluster& cluster) {
   }
 }
 
+// Each schedule below needs a write that returns after a change of the leader.
+void CheckServesWithoutLeader(KvCluster& cluster) {
+  RenewClerks(cluster);
+  cluster.Append(0, "k", cluster.NewText());
+  cluster.servers().Partition({cluster.servers().AwaitOneLeader()});
+  cluster.Append(0, "k", cluster.NewText());
+}
+
 LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
   constexpr int kAppends = 50;
   KvCluster cluster(world, {.servers = 1, .clients = 2});
@@ -147,7 +155,8 @@ LAB_TEST(Kv3A, LastOperationReturns, 3, "An operation ends without a later one")
 LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   Cluster& servers = cluster.servers();
-  Director director(servers);
+  Director director(servers, "a new leader does not know that its last entry is committed");
+  director.SetCheckup([&] { CheckServesWithoutLeader(cluster); });
   director.Retry([&] {
     RenewClerks(cluster);
     cluster.Append(0, "k", cluster.NewText());
@@ -167,7 +176,8 @@ LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
     });
     const std::string last = cluster.NewText();
     const auto append = cluster.Begin(0, OperationKind::kAppend, "k", last);
-    if (!director.TryAwait([&] { return append->done; }, absl::Seconds(3))) return false;
+    if (!director.TryAwait([&] { return append->done; }, absl::Seconds(3)))
+      return director.TryAgain("a write returned while one follower heard the leader");
 
     // Only the keeper can be elected, since the other log is shorter. The old leader is down, so no
     // server can tell the keeper what is committed.
@@ -181,7 +191,7 @@ LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
       cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all servers are up and connected");
     if (get->value.ends_with(last)) return true;
     cluster.CheckHistory();
-    return false;
+    return director.TryAgain("the read showed the last write");
   });
   cluster.RestartAndReadOnSomeSeeds();
 }
@@ -191,7 +201,8 @@ LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
 LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader's read") {
   KvCluster cluster(world, {.servers = 3, .clients = 3});
   Cluster& servers = cluster.servers();
-  Director director(servers);
+  Director director(servers, "a deposed leader gets a read, and then commits an old entry");
+  director.SetCheckup([&] { CheckServesWithoutLeader(cluster); });
   director.Retry([&] {
     RenewClerks(cluster);
     cluster.Put(0, "k", cluster.NewText());
@@ -216,13 +227,14 @@ LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader's read") {
       });
     };
     if (!director.TryAwait([&] { return acknowledged().has_value(); }, absl::Seconds(2))) {
-      return false;
+      return director.TryAgain("a follower acknowledged the entry of a write");
     }
     const Call held = *acknowledged();
     // The others elect a new leader and go on.
     director.Elect(leader, {other}, clerks);
     const auto newer = cluster.Begin(1, OperationKind::kAppend, "k", cluster.NewText());
-    if (!director.TryAwait([&] { return newer->done; }, absl::Seconds(3))) return false;
+    if (!director.TryAwait([&] { return newer->done; }, absl::Seconds(3)))
+      return director.TryAgain("a write returned at the new leader");
     // The old leader gets a read, and then the held reply that commits its old entry.
     const auto get = cluster.Begin(2, OperationKind::kGet, "k");
     SleepMillis(20);
@@ -243,7 +255,8 @@ LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader's read") {
 LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   Cluster& servers = cluster.servers();
-  Director director(servers);
+  Director director(servers, "another leader's entry replaces that of a waiting request");
+  director.SetCheckup([&] { CheckServesWithoutLeader(cluster); });
   director.Retry([&] {
     RenewClerks(cluster);
     const std::string first = cluster.NewText();
@@ -262,7 +275,8 @@ LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only"
     cluster.ConnectClient(1, {leader, other});
     const std::string kept = cluster.NewText();
     const auto other_put = cluster.Begin(1, OperationKind::kPut, "j", kept);
-    if (!director.TryAwait([&] { return other_put->done; }, absl::Seconds(3))) return false;
+    if (!director.TryAwait([&] { return other_put->done; }, absl::Seconds(3)))
+      return director.TryAgain("a write returned at the new leader");
     if (put->done) {
       cluster.FailForReturn(*put,
                             "only one server has its entry. A server replies only after the entry "

@@ -140,6 +140,12 @@ bool ElectionOracle::HasVoted(NodeId voter, int64_t term, NodeId candidate) cons
   return VoteOf(term, voter) == candidate || further_votes_.contains({voter, term, candidate});
 }
 
+bool ElectionOracle::MayHaveLed(int64_t term, NodeId node) const {
+  if (LeaderOf(term) == node) return true;
+  if (HasVoted(node, term, node)) return MayHaveWon(term, node);
+  return members_.MayBeAlone(node) && !LeaderOf(term).has_value();
+}
+
 std::optional<NodeId> ElectionOracle::LeaderOf(int64_t term) const {
   const auto known = leaders_.find(term);
   if (known == leaders_.end()) return std::nullopt;

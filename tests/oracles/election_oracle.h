@@ -28,7 +28,7 @@ class ElectionOracle {
 
   // A RequestVote leaves. The candidate has voted for itself.
   void Campaigned(sim::NodeId candidate, int64_t term, Moment now);
-  // A RequestVote arrives.
+  // A request of the candidate arrives. A server may also vote for a leader when it hears the leader.
   void Asked(sim::NodeId voter, sim::NodeId candidate, int64_t term, Moment now);
   // A vote leaves. Returns the moment when the candidate's first request for it arrived. The voter
   // may have decided since then, and may repeat its vote for every later copy of the request.
@@ -48,6 +48,8 @@ class ElectionOracle {
   std::optional<sim::NodeId> VoteOf(int64_t term, sim::NodeId node) const;
   // True if the server was seen to lead that term, or if a majority has voted for it.
   bool MayHaveWon(int64_t term, sim::NodeId node) const;
+  // The same for a term in which the server has stood. A leader may create entries and send none.
+  bool MayHaveLed(int64_t term, sim::NodeId node) const;
   // True if the server has asked for votes in that term, in its current life.
   bool IsCandidateOf(int64_t term, sim::NodeId node) const;
 

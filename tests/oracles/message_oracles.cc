@@ -23,7 +23,7 @@ constexpr absl::Duration kLongestBelief = raft_rules::kNewestTerm.time(1);
 // At most this many AppendEntries and reply terms are kept while their messages travel.
 constexpr size_t kMostSent = 256;
 
-// At most this many unanswered requests are kept for each server. Older ones were cut off.
+// At most this many unanswered requests are kept for each server.
 constexpr size_t kMostRequests = 1000;
 
 }  // namespace
@@ -103,44 +103,65 @@ void MessageOracles::OwnRequestMoved(const Call& call) {
   own_calls_.Arrived(call, term);
 }
 
-void MessageOracles::RequestArrived(const Call& call, Moment now) {
-  Server& server = Of(call.to);
-  Request request{
-      .vote = {}, .append = {}, .snapshot = {}, .arrived = now, .term = terms_.Least(call.to)};
+std::optional<MessageOracles::Request> MessageOracles::Read(const Call& call) {
+  Request request;
   if (call.method == "Raft.AppendEntries") {
     request.append = AppendOf(call);
+  } else if (AsksForVote(call.method)) {
+    request.vote = reader_.Vote(call.args);
+  } else if (call.method == "Raft.InstallSnapshot") {
+    request.snapshot = reader_.Snapshot(call.args);
+  } else {
+    return std::nullopt;
+  }
+  return request;
+}
+
+void MessageOracles::RequestArrived(const Call& call, Moment now) {
+  Server& server = Of(call.to);
+  std::optional<Request> read = Read(call);
+  if (!read.has_value()) {
+    if (!steady_.has_value() || !steady_->Moved(call, now)) OwnRequestMoved(call);
+    return;
+  }
+  Request& request = *read;
+  request.arrived = now;
+  request.term = terms_.Least(call.to);
+  elections_.Asked(call.to, call.from, request.asked(), now);
+  if (request.append != nullptr) {
     server.leader_at = now.at;
     elections_.Heard(call, request.append->term, "AppendEntries", now);
     promises_.Arrived(call.to, *request.append, now);
     commits_.Arrived(call.to, call.from, *request.append, now);
-  } else if (AsksForVote(call.method)) {
-    request.vote = reader_.Vote(call.args);
+  } else if (request.vote.has_value()) {
     elections_.Heard(call, request.vote->term, "RequestVote", now);
-    elections_.Asked(call.to, call.from, request.vote->term, now);
-  } else if (call.method == "Raft.InstallSnapshot") {
-    request.snapshot = reader_.Snapshot(call.args);
+  } else {
     server.leader_at = now.at;
     promises_.Arrived(call.to, *request.snapshot, now);
     commits_.Arrived(call.to, *request.snapshot, now);
-  } else {
-    if (!steady_.has_value() || !steady_->Moved(call, now)) OwnRequestMoved(call);
-    return;
   }
   if (steady_.has_value()) {
     steady_->Learned(call.to, request.asked(), /*may_ignore=*/call.method == "Raft.RequestVote");
     if (!request.vote.has_value()) steady_->Received(call.to, request.asked(), request.through());
   }
-  if (server.requests.size() >= kMostRequests) server.requests.erase(server.requests.begin());
+  if (server.requests.size() >= kMostRequests) {
+    server.requests.erase(server.requests.begin());
+    server.has_dropped = true;
+  }
   server.requests.emplace(call.id, std::move(request));
 }
 
 void MessageOracles::ReplyLeft(const Call& call, Moment now) {
   if (steady_.has_value() && steady_->Moved(call, now)) return;
-  const auto request = Of(call.to).requests.extract(call.id);
-  if (request.empty()) return;
-  if (request.mapped().vote.has_value()) return VoteReplyLeft(call, request.mapped(), now);
-  if (request.mapped().append != nullptr) return AppendReplyLeft(call, request.mapped(), now);
-  SnapshotReplyLeft(call, request.mapped(), now);
+  Server& server = Of(call.to);
+  auto kept = server.requests.extract(call.id);
+  if (kept.empty() && !server.has_dropped) return;
+  // The reply to a request that is no longer kept counts, too. It may have arrived at any time.
+  const std::optional<Request> request = kept.empty() ? Read(call) : std::move(kept.mapped());
+  if (!request.has_value()) return;
+  if (request->vote.has_value()) return VoteReplyLeft(call, *request, now);
+  if (request->append != nullptr) return AppendReplyLeft(call, *request, now);
+  SnapshotReplyLeft(call, *request, now);
 }
 
 void MessageOracles::ReplyArrived(const Call& call, Moment now) {

@@ -21,6 +21,8 @@
 // - An InstallSnapshot is saved before its reply. (The entries are committed without this server.)
 // - A RequestVote is answered in its own term. (A server that believes in a current leader may
 //   disregard it, section 6.)
+// - Every leader shows itself. (It may create entries, and lose its term before it sends anything.)
+// - A vote is saved after its RequestVote arrives. (A server may vote for a leader that it hears.)
 //
 // Every message needs all fields of Figure 2 and Figure 13. A student's own fields and RPCs change
 // no rule, because otherwise they could switch it off. The grade mentions them (World::Remark).
@@ -179,6 +181,7 @@ class MessageOracles {
   struct Server {
     int life = 0;
     std::map<uint64_t, Request> requests;  // by call id
+    bool has_dropped = false;              // some of them, because they were too many
     // When the server last heard from a leader, led itself, or booted.
     sim::Nanos leader_at = 0;
     std::optional<sim::Nanos> led_at =
@@ -192,6 +195,8 @@ class MessageOracles {
   void Check(const labrpc::Call& call);
   void Check(sim::NodeId node, const raft::ApplyMsg& msg);
   Server& Of(sim::NodeId node);
+  // The arguments of the call, or nothing if it is no RPC of the paper.
+  std::optional<Request> Read(const labrpc::Call& call);
   void RequestLeft(const labrpc::Call& call, Moment now);
   void RequestArrived(const labrpc::Call& call, Moment now);
   // The request of an RPC that no oracle reads leaves or arrives.

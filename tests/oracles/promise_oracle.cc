@@ -183,7 +183,7 @@ void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& qu
 // An entry can come into a log in three ways. A leader sent it, a snapshot covers it, or the server
 // itself created it as leader of its term. In the last case no message shows the time.
 std::optional<Moment> PromiseOracle::CanHoldSince(NodeId node, Position position) const {
-  if (elections_.LeaderOf(position.term) == node) return Moment{};
+  if (elections_.MayHaveLed(position.term, node)) return Moment{};
   const Server& server = servers_[node];
   std::optional<Moment> since;
   if (const auto entry = server.entries.find(position); entry != server.entries.end()) {

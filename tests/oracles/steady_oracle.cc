@@ -45,7 +45,10 @@ bool SteadyOracle::Moved(const Call& call, Moment now) {
     }
     return true;
   }
-  if (call.method != "Raft.TimeoutNow") return false;
+  if (call.method != "Raft.TimeoutNow") {
+    OwnCallMoved(call);
+    return false;
+  }
   if (call.state == Call::State::kRequestSent) TimeoutNowLeft(call, now);
   if (call.state == Call::State::kHandling) {
     const int64_t next = reader_.TimeoutNow(call.args) + 1;
@@ -56,6 +59,17 @@ bool SteadyOracle::Moved(const Call& call, Moment now) {
     Learned(call.from, reader_.TimeoutNowReply(call.reply));
   }
   return true;
+}
+
+// No oracle can read an RPC of the Raft's own. It may carry its sender's term, in both directions.
+void SteadyOracle::OwnCallMoved(const Call& call) {
+  const bool is_request = call.state == Call::State::kHandling;
+  if (!is_request && call.state != Call::State::kReplied) return;
+  if (!call.method.starts_with("Raft.") || AsksForVote(call.method) ||
+      call.method == "Raft.AppendEntries" || call.method == "Raft.InstallSnapshot") {
+    return;
+  }
+  Learned(is_request ? call.to : call.from, heard_of_[is_request ? call.from : call.to]);
 }
 
 void SteadyOracle::HeardLeader(NodeId node, NodeId leader, int64_t term, Moment arrived,
@@ -111,18 +125,18 @@ void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
 
 void SteadyOracle::PreVoted(const Call& call, int64_t term) {
   Server& server = Of(call.from);
-  PreVote& newest = server.pre_votes[call.to];
-  newest = std::max(newest, {.term = term, .asked = call.sent_at});
+  sim::Nanos& asked = server.pre_votes[term][call.to];
+  asked = std::max(asked, call.sent_at);
   if (!PreVotesOf(call.from, term).is_majority()) return;
   heard_of_[call.from] = std::max(heard_of_[call.from], term);  // it may begin the term
 }
 
 MembersOracle::Share SteadyOracle::PreVotesOf(NodeId node, int64_t term) {
-  const Server& server = Of(node);
+  Server& server = Of(node);
   std::vector<NodeId> yes = {node};
-  for (const auto& [voter, pre_vote] : server.pre_votes) {
-    const bool outdated = server.leader_term < term && pre_vote.asked < server.leader_arrived.at;
-    if (pre_vote.term == term && !outdated) yes.push_back(voter);
+  for (const auto& [voter, asked] : server.pre_votes[term]) {
+    const bool outdated = server.leader_term < term && asked < server.leader_arrived.at;
+    if (!outdated) yes.push_back(voter);
   }
   return members_.ShareOf(yes, term, node);
 }

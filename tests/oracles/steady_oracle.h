@@ -64,18 +64,15 @@ class SteadyOracle {
     int64_t term = 0;
     int64_t index = 0;
   };
-  struct PreVote {
-    int64_t term = 0;  // that would begin
-    sim::Nanos asked = 0;
-    auto operator<=>(const PreVote&) const = default;
-  };
   // Reset at each boot.
   struct Server {
     int life = 0;
-    std::map<sim::NodeId, PreVote> pre_votes;  // the newest one of each server
-    int64_t campaign = 0;                      // the newest term in which it asked for votes
-    std::set<int64_t> told;                    // terms that a TimeoutNow has asked it to begin
-    int64_t newest = 0;                        // of all terms that it must have adopted
+    // When it last asked each server that said yes, by the term that would begin. A RequestVote may
+    // leave after the pre-votes for the next term.
+    std::map<int64_t, std::map<sim::NodeId, sim::Nanos>> pre_votes;
+    int64_t campaign = 0;    // the newest term in which it asked for votes
+    std::set<int64_t> told;  // terms that a TimeoutNow has asked it to begin
+    int64_t newest = 0;      // of all terms that it must have adopted
     // The last accepted message of a leader.
     sim::NodeId leader = 0;
     int64_t leader_term = 0;
@@ -95,6 +92,7 @@ class SteadyOracle {
   // A server has got a yes for this term.
   void PreVoted(const labrpc::Call& call, int64_t term);
   void PreVoteAnswered(const labrpc::Call& call, Moment now);
+  void OwnCallMoved(const labrpc::Call& call);
   void TimeoutNowLeft(const labrpc::Call& call, Moment now);
 
   sim::World& world_;

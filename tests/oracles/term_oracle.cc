@@ -73,6 +73,7 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
       server.told = answer.asked;
       server.told_at = now;
     }
+    return;  // the term in this reply is wrong, so it proves nothing about saves
   }
   CheckSurvives(answer.node, answer.answered, "answered", now);
   Note(server, answer.answered, now);

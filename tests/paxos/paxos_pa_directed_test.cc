@@ -18,7 +18,8 @@ LAB_TEST(PaxosPA, HighestBallotWins, 6, "The highest ballot counts, not the most
   sim::Enforce(paxos_rules::kHighestBallot);
   PaxosCluster cluster(world, {.servers = 7});
   cluster.AwaitFirstDecision(kSlot + 1);
-  Director director(cluster.servers());
+  Director director(cluster.servers(), "promises name different proposals");
+  director.SetCheckup([&] { Finish(cluster, director); });
   Drive(cluster, director, {.proposer = 0, .voters = {1, 2, 3}, .acceptors = {1}});
   Drive(cluster, director, {.proposer = 6, .voters = {2, 3, 4}, .acceptors = {2}});
   // Two of these promises name the first value, and one names the second value.
@@ -30,7 +31,8 @@ LAB_TEST(PaxosPA, LatePromise, 5, "A promise counts for its own ballot only") {
   sim::Enforce(paxos_rules::kPromisesFirst);
   PaxosCluster cluster(world, {});
   cluster.AwaitFirstDecision(kSlot + 1);
-  Director director(cluster.servers());
+  Director director(cluster.servers(), "a promise arrives during a later ballot");
+  director.SetCheckup([&] { Finish(cluster, director); });
   const auto is_promise = [](const Call& call) {
     return call.from == 0 && call.to == 1 && IsReply(call, kPrepare);
   };
@@ -57,7 +59,8 @@ LAB_TEST(PaxosPA, AcceptIsAPromise, 5, "An acceptor refuses ballots below an acc
   sim::Enforce(paxos_rules::kKeepPromise);
   PaxosCluster cluster(world, {.servers = 5});
   cluster.AwaitFirstDecision(kSlot + 1);
-  Director director(cluster.servers());
+  Director director(cluster.servers(), "an Accept arrives after one with a higher ballot");
+  director.SetCheckup([&] { Finish(cluster, director); });
   const auto is_late = [](const Call& call) {
     return call.from == 0 && call.to == 2 && IsRequest(call, kAccept);
   };
@@ -79,7 +82,8 @@ LAB_TEST(PaxosPA, AcceptIsAPromise, 5, "An acceptor refuses ballots below an acc
 LAB_TEST(PaxosPA, AcksOfOneBallot, 5, "Acceptances of different ballots do not add up") {
   PaxosCluster cluster(world, {.servers = 5});
   cluster.AwaitFirstDecision(kSlot + 1);
-  Director director(cluster.servers());
+  Director director(cluster.servers(), "a majority has accepted one value with different ballots");
+  director.SetCheckup([&] { Finish(cluster, director); });
   Drive(cluster, director, {.proposer = 0, .voters = {1, 2}, .acceptors = {1}});
   Drive(cluster, director, {.proposer = 4, .voters = {2, 3}, .acceptors = {3}});
   // n0, n1 and n2 have now accepted the same value, but n1 with another ballot.
@@ -92,7 +96,8 @@ LAB_TEST(PaxosPA, OwnPromise, 5, "A proposer's own acceptor keeps its promises, 
   sim::Enforce(paxos_rules::kKeepPromise);
   PaxosCluster cluster(world, {});
   cluster.AwaitFirstDecision(kSlot + 1);
-  Director director(cluster.servers());
+  Director director(cluster.servers(), "a proposer's own acceptor has promised a higher ballot");
+  director.SetCheckup([&] { Finish(cluster, director); });
   const auto is_promise = [](const Call& call) {
     return call.from == 0 && call.to == 1 && IsReply(call, kPrepare);
   };

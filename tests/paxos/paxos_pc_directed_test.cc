@@ -21,7 +21,7 @@ using labrpc::Call;
 LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-  Director director(cluster);
+  Director director(cluster, "a leader leaves a hole in the log");
   std::optional<Director::Taken> lost;
   director.Retry([&] {
     const int leader = cluster.AwaitOneLeader();
@@ -82,7 +82,7 @@ LAB_TEST(PaxosPC, LostProposer, 4, "A promise does not stop the timer") {
 LAB_TEST(PaxosPC, OldProposal, 8, "A follower does not apply the proposal of an old leader") {
   Cluster cluster(world, {.servers = 5});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
-  Director director(cluster);
+  Director director(cluster, "only one follower has a proposal of the old leader");
   int follower = -1;
   director.Retry([&] {
     const int leader = cluster.AwaitOneLeader();
@@ -121,7 +121,7 @@ LAB_TEST(PaxosPC, ForgottenIsNoHole, 8, "A new leader puts no no-op into a forgo
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
   }
   // The others have snapshots. The server that was away must learn everything in phase 1.
-  Director director(cluster);
+  Director director(cluster, "a new leader lacks slots that the others have forgotten");
   LetOnlyCall(director, away);
   cluster.Connect(away);
   director.Await([&] { return Leads(cluster, away); },

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "tests/cluster/calls.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -66,7 +67,29 @@ void Administrator::Insist(const std::function<bool()>& ask, const std::function
   }
 }
 
+raft::StartReply Administrator::Begin(int leader, const Question& question,
+                                      const std::function<void()>& insist) {
+  for (int tries = 0; tries < 10; ++tries) {
+    const auto reply = question(leader);
+    if (reply.has_value() && reply->is_leader && reply->index > 0) return *reply;
+    SleepMillis(10);
+  }
+  cluster_.network().Hold({});
+  cluster_.HealAll();
+  insist();
+  Skip(
+      absl::StrFormat("the test needs a situation in which a change of the members has begun and "
+                      "is not committed. It did not happen that n%d began the change when asked",
+                      leader));
+}
+
 // ---- One server. ----
+
+raft::StartReply Administrator::BeginAt(int leader, Change change, int server) {
+  return Begin(
+      leader, [&](int asked) { return cluster_.ChangeMembers(asked, change, server); },
+      [&] { Await(change, server); });
+}
 
 bool Administrator::Ask(Change change, int server) {
   return AskAnyone([&](int asked) { return cluster_.ChangeMembers(asked, change, server); });
@@ -120,6 +143,12 @@ bool Administrator::AskToReplace(const std::set<int>& voters) {
 bool Administrator::AreAlone(const std::set<int>& voters) const {
   const raft::Members members = cluster_.CommittedMembers();
   return members.voters == voters && members.old_voters.empty();
+}
+
+raft::StartReply Administrator::BeginReplacingAt(int leader, const std::set<int>& voters) {
+  return Begin(
+      leader, [&](int asked) { return cluster_.ReplaceVoters(asked, voters); },
+      [&] { Replace(voters); });
 }
 
 void Administrator::Replace(const std::set<int>& voters) {

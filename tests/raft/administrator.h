@@ -38,6 +38,9 @@ class Administrator {
   bool Ask(raft::Change change, int server);
   // Asks again until the change is committed. Fails after 20 s.
   void Await(raft::Change change, int server);
+  // Asks this leader for an allowed change, and returns its entry. If the leader refuses, the run
+  // ends: it fails if no leader makes the change on a healed network, and is skipped otherwise.
+  raft::StartReply BeginAt(int leader, raft::Change change, int server);
   // Makes a new server a learner, and then a voter.
   void Add(int server);
   void Remove(int server) { Await(raft::Change::kRemove, server); }
@@ -48,6 +51,8 @@ class Administrator {
 
   // 2G: asks the connected servers once to replace all voters by these. True if a leader has begun.
   bool AskToReplace(const std::set<int>& voters);
+  // Like BeginAt(), for a joint phase.
+  raft::StartReply BeginReplacingAt(int leader, const std::set<int>& voters);
   // Asks again until the new voters are committed. Fails after 20 s.
   void Replace(const std::set<int>& voters);
   // Waits until the new voters are alone, without asking. Fails after 10 s.
@@ -70,6 +75,8 @@ class Administrator {
   // Asks again until `is_done`. Fails after 20 s; `what` completes "the test has tried for 20 s to".
   void Insist(const std::function<bool()>& ask, const std::function<bool()>& is_done,
               const std::string& what);
+  // `insist` asks until the change is committed.
+  raft::StartReply Begin(int leader, const Question& question, const std::function<void()>& insist);
   bool IsDone(raft::Change change, int server) const;
   // True if these are the only voters that count.
   bool AreAlone(const std::set<int>& voters) const;

@@ -87,6 +87,11 @@ class Cluster : public BasicCluster {
   ~Cluster() override;
 
   bool is_steady() const { return options_.steady; }
+  bool has_service() const { return options_.service_config.has_value(); }
+  bool has_founders() const { return options_.founders.has_value(); }
+  bool runs_raft() const { return messages_.other_rules() == nullptr; }
+  // True if the test has made a command. The tests of 2A make none.
+  bool has_commands() const { return commands_made_ > 0; }
   // Returns a new command at each call.
   std::string NewCommand();
   // The number of InstallSnapshot requests so far.
@@ -94,7 +99,7 @@ class Cluster : public BasicCluster {
 
   // --- Faults, besides those of BasicCluster. ---
 
-  // Pauses the server, until Resume, when its service is about to make the next snapshot.
+  // Pauses the server, until Resume, when its service is about to make the next snapshot. -1: none.
   void PauseAtSnapshot(int server) { pauses_at_snapshot_ = server; }
   // Stops only the service there, until EndStall(). Its Raft goes on, but can deliver nothing.
   // REQUIRES: the server does not restart before EndStall().

@@ -38,7 +38,8 @@ bool IsOwnRpcOfRaft(std::string_view method, bool is_steady) {
 
 // ---- Rules. ----
 
-Director::Director(Cluster& cluster) : cluster_(cluster) {
+Director::Director(Cluster& cluster, std::string situation)
+    : cluster_(cluster), situation_(std::move(situation)) {
   cluster_.network().SetLongDelays(false);
   cluster_.network().Hold([this](const Call& call) {
     // Replies to calls of an earlier schedule do not count in this one.
@@ -65,8 +66,10 @@ Fate Director::Decide(const Call& call) {
   if (!has_pre_votes_.has_value() && IsRequest(call, kRequestVote)) {
     has_pre_votes_ = own_reply_at_.has_value() && now - *own_reply_at_ < kPreVoteToVoteNanos;
   }
+  if (is_own && own_heartbeats_.Stops(call) && rule_) return Fate::kLose;
   const Rule& rule = is_own ? pre_vote_rule_ : rule_;
   const Fate fate = rule ? rule(call) : Fate::kDeliver;
+  if (!is_own) own_heartbeats_.Decided(call, fate == Fate::kDeliver);
   return IsVainRetry(call, fate) ? Fate::kLose : fate;
 }
 
@@ -80,6 +83,7 @@ bool Director::IsVainRetry(const Call& call, Fate fate) {
 void Director::SetRule(Rule rule) {
   rule_ = std::move(rule);
   lost_ballots_.clear();
+  own_heartbeats_.ForgetFates();
   sim::SleepFor(kArrival);
 }
 
@@ -132,11 +136,12 @@ std::optional<Call> Director::FindHeld(const Filter& filter) const {
 
 // ---- Waits. ----
 
-bool Director::TryAwait(const std::function<bool()>& happened, absl::Duration limit) {
+bool Director::TryAwait(const std::function<bool()>& happened, absl::Duration limit,
+                        std::string_view what) {
   const sim::World& world = cluster_.world();
   const sim::Nanos deadline = std::min(kLatest, world.now() + absl::ToInt64Nanoseconds(limit));
   for (int looks = 1; !happened(); ++looks) {
-    if (world.now() >= deadline) return false;
+    if (world.now() >= deadline) return TryAgain(what);
     if (looks % kLooksToSignOfLife == 0 && !signs_of_life_.empty()) {
       cluster_.network().Release(signs_of_life_.back());
       signs_of_life_.pop_back();
@@ -157,8 +162,7 @@ void Director::AwaitNews() {
 bool Director::HasTimeForRound() const { return cluster_.world().now() < kLatest / 2; }
 
 void Director::Await(const std::function<bool()>& happened, std::string_view what) {
-  if (TryAwait(happened)) return;
-  Skip(absl::StrFormat("in 30 s of virtual time it never happened that %s", what));
+  if (!TryAwait(happened)) GiveUp(what);
 }
 
 void Director::AwaitVotes(int candidate, const std::vector<int>& voters,
@@ -251,15 +255,25 @@ void Director::Forget() {
 
 void Director::Retry(const std::function<bool()>& schedule) {
   constexpr int kTries = 12;
+  std::map<std::string, int> misses;  // the number of tries, by their missing step
   int tries = 0;
   for (; tries < kTries && cluster_.world().now() < kLatest; ++tries) {
     most_tries_ = std::max(most_tries_, tries + 1);
+    missed_ = "the schedule came to its end";
     if (schedule()) return;
+    ++misses[missed_];
     Heal();
     Forget();
   }
-  Skip(absl::StrFormat("in %d tries the servers never reached the situation that the test needs",
-                       tries));
+  if (tries == 0) GiveUp("the earlier steps left time for a try");
+  const auto& [step, times] =
+      *std::ranges::max_element(misses, {}, [](const auto& miss) { return miss.second; });
+  GiveUp(absl::StrFormat("%s (in %d of %d tries)", step, times, tries));
+}
+
+bool Director::TryAgain(std::string_view what) {
+  if (!what.empty()) missed_ = what;
+  return false;
 }
 
 void Director::MaybeRestartAll() {
@@ -286,7 +300,10 @@ void Director::KeepSignsOfLife(int leader, int follower) {
 std::optional<Director::Taken> Director::Give(int leader) {
   const std::string command = cluster_.NewCommand();
   const auto started = cluster_.Start(leader, command);
-  if (!started.has_value() || !started->is_leader) return std::nullopt;
+  if (!started.has_value() || !started->is_leader) {
+    TryAgain("the leader took each command");
+    return std::nullopt;
+  }
   return Taken{.command = command, .index = started->index, .term = started->term};
 }
 

@@ -5,7 +5,7 @@
 // makes up a message. The rule does not see RPCs that a Raft defines itself, nor the RPCs of stage
 // 2E unless the cluster is steady. Those travel freely, except under "Rafts with pre-votes" below.
 //
-//   Director director(cluster);
+//   Director director(cluster, "a request for a vote arrives late");
 //   director.SetRule([](const labrpc::Call& call) {
 //     return IsRequest(call, kRequestVote) ? Fate::kHold : Fate::kDeliver;
 //   });
@@ -13,8 +13,8 @@
 //     return call.from == 2; }, "n2 asks for votes");
 //   director.Deliver(request);
 //
-// A correct Raft may never reach the situation that a test wants, because of its own timeouts,
-// batches or rules. Then the wait for it skips the run and gives the reason.
+// The servers may never reach the situation that a test needs. Then the director gives up, and looks
+// for the cause. If the servers break a rule, the run fails by that rule. Otherwise it is skipped.
 
 #ifndef RAFTLAB_TESTS_RAFT_DIRECTED_H_
 #define RAFTLAB_TESTS_RAFT_DIRECTED_H_
@@ -27,11 +27,13 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "absl/time/time.h"
 #include "labrpc/network.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/own_heartbeats.h"
 #include "tests/raft/wire.h"
 
 namespace tests {
@@ -51,8 +53,8 @@ class Director {
   using Filter = std::function<bool(const labrpc::Call&)>;
 
   // Create one for each cluster, right after the cluster. From then on, calls to unreachable
-  // servers take up to 0.1 s to fail.
-  explicit Director(Cluster& cluster);
+  // servers take up to 0.1 s to fail. `situation` completes "the test needs a situation in which".
+  explicit Director(Cluster& cluster, std::string situation = "");
   Director(const Director&) = delete;
   Director& operator=(const Director&) = delete;
 
@@ -83,15 +85,17 @@ class Director {
   // The first held message that matches.
   std::optional<labrpc::Call> FindHeld(const Filter& filter) const;
 
-  // --- Waits. `what` completes "skipped: in 30 s of virtual time it never happened that ...". ---
+  // --- Waits. `what` is a step, and completes "it did not happen that". ---
 
-  // Returns false after `limit`, or when the run gets too long.
-  bool TryAwait(const std::function<bool()>& happened, absl::Duration limit = absl::Seconds(30));
+  // Returns false after `limit`, or when the run gets too long. Then it notes `what` for Retry().
+  bool TryAwait(const std::function<bool()>& happened, absl::Duration limit = absl::Seconds(30),
+                std::string_view what = "");
   // The pause between two questions about a server's role or term. These change together with
   // messages, so the pause is longer while no message is sent.
   void AwaitNews();
   // Servers with slow timers need long for each round of a test, and so they play fewer rounds.
   bool HasTimeForRound() const;
+  // Gives up after 30 s.
   void Await(const std::function<bool()>& happened, std::string_view what);
   // The same for an event that needs a vote of `voters` for `candidate`. Voters with shorter timeouts
   // may always stand first. If the wait takes long, they are paused until the candidate is ahead.
@@ -105,8 +109,15 @@ class Director {
   labrpc::Call DeliverAndAwaitReply(const labrpc::Call& held);
 
   // Runs a schedule until it returns true, twelve times at most or until the run gets too long, and
-  // then skips the run. A retry begins without a rule, without held messages, and with an empty sent().
+  // then gives up. A retry begins without a rule, without held messages, and with an empty sent().
   void Retry(const std::function<bool()>& schedule);
+  // Notes the missing step of this try. Returns false, for the schedule to return.
+  bool TryAgain(std::string_view what);
+  // Ends the run, because this step did not happen. The run fails if the servers now break a rule
+  // that can prevent a situation, and is skipped otherwise (directed_checkup.cc).
+  [[noreturn]] void GiveUp(std::string_view what);
+  // A check of a service's progress for GiveUp(). It runs with all servers up and connected.
+  void SetCheckup(std::function<void()> checkup) { checkup_ = std::move(checkup); }
   // Ends a test of a stage with persistence. On every other seed, all servers lose power at once.
   // They must agree again, and the oracles compare their disks with their earlier promises.
   void MaybeRestartAll();
@@ -219,8 +230,16 @@ class Director {
   // A condition that stores the first matching held message in `held`.
   std::function<bool()> IsHeld(const Filter& filter, std::optional<labrpc::Call>& held) const;
   bool Leads(int server);
+  // True if `server` has sent a request from sent()[from] on, other than a RequestVote up to `term`.
+  bool HasNewRequest(size_t from, int server, int64_t term) const;
+  // Checks that each follower and candidate stands for election while it gets no message.
+  void CheckTimers();
 
   Cluster& cluster_;
+  const std::string situation_;
+  std::string missed_;  // the missing step of this try
+  std::function<void()> checkup_;
+  OwnHeartbeats own_heartbeats_{cluster_};
   Rule rule_;
   Rule pre_vote_rule_;
   std::optional<bool> has_pre_votes_;          // unknown before the first election

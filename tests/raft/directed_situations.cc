@@ -34,16 +34,19 @@ void Director::LoseAll() {
   SetRule([](const Call&) { return Fate::kLose; });
 }
 
+bool Director::HasNewRequest(size_t from, int server, int64_t term) const {
+  return std::ranges::any_of(std::span(sent_).subspan(from), [=](const Call& call) {
+    return call.from == server && IsRequest(call) &&
+           (call.method != kRequestVote || ReadVoteRequest(call).term > term);
+  });
+}
+
 bool Director::StandsDespite(const Call& request) {
   LoseAll();
   const int64_t term = cluster_.GetState(request.to)->term;
   const size_t from = sent_.size();
-  const auto is_new = [&](const Call& call) {  // a candidate may retry the requests of its term
-    return call.from == request.to && IsRequest(call) &&
-           (call.method != kRequestVote || ReadVoteRequest(call).term > term);
-  };
   const auto stands = [&] {
-    if (std::ranges::any_of(std::span(sent_).subspan(from), is_new)) return true;
+    if (HasNewRequest(from, request.to, term)) return true;
     cluster_.network().Repeat(request);
     SleepMillis(30);
     return false;
@@ -158,12 +161,12 @@ bool Director::LetOvertake(int follower, int leader) {
     SleepMillis(9);
     return cluster_.GetState(follower)->term > cluster_.GetState(leader)->term;
   };
-  return TryAwait(is_ahead, absl::Seconds(5));
+  return TryAwait(is_ahead, absl::Seconds(5), "a follower that heard nothing began a newer term");
 }
 
 bool Director::CheckRefusalDeposes(int leader, int follower, const char* method) {
   const auto state = cluster_.GetState(leader);
-  if (!state.has_value() || !state->is_leader) return false;
+  if (!state.has_value() || !state->is_leader) return TryAgain("the leader kept its term");
   const size_t from = sent_.size();
   Follow(leader, {3 - leader - follower}, [=](const Call& call) -> std::optional<Fate> {
     if (IsBetween(call, leader, follower) && call.method == method) return Fate::kDeliver;
@@ -178,7 +181,8 @@ bool Director::CheckRefusalDeposes(int leader, int follower, const char* method)
     }
     return refusal.has_value();
   };
-  if (!TryAwait(is_refused, absl::Seconds(3))) return false;
+  if (!TryAwait(is_refused, absl::Seconds(3)))
+    return TryAgain("a follower in a newer term refused a request of the old leader");
   CheckAdopts(*refusal);
   return true;
 }
@@ -242,7 +246,8 @@ Call Director::SplitVote() {
       return request != nullptr && rival != nullptr &&
              ReadVoteRequest(*request).term == ReadVoteRequest(*rival).term;
     };
-    return TryAwait(is_split, absl::Seconds(5));
+    return TryAwait(is_split, absl::Seconds(5),
+                    "two servers that heard nothing stood in the same term");
   });
   return *request;
 }
@@ -295,10 +300,17 @@ Director::Ballot Director::AwaitBallot(int candidate, int voter) {
       const Call& call = sent_[next];
       if (call.from != candidate || call.to != voter || !IsReply(call, kRequestVote)) continue;
       const VoteRequest request = ReadVoteRequest(call);
-      const VoteReply reply = ReadVoteReply(call);
+      VoteReply reply = ReadVoteReply(call);
+      size_t known = next;
+      // A reply may carry the term from before the request. Another test is about that mistake.
+      if (!reply.vote_granted && reply.term < request.term) {
+        const auto state = cluster_.GetState(voter);
+        if (state.has_value()) reply.term = state->term;
+        known = sent_.size();
+      }
       // A voter refuses regardless of the logs if its term is newer or it voted for itself.
       const bool voted_for_itself = std::any_of(
-          sent_.begin(), sent_.begin() + static_cast<ptrdiff_t>(next), [&](const Call& other) {
+          sent_.begin(), sent_.begin() + static_cast<ptrdiff_t>(known), [&](const Call& other) {
             return other.from == voter && IsRequest(other, kRequestVote) &&
                    ReadVoteRequest(other).term >= request.term;
           });
@@ -325,12 +337,17 @@ std::optional<Director::Overwritten> Director::OverwriteTail() {
   if (!own.has_value()) return std::nullopt;
   Elect(leader, {other});
   const std::optional<Taken> entry = Give(leader);
-  if (!entry.has_value() || entry->index >= own->index) return std::nullopt;
+  if (!entry.has_value()) return std::nullopt;
+  if (entry->index >= own->index) {
+    TryAgain("the new leader's log was the shorter one");
+    return std::nullopt;
+  }
   Follow(leader, {other, follower});
   const auto acknowledged = [&] {
     return HasAcknowledged(follower, leader, entry->term, entry->index);
   };
-  if (!TryAwait(acknowledged, absl::Seconds(5))) return std::nullopt;
+  if (!TryAwait(acknowledged, absl::Seconds(5), "the old leader took a conflicting entry"))
+    return std::nullopt;
   return Overwritten{leader, follower, own->index, *entry};
 }
 
@@ -357,7 +374,7 @@ bool Director::CheckAppliedTerms(int entries) {
   for (int i = 0; i < entries; ++i) last = Give(leader);
   if (!last.has_value()) return false;
   if (!TryAwait([&] { return cluster_.CountApplied(last->index) == 2; }, absl::Seconds(5))) {
-    return false;
+    return TryAgain("a majority applied the entries of its leader");
   }
   Depose(leader, third);
   Heal();

@@ -98,7 +98,7 @@ LAB_TEST(Raft2A, OverruledCandidate, 4, "A candidate that hears of a newer term"
   sim::Enforce(raft_rules::kNewestTerm);
   sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a candidate hears of a newer term as its timer expires");
   const int candidate = cluster.After(cluster.AwaitOneLeader());
   const int rival = cluster.After(candidate);
   director.SetRule([candidate, rival](const Call& call) {
@@ -132,7 +132,7 @@ void ShareNoop(Director& director, int leader, const std::vector<int>& followers
 LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a leader hears of a newer term as a heartbeat is due");
   const int leader = cluster.AwaitOneLeader();
   const int rival = cluster.After(leader);
   for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
@@ -185,7 +185,7 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
   sim::Enforce(raft_rules::kNewestTerm);
   constexpr int64_t kAhead = 5;
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a candidate hears of a newer term only in a refusal");
   const int third = director.AwaitSettledLeader();
   const int behind = cluster.After(third);
   const int ahead = cluster.After(behind);
@@ -210,7 +210,8 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
   });
   cluster.Resume(behind);
   const auto refused = [&](const Call& call) {
-    return IsBetween(call, behind, ahead) && IsReply(call, kRequestVote);
+    return IsBetween(call, behind, ahead) && IsReply(call, kRequestVote) &&
+           !ReadVoteReply(call).vote_granted;
   };
   director.Await([&] { return director.LastSent(refused) != nullptr; },
                  absl::StrFormat("n%d asked n%d for its vote", behind, ahead));
@@ -218,6 +219,12 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
   const int64_t told = ReadVoteReply(*director.LastSent(refused)).term;
   const double told_at = Seconds(world.now());
   SleepMillis(20);
+  // A server may stand again at once, and win. Then no later election follows.
+  const auto has_learned = [&](const Call& call) {
+    return call.from == behind && IsRequest(call, kRequestVote) &&
+           ReadVoteRequest(call).term > told;
+  };
+  if (director.LastSent(has_learned) != nullptr) return;
   const size_t from = director.sent().size();
   int64_t stands_in = 0;
   director.Await(
@@ -241,7 +248,7 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
 LAB_TEST(Raft2A, RefusalDeposesLeader, 2, "A leader adopts a newer term in a reply") {
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a leader hears of a newer term only in a refusal");
   director.Retry([&] {
     const int leader = cluster.AwaitOneLeader();
     const int follower = cluster.After(leader);
@@ -278,7 +285,7 @@ bool IsBeyond(Cluster& cluster, Director& director, int server, int64_t term) {
 LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote and a newer term come at once") {
   sim::Enforce(raft_rules::kLeadOwnTerm);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "the deciding vote and a newer term arrive together");
   const int candidate = cluster.AwaitOneLeader();
   const int voter = cluster.After(candidate);
   const int rival = cluster.After(candidate, 2);

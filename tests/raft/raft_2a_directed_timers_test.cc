@@ -40,7 +40,7 @@ void CheckLateRivalDeposesNobody(Cluster& cluster, const Director& director, int
 
 LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of its term") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a candidate hears the winner of its term");
   director.Retry([&] {
     // Two servers that hear nothing stand for election in the same term. The third server, the
     // previous leader, hears only the first of them.
@@ -64,15 +64,19 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
       if (beat != nullptr) term = ReadAppendRequest(*beat).term;
       return leader != -1 && beat != nullptr;
     });
-    if (!has_won) return false;  // the voter's own elections kept its term ahead
+    if (!has_won)
+      return director.TryAgain(
+          "the first candidate that asked the voter won");  // the voter's own elections kept its term ahead
     const int candidate = 3 - voter - leader;
     const auto stands = [&](const Call& call) {
       return call.from == candidate && IsRequest(call, kRequestVote) &&
              ReadVoteRequest(call).term > shared;
     };
     const auto has_stood = [&] { return director.LastSent(stands) != nullptr; };
-    if (!director.TryAwait(has_stood, raft_rules::kTimerRuns.time())) return false;
-    if (ReadVoteRequest(*director.LastSent(stands)).term != term) return false;
+    if (!director.TryAwait(has_stood, raft_rules::kTimerRuns.time()))
+      return director.TryAgain("a second server stood for election");
+    if (ReadVoteRequest(*director.LastSent(stands)).term != term)
+      return director.TryAgain("two servers that heard nothing stood in the same term");
 
     // From now on the candidate hears the leader, and no server hears the candidate.
     director.SetRule([=](const Call& call) {
@@ -85,7 +89,8 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
     };
     director.Await([&] { return director.LastSent(heard) != nullptr; },
                    absl::StrFormat("n%d answered an AppendEntries of n%d", candidate, leader));
-    if (ReadVoteRequest(*director.LastSent(stands)).term != term) return false;
+    if (ReadVoteRequest(*director.LastSent(stands)).term != term)
+      return director.TryAgain("the loser heard the winner before its next election");
     const auto again = [&] { return ReadVoteRequest(*director.LastSent(stands)).term != term; };
     if (!director.TryAwait(again, absl::Seconds(3))) {
       CheckLateRivalDeposesNobody(cluster, director, candidate, leader);
@@ -136,7 +141,7 @@ void CheckStandsDespite(Cluster& cluster, Director& director, const Call& reques
 
 LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a follower hears only a candidate of an old term");
   const int leader = cluster.AwaitOneLeader();
   const int follower = cluster.After(leader);
   const int stale = cluster.After(leader, 2);
@@ -146,7 +151,7 @@ LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the 
 
 LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival of the same term does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a candidate hears only a rival of its term");
   CheckStandsDespite(cluster, director, director.SplitVote(), "in which it voted for itself",
                      ". A candidate tries again after each timeout (Rules for Candidates, rule 4)");
 }
@@ -156,7 +161,7 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
   constexpr int kMostElections = 1;  // the timer may expire in the moment of a vote
   constexpr absl::Duration kGap = raft_rules::kVoteResetsTimer.time();
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a server grants votes in many terms");
   const int voter = director.AwaitSettledLeader();
   const auto is_vote = [=](const Call& call) {
     return call.to == voter && IsReply(call, kRequestVote) && ReadVoteReply(call).vote_granted;
@@ -186,7 +191,8 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
                                  "rule 2)",
                                  voter, request.from, term, absl::ToInt64Milliseconds(kGap)));
   }
-  if (votes == 0) Skip(absl::StrFormat("n%d granted none of %d votes", voter, requests.size()));
+  if (votes == 0)
+    director.GiveUp(absl::StrFormat("n%d granted one of %d votes", voter, requests.size()));
 }
 
 }  // namespace

@@ -56,14 +56,18 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
     term = ReadAppendRequest(*answer).term;
     return term == ReadAppendReply(*answer).term;
   });
-  if (!has_won) return false;  // the voter's own elections kept its term ahead
+  if (!has_won)
+    return director.TryAgain(
+        "the first candidate that asked the voter won");  // the voter's own elections kept its term ahead
   const auto asks = [&](const Call& call) {
     return IsRequest(call, kRequestVote) && ReadVoteRequest(call).term >= term;
   };
   const auto has_asked = [&] { return director.FindHeld(asks).has_value(); };
-  if (!director.TryAwait(has_asked, raft_rules::kTimerRuns.time())) return false;
+  if (!director.TryAwait(has_asked, raft_rules::kTimerRuns.time()))
+    return director.TryAgain("a second server stood for election");
   const Call request = *director.FindHeld(asks);
-  if (ReadVoteRequest(request).term != term) return false;
+  if (ReadVoteRequest(request).term != term)
+    return director.TryAgain("two servers that heard nothing stood in the same term");
   const VoteReply reply = ReadVoteReply(director.DeliverAndAwaitReply(request));
   if (reply.vote_granted) {
     cluster.Fail(raft_rules::kOneVote,
@@ -91,7 +95,7 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
 LAB_TEST(Raft2A, VoteOutlastsHeartbeat, 4, "A heartbeat does not clear a vote") {
   sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a second candidate asks a voter after the winner's heartbeat");
   director.Retry([&] { return SecondCandidateIsRefused(cluster, director); });
 }
 
@@ -100,7 +104,7 @@ LAB_TEST(Raft2A, VoteOutlastsHeartbeat, 4, "A heartbeat does not clear a vote") 
 LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the same moment") {
   sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "two candidates ask one voter at the same moment");
   // With pre-votes, two candidates seldom meet in other tests. So this one plays more rounds.
   const auto rounds = [&] { return director.has_pre_votes() ? 30 : 10; };
   for (int round = 0; round < rounds() && director.HasTimeForRound(); ++round) {
@@ -112,7 +116,7 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
     }
     cluster.Pause(voter);
     const std::vector<Call> requests = director.HoldRivalRequests(voter, 0, absl::Seconds(30));
-    if (requests.empty()) Skip("two servers that hear nothing never stood in the same term");
+    if (requests.empty()) director.GiveUp("two servers that heard nothing stood in the same term");
     for (const Call& request : requests) director.Deliver(request);
     cluster.Resume(voter);
     SleepMillis(20);  // the oracles check votes in every run
@@ -123,7 +127,7 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
 // Section 5.2: only a new term frees the votes.
 LAB_TEST(Raft2A, SplitVote, 2, "Two candidates that voted for themselves try again") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "two candidates split the vote");
   director.SplitVote();
   director.Heal();
   AwaitElected(
@@ -144,7 +148,7 @@ LAB_TEST(Raft2A, LostElections, 2, "A candidate without answers tries again") {
 
 LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a vote arrives during the next election");
   const int candidate = cluster.After(cluster.AwaitOneLeader());
   const int voter = cluster.After(candidate);
   int64_t granted = 0;  // term of the only granted vote, which is held
@@ -189,7 +193,7 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
 LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is no majority") {
   constexpr int kVotes = 4;
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "one voter grants several votes to one candidate");
   const int candidate = cluster.After(cluster.AwaitOneLeader());
   const int voter = cluster.After(candidate);
   int votes = 0;
@@ -238,7 +242,7 @@ int64_t FetchOneVote(Director& director, int candidate, int voter, int64_t after
 // A candidate among five servers gets one vote in each of two elections. It hears of no other term.
 LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the beginning") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a candidate gets one vote in each of two terms");
   director.Retry([&] {
     const int candidate = cluster.After(cluster.AwaitOneLeader());
     const std::vector<int> voters = {cluster.After(candidate), cluster.After(candidate, 2)};
@@ -256,7 +260,8 @@ LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the be
     }
     SleepMillis(20);
     cluster.GetState(candidate);  // fails if the server leads a term without a majority
-    return terms[1] > 0 && terms[2] > 0;
+    if (terms[1] > 0 && terms[2] > 0) return true;
+    return director.TryAgain("each of two voters granted a vote");
   });
 }
 
@@ -265,7 +270,7 @@ LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the be
 LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request of an older term gets no vote") {
   sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a server without a vote gets a request of an old term");
   director.Retry([&] {
     const int leader = cluster.AwaitOneLeader();
     const int voter = cluster.After(leader), third = cluster.After(leader, 2);
@@ -277,11 +282,13 @@ LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request of an older term gets no vote"
     }
     director.LimitPreVotes([](const Call&) { return false; });
     cluster.Resume(voter);
-    if (director.Elect(leader, {third, voter}) != term) return false;
+    if (director.Elect(leader, {third, voter}) != term)
+      return director.TryAgain("the leader kept its term");
     const Call* old = director.LastSent([=](const Call& call) {
       return call.to == voter && IsRequest(call, kRequestVote) && ReadVoteRequest(call).term < term;
     });
-    if (old == nullptr) return false;
+    if (old == nullptr)
+      return director.TryAgain("a candidate of an earlier term asked the absent voter");
     director.StandsDespite(Call(*old));
     return true;
   });

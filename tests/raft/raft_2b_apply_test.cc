@@ -42,7 +42,8 @@ class ApplyDelays {
     knows_.clear();
     index_ = cluster_.last_committed() + 1;
     const auto taken = director.Give(leader_);
-    if (!taken.has_value() || taken->index != index_) return false;
+    if (!taken.has_value() || taken->index != index_)
+      return director.TryAgain("the command got the next index");
     std::map<int, bool> applied;
     return director.TryAwait(
         [&] {
@@ -55,7 +56,7 @@ class ApplyDelays {
           }
           return cluster_.CountApplied(index_) == cluster_.size();
         },
-        absl::Seconds(2));
+        absl::Seconds(2), "all servers applied the entries of the leader");
   }
 
   Nanos MeanOf(int server) { return count_[server] > 0 ? total_[server] / count_[server] : 0; }
@@ -73,7 +74,7 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
   constexpr int kCommands = 20;
   constexpr absl::Duration kLongest = raft_rules::kApplySoon.time();
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "one leader commits many commands, one after the other");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int leader = cluster.AwaitOneLeader();
@@ -121,7 +122,7 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
   // For each entry. A Raft that polls, and passes AppliesSoon, needs less.
   constexpr absl::Duration kLongest = raft_rules::kApplyEach.time();
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a server learns of several commits at once");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int leader = cluster.AwaitOneLeader();
@@ -144,7 +145,8 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
         if (director.TryAwait([&] { return cluster.HasApplied(server, index); }, kLongest))
           continue;
         const auto state = cluster.GetState(leader);
-        if (!state->is_leader || state->term != term) return false;
+        if (!state->is_leader || state->term != term)
+          return director.TryAgain("the leader kept its term");
         cluster.Fail(raft_rules::kApplyEach,
                      absl::StrFormat(
                          "n%d knew at %.3f s that index %d is committed, but has not applied it. "
@@ -199,7 +201,7 @@ LAB_TEST(Raft2B, AnyCommands, 2, "Equal commands, and commands with any bytes") 
 
 LAB_TEST(Raft2B, AppliedTerms, 1, "The service gets each entry with the entry's own term") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a follower gets entries of an earlier term");
   director.Retry([&] { return director.CheckAppliedTerms(/*entries=*/2); });
 }
 

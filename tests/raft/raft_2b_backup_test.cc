@@ -41,7 +41,8 @@ class Backup {
     };
     return last.has_value() &&
            director_.TryAwait([&] { return std::ranges::all_of(followers, has_them); },
-                              absl::Seconds(5));
+                              absl::Seconds(5),
+                              "a follower acknowledged the entries of its leader");
   }
 
   // The leader gets many entries that the follower lacks, and must then repair the follower's log.
@@ -59,7 +60,7 @@ class Backup {
     director_.Follow(leader, {follower, voters[0], voters[1]});
     const bool has_caught_up = director_.TryAwait(
         [&] { return director_.HasAcknowledged(follower, leader, last->term, last->index); },
-        absl::Seconds(10));
+        absl::Seconds(10), "a new leader sent a follower the entries that it lacked");
     const int refusals = CountRefusals(from, *last);
     if (refusals <= kMostRefusals) return has_caught_up;
     cluster_.Fail(raft_rules::kFastBackup,
@@ -105,7 +106,7 @@ class Backup {
 
 LAB_TEST(Raft2B, BackupOverShortLog, 1, "Fast backup to the end of a short log") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a follower's log is far too short");
   director.Retry([&] {
     return Backup(cluster, director)
         .CheckIsFast(
@@ -116,7 +117,7 @@ LAB_TEST(Raft2B, BackupOverShortLog, 1, "Fast backup to the end of a short log")
 
 LAB_TEST(Raft2B, BackupWithinTerm, 2, "Fast backup over a term that both logs have") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a follower has many more entries of a term than its leader");
   director.Retry([&] {
     Backup backup(cluster, director);
     director.Follow(backup.first_leader, {backup.follower});
@@ -129,7 +130,7 @@ LAB_TEST(Raft2B, BackupWithinTerm, 2, "Fast backup over a term that both logs ha
 
 LAB_TEST(Raft2B, BackupOverLostTerm, 1, "Fast backup over a term that the leader lacks") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a follower has many entries of a term that its leader lacks");
   director.Retry([&] {
     Backup backup(cluster, director);
     // The follower wins an election, but none of its entries arrives, not even a no-op.

@@ -41,9 +41,11 @@ bool OldEntriesAloneCommitNothing(Cluster& cluster, Director& director) {
   director.Follow(s1, {s2});
   std::optional<Director::Taken> last;
   for (int i = 1; i < kOldEntries; ++i) last = director.Give(s1);
-  if (!last.has_value() || last->term != first->term) return false;
+  if (!last.has_value() || last->term != first->term)
+    return director.TryAgain("the leader kept its term");
   const auto on_s2 = [&] { return director.HasAcknowledged(s2, s1, last->term, last->index); };
-  if (!director.TryAwait(on_s2, absl::Seconds(3))) return false;
+  if (!director.TryAwait(on_s2, absl::Seconds(3)))
+    return director.TryAgain("a follower acknowledged the entries of its leader");
 
   director.Depose(s1, director.has_pre_votes() ? s2 : s3);
   const auto end_of_s3 = std::make_shared<int64_t>(first->index);  // at most
@@ -71,7 +73,7 @@ bool OldEntriesAloneCommitNothing(Cluster& cluster, Director& director) {
 
 LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a majority stores an entry of an earlier term, as in Figure 8");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
     const int s1 = cluster.AwaitOneLeader();
@@ -85,7 +87,8 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     const auto entry = director.Give(s1);
     if (!entry.has_value()) return false;
     const auto on_s2 = [&] { return has(s2, entry->term, entry->index); };
-    if (!director.TryAwait(on_s2, absl::Seconds(3))) return false;
+    if (!director.TryAwait(on_s2, absl::Seconds(3)))
+      return director.TryAgain("a follower acknowledged the entries of its leader");
     // (b) S5 is elected with the votes of S3 and S4, and accepts another entry at the same index.
     director.Elect(s5, {s3, s4});
     director.LoseAll();
@@ -101,7 +104,8 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     const auto on_majority = [&] {
       return has(s2, term, entry->index) && has(s3, term, entry->index);
     };
-    if (!director.TryAwait(on_majority, absl::Seconds(5))) return false;
+    if (!director.TryAwait(on_majority, absl::Seconds(5)))
+      return director.TryAgain("a new leader sent a follower the entries that it lacked");
     SleepMillis(500);
     cluster.CheckNothingAppliedFrom(entry->index, kOldEntryIsNotSafe, raft_rules::kCommitOwnTerm);
     // (d) S5 is elected once more and overwrites the entry.
@@ -115,7 +119,7 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
 
 LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply counts for its request only") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a success arrives after the leader's log has grown");
   director.Retry([&] {
     const int64_t before =
         cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -138,7 +142,8 @@ LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply counts for its request only") 
         absl::StrFormat("n%d acknowledged a new entry to n%d", follower, leader));
     director.Give(leader);
     const auto last = director.Give(leader);
-    if (!last.has_value() || last->term != ReadAppendRequest(reply).term) return false;
+    if (!last.has_value() || last->term != ReadAppendRequest(reply).term)
+      return director.TryAgain("the leader kept its term");
     director.Deliver(reply);
     SleepMillis(500);
     cluster.CheckNothingAppliedFrom(
@@ -173,7 +178,7 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   last = director.Give(leader);
   if (!last.has_value()) return false;
   if (!director.TryAwait([&] { return director.LastSent(has_all) != nullptr; }, absl::Seconds(5))) {
-    return false;
+    return director.TryAgain("a follower acknowledged the entries of its leader");
   }
   const std::optional<Call> late = director.FindHeld(has_all);
 
@@ -182,16 +187,19 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   if (!replaced.has_value()) return false;
   director.Follow(other, {leader, follower, third, fourth});
   const auto everywhere = [&] { return cluster.CountApplied(replaced->index) == 5; };
-  if (!director.TryAwait(everywhere, absl::Seconds(5))) return false;
+  if (!director.TryAwait(everywhere, absl::Seconds(5)))
+    return director.TryAgain("all servers applied the entries of the leader");
 
   director.Elect(leader, {third, fourth});
   director.Follow(leader, {third});
   const auto entry = director.Give(leader);
-  if (!entry.has_value() || entry->index > last->index) return false;
+  if (!entry.has_value() || entry->index > last->index)
+    return director.TryAgain("the new entry got the index of an overwritten entry");
   const auto on_two = [&] {
     return director.HasAcknowledged(third, leader, entry->term, entry->index);
   };
-  if (!director.TryAwait(on_two, absl::Seconds(5))) return false;
+  if (!director.TryAwait(on_two, absl::Seconds(5)))
+    return director.TryAgain("a follower acknowledged the entries of its leader");
   if (late.has_value()) director.Deliver(*late);
   SleepMillis(500);
   cluster.CheckNothingAppliedFrom(
@@ -204,7 +212,7 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
 
 LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas again") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a leader is elected again after its entries were overwritten");
   director.Retry([&] {
     return OldReplicaDoesNotCount(cluster, director, /*is_late=*/false,
                                   "A newly elected leader sets every matchIndex to 0 (Figure 2, "
@@ -214,7 +222,7 @@ LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas again
 
 LAB_TEST(Raft2B, ReplyOfEarlierTerm, 3, "A leader ignores replies from its earlier terms") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster);
+  Director director(cluster, "a success arrives in its leader's next term");
   director.Retry([&] {
     return OldReplicaDoesNotCount(cluster, director, /*is_late=*/true,
                                   "Its reply has arrived only now. Compare the term of its "
@@ -228,7 +236,7 @@ LAB_TEST(Raft2B, CommitAfterShortBatch, 2, "A follower commits no further than a
   sim::Enforce(raft_rules::kFollowerCommit);
   constexpr int kCommonEntries = 300;  // more than a usual batch
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a request ends before a follower's conflicting entry");
   director.Retry([&] {
     const int stale = cluster.AwaitOneLeader();
     const int leader = cluster.After(stale), third = cluster.After(stale, 2);
@@ -241,17 +249,20 @@ LAB_TEST(Raft2B, CommitAfterShortBatch, 2, "A follower commits no further than a
     std::optional<Director::Taken> common;
     for (int i = 0; i < kCommonEntries; ++i) common = director.Give(stale);
     director.Heal();
-    if (!applied_by(3, common)) return false;
+    if (!applied_by(3, common))
+      return director.TryAgain("all servers applied the entries of the leader");
     director.LoseAll();
     if (!director.Give(stale).has_value()) return false;
     // The others commit another entry at that index. The next leader begins behind that entry.
     director.Elect(third, {leader});
     const auto rival = director.Give(third);
-    if (!applied_by(2, rival)) return false;
+    if (!applied_by(2, rival))
+      return director.TryAgain("a majority applied the entries of its leader");
     director.Depose(third, leader);
     director.Elect(leader, {third});
     director.Heal();  // the oracles check each entry that the first leader applies
-    return applied_by(3, rival);
+    return applied_by(3, rival) ||
+           director.TryAgain("a new leader sent a follower the entries that it lacked");
   });
 }
 

@@ -54,7 +54,7 @@ LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the l
   sim::Enforce(raft_rules::kPreviousEntry);
   sim::Enforce(raft_rules::kFollowerCommit);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a request begins behind the end of a follower's log");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int before = cluster.AwaitOneLeader();
@@ -68,7 +68,8 @@ LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the l
     const auto acknowledged = [&] {
       return director.HasAcknowledged(leader, before, last->term, last->index);
     };
-    if (!director.TryAwait(acknowledged, absl::Seconds(3))) return false;
+    if (!director.TryAwait(acknowledged, absl::Seconds(3)))
+      return director.TryAgain("a follower acknowledged the entries of its leader");
 
     const size_t from = director.sent().size();
     director.Elect(leader, {follower});
@@ -98,7 +99,8 @@ bool CopiesRemoveNothing(Cluster& cluster, Director& director, int entries) {
   const auto has_all = [&] {
     return director.HasAcknowledged(follower, leader, term, last->index);
   };
-  if (!director.TryAwait(has_all, absl::Seconds(5))) return false;
+  if (!director.TryAwait(has_all, absl::Seconds(5)))
+    return director.TryAgain("a new leader sent a follower the entries that it lacked");
   director.LoseAll();
   const std::vector<Call> sent = director.sent();
   for (auto call = sent.rbegin(); call != sent.rend(); ++call) {
@@ -112,7 +114,7 @@ bool CopiesRemoveNothing(Cluster& cluster, Director& director, int entries) {
 
 LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "an AppendEntries arrives after later ones");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int leader = cluster.AwaitOneLeader();
@@ -138,10 +140,13 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
         absl::StrFormat("n%d sent n%d the entry at index %d", leader, follower, old->index));
     director.Give(leader);
     const auto last = director.Give(leader);
-    if (!last.has_value() || last->term != term) return false;
+    if (!last.has_value() || last->term != term)
+      return director.TryAgain("the leader kept its term");
     const auto committed = [&] { return cluster.CountApplied(last->index) > 0; };
-    if (!director.TryAwait(committed, absl::Seconds(10))) return false;
-    if (ReadAppendRequest(late).last_index() >= last->index) return false;
+    if (!director.TryAwait(committed, absl::Seconds(10)))
+      return director.TryAgain("a majority applied the entries of its leader");
+    if (ReadAppendRequest(late).last_index() >= last->index)
+      return director.TryAgain("the held request ended before the last entry");
 
     director.LoseAll();
     director.DeliverAndAwaitReply(late);
@@ -171,7 +176,7 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
 
 LAB_TEST(Raft2B, ConflictRemovesTheRest, 3, "A conflict removes later entries") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a new entry conflicts with a follower's longer log");
   director.Retry([&] {
     const auto overwritten = director.OverwriteTail();
     if (!overwritten.has_value()) return false;
@@ -194,7 +199,10 @@ std::optional<Director::Taken> ShareOneEntry(Director& director, int first, int 
            ReadAppendReply(call).success && ReadAppendRequest(call).last_index() >= shared->index;
   };
   const auto is_shared = [&] { return director.LastSent(has_it) != nullptr; };
-  if (!shared.has_value() || !director.TryAwait(is_shared, absl::Seconds(3))) return std::nullopt;
+  if (!shared.has_value() ||
+      !director.TryAwait(is_shared, absl::Seconds(3),
+                         "a follower acknowledged the entries of its leader"))
+    return std::nullopt;
   director.LoseAll();
   for (int i = 0; i < 8; ++i) director.Give(first);
   return shared;
@@ -202,7 +210,7 @@ std::optional<Director::Taken> ShareOneEntry(Director& director, int first, int 
 
 LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier entries") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "only the last entries of a term are in conflict");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int follower = cluster.AwaitOneLeader();
@@ -245,7 +253,7 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
 LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked entries") {
   sim::Enforce(raft_rules::kFollowerCommit);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a follower with conflicting entries hears of commits");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int follower = cluster.AwaitOneLeader();
@@ -266,7 +274,8 @@ LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked en
     const auto last = director.Give(leader);
     if (!last.has_value()) return false;
     const auto committed = [&] { return cluster.CountApplied(last->index) > 0; };
-    if (!director.TryAwait(committed, absl::Seconds(3))) return false;
+    if (!director.TryAwait(committed, absl::Seconds(3)))
+      return director.TryAgain("a majority applied the entries of its leader");
     director.Follow(leader, {other, follower}, no_entries);
     SleepMillis(1000);
     // The first heartbeat of a new term compares the last entry, which the follower lacks.
@@ -298,7 +307,8 @@ bool CopiesKeepFollower(Cluster& cluster, Director& director, const Call request
   director.LoseAll();
   cluster.network().Repeat(request);
   SleepMillis(20);
-  if (cluster.GetState(request.to)->term != term) return false;
+  if (cluster.GetState(request.to)->term != term)
+    return director.TryAgain("the follower was in its leader's term");
   if (!director.StandsDespite(request)) return true;
   cluster.Fail(
       raft_rules::kTimerReset,
@@ -311,7 +321,7 @@ bool CopiesKeepFollower(Cluster& cluster, Director& director, const Call request
 
 LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets the timer") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a follower refuses each request of its leader");
   int tries = 0;
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -327,7 +337,8 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
     const auto has_them = [&] {
       return director.HasAcknowledged(leader, before, last->term, last->index);
     };
-    if (!director.TryAwait(has_them, absl::Seconds(5))) return false;
+    if (!director.TryAwait(has_them, absl::Seconds(5)))
+      return director.TryAgain("a follower acknowledged the entries of its leader");
     // A server with a short log gets no pre-votes.
     director.Depose(before, director.has_pre_votes() ? leader : follower);
     const int64_t term = director.Elect(leader, {before});
@@ -353,7 +364,8 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
       ++refusals;
       return Fate::kLose;
     });
-    if (!director.TryAwait([&] { return refusals > 0; }, absl::Seconds(5))) return false;
+    if (!director.TryAwait([&] { return refusals > 0; }, absl::Seconds(5)))
+      return director.TryAgain("the follower refused a request of the new leader");
     const size_t from = director.sent().size();
     int64_t stands = 0;
     const auto stood = [&] {

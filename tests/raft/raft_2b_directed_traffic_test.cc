@@ -12,7 +12,7 @@ namespace {
 
 LAB_TEST(Raft2B, CountAfterElections, 1, "A leader's earlier terms cause no heartbeats") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "one server is elected several times");
   const int leader = cluster.AwaitOneLeader();
   for (int round = 0; round < 8 && director.HasTimeForRound(); ++round) {
     director.Depose(leader, cluster.After(leader));

@@ -55,14 +55,16 @@ std::optional<Committed> CommitWithOne(Cluster& cluster, Director& director, boo
   if (!entry.has_value()) return std::nullopt;
   *index = entry->index;
   const auto committed = [&] { return cluster.CountApplied(entry->index) > 0; };
-  if (!director.TryAwait(committed, absl::Seconds(3))) return std::nullopt;
+  if (!director.TryAwait(committed, absl::Seconds(3),
+                         "a majority applied the entries of its leader"))
+    return std::nullopt;
   return Committed{leader, keeper, other, *entry};
 }
 
 LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "A longer log of an older term gets no vote") {
   sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a candidate has a longer log of an older term");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int longest = cluster.AwaitOneLeader();
@@ -77,7 +79,8 @@ LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "A longer log of an older term gets no
     const auto entry = director.Give(leader);
     if (!entry.has_value()) return false;
     const auto committed = [&] { return cluster.CountApplied(entry->index) > 0; };
-    if (!director.TryAwait(committed, absl::Seconds(3))) return false;
+    if (!director.TryAwait(committed, absl::Seconds(3)))
+      return director.TryAgain("a majority applied the entries of its leader");
     CheckRefused(cluster, director.AwaitBallot(longest, voter), voter, longest, *entry,
                  "Compare the terms of the last entries first, and the lengths only if the terms "
                  "are equal: the log with the later term is more up-to-date, however short it is");
@@ -96,7 +99,8 @@ bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
   const auto entry = director.Give(leader);
   if (!entry.has_value()) return false;
   const auto steps_down = [&] { return !cluster.GetState(leader)->is_leader; };
-  if (!director.TryAwait(steps_down, absl::Seconds(5))) return false;
+  if (!director.TryAwait(steps_down, absl::Seconds(5)))
+    return director.TryAgain("a leader without a majority stepped down");
   const Director::Ballot ballot = director.AwaitBallot(candidate, leader);
   if (!ballot.reply.vote_granted || ballot.request.last_log_index >= entry->index) return true;
   cluster.Fail(
@@ -111,14 +115,15 @@ bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
 LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "A shorter log of the same term gets no vote") {
   sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a candidate has a shorter log of the same term");
   int tries = 0;
   director.Retry([&] {
     if (++tries % 3 == 0 && director.has_pre_votes()) return FormerLeaderRefuses(cluster, director);
     const auto committed = CommitWithOne(cluster, director, false);
     if (!committed.has_value()) return false;
     const Director::Ballot ballot = director.AwaitBallot(committed->other, committed->keeper);
-    if (ballot.request.last_log_term < committed->entry.term) return false;
+    if (ballot.request.last_log_term < committed->entry.term)
+      return director.TryAgain("both logs ended in the same term");
     CheckRefused(cluster, ballot, committed->keeper, committed->other, committed->entry,
                  "If the logs end in the same term, the longer one is more up-to-date");
     return true;
@@ -128,7 +133,7 @@ LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "A shorter log of the same term gets n
 LAB_TEST(Raft2B, VoteByLogNotByCommit, 3, "Votes depend on the log, not on the commit index") {
   sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a voter does not know that its last entry is committed");
   director.Retry([&] {
     const auto committed = CommitWithOne(cluster, director, true);
     if (!committed.has_value()) return false;
@@ -142,7 +147,7 @@ LAB_TEST(Raft2B, VoteByLogNotByCommit, 3, "Votes depend on the log, not on the c
 
 LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entries") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a follower with a new entry hears of a newer term");
   director.Retry([&] {
     const auto committed = CommitWithOne(cluster, director, true);
     if (!committed.has_value()) return false;
@@ -171,7 +176,7 @@ LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entr
 LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the timer") {
   constexpr size_t kRequests = 15;
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a follower refuses votes in many new terms");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int leader = cluster.AwaitOneLeader();
@@ -183,7 +188,8 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
     const auto has_it = [&] {
       return director.HasAcknowledged(follower, leader, entry->term, entry->index);
     };
-    if (!director.TryAwait(has_it, absl::Seconds(3))) return false;
+    if (!director.TryAwait(has_it, absl::Seconds(3)))
+      return director.TryAgain("a follower acknowledged the entries of its leader");
 
     // The server that lacks the entry stands for election again and again. Its requests are held.
     cluster.Pause(follower);

@@ -11,7 +11,7 @@ namespace {
 
 LAB_TEST(Raft2C, RemovedEntriesStayRemoved, 4, "Removed entries stay removed over a restart") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a follower restarts after it has removed entries");
   director.Retry([&] {
     const auto overwritten = director.OverwriteTail();
     if (!overwritten.has_value()) return false;

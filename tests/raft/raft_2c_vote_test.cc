@@ -103,10 +103,12 @@ bool AskWithCopies(Cluster& cluster, Director& director) {
   cluster.Pause(kVoter);
   const std::vector<labrpc::Call> requests =
       director.HoldRivalRequests(kVoter, 0, absl::Seconds(10));
-  if (requests.empty()) return false;
+  if (requests.empty())
+    return director.TryAgain("two servers that heard nothing stood in the same term");
   director.LimitPreVotes([](const labrpc::Call&) { return false; });
   cluster.Resume(kVoter);
-  if (!ReadVoteReply(director.DeliverAndAwaitReply(requests[0])).vote_granted) return false;
+  if (!ReadVoteReply(director.DeliverAndAwaitReply(requests[0])).vote_granted)
+    return director.TryAgain("the voter granted its vote to the first candidate");
   cluster.RestartAndConnect(kVoter);
   for (int copy = 0; copy < 40; ++copy) {
     cluster.network().RepeatAfterRestart(requests[1]);
@@ -118,7 +120,7 @@ bool AskWithCopies(Cluster& cluster, Director& director) {
 LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
   sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a voter restarts between two candidates of one term");
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   // A Raft may send other messages before its vote, such as pre-votes. So try several values of k.
   for (int k = 1; k <= 4; ++k) {
@@ -137,7 +139,7 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
 LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlasts a crash") {
   sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a candidate restarts during a split vote");
   const labrpc::Call request = director.SplitVote();
   director.LimitPreVotes([](const labrpc::Call&) { return false; });
   cluster.RestartAndConnect(request.to);
@@ -154,7 +156,7 @@ LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlast
 LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next term") {
   sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a voter crashes at its first save for the next term");
   for (int round = 0; round < 4 && director.HasTimeForRound(); ++round) {
     const labrpc::Call request = director.SplitVote();
     const int voter = request.to;
@@ -188,15 +190,15 @@ const labrpc::Call* NewestVote(const Director& director, int voter) {
 LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash") {
   sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster);
+  Director director(cluster, "a voter grants several votes at once, and crashes");
   const int voter = director.AwaitSettledLeader();
   int delivered = 0;
   bool has_voted = false;
   for (const auto& [term, request] : director.GatherRequests(voter)) {
+    if (delivered % 3 == 0) director.Forget();
     cluster.network().RepeatAfterRestart(request);
     if (++delivered % 3 != 0) continue;
     SleepMillis(1);  // the requests arrive
-    director.Forget();
     cluster.Resume(voter);
     SleepMillis(30);
     const labrpc::Call* vote = NewestVote(director, voter);
@@ -214,7 +216,7 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
             "and votedFor are persistent state (Figure 2)",
             voter, vote->from, ReadVoteRequest(*vote).term, saved));
   }
-  if (!has_voted) Skip(absl::StrFormat("n%d granted none of %d votes", voter, delivered));
+  if (!has_voted) director.GiveUp(absl::StrFormat("n%d granted one of %d votes", voter, delivered));
   director.MaybeRestartAll();
 }
 

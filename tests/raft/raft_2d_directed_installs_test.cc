@@ -25,7 +25,7 @@ bool CommitUpTo(Cluster& cluster, Director& director, int leader, int64_t index)
     if (!taken.has_value()) return false;
     if (taken->index < index) continue;
     return director.TryAwait([&] { return cluster.CountApplied(taken->index) >= 2; },
-                             absl::Seconds(3));
+                             absl::Seconds(3), "a majority applied the entries of its leader");
   }
 }
 
@@ -57,7 +57,8 @@ std::optional<Call> HoldSnapshot(Cluster& cluster, Director& director, int leade
     }
     return snapshot.has_value();
   };
-  director.TryAwait(is_sent, absl::Seconds(3));
+  director.TryAwait(is_sent, absl::Seconds(3),
+                    "the leader sent a snapshot to the follower that lacked its entries");
   return snapshot;
 }
 
@@ -79,13 +80,14 @@ std::optional<Call> HoldOldSnapshot(Cluster& cluster, Director& director, int le
     const int64_t term = ReadInstallRequest(*snapshot).term;
     return cluster.GetState(follower)->term > term && cluster.GetState(third)->term > term;
   };
-  return director.TryAwait(is_old, raft_rules::kTimerRuns.time()) ? snapshot : std::nullopt;
+  const char* const what = "both followers began a newer term";
+  return director.TryAwait(is_old, raft_rules::kTimerRuns.time(), what) ? snapshot : std::nullopt;
 }
 
 // The late reply is a refusal, because the follower is in a newer term.
 LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "the reply to a snapshot arrives in its leader's next term");
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
@@ -94,10 +96,12 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     const Call late = director.DeliverAndAwaitReply(*snapshot);
     director.LimitPreVotes([=](const Call& call) { return call.from == leader; });
     cluster.Resume(leader);
-    if (director.Elect(leader, {cluster.After(leader, 2)}) < ReadReplyTerm(late)) return false;
+    if (director.Elect(leader, {cluster.After(leader, 2)}) < ReadReplyTerm(late))
+      return director.TryAgain("the old leader was elected in a newer term");
     director.Deliver(late);
     const auto state = cluster.GetState(leader);
-    if (!state.has_value() || !state->is_leader) return false;
+    if (!state.has_value() || !state->is_leader)
+      return director.TryAgain("the leader kept its term");
     CheckCatchesUp(cluster, director);
     return true;
   });
@@ -107,7 +111,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
 LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a reply to a snapshot") {
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a leader hears of a newer term only in a refusal");
   int tries = 0;
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
@@ -132,7 +136,7 @@ LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a rep
 LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not reset the timer") {
   sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a follower hears only snapshots of an old term");
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
@@ -165,7 +169,7 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
 LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the timer") {
   const sim::Nanos recently = absl::ToInt64Nanoseconds(raft_rules::kInstallResetsTimer.time());
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a follower gets the same snapshot again and again");
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader), third = cluster.After(leader, 2);
@@ -184,9 +188,13 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
     const bool has_stood = director.TryAwait(stands, absl::Seconds(3));
     const sim::Nanos now = world.now();
     director.LoseAll();
-    if (!has_stood) return !accepted.empty();
+    if (!has_stood)
+      return !accepted.empty() ||
+             director.TryAgain(
+                 "the leader sent a snapshot to the follower that lacked its entries");
     // The timer may expire in the moment of the first snapshot, or if the leader waits long.
-    if (accepted.empty() || now - accepted.front() < recently) return false;
+    if (accepted.empty() || now - accepted.front() < recently)
+      return director.TryAgain("the follower took snapshots for some time before it stood");
     if (now - accepted.back() > recently) return true;
     cluster.Fail(raft_rules::kInstallResetsTimer,
                  absl::StrFormat("n%d got snapshots from n%d, the leader of term %d, all the time, "
@@ -226,7 +234,7 @@ LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,
 LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
   sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a second candidate asks a voter after the winner's snapshot");
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
     const int voter = cluster.After(leader), third = cluster.After(leader, 2);
@@ -238,7 +246,8 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     director.ShareTerms(leader, third);
     const std::vector<Call> requests =
         director.HoldRivalRequests(voter, first_term + 1, absl::Seconds(10));
-    if (requests.empty()) return false;
+    if (requests.empty())
+      return director.TryAgain("two servers that heard nothing stood in the same term");
     const int winner = requests[0].from;
     const int64_t term = ReadVoteRequest(requests[0]).term;
     // Entries of the new term would make the voter's log better than the other candidate's.
@@ -252,7 +261,7 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     director.Deliver(requests[0]);
     if (!director.TryAwait([&] { return cluster.HasApplied(voter, 9); }, absl::Seconds(2)) ||
         cluster.GetState(voter)->term != term) {
-      return false;
+      return director.TryAgain("the voter installed the winner's snapshot in the term of its vote");
     }
     director.StandsDespite(requests[1]);
     return true;
@@ -262,7 +271,7 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
 
 LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "two snapshots reach a follower together");
   for (int round = 0; round < 6 && director.HasTimeForRound(); ++round) {
     director.Retry([&] {
       const int leader = cluster.StartOverWithLeader();
@@ -305,30 +314,42 @@ void OvertakeBusyService(Cluster& cluster, Director& director) {
 // newer one from the leader.
 LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a follower's own snapshot meets a newer one of its leader");
+  constexpr int kMostPushes = 4;
+  int pushed = 0;  // tries in which the leader's snapshot came before the follower had made its own
   for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
     director.Retry([&] {
       cluster.StartOver();
       const int leader = cluster.AwaitOneLeader();
       const int follower = cluster.After(leader);
       const int third = cluster.After(leader, 2);
+      const auto installs = [=](const Call& call) {
+        return IsBetween(call, leader, follower) && IsRequest(call, kInstallSnapshot);
+      };
       director.KeepSignsOfLife(leader, follower);
+      if (pushed > 0) {
+        director.SetRule(
+            [=](const Call& call) { return installs(call) ? Fate::kLose : Fate::kDeliver; });
+      }
       cluster.PauseAtSnapshot(follower);
       if (!CommitUpTo(cluster, director, leader, 10)) return false;
       if (!director.TryAwait([&] { return cluster.paused(follower); }, absl::Seconds(1))) {
-        return false;
-      }
-      director.Follow(leader, {third}, [=](const Call& call) -> std::optional<Fate> {
-        if (!IsBetween(call, leader, follower) || !IsRequest(call, kInstallSnapshot)) {
-          return std::nullopt;
+        cluster.PauseAtSnapshot(-1);
+        // If a leader insists on its own snapshot, then two snapshots never meet at its follower.
+        if (director.LastSent(installs) != nullptr && ++pushed > kMostPushes) {
+          CheckCatchesUp(cluster, director);
+          return true;
         }
-        return Fate::kHold;
+        return director.TryAgain("the follower's service began a snapshot");
+      }
+      director.Follow(leader, {third}, [=](const Call& call) {
+        return installs(call) ? std::optional(Fate::kHold) : std::nullopt;
       });
       if (!CommitUpTo(cluster, director, leader, 22)) return false;
-      const auto installs = [](const Call& call) { return IsRequest(call, kInstallSnapshot); };
       if (!director.TryAwait([&] { return director.FindHeld(installs).has_value(); },
                              absl::Seconds(3))) {
-        return false;
+        return director.TryAgain(
+            "the leader sent a snapshot to the follower that lacked its entries");
       }
       director.Deliver(*director.FindHeld(installs));
       cluster.Resume(follower);
@@ -345,7 +366,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
 // the older one to a follower. The oracles check the snapshot that the follower's service gets.
 LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it sends one") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a leader gets a new snapshot while it sends one");
   for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
     director.Retry([&] {
       cluster.StartOver();
@@ -357,7 +378,7 @@ LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it
       cluster.PauseAtSnapshot(leader);
       director.Give(leader);
       if (!director.TryAwait([&] { return cluster.paused(leader); }, absl::Seconds(1))) {
-        return false;
+        return director.TryAgain("the leader's service began a snapshot");
       }
       director.Follow(leader, {third, follower});
       SleepMillis(250);  // the next heartbeat becomes due
@@ -375,7 +396,7 @@ LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it
 LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot") {
   constexpr int kLeader = 0;
   Cluster cluster(world, {.servers = 3, .snapshots = true, .never_snapshots = kLeader});
-  Director director(cluster);
+  Director director(cluster, "a follower gets entries that its snapshot covers");
   int tries = 0;
   director.Retry([&] {
     // A leader with small batches needs some answers. Later tries lose them only near the snapshot.
@@ -395,7 +416,7 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
     });
     if (!CommitUpTo(cluster, director, kLeader, 25)) return false;
     if (!director.TryAwait([&] { return cluster.CountApplied(wanted) == 3; }, absl::Seconds(3))) {
-      return false;
+      return director.TryAgain("all servers applied the entries of the leader");
     }
     SleepMillis(250);  // the leader sends the old entries once more
     CheckCatchesUp(cluster, director);

@@ -38,7 +38,7 @@ std::optional<InstallRequest> LastInstalled(const Director& director, size_t fro
   for (const Call& call : std::span(director.sent()).subspan(from)) {
     if (!IsBetween(call, leader, follower) || !IsReply(call, kInstallSnapshot)) continue;
     const InstallRequest request = ReadInstallRequest(call);
-    if (ReadReplyTerm(call) != request.term) continue;  // refused
+    if (ReadReplyTerm(call) > request.term) continue;  // refused
     const bool further =
         !last.has_value() || request.term > last->term ||
         (request.term == last->term && request.last_included_index > last->last_included_index);
@@ -136,7 +136,8 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
     through = Acknowledged(director, from, leader, follower, term);
     return through > (common > 0 ? 19 : 20);
   };
-  if (!director.TryAwait(acknowledged, absl::Milliseconds(300))) return false;
+  if (!director.TryAwait(acknowledged, absl::Milliseconds(300)))
+    return director.TryAgain("a follower acknowledged the entries of its leader");
   // The third server helps to commit them. Then the leader has only a snapshot for the follower.
   director.SetRule([=](const Call& call) {
     if (call.to == follower && IsRequest(call, kAppendEntries)) {
@@ -152,7 +153,8 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
   const auto installed = [&] {
     return LastInstalled(director, from, leader, follower).has_value();
   };
-  if (!director.TryAwait(installed, absl::Seconds(1))) return false;
+  if (!director.TryAwait(installed, absl::Seconds(1)))
+    return director.TryAgain("the leader sent a snapshot to the follower that lacked its entries");
   CheckKeeps(cluster, director, follower, through,
              "an older snapshot came. It must keep the log entries after the snapshot's last "
              "entry (Figure 13, rule 6): it has acknowledged them");
@@ -163,7 +165,7 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
 
 LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that follow it") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a snapshot covers only a part of the log of a follower");
   int tries = 0;
   director.Retry([&] {
     // Without answers, a leader with small batches gets only a few entries to the follower. So some
@@ -179,7 +181,7 @@ LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that 
 
 LAB_TEST(Raft2D, AppliedTerms, 1, "The service gets a snapshot with the term of its last entry") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a follower gets entries of an earlier term");
   director.Retry([&] {
     cluster.StartOver();
     return director.CheckAppliedTerms(/*entries=*/11);
@@ -202,16 +204,18 @@ bool DeliverOnlySnapshot(Director& director, size_t from, int leader, int follow
     const bool is_harmless = request.entries.empty() || request.prev_log_index >= kFirstSnapshot;
     return answers && is_harmless && !installed() ? Fate::kDeliver : Fate::kLose;
   });
-  if (!director.TryAwait(installed, absl::Seconds(5))) return false;
+  if (!director.TryAwait(installed, absl::Seconds(5)))
+    return director.TryAgain("the leader sent a snapshot to the follower that lacked its entries");
   director.LoseAll();
   const InstallRequest snapshot = *LastInstalled(director, from, leader, follower);
-  return Acknowledged(director, from, leader, follower, snapshot.term) <=
-         snapshot.last_included_index;
+  const int64_t through = Acknowledged(director, from, leader, follower, snapshot.term);
+  return through <= snapshot.last_included_index ||
+         director.TryAgain("the follower got the snapshot without later entries");
 }
 
 LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later entries") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a follower gets a snapshot and no later entry");
   int tries = 0;
   director.Retry([&] {
     const size_t from = director.sent().size();
@@ -221,7 +225,8 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
     director.Follow(leader, {third});
     if (!GiveUpTo(director, leader, 12)) return false;
     const auto compacted = [&] { return cluster.CountApplied(12) == 2; };
-    if (!director.TryAwait(compacted, absl::Seconds(5))) return false;
+    if (!director.TryAwait(compacted, absl::Seconds(5)))
+      return director.TryAgain("a majority applied the entries of its leader");
     if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
       return false;
     const int64_t index = LastInstalled(director, from, leader, follower)->last_included_index;
@@ -239,7 +244,7 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
 
 LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contradicts it") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a snapshot contradicts a follower's log");
   int tries = 0;
   director.Retry([&] {
     const size_t from = director.sent().size();
@@ -253,7 +258,8 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     constexpr int64_t kThirdSnapshot = 29;
     if (!GiveUpTo(director, leader, kThirdSnapshot)) return false;
     const auto compacted = [&] { return cluster.CountApplied(kThirdSnapshot) == 2; };
-    if (!director.TryAwait(compacted, absl::Seconds(5))) return false;
+    if (!director.TryAwait(compacted, absl::Seconds(5)))
+      return director.TryAgain("a majority applied the entries of its leader");
     if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
       return false;
     MaybeRestart(cluster, director, follower);
@@ -279,7 +285,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
 
 LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapshot") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "old entries and an old snapshot arrive after a newer snapshot");
   director.Retry([&] {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
@@ -296,11 +302,11 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
     };
     if (!director.TryAwait([&] { return director.FindHeld(to_follower).has_value(); },
                            absl::Seconds(1))) {
-      return false;
+      return director.TryAgain("the leader sent entries to the follower");
     }
     const Call old_entries = *director.FindHeld(to_follower);
     if (!director.TryAwait([&] { return cluster.last_committed() >= 10; }, absl::Seconds(1))) {
-      return false;
+      return director.TryAgain("a majority applied the entries of its leader");
     }
     bool holds = true;
     director.Follow(leader, {third, follower}, [=, &holds](const Call& call) {
@@ -313,7 +319,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
     const auto caught_up = [&] { return cluster.CountApplied(kBeyondTwoSnapshots) == 3; };
     const bool in_time = director.TryAwait(caught_up, absl::Seconds(3));
     director.SetRule([](const Call&) { return Fate::kLose; });  // the old rule refers to `holds`
-    if (!in_time) return false;
+    if (!in_time) return director.TryAgain("all servers applied the entries of the leader");
     director.Deliver(old_entries);
     for (const Call& held : cluster.network().Held()) {
       if (IsRequest(held, kInstallSnapshot)) director.Deliver(held);
@@ -331,7 +337,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
 LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is compacted") {
   sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster);
+  Director director(cluster, "a voter's whole log is in its snapshot");
   int tries = 0;
   director.Retry([&] {
     const int64_t common = 8 - tries++ % 2;  // the no-op of one more election may need an index
@@ -346,9 +352,10 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
     director.LetStandEarly(behind, leader);
     director.Follow(leader, {voter});
     const auto last = director.Give(leader);
-    if (!last.has_value() || last->index != 9) return false;
+    if (!last.has_value() || last->index != 9)
+      return director.TryAgain("the last command got index 9");
     if (!director.TryAwait([&] { return cluster.CountApplied(9) >= 2; }, absl::Seconds(2))) {
-      return false;
+      return director.TryAgain("a majority applied the entries of its leader");
     }
     SleepMillis(5);  // the services make their snapshots
     const Director::Ballot ballot = director.AwaitBallot(behind, voter);

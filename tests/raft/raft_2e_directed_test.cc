@@ -113,7 +113,7 @@ LAB_TEST(Raft2E, LongLogOldTerm, 4, "One server has the longer log, another one 
 // brings the news. This one disturbance is right: without it, the candidate would stay out for ever.
 LAB_TEST(Raft2E, LostCandidate, 4, "A lost candidate finds its way back") {
   Cluster cluster(world, {.servers = 3, .steady = true});
-  Director director(cluster);
+  Director director(cluster, "one candidate is in a newer term than all others");
   const Reign reign = AwaitCalm(cluster);
   director.SetRule([=](const Call& call) {
     return call.method == kPreVote && call.from != reign.leader ? Fate::kDeliver : Fate::kLose;
@@ -161,7 +161,7 @@ std::optional<Call> NewestHeld(Cluster& cluster, int from, int to) {
 LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a leader") {
   sim::Enforce(raft_rules::kLoyalty);
   Cluster cluster(world, {.servers = 3, .steady = true});
-  Director director(cluster);
+  Director director(cluster, "old requests for votes reach servers that hear a leader");
   director.Retry([&] {
     cluster.StartOver();
     const Reign before = AwaitCalm(cluster);
@@ -176,7 +176,8 @@ LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a
       const std::optional<Call> held = NewestHeld(cluster, candidate, before.leader);
       return held.has_value() && ReadVoteRequest(*held).term >= before.term + 4;
     };
-    if (!director.TryAwait(is_ahead, absl::Seconds(25))) return false;
+    if (!director.TryAwait(is_ahead, absl::Seconds(25)))
+      return director.TryAgain("a candidate with pre-votes began four terms");
     cluster.Pause(candidate);
     director.SetRule(DeliverAll);
     SleepMillis(1000);
@@ -185,9 +186,10 @@ LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a
     const int64_t term = cluster.GetState(leader)->term;
     const std::optional<Call> to_follower = NewestHeld(cluster, candidate, follower);
     const std::optional<Call> to_leader = NewestHeld(cluster, candidate, leader);
-    if (!to_follower.has_value() || !to_leader.has_value()) return false;
+    if (!to_follower.has_value() || !to_leader.has_value())
+      return director.TryAgain("the candidate asked both other servers");
     if (ReadVoteRequest(*to_follower).term <= term || ReadVoteRequest(*to_leader).term <= term) {
-      return false;
+      return director.TryAgain("the candidate's terms were newer than the leader's term");
     }
     // The follower has just answered a heartbeat.
     const size_t from = director.sent().size();
@@ -196,7 +198,8 @@ LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a
       return director.sent().size() > from && IsBetween(last, leader, follower) &&
              IsReply(last, kAppendEntries);
     };
-    if (!director.TryAwait(hears, absl::Seconds(5))) return false;
+    if (!director.TryAwait(hears, absl::Seconds(5)))
+      return director.TryAgain("the follower answered a heartbeat");
     director.Deliver(*to_follower);
     director.Deliver(*to_leader);
     CheckStays(cluster, {.leader = leader, .term = term}, absl::Seconds(3), 2,
@@ -218,7 +221,7 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
   sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3, .steady = true});
   cluster.AwaitOneLeader();
-  Director director(cluster);
+  Director director(cluster, "a second candidate asks a voter long after its vote");
   director.Retry([&] {
     cluster.StartOver();
     director.SetRule([](const Call& call) {
@@ -228,17 +231,20 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
     const auto both_stand = [&] {
       return NewestHeld(cluster, 0, 2).has_value() && NewestHeld(cluster, 1, 2).has_value();
     };
-    if (!director.TryAwait(both_stand, absl::Seconds(5))) return false;
+    if (!director.TryAwait(both_stand, absl::Seconds(5)))
+      return director.TryAgain("two servers with pre-votes stood for election");
     const Call of_0 = *NewestHeld(cluster, 0, 2);
     const Call to_2 = *NewestHeld(cluster, 1, 2);
     const Call to_0 = *NewestHeld(cluster, 1, 0);
     const int64_t term = ReadVoteRequest(of_0).term;
-    if (ReadVoteRequest(to_2).term != term) return false;
+    if (ReadVoteRequest(to_2).term != term)
+      return director.TryAgain("two servers that heard nothing stood in the same term");
     director.SetRule(DeliverAll);
     director.Deliver(of_0);
     SleepMillis(1000);
     const auto state = cluster.GetState(0);
-    if (!state.has_value() || !state->is_leader || state->term != term) return false;
+    if (!state.has_value() || !state->is_leader || state->term != term)
+      return director.TryAgain("the first candidate won its election");
 
     director.SetRule([](const Call& call) {
       if (call.from == 0 || call.to == 0) return Fate::kLose;
@@ -248,7 +254,8 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
     const auto stands_again = [&] {
       return ReadVoteRequest(*NewestHeld(cluster, 1, 2)).term > term;
     };
-    if (!director.TryAwait(stands_again, absl::Seconds(10))) return false;
+    if (!director.TryAwait(stands_again, absl::Seconds(10)))
+      return director.TryAgain("the second candidate stood again");
     director.Deliver(to_2);
     SleepMillis(4000);  // until n0 has stepped down
     director.Deliver(to_0);
@@ -261,7 +268,7 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
 
 LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election timer") {
   Cluster cluster(world, {.servers = 3, .steady = true});
-  Director director(cluster);
+  Director director(cluster, "a follower hears only pre-votes");
   const Reign reign = AwaitCalm(cluster);
   cluster.Crash(reign.leader);
   director.SetRule(
@@ -345,13 +352,13 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no 
 LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow of an earlier leader changes nothing") {
   sim::Enforce(raft_rules::kVoteNow);
   Cluster cluster(world, {.servers = 3, .steady = true});
-  Director director(cluster);
+  Director director(cluster, "a TimeoutNow arrives two terms late");
   const Reign first = AwaitCalm(cluster);
   const Reign second = AwaitTransfer(cluster, first, cluster.After(first.leader));
   const Reign third = AwaitTransfer(cluster, second, cluster.After(second.leader));
   const Call* const old = director.LastSent(
       [&](const Call& call) { return IsRequest(call, kTimeoutNow) && call.from == first.leader; });
-  if (old == nullptr) Skip("the first leader handed over without a TimeoutNow");
+  if (old == nullptr) director.GiveUp("the first leader sent a TimeoutNow");
   const Call copy = *old;
   SleepMillis(1000);
   cluster.network().Repeat(copy);

@@ -41,13 +41,13 @@ LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same members") {
   sim::Enforce(raft_rules::kOwnTermFirst);
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
-  Director director(cluster);
+  Director director(cluster, "two leaders change the same members");
   const int first = administrator.AwaitCalm().leader;
   const int second = cluster.After(first, 1);
   const int third = cluster.After(first, 2);
   const int fourth = cluster.After(first, 3);
   director.LoseAll();
-  if (!Begins(cluster, first, kRemove, second)) Skip("the leader did not remove a server at once");
+  administrator.BeginAt(first, kRemove, second);
   // Both give their votes, but entries reach only one. So no entry can be committed.
   director.Follow(second, {third, fourth}, [=](const Call& call) -> std::optional<Fate> {
     if (call.to == fourth && call.method == kAppendEntries) return Fate::kLose;
@@ -80,7 +80,7 @@ LAB_TEST(Raft2F, OneAtATime, 6, "A second change is asked for before the first i
   const int one = cluster.After(leader, 1);
   const int other = cluster.After(leader, 2);
   director.LoseAll();
-  if (!Begins(cluster, leader, kRemove, one)) Skip("the leader did not remove a server at once");
+  administrator.BeginAt(leader, kRemove, one);
   for (int tries = 0; tries < 10; ++tries) {
     if (Begins(cluster, leader, kRemove, other)) {
       cluster.Fail(raft_rules::kOneChange,
@@ -107,7 +107,7 @@ LAB_TEST(Raft2F, TakenBack, 7, "A conflict removes a change from the log") {
   const int old = administrator.AwaitCalm().leader;
   const int removed = cluster.After(old);
   cluster.Disconnect(old);
-  if (!Begins(cluster, old, kRemove, removed)) Skip("the leader did not remove a server at once");
+  administrator.BeginAt(old, kRemove, removed);
   SleepMillis(2000);
   for (int i = 0; i < 12; ++i) administrator.AwaitAgreement(3);
   if (restarts) cluster.Restart(old);
@@ -128,7 +128,7 @@ LAB_TEST(Raft2F, StillNeeded, 6, "A server that has removed itself must lead onc
   Administrator administrator(cluster);
   const int leader = administrator.AwaitCalm().leader;
   cluster.Disconnect(leader);
-  if (!Begins(cluster, leader, kRemove, leader)) Skip("the leader did not remove itself at once");
+  administrator.BeginAt(leader, kRemove, leader);
   cluster.RestartAndConnect(leader);
   AwaitElected(
       cluster,
@@ -144,7 +144,7 @@ LAB_TEST(Raft2F, StillNeeded, 6, "A server that has removed itself must lead onc
 LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that takes itself for a learner must vote") {
   Cluster cluster(world, {.servers = 3, .steady = true, .founders = std::set{0, 1}});
   Administrator administrator(cluster);
-  Director director(cluster);
+  Director director(cluster, "a voter does not know of its own promotion");
   administrator.Await(kAddLearner, 2);
   const int leader = administrator.AwaitCalm().leader;
   const int other = 1 - leader;
@@ -154,9 +154,8 @@ LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that takes itself for a learner must 
                ? Fate::kLose
                : Fate::kDeliver;
   });
-  const auto reply = cluster.ChangeMembers(leader, kPromote, 2);
-  if (!reply.has_value() || reply->index == 0) Skip("the learner was not promoted at once");
-  director.Await([&] { return director.HasAcknowledged(other, leader, reply->term, reply->index); },
+  const raft::StartReply reply = administrator.BeginAt(leader, kPromote, 2);
+  director.Await([&] { return director.HasAcknowledged(other, leader, reply.term, reply.index); },
                  "the other voter acknowledged the promotion");
   cluster.Crash(leader);
   director.SetRule({});
@@ -174,18 +173,18 @@ LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that takes itself for a learner must 
 LAB_TEST(Raft2F, StrangerWins, 6, "A server votes for a candidate that it does not know") {
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
-  Director director(cluster);
+  Director director(cluster, "only a new member can win an election");
   cluster.Disconnect(2);
   administrator.Add(3);
   administrator.AwaitAgreement(3);
   const int leader = cluster.AwaitOneLeader();
-  if (leader == 3) Skip("n3 leads already");
+  if (leader == 3) director.GiveUp("a founder led after n3 had joined");
   const int other = 1 - leader;
   director.SetRule([=](const Call& call) {
     return call.to == other && IsRequest(call, kAppendEntries) ? Fate::kLose : Fate::kDeliver;
   });
   const std::optional<Director::Taken> last = director.Give(leader);
-  if (!last.has_value()) Skip("the leader lost its term");
+  if (!last.has_value()) director.GiveUp("the leader kept its term");
   const auto has_last = [&] {
     return director.HasAcknowledged(3, leader, last->term, last->index);
   };
@@ -206,7 +205,7 @@ LAB_TEST(Raft2F, StrangerWins, 6, "A server votes for a candidate that it does n
 LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has as good a log as all others") {
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
-  Director director(cluster);
+  Director director(cluster, "a removed server has as good a log as the voters");
   const Reign reign = administrator.AwaitCalm();
   const int removed = cluster.After(reign.leader);
   const auto is_heartbeat = [&](const Call& call) {
@@ -223,7 +222,7 @@ LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has as good a log as all other
     return call.from == reign.leader && IsRequest(call, kAppendEntries) ? Fate::kLose
                                                                         : Fate::kDeliver;
   });
-  if (!Begins(cluster, reign.leader, kRemove, removed)) Skip("the leader lost its term");
+  administrator.BeginAt(reign.leader, kRemove, removed);
   for (int copy = 0; copy < 100; ++copy) {
     cluster.network().Repeat(one);
     cluster.network().Repeat(other);
@@ -259,11 +258,10 @@ LAB_TEST(Raft2F, NewMajority, 7, "The new members commit their own entry") {
                ? Fate::kLose
                : Fate::kDeliver;
   });
-  const auto reply = cluster.ChangeMembers(leader, kPromote, 3);
-  if (!reply.has_value() || reply->index == 0) Skip("the learner was not promoted at once");
+  const raft::StartReply reply = administrator.BeginAt(leader, kPromote, 3);
   SleepMillis(2000);
   cluster.CheckNothingAppliedFrom(
-      reply->index,
+      reply.index,
       absl::StrFormat(
           "the promotion must make n3 a voter, and only n%d and n%d have its entry: two of "
           "four voters",

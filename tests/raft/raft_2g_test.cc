@@ -27,13 +27,6 @@ void AddLearners(Administrator& administrator, int first, int end) {
   for (int server = first; server < end; ++server) administrator.Await(kAddLearner, server);
 }
 
-// Asks this leader to replace all voters, and returns the index of the entry.
-raft::StartReply BeginJointPhase(Cluster& cluster, int leader, const std::set<int>& voters) {
-  const auto reply = cluster.ReplaceVoters(leader, voters);
-  if (!reply.has_value() || reply->index == 0) Skip("the leader did not begin at once");
-  return *reply;
-}
-
 LAB_TEST(Raft2G, AllAtOnce, 7, "Three new servers take the place of the first three") {
   const bool snapshots = world.choices("test").Chance(1, 2, "snapshots");
   Cluster cluster(
@@ -58,7 +51,7 @@ LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters 
     if (server != leader && (server < 3) == old_away) cluster.Disconnect(server);
   }
   const std::set<int> voters = {leader, 3, 4, 5, 6};
-  const raft::StartReply reply = BeginJointPhase(cluster, leader, voters);
+  const raft::StartReply reply = administrator.BeginReplacingAt(leader, voters);
   sim::SleepFor(raft_rules::kStepDown.time());
   cluster.CheckNothingAppliedFrom(
       reply.index,
@@ -95,7 +88,7 @@ LAB_TEST(Raft2G, NotReady, 5, "A learner that is down replaces nobody") {
 LAB_TEST(Raft2G, NextLeaderEnds, 7, "Another leader ends what the last one has begun") {
   Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
-  Director director(cluster);
+  Director director(cluster, "a leader fails during a joint phase");
   AddLearners(administrator, 3, 5);
   const int leader = administrator.AwaitCalm().leader;
   const int next = (leader + 1) % 3;
@@ -106,7 +99,7 @@ LAB_TEST(Raft2G, NextLeaderEnds, 7, "Another leader ends what the last one has b
                : Fate::kDeliver;
   });
   const std::set<int> voters = {next, 3, 4};
-  const raft::StartReply reply = BeginJointPhase(cluster, leader, voters);
+  const raft::StartReply reply = administrator.BeginReplacingAt(leader, voters);
   director.Await([&] { return director.HasAcknowledged(next, leader, reply.term, reply.index); },
                  "a follower acknowledged the joint phase");
   cluster.Crash(leader);
@@ -122,7 +115,7 @@ LAB_TEST(Raft2G, OneForOne, 6, "A server takes the place of the only one") {
   AddLearners(administrator, 1, 2);
   administrator.AwaitCalm();
   cluster.Disconnect(0);
-  BeginJointPhase(cluster, 0, {1});
+  administrator.BeginReplacingAt(0, {1});
   SleepMillis(5000);
   cluster.Connect(0);
   administrator.AwaitVoters({1});

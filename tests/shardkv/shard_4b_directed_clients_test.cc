@@ -21,13 +21,15 @@ namespace {
 
 // ---- Each write is done once, across moves. ----
 
-// Waits until the main client reads the text that another client has appended.
-void AwaitText(ShardCluster& cluster, const std::string& key, const std::string& text) {
-  const absl::Time end = sim::Now() + absl::Seconds(10);
-  while (cluster.Get(kMain, key).find(text) == std::string::npos) {
-    if (sim::Now() > end) Skip("the write of a client that gets no replies was not done in 10 s");
-    SleepMillis(20);
+// Waits until the main client reads the text that client 1 appends. That client does not hear `group`.
+// But a clerk may need a reply before it sends a write. Such a clerk hears the group again.
+void AwaitText(ShardCluster& cluster, const std::string& key, const std::string& text, int group,
+               const ShardCluster::Pending& append) {
+  for (const absl::Time end = sim::Now() + absl::Seconds(10); sim::Now() <= end; SleepMillis(20)) {
+    if (cluster.Get(kMain, key).find(text) != std::string::npos) return;
   }
+  cluster.SetHears(1, group, true);
+  cluster.AwaitDone(append, kvraft_rules::kProgress, "it hears the group that has the shard");
 }
 
 // A write is done, but its client gets no reply until the shard has moved, perhaps several times.
@@ -42,7 +44,7 @@ LAB_TEST(Shard4B, OnceAcrossMoves, 2, "A write is done once, even across moves")
     cluster.SetHears(1, owner, false);
     const std::string text = cluster.NewText();
     const auto append = cluster.Begin(1, OperationKind::kAppend, key, text);
-    AwaitText(cluster, key, text);
+    AwaitText(cluster, key, text, owner, *append);
     keys.Appended(key, text);
     const int moves = 1 + static_cast<int>(cluster.chance().Choose(3, "moves"));
     for (int move = 1; move <= moves; ++move) {
@@ -79,7 +81,7 @@ LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "A new shard does not erase newer reco
     cluster.SetHears(1, 0, false);
     const std::string second = cluster.NewText();
     const auto append = cluster.Begin(1, OperationKind::kAppend, stays, second);
-    AwaitText(cluster, stays, second);
+    AwaitText(cluster, stays, second, 0, *append);
     keys.Appended(stays, second);
     MoveKey(cluster, moves, 0);
     SleepMillis(500);

@@ -87,14 +87,26 @@ LAB_TEST(Shard4B, AheadOfTheOwner, 1, "A group is ahead of the shard's old owner
   cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
+// Moves the key's shard away from `owner`, and waits for a held call between the two groups. Returns
+// false if the move has ended without such a call. Then no call can be late, and the test is over.
+bool MoveUntilHeld(ShardCluster& cluster, GroupMail& mail, const std::string& key, int owner) {
+  MoveKey(cluster, key, 1 - owner);
+  const absl::Time end = sim::Now() + shardkv_rules::kMoveEnds.time();
+  while (mail.held().empty() && sim::Now() < end) SleepMillis(10);
+  if (!mail.held().empty()) return true;
+  mail.StopHolding();
+  cluster.CrashGroup(owner);
+  cluster.AwaitDone(*cluster.Begin(kMain, OperationKind::kGet, key), kvraft_rules::kProgress,
+                    "the move of its shard has had " + shardkv_rules::kMoveEnds.Shown());
+  return false;
+}
+
 // Moves the key's shard, and holds `what` in all calls of the first server that calls the other
-// group. Returns that server's node.
-int HoldFirstCaller(ShardCluster& cluster, GroupMail& mail, const std::string& key,
-                    Call::State what) {
+// group. Returns that server's node, or nothing if the test is over.
+std::optional<int> HoldFirstCaller(ShardCluster& cluster, GroupMail& mail, const std::string& key,
+                                   Call::State what) {
   mail.Hold([](const Call& call) { return call.state == Call::State::kRequestSent; });
-  MoveKey(cluster, key, 1 - OwnerOf(cluster, key));
-  for (int looks = 0; looks < 500 && mail.held().empty(); ++looks) SleepMillis(10);
-  if (mail.held().empty()) Skip("in 5 s neither group asked the other for anything");
+  if (!MoveUntilHeld(cluster, mail, key, OwnerOf(cluster, key))) return std::nullopt;
   SleepMillis(300);  // so that the other group knows the move, too, and does not refuse
   const int caller = mail.held().front().from;
   const auto is_late = [=](const Call& call) { return call.from == caller && call.state == what; };
@@ -130,8 +142,10 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A leader that leads again") {
   for (const bool moves_again : {false, true}) {
     SleepMillis(500);
     const bool holds_request = !moves_again && cluster.chance().Chance(1, 2, "request");
-    const int caller = HoldFirstCaller(
+    const std::optional<int> first_caller = HoldFirstCaller(
         cluster, mail, key, holds_request ? Call::State::kRequestSent : Call::State::kReplySent);
+    if (!first_caller.has_value()) return cluster.CheckHistory();
+    const int caller = *first_caller;
     const int old_group = cluster.GroupOf(caller);
     Cluster& servers = cluster.group(old_group);
     const int old_leader = caller - servers.NodeOf(0);
@@ -220,9 +234,7 @@ LAB_TEST(Shard4B, LateQuestions, 1, "Requests that come much later") {
   const int owner = OwnerOf(cluster, key);
   SleepMillis(500);
   mail.Hold([](const Call&) { return true; });
-  MoveKey(cluster, key, 1 - owner);
-  for (int looks = 0; looks < 500 && mail.held().empty(); ++looks) SleepMillis(10);
-  if (mail.held().empty()) Skip("in 5 s neither group asked the other for anything");
+  if (!MoveUntilHeld(cluster, mail, key, owner)) return cluster.CheckHistory();
   const int asking = cluster.GroupOf(mail.held().front().from);
   SleepUpTo(cluster, 300);
   cluster.CrashGroup(asking);

@@ -75,6 +75,8 @@ struct SlotChoices {
 // PC.
 struct LogChoices {
   absl::Duration heartbeat = DrawMillis(kTimers, "heartbeat", 50, 200);
+  absl::Duration first_silence =
+      DrawMillis(kTimers, "silence", 0, absl::ToInt64Milliseconds(heartbeat));
   // A timeout lasts between this time and twice as long.
   absl::Duration timeout =
       DrawMillis(kTimers, "timeout", 3 * absl::ToInt64Milliseconds(heartbeat), 1000);

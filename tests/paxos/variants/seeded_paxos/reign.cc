@@ -25,6 +25,7 @@ void Reign::Begin(const std::map<int64_t, Entry>& named) {
     while (lasts() && !holes_.empty()) Append(std::nullopt);
   });
   sim::Go("heart", [this, self = shared_from_this()] {
+    sim::SleepUntil(first_beat_);
     for (; lasts(); sim::SleepFor(seat_.choices.heartbeat)) Beat();
   });
 }
@@ -76,6 +77,7 @@ void Reign::Rewind(Follower& follower, int64_t through) const {
 }
 
 void Reign::Pump(int peer) {
+  if (sim::Now() < first_beat_) return;
   const Follower& follower = followers_[peer];
   while (!follower.unsent.empty() && follower.open_calls < seat_.choices.window) {
     SendBatch(peer, seat_.choices.batch);

@@ -67,6 +67,7 @@ class Reign : public std::enable_shared_from_this<Reign> {
   Replica& replica_;
   const Ballot ballot_ = replica_.promised();
   const int64_t inherited_ = replica_.chosen();
+  const absl::Time first_beat_ = sim::Now() + seat_.choices.first_silence;
   bool ended_ = false;
   int64_t last_ = inherited_;
   std::set<int64_t> holes_;

@@ -23,6 +23,7 @@ void DrawElections(const Options& options, Design& design) {
   design.heartbeat_interval = Milliseconds(heartbeat);
   design.shortest_timeout = Milliseconds(shortest);
   design.longest_timeout = Milliseconds(longest);
+  design.first_silence = Milliseconds(kFirstHeartbeat.Between("silence", 0, heartbeat));
   design.hasty_candidates = kTimers.Below("candidates", 4) == 0;
   design.repeats_vote_requests = kLostRequests.Flag("repeats");
   design.asks_for_pre_votes = options.steady || kSteadyLeaders.Flag("pre-votes");

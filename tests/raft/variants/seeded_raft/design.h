@@ -23,6 +23,7 @@ struct Design {
   absl::Duration heartbeat_interval;
   absl::Duration shortest_timeout;
   absl::Duration longest_timeout;
+  absl::Duration first_silence;  // of a new leader
   bool hasty_candidates = false;
   bool repeats_vote_requests = false;
   bool asks_for_pre_votes = false;

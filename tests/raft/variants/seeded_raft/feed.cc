@@ -13,11 +13,13 @@ Feed::Feed(Node& node, int peer)
       design_(node.design),
       journal_(node.state.journal),
       peer_(peer),
+      begin_(sim::Now() + design_.first_silence),
       resume_(journal_.end().index + 1),
       next_(resume_),
       released_(resume_ - 1) {}
 
 void Feed::Act(int64_t round, bool hurry) {
+  if (sim::Now() < begin_) return;
   const bool beats = sim::Now() >= heartbeat_due_;
   const bool is_new_round = std::exchange(round_, round) != round;
   ReleaseEntries(beats || hurry);
@@ -38,6 +40,7 @@ void Feed::Act(int64_t round, bool hurry) {
 }
 
 absl::Time Feed::NextDue() const {
+  if (sim::Now() < begin_) return begin_;
   const bool retries = !unacknowledged_.empty() && !IsSilent() && !installing_;
   return std::min({heartbeat_due_, release_due_, retries ? retry_due_ : absl::InfiniteFuture()});
 }

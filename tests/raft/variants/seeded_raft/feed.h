@@ -44,6 +44,7 @@ class Feed {
   const Design& design_;
   const Journal& journal_;
   const int peer_;
+  const absl::Time begin_;  // no request leaves earlier
 
   int64_t match_ = 0;
   int64_t resume_;    // GoBack() goes to this index

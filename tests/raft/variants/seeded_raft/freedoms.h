@@ -11,6 +11,7 @@ namespace raft {
 
 inline constexpr tests::Freedom kStructure{"2A", "The structure"};
 inline constexpr tests::Freedom kTimers{"2A", "The timers"};
+inline constexpr tests::Freedom kFirstHeartbeat{"2A", "The first heartbeat"};
 inline constexpr tests::Freedom kLostRequests{"2A", "Lost requests"};
 inline constexpr tests::Freedom kSteadyLeaders{"2A", "Steady leaders"};
 inline constexpr tests::Freedom kMoreRpcs{"2A", "More fields and RPCs"};

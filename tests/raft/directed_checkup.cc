@@ -1,0 +1,132 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The checkup of servers that did not reach the situation of a directed test. A schedule waits only
+// for elections, for a leader that stays, and for entries that travel. So the checkup asks for each
+// of these by the rule that demands it. Only servers that keep all these rules skip the run.
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "sim/sim.h"
+#include "tests/oracles/rules.h"
+#include "tests/raft/directed.h"
+#include "tests/raft/steady.h"
+
+namespace tests {
+namespace {
+
+using labrpc::Call;
+
+// A follower misses more entries than one snapshot covers. Then another server begins to lead, and
+// gets no command.
+void CheckNewLeaderRepairs(Cluster& cluster) {
+  constexpr int kEntries = 12;
+  const int first = cluster.AwaitOneLeader();
+  const int behind = cluster.After(first);
+  cluster.Disconnect(behind);
+  for (int i = 1; i < kEntries; ++i) cluster.Start(first, cluster.NewCommand());
+  const int64_t index =
+      cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size() - 1, .retry = true});
+  cluster.Disconnect(cluster.AwaitOneLeader());
+  cluster.Connect(behind);
+  AwaitElected(cluster, "The last leader is cut off, and all other servers are connected");
+  const absl::Time end = sim::Now() + raft_rules::kAgreement.time();
+  while (!cluster.HasApplied(behind, index) && sim::Now() < end) SleepMillis(20);
+  if (cluster.HasApplied(behind, index)) return cluster.HealAll();
+  cluster.Fail(
+      raft_rules::kAgreement,
+      absl::StrFormat("n%d has not applied the committed command at index %d, though it has had a "
+                      "new leader for %s. A leader sends a follower the entries that it lacks, "
+                      "also if no new command comes (Figure 2, Rules for Leaders, rule 3)",
+                      behind, index, raft_rules::kAgreement.Shown()));
+}
+
+void CheckLeaderStays(Cluster& cluster) {
+  cluster.AwaitOneLeader();
+  SleepMillis(3000);  // a late candidate may still disturb the first election
+  const int leader = cluster.AwaitOneLeader();
+  const int64_t term = cluster.GetState(leader)->term;
+  SleepMillis(5000);
+  const auto state = cluster.GetState(leader);
+  if (state->is_leader && state->term == term) return;
+  cluster.Fail(raft_rules::kLeaderStays,
+               absl::StrFormat("n%d led term %d, nothing failed, and 5 s later it does not lead "
+                               "that term. Several heartbeats must come within the shortest "
+                               "election timeout (section 5.6)",
+                               leader, term));
+}
+
+}  // namespace
+
+void Director::GiveUp(std::string_view what) {
+  const std::string why = absl::StrCat(
+      situation_.empty() ? "the situation of the test did not arise"
+                         : absl::StrCat("the test needs a situation in which ", situation_),
+      ". It did not happen that ", std::string(what));
+  sim::Log(sim::Topic::kTest, "%s. A checkup looks for the cause", why);
+  // The checkup must not break the rule about the length of a run.
+  sim::World& world = cluster_.world();
+  world.At(std::max(world.now(), world.options().limit - 1), [why] { Skip(why); });
+
+  LoseAll();  // a leader's message could restart a timer that stands still
+  LoseHeld();
+  cluster_.PauseAtSnapshot(-1);
+  cluster_.EndStall();
+  // Before stage 2C, a server cannot restart.
+  for (int server = 0; server < cluster_.size(); ++server) {
+    if (!cluster_.up(server) && !cluster_.has_service()) cluster_.StartOver();
+  }
+  cluster_.HealAll();
+  // A test may have paused a machine without the cluster.
+  for (int server = 0; server < cluster_.size(); ++server) world.Resume(cluster_.NodeOf(server));
+  // Below a service, only a RequestVote shows that the servers run Raft.
+  const bool is_plain_raft = cluster_.runs_raft() && !cluster_.has_founders() &&
+                             (!cluster_.has_service() || has_pre_votes_.has_value());
+  // The second round finds a candidate that waits for its replies, or stays in its term.
+  for (int round = 0; round < 2 && is_plain_raft; ++round) CheckTimers();
+  Heal();
+  if (checkup_) checkup_();
+  if (cluster_.has_service()) Skip(why);
+
+  AwaitElected(cluster_, "All servers are up and connected");
+  if (cluster_.has_commands()) {
+    const int voters = cluster_.has_founders()
+                           ? static_cast<int>(cluster_.CommittedMembers().voters.size())
+                           : cluster_.size();
+    cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = voters, .retry = true});
+  }
+  if (!is_plain_raft) Skip(why);
+  if (cluster_.has_commands() && cluster_.size() >= 3) CheckNewLeaderRepairs(cluster_);
+  cluster_.CheckReplyTerms();
+  cluster_.StartOver();
+  CheckLeaderStays(cluster_);
+  Skip(why);
+}
+
+void Director::CheckTimers() {
+  const sim::Rule& rule = cluster_.is_steady() ? raft_rules::kPreVoteTimer : raft_rules::kTimerRuns;
+  pre_vote_rule_ = [](const Call&) { return Fate::kHold; };
+  SetRule(pre_vote_rule_);
+  std::map<int, int64_t> waiting;  // the terms of the servers that do not lead
+  for (int server = 0; server < cluster_.size(); ++server) {
+    const auto state = cluster_.GetState(server);
+    if (state.has_value() && !state->is_leader) waiting[server] = state->term;
+  }
+  const size_t from = sent_.size();
+  const auto stands = [&](const auto& row) { return HasNewRequest(from, row.first, row.second); };
+  for (const absl::Time end = sim::Now() + rule.time(); !waiting.empty() && sim::Now() < end;) {
+    SleepMillis(50);
+    std::erase_if(waiting, stands);
+  }
+  if (waiting.empty()) return;
+  cluster_.Fail(rule,
+                absl::StrFormat("n%d has got no message for %s, but began no new election. Each "
+                                "follower and candidate needs a running timer, however it got this "
+                                "role (Figure 2, Rules for Followers and Rules for Candidates)",
+                                waiting.begin()->first, rule.Shown()));
+}
+
+}  // namespace tests
