@@ -12,7 +12,7 @@ namespace grading {
 namespace {
 
 // All in points of a whole stage.
-constexpr double kShareOfConduct = 10;
+constexpr double kShareOfConduct = 5;  // half of it for a rule of an earlier stage
 constexpr double kMostForConduct = 25;
 constexpr double kMostForEarlierConduct = 10;
 constexpr double kLeastForWrongAnswers = 20;
@@ -55,11 +55,11 @@ class Deductions {
       if (cause.first().rule.is_conduct) spend(cause, LossInTests(cause, score_));
     }
     for (const Cause& cause : causes_) {
-      const Run& run = cause.first();
-      if (!run.rule.is_conduct) continue;
-      double share = std::min(left, ShareOf(cause));
-      if (IsEarlier(cause)) share = std::min(share, left_for_earlier);
-      spend(cause, Take(cause, absl::StrCat("conduct: ", run.rule.id), share));
+      const sim::BrokenRule& rule = cause.first().rule;
+      if (!rule.is_conduct) continue;
+      const double share =
+          IsEarlier(cause) ? std::min(kShareOfConduct / 2, left_for_earlier) : kShareOfConduct;
+      spend(cause, Take(cause, "conduct: " + rule.id, std::min(share, left)));
     }
   }
 
@@ -79,11 +79,6 @@ class Deductions {
 
  private:
   bool IsEarlier(const Cause& cause) const { return cause.first().rule.stage != score_.stage.name; }
-
-  double ShareOf(const Cause& cause) const {
-    return kShareOfConduct / (IsEarlier(cause) ? 2 : 1) /
-           (IsWrongAnswer(cause.first().verdict) ? 1 : 2);
-  }
 
   // Returns the points that it has taken.
   double Take(const Cause& cause, const std::string& why, double points) {

@@ -79,7 +79,7 @@ std::string_view PointsPolicy() {
   return R"(Points: a test earns its weight times a factor of its pass rate over the seeds: all of
 them 1, from 99% 0.9, from 95% 0.75, from 80% 0.5, from 50% 0.25, else 0.
 A wrong answer (safety, linearizability) on any seed caps the factor at 0.5, and the stage at 80.
-A rule of conduct fails only the tests that are about it, and costs up to 10 points of the stage, once.
+A rule of conduct fails only the tests that are about it, and costs up to 5 points of the stage, once.
 A rule of a later stage costs nothing. In a stage with strict counting, only the factors count, and
 each broken rule fails its test.
 Skipped runs, and runs that the framework could not finish, count neither way. If fewer than

@@ -38,7 +38,7 @@ class CountingTest(unittest.TestCase):
         self.assertLess(strict, 10)
         kept, own = self.grade("2A,2C")
         self.assertEqual(kept, strict)
-        self.assertTrue(50 <= own <= 90, own)
+        self.assertTrue(50 <= own <= 95, own)
         self.assertRegex((self.work / "grades/submissions/ada/report.html").read_text(), r"raft.save-term</code> in \d+ tests; it costs")
         self.assertEqual(self.grade("2A", "--counting", "by-mistake"), [100])
         self.assertIn("by-mistake and strict", self.tool(2, "grade", "ada", "--stages", "2A", "--out", "grades", "--counting", "mild"))

@@ -69,29 +69,22 @@ class DeductionsTest : public testing::Test {
 
 TEST_F(DeductionsTest, ConductCostsTheSameHoweverOftenItShows) {
   Break(0, 1, {&kSaveTerm});
-  EXPECT_EQ(Score().points, 90);
-  for (size_t test = 0; test < tests_.size(); ++test) BreakInBoth(test, {&kSaveTerm});
-  EXPECT_EQ(Score().points, 90);
-}
-
-TEST_F(DeductionsTest, AnEarlierStageHalvesTheShareAndSoDoesLessHarm) {
-  Break(0, 1, {&kOneVote});
   EXPECT_EQ(Score().points, 95);
-  Break(0, 1, {&kFewCalls});
-  EXPECT_EQ(Score().points, 97.5);
+  for (size_t test = 0; test < tests_.size(); ++test) BreakInBoth(test, {&kSaveTerm});
+  EXPECT_EQ(Score().points, 95);
 }
 
-TEST_F(DeductionsTest, ConductHasBounds) {
-  Break(0, 1, {&kOneVote, &kOldTerm, &kUpToDate});
+TEST_F(DeductionsTest, ARuleOfAnEarlierStageCostsHalfAndHasALowerBound) {
+  Break(0, 1, {&kOneVote});
+  EXPECT_EQ(Score().points, 97.5);
+  BreakInBoth(0, {&kOneVote, &kOldTerm, &kFewCalls}, &kUpToDate);
   EXPECT_EQ(Score().points, 90);
-  Break(1, 1, {&kSaveTerm, &kSaveVote, &kSaveLog});
-  EXPECT_EQ(Score().points, 75);
 }
 
 TEST_F(DeductionsTest, TheTestsAboutADutyCountTowardsTheBound) {
   BreakInBoth(0, {}, &kSaveTerm);
-  EXPECT_EQ(Score().points, 85);
-  for (const size_t test : {1, 2, 3}) BreakInBoth(test, {}, &kSaveTerm);
+  EXPECT_EQ(Score().points, 90);
+  for (const size_t test : {1, 2, 3}) BreakInBoth(test, {&kSaveVote, &kSaveLog}, &kSaveTerm);
   EXPECT_EQ(Score().points, 75);
 }
 
@@ -114,18 +107,18 @@ TEST_F(DeductionsTest, StrictCountingHasNoDeductions) {
 
 TEST_F(DeductionsTest, ASkipBehindASlipLeavesNoPointsOpen) {
   Break(0, 1, {&kSaveTerm}, &kSkipped);
-  EXPECT_EQ(Score().points, 90);
+  EXPECT_EQ(Score().points, 95);
   Break(0, 2, {&kSaveTerm}, &kSkipped);
   EXPECT_TRUE(Score().tests[0].graded);
-  EXPECT_EQ(Score().points, 85);
+  EXPECT_EQ(Score().points, 90);
 }
 
 TEST_F(DeductionsTest, TheTerminalAddsUpByMistake) {
   BreakInBoth(0, {&kSaveTerm}, &kAgreement);
   BreakInBoth(1, {}, &kSaveTerm);
   EXPECT_THAT(PointsText({stage_}, tests_, MakeResults(results_)),
-              testing::EndsWith("  2C: 80.0 of 100.0\n"
-                                "     15.0 lost by save-term (conduct): seen in 2 tests, fails 1\n"
+              testing::EndsWith("  2C: 85.0 of 100.0\n"
+                                "     10.0 lost by save-term (conduct): seen in 2 tests, fails 1\n"
                                 "      5.0 lost by agreement: fails 1 test\n"));
 }
 
