@@ -11,6 +11,7 @@
 #include "sim/failure.h"
 #include "sim/fiber.h"
 #include "sim/rules.h"
+#include "sim/world/busy_time.h"
 #include "sim/world/situation.h"
 
 namespace labrpc {
@@ -34,6 +35,7 @@ std::string Readable(std::string_view bytes) {
 // The tests' commands and snapshots are far smaller. Larger messages would take oracles and reports
 // too much time.
 constexpr size_t kMostMessageBytes = size_t{sim::run_rules::kResources.count()} << 20;
+constexpr Nanos kMostExcused = 5'000'000'000;  // of the busy time during one question
 
 void CheckSize(NodeId from, const std::string& method, std::string_view bytes) {
   if (bytes.size() <= kMostMessageBytes) return;
@@ -364,10 +366,19 @@ std::optional<std::string> Network::Ask(NodeId node, const std::string& method, 
   Question question{.node = node, .done = false, .answer = {}, .queue = {}};
   questions_.emplace(id, &question);
   const Nanos deadline = sim::DeadlineAfter(world_.now(), timeout);
+  const Nanos busy_before = sim::BusyTimeOf(node);
   world_.Deliver(
       node, {.kind = Input::Kind::kRequest, .id = id, .method = method, .bytes = std::move(args)});
-  while (!question.done) {
-    if (!question.queue.WaitUntil(deadline, sim::WaitKind::kCall, {__FILE__, __LINE__})) break;
+  // The node's busy time does not count: it comes from the costs of the simulation, not from a wait.
+  for (Nanos excused = 0; !question.done;) {
+    const Nanos end = sim::DeadlineAfter(deadline, absl::Nanoseconds(excused));
+    if (question.queue.WaitUntil(end, sim::WaitKind::kCall, {__FILE__, __LINE__})) continue;
+    const Nanos busy = std::min(sim::BusyTimeOf(node) - busy_before, kMostExcused);
+    if (busy == std::exchange(excused, busy)) break;
+    world_.Warn(
+        node,
+        "hundreds of fibers are ready again and again, and each turn or lock costs 1 us. So "
+        "this server answers late. Does one WakeAll() wake all waiting handlers?");
   }
   questions_.erase(id);
   return std::move(question.answer);

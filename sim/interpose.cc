@@ -2,19 +2,16 @@
 //
 // Closes the program's access to the real world, or redirects it to the virtual one. Each function
 // here has the name of a function in libc or libstdc++, and the linker finds this definition first.
-// Outside of a world, it calls the real function.
+// Outside of a world, it calls the real function. system_random.cc does the same for random numbers.
 //
 // Not covered: system calls without libc, and an absl::Mutex held across a wait. Such a mutex stops
 // the program, and the watchdog reports it.
 
 #include <cstdlib>
-#include <cstring>
 #include <dlfcn.h>
 #include <errno.h>
 #include <pthread.h>
-#include <random>
 #include <string>
-#include <sys/random.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
@@ -25,6 +22,7 @@
 #include "sim/failure.h"
 #include "sim/machine.h"
 #include "sim/rules.h"
+#include "sim/system_random.h"
 
 namespace sim {
 namespace {
@@ -54,10 +52,14 @@ bool IsCpuClock(clockid_t clock) {
   return clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
 }
 
+bool HasVirtualClocks() { return g_in_world || AgeOfLoading().has_value(); }
+
 timespec VirtualTimespec(clockid_t clock) {
-  const Nanos now = VirtualNow();
+  NoteLookAtClock();
+  const Nanos start = (IsWallClock(clock) ? kEpochSeconds : kBootSeconds) * kSecond;
+  const Nanos now = start + VirtualNow() - AgeOfLoading().value_or(0) % start;
   timespec result;
-  result.tv_sec = now / kSecond + (IsWallClock(clock) ? kEpochSeconds : kBootSeconds);
+  result.tv_sec = now / kSecond;
   result.tv_nsec = now % kSecond;
   return result;
 }
@@ -86,17 +88,6 @@ template <class Function>
   std::abort();  // not reached
 }
 
-void FillRandom(void* buffer, size_t length) {
-  auto* out = static_cast<char*>(buffer);
-  while (length > 0) {
-    const uint64_t word = Machine::Current()->random().Bits("system-random");
-    const size_t part = length < sizeof(word) ? length : sizeof(word);
-    std::memcpy(out, &word, part);
-    out += part;
-    length -= part;
-  }
-}
-
 }  // namespace
 
 absl::Time WorldEpoch() { return absl::FromUnixSeconds(kEpochSeconds); }
@@ -110,7 +101,7 @@ void SetWorldTime(Nanos now) { g_world_time = now; }
 extern "C" {
 
 int clock_gettime(clockid_t clock, timespec* out) noexcept {
-  if (!sim::g_in_world || sim::IsCpuClock(clock)) {
+  if (!sim::HasVirtualClocks() || sim::IsCpuClock(clock)) {
     static auto* real = sim::Real<int(clockid_t, timespec*)>("clock_gettime");
     return real(clock, out);
   }
@@ -125,7 +116,7 @@ using SystemZone = struct timezone;
 #endif
 
 int gettimeofday(timeval* out, SystemZone* zone) noexcept {
-  if (!sim::g_in_world) {
+  if (!sim::HasVirtualClocks()) {
     static auto* real = sim::Real<int(timeval*, void*)>("gettimeofday");
     return real(out, zone);
   }
@@ -180,43 +171,6 @@ unsigned sleep(unsigned seconds) {
   duration.tv_nsec = 0;
   nanosleep(&duration, nullptr);
   return 0;
-}
-
-ssize_t getrandom(void* buffer, size_t length, unsigned flags) {
-  if (!sim::InFiber()) {
-    static auto* real = sim::Real<ssize_t(void*, size_t, unsigned)>("getrandom");
-    return real(buffer, length, flags);
-  }
-  sim::FillRandom(buffer, length);
-  return static_cast<ssize_t>(length);
-}
-
-int getentropy(void* buffer, size_t length) {
-  if (!sim::InFiber()) {
-    static auto* real = sim::Real<int(void*, size_t)>("getentropy");
-    return real(buffer, length);
-  }
-  sim::FillRandom(buffer, length);
-  return 0;
-}
-
-void arc4random_buf(void* buffer, size_t length) noexcept {
-  for (auto* out = static_cast<char*>(buffer); length > 0;) {
-    const size_t part = length < 256 ? length : 256;  // the most that getentropy gives at once
-    if (getentropy(out, part) != 0) std::abort();
-    out += part;
-    length -= part;
-  }
-}
-
-uint32_t arc4random() noexcept {
-  uint32_t value = 0;
-  arc4random_buf(&value, sizeof(value));
-  return value;
-}
-
-uint32_t arc4random_uniform(uint32_t bound) noexcept {
-  return static_cast<uint32_t>((uint64_t{arc4random()} * bound) >> 32);
 }
 
 int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*body)(void*),
@@ -299,15 +253,3 @@ int64_t GetCurrentTimeNanos() {
 Time Now() { return FromUnixNanos(GetCurrentTimeNanos()); }
 ABSL_NAMESPACE_END
 }  // namespace absl
-
-// libstdc++ reads the processor's random generator here, without any libc function. The exported
-// symbol can be replaced, although the class's header declares it private.
-unsigned int std::random_device::_M_getval() {
-  unsigned int value = 0;
-  if (!sim::InFiber()) {
-    if (getrandom(&value, sizeof(value), 0) != static_cast<ssize_t>(sizeof(value))) value = 0;
-    return value;
-  }
-  sim::FillRandom(&value, sizeof(value));
-  return value;
-}

@@ -17,6 +17,7 @@
 #include "sim/rules.h"
 #include "sim/saves.h"
 #include "sim/scheduler.h"
+#include "sim/system_random.h"
 
 namespace sim {
 namespace {
@@ -90,6 +91,7 @@ void Machine::Boot(Program program, BootImage image) {
   SIM_CHECK(live_.empty(), "a machine boots only when it is off");
   Machine* const before = std::exchange(g_current, this);
   booted_ = false;
+  ForgetSeedOf(this);
   Go("main", [this, program = std::move(program), image = std::move(image)] {
     program(image);
     booted_ = true;

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/isolation/node_process.h"
+#include "sim/system_random.h"
 #include "sim/world/symbolize.h"
 #include "tests/harness/host.h"
 
@@ -41,7 +42,9 @@ std::string PrepareHosts(std::vector<std::string>* arguments) {
   if (flag == arguments->end() || flag + 1 == arguments->end()) {
     return "the servers are missing: say --server and the shared object that they are built into";
   }
+  sim::BeginLoading({});
   void* const library = dlopen((flag + 1)->c_str(), RTLD_NOW | RTLD_LOCAL);
+  sim::EndLoading();
   void* const program = library != nullptr ? dlsym(library, sim::kProgramName) : nullptr;
   if (program == nullptr) return absl::StrCat("the servers cannot be loaded: ", dlerror());
   g_program = reinterpret_cast<ProgramFunction*>(program);

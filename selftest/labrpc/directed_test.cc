@@ -275,6 +275,29 @@ TEST(Ask, WaitsNoLongerThanItMay) {
   }}));
 }
 
+TEST(Ask, DoesNotCountTheCostsOfTurns) {
+  const sim::RunResult result = RunScenario({
+      .client =
+          [] {
+            Service service("Busy");
+            service.Handle<int>("Turns", [](int turns) {
+              for (int i = 0; i < turns; ++i) sim::Yield();
+              return turns;
+            });
+            Serve(service);
+          },
+      .test =
+          [](World&, Network& network) {
+            SleepMillis(1);
+            Want(network.Ask(0, "Busy.Turns", labgob::Encode(90'000), absl::Milliseconds(20))
+                     .has_value(),
+                 "gave up on a busy node");
+          },
+  });
+  ExpectPass(result);
+  EXPECT_THAT(result.warnings, ::testing::Contains(::testing::HasSubstr("costs 1 us")));
+}
+
 TEST(Ask, GetsNothingFromANodeThatIsOffOrCrashes) {
   ExpectPass(RunScenario({.test = [](World& world, Network& network) {
     SleepMillis(10);

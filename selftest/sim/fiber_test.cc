@@ -30,6 +30,7 @@
 #include "selftest/sim/scenario.h"
 #include "sim/mutex.h"
 #include "sim/sim.h"
+#include "sim/system_random.h"
 
 namespace sim {
 namespace {
@@ -278,7 +279,8 @@ void PrintRandomThings() {
   Print(absl::StrCat(
       device(), " ", entropy, " ", random, " ", Random::Int(0, 1'000'000), " ",
       absl::ToInt64Microseconds(Random::Duration(absl::ZeroDuration(), absl::Hours(1))), " ",
-      arc4random(), " ", absl::StrJoin(cards, ",")));
+      arc4random(), " ", rand(), " ", ::random(), " ", lrand48(), " ", mrand48(), " ", drand48(),
+      " ", absl::StrJoin(cards, ",")));
 }
 
 TEST(Chance, EverySourceComesFromTheSeed) {
@@ -287,7 +289,7 @@ TEST(Chance, EverySourceComesFromTheSeed) {
   const std::string second = OutputOf(PrintRandomThings, 2);
   const std::vector<std::string> a = absl::StrSplit(first, ' ');
   const std::vector<std::string> b = absl::StrSplit(second, ' ');
-  ASSERT_EQ(a.size(), 7u);
+  ASSERT_EQ(a.size(), 12u);
   for (size_t i = 0; i < a.size(); ++i) EXPECT_NE(a[i], b.at(i)) << "source " << i;
 }
 
@@ -302,6 +304,34 @@ TEST(Chance, EachNodeHasItsOwn) {
   EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_NE(result.stats.at("n0"), result.stats.at("n1"));
   EXPECT_NE(result.stats.at("n1"), result.stats.at("n2"));
+}
+
+TEST(Chance, ASeedFromTheClockIsIgnoredAndAnotherOneCounts) {
+  const RunResult result = RunScenario({
+      .nodes = 2,
+      .program =
+          [](const BootImage& image) {
+            srand(42);
+            Report(absl::StrCat("fixed", image.node), rand());
+            srand(time(nullptr));
+            Report(absl::StrCat("clock", image.node), rand());
+          },
+  });
+  EXPECT_EQ(result.stats.at("fixed0"), result.stats.at("fixed1"));
+  EXPECT_NE(result.stats.at("clock0"), result.stats.at("clock1"));
+}
+
+TEST(Chance, InitialisersOfGlobalVariablesGetNumbersAndClocksFromASeed) {
+  const auto load = [](uint64_t seed) {
+    BeginLoading(SeedOfStream(seed, "random"));
+    const std::vector<int64_t> values = {
+        std::random_device()(), rand(), time(nullptr),
+        std::chrono::steady_clock::now().time_since_epoch().count()};
+    EndLoading();
+    return values;
+  };
+  EXPECT_EQ(load(1), load(1));
+  EXPECT_THAT(load(1), ::testing::Pointwise(::testing::Ne(), load(2)));
 }
 
 TEST(Chance, BothEndsOfARangeAreDrawn) {

@@ -19,6 +19,7 @@
 #include "sim/isolation/old_systems.h"
 #include "sim/machine.h"
 #include "sim/rules.h"
+#include "sim/system_random.h"
 #include "sim/world/signals.h"
 
 namespace sim {
@@ -144,18 +145,21 @@ void LiveAsNode(const std::string& library, const Lockdown& lockdown) {
   SetNodeProcess(&g_waiting);
   SetFailureHandler(SendFailure);
   EnterWorld();
-  PutInForce(lockdown.loading);
-  ProgramFunction* program = LoadProgram(library);
-  // The library may have opened files that reveal the system's clocks or counters.
-  CloseFrom(kFramesOut + 1, Closing::kNow, kMostFiles);
-  PutInForce(lockdown.running);
-
   FrameReader frames;
   std::string_view frame;
   BootFrame boot;
   const FrameKind kind = frames.Next(&frame);
   Node::Check(kind == FrameKind::kBoot ? ReadBoot(frame, &boot)
                                        : absl::InvalidArgumentError("the first frame boots"));
+
+  PutInForce(lockdown.loading);
+  BeginLoading(boot.random);
+  ProgramFunction* program = LoadProgram(library);
+  EndLoading();
+  // The library may have opened files that reveal the system's clocks or counters.
+  CloseFrom(kFramesOut + 1, Closing::kNow, kMostFiles);
+  PutInForce(lockdown.running);
+
   Node node(boot, program);
   std::string done;
   WriteDone({}, &done);

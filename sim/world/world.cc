@@ -15,6 +15,7 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
+#include "sim/world/busy_time.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/signals.h"
 #include "sim/world/situation.h"
@@ -39,7 +40,14 @@ void AddOnce(std::string sentence, std::vector<std::string>* sentences) {
 
 World* g_world = nullptr;
 
+std::map<NodeId, Nanos>& BusyTimes() {
+  static auto* const times = new std::map<NodeId, Nanos>();
+  return *times;
+}
+
 }  // namespace
+
+Nanos BusyTimeOf(NodeId node) { return BusyTimes()[node]; }
 
 World::World(const Options& options)
     : options_(options),
@@ -176,6 +184,7 @@ void World::StepNode(NodeId id) {
   const NodeInStep in_step(id);
   if (recording() != nullptr) recording()->BeginStep(id);
   StepResult result = host_->Step(id, now_, std::exchange(node.inbox, {}));
+  if (result.clock - now_ >= kLongestStep) BusyTimes()[id] += result.clock - now_;
   node.busy_until = result.clock;
   for (Output& output : result.outputs) {
     if (!HandleOutput(id, output)) return;

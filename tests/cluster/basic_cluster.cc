@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/rules.h"
+#include "sim/world/busy_time.h"
 
 namespace tests {
 namespace {
@@ -77,6 +78,7 @@ std::optional<std::string> BasicCluster::AskAtOnce(int server, const std::string
   const int incarnation = world_.incarnation(NodeOf(server));
   const int pauses = pauses_[Index(server)];
   const absl::Duration limit = kAtOnce + kSavesAhead * setup_.slowest_save;
+  const sim::Nanos busy_before = sim::BusyTimeOf(NodeOf(server));
   std::optional<std::string> answer =
       network_.Ask(NodeOf(server), "Judge." + method, std::move(args), limit);
   if (!answer.has_value() && up(server) && world_.incarnation(NodeOf(server)) == incarnation &&
@@ -86,6 +88,13 @@ std::optional<std::string> BasicCluster::AskAtOnce(int server, const std::string
         "%s() on n%d has not returned after %s of virtual time; it must return at once. It must "
         "not wait for a reply, a commit, or a mutex that another fiber holds while it waits",
         method, NodeOf(server), absl::FormatDuration(limit));
+    if (const sim::Nanos busy = sim::BusyTimeOf(NodeOf(server)) - busy_before; busy > 0) {
+      absl::StrAppendFormat(
+          &failure.message,
+          ". Besides, turns and locks have kept the server busy for %d ms, at 1 us "
+          "each: look for a WakeAll() that wakes hundreds of fibers",
+          busy / 1'000'000);
+    }
     failure.detail = world_.DescribeFibers(NodeOf(server));
     for (const std::string& line : failure.detail) {
       if (absl::StartsWith(line, "\"Judge." + method + "\"")) failure.message += ": " + line;

@@ -1,5 +1,16 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
+#include "sim/system_random.h"
 #include "tests/harness/runner.h"
 
-int main(int argc, char** argv) { return tests::Main(argc, argv); }
+namespace {
+
+// This runs before the initialisers of all global variables. No run's seed is known yet.
+[[gnu::constructor(101)]] void BeginProgram() { sim::BeginLoading({}); }
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  sim::EndLoading();
+  return tests::Main(argc, argv);
+}
