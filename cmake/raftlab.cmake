@@ -13,6 +13,7 @@ endif()
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS fiber context)
 include(GoogleTest)
+include(${CMAKE_CURRENT_LIST_DIR}/subfolders.cmake)
 
 # raftlab_link_statically(RESULT): Abseil and Boost are linked statically from now on, where the system has both forms;
 # their own CMake files name the shared one. RESULT lists these targets. Every run and every life of a server is a fork,
@@ -270,6 +271,10 @@ function(raftlab_lab lab)
     message(FATAL_ERROR "${lab}/ has no source besides program.cc.")
   endif()
   raftlab_library(${lab} SOURCES ${sources} DEPS ${${lab}_builds_on} labrpc labgob sim)
+  if(NOT DEFINED ${lab}_published)
+    raftlab_add_subfolders(${lab} ${PROJECT_SOURCE_DIR}/${lab})
+  endif()
+  target_compile_options(${lab} PUBLIC -idirafter${PROJECT_SOURCE_DIR}/${lab})  # for #include <log.h>
   raftlab_library(${lab}_program SOURCES ${program} DEPS ${lab})
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
     # Another raft/raft.h comes first.

@@ -161,7 +161,8 @@ def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
     return json.dumps([
         {"directory": str(folder), "file": str(path),
          "arguments": [shutil.which("c++") or "c++", "-std=c++20", f"-I{ROOT}", f"-I{folder}",
-                       f"-iquote{ROOT / lab.folder}", "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
+                       f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
+                       "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
         for lab in labs if lab.folder in record.labs
         for path in _sources_in(folder, lab) + own_tests(folder, lab)], indent=1) + "\n"
 

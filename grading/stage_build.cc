@@ -162,6 +162,7 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, std::vector<Stage> st
                                  .tree = site.root,
                                  .sdk = SdkOfStage(plan, stages[0], site),
                                  .library = absl::StrCat(folder, "/", lab.folder, ".so"),
+                                 .node_host = site.NodeHostPath(),
                                  .on_compile = plan.on_compile};
   for (const TakenFile& file : submission.files) {
     if (IsStudents(request.sdk, file.path)) request.taken.push_back(file.path);

@@ -17,7 +17,8 @@ from handout.update import RECEIPT
 # The modules of handout/ that cut and merge skeletons, or read a course.
 _MODULES = r"handout/(__init__|cut|cxx|files|labs|marks|merge|pieces|problem|stages|update|course/(__init__|published))\.py"
 # The build of a handout, and the sources of programs that the package has compiled.
-_NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.gitignore|cmake/.*\.(cmake|in|sh|yml)"
+_NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.gitignore|"
+               r"cmake/(?!subfolders\.|compile_or_skip\.).*\.(cmake|in|sh|yml)"
                r"|runner/.*\.(cc|h)|serve/disk/.*|viewer/.*\.(js|css|html)")
 
 

@@ -38,6 +38,7 @@ struct ReplayOptions {
 struct SubmitOptions {
   std::string stage;
   std::string out;  // default: handin-STAGE.zip in this folder
+  bool no_tests = false;
 };
 
 // Builds a submission for the test, and isolates its servers. Only the staff's tool has this

@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "labgob/json.h"
 
 namespace grading {
@@ -82,12 +83,43 @@ std::vector<std::string> Lab::EditedPaths() const {
 }
 
 std::vector<std::string> Lab::SolutionPaths(const std::string& tree) const {
+  constexpr int kDeepest = 8;  // links may form a circle
+  const fs::path home = absl::StrCat(tree, "/", folder);
+  const std::vector<std::string> names = CxxFilesIn(home);
   std::vector<std::string> paths;
-  for (const std::string& name : CxxFilesIn(absl::StrCat(tree, "/", folder))) {
+  for (const std::string& name : names) {
     if (std::ranges::count(manifest.given, name) > 0) continue;
     paths.push_back(absl::StrCat(folder, "/", name));
   }
+  std::set<std::string> nested;
+  std::error_code error;
+  for (fs::recursive_directory_iterator it(home,
+                                           fs::directory_options::follow_directory_symlink |
+                                               fs::directory_options::skip_permission_denied,
+                                           error);
+       !error && it != fs::end(it); it.increment(error)) {
+    if (it.depth() == kDeepest) it.disable_recursion_pending();
+    const std::string path = folder / it->path().lexically_relative(home);
+    std::error_code ignored;
+    if (it.depth() > 0 && it->is_regular_file(ignored) && MayBeOwn(path, names))
+      nested.insert(path);
+  }
+  paths.insert(paths.end(), nested.begin(), nested.end());
   return paths;
+}
+
+bool IsInSubfolder(std::string_view path) { return std::ranges::count(path, '/') > 1; }
+
+bool MayBeOwn(const std::string& path, const std::vector<std::string>& names) {
+  const std::vector<std::string> parts = absl::StrSplit(path, '/');
+  const auto is_of_a_tool = [](const std::string& part) {
+    return part.starts_with('.') || part == "CMakeFiles";
+  };
+  if (std::ranges::any_of(parts, is_of_a_tool)) return false;
+  if (IsNameAmong(parts[1], {parts[0], "sim", "labgob", "labrpc", "cmake", "absl", "boost"})) {
+    return false;
+  }
+  return IsHeader(path) || (IsSource(path) && std::ranges::count(names, parts.back()) == 0);
 }
 
 bool IsSource(std::string_view path) { return path.ends_with(".cc") || path.ends_with(".cpp"); }

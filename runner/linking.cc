@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <iterator>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -15,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "runner/system/process.h"
 
 namespace grading {
 namespace {
@@ -51,7 +53,8 @@ class SourceChooser {
     if (absl::Status status = CompileAll(Role::kListed); !status.ok()) return status;
     // Among rivals, the more complete one wins.
     std::ranges::stable_sort(waiting_, {}, [](const Compiled& it) {
-      return std::pair(it.source.role, -std::ssize(it.symbols.unique));
+      return std::tuple(it.source.role, IsInSubfolder(it.source.path),
+                        -std::ssize(it.symbols.unique));
     });
     LinkWaiting();
     // All added sources are compiled together, so that rivals among them are noticed.
@@ -173,6 +176,21 @@ Symbols ParseSymbols(const std::string& listing, const std::vector<std::string>&
     if (absl::StrContains("ABDGRST", type)) symbols.unique.insert(fields[0]);
   }
   return symbols;
+}
+
+std::optional<std::string> FindReplacedSymbol(const Symbols& symbols,
+                                              const std::string& node_host) {
+  std::optional<std::string> listing;
+  for (const std::string& symbol : symbols.unique) {
+    if (!symbol.starts_with("_ZN") || !IsOfTheHost(symbol, {})) continue;
+    if (!listing.has_value()) {
+      const auto output =
+          OutputOf({"/usr/bin/env", "nm", "-D", "--format=posix", node_host}, absl::Minutes(1));
+      listing = "\n" + output.value_or("");
+    }
+    if (absl::StrContains(*listing, absl::StrCat("\n", symbol, " T "))) return symbol;
+  }
+  return std::nullopt;
 }
 
 std::set<std::string> ParseDependencies(const std::string& rule) {

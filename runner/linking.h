@@ -14,6 +14,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
+#include "runner/labs.h"
 
 namespace grading {
 
@@ -27,7 +28,11 @@ struct Symbols {
 // Reads the output of `nm --format=posix`. The labs' `folders` are also their namespaces.
 Symbols ParseSymbols(const std::string& listing, const std::vector<std::string>& folders);
 
-// Reads the file of the compiler's option -MMD, and returns the paths of all files that it has read.
+// Returns a symbol that both the object and Raftlab define, such as sim::Now. The servers' library would
+// hide this, but the program of `./lab test` does not link. The program `node_host` has all of Raftlab's symbols.
+std::optional<std::string> FindReplacedSymbol(const Symbols& symbols, const std::string& node_host);
+
+// Reads the file of the compiler's option -MD, and returns the paths of all files that it has read.
 std::set<std::string> ParseDependencies(const std::string& rule);
 
 struct LinkSource {
@@ -52,7 +57,8 @@ struct Clash {
 
   // True if a person should decide which of the two was meant.
   bool is_doubtful() const {
-    return loser.role == winner.role && loser.role != LinkSource::Role::kUntouched;
+    return loser.role == winner.role && loser.role != LinkSource::Role::kUntouched &&
+           IsInSubfolder(loser.path) == IsInSubfolder(winner.path);
   }
 };
 

@@ -141,4 +141,19 @@ int FirstNeed(const Lab& lab, const std::string& path) {
 std::string CompilerPath() { return RAFTLAB_CXX_COMPILER; }
 std::string CompilerOptions() { return RAFTLAB_COMPILER_OPTIONS; }
 
+std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source) {
+  std::vector<std::string> options = {"-I.", "-include", kPrecompiled};
+  std::vector<std::string> folders = sdk.folders;
+  const std::string own = source.substr(0, source.find_first_of("/."));
+  std::stable_partition(folders.begin(), folders.end(),
+                        [&](const std::string& folder) { return folder == own; });
+  for (const std::string& folder : folders) options.push_back("-idirafter" + folder);
+  return options;
+}
+
+std::vector<std::string> LinkerOptions() {
+  return {"-shared", "-fno-use-linker-plugin", "-Wl,-z,noexecstack",
+          absl::StrCat("-Wl,--version-script=", kExports)};
+}
+
 }  // namespace grading

@@ -61,6 +61,11 @@ int FirstNeed(const Lab& lab, const std::string& path);
 // The compiler of students' files, and its options for each file.
 std::string CompilerPath();
 std::string CompilerOptions();
+// The options with which a source finds its headers, in a copy of the tree. Its path begins with its
+// lab's folder. So `#include <log.h>` finds raft/log.h, unless the system has such a header.
+std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source);
+// The options that link objects to the servers' library, in the same place.
+std::vector<std::string> LinkerOptions();
 
 }  // namespace grading
 

@@ -76,6 +76,7 @@ Action AddSubmit(CLI::App* app) {
   CLI::App* submit = app->add_subcommand("submit");
   submit->add_option("STAGE", options->stage)->required();
   submit->add_option("--out", options->out);
+  submit->add_flag("--no-tests", options->no_tests);
   return [options](const Site& site) { return SubmitCommand(*options, site); };
 }
 

@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // `./lab submit 2B` packs the files that a grader takes, after it has built them in a fresh copy.
+// Then it tests this copy.
 
 #include <algorithm>
 #include <filesystem>
@@ -20,8 +21,10 @@
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
+#include "runner/submit_trial.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/process.h"
 #include "runner/system/run_limited.h"
 
 namespace grading {
@@ -73,30 +76,33 @@ absl::Status CopyFiles(const std::string& root, const Paths& paths, const std::s
   return absl::OkStatus();
 }
 
-// The student's files in the labs' folders. Names the subfolders that have C++ files.
+// `paths` may have files of other labs, too.
+absl::Status CheckLimits(const Lab& lab, const Paths& paths, const std::string& root) {
+  int64_t files = 0;
+  int64_t bytes = 0;
+  for (const std::string& path : paths) {
+    if (!path.starts_with(lab.folder + "/")) continue;
+    ++files;
+    std::error_code error;
+    bytes += static_cast<int64_t>(std::filesystem::file_size(absl::StrCat(root, "/", path), error));
+    if (error) return NotPacked(absl::StrCat("cannot read ", path, ": ", error.message(), "."));
+    if (!IsNameAmong(path.substr(lab.folder.size() + 1), lab.manifest.given)) continue;
+    return NotPacked(path + " differs from a given file only by letter case, so rename it.");
+  }
+  const std::string exceeded = ExceededLimit(lab.folder, files, bytes);
+  return exceeded.empty() ? absl::OkStatus() : NotPacked(exceeded + ".");
+}
+
+// The student's files in the labs' folders. Those in subfolders count for the limits only if needed.
 absl::StatusOr<Paths> FindOwnFiles(const std::vector<Lab>& labs, const Sdk& sdk,
                                    const std::string& root) {
   Paths own;
   for (const Lab& lab : labs) {
     if (std::ranges::count(sdk.folders, lab.folder) == 0) continue;
-    const Paths paths = lab.SolutionPaths(root);
-    int64_t bytes = 0;
-    for (const std::string& path : paths) {
-      std::error_code error;
-      bytes +=
-          static_cast<int64_t>(std::filesystem::file_size(absl::StrCat(root, "/", path), error));
-      if (error) return NotPacked(absl::StrCat("cannot read ", path, ": ", error.message(), "."));
-      if (!IsNameAmong(path.substr(lab.folder.size() + 1), lab.manifest.given)) continue;
-      return NotPacked(path + " differs from a given file only by letter case, so rename it.");
-    }
-    const std::string exceeded = ExceededLimit(lab.folder, std::ssize(paths), bytes);
-    if (!exceeded.empty()) return NotPacked(exceeded + ".");
+    Paths paths = lab.SolutionPaths(root);
     own.insert(own.end(), paths.begin(), paths.end());
-    for (const auto& entry : std::filesystem::directory_iterator(root + "/" + lab.folder)) {
-      if (CxxFilesIn(entry.path()).empty()) continue;
-      Print(absl::StrCat("Left out, because a grader takes no subfolders: ", lab.folder, "/",
-                         entry.path().filename().string(), "/\n"));
-    }
+    std::erase_if(paths, IsInSubfolder);
+    if (absl::Status status = CheckLimits(lab, paths, root); !status.ok()) return status;
   }
   return own;
 }
@@ -105,7 +111,7 @@ absl::StatusOr<Paths> FindOwnFiles(const std::vector<Lab>& labs, const Sdk& sdk,
 class CopyCompiler {
  public:
   CopyCompiler(std::string copy, const Sdk& sdk, const Site& site)
-      : copy_(std::move(copy)), sdk_(sdk) {
+      : copy_(std::move(copy)), sdk_(sdk), node_host_(site.NodeHostPath()) {
     // The installed package has precompiled the common headers, or else the student's own build.
     std::string built = absl::StrCat(site.build, "/", kPrecompiled, ".gch");
     std::error_code ignored;
@@ -118,8 +124,8 @@ class CopyCompiler {
   absl::StatusOr<std::optional<Symbols>> Compile(const std::string& source) {
     Paths command = absl::StrSplit(CompilerOptions(), ' ');
     command.insert(command.begin(), CompilerPath());
-    command.insert(command.end(),
-                   {"-I.", "-include", kPrecompiled, "-MMD", "-c", source, "-o", "last.o"});
+    std::ranges::copy(IncludeOptions(sdk_, source), std::back_inserter(command));
+    command.insert(command.end(), {"-MD", "-c", source, "-o", source + ".o"});
     // LAB_STAFF begin
     command.emplace_back("-DLAB_SOLUTION=1");
     // LAB_STAFF end
@@ -127,11 +133,29 @@ class CopyCompiler {
     if (!build.ok()) return build.status();
     outputs_[source] = build->output.substr(0, 4000);
     if (!build->ok()) return std::nullopt;
-    read_[source] = ParseDependencies(TextOfFile(copy_ + "/last.d"));
-    const auto listing = RunIn(copy_, {"nm", "--format=posix", "last.o"});
+    read_[source] = ParseDependencies(TextOfFile(absl::StrCat(copy_, "/", source, ".d")));
+    const auto listing = RunIn(copy_, {"nm", "--format=posix", source + ".o"});
     if (!listing.ok()) return listing.status();
-    return ParseSymbols(listing->output, sdk_.folders);
+    return symbols_[source] = ParseSymbols(listing->output, sdk_.folders);
   }
+
+  // Makes the file library().
+  absl::Status Link(const std::vector<LinkSource>& sources) {
+    Paths command = LinkerOptions();
+    command.insert(command.begin(), {CompilerPath(), "-o", library()});
+    for (const LinkSource& source : sources) {
+      if (const auto symbol = FindReplacedSymbol(symbols_[source.path], node_host_)) {
+        return NotPacked(
+            absl::StrCat("both Raftlab and ", source.path, " define ", Demangle(*symbol), "."));
+      }
+      command.push_back(source.path + ".o");
+    }
+    const auto linked = RunIn(copy_, command);
+    if (!linked.ok()) return linked.status();
+    if (linked->ok()) return absl::OkStatus();
+    return NotPacked("your files do not link in a fresh copy.\n" + linked->output.substr(0, 4000));
+  }
+  std::string library() const { return copy_ + "/libserver.so"; }
 
   std::string Demangle(const std::string& symbol) const {
     const auto run = RunIn(copy_, {"c++filt", "--", symbol});
@@ -144,6 +168,8 @@ class CopyCompiler {
  private:
   const std::string copy_;
   const Sdk& sdk_;
+  const std::string node_host_;
+  std::map<std::string, Symbols> symbols_;
   std::map<std::string, std::string> outputs_;
   std::map<std::string, std::set<std::string>> read_;
 };
@@ -174,6 +200,7 @@ absl::StatusOr<Paths> BuildCopy(CopyCompiler* compiler, const Sdk& sdk, const Pa
     const auto demangle = [&](const std::string& symbol) { return compiler->Demangle(symbol); };
     return NotPacked(WhyNotLinked(*linking, demangle) + ".");
   }
+  if (absl::Status status = compiler->Link(linking->linked); !status.ok()) return status;
   std::set<std::string> used(listed.begin(), listed.end());
   for (const LinkSource& source : linking->linked) {
     used.insert(compiler->FilesReadBy(source.path).begin(),
@@ -198,7 +225,18 @@ absl::Status PackCopy(const std::string& copy, const Paths& own, OutputFile* arc
   return archive->Write(TextOfFile(copy + "/packed.zip"));
 }
 
-absl::Status Submit(const std::string& stage, const std::string& out, const Site& site) {
+// The archive is written already, so a problem here is no error of the command.
+void PrintTrial(const Stage& stage, const std::string& library, const Site& site) {
+  // Another preset may put the service on another Raft than that of the copy.
+  const bool is_usual = site.build.ends_with("/release");
+  const absl::StatusOr<std::string> text =
+      TryBothWays(stage.name, is_usual ? library : site.ServersPath(stage.program), site);
+  if (InterruptSignal() != 0) return;
+  Print(text.ok() ? *text : absl::StrCat("No test has run: ", text.status().message(), "\n"));
+}
+
+absl::Status Submit(const std::string& stage, const std::string& out, bool runs_tests,
+                    const Site& site) {
   const auto labs = LoadLabs(site.root);
   if (!labs.ok()) return labs.status();
   const std::vector<Stage> stages = StagesOf(*labs);
@@ -225,9 +263,12 @@ absl::Status Submit(const std::string& stage, const std::string& out, const Site
   CopyCompiler compiler(copy->path(), sdk, site);
   const absl::StatusOr<Paths> needed = BuildCopy(&compiler, sdk, StudentsFiles(*labs, sdk), *own);
   if (!needed.ok()) return needed.status();
+  for (const Lab& lab : *labs) {
+    if (status = CheckLimits(lab, *needed, site.root); !status.ok()) return status;
+  }
   if (status = PackCopy(copy->path(), *needed, &*archive); !status.ok()) return status;
-  Print(absl::StrCat("They build. Hand in ", out, ". No test has run: `./lab test ", stage,
-                     "` runs them.\n"));
+  Print(absl::StrCat("They build. Hand in ", out, runs_tests ? ".\n" : ". No test has run.\n"));
+  if (runs_tests) PrintTrial(*found, compiler.library(), site);
   return absl::OkStatus();
 }
 
@@ -236,7 +277,8 @@ absl::Status Submit(const std::string& stage, const std::string& out, const Site
 int SubmitCommand(const SubmitOptions& options, const Site& site) {
   const std::string stage = absl::AsciiStrToUpper(options.stage);
   const std::string out = options.out.empty() ? "handin-" + stage + ".zip" : options.out;
-  const absl::Status status = Submit(stage, out, site);
+  const absl::Status status = Submit(stage, out, !options.no_tests, site);
+  if (InterruptSignal() != 0) return kInterrupted + InterruptSignal();
   return status.ok() ? kPassed : Complain(status);
 }
 

@@ -30,6 +30,13 @@ std::string NameInTree(const std::string& path) {
   return name;
 }
 
+// The #include lines name such a path, so it stays as it is.
+bool IsPlainPath(const std::string& path) {
+  return path.size() <= 200 && std::ranges::all_of(path, [](char c) {
+           return absl::ascii_isalnum(c) || absl::StrContains("._-+ /", c);
+         });
+}
+
 // Does the text open the lab's namespace, and does it include one of the lab's listed files?
 std::pair<bool, bool> TiesOf(const std::string& text, const LabPlace& lab) {
   const std::vector<std::string> tokens = TokensOf(text);
@@ -49,6 +56,7 @@ class AddedFileFinder {
     for (const auto& [path, same] : files) Assign(path, *same.back());
     for (const LabPlace& lab : labs_) {
       if (!IsWithinLimits(lab)) found_[lab.lab].clear();
+      AddSubfolders(files, lab);
       for (const File& file : found_[lab.lab]) {
         if (!file.entry->content.has_value()) result_.unread.insert(LastPart(file.path));
         for (const std::string& it : OutlineOf(file.text).includes) included_.insert(LastPart(it));
@@ -70,7 +78,60 @@ class AddedFileFinder {
     std::string path;
     const Entry* entry = nullptr;
     std::string text;
+    std::string below;  // "util/log.h" for a file in a subfolder; otherwise empty
   };
+  using Files = std::vector<File>;
+
+  static File FileOf(const std::string& path, const Entry& entry) {
+    const std::string content = entry.content.value_or("");
+    return {path, &entry, FromWideText(content).value_or(content)};
+  }
+
+  // By the subfolder right below the lab's folder. The folder of another lab is no subfolder.
+  std::map<std::string, Files> FindSubfolders(const PlainFiles& files, const LabPlace& lab) {
+    std::vector<std::string> names(lab.given.begin(), lab.given.end());
+    for (const std::string& name : lab.taken) names.push_back(name);
+    for (const File& file : found_[lab.lab]) names.push_back(LastPart(file.path));
+    const auto is_home = [this](const std::string& folder) {
+      return std::ranges::any_of(labs_,
+                                 [&](const auto& it) { return it.folders.contains(folder); });
+    };
+    std::map<std::string, Files> subfolders;
+    for (const auto& [path, same] : files) {
+      std::string home = ParentOf(path);
+      while (!home.empty() && !is_home(home)) home = ParentOf(home);
+      if (home == ParentOf(path) || !lab.folders.contains(home)) continue;
+      const std::string below = path.substr(home.empty() ? 0 : home.size() + 1);
+      if (!IsPlainPath(below) || !MayBeOwn(absl::StrCat(lab.lab, "/", below), names)) continue;
+      const std::string subfolder = path.substr(0, path.find('/', home.size() + 1));
+      subfolders[subfolder].emplace_back(FileOf(path, *same.back())).below = below;
+    }
+    return subfolders;
+  }
+
+  // A subfolder may hold anything, so it is taken only as far as the limits allow. One with an included
+  // header comes first. Only such a one counts if the lab's folder has another name than the lab.
+  void AddSubfolders(const PlainFiles& files, const LabPlace& lab) {
+    const std::map<std::string, Files> subfolders = FindSubfolders(files, lab);
+    const auto is_included = [this](const File& it) {
+      return included_.contains(LastPart(it.path));
+    };
+    for (const bool has_included : {true, false}) {
+      for (const auto& [subfolder, more] : subfolders) {
+        if (std::ranges::any_of(more, is_included) != has_included) continue;
+        if (!has_included && LastPart(ParentOf(subfolder)) != lab.lab) continue;
+        Files all = found_[lab.lab];
+        all.insert(all.end(), more.begin(), more.end());
+        if (ExceededLimitOf(lab, all).empty()) found_[lab.lab] = std::move(all);
+      }
+    }
+  }
+
+  static std::string ExceededLimitOf(const LabPlace& lab, const Files& files) {
+    int64_t bytes = lab.bytes;
+    for (const File& file : files) bytes += std::min(file.entry->bytes, int64_t{1} << 40);
+    return ExceededLimit(lab.lab, lab.files + std::ssize(files), bytes);
+  }
 
   // In a flat upload, several labs share a folder. Then the file's namespace names its lab.
   void Assign(const std::string& path, const Entry& entry) {
@@ -83,8 +144,7 @@ class AddedFileFinder {
     const auto is_given = [&](const LabPlace* lab) { return IsNameAmong(name, lab->given); };
     if (labs.empty() || std::ranges::all_of(labs, is_given)) return;
     std::erase_if(labs, is_given);
-    const std::string content = entry.content.value_or("");
-    File file = {path, &entry, FromWideText(content).value_or(content)};
+    const File file = FileOf(path, entry);
     // Of equal ties, the last lab wins, because it builds on the others. Without ties, the first.
     const LabPlace* best = labs[0];
     std::pair<bool, bool> best_ties;
@@ -101,9 +161,7 @@ class AddedFileFinder {
 
   bool IsWithinLimits(const LabPlace& lab) {
     const std::vector<File>& files = found_[lab.lab];
-    int64_t bytes = lab.bytes;
-    for (const File& file : files) bytes += std::min(file.entry->bytes, int64_t{1} << 40);
-    const std::string exceeded = ExceededLimit(lab.lab, lab.files + std::ssize(files), bytes);
+    const std::string exceeded = ExceededLimitOf(lab, files);
     if (files.empty() || exceeded.empty()) return true;
     result_.findings.push_back({Finding::Severity::kWarning, "too-large",
                                 exceeded + ", so only those that lab.json lists were taken."});
@@ -113,6 +171,7 @@ class AddedFileFinder {
 
   // A platform or a browser may have renamed a header: "timer-1.h" for an included "timer.h".
   std::string NameFor(const File& file, const LabPlace& lab) const {
+    if (!file.below.empty()) return file.below;
     const std::string name = NameInTree(file.path);
     if (IsSource(name) || included_.contains(LastPart(file.path))) return name;
     for (const std::string& wanted : included_) {

@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Finds the files that a student has added to a lab. They lie in the folders from which the lab's
-// listed files were taken. The build decides later which of them are needed (runner/linking.h).
+// listed files were taken, or in their subfolders. The build decides later which of them are needed
+// (runner/linking.h).
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_ADDED_FILES_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_ADDED_FILES_H_
@@ -21,6 +22,7 @@ struct LabPlace {
   std::vector<std::string> given;  // the names of its given files
   std::set<std::string> folders;   // of the submission
   std::set<std::string> names;     // that the manifest lists
+  std::set<std::string> taken;     // those of the names that were found
   int64_t files = 0;               // that were taken
   int64_t bytes = 0;
 };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <system_error>
 #include <utility>
 
@@ -48,9 +49,10 @@ fs::path PrecompiledHeaders() {
 }  // namespace
 
 SandboxedCompiler::SandboxedCompiler(const Sandbox& sandbox, const SandboxLimits& limits,
-                                     const std::string& scratch)
+                                     const Sdk& sdk, const std::string& scratch)
     : sandbox_(sandbox),
       limits_(limits),
+      sdk_(sdk),
       sources_(scratch + "/sources"),
       objects_(scratch + "/objects"),
       hidden_(scratch + "/hidden") {
@@ -94,11 +96,11 @@ absl::StatusOr<Compilation> SandboxedCompiler::Compile(const std::string& source
   if (done_.contains(source)) return done_[source];
   const std::string stem = stems_[source] = absl::StrCat(done_.size());
   std::vector<std::string> arguments = absl::StrSplit(CompilerOptions(), ' ');
-  arguments.insert(
-      arguments.end(),
-      {"-DLAB_SOLUTION=1", "-fdiagnostics-color=never", "-I.", "-include", kPrecompiled, "-MMD",
-       absl::StrCat("-ffile-prefix-map=", sandbox_.PathOf(spec_, kSources), "="), "-c", source,
-       "-o", InObjects(stem + ".o")});
+  std::ranges::copy(IncludeOptions(sdk_, source), std::back_inserter(arguments));
+  arguments.insert(arguments.end(),
+                   {"-DLAB_SOLUTION=1", "-fdiagnostics-color=never", "-MD",
+                    absl::StrCat("-ffile-prefix-map=", sandbox_.PathOf(spec_, kSources), "="), "-c",
+                    source, "-o", InObjects(stem + ".o")});
   absl::StatusOr<Compilation> result = Run(std::move(arguments));
   if (!result.ok()) return result;
   if (result->ok()) {
@@ -117,13 +119,9 @@ absl::Status SandboxedCompiler::HideObjects() { return MoveFiles(objects_, hidde
 absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<std::string>& sources,
                                                     bool first_wins, const std::string& library) {
   if (absl::Status status = MoveFiles(hidden_, objects_); !status.ok()) return status;
-  std::vector<std::string> arguments = {"-shared",
-                                        "-fno-use-linker-plugin",
-                                        "-Wl,-z,noexecstack",
-                                        absl::StrCat("-Wl,--version-script=", kExports),
-                                        absl::StrCat("-Wl,-soname,", kLibrary),
-                                        "-o",
-                                        InObjects(kLibrary)};
+  std::vector<std::string> arguments = LinkerOptions();
+  arguments.insert(arguments.end(),
+                   {absl::StrCat("-Wl,-soname,", kLibrary), "-o", InObjects(kLibrary)});
   for (const std::string& source : sources) arguments.push_back(InObjects(stems_[source] + ".o"));
   if (first_wins) arguments.emplace_back("-Wl,-z,muldefs");
   absl::StatusOr<Compilation> result = Run(std::move(arguments));

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "runner/sdk.h"
 #include "runner/system/run_limited.h"
 #include "runner/system/sandbox.h"
 
@@ -32,7 +33,7 @@ struct Compilation {
 class SandboxedCompiler {
  public:
   // `scratch` is an empty folder. All runs together may use five times the CPU time of `limits`.
-  SandboxedCompiler(const Sandbox& sandbox, const SandboxLimits& limits,
+  SandboxedCompiler(const Sandbox& sandbox, const SandboxLimits& limits, const Sdk& sdk,
                     const std::string& scratch);
 
   // Makes the folders.
@@ -64,6 +65,7 @@ class SandboxedCompiler {
 
   const Sandbox& sandbox_;
   const SandboxLimits limits_;
+  const Sdk& sdk_;
   const std::string sources_;  // on the host
   const std::string objects_;
   const std::string hidden_;

@@ -3,6 +3,7 @@
 #include "grading/submissions/selection.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 #include <tuple>
 #include <utility>
@@ -61,6 +62,8 @@ class Selector {
     candidates = WithoutAddedFiles(candidates, file, has_header);
     if (candidates.empty()) return;
     const std::string home = HomeOf(ParentOf(file.path), candidates_);
+    DropFilesOfSubfolders(file, home, &candidates);
+    if (candidates.empty()) return;
     std::ranges::stable_sort(candidates, {}, [&](const Candidate& it) {
       return std::tuple(it.likeness == Likeness::kBackup, it.is_skeleton, it.folder() != home,
                         it.likeness, std::ranges::count(it.path, '/'));
@@ -85,6 +88,30 @@ class Selector {
       Add(finding.severity, finding.kind, finding.text, &file);
     }
     Take(file, chosen);
+  }
+
+  // raft/util/raft_log.h resembles raft.h, but is an added file. So is raft/net/messages.h, if a file
+  // includes it by this path.
+  void DropFilesOfSubfolders(const EditableFile& file, const std::string& home,
+                             std::vector<Candidate>* candidates) const {
+    const bool is_at_home = std::ranges::any_of(*candidates, [&](const Candidate& it) {
+      return it.folder() == home && it.likeness == Likeness::kSame;
+    });
+    if (LastPart(home) != ParentOf(file.path) || (file.required && !is_at_home)) return;
+    std::erase_if(*candidates, [&](const Candidate& it) {
+      if (!it.path.starts_with(home + "/") || it.folder() == home) return false;
+      if (it.likeness == Likeness::kLoose) return true;
+      return IsSource(it.path) ? !is_at_home : IsIncludedWithFolder(it.path);
+    });
+  }
+
+  bool IsIncludedWithFolder(const std::string& header) const {
+    return std::ranges::any_of(files_, [&](const auto& file) {
+      const Outline outline = OutlineOf(file.second.back()->content.value_or(""));
+      return std::ranges::any_of(outline.includes, [&](const std::string& included) {
+        return included != LastPart(included) && ("/" + header).ends_with("/" + included);
+      });
+    });
   }
 
   void Take(const EditableFile& file, const Candidate& chosen) {
@@ -128,6 +155,7 @@ class Selector {
       if (!taken_.contains(file.path)) continue;
       const Candidate& taken = *taken_.at(file.path);
       lab->folders.insert(taken.folder());
+      lab->taken.insert(LastPart(file.path));
       ++lab->files;
       lab->bytes += taken.entry->bytes;
     }
@@ -168,12 +196,15 @@ class Selector {
 
   // The path in the tree for an #include of `source` that names a header by its old name or place.
   std::string PathInTree(const std::string& source, const std::string& included) const {
+    for (const std::string& from : {ParentOf(source), source.substr(0, source.find('/'))}) {
+      const std::filesystem::path path = absl::StrCat(from, "/", included);
+      if (taken_.contains(path.lexically_normal())) return included;
+    }
     const std::string name = Folded(LastPart(included));
     const std::string folder = Folded(LastPart(ParentOf(included)));
     const bool has_folder = !folder.empty() && folder[0] != '.';
     for (const auto& [header, candidate] : taken_) {
       const bool is_beside = ParentOf(header) == ParentOf(source);
-      if (included == header || (is_beside && included == LastPart(header))) return included;
       const bool has_name = name == LastPart(header) || name == Folded(LastPart(candidate->path));
       const bool has_place =
           has_folder ? folder == ParentOf(header) || folder == Folded(LastPart(candidate->folder()))
@@ -200,6 +231,7 @@ class Selector {
     std::string flat;
     for (const auto& [wanted, candidate] : taken_) {
       if (!candidate->entry->archive.empty()) archives.insert(ShowPath(candidate->entry->archive));
+      if (IsInSubfolder(wanted)) continue;
       if (flat.empty() && !IsInItsLab(candidate->path, wanted)) flat = ShowPath(candidate->path);
     }
     for (const std::string& archive : archives) {

@@ -28,7 +28,7 @@ constexpr int64_t kLargestSource = 16 << 20;
 class Builder {
  public:
   Builder(const StudentBuildRequest& request, const Sandbox& sandbox, const ScratchFolder& scratch)
-      : request_(request), compiler_(sandbox, request.limits, scratch.path()) {
+      : request_(request), compiler_(sandbox, request.limits, request.sdk, scratch.path()) {
     std::ranges::copy_if(request.taken, std::back_inserter(taken_),
                          [&](const std::string& path) { return IsStudents(request.sdk, path); });
   }
@@ -159,7 +159,9 @@ class Builder {
       if (!only_members || outlines_[it.path].defines_members) paths.push_back(it.path);
     }
     for (const Unit& unit : FindUnits(paths, outlines_)) {
-      const std::string path = absl::StrCat("unit", units_.size(), ".cc");
+      // The name of the lab decides where the compiler looks for headers first.
+      const std::string lab = unit[0].substr(0, unit[0].find('/'));
+      const std::string path = absl::StrCat(lab, ".unit", units_.size(), ".cc");
       units_[path] = unit;
       const std::string text = "#include \"" + absl::StrJoin(unit, "\"\n#include \"") + "\"\n";
       if (absl::Status status = compiler_.Write(path, text); !status.ok()) return status;
@@ -193,6 +195,7 @@ class Builder {
   absl::Status Finish(const Linking& linking) {
     std::set<std::string> read;
     std::vector<std::string> objects;
+    std::string replacement;
     for (const LinkSource& source : linking.linked) {
       const absl::StatusOr<Compilation> compiled = Compile(source.path);
       if (!compiled.ok()) return compiled.status();
@@ -202,11 +205,20 @@ class Builder {
       if (linking.ok) Quote(*compiled);
       if (source.role == Role::kGiven || source.role == Role::kStandIn) continue;
       Add(ScanSymbols(NameOf(source), compiled->symbols));
+      const Symbols symbols = ParseSymbols(compiled->symbols, request_.sdk.folders);
+      if (const auto symbol = FindReplacedSymbol(symbols, request_.node_host)) {
+        replacement = absl::StrCat("code of ", NameOf(source), " defines ",
+                                   PlainText(compiler_.Demangle(*symbol)), ", as Raftlab does");
+      }
     }
     for (const std::string& path : taken_) {
       if (!linking.ok || read.contains(path)) Add(remarks_[path]);
     }
     if (!linking.ok) return Explain(linking);
+    if (!replacement.empty()) {
+      Fail(replacement);
+      return absl::OkStatus();
+    }
     const bool fills_gaps = std::ranges::count(linking.linked, Role::kStandIn, &LinkSource::role);
     const absl::StatusOr<Compilation> linked =
         compiler_.Link(objects, fills_gaps, request_.library);

@@ -32,6 +32,7 @@ struct StudentBuildRequest {
   std::string tree;                 // the project's sources
   Sdk sdk;
   std::string library;                               // the output file; its folder must exist
+  std::string node_host;                             // the program that will load it; may be empty
   SandboxLimits limits = {.cpu = absl::Seconds(60),  // for each compiled file
                           .wall = absl::Seconds(180),
                           .memory_bytes = int64_t{2} << 30,

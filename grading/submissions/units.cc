@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <set>
 
+#include "runner/labs.h"
+
 namespace grading {
 namespace {
 
@@ -16,7 +18,10 @@ void AddIncluded(const std::string& path, const Outlines& outlines, std::set<std
   for (const std::string& name : outlines.at(path).includes) {
     const std::string beside =
         std::filesystem::path(path).replace_filename(name).lexically_normal();
-    const std::string& header = outlines.contains(beside) ? beside : name;
+    const std::string in_lab = path.substr(0, path.find('/') + 1) + name;
+    const std::string& header = outlines.contains(beside) ? beside
+                                : outlines.contains(name) ? name
+                                                          : in_lab;
     if (!outlines.contains(header) || !found->insert(header).second) continue;
     AddIncluded(header, outlines, found);
   }
@@ -38,6 +43,7 @@ std::vector<Unit> FindUnits(const std::vector<std::string>& sources, const Outli
     const auto is_rival = [&](const std::string& it) {
       return it != source && HaveCommonWord(outline.definitions, outlines.at(it).definitions);
     };
+    if (IsInSubfolder(source)) continue;  // it is linked only if it is needed
     if (outline.has_effects || std::ranges::any_of(headers, has_copies)) continue;
     if (std::ranges::any_of(sources, is_rival)) continue;
     Unit& unit = by_headers[headers];

@@ -58,6 +58,31 @@ TEST_F(AddedFilesTest, ASimilarNameIsAPartOrAnOldCopy) {
   EXPECT_THAT(Lines(rivals), Contains(HasSubstr("not raft/raft copy.cc, raft/raft_old.cc.")));
 }
 
+TEST_F(AddedFilesTest, SubfoldersKeepTheirPaths) {
+  const std::string source =
+      "#include \"net/messages.h\"\n#include <util/raft_log.h>\nvoid Raft::Start() {}";
+  Write("a/raft/raft.cc", source);
+  Write("a/raft/messages.h", "struct Vote {};");
+  Write("a/raft/net/messages.h", "struct Packet {};");
+  Write("a/raft/util/raft_log.h", "struct Log {};");
+  Write("a/raft/util/deep/timer.cc", "void Tick() {}");
+  Write("a/raft/old/raft.cc", source);
+  Write("a/raft/sim/sim.h", "#error it would hide a given header");
+  const Submission taken = Take("a");
+  EXPECT_THAT(taken.added, ElementsAre("raft/net/messages.h", "raft/util/deep/timer.cc",
+                                       "raft/util/raft_log.h"));
+  EXPECT_EQ(Content("raft/raft.cc"), source);
+  EXPECT_EQ(Content("raft/messages.h"), "struct Vote {};");
+  EXPECT_THAT(Lines(taken), HasNoWarning());
+}
+
+TEST_F(AddedFilesTest, ALargeSubfolderCostsNoOtherFile) {
+  Write("a/raft/timer.h", "x");
+  Write("a/raft/util/log.h", "y");
+  for (int i = 0; i < 70; ++i) Write(absl::StrCat("a/raft/library/part", i, ".h"), "z");
+  EXPECT_THAT(Take("a").added, ElementsAre("raft/timer.h", "raft/util/log.h"));
+}
+
 TEST_F(AddedFilesTest, TheCodeOfASourceMayMove) {
   Bash("rm a/raft/raft.cc");
   EXPECT_FALSE(Take("a").complete);

@@ -32,7 +32,7 @@ row() { grep "^$1," "$grades/grades.csv" | cut -d, -f 2-4; }
 
 mkdir "$tree" && cp -r cmake kvserver labgob labrpc sim "$tree"
 (cd "$tree" && sha256sum cmake/* kvserver/program.* {labgob,labrpc,sim}/*.h >MANIFEST.sha256)
-submit() { RAFTLAB_ROOT=$tree expect "$1" submit 1A --out "$work/handin.zip"; }
+submit() { RAFTLAB_ROOT=$tree expect "$1" submit 1A --no-tests --out "$work/handin.zip"; }
 
 echo '// changed' >>"$tree/sim/sim.h"
 submit 2 && says 'you have changed sim/sim.h'

@@ -51,7 +51,7 @@ TEST_F(StudentBuildTest, AServiceOnTheReferencesRaftSeesNothingOfIt) {
   Write("raft/raft.cc", "#error the student's\n");
   std::string code =
       "#include \"raft/raft.h\"\nauto F(raft::Raft* it) { return it->GetState(); }\n";
-  std::vector<std::string> paths = {"unit0.cc", "../objects/0.o", "../objects/0.d",
+  std::vector<std::string> paths = {"raft.unit0.cc", "../objects/0.o", "../objects/0.d",
                                     "../hidden/0.o"};
   paths.insert(paths.end(), request_.sdk.unseen.begin(), request_.sdk.unseen.end());
   for (const std::string& path : paths) {

@@ -1,0 +1,62 @@
+#!/usr/bin/env bash
+# Part of Raftlab, under the MIT License (see LICENSE).
+# shellcheck disable=SC2317  # says() calls the functions
+#
+#   same_points_test.sh TOOL
+#
+# Ordinary C++ earns the same points in ./lab test and at the grader. Where it cannot, ./lab submit says so.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit 1
+tool=$1
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+tree=$work/tree lab=$work/tree/kvserver
+failures=0
+
+# says PATTERN COMMAND...
+says() {
+  "${@:2}" >"$work/said" 2>&1
+  grep -qE -- "$1" "$work/said" && return
+  echo "FAILED: ${*:2} does not say: $1"
+  tail -n 30 "$work/said" | cut -c 1-300 | sed 's/^/    | /'
+  failures=$((failures + 1))
+}
+in_tree() { LAB_NO_INSTALL=1 "$tree/lab" "$@"; }
+submit() { in_tree submit 1C --out "$work/handin.zip"; }
+grade() {
+  rm -rf "$work/grades"
+  "$tool" grade "$1" --stages 1C --seeds 1..2 --out "$work/grades"
+  grep -h 'It does not build' "$work"/grades/submissions/*/grade.json
+}
+
+says . "$tool" release 1C --no-verify --out "$work/handout.tar.gz"
+mkdir "$tree" && tar xf "$work/handout.tar.gz" -C "$tree" --strip-components 1 && cp kvserver/{clerk,server,lock}.{h,cc} "$lab"
+
+# The name of a lock's owner comes from a global generator in a subfolder.
+mkdir -p "$lab/util" "$lab/old"
+echo 'unsigned NewName();' >"$lab/names.h"
+cat >"$lab/util/dice.cc" <<'END'
+#include <names.h>
+#include <random>
+static std::mt19937 g_generator(std::random_device{}());
+unsigned NewName() { return g_generator(); }
+END
+echo 'not ready' | tee "$lab/old/lock.cc" >"$lab/old/experiment.cc"
+sed -i '1i #include <names.h>' "$lab/lock.cc" && sed -i 's/sim::Random()()/NewName()/' "$lab/lock.cc"
+says '1C: 100.0 of' in_tree test 1C --seeds 2
+hash_of_replay() { in_tree replay Lock1C.ManyClients --seed 1 2>/dev/null | tail -n 1; }
+says "^pass: .*$(hash_of_replay | sed 's/.*hash //')" hash_of_replay
+says 'earn 100.0 points in the grader.s way, as in' submit
+says '1C 100.0' grade "$work/handin.zip"
+says '1C 100.0' grade "$tree"
+
+# A global counter gives all clients the same name at the grader.
+echo 'unsigned NewName() { static unsigned next = 0; return ++next; }' >"$lab/util/dice.cc"
+says 'WARNING: .* and 100.0 in ' submit
+
+echo 'absl::Time sim::Now() { return absl::Now(); }' >>"$lab/lock.cc" && sed -i '1i #include "absl/time/clock.h"' "$lab/lock.cc"
+says 'both Raftlab and kvserver/lock.cc define sim::Now' submit
+says 'defines sim::Now\(\), as Raftlab does' grade "$tree"
+
+((failures > 0)) || echo "all passed"
+exit $((failures > 0))
