@@ -3,6 +3,6 @@
 set(tool $<TARGET_FILE:raftlab_staff>)
 raftlab_precompile(selftest_precompiled <filesystem> <fstream> <gmock/gmock.h> <gtest/gtest.h>)
 target_link_libraries(selftest_precompiled PRIVATE GTest::gmock)
-foreach(folder sim labgob labrpc linearizability kv coord oracles runner serve wordcount storage library package grading handout practice course manual tree viewer explain lint releases)
+foreach(folder sim labgob labrpc linearizability kv coord oracles runner serve wordcount storage shortcuts library package grading handout practice course manual tree viewer explain lint releases)
   add_subdirectory(${folder})
 endforeach()

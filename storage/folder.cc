@@ -21,12 +21,6 @@ void RequirePlace(int64_t offset, int64_t size) {
                            " bytes do not fit at ", offset));
 }
 
-// A failed write stops at a border of sectors, so no sector has only a part of its new bytes.
-std::string_view WithoutLastSector(int64_t offset, std::string_view bytes) {
-  const int64_t border = (offset + std::ssize(bytes) - 1) / kSectorBytes * kSectorBytes;
-  return bytes.substr(0, border > offset ? border - offset : 0);
-}
-
 }  // namespace
 
 std::vector<std::string> Folder::List() const {
@@ -50,11 +44,8 @@ absl::Status Folder::Create(const std::string& name) {
 
 absl::Status Folder::Write(const std::string& name, int64_t offset, std::string_view bytes) {
   RequirePlace(offset, std::ssize(bytes));
-  if (image_.errors.Fails(begun_, Kind::kWrite)) {
-    bytes = begun_ == image_.errors.first ? WithoutLastSector(offset, bytes) : "";
-  }
-  absl::Status status =
-      Begin({.kind = Kind::kWrite, .name = name, .offset = offset, .bytes = std::string(bytes)});
+  absl::Status status = Begin(
+      {.kind = Kind::kWrite, .name = name, .offset = offset, .bytes = std::string(bytes)}, &bytes);
   if (absl::IsNotFound(status) || bytes.empty()) return status;
   std::string& file = image_.files[name];
   if (std::ssize(file) < offset) file.resize(offset);
@@ -91,16 +82,22 @@ absl::Status Folder::Remove(const std::string& name) {
 
 absl::Status Folder::SyncFolder() { return Begin({.kind = Kind::kSyncFolder}); }
 
-absl::Status Folder::Begin(Operation operation) {
+absl::Status Folder::Begin(Operation operation, std::string_view* written) {
   const Kind kind = operation.kind;
   if (kind != Kind::kCreate && kind != Kind::kSyncFolder &&
       !image_.files.contains(operation.name)) {
     return absl::NotFoundError(absl::StrCat("there is no file \"", operation.name, "\""));
   }
-  operations_.push_back(std::move(operation));
-  if (!image_.errors.Fails(begun_++, kind)) return absl::OkStatus();
-  return image_.errors.is_full ? absl::ResourceExhaustedError("the disk is full")
-                               : absl::UnavailableError("the disk reports an error");
+  const Receipt receipt = disk_ ? disk_(operation) : image_.errors.ReceiptFor(begun_, operation);
+  ++begun_;
+  if (receipt.fails && written != nullptr) {
+    *written = written->substr(0, receipt.arrived);
+    operation.bytes = *written;
+  }
+  if (!disk_) operations_.push_back(std::move(operation));
+  if (!receipt.fails) return absl::OkStatus();
+  return receipt.is_full ? absl::ResourceExhaustedError("the disk is full")
+                         : absl::UnavailableError("the disk reports an error");
 }
 
 }  // namespace storage

@@ -14,6 +14,7 @@
 #define RAFTLAB_STORAGE_FOLDER_H_
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,9 +26,7 @@
 
 namespace storage {
 
-// A disk writes a sector completely or not at all. Real sectors have 512 or 4,096 bytes. These are
-// smaller, so that short records tear, too. Sector 0 of a file begins at its first byte.
-inline constexpr int64_t kSectorBytes = 64;
+// storage/operation.h has kSectorBytes, which is 64. A disk writes a sector completely or not at all.
 inline constexpr int64_t kLargestFile = 16 << 20;
 inline constexpr size_t kLongestName = 100;
 
@@ -59,14 +58,18 @@ class Folder {
 
   // Only for program.cc: returns the operations since the last call.
   std::vector<Operation> TakeOperations() { return std::exchange(operations_, {}); }
+  // Only for program.cc: this function gets each further operation at once, and decides its result.
+  void set_disk(std::function<Receipt(const Operation&)> disk) { disk_ = std::move(disk); }
 
  private:
-  // Notes the operation for the judge. Returns the disk's error, if this operation has one.
-  absl::Status Begin(Operation operation);
+  // Tells the judge. Returns the disk's error, if this operation has one. Then a write keeps only
+  // the bytes that have arrived.
+  absl::Status Begin(Operation operation, std::string_view* written = nullptr);
 
   FolderImage image_;  // with all changes since the start
   int64_t begun_ = 0;
   std::vector<Operation> operations_;
+  std::function<Receipt(const Operation&)> disk_;
 };
 
 }  // namespace storage

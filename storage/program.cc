@@ -2,6 +2,7 @@
 
 #include "storage/program.h"
 
+#include <optional>
 #include <utility>
 
 #include "labgob/labgob.h"
@@ -9,6 +10,7 @@
 #include "raft/raft.h"    // [SC]
 #include "raft/server.h"  // [SC]
 #include "sim/check.h"
+#include "sim/fiber.h"
 #include "storage/folder.h"
 #include "storage/wal.h"
 
@@ -31,37 +33,51 @@ void CallMethodOfStageB(AnyWal& wal, const LogCall& call) {
   }
 }
 
+// For the log, an operation is no wait. So the fiber may keep its mutexes meanwhile.
+Receipt AskJudge(const Operation& operation) {
+  sim::Fiber* const self = sim::CurrentFiber();
+  std::vector<sim::HeldLock> held = std::exchange(self->held, {});
+  const int native_locks = std::exchange(self->native_locks, 0);
+  const auto receipt = labrpc::ClientEnd(sim::kJudge).Call<Receipt>(kOperate, operation);
+  self->held = std::move(held);
+  self->native_locks = native_locks;
+  return receipt.value_or(Receipt());
+}
+
 class LogServer {
  public:
-  explicit LogServer(FolderImage files) : folder_(std::move(files)), wal_(&folder_) {
+  explicit LogServer(FolderImage files) : folder_(std::move(files)) {
     labrpc::Service judge("Judge");
     judge.Handle("CallLog", this, &LogServer::CallLog);
     labrpc::Serve(judge);
   }
 
   LogAnswer CallLog(const LogCall& call) {
+    if (call.asks) folder_.set_disk(AskJudge);
+    if (!wal_.has_value()) wal_.emplace(&folder_);  // its constructor may use the folder
     LogAnswer answer;
     absl::Status status;
     if (call.kind == LogCall::Kind::kOpen) {
-      absl::StatusOr<Contents> opened = wal_.Open();
+      absl::StatusOr<Contents> opened = wal_->Open();
       status = opened.status();
       if (status.ok()) answer.contents = *std::move(opened);
     } else if (call.kind == LogCall::Kind::kAppend) {
-      wal_.Append(call.bytes);
+      wal_->Append(call.bytes);
     } else if (call.kind == LogCall::Kind::kFlush) {
-      status = wal_.Flush();
+      status = wal_->Flush();
     } else {
-      CallMethodOfStageB(wal_, call);
+      CallMethodOfStageB(*wal_, call);
     }
     answer.is_ok = status.ok();
     if (!status.ok()) answer.error = status.ToString();
+    folder_.set_disk({});
     answer.operations = folder_.TakeOperations();
     return answer;
   }
 
  private:
   Folder folder_;
-  Wal wal_;
+  std::optional<Wal> wal_;
 };
 
 // [SC] The judge passes each save of this Raft through the log, before any later output leaves.

@@ -34,10 +34,14 @@ struct LogCall {
   int64_t number = 0;  // a term or an index
   int voted_for = -1;
   std::string bytes;  // an entry or a snapshot
+  // Each Operation goes to the judge at once, as a call of kOperate, and gets a Receipt. So the process
+  // learns of an error only when it happens.
+  bool asks = false;
 };
-BOOST_DESCRIBE_STRUCT(LogCall, (), (kind, number, voted_for, bytes))
+BOOST_DESCRIBE_STRUCT(LogCall, (), (kind, number, voted_for, bytes, asks))
+inline constexpr char kOperate[] = "Judge.Operate";
 struct LogAnswer {
-  std::vector<Operation> operations;  // during the call
+  std::vector<Operation> operations;  // during the call, unless it asks
   bool is_ok = true;
   std::string error;
   Contents contents;  // from Open()

@@ -125,6 +125,23 @@ void JobCluster::RunFor(absl::Duration duration) {
   while (sim::Now() < end && !job_->IsOver()) Tick();
 }
 
+void JobCluster::CheckParallelWork() {
+  sim::Log(sim::Topic::kTest, "one more job, without any fault");
+  HealAll();
+  network().SetLongDelays(false);
+  // The job looks like those with faults. Four maps in a row leave a worker idle for too long.
+  const int maps = 4 + static_cast<int>(chance().Choose(3, "maps"));
+  const int reduces = 2 + static_cast<int>(chance().Choose(2, "reduces"));
+  Workload workload(world(), {.maps = maps, .reduces = reduces, .timeout = absl::Seconds(2)});
+  for (int map = 0; map < maps; ++map) {
+    workload.SetTime({Task::kMap, map}, absl::Milliseconds(1200 + chance().Choose(300, "time")));
+  }
+  Begin(workload);
+  job_->has_good_network = true;
+  const sim::Nanos left = world().options().limit - world().now();
+  RunFor(std::min(absl::Seconds(10), absl::Nanoseconds(left) - absl::Seconds(1)));
+}
+
 void JobCluster::Tick() {
   SleepMillis(20);
   NoticeFaults();

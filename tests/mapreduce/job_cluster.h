@@ -49,6 +49,9 @@ class JobCluster : public BasicCluster {
   void AwaitEnd();
   // Waits for this time, or until the job is over. The job need not make progress.
   void RunFor(absl::Duration duration);
+  // Heals all faults, and runs one more job that needs several workers at once. Without this, a solution
+  // of MB could give the whole job to one worker. REQUIRES: at least two workers.
+  void CheckParallelWork();
   // The time limit of Await begins again. A crash, a boot, a pause and a cut do this by themselves.
   void CountAsFault() { last_fault_ = world().now(); }
 

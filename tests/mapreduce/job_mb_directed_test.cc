@@ -108,6 +108,7 @@ LAB_TEST(JobMB, CrashAfterEachWrite, 10, "A worker crashes after each of its wri
     });
     ReplaceVictim(cluster);
   });
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, CrashAfterEachMessage, 8, "A worker crashes after each of its messages") {
@@ -118,6 +119,7 @@ LAB_TEST(JobMB, CrashAfterEachMessage, 8, "A worker crashes after each of its me
     cluster.CrashAfter(kVictim, JobCluster::CrashPoint::kMessage, k);
     ReplaceVictim(cluster);
   });
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, LateWorker, 10, "A worker pauses after each of its writes, and comes back late") {
@@ -133,6 +135,7 @@ LAB_TEST(JobMB, LateWorker, 10, "A worker pauses after each of its writes, and c
     });
     OvertakeVictim(cluster);
   });
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, LateReader, 6, "A worker pauses after each of its reads, until the job is over") {
@@ -145,6 +148,7 @@ LAB_TEST(JobMB, LateReader, 6, "A worker pauses after each of its reads, until t
     });
     OvertakeVictim(cluster);
   });
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, LateWorkerCrashes, 8, "A late map task crashes while the reduce tasks read") {
@@ -164,6 +168,7 @@ LAB_TEST(JobMB, LateWorkerCrashes, 8, "A late map task crashes while the reduce 
     });
     OvertakeVictim(cluster);
   });
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, SideBySide, 8, "A late worker and its replacement write at the same time") {
@@ -182,6 +187,7 @@ LAB_TEST(JobMB, SideBySide, 8, "A late worker and its replacement write at the s
     });
     OvertakeVictim(cluster);
   });
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, LoseEachMessage, 8, "Each request and each reply is lost once") {

@@ -146,6 +146,7 @@ LAB_TEST(JobMB, TakeOver, 12, "An idle worker takes over the task of a crashed w
     CheckTakeOver(cluster, task, 2);
     cluster.AwaitEnd();
   }
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, OneWayCut, 4, "A worker hears the coordinator, and its own messages are lost") {
@@ -169,11 +170,13 @@ LAB_TEST(JobMB, CrashWorker, 10, "Workers crash or pause in a third of their tas
   };
   RunWithTrouble(
       cluster, [&] { ReviveSome(cluster, 15); }, on_step);
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, Unreliable, 8, "Messages are lost, delayed and repeated") {
   JobCluster cluster(world, {.workers = 3, .checks_final_files = true, .has_good_network = false});
   RunWithTrouble(cluster, [&] { SpoilNetwork(cluster); });
+  cluster.CheckParallelWork();
 }
 
 LAB_TEST(JobMB, AllFaults, 10, "All faults at once") {
@@ -197,6 +200,7 @@ LAB_TEST(JobMB, AllFaults, 10, "All faults at once") {
     cluster.RunFor(UpTo(cluster, absl::Milliseconds(1500)));
     Trouble(cluster, absl::Seconds(5), trouble, on_step);
   }
+  cluster.CheckParallelWork();
 }
 
 }  // namespace

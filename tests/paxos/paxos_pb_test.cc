@@ -77,8 +77,10 @@ void SweepCrashes(PaxosCluster& cluster, int victim, Point point) {
   constexpr int kMost = 12;
   cluster.AwaitFirstDecision(kMost + 1);
   int k = 1;
-  for (; k <= kMost; ++k) {
-    cluster.servers().CrashAfter(victim, point, k);
+  for (uint64_t output = 1; k <= kMost; ++k, ++output) {
+    // Idle outputs must not hide the later ones, so the last rounds make jumps.
+    if (k > kMost - 3) output += cluster.chance().Choose(output * (k - (kMost - 3)) * 2, "jump");
+    cluster.servers().CrashAfter(victim, point, static_cast<int>(output));
     cluster.Start(0, k);
     for (int look = 0; look < 100 && cluster.servers().up(victim); ++look) SleepMillis(1);
     cluster.servers().CancelCrash();

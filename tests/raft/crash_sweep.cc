@@ -24,12 +24,19 @@ void CrashSweep::Run(const std::vector<Part>& parts) {
   cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = 3, .retry = true});
   const size_t first = cluster_.chance().Choose(parts.size(), "first-part");
   size_t to_do = (parts.size() + 1) / 2;
+  const Part* unfinished = nullptr;
   for (size_t i = 0; i < parts.size() && to_do > 0; ++i) {
     const Part& part = parts[(first + i) % parts.size()];
     int k = 1;
     while (k <= part.most && cluster_.world().now() <= kLastBegin && RunOnce(part, k)) ++k;
     if (k > 1) --to_do;  // a server that never saves has no save to crash after
+    if (k > part.most) unfinished = &part;
   }
+  // Idle outputs must not hide the later ones. So one more crash comes at any later output.
+  if (unfinished == nullptr || cluster_.world().now() > kLastBegin) return;
+  sim::Choices& chance = cluster_.chance();
+  const uint64_t range = uint64_t{4} << chance.Choose(8, "range");
+  RunOnce(*unfinished, unfinished->most + 1 + static_cast<int>(chance.Choose(range, "later-k")));
 }
 
 bool CrashSweep::RunOnce(const Part& part, int k) {

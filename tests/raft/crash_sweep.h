@@ -34,7 +34,7 @@ class CrashSweep {
     // below, which return when the victim has crashed.
     std::function<void()> before = [] {};
     std::function<void()> scenario;
-    int most = 40;  // the largest k
+    int most = 40;  // each k up to this one is tried; of the later ones, the seed chooses one
   };
   // Sweeps over half of the parts, chosen by seed, while the run has virtual time left.
   void Run(const std::vector<Part>& parts);

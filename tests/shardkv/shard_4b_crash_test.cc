@@ -29,6 +29,9 @@ void SweepMoves(sim::World& world, bool old_owner_crashes) {
   int owner = OwnerOf(cluster, key);
   const Cluster::CrashPoint point = chance.Chance(1, 2, "at-save") ? kSave : kMessage;
   int k = 1 + static_cast<int>(chance.Choose(kLastBegin, "first-k"));
+  // Idle outputs must not hide the later ones.
+  sim::Choices& jumps = world.choices("jumps");
+  if (jumps.Chance(1, 8, "far")) k += static_cast<int>(jumps.Choose(200, "jump"));
   for (int move = 0; move < kMoves; ++move, ++k) {
     const int group = old_owner_crashes ? owner : 1 - owner;
     Cluster& servers = cluster.group(group);

@@ -64,6 +64,9 @@ void SweepTransactions(sim::World& world, int group) {
   sim::Choices& chance = service.cluster.chance();
   const Cluster::CrashPoint point = chance.Chance(1, 2, "at-save") ? kSave : kMessage;
   int k = 1 + static_cast<int>(chance.Choose(kLastBegin, "first-k"));
+  // Idle outputs must not hide the later ones.
+  sim::Choices& jumps = world.choices("jumps");
+  if (jumps.Chance(1, 8, "far")) k += static_cast<int>(jumps.Choose(200, "jump"));
   // This client goes on as soon as it can, also to transactions that do not need the group.
   service.transactions.Begin(1, 1, [&](int client) {
     service.transactions.Try(client, service.Work({0, 1}));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <numeric>
 #include <optional>
 #include <set>
 #include <utility>
@@ -11,9 +12,12 @@
 #include "absl/strings/str_cat.h"
 #include "sim/check.h"
 #include "sim/fiber.h"
+#include "sim/scheduler.h"
 #include "sim/sim.h"
 #include "sim/world/diagnoser.h"
+#include "storage/operation.h"
 #include "tests/harness/host.h"
+#include "tests/storage/sample.h"
 
 namespace tests {
 namespace {
@@ -22,21 +26,19 @@ using storage::LogAnswer;
 using storage::LogCall;
 
 constexpr sim::NodeId kLogNode = 0;
-// These limits keep a run short if a log makes very many operations.
-constexpr size_t kMostMoments = 1'000;
+// These limits keep a run short. Beyond them, the seed chooses.
+constexpr size_t kMostMomentsOfCall = 40;
 constexpr size_t kMostKills = 60;
 
-// Keeps a random part of the items, in their order.
-template <class Item>
-void ThinOut(std::vector<Item>* items, size_t most, sim::Choices& chance) {
-  if (items->size() <= most) return;
-  std::vector<Item> kept;
-  for (size_t i = 0; i < items->size(); ++i) {
-    const bool is_kept = chance.Choose(items->size() - i, "thin-out") < most - kept.size();
-    if (is_kept) kept.push_back(std::move((*items)[i]));
-  }
-  *items = std::move(kept);
+// Each try copies the disk, so large files get fewer tries.
+size_t Affordable(size_t tries, const SimulatedDisk& disk) {
+  constexpr size_t kCheapBytes = 128 << 10;
+  constexpr size_t kFewestTries = 16;
+  const size_t share = tries * kCheapBytes / std::max<size_t>(disk.TotalLength(), kCheapBytes);
+  return std::max(share, std::min(tries, kFewestTries));
 }
+
+int64_t WeightOf(const LogWatch* moment) { return moment->weight(); }
 
 // Of several moments with the same disk and the same promises, the first allows the fewest results.
 std::vector<const LogWatch*> DifferentMoments(const LogBench::Moments& moments) {
@@ -86,6 +88,8 @@ bool LogBench::Open(const storage::ErrorPlan& errors) {
   world_.trace().Record(world_.now(), kLogNode, sim::Topic::kBoot, {++starts_}, "",
                         [] { return std::string("a new process starts"); });
   ShowPower(true);
+  weights_.clear();
+  unsynced_.clear();
   host_->Boot({.node = kLogNode, .servers = 1, .life = starts_, .state = watch_.Start(errors)});
   return Call({.kind = LogCall::Kind::kOpen}).is_ok;
 }
@@ -118,24 +122,62 @@ bool LogBench::Flush() { return Call({.kind = LogCall::Kind::kFlush}).is_ok; }
 LogAnswer LogBench::Call(const LogCall& call) {
   SIM_CHECK(is_running_, "a call needs a process");
   watch_.Began(call);
+  called_.insert(call.kind);
+  int64_t number = watch_.operations();
+  const auto disk = [&](const storage::Operation& operation) {
+    return watch_.errors().ReceiptFor(number++, operation);
+  };
   std::optional<LogAnswer> answer;
   sim::WaitQueue answered;
   world_.At(std::max(clock_, sim::DeadlineAfter(world_.now(), absl::Milliseconds(1))), [&] {
     const sim::NodeInStep in_step(kLogNode);
     sim::StepResult step{.clock = world_.now()};
-    answer = CallLog(*host_, kLogNode, call, &step);
+    answer = CallLog(*host_, kLogNode, call, &step, disk);
     clock_ = step.clock;
     for (const sim::Output& output : step.outputs) PassOn(world_, output);
     answered.WakeAll();
   });
   while (!answer.has_value()) answered.Wait(sim::WaitKind::kJudge, {__FILE__, __LINE__});
-  for (const storage::Operation& operation : answer->operations) {
-    watch_.Did(operation);
-    NoteMoment();
-  }
+  Apply(answer->operations);
   watch_.Returned(*answer);
-  NoteMoment();
+  NoteMoment(kWeightOfCall);
   return *std::move(answer);
+}
+
+void LogBench::Apply(const std::vector<storage::Operation>& operations) {
+  const std::vector<int64_t> weights = Weigh(operations);
+  weights_.insert(weights_.end(), weights.begin(), weights.end());
+  std::vector<size_t> noted;
+  if (moments_ != nullptr) noted = DrawSample(weights, kMostMomentsOfCall, chance_);
+  for (size_t i = 0; i < operations.size(); ++i) {
+    sim::CountAsSwitch();
+    watch_.Did(operations[i]);
+    if (std::ranges::binary_search(noted, i)) NoteMoment(weights[i]);
+  }
+}
+
+// An operation counts by the bytes that it writes, syncs or destroys. The rule storage.few-bytes limits
+// these, but nothing limits the number of operations.
+std::vector<int64_t> LogBench::Weigh(const std::vector<storage::Operation>& operations) {
+  using enum storage::Operation::Kind;
+  std::set<std::string> destroyed;
+  const auto destroy = [&](const std::string& name, int64_t from) -> int64_t {
+    const int64_t bytes = watch_.disk().LengthOf(name) - from;
+    return bytes > 0 && destroyed.insert(name).second ? bytes : 0;
+  };
+  std::vector<int64_t> weights;
+  for (const storage::Operation& it : operations) {
+    int64_t bytes = 0;
+    if (it.kind == kWrite) unsynced_[it.name] += bytes = std::ssize(it.bytes);
+    if (it.kind == kSync) bytes = std::exchange(unsynced_[it.name], 0);
+    if (it.kind == kCreate || it.kind == kRemove) bytes = destroy(it.name, 0);
+    if (it.kind == kTruncate) bytes = destroy(it.name, it.offset);
+    if (it.kind == kRename) bytes = destroy(it.bytes, 0);
+    weights.push_back(1 + bytes * storage::kSectorBytes);
+  }
+  const int64_t sum = std::accumulate(weights.begin(), weights.end(), int64_t{0});
+  for (int64_t& weight : weights) weight = weight * kWeightOfCall / sum;
+  return weights;
 }
 
 std::string LogBench::NewBytes(int64_t bytes) {
@@ -165,6 +207,11 @@ void LogBench::ShowPower(bool is_on) {
 }
 
 void LogBench::CutPower(const SimulatedDisk::Outcome& outcome) {
+  has_torn_ = true;
+  PowerOff(outcome);
+}
+
+void LogBench::PowerOff(const SimulatedDisk::Outcome& outcome) {
   Stop();
   watch_.CutPower(outcome);
   ShowPower(false);
@@ -177,13 +224,15 @@ void LogBench::KillProcess() {
 }
 
 void LogBench::Spoil(const SimulatedDisk::Sector& sector, SimulatedDisk::Damage damage) {
+  has_spoiled_ = true;
   watch_.Spoil(sector, damage, chance_.Choose(1 << 30, "damage"));
 }
 
 // ---- Moments. ----
 
-void LogBench::NoteMoment() {
-  if (moments_ != nullptr && moments_->size() < kMostMoments) moments_->push_back(watch_);
+void LogBench::NoteMoment(int64_t weight) {
+  if (moments_ == nullptr || (wants_doubts_ && watch_.disk().Doubts().empty())) return;
+  moments_->emplace_back(watch_).set_weight(weight);
 }
 
 LogBench::Moments LogBench::Record(const Steps& steps) {
@@ -222,18 +271,22 @@ void LogBench::CutPowerAtRandom(const Moments& moments) {
 
 void LogBench::ForEachPowerCut(const Moments& moments, const Effort& effort, const Steps& then) {
   std::vector<const Moment*> different = DifferentMoments(moments);
-  ThinOut(&different, effort.cuts, chance_);
+  if (different.empty()) return;
+  const size_t most_cuts = Affordable(effort.cuts, different.back()->disk());
+  ThinOut(&different, most_cuts, chance_, WeightOf);
   std::vector<std::pair<const Moment*, SimulatedDisk::Outcome>> cuts;
   std::set<std::pair<uint64_t, size_t>> results;
   for (const Moment* const moment : different) {
-    for (auto& outcome : OutcomesOf(moment->disk().Doubts(), effort.outcomes, chance_)) {
+    const size_t most_outcomes = Affordable(effort.outcomes, moment->disk());
+    for (auto& outcome : OutcomesOf(moment->disk().Doubts(), most_outcomes, chance_)) {
+      sim::CountAsSwitch();
       SimulatedDisk left = moment->disk();
       left.CutPower(outcome);
       if (!results.emplace(left.Hash(), moment->model().promised_changes()).second) continue;
       cuts.emplace_back(moment, std::move(outcome));
     }
   }
-  ThinOut(&cuts, effort.cuts, chance_);
+  ThinOut(&cuts, most_cuts, chance_, [](const auto& cut) { return WeightOf(cut.first); });
   for (const auto& [moment, outcome] : cuts) {
     GoBackTo(*moment);
     CutPower(outcome);
@@ -243,7 +296,7 @@ void LogBench::ForEachPowerCut(const Moments& moments, const Effort& effort, con
 
 void LogBench::ForEachKill(const Moments& moments, const Steps& then) {
   std::vector<const Moment*> different = DifferentMoments(moments);
-  ThinOut(&different, kMostKills, chance_);
+  ThinOut(&different, kMostKills, chance_, WeightOf);
   for (const Moment* const moment : different) {
     GoBackTo(*moment);
     KillProcess();
@@ -262,17 +315,48 @@ void LogBench::CheckRecovery() {
   Open();
 }
 
+void LogBench::GrowLog() {
+  const auto comes = [this](LogCall::Kind kind) {
+    return called_.contains(kind) && chance_.Chance(1, 2, "other-call");
+  };
+  for (int64_t left = Between(1, 3); left > 0; --left) AppendNew(1, Between(8, 400));
+  if (comes(LogCall::Kind::kSaveTermAndVote)) {
+    SaveTermAndVote(contents().term + 1, static_cast<int>(Between(-1, 4)));
+  }
+  if (comes(LogCall::Kind::kTruncateFrom)) {
+    TruncateFrom(contents().last_index());
+    AppendNew(1, Between(8, 400));
+  }
+  Flush();
+}
+
 void LogBench::CheckCost() {
   Stop();
-  sim::Log(sim::Topic::kTest, "begin again with an empty folder, to count the written bytes");
+  sim::Log(sim::Topic::kTest, "begin again with an empty folder, and let the log grow");
   watch_ = LogWatch(world_, kLogNode, &picture_);
   Open();
-  for (int round = 0; round < 50; ++round) {
-    AppendNew(1, 200);
-    Flush();
+  // Now and then, the budget allows a log to write everything. So the log must not know which
+  // rounds count.
+  constexpr int64_t kShortLog = 25;  // entries
+  Moments moments;
+  wants_doubts_ = true;
+  for (const int64_t entries = Between(65, 80); contents().last_index() < entries;) {
+    const bool counts = has_torn_ && contents().last_index() > kShortLog;
+    moments_ = counts && chance_.Chance(1, 6, "counts") ? &moments : nullptr;
+    GrowLog();
   }
+  moments_ = nullptr;
+  wants_doubts_ = false;
   CutPower();
+  const std::optional<Moment> grown = has_spoiled_ ? std::optional(watch_) : std::nullopt;
   Open();
+  ForEachPowerCut(moments, {.outcomes = 5, .cuts = 6}, [this] { Open(); });
+  if (!grown.has_value()) return;
+  for (const SimulatedDisk::Sector& sector : grown->SomeOldSectors(4, chance_)) {
+    GoBackTo(*grown);
+    Spoil(sector, static_cast<SimulatedDisk::Damage>(Between(0, 2)));
+    Open();
+  }
 }
 
 }  // namespace tests

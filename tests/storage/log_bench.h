@@ -13,6 +13,8 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -58,7 +60,7 @@ class LogBench {
   // --- Crashes. ---
 
   // Only synced data survives.
-  void CutPower() { CutPower(WorstOutcome(watch_.disk().Doubts())); }
+  void CutPower() { PowerOff(WorstOutcome(watch_.disk().Doubts())); }
   void CutPower(const SimulatedDisk::Outcome& outcome);
   // The cache stays, with its unsynced changes.
   void KillProcess();
@@ -67,7 +69,8 @@ class LogBench {
   // --- Moments. ---
 
   const Moment& now() const { return watch_; }
-  // Runs the steps. Returns the moments after each of their operations and calls.
+  // Runs the steps. Returns the moments after each of their calls and operations. If one call has
+  // very many operations, the seed chooses among all of them (sample.h).
   Moments Record(const Steps& steps);
   // Continues from the moment. REQUIRES: if a process ran then, a crash comes next.
   void GoBackTo(const Moment& moment);
@@ -86,18 +89,27 @@ class LogBench {
   // Kills the process at each moment, and then runs the steps.
   void ForEachKill(const Moments& moments, const Steps& then);
 
+  // The numbers of at most `most` operations of the last process, for an ErrorPlan.
+  std::vector<size_t> SomeOperations(size_t most) { return DrawSample(weights_, most, chance_); }
+
   // --- Checks. ---
 
   // The log recovers, and a new entry survives a power cut. REQUIRES: no process runs.
   void CheckRecovery();
-  // Begins again with an empty folder, and checks that appending is cheap. Nearly all tests end
-  // with this, because a log that writes everything at each Flush() would avoid their subject.
+  // Begins again with an empty folder, and lets the log grow until it cannot afford to write everything
+  // at each Flush(). Such a log would avoid the subject of a test, so nearly all tests end with this.
+  // The long log meets the same kinds of calls and faults as the test's own log has met.
   void CheckCost();
 
  private:
   storage::LogAnswer Call(const storage::LogCall& call);
+  // Shows the watch the operations of one call.
+  void Apply(const std::vector<storage::Operation>& operations);
+  std::vector<int64_t> Weigh(const std::vector<storage::Operation>& operations);
   void Stop();
-  void NoteMoment();
+  void PowerOff(const SimulatedDisk::Outcome& outcome);
+  void NoteMoment(int64_t weight);
+  void GrowLog();
   void ShowPower(bool is_on);
 
   sim::World& world_;
@@ -110,6 +122,13 @@ class LogBench {
   int64_t texts_made_ = 0;
   sim::Nanos clock_ = 0;  // of the machine
   Moments* moments_ = nullptr;
+  std::vector<int64_t> weights_;             // of the operations of the last process
+  std::map<std::string, int64_t> unsynced_;  // the bytes that it has written, by file
+  // For CheckCost().
+  std::set<storage::LogCall::Kind> called_;
+  bool has_torn_ = false;
+  bool has_spoiled_ = false;
+  bool wants_doubts_ = false;  // only moments with unsynced changes are recorded
 };
 
 }  // namespace tests

@@ -3,6 +3,7 @@
 #include "tests/storage/log_watch.h"
 
 #include <algorithm>
+#include <map>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -12,6 +13,7 @@
 #include "sim/rules.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/overtime.h"
+#include "storage/folder.h"
 #include "tests/storage/diagnosis/words.h"
 #include "tests/storage/rules.h"
 
@@ -47,9 +49,34 @@ std::string StepOfStop(LogCall::Kind kind) {
          "Open() or Flush(), may have left an index that does not fit the entries";
 }
 
+[[noreturn]] void FailForOperation(sim::NodeId node) {
+  sim::Fail(sim::run_rules::kGivenReports,
+            absl::StrFormat("n%d has reported an operation that its Folder cannot make", node));
+}
+
+template <class Value>
+Value DecodeOrFail(const std::string& bytes, sim::NodeId node, LogCall::Kind kind) {
+  absl::StatusOr<Value> value = labgob::Decode<Value>(bytes);
+  if (value.ok()) return *std::move(value);
+  sim::Fail(sim::run_rules::kGivenReports,
+            absl::StrFormat("the answer of n%d to %s cannot be decoded", node, FunctionOf(kind)));
+}
+
+// Leaves only the arrived bytes in a failed write. Returns the machine's input.
+sim::Input Operate(const NextReceipt& disk, uint64_t id, sim::NodeId node, Operation* operation) {
+  if (operation->offset < 0 || operation->offset > storage::kLargestFile) FailForOperation(node);
+  const storage::Receipt receipt = disk(*operation);
+  if (receipt.fails && operation->kind == Operation::Kind::kWrite) {
+    operation->bytes.resize(receipt.arrived);
+  }
+  return {.kind = sim::Input::Kind::kReply, .id = id, .bytes = labgob::Encode(receipt)};
+}
+
 }  // namespace
 
-LogAnswer CallLog(sim::Host& host, sim::NodeId node, const LogCall& call, sim::StepResult* step) {
+LogAnswer CallLog(sim::Host& host, sim::NodeId node, LogCall call, sim::StepResult* step,
+                  const NextReceipt& disk) {
+  call.asks = disk != nullptr;
   const sim::Nanos limit = sim::DeadlineAfter(step->clock, sim::run_rules::kAtOnce.time());
   std::vector<sim::Input> inputs = {
       {.id = kLogCallId, .method = "Judge.CallLog", .bytes = labgob::Encode(call)}};
@@ -59,7 +86,9 @@ LogAnswer CallLog(sim::Host& host, sim::NodeId node, const LogCall& call, sim::S
     return sim::Diagnosis{.step = StepOfStop(call.kind), .servers = {node}};
   });
   std::optional<std::string> bytes;
-  for (sim::Nanos now = step->clock; !bytes; now = std::max(step->clock, step->next_timer)) {
+  std::vector<Operation> asked;
+  while (!bytes.has_value() || !inputs.empty()) {
+    const sim::Nanos now = inputs.empty() ? std::max(step->clock, step->next_timer) : step->clock;
     if (now > limit) {
       sim::Failure failure = sim::FailureOf(
           sim::run_rules::kAtOnce,
@@ -74,16 +103,19 @@ LogAnswer CallLog(sim::Host& host, sim::NodeId node, const LogCall& call, sim::S
     for (sim::Output& output : result.outputs) {
       if (output.kind == sim::Output::Kind::kReply && output.id == kLogCallId) {
         bytes = std::move(output.bytes);
+      } else if (call.asks && output.method == storage::kOperate) {
+        asked.push_back(DecodeOrFail<Operation>(output.bytes, node, call.kind));
+        inputs.push_back(Operate(disk, output.id, node, &asked.back()));
       } else {
         step->outputs.push_back(std::move(output));
       }
     }
   }
-  absl::StatusOr<LogAnswer> answer = labgob::Decode<LogAnswer>(*bytes);
-  if (answer.ok()) return *std::move(answer);
-  sim::Fail(
-      sim::run_rules::kGivenReports,
-      absl::StrFormat("the answer of n%d to %s cannot be decoded", node, FunctionOf(call.kind)));
+  LogAnswer answer = DecodeOrFail<LogAnswer>(*bytes, node, call.kind);
+  if (!call.asks) return answer;
+  if (!answer.operations.empty()) FailForOperation(node);
+  answer.operations = std::move(asked);
+  return answer;
 }
 
 // ---- Calls. ----
@@ -91,7 +123,7 @@ LogAnswer CallLog(sim::Host& host, sim::NodeId node, const LogCall& call, sim::S
 std::string LogWatch::Start(const storage::ErrorPlan& errors) {
   life_ = {.errors = errors, .allowed = storage_rules::kFewBytes.count(2)};
   situations_.Started(disk_);
-  return labgob::Encode(storage::FolderImage{disk_.Files(), errors});
+  return labgob::Encode(storage::FolderImage{.files = disk_.Files()});
 }
 
 void LogWatch::Began(const LogCall& call) {
@@ -103,7 +135,7 @@ void LogWatch::Began(const LogCall& call) {
   Allow(call.bytes);
   if (call.kind == kOpen || call.kind == kFlush) return;
   model_.Add(call);
-  if (call.kind == kAppend && !life_.append_began) life_.append_began = disk_.operations();
+  life_.has_appended |= call.kind == kAppend;
   if (call.kind == kSaveSnapshot) {
     for (const std::string& entry : model_.newest().entries) Allow(entry);
   }
@@ -116,10 +148,7 @@ void LogWatch::Allow(const std::string& bytes) {
 
 void LogWatch::Did(const Operation& operation) {
   using enum Operation::Kind;
-  if (!disk_.IsPossible(operation)) {
-    sim::Fail(sim::run_rules::kGivenReports,
-              absl::StrFormat("n%d has reported an operation that its Folder cannot make", node_));
-  }
+  if (!disk_.IsPossible(operation)) FailForOperation(node_);
   const bool fails = life_.errors.Fails(life_.operations++, operation.kind);
   const int64_t old_length = disk_.LengthOf(operation.name);
   disk_.Apply(operation, fails);
@@ -141,6 +170,9 @@ void LogWatch::Did(const Operation& operation) {
 
 void LogWatch::Returned(const LogAnswer& answer) {
   const LogCall::Kind kind = *std::exchange(life_.call, std::nullopt);
+  if (call_ends_.empty() || call_ends_.back() < disk_.operations()) {
+    call_ends_.push_back(disk_.operations());
+  }
   if (kind != LogCall::Kind::kOpen && kind != LogCall::Kind::kFlush) return;
   Tell(sim::Topic::kDisk, answer.is_ok, "", [&] {
     const std::string result = kind == LogCall::Kind::kOpen ? InWords(answer.contents) : "OK";
@@ -160,6 +192,7 @@ void LogWatch::Opened(const LogAnswer& answer) {
   if (!model_.GoBackTo(answer.contents)) FailForContents(evidence_, model_, answer.contents);
   if (had_open_changes) situations_.Recovered(model_);
   model_.Keep({LogCall::Kind::kOpen, disk_.operations(), life_.error});
+  life_.synced = disk_.operations();
   evidence_ = {.node = node_, .damage = evidence_.damage, .was_torn = !evidence_.losses.empty()};
 }
 
@@ -172,7 +205,8 @@ void LogWatch::Flushed(const LogAnswer& answer) {
          "Flush(), or the call that has made this error");
   }
   model_.Keep({LogCall::Kind::kFlush, disk_.operations(), life_.error});
-  old_before_ = std::exchange(life_.append_began, std::nullopt).value_or(old_before_);
+  if (std::exchange(life_.has_appended, false)) old_before_ = life_.synced;
+  life_.synced = disk_.operations();
   if (life_.error.empty() && life_.written > life_.allowed) {
     Fail(storage_rules::kFewBytes,
          absl::StrFormat("the log has written %d bytes since Open(), and its calls allow %d",
@@ -211,6 +245,19 @@ void LogWatch::NoteCrash() {
 
 std::vector<SimulatedDisk::Sector> LogWatch::OldSectors() const {
   return disk_.WrittenBefore(old_before_);
+}
+
+std::vector<SimulatedDisk::Sector> LogWatch::SomeOldSectors(size_t most,
+                                                            sim::Choices& chance) const {
+  const auto call_of = [this](const SimulatedDisk::Sector& sector) {
+    return std::ranges::upper_bound(call_ends_, sector.written_by) - call_ends_.begin();
+  };
+  std::vector<SimulatedDisk::Sector> sectors = OldSectors();
+  std::map<int64_t, int64_t> of_call;
+  for (const SimulatedDisk::Sector& sector : sectors) ++of_call[call_of(sector)];
+  ThinOut(&sectors, most, chance,
+          [&](const SimulatedDisk::Sector& it) { return kWeightOfCall / of_call[call_of(it)]; });
+  return sectors;
 }
 
 void LogWatch::Spoil(const SimulatedDisk::Sector& sector, SimulatedDisk::Damage damage,

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -20,15 +21,19 @@
 #include "tests/storage/diagnosis/sector_picture.h"
 #include "tests/storage/evidence.h"
 #include "tests/storage/log_model.h"
+#include "tests/storage/sample.h"
 #include "tests/storage/simulated_disk.h"
 #include "tests/storage/situations/log_situations.h"
 
 namespace tests {
 
+using NextReceipt = std::function<storage::Receipt(const storage::Operation&)>;
+
 // Calls the log of a machine, and steps the machine until the answer comes. `step` has the clock of
-// the machine, and receives its other outputs. REQUIRES: called outside of fibers.
-storage::LogAnswer CallLog(sim::Host& host, sim::NodeId node, const storage::LogCall& call,
-                           sim::StepResult* step);
+// the machine, and receives its other outputs. If there is a `disk`, the machine asks it for the
+// result of each operation. REQUIRES: called outside of fibers.
+storage::LogAnswer CallLog(sim::Host& host, sim::NodeId node, storage::LogCall call,
+                           sim::StepResult* step, const NextReceipt& disk = {});
 
 class LogWatch {
  public:
@@ -36,7 +41,7 @@ class LogWatch {
   LogWatch(sim::World& world, sim::NodeId node, SectorPicture* picture)
       : world_(&world), node_(node), picture_(picture), evidence_{.node = node} {}
 
-  // A process starts. Returns its sim::BootImage::state.
+  // A process starts. Returns its sim::BootImage::state, which tells nothing of the errors.
   std::string Start(const storage::ErrorPlan& errors);
   void Began(const storage::LogCall& call);
   void Did(const storage::Operation& operation);
@@ -45,8 +50,11 @@ class LogWatch {
   // These end the process, also in the middle of a call.
   void CutPower(const SimulatedDisk::Outcome& outcome);
   void KillProcess();
-  // The sectors whose damage differs from a torn write: a later entry was appended and flushed.
+  // The sectors whose damage differs from a torn write: they were synced, and then an entry was
+  // appended and flushed.
   std::vector<SimulatedDisk::Sector> OldSectors() const;
+  // At most this many of them (sample.h).
+  std::vector<SimulatedDisk::Sector> SomeOldSectors(size_t most, sim::Choices& chance) const;
   // REQUIRES: the power is off.
   void Spoil(const SimulatedDisk::Sector& sector, SimulatedDisk::Damage damage, uint64_t random);
 
@@ -60,6 +68,10 @@ class LogWatch {
   // Since the start of the process.
   int64_t operations() const { return life_.operations; }
   int64_t syncs() const { return life_.syncs; }
+  const storage::ErrorPlan& errors() const { return life_.errors; }
+  // The weight of this moment in a sample.
+  int64_t weight() const { return weight_; }
+  void set_weight(int64_t weight) { weight_ = weight; }
 
  private:
   // The facts about one process.
@@ -72,7 +84,8 @@ class LogWatch {
     std::string last_operation;                  // of that call, if it could harm durable data
     int64_t written = 0;                         // bytes, after Open()
     int64_t allowed = 0;
-    std::optional<int64_t> append_began;  // the operations before the last unflushed Append()
+    int64_t synced = 0;         // the disk's operations until the last successful Open() or Flush()
+    bool has_appended = false;  // since then
   };
 
   void Opened(const storage::LogAnswer& answer);
@@ -91,6 +104,8 @@ class LogWatch {
   Life life_;
   Evidence evidence_;
   LogSituations situations_;
+  std::vector<int64_t> call_ends_;  // the disk's operations after each call that had any
+  int64_t weight_ = kWeightOfCall;
   int64_t old_before_ = 0;                                     // see OldSectors()
   std::deque<std::pair<sim::Topic, std::string>> last_lines_;  // only in a run with a log
 };

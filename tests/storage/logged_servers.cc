@@ -104,11 +104,10 @@ void LoggedServers::PowerOff(sim::NodeId node) {
 
 void LoggedServers::Damage(sim::NodeId node) {
   LogWatch& watch = *servers_.at(node).watch;
-  const std::vector<SimulatedDisk::Sector> sectors = watch.OldSectors();
+  const std::vector<SimulatedDisk::Sector> sectors = watch.SomeOldSectors(1, chance_);
   if (sectors.empty()) return;
-  const SimulatedDisk::Sector& sector = sectors[chance_.Choose(sectors.size(), "sector")];
   const auto damage = static_cast<SimulatedDisk::Damage>(chance_.Choose(3, "kind-of-damage"));
-  watch.Spoil(sector, damage, chance_.Choose(1 << 30, "damage"));
+  watch.Spoil(sectors[0], damage, chance_.Choose(1 << 30, "damage"));
 }
 
 // ---- Steps. ----

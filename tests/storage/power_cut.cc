@@ -21,8 +21,8 @@ using DoubtList = std::vector<SimulatedDisk::Doubt>;
 using Outcome = SimulatedDisk::Outcome;
 
 // Each value once: the newest first, and the durable one last.
-template <class Value>
-std::vector<Value> NewestFirst(const std::vector<Value>& versions, const Value& durable) {
+template <class Value, class Version>
+std::vector<Value> NewestFirst(const std::vector<Version>& versions, Value durable) {
   std::vector<Value> options;
   for (auto it = versions.rbegin(); it != versions.rend(); ++it) {
     const bool is_known = std::ranges::count(options, *it) > 0;
@@ -63,7 +63,7 @@ Outcome LonelyOutcome(const DoubtList& doubts, size_t lonely, bool is_lost) {
 
 }  // namespace
 
-std::vector<std::string> SimulatedDisk::OptionsOf(const File& file, int64_t sector) {
+std::vector<std::string_view> SimulatedDisk::OptionsOf(const File& file, int64_t sector) {
   return NewestFirst(file.sectors.at(sector).values, BytesOfSector(file.durable, sector));
 }
 
@@ -122,12 +122,15 @@ void SimulatedDisk::DecideNames(Choice* choice, Loss* loss) {
 
 void SimulatedDisk::DecideFile(File& file, const std::string& name, uint64_t garbage,
                                Choice* choice, Loss* loss) {
-  if (file.sectors.empty() && file.dropped.empty() && file.lengths.values.empty()) return;
+  if (file.sectors.empty() && file.dropped.empty() && file.lengths.values.empty()) {
+    std::ranges::replace(file.marks, kWritten, kKept);
+    return;
+  }
   const auto choose = [choice](const auto& options) {
     return options[options.size() > 1 ? *(*choice)++ : 0];
   };
   const int64_t length = choose(LengthsOf(file));
-  std::map<int64_t, std::string> chosen;
+  std::map<int64_t, std::string_view> chosen;
   for (const auto& [sector, versions] : file.sectors) {
     chosen[sector] = choose(OptionsOf(file, sector));
   }

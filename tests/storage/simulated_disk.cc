@@ -18,9 +18,9 @@ int64_t SimulatedDisk::SectorsOf(int64_t bytes) {
   return (bytes + kSectorBytes - 1) / kSectorBytes;
 }
 
-std::string SimulatedDisk::BytesOfSector(const std::string& file, int64_t sector) {
+std::string_view SimulatedDisk::BytesOfSector(const std::string& file, int64_t sector) {
   if (sector >= SectorsOf(std::ssize(file))) return "";
-  return file.substr(sector * kSectorBytes, kSectorBytes);
+  return std::string_view(file).substr(sector * kSectorBytes, kSectorBytes);
 }
 
 // ---- Operations. ----
@@ -89,9 +89,12 @@ void SimulatedDisk::Touch(File& file, int64_t begin, int64_t end) {
   file.marks.resize(sectors, kSynced);
   file.written_by.resize(sectors);
   for (int64_t sector = begin / kSectorBytes; sector < SectorsOf(end); ++sector) {
-    Versions<std::string>& versions = file.sectors[sector];
-    if (versions.values.empty()) versions.since = operations_;
-    versions.values.push_back(BytesOfSector(file.cache, sector));
+    const std::string_view bytes = BytesOfSector(file.cache, sector);
+    if (bytes != BytesOfSector(file.durable, sector) || file.sectors.contains(sector)) {
+      Versions<std::string>& versions = file.sectors[sector];
+      if (versions.values.empty()) versions.since = operations_;
+      versions.values.emplace_back(bytes);
+    }
     file.dropped.erase(sector);
     if (sector >= sectors) continue;
     file.marks[sector] = kWritten;
@@ -151,7 +154,7 @@ std::vector<SimulatedDisk::Sector> SimulatedDisk::WrittenBefore(int64_t operatio
   for (const auto& [name, id] : names_) {
     const std::vector<int64_t>& written_by = files_.at(id).written_by;
     for (int64_t sector = 0; sector < std::ssize(written_by); ++sector) {
-      if (written_by[sector] < operation) sectors.push_back({name, sector});
+      if (written_by[sector] < operation) sectors.push_back({name, sector, written_by[sector]});
     }
   }
   return sectors;
@@ -159,7 +162,7 @@ std::vector<SimulatedDisk::Sector> SimulatedDisk::WrittenBefore(int64_t operatio
 
 void SimulatedDisk::Spoil(const Sector& sector, Damage damage, uint64_t random) {
   File& file = files_.at(names_.at(sector.file));
-  std::string bytes = BytesOfSector(file.cache, sector.number);
+  std::string bytes(BytesOfSector(file.cache, sector.number));
   if (damage == Damage::kOneBit) {
     bytes[random / 8 % bytes.size()] ^= static_cast<char>(1 << random % 8);
   } else {
@@ -186,6 +189,12 @@ uint64_t SimulatedDisk::Hash() const {
     hash = sim::HashBytes(files_.at(id).cache, sim::HashBytes(name, hash));
   }
   return hash;
+}
+
+int64_t SimulatedDisk::TotalLength() const {
+  int64_t length = 0;
+  for (const auto& [id, file] : files_) length += std::ssize(file.cache);
+  return length;
 }
 
 int64_t SimulatedDisk::LengthOf(const std::string& name) const {

@@ -12,6 +12,7 @@
 #include <limits>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/choices.h"
@@ -47,6 +48,7 @@ class SimulatedDisk {
   struct Sector {
     std::string file;
     int64_t number = 0;
+    int64_t written_by = 0;  // the number of the last operation
   };
   enum class Damage { kOneBit, kZeros, kGarbage };
 
@@ -66,6 +68,8 @@ class SimulatedDisk {
   // The files as reads see them.
   std::map<std::string, std::string> Files() const;
   uint64_t Hash() const;
+  // The lengths of all files together.
+  int64_t TotalLength() const;
   // 0 for a missing file.
   int64_t LengthOf(const std::string& name) const;
   // A Mark for each sector of each file. Lost sectors may lie behind the end of their file.
@@ -103,7 +107,7 @@ class SimulatedDisk {
 
   static int64_t SectorsOf(int64_t bytes);
   // A sector at the end of a file, or behind it, is short or empty.
-  static std::string BytesOfSector(const std::string& file, int64_t sector);
+  static std::string_view BytesOfSector(const std::string& file, int64_t sector);
 
   void Write(File& file, int64_t offset, const std::string& bytes);
   void Resize(File& file, int64_t length);
@@ -120,7 +124,7 @@ class SimulatedDisk {
   void DecideNames(Choice* choice, Loss* loss);
   static void DecideFile(File& file, const std::string& name, uint64_t garbage, Choice* choice,
                          Loss* loss);
-  static std::vector<std::string> OptionsOf(const File& file, int64_t sector);
+  static std::vector<std::string_view> OptionsOf(const File& file, int64_t sector);
   static std::vector<int64_t> LengthsOf(const File& file);
 
   std::map<int, File> files_;  // a file has a number, and keeps it under each name

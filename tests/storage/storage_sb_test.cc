@@ -146,6 +146,20 @@ LAB_TEST(LogSB, Snapshots, 12, "A snapshot replaces its entries in one step") {
   log.CheckCost();
 }
 
+// A log in several files removes many of them now. Each removal may be undone, independently.
+LAB_TEST(LogSB, LongLog, 6, "A snapshot replaces a long log") {
+  LogBench log(world);
+  Fill(log, 24, int64_t{250} << log.Between(0, 4));
+  const auto moments = log.Record([&] {
+    const int64_t index = log.contents().last_index() - log.Between(0, 4);
+    log.SaveSnapshot(index, log.NewBytes(60));
+    log.Flush();
+  });
+  log.ForEachPowerCut(moments, {.outcomes = 8, .cuts = 24}, [&] { log.Open(); });
+  log.ForEachPowerCut({moments.back()}, {.outcomes = 8}, [&] { log.CheckRecovery(); });
+  log.CheckCost();
+}
+
 LAB_TEST(LogSB, Order, 9, "Changes of different kinds survive in their order") {
   LogBench log(world);
   Fill(log, 2, 60);
@@ -221,7 +235,8 @@ LAB_TEST(LogSB, Everything, 9, "Random calls meet crashes and errors") {
   LogBench log(world);
   for (int life = 0; life < 60; ++life) {
     const bool has_error = log.Between(0, 3) == 0;
-    const storage::ErrorPlan errors{.first = has_error ? log.Between(0, 15) : -1};
+    const int64_t last = std::max<int64_t>(15, log.now().operations());  // as in the life before
+    const storage::ErrorPlan errors{.first = has_error ? log.Between(0, last) : -1};
     const auto moments = log.Record([&] {
       if (!log.Open(errors)) return;
       for (int64_t left = log.Between(1, 12); left > 0; --left) ChangeAtRandom(log);
@@ -257,15 +272,13 @@ LAB_TEST(LogSB, FewBytes, 3, "Votes and truncations are cheap, also after a snap
 // after a failed Flush(). REQUIRES: no process runs.
 void ForEachError(LogBench& log, bool is_full, const LogBench::Steps& steps,
                   const LogBench::Steps& then) {
-  constexpr int64_t kMostErrors = 60;
+  constexpr size_t kMostErrors = 50;
   const LogBench::Moment before = log.now();
   log.Open();
   steps();
-  const int64_t operations = log.now().operations();
-  const int64_t stride = 1 + operations / kMostErrors;
-  for (int64_t failing = log.Between(0, stride - 1); failing < operations; failing += stride) {
+  for (const size_t failing : log.SomeOperations(kMostErrors)) {
     log.GoBackTo(before);
-    if (log.Open({.first = failing, .is_full = is_full})) steps();
+    if (log.Open({.first = static_cast<int64_t>(failing), .is_full = is_full})) steps();
     then();
   }
 }

@@ -21,16 +21,14 @@ void FlushEntries(LogBench& log, int flushes, int64_t bytes) {
 
 // Damages one old sector at a time, in each way. In a long log, the seed chooses the sectors.
 // REQUIRES: the power is off.
-void DamageEachSector(LogBench& log, int64_t most) {
+void DamageEachSector(LogBench& log, size_t most) {
   using enum SimulatedDisk::Damage;
   const LogBench::Moment whole = log.now();
   log.Open();  // a log that always refuses is not honest
-  const std::vector<SimulatedDisk::Sector> sectors = whole.OldSectors();
-  const int64_t stride = 1 + std::ssize(sectors) / most;
-  for (int64_t i = log.Between(0, stride - 1); i < std::ssize(sectors); i += stride) {
+  for (const SimulatedDisk::Sector& sector : whole.SomeOldSectors(most, log.chance())) {
     for (const SimulatedDisk::Damage damage : {kOneBit, kZeros, kGarbage}) {
       log.GoBackTo(whole);
-      log.Spoil(sectors[i], damage);
+      log.Spoil(sector, damage);
       log.Open();
       // The first Open() must not remove the signs of the damage.
       log.KillProcess();
@@ -39,7 +37,7 @@ void DamageEachSector(LogBench& log, int64_t most) {
   }
 }
 
-LAB_TEST(DamageSC, OneSector, 4, "One bit flips in the middle of a log") {
+LAB_TEST(DamageSC, OneSector, 10, "One bit flips in the middle of a log") {
   LogBench log(world);
   log.Open();
   for (int i = 0; i < 3; ++i) {
@@ -53,7 +51,7 @@ LAB_TEST(DamageSC, OneSector, 4, "One bit flips in the middle of a log") {
   log.CheckCost();
 }
 
-LAB_TEST(DamageSC, Entries, 14, "Each old sector of a log is damaged") {
+LAB_TEST(DamageSC, Entries, 35, "Each old sector of a log is damaged") {
   LogBench log(world);
   log.Open();
   FlushEntries(log, 4, log.Between(30, 70));
@@ -64,7 +62,7 @@ LAB_TEST(DamageSC, Entries, 14, "Each old sector of a log is damaged") {
   log.CheckCost();
 }
 
-LAB_TEST(DamageSC, Votes, 10, "Damage brings back no old vote and no removed entry") {
+LAB_TEST(DamageSC, Votes, 25, "Damage brings back no old vote and no removed entry") {
   LogBench log(world);
   log.Open();
   log.SaveTermAndVote(1, 0);
@@ -81,7 +79,7 @@ LAB_TEST(DamageSC, Votes, 10, "Damage brings back no old vote and no removed ent
   log.CheckCost();
 }
 
-LAB_TEST(DamageSC, Snapshot, 10, "A snapshot or a long entry is damaged") {
+LAB_TEST(DamageSC, Snapshot, 25, "A snapshot or a long entry is damaged") {
   LogBench log(world);
   log.Open();
   FlushEntries(log, 3, 40);
@@ -94,7 +92,7 @@ LAB_TEST(DamageSC, Snapshot, 10, "A snapshot or a long entry is damaged") {
   log.CheckCost();
 }
 
-LAB_TEST(DamageSC, WithTornWrite, 12, "A torn write is no damage, and hides no damage") {
+LAB_TEST(DamageSC, WithTornWrite, 30, "A torn write is no damage, and hides no damage") {
   LogBench log(world);
   log.Open();
   FlushEntries(log, 3, 70);
