@@ -41,7 +41,7 @@ submit 2 && says 'kvserver/ has 7. C\+\+ files that are not given, and the limit
 rm "$lab"/part*.h && touch "$lab/Program.h"
 submit 2 && says 'kvserver/Program.h differs from a given file only by letter case'
 rm "$lab/Program.h" && mkdir "$lab/old" && touch "$lab/old/server.cc"
-submit 0 && says 'no other file needs them: kvserver/main.cc$' && says 'earn 100.0 points in the grader.s way, as in'
+submit 0 && says 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && says 'earn 100.0 points in the grader.s way, as in'
 is 'the added files in the zip' "$(cmake -E tar tf "$work/handin.zip" | grep -E 'pp$|main' | paste -sd,)" \
   'kvserver/my store.cpp,kvserver/own.hpp'
 
