@@ -30,6 +30,7 @@ class GradesTest(CourseCase):
         # The shares weigh the total, also between labs.
         (self.work / "grades/adjustments.csv").write_text("submission,stage,points\nada,1C,set 40\nada,2A,set 0\n")
         self.assertEqual(float(self.exported()["ada"]["total"]), (20 * 100 + 50 * 40) / 80)
+        self.assertIn("ada 1C: from 100 to 40", self.tool("export", "all", "grades"))
 
         # Other points and another dropped test need no run.
         names = [test.name for test in self.load().tests if test.stage == "1A"]

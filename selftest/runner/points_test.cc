@@ -31,14 +31,15 @@ TEST(PointsTest, TheTextNamesLostAndOpenPoints) {
   for (const char* name : {"A.a", "A.b", "A.c", "A.d"}) tests.push_back(MakeTest(name, "2A"));
   Results results = MakeResults({MakeResult("A.a", "2A", {kPass, kPass}),
                                  MakeResult("A.b", "2A", {kPass, Verdict::kLiveness})});
+  const std::string loss = "     18.8 lost by liveness: fails 1 test\n";
   EXPECT_THAT(PointsText(stages, tests, results),
-              testing::AllOf(testing::EndsWith("2A: 31.2 of 50.0, for 2 of its 4 tests\n"),
+              testing::AllOf(testing::EndsWith("2A: 31.2 of 50.0, for 2 of its 4 tests\n" + loss),
                              testing::Not(testing::HasSubstr("skipped"))));
 
   results.tests.push_back(MakeResult("A.c", "2A", {Verdict::kSkip, Verdict::kSkip}));
   results.tests.push_back(MakeResult("A.d", "2A", {kPass, Verdict::kSkip}));
   EXPECT_THAT(PointsText(stages, tests, results),
-              testing::AllOf(testing::EndsWith("2A: 56.2 of 100.0; 25.0 open (A.c)\n"),
+              testing::AllOf(testing::EndsWith("2A: 56.2 of 100.0; 25.0 open (A.c)\n" + loss),
                              testing::HasSubstr("A skipped run")));
 
   results.interrupted_by = 2;
