@@ -60,15 +60,7 @@ void Cluster::Begin() {
 Cluster::~Cluster() {
   world().stats()["commits"] += last_committed();
   CheckRpcBudget();
-  // A Raft that ignores Snapshot() would avoid the subject of each test with snapshots.
-  if (!options_.snapshots || last_committed() < 3 * kSnapshotInterval) return;
-  for (int server = 0; server < size(); ++server) {
-    if (!world().disk(NodeOf(server)).snapshot.empty()) return;
-  }
-  Fail(raft_rules::kLogSize,
-       absl::StrFormat("the services have made a snapshot every %d entries, up to index %d, but no "
-                       "server has saved one. So the saved state grows without a limit",
-                       kSnapshotInterval, last_committed()));
+  CheckSnapshotIsSaved();
 }
 
 std::string Cluster::NewCommand() {

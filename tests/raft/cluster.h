@@ -185,6 +185,9 @@ class Cluster : public BasicCluster {
   std::optional<std::string> AwaitApplied(int64_t index, int servers, int64_t start_term = -1);
   // Fails the run if a server's Raft has saved far more than `max_raft_state`, the limit of its service.
   void CheckCompacts(int64_t max_raft_state);
+  // Commits enough commands for several snapshots, if the service makes any. One must then be saved.
+  // REQUIRES: all servers are up and connected.
+  void AwaitSavedSnapshot();
   // Ends a test with faults. Calls HealMajority, and the majority must agree on a new command. The
   // other servers stay disconnected.
   void AwaitProgressOfMajority();
@@ -231,6 +234,7 @@ class Cluster : public BasicCluster {
   [[noreturn]] void FailAgreement(const std::string& command, const Agreement& agreement,
                                   absl::Duration waited, const std::vector<int64_t>& indices);
   void CheckRpcBudget();
+  void CheckSnapshotIsSaved();
   diagnosis::Scene SceneNow() const;
   std::optional<sim::Diagnosis> Diagnose(const sim::Failure& failure,
                                          std::optional<sim::NodeId> in_step) const;

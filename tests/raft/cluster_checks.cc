@@ -17,6 +17,11 @@
 #include "tests/raft/cluster.h"
 
 namespace tests {
+namespace {
+
+constexpr int64_t kEntriesOfSeveralSnapshots = 3 * raft_rules::kLogSize.count(1);
+
+}  // namespace
 
 int Cluster::AwaitOneLeader() {
   for (int look = 0; look < raft_rules::kElection.time() / absl::Milliseconds(500); ++look) {
@@ -228,6 +233,25 @@ void Cluster::CheckRpcBudget() {
           "%d RPCs in %.1f s of virtual time for %d commands; more than %d means that "
           "something calls in a loop without a pause (the lab asks for tens of RPCs a second)",
           network().rpcs(), Seconds(world().now()), starts_, allowed));
+}
+
+// A Raft that ignores Snapshot() would avoid the subject of each test with snapshots.
+void Cluster::CheckSnapshotIsSaved() {
+  if (!options_.snapshots || last_committed() < kEntriesOfSeveralSnapshots) return;
+  for (int server = 0; server < size(); ++server) {
+    if (!world().disk(NodeOf(server)).snapshot.empty()) return;
+  }
+  Fail(raft_rules::kLogSize,
+       absl::StrFormat("the services have made a snapshot every %d entries, up to index %d, but no "
+                       "server has saved one. So the saved state grows without a limit",
+                       raft_rules::kLogSize.count(1), last_committed()));
+}
+
+void Cluster::AwaitSavedSnapshot() {
+  while (options_.snapshots && last_committed() < kEntriesOfSeveralSnapshots) {
+    AwaitAgreement(NewCommand(), {.expected = size(), .retry = true});
+  }
+  CheckSnapshotIsSaved();
 }
 
 void Cluster::CheckCompacts(int64_t max_raft_state) {
