@@ -99,7 +99,7 @@ class InterruptedMove {
   const uint64_t messages_;
 };
 
-LAB_TEST(Shard4D, MoveAtEachStep, 3, "The configuration changes at any moment of a transaction") {
+LAB_TEST(Shard4D, MoveAtEachStep, 5, "The configuration changes at any moment of a transaction") {
   using enum InterruptedMove::Change;
   InterruptedMove test(world);
   for (const auto change :
@@ -109,7 +109,7 @@ LAB_TEST(Shard4D, MoveAtEachStep, 3, "The configuration changes at any moment of
   test.CheckAll();
 }
 
-LAB_TEST(Shard4D, HeldReadLock, 2, "A move does not free a key that was read") {
+LAB_TEST(Shard4D, HeldReadLock, 4, "A move does not free a key that was read") {
   RunHeldReadLocks(world, std::vector(3, WithReadLock::kMove));
 }
 

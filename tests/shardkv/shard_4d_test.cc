@@ -117,7 +117,7 @@ LAB_TEST(Shard4D, DeadGroup, 2, "A shard leaves a group that waits for a dead on
   moving.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4D, UnheardAnswer, 2, "The coordinator loses its shards before the client hears it") {
+LAB_TEST(Shard4D, UnheardAnswer, 4, "The coordinator loses its shards before the client hears it") {
   Moving moving(world, 3, kSlowSave);
   for (int key = 0; key < 4; ++key) MoveKey(moving.cluster, KeyOf(key), 0);
   for (int round = 0; round < 6; ++round) {
@@ -155,7 +155,7 @@ LAB_TEST(Shard4D, LateMessages, 2, "Messages arrive again when the shards have m
   moving.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4D, Elder, 2, "One client needs all keys, and others need few") {
+LAB_TEST(Shard4D, Elder, 5, "One client needs all keys, and others need few") {
   Moving moving(world, 12, kSlowSave);
   const std::vector<std::string> left = KeysOf(moving.cluster, 0);
   const std::vector<std::string> right = KeysOf(moving.cluster, 1);
