@@ -30,7 +30,7 @@ grade() {
 }
 
 says . "$tool" release 1C --no-verify --out "$work/handout.tar.gz"
-mkdir "$tree" && tar xf "$work/handout.tar.gz" -C "$tree" --strip-components 1 && cp kvserver/{clerk,server,lock}.{h,cc} "$lab"
+mkdir "$tree" && tar xf "$work/handout.tar.gz" -C "$tree" && cp kvserver/{clerk,server,lock}.{h,cc} "$lab"
 
 # The name of a lock's owner comes from a global generator in a subfolder.
 mkdir -p "$lab/util" "$lab/old"
