@@ -7,7 +7,7 @@ raftlab_library(project_host SOURCES ${PROJECT_SOURCE_DIR}/tests/harness/project
 target_sources(${raftlab_prefix}project_host PRIVATE ${raftlab_explain})
 add_library(raftlab_harness INTERFACE)
 target_link_libraries(raftlab_harness INTERFACE
-  $<LINK_LIBRARY:WHOLE_ARCHIVE,raftlab::project_host> ${raftlab_prefix}test_cluster)
+  $<LINK_LIBRARY:WHOLE_ARCHIVE,raftlab::project_host> ${raftlab_prefix}test_cluster ${raftlab_prefix}linearizability)
 set_target_properties(raftlab_harness PROPERTIES EXPORT_NAME harness)
 add_library(raftlab::harness ALIAS raftlab_harness)
 
@@ -28,6 +28,7 @@ foreach(name ${libraries})
 endforeach()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
+  cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raftlab_watch_users raftlab_sim)
   return()
 endif()
 
@@ -36,6 +37,7 @@ add_custom_target(raftlab_libraries DEPENDS ${libraries})
 include(CMakePackageConfigHelpers)
 set(package ${PROJECT_BINARY_DIR}/raftlab_package)
 configure_file(cmake/raftlabConfig.cmake.in ${package}/raftlabConfig.cmake @ONLY)
+configure_file(cmake/races.cmake ${package}/races.cmake COPYONLY)
 write_basic_package_version_file(${package}/raftlabConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 
 # The component "raftlab" is the students' whole package. "raftlab_library" has only these files, and needs only the
@@ -47,6 +49,8 @@ foreach(component "COMPONENT;raftlab" "COMPONENT;raftlab_library;EXCLUDE_FROM_AL
   foreach(folder ${raftlab_header_folders})
     install(DIRECTORY ${folder}/ DESTINATION include/raftlab/${folder} ${component} FILES_MATCHING PATTERN *.h)
   endforeach()
+  # For a project with AddressSanitizer (races.cmake).
+  install(DIRECTORY sim/ DESTINATION include/raftlab/sim ${component} FILES_MATCHING PATTERN *.cc PATTERN isolation EXCLUDE)
   install(DIRECTORY ${package}/ DESTINATION lib/cmake/raftlab ${component})
   install(EXPORT raftlab NAMESPACE raftlab:: FILE raftlabTargets.cmake DESTINATION lib/cmake/raftlab ${component})
 endforeach()

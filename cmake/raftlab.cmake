@@ -14,6 +14,7 @@ find_package(Threads REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS fiber context)
 include(GoogleTest)
 include(${CMAKE_CURRENT_LIST_DIR}/subfolders.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/races.cmake)
 
 # raftlab_link_statically(RESULT): Abseil and Boost are linked statically from now on, where the system has both forms;
 # their own CMake files name the shared one. RESULT lists these targets. Every run and every life of a server is a fork,
@@ -68,6 +69,8 @@ if(LAB_SANITIZE)
   target_link_options(raftlab_flags INTERFACE -fsanitize=${LAB_SANITIZE})
 endif()
 
+raftlab_race_options(raftlab_race_options -fsanitize=${LAB_SANITIZE} "${CMAKE_CXX_FLAGS}")
+
 # An empty function does not use its parameters yet, nor the class its fields.
 set(raftlab_unfinished_flags -Wno-unused-parameter $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
 # LAB_STAFF begin
@@ -103,6 +106,8 @@ function(raftlab_precompile target)
   target_precompile_headers(${target} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h ${ARGN})
 endfunction()
 raftlab_precompile(raftlab_precompiled)
+raftlab_precompile(solutions_precompiled)
+target_compile_options(solutions_precompiled PRIVATE ${raftlab_race_options})
 
 # raftlab_link(TARGET targets...): the target and its users in this project get our flags. Other projects keep their own.
 # Inside of another project, the names of our targets begin with raftlab_prefix.
@@ -112,6 +117,7 @@ function(raftlab_link target)
     return()
   endif()
   target_link_libraries(${target} PRIVATE raftlab_flags)
+  set_target_properties(${target} PROPERTIES IS_RAFTLABS ON)
   foreach(library ${ARGN})
     if(TARGET ${raftlab_prefix}${library})
       string(PREPEND library ${raftlab_prefix})
@@ -120,10 +126,10 @@ function(raftlab_link target)
   endforeach()
 endfunction()
 
-# raftlab_library(NAME [QUICK] [SOURCES a.cc...] DEPS targets...): by default from all sources of the current folder.
-# A QUICK library runs faster, and takes longer to compile.
+# raftlab_library(NAME [QUICK|WATCHED] [SOURCES a.cc...] DEPS targets...): by default from all sources of the current folder.
+# A QUICK library runs faster, and takes longer to compile. The race detector sees the code of a WATCHED library.
 function(raftlab_library name)
-  cmake_parse_arguments(ARG "QUICK" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "QUICK;WATCHED" "" "SOURCES;DEPS" ${ARGN})
   if(NOT ARG_SOURCES)
     file(GLOB ARG_SOURCES CONFIGURE_DEPENDS *.cc)
   endif()
@@ -132,6 +138,9 @@ function(raftlab_library name)
   raftlab_link(${name} ${ARG_DEPS})
   if(ARG_QUICK)  # with -O2, g++ cannot use a header that was precompiled with -O1
     target_compile_options(${name} PRIVATE ${raftlab_quick_to_run})
+  elseif(ARG_WATCHED)
+    target_compile_options(${name} PRIVATE ${raftlab_race_options})
+    target_precompile_headers(${name} REUSE_FROM solutions_precompiled)
   else()
     target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
   endif()
@@ -262,7 +271,8 @@ endfunction()
 # raftlab_lab(LAB): the servers of one lab, from its folder. program.cc boots them on a machine. Each file is compiled
 # alone, as an edit changes few.
 #
-#   LAB, LAB_program   for servers in the run's own process
+#   LAB, LAB_program   the libraries
+#   LAB_joined         the same objects for servers in the run's own process (cmake/races.cmake)
 #   LAB_server         the same objects for isolated runs: the node host (tests/) loads it, and has the rest
 function(raftlab_lab lab)
   raftlab_lab_sources(sources ${lab})
@@ -270,12 +280,12 @@ function(raftlab_lab lab)
   if(NOT sources)
     message(FATAL_ERROR "${lab}/ has no source besides program.cc.")
   endif()
-  raftlab_library(${lab} SOURCES ${sources} DEPS ${${lab}_builds_on} labrpc labgob sim)
+  raftlab_library(${lab} WATCHED SOURCES ${sources} DEPS ${${lab}_builds_on} labrpc labgob sim)
   if(NOT DEFINED ${lab}_published)
     raftlab_add_subfolders(${lab} ${PROJECT_SOURCE_DIR}/${lab})
   endif()
   target_compile_options(${lab} PUBLIC -idirafter${PROJECT_SOURCE_DIR}/${lab})  # for #include <log.h>
-  raftlab_library(${lab}_program SOURCES ${program} DEPS ${lab})
+  raftlab_library(${lab}_program WATCHED SOURCES ${program} DEPS ${lab})
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
     # Another raft/raft.h comes first.
     file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/on_paxos/raft/raft.h @ONLY CONTENT
@@ -305,6 +315,8 @@ using Raft = paxos::PaxosLog;
   list(TRANSFORM libraries REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE archives)
   target_link_libraries(${lab}_server PRIVATE raftlab_flags -Wl,--start-group ${archives} -Wl,--end-group)
   add_dependencies(${lab}_server ${libraries})
+  raftlab_join_servers(${lab} ${lab}_program ${archives})
+  add_dependencies(${lab}_joined ${libraries})
   set(exports ${PROJECT_SOURCE_DIR}/cmake/server_exports.txt)
   target_link_options(${lab}_server PRIVATE -Wl,--version-script=${exports})
   set_target_properties(${lab}_server PROPERTIES LINKER_LANGUAGE CXX LINK_DEPENDS ${exports}
@@ -323,7 +335,7 @@ using Raft = paxos::PaxosLog;
 $<JOIN:${options},\n>
 -D$<JOIN:${definitions},\n-D>
 -I${PROJECT_SOURCE_DIR}
--include ${PROJECT_BINARY_DIR}/CMakeFiles/raftlab_precompiled.dir/cmake_pch.hxx
+-include ${PROJECT_BINARY_DIR}/CMakeFiles/solutions_precompiled.dir/cmake_pch.hxx
 " TARGET ${lab})
   # LAB_STAFF end
 endfunction()

@@ -27,6 +27,7 @@ Clerk::Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnE
 }
 
 std::vector<Answer> Clerk::Do(const std::vector<Operation>& operations) {
+  sim::MutexLock lock(&mu_);
   // [5B] A server with an old copy may not know of the end yet.
   if (is_closed_) return {operations.size(), Answer{.code = Code::kSessionEnded, .zxid = seen_}};
   const Request request{.operations = operations, .session = session_};
@@ -63,7 +64,10 @@ std::vector<Answer> Clerk::Call(const Request& request) {
 }
 
 std::optional<Reply> Clerk::Ask(std::string_view method, const ClerkArgs& args) {
-  std::optional<Reply> reply = servers_[server_].Call<Reply>(method, args);
+  const labrpc::ClientEnd& server = servers_[server_];
+  mu_.Unlock();
+  std::optional<Reply> reply = server.Call<Reply>(method, args);
+  mu_.Lock();
   if (!reply.has_value() || !reply->done) return std::nullopt;
   for (const Fired& fired : reply->events) Tell(fired);                              // [5C]
   if (std::ranges::count(reply->answers, Code::kSessionEnded, &Answer::code) > 0) {  // [5B]
@@ -76,7 +80,13 @@ std::optional<Reply> Clerk::Ask(std::string_view method, const ClerkArgs& args) 
 
 void Clerk::ChangeServer(size_t tries) {
   server_ = (server_ + 1) % servers_.size();
-  if (tries % servers_.size() == 0) sim::SleepFor(kElectionPause);
+  if (tries % servers_.size() == 0) Pause(kElectionPause);
+}
+
+void Clerk::Pause(absl::Duration duration) {
+  mu_.Unlock();
+  sim::SleepFor(duration);
+  mu_.Lock();
 }
 
 }  // namespace coord

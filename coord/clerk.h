@@ -14,6 +14,7 @@
 #ifndef RAFTLAB_COORD_CLERK_H_
 #define RAFTLAB_COORD_CLERK_H_
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -48,24 +49,31 @@ class Clerk {
   // Ends the session (5B).
   void Close();
   // [5D] The session certainly does not end before this time, unless the client closes it.
-  absl::Time lasts_until() const { return is_closed_ ? absl::InfinitePast() : lasts_until_; }
+  absl::Time lasts_until() const {
+    sim::MutexLock lock(&mu_);
+    return is_closed_ ? absl::InfinitePast() : lasts_until_;
+  }
   // [5D] True if the clerk knows that its session has ended.
   bool has_ended() const { return is_closed_; }
 
  private:
   // Gives a request to the log, after all earlier ones.
-  std::vector<Answer> Write(Request request);
+  std::vector<Answer> Write(Request request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Calls one server after the other until one of them has done the request.
-  std::vector<Answer> Call(const Request& request);
+  std::vector<Answer> Call(const Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Calls the present server once. Returns nothing if the server has not done the request.
-  std::optional<Reply> Ask(std::string_view method, const ClerkArgs& args);
+  std::optional<Reply> Ask(std::string_view method, const ClerkArgs& args)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Goes to the next server after this number of failed tries.
-  void ChangeServer(size_t tries);
+  void ChangeServer(size_t tries) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void Pause(absl::Duration duration) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   const std::vector<labrpc::ClientEnd> servers_;
   const absl::Duration timeout_;
   const OnEvent on_event_;
   const int64_t session_;
+  // Guards all that follows. It is free only during a call or a pause.
+  mutable sim::Mutex mu_;
   int64_t last_number_ = 0;                        // of a request for the log
   int64_t seen_ = 0;                               // the largest zxid in an answer
   size_t server_ = 0;                              // the server to ask
@@ -77,22 +85,21 @@ class Clerk {
   void KeepSession();
   // The client's writes and the signs of life take turns, because the servers remember only the
   // last request of a session. A mutex cannot do this alone: it must be free during a call.
-  void BeginTurn() ABSL_LOCKS_EXCLUDED(turn_mu_);
-  void EndTurn() ABSL_LOCKS_EXCLUDED(turn_mu_);
+  void BeginTurn() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void EndTurn() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
-  bool is_closed_ = false;  // by the client, or by the servers
-  sim::Mutex turn_mu_;
+  std::atomic<bool> is_closed_ = false;  // by the client, or by the servers
   sim::CondVar turn_ended_;
-  bool is_writing_ ABSL_GUARDED_BY(turn_mu_) = false;
+  bool is_writing_ = false;
 
   // ---- [5C] Watches: watches.cc. ----
 
   // Sets the watch of a read that has returned this answer.
-  void SetWatch(const Operation& read, const Answer& answer);
+  void SetWatch(const Operation& read, const Answer& answer) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Keeps a call open at a server until the watch has ended. Runs on its own fiber.
   void AwaitEvent(const Watch& watch);
   // Tells the client of an event, if it does not know it yet.
-  void Tell(const Fired& fired);
+  void Tell(const Fired& fired) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   std::vector<Watch> watches_;  // the watches that have had no event yet
 };

@@ -12,6 +12,7 @@
 #ifndef RAFTLAB_COORD_LOCK_H_
 #define RAFTLAB_COORD_LOCK_H_
 
+#include <atomic>
 #include <optional>
 #include <string>
 
@@ -56,7 +57,7 @@ class Lock {
   const std::string path_;
   const std::string name_;
   std::string node_;  // this client's place in the queue
-  bool is_held_ = false;
+  std::atomic<bool> is_held_ = false;
 
   sim::Mutex mu_;
   sim::CondVar changed_;

@@ -52,6 +52,7 @@ class Client {
     judge.Handle<OperateArgs>("Operate", [this](const OperateArgs& args) {
       OperateReply reply;
       if (!args.operations.empty()) reply.answers = clerk_.Do(args.operations);
+      const sim::races::Unwatched unwatched;
       reply.events = std::exchange(events_, {});
       return reply;
     });
@@ -69,8 +70,13 @@ class Client {
   void Hear(const Event& event) {
     sim::Log(sim::Topic::kCmnd, "the client hears %s",
              labgob::Describe(labgob::Encode(event)).value_or(""));
-    events_.push_back(event);
+    Note(event);
     lock_->Hear(event);  // [5D]
+  }
+
+  void Note(const Event& event) {
+    const sim::races::Unwatched unwatched;  // any fiber of the clerk may bring an event
+    events_.push_back(event);
   }
 
   LockReply UseLock(const LockArgs& args) {
@@ -89,6 +95,7 @@ class Client {
   }
 
   AwaitReply AwaitEvent(const std::string& path) {
+    const sim::races::Unwatched unwatched;
     events_.clear();
     Code code = clerk_.Do({Watched(Get(path))}).front().code;
     while (code == Code::kOk && events_.empty()) {

@@ -24,25 +24,25 @@ constexpr absl::Duration kLookInterval = absl::Milliseconds(100);
 // ---- The clerk. ----
 
 void Clerk::KeepSession() {
+  sim::MutexLock lock(&mu_);
   while (!is_closed_) {
-    sim::SleepFor(timeout_ / 3);  // leaves time for retries
+    Pause(timeout_ / 3);  // leaves time for retries
     Write({.operations = {Sync()}, .session = session_});
   }
 }
 
 void Clerk::Close() {
+  sim::MutexLock lock(&mu_);
   is_closed_ = true;
   Write({.session = session_, .ends = true});
 }
 
 void Clerk::BeginTurn() {
-  sim::MutexLock lock(&turn_mu_);
-  while (is_writing_) turn_ended_.Wait(&turn_mu_);
+  while (is_writing_) turn_ended_.Wait(&mu_);
   is_writing_ = true;
 }
 
 void Clerk::EndTurn() {
-  sim::MutexLock lock(&turn_mu_);
   is_writing_ = false;
   turn_ended_.WakeOne();
 }

@@ -73,6 +73,7 @@ void Clerk::SetWatch(const Operation& read, const Answer& answer) {
 }
 
 void Clerk::AwaitEvent(const Watch& watch) {
+  sim::MutexLock lock(&mu_);
   while (std::ranges::count(watches_, watch) > 0) {
     for (size_t tries = 1;; ++tries) {
       const ClerkArgs args{.request = {.session = session_}, .seen = seen_, .watches = {watch}};

@@ -16,6 +16,7 @@ endif()
 project(raftlab_folder LANGUAGES CXX)
 cmake_path(SET tools NORMALIZE "${compiler}/../..")
 list(APPEND CMAKE_PREFIX_PATH "${tools}")  # an environment of conda has the libraries beside the compiler
+set(RAFTLAB_RACES OFF)  # only the servers are watched, and not the tests
 find_package(raftlab REQUIRED PATHS "${prefix}" NO_DEFAULT_PATH)
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_EXTENSIONS OFF)
@@ -47,6 +48,7 @@ if(LAB_SANITIZE)
   list(APPEND options -fsanitize=${LAB_SANITIZE} -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${LAB_SANITIZE})
 endif()
+raftlab_race_options(watched ${options} "${CMAKE_CXX_FLAGS}")
 add_compile_options(${options} -Wall -Wextra -Wno-missing-field-initializers -Wno-unused-parameter)
 add_compile_definitions(LAB_SOLUTION=1)
 # Reports show only paths such as raft/raft.cc (sim/world/symbolize.cc).
@@ -68,25 +70,30 @@ endif()
 include_directories("${programs}" "${share}" "${folder}")
 
 # The package has the common headers precompiled. Another compiler or other options need their own.
-execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${options} "-I${programs}" "-I${share}" -Werror=invalid-pch -H
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${options} ${watched} "-I${programs}" "-I${share}" -Werror=invalid-pch -H
                         -include cmake/precompiled.h -fsyntax-only -x c++ /dev/null
                 WORKING_DIRECTORY ${PROJECT_BINARY_DIR} OUTPUT_QUIET ERROR_VARIABLE read)
 if(NOT read MATCHES "^! ")
   add_library(raftlab_precompiled OBJECT "${share}/cmake/precompiled.cc")
+  target_compile_options(raftlab_precompiled PRIVATE ${watched})
   target_precompile_headers(raftlab_precompiled PRIVATE "${share}/cmake/precompiled.h")
 endif()
 
-# folder_library(NAME KIND LAB SOURCE...)
+# folder_library(NAME KIND LAB [UNWATCHED] SOURCE...): the race detector sees the code, unless it is UNWATCHED.
 function(folder_library name kind lab)
-  add_library(${name} ${kind} ${ARGN})
+  cmake_parse_arguments(ARG UNWATCHED "" "" ${ARGN})
+  add_library(${name} ${kind} ${ARG_UNPARSED_ARGUMENTS})
   target_compile_options(${name} PRIVATE "-iquote${share}/${lab}")
   foreach(each ${lab} ${${lab}_builds_on})  # for #include <log.h>
     target_compile_options(${name} PRIVATE "-idirafter${folder}/${each}")
   endforeach()
-  if(TARGET raftlab_precompiled)
+  if(ARG_UNWATCHED AND watched)  # the precompiled headers do not fit
+    target_compile_options(${name} PRIVATE "SHELL:-include \"${share}/cmake/precompiled.h\"")
+  elseif(TARGET raftlab_precompiled)
+    target_compile_options(${name} PRIVATE ${watched})
     target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
   else()
-    target_compile_options(${name} PRIVATE "SHELL:-include cmake/precompiled.h")
+    target_compile_options(${name} PRIVATE ${watched} "SHELL:-include cmake/precompiled.h")
   endif()
   if("paxos" IN_LIST ${lab}_builds_on AND LAB_ON_PAXOS)
     file(CONFIGURE OUTPUT on_paxos/raft/raft.h CONTENT
@@ -100,13 +107,6 @@ endfunction()
 file(GLOB archives "${programs}/archives/*_test_support.a" "${programs}/archives/libtest_oracles.a")
 set(framework "${programs}/archives/libsim_isolation.a" raftlab::test_cluster raftlab::linearizability)
 add_library(nothing OBJECT "${share}/cmake/precompiled.cc")  # CMake wants a source in each program
-if(LAB_SANITIZE MATCHES address)
-  # The simulated world tells AddressSanitizer about its stacks and its heap.
-  file(GLOB sources "${share}/sim/*.cc" "${share}/sim/world/*.cc")
-  folder_library(sanitized_sim OBJECT sim ${sources})
-  set_target_properties(sanitized_sim PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
-  list(PREPEND framework sanitized_sim)
-endif()
 
 # test_program(NAME LAB HOST OBJECTS...): the lab's tests, with the servers of that host.
 function(test_program name lab host)
@@ -148,16 +148,18 @@ foreach(lab ${labs})
     list(APPEND ${lab}_libraries ${${each}_code})
   endforeach()
   if(${lab}_own_tests OR ${lab}_extra_tests)
-    folder_library(${lab}_own OBJECT ${lab} ${${lab}_own_tests} ${${lab}_extra_tests})
+    folder_library(${lab}_own OBJECT ${lab} UNWATCHED ${${lab}_own_tests} ${${lab}_extra_tests})
     target_compile_options(${lab}_own PRIVATE "-iquote${share}/tests/${lab}")
     set_source_files_properties(${${lab}_own_tests} PROPERTIES COMPILE_OPTIONS "-includetests/harness/own_tests.h")
     set(${lab}_own_objects $<TARGET_OBJECTS:${lab}_own>)
   endif()
 
   folder_library(${lab}_program OBJECT ${lab} ${lab}/program.cc)
-  test_program(${lab}_tests ${lab} local_host $<TARGET_OBJECTS:${lab}_program>)
+  list(TRANSFORM ${lab}_libraries REPLACE "^[^/]+$" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE files)
+  raftlab_join_servers(${lab} ${lab}_program ${files})
+  test_program(${lab}_tests ${lab} local_host ${PROJECT_BINARY_DIR}/${lab}/joined.o)
   test_program(${lab}_judge ${lab} remote_host $<TARGET_OBJECTS:nothing>)
-  folder_library(${lab}_covered OBJECT ${lab} ${lab}/program.cc ${${lab}_sources})
+  folder_library(${lab}_covered OBJECT ${lab} UNWATCHED ${lab}/program.cc ${${lab}_sources})
   target_compile_options(${lab}_covered PRIVATE --coverage -fprofile-filter-files=${lab}/[^/]*$
                          $<$<CXX_COMPILER_ID:GNU>:-fno-early-inlining> $<$<CONFIG:Release>:-Og> -Wno-maybe-uninitialized)
   test_program(${lab}_tests_covered ${lab} local_host $<TARGET_OBJECTS:${lab}_covered>)

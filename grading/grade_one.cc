@@ -121,6 +121,7 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
                                   sdk.unseen.empty() ? "" : "reference\n", plan.strategy, "\n",
                                   absl::StrJoin(result->results.seeds, " "));
   if (!plan.strict_stages.contains(stage.name)) absl::StrAppend(&runs, "\n", kByMistake);
+  if (plan.catalog.course.race_is_rule) absl::StrAppend(&runs, "\nraces");
   // The same files are graded anew when a doubt about them has come or gone.
   for (const Finding& finding : result->findings) {
     if (AsksForALook(finding)) absl::StrAppend(&runs, "\n", finding.text);
@@ -258,6 +259,7 @@ absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Si
   for (const auto& [stage, result] : *open) seeds[stage] = result.results.seeds;
   campaign.strategy = plan.strategy;
   campaign.strict_stages = plan.strict_stages;
+  campaign.race_is_rule = plan.catalog.course.race_is_rule;
   campaign.jobs = plan.jobs;
   const absl::Time start = absl::Now();
   Rounds rounds(std::move(campaign), std::move(seeds), plan.budget, site, on_run);

@@ -84,7 +84,7 @@ int GradeReference(Options options, const Site& site) {
   if (!files.ok()) return Complain(files.status());
 
   campaign->tests = selected->tests;
-  campaign->strict_stages = catalog->course.StrictStages();
+  campaign->Follow(catalog->course);
   const bool is_short = !options.all_rows && isatty(STDOUT_FILENO) == 1;
   campaign->prints_table = !is_short;
   const Results results = RunCampaign(*campaign, site);

@@ -54,7 +54,7 @@ absl::Status Rounds::Run() {
     left_ = static_cast<int>(campaign_.tests.size() * (seeds.size() - begun));
     const absl::Status status = RunRound(std::exchange(begun, until), until);
     if (!status.ok()) return status;
-    DropHopeless();
+    DropHopeless(begun == 1 && seeds.size() > 1 ? StuckTests(results_) : std::set<std::string>());
   }
   CountMissing(seeds.size());
   return absl::OkStatus();
@@ -65,6 +65,8 @@ absl::Status Rounds::RunRound(size_t begin, size_t end) {
     Campaign part = campaign_;
     std::erase_if(part.tests, [&name = stage](const Test& test) { return test.stage != name; });
     if (part.tests.empty()) continue;
+    part.first_place = begin;
+    part.all_seeds = seeds.size();
     part.seeds = {seeds.begin() + static_cast<ptrdiff_t>(begin),
                   seeds.begin() + static_cast<ptrdiff_t>(end)};
     const absl::Status status = RunPools(
@@ -84,13 +86,14 @@ void Rounds::Take(grading::Run run) {
   on_run_(++done_, --left_);
 }
 
-void Rounds::DropHopeless() {
-  std::erase_if(campaign_.tests, [this](const Test& test) {
+void Rounds::DropHopeless(const std::set<std::string>& stuck) {
+  std::erase_if(campaign_.tests, [&](const Test& test) {
     const TestResult& result = results_[index_.at(test.name)];
     const auto runs = result.runs.size();
     const auto hangs = std::ranges::count(result.runs, Verdict::kHang, &grading::Run::LastVerdict);
     const bool hopeless = result.losses() == static_cast<int>(runs) &&
-                          (runs >= kSeedsWithoutPass || hangs == std::ssize(result.runs));
+                          (runs >= kSeedsWithoutPass || stuck.contains(test.name) ||
+                           hangs == std::ssize(result.runs));
     if (hopeless) dropped_.push_back(test.name);
     return hopeless;
   });

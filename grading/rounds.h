@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -42,7 +43,7 @@ class Rounds {
   // Runs the seeds at these places of each stage's list.
   absl::Status RunRound(size_t begin, size_t end);
   void Take(grading::Run run);
-  void DropHopeless();
+  void DropHopeless(const std::set<std::string>& stuck);
   // Counts the missing seeds of the tests that were unfinished when the time was over.
   void CountMissing(size_t seeds);
 

@@ -19,7 +19,8 @@ HEADING = "## Rules of the tests\n"
 _TEXT = r'(?:"[^"\\]*"\s*)+'
 _ROW = re.compile(rf"""(?P<type>Rule|Conduct) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
                        (?P<source>{_TEXT}), \s* (?P<sentence>{_TEXT})
-                       (?: , \s* \{{ (?P<limits>[^{{}}]*) \}} (?: , \s* (?P<subject>[\w:]+) )? )? \s* \}};""", re.VERBOSE)
+                       (?: , \s* \{{ (?P<limits>[^{{}}]*) \}} (?: , \s* (?P<subject>[\w:]+|\{{\}})
+                       (?: , \s* (?P<where>{_TEXT}) )? )? )? \s* \}};""", re.VERBOSE)
 _SECONDS = {"Seconds": 1.0, "Milliseconds": 1e-3, "Microseconds": 1e-6}
 
 
@@ -34,6 +35,7 @@ class Rule:
     limits: list[str]  # as the page shows them
     is_about_saves: bool = False
     kind: str = "outcome"
+    has_hint: bool = False
 
     def row(self) -> str:
         return f"| {self.id} | {self.sentence.format(*self.limits)} | {self.verdict} | {self.kind} | {self.source} |\n"
@@ -72,7 +74,7 @@ def _read_table(text: str, path: str, tables: Tables) -> None:
             raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
         rule = _rule_of(row, namespace[1], f"{path}: {begin[1]}")
         tables.rules[rule.name] = rule
-    tables.shared.extend(re.findall(r'\{"(\w+)",\s*(?:\w+::)*?(\w+::\w+)\}', text))
+    tables.shared.extend(re.findall(r'\{"(\w+)",\s*(?:\w+::)*?(\w+::\w+)[,}]', text))
 
 
 def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
@@ -81,7 +83,8 @@ def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
     if set(re.findall(r"\{.?\}?|\}", sentence)) != {f"{{{i}}}" for i in range(len(limits))}:
         raise Problem(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
     return Rule(f"{namespace}::{row['name']}", id_, row["verdict"].lower(), stage, source, sentence, limits,
-                (row["subject"] or "").endswith("kAboutSaves"), "conduct" if row["type"] == "Conduct" else "outcome")
+                (row["subject"] or "").endswith("kAboutSaves"), "conduct" if row["type"] == "Conduct" else "outcome",
+                row["where"] is not None)
 
 
 def _shown(limit: str, place: str) -> str:

@@ -9,6 +9,9 @@
 #include "absl/strings/str_cat.h"
 #include "labgob/spare_buffer.h"
 
+// Only a program with the race detector has this function (sim/races/runtime.cc).
+extern "C" [[gnu::weak]] void ForgetAccesses(const void* block, size_t bytes) asm("__tsan_forget");
+
 namespace labgob {
 
 namespace {
@@ -48,6 +51,7 @@ void Writer::Release() {
     delete[] begin_;
     return;
   }
+  if (&ForgetAccesses != nullptr) ForgetAccesses(begin_, size());
   delete[] spare.begin;
   spare = {.begin = begin_, .capacity = capacity};
 }

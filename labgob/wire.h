@@ -75,7 +75,8 @@ constexpr int64_t UnZigZag(uint64_t v) {
   return static_cast<int64_t>(v >> 1) ^ -static_cast<int64_t>(v & 1);
 }
 
-// Appends values. Short messages need no heap memory before Take().
+// Appends values. Short messages need no heap memory before Take(). No fiber shares a Writer, so the
+// race detector need not watch it.
 class Writer {
  public:
   explicit Writer(std::string_view start = {}) { Bytes(start); }
@@ -86,22 +87,22 @@ class Writer {
   Writer(const Writer&) = delete;
   Writer& operator=(const Writer&) = delete;
 
-  void Byte(uint8_t v) {
+  [[gnu::no_sanitize_thread]] void Byte(uint8_t v) {
     Room(1);
     *pos_++ = static_cast<char>(v);
   }
-  void Varint(uint64_t v) {
+  [[gnu::no_sanitize_thread]] void Varint(uint64_t v) {
     Room(10);
     char* p = pos_;
     for (; v >= 0x80; v >>= 7) *p++ = static_cast<char>(v | 0x80);
     *p++ = static_cast<char>(v);
     pos_ = p;
   }
-  void Bytes(std::string_view bytes) {
+  [[gnu::no_sanitize_thread]] void Bytes(std::string_view bytes) {
     Room(bytes.size());
     Copy(bytes.data(), bytes.size());
   }
-  void String(std::string_view s) {
+  [[gnu::no_sanitize_thread]] void String(std::string_view s) {
     Varint(s.size());
     Bytes(s);
   }
@@ -113,7 +114,7 @@ class Writer {
 
  private:
   // Logs contain many short strings. For these, a call of memcpy takes longer than the copy itself.
-  void Copy(const char* from, size_t n) {
+  [[gnu::no_sanitize_thread]] void Copy(const char* from, size_t n) {
     if (n > 16) {
       std::memcpy(pos_, from, n);
     } else if (n >= 8) {  // two halves, which may overlap
@@ -124,7 +125,7 @@ class Writer {
     }
     pos_ += n;
   }
-  void Room(size_t n) {
+  [[gnu::no_sanitize_thread]] void Room(size_t n) {
     if (static_cast<size_t>(end_ - pos_) < n) [[unlikely]]
       Grow(n);
   }

@@ -41,8 +41,9 @@ class Endpoint {
 
   explicit Endpoint(Machine* machine) : machine_(machine) {}
 
-  void Serve(const Service& service) {
-    for (const auto& [name, handler] : service.handlers()) handlers_[name] = handler;
+  void Serve(const std::string& name, const Service::Handler& handler, const void* added_by) {
+    handlers_[name] = {handler, added_by};
+    sim::races::Release(machine_);
   }
 
   std::optional<std::string> Call(int to, std::string_view method, std::string args,
@@ -68,6 +69,11 @@ class Endpoint {
     sim::WaitQueue queue;
   };
 
+  struct Method {
+    Service::Handler handler;
+    const void* added_by = nullptr;
+  };
+
   void Take(Input input) {
     if (input.kind == Input::Kind::kRequest) {
       StartHandler(std::move(input));
@@ -86,11 +92,17 @@ class Endpoint {
     const auto it = handlers_.find(request.method);
     if (it == handlers_.end()) FailForUnknownMethod(request.method);
     std::string name = request.method;  // the lambda moves the request
-    machine_->Go(std::move(name), [this, handler = &it->second, request = std::move(request)] {
-      absl::StatusOr<std::string> reply = (*handler)(request.bytes);
+    auto body = [this, &method = it->second, request = std::move(request)] {
+      // A handler comes after the boot. The judge's calls come after its earlier calls, as those of one thread do.
+      const bool is_of_judge = request.method.starts_with("Judge.");
+      sim::races::Acquire(machine_);
+      if (is_of_judge) sim::races::Acquire(this);
+      absl::StatusOr<std::string> reply = method.handler(request.bytes);
+      if (is_of_judge) sim::races::Release(this);
       if (!reply.ok()) internal::CannotDecode("arguments", request.method, reply.status());
       machine_->Emit({.kind = Output::Kind::kReply, .id = request.id, .bytes = *std::move(reply)});
-    });
+    };
+    machine_->Go(std::move(name), std::move(body), it->second.added_by);
   }
 
   [[noreturn]] void FailForUnknownMethod(const std::string& method) {
@@ -113,7 +125,7 @@ class Endpoint {
   Machine* const machine_;
   uint64_t next_id_ = 1;
   std::unordered_map<uint64_t, PendingCall*> calls_;  // never iterated: its order is undefined
-  std::map<std::string, Service::Handler, std::less<>> handlers_;
+  std::map<std::string, Method, std::less<>> handlers_;
 };
 
 }  // namespace
@@ -122,6 +134,7 @@ namespace internal {
 
 std::optional<std::string> CallBytes(int to, std::string_view method, std::string args,
                                      sim::Place place) {
+  const sim::races::Unwatched unwatched;
   return Endpoint::Here().Call(to, method, std::move(args), place);
 }
 
@@ -132,10 +145,18 @@ void CannotDecode(std::string_view what, std::string_view method, const absl::St
 
 }  // namespace internal
 
-void Service::Add(std::string_view method, Handler handler) {
-  handlers_[name_ + "." + std::string(method)] = std::move(handler);
+[[gnu::noinline]] void Service::Add(std::string_view method, Handler handler) {
+  const std::string name = name_ + "." + std::string(method);
+  handlers_[name] = std::move(handler);
+  added_by_[name] = __builtin_return_address(0);
 }
 
-void Serve(const Service& service) { Endpoint::Here().Serve(service); }
+void Serve(const Service& service) {
+  const sim::races::Unwatched unwatched;
+  Endpoint& endpoint = Endpoint::Here();
+  for (const auto& [name, handler] : service.handlers_) {
+    endpoint.Serve(name, handler, service.added_by_.at(name));
+  }
+}
 
 }  // namespace labrpc

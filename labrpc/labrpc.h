@@ -80,14 +80,15 @@ class Service {
 
   // Adds a method, which callers name "Name.Method". `object` must live until the machine crashes.
   template <class Object, class Reply, class Args>
-  void Handle(std::string_view method, Object* object, Reply (Object::*function)(const Args&)) {
+  [[gnu::always_inline]] void Handle(std::string_view method, Object* object,
+                                     Reply (Object::*function)(const Args&)) {
     Handle<Args>(method,
                  [object, function](const Args& args) { return (object->*function)(args); });
   }
 
   // The same for any function that takes `const Args&` and returns the reply.
   template <class Args, class Function>
-  void Handle(std::string_view method, Function function) {
+  [[gnu::always_inline]] void Handle(std::string_view method, Function function) {
     Add(method,
         [function = std::move(function)](std::string_view bytes) -> absl::StatusOr<std::string> {
           Args args{};
@@ -99,10 +100,14 @@ class Service {
   const std::map<std::string, Handler, std::less<>>& handlers() const { return handlers_; }
 
  private:
+  friend void Serve(const Service& service);
+
+  // Reports name the caller of this function, so Handle is always inlined.
   void Add(std::string_view method, Handler handler);
 
   std::string name_;
   std::map<std::string, Handler, std::less<>> handlers_;
+  std::map<std::string, const void*> added_by_;
 };
 
 // Makes a service reachable until this machine crashes. A machine may have several services.

@@ -93,6 +93,12 @@ Nanos Network::TravelTime(const char* site) {
 
 void Network::Record(Topic topic, NodeId node, const Call& call, std::string_view bytes,
                      const char* what) {
+  if (world_.trace().verbose()) {  // only its id tells a heartbeat from the last one
+    const auto ends = static_cast<uint64_t>(call.from) << 32 | static_cast<uint64_t>(call.to);
+    world_.trace().SetShape(
+        sim::HashBytes(call.reply, sim::HashBytes(call.args, sim::HashBytes(call.method, ends))) +
+        call.duplicate);
+  }
   world_.trace().Record(world_.now(), node, topic,
                         {static_cast<int64_t>(call.id), call.from, call.to}, bytes, [&] {
                           const NodeId other = node == call.from ? call.to : call.from;
@@ -114,6 +120,7 @@ void Network::TakeSend(NodeId from, Output& output) {
   call.args = std::move(output.bytes);
   call.sent_at = output.at;
   call.caller_id = output.id;
+  call.is_judges = world_.incarnation(from) == 0;
   call.from_incarnation = world_.incarnation(from);
   ++rpcs_;
   ++sent_[static_cast<size_t>(from)];
@@ -135,7 +142,7 @@ void Network::TakeSend(NodeId from, Output& output) {
 
 void Network::SendRequest(Call call, Nanos at) {
   const uint64_t id = call.id;
-  if (hold_ && hold_(call)) {
+  if (IsHeld(call)) {
     held_.emplace(id, std::move(call));
     return;
   }
@@ -162,7 +169,7 @@ void Network::SendRequest(Call call, Nanos at) {
       return;
     }
   }
-  if (duplicate_per_thousand_ > 0 &&
+  if (duplicate_per_thousand_ > 0 && !sent.is_judges &&
       choices_.Chance(duplicate_per_thousand_, 1000, "request-twice")) {
     CopyRequest(sent, when + Millis(choices_.Choose(1000, "copy-late")));
   }
@@ -216,11 +223,12 @@ std::optional<NodeId> Network::TakeReply(NodeId from, Output& output) {
   CheckSize(from, call.method, output.bytes);
   call.state = Call::State::kReplySent;
   call.reply = std::move(output.bytes);
+  world_.trace().Unlisted(output.at, from, Topic::kRply, [&call] {
+    return absl::StrFormat("#%d %s to n%d %s", call.id, call.method, call.from,
+                           Readable(call.reply));
+  });
   if (viewer::Recording* recording = world_.recording()) {
-    const std::string reply = Readable(call.reply);
-    recording->AddLine(output.at, from, "RPLY",
-                       absl::StrFormat("#%d %s to n%d %s", call.id, call.method, call.from, reply));
-    recording->Answered(call.id, reply);
+    recording->Answered(call.id, Readable(call.reply));
   }
   Observe(call);
   const NodeId caller = call.from;
@@ -231,7 +239,7 @@ std::optional<NodeId> Network::TakeReply(NodeId from, Output& output) {
 void Network::SendReply(uint64_t id, Nanos at) {
   const auto it = calls_.find(id);
   Call& call = it->second;
-  if (hold_ && hold_(call)) {
+  if (IsHeld(call)) {
     held_.emplace(id, std::move(call));
     calls_.erase(it);
     return;
@@ -263,17 +271,33 @@ void Network::ArriveReply(uint64_t id) {
   if (it == calls_.end()) return;
   Call call = std::move(it->second);
   calls_.erase(it);
-  const bool waiting = !call.duplicate && world_.up(call.from) &&
-                       world_.incarnation(call.from) == call.from_incarnation;
-  if (!waiting) return;
+  if (!HasCaller(call)) return;
   bytes_ += static_cast<int64_t>(call.reply.size());
   Record(Topic::kRply, call.from, call, call.reply, "");
   if (viewer::Recording* recording = world_.recording()) recording->Replied(id);
   call.state = Call::State::kReplied;
   Observe(call);
-  world_.Deliver(
-      call.from,
-      {.kind = Input::Kind::kReply, .id = call.caller_id, .bytes = std::move(call.reply)});
+  std::string reply = std::move(call.reply);
+  Return(call, std::move(reply));
+}
+
+bool Network::HasCaller(const Call& call) const {
+  if (call.is_judges) return !call.duplicate && questions_.contains(call.caller_id);
+  return !call.duplicate && world_.up(call.from) &&
+         world_.incarnation(call.from) == call.from_incarnation;
+}
+
+void Network::Return(const Call& call, std::optional<std::string> reply) {
+  if (call.is_judges) {
+    Question& question = *questions_.at(call.caller_id);
+    question.answer = std::move(reply);
+    question.done = true;
+    question.queue.WakeOne();
+    return;
+  }
+  world_.Deliver(call.from, {.kind = reply.has_value() ? Input::Kind::kReply : Input::Kind::kLost,
+                             .id = call.caller_id,
+                             .bytes = std::move(reply).value_or("")});
 }
 
 void Network::FailCallAt(uint64_t id, Nanos when, const char* why) {
@@ -287,9 +311,7 @@ void Network::FailCall(uint64_t id, const char* why) {
   calls_.erase(it);
   Record(Topic::kDrop, call.from, call, "", why);
   if (viewer::Recording* recording = world_.recording()) recording->Lost(id, why);
-  const bool waiting = !call.duplicate && world_.up(call.from) &&
-                       world_.incarnation(call.from) == call.from_incarnation;
-  if (waiting) world_.Deliver(call.from, {.kind = Input::Kind::kLost, .id = call.caller_id});
+  if (HasCaller(call)) Return(call, std::nullopt);
 }
 
 void Network::LookAtRunningCalls() {
@@ -381,6 +403,19 @@ std::optional<std::string> Network::Ask(NodeId node, const std::string& method, 
         "this server answers late. Does one WakeAll() wake all waiting handlers?");
   }
   questions_.erase(id);
+  return std::move(question.answer);
+}
+
+std::optional<std::string> Network::CallFrom(NodeId client, NodeId node, const std::string& method,
+                                             std::string args, absl::Duration timeout) {
+  Output request{
+      .at = world_.now(), .id = next_id_++, .to = node, .method = method, .bytes = std::move(args)};
+  Question question{.node = client, .done = false, .answer = {}, .queue = {}};
+  questions_.emplace(request.id, &question);
+  const Nanos deadline = sim::DeadlineAfter(world_.now(), timeout);
+  TakeSend(client, request);
+  question.queue.WaitUntil(deadline, sim::WaitKind::kCall, {__FILE__, __LINE__});
+  questions_.erase(request.id);
   return std::move(question.answer);
 }
 

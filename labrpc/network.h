@@ -55,6 +55,7 @@ struct Call {
   int to_incarnation = 0;
   Nanos handed_over_at = 0;
   bool duplicate = false;  // a copy, whose reply the caller does not expect
+  bool is_judges = false;  // from CallFrom
 };
 
 // Delays and loss rates. The numbers come from MIT's labs.
@@ -102,6 +103,8 @@ class Network {
   // Holds every later message that matches: a request or a reply, according to Call::state. A new
   // filter replaces the old one. An empty filter ends this, but keeps the held messages.
   void Hold(Filter filter) { hold_ = std::move(filter); }
+  // A second filter, for tests/cluster/deviations.h. It sees each message that the first one lets pass.
+  void Divert(Filter filter) { divert_ = std::move(filter); }
   // The held messages, in the order of their calls.
   std::vector<Call> Held() const;
   // Delivers a held message now, even over a cut link. If the server of a request has crashed, the
@@ -155,6 +158,10 @@ class Network {
   // the node is off, crashes, or does not answer in time. Only the judge's fibers may call this.
   std::optional<std::string> Ask(NodeId node, const std::string& method, std::string args,
                                  absl::Duration timeout);
+  // The same over the network, from a machine that is never booted. Like a call over TCP, it may be
+  // lost or late, but it never arrives twice.
+  std::optional<std::string> CallFrom(NodeId client, NodeId node, const std::string& method,
+                                      std::string args, absl::Duration timeout);
   // Calls a method of the node and ignores the reply. Any code may call this.
   void Tell(NodeId node, const std::string& method, std::string args);
 
@@ -163,6 +170,9 @@ class Network {
 
   size_t LinkIndex(NodeId from, NodeId to) const;
   Nanos TravelTime(const char* site);
+  bool IsHeld(const Call& call) const {
+    return (hold_ && hold_(call)) || (divert_ && divert_(call));
+  }
   bool Alive(const Call& call) const;
   bool Reachable(const Call& call) const;
   // Each method takes a call one step further.
@@ -170,6 +180,9 @@ class Network {
   void ArriveRequest(uint64_t id);
   void SendReply(uint64_t id, Nanos at);
   void ArriveReply(uint64_t id);
+  bool HasCaller(const Call& call) const;
+  // Tells the caller the reply, or that there is none.
+  void Return(const Call& call, std::optional<std::string> reply);
   void FailCall(uint64_t id, const char* why);
   void FailCallAt(uint64_t id, Nanos when, const char* why);
   void CopyRequest(const Call& call, Nanos when);
@@ -190,6 +203,7 @@ class Network {
   uint64_t duplicate_per_thousand_ = 0;
   std::vector<bool> links_;
   Filter hold_;
+  Filter divert_;
   std::map<uint64_t, Call> held_;  // by id
   std::map<uint64_t, Call> calls_;
   uint64_t next_id_ = 1;

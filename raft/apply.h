@@ -6,6 +6,7 @@
 #define RAFTLAB_RAFT_APPLY_H_
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
 
@@ -37,10 +38,13 @@ class ApplyChannel : private sim::Channel<ApplyMsg> {
  public:
   // Returns when the service has received the step. The service may call Raft before it receives
   // the next step, so Raft must not hold its mutex during Send().
-  using Channel::Send;
+  bool Send(ApplyMsg msg, const char* file = __builtin_FILE(), int line = __builtin_LINE());
 
   // Waits for the next step. The tests see every step that a service receives.
   std::optional<ApplyMsg> Receive(const char* file = __builtin_FILE(), int line = __builtin_LINE());
+
+ private:
+  std::deque<sim::Origin> senders_;  // of the waiting steps; only in a run with a log
 };
 
 }  // namespace raft

@@ -11,15 +11,17 @@
 namespace raft {
 
 void Persister::Save(std::string state) {
-  WaitForDisk();
+  const sim::races::Unwatched unwatched;  // a service may ask for the size at any time
+  disk_.Wait();
   state_size_ = state.size();
   sim::Machine::Current()->Emit({.kind = sim::Output::Kind::kPersist, .bytes = std::move(state)});
 }
 
 void Persister::Save(std::string state, std::string snapshot) {
-  WaitForDisk();
-  state_size_ = state.size();
+  disk_.Wait();
   snapshot_ = std::move(snapshot);
+  const sim::races::Unwatched unwatched;
+  state_size_ = state.size();
   sim::Machine::Current()->Emit({.kind = sim::Output::Kind::kPersist,
                                  .has_extra = true,
                                  .bytes = std::move(state),
@@ -33,15 +35,6 @@ void Persister::SaveResultOf(std::function<std::string()> encode) {
     state_size_ = state.size();
     return state;
   });
-}
-
-void Persister::WaitForDisk() {
-  if (slowest_save_ <= absl::ZeroDuration()) return;
-  const uint64_t turn = begun_++;
-  sim::SleepFor(sim::Random::Duration(absl::ZeroDuration(), slowest_save_));
-  while (ended_ != turn) save_ended_.Wait(sim::WaitKind::kSleep, {__FILE__, __LINE__});
-  ++ended_;
-  save_ended_.WakeAll();
 }
 
 }  // namespace raft

@@ -20,6 +20,7 @@
 #include "absl/time/time.h"
 #include "labgob/labgob.h"
 #include "sim/fiber.h"
+#include "sim/slow_disk.h"
 
 namespace raft {
 
@@ -29,7 +30,7 @@ class Persister {
   // A save takes up to `slowest_save`.
   Persister(std::string state, std::string snapshot, absl::Duration slowest_save)
       : state_(std::move(state)),
-        slowest_save_(slowest_save),
+        disk_(slowest_save),
         state_size_(state_.size()),
         snapshot_(std::move(snapshot)) {}
   Persister(const Persister&) = delete;
@@ -51,21 +52,16 @@ class Persister {
   const std::string& booted_state() const { return state_; }
   // The size of the last saved state, in bytes.
   size_t state_size() const { return state_size_; }
-  // The snapshot that is on the disk now.
+  // The snapshot that is on the disk now. A save may change it, so read it under the mutex of your saves.
   const std::string& snapshot() const { return snapshot_; }
 
  private:
   void SaveResultOf(std::function<std::string()> encode);
-  // Waits as long as one save takes. Saves end in the order in which they began.
-  void WaitForDisk();
 
   const std::string state_;  // at boot; later saves go to the disk only
-  const absl::Duration slowest_save_;
+  sim::SlowDisk disk_;
   size_t state_size_;
   std::string snapshot_;
-  uint64_t begun_ = 0;  // number of saves
-  uint64_t ended_ = 0;
-  sim::WaitQueue save_ended_;
 };
 
 }  // namespace raft

@@ -98,6 +98,7 @@ class Server {
                               [this](const std::string& id) { return StartRead(raft_, id); });
     judge.Handle<bool>("LargeBytes", [](bool) { return sim::Machine::Current()->LargeBytes(); });
     judge.Handle<SnapshotArgs>("Snapshot", [this](const SnapshotArgs& args) {
+      const sim::races::Unwatched unwatched;
       snapshot_ = args;
       snapshot_came_.WakeAll();
       return SnapshotReply{};
@@ -117,15 +118,18 @@ class Server {
                                 applied->kind != ApplyMsg::Kind::kSnapshot &&
                                 (applied->index + 1) % config_.snapshot_interval == 0;
       if (!snapshot_due) continue;
-      while (!snapshot_.has_value()) {
-        snapshot_came_.Wait(sim::WaitKind::kJudge, {__FILE__, __LINE__});
-      }
-      SnapshotArgs snapshot = *std::exchange(snapshot_, std::nullopt);
+      SnapshotArgs snapshot = AwaitSnapshot();
       raft_.Snapshot(snapshot.index, std::move(snapshot.snapshot));
     }
   }
 
  private:
+  SnapshotArgs AwaitSnapshot() {
+    const sim::races::Unwatched unwatched;
+    while (!snapshot_.has_value()) snapshot_came_.Wait(sim::WaitKind::kJudge, {__FILE__, __LINE__});
+    return *std::exchange(snapshot_, std::nullopt);
+  }
+
   const ServerConfig config_;
   Persister persister_;
   ApplyChannel apply_channel_;

@@ -26,6 +26,8 @@ target_compile_definitions(runner PRIVATE RAFTLAB_GCOV="${RAFTLAB_GCOV}")
 # server's program is built with, so that both speak the same C++.
 separate_arguments(options UNIX_COMMAND "-std=c++${CMAKE_CXX_STANDARD} ${CMAKE_CXX_FLAGS_RELEASE}")
 list(APPEND options ${raftlab_code_options} ${raftlab_code_definitions})
+set(raftlab_unwatched_options ${options} PARENT_SCOPE)
+list(APPEND options ${raftlab_race_options})
 set(raftlab_students_options ${options} PARENT_SCOPE)
 list(JOIN options " " options)
 target_compile_definitions(runner PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMPILER}"

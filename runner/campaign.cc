@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -31,6 +32,7 @@ class LiveTable {
       : seeds_(campaign.seeds.size()),
         strategy_(campaign.strategy),
         prints_table_(campaign.prints_table),
+        prints_reports_(campaign.prints_reports),
         table_(campaign.tests, UseColour()),
         bar_(static_cast<int>(campaign.tests.size() * seeds_), /*enabled=*/true) {
     for (const Test& test : campaign.tests) {
@@ -42,14 +44,21 @@ class LiveTable {
 
   void Add(Run run) {
     ++done_;
-    if (IsFailure(run.verdict) && failed_++ == 0) {
+    if (IsFailure(run.verdict) && failed_++ == 0 && prints_reports_) {
       bar_.Clear();
       Print(FirstFailureText(run, strategy_, UseColour()));
     }
     TestResult& result = results_[index_.at(run.test)];
     result.runs.push_back(std::move(run));
-    while (next_ < results_.size() && results_[next_].runs.size() == seeds_) PrintNext();
+    while (next_ < results_.size() && IsComplete(results_[next_])) PrintNext();
     Idle();
+  }
+
+  // Call this after the first seed.
+  const std::set<std::string>& FindStuckTests() {
+    stuck_ = StuckTests(results_);
+    done_ += static_cast<int>(stuck_.size() * (seeds_ - 1));
+    return stuck_;
   }
 
   void Idle() {
@@ -64,6 +73,10 @@ class LiveTable {
   }
 
  private:
+  bool IsComplete(const TestResult& result) const {
+    return result.runs.size() == seeds_ || stuck_.contains(result.test.name);
+  }
+
   void PrintNext() {
     TestResult& result = results_[next_++];
     std::ranges::sort(result.runs, {}, &Run::seed);
@@ -75,11 +88,13 @@ class LiveTable {
   const size_t seeds_;
   const std::string strategy_;
   const bool prints_table_;
+  const bool prints_reports_;
   const TestTable table_;
   ProgressBar bar_;
   std::vector<TestResult> results_;
   std::map<std::string, size_t> index_;  // in results_, by test name
   size_t next_ = 0;                      // the first result without a row
+  std::set<std::string> stuck_;
   int done_ = 0;
   int failed_ = 0;
 };
@@ -90,15 +105,39 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
   for (const Test& test : campaign.tests) {
     if (test.program != program) continue;
     const bool is_strict = campaign.strict_stages.contains(test.stage);
+    size_t place = campaign.first_place;
     for (const uint64_t seed : campaign.seeds) {
       jobs.push_back({.test = test.name,
                       .seed = seed,
                       .strategy = campaign.strategy,
                       .stop_at = is_strict ? "" : sim::kFirstOutcome,
-                      .is_strict = is_strict});
+                      .is_strict = is_strict,
+                      .finds_races = tests::FindsRaces(
+                          place++, std::max(campaign.all_seeds, campaign.seeds.size())),
+                      .race_is_rule = campaign.race_is_rule});
     }
   }
   return jobs;
+}
+
+}  // namespace
+
+std::set<std::string> StuckTests(const std::vector<TestResult>& results) {
+  constexpr size_t kFewestTests = 6;
+  std::map<std::string, size_t> tests;                                          // by stage
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> waited;  // by stage and rule
+  for (const TestResult& result : results) {
+    ++tests[result.test.stage];
+    const Run* const loss = result.FirstLoss();
+    if (loss == nullptr || loss->verdict != Verdict::kLiveness) continue;
+    waited[{result.test.stage, loss->rule.id}].insert(result.test.name);
+  }
+  std::set<std::string> stuck;
+  for (auto& [key, names] : waited) {
+    if (names.size() >= kFewestTests && 3 * names.size() >= 2 * tests[key.first])
+      stuck.merge(names);
+  }
+  return stuck;
 }
 
 void PrintReports(const Results& results) {
@@ -106,8 +145,6 @@ void PrintReports(const Results& results) {
   Print(WarningsText(results));
   Print(SummaryText(results));
 }
-
-}  // namespace
 
 absl::StatusOr<std::string> ParseStrategy(const std::string& text) {
   if (text.empty()) return std::string(kDefaultStrategy);
@@ -194,13 +231,26 @@ Results RunCampaign(const Campaign& campaign, const Site& site) {
   const absl::Time start = absl::Now();
   CatchInterrupts();
   LiveTable live(campaign);
-  const absl::Status status = RunPools(
-      campaign, site, [&](Run run) { live.Add(std::move(run)); }, [&] { live.Idle(); });
+  const auto run = [&](const Campaign& part) {
+    return RunPools(
+        part, site, [&](Run done) { live.Add(std::move(done)); }, [&] { live.Idle(); });
+  };
+  Campaign part = campaign;
+  part.all_seeds = campaign.seeds.size();
+  part.seeds.resize(1);
+  absl::Status status = run(part);
+  if (status.ok() && campaign.seeds.size() > 1) {
+    const std::set<std::string>& stuck = live.FindStuckTests();
+    std::erase_if(part.tests, [&stuck](const Test& test) { return stuck.contains(test.name); });
+    part.first_place = 1;
+    part.seeds = {campaign.seeds.begin() + 1, campaign.seeds.end()};
+    status = run(part);
+  }
   results.tests = live.Finish();
   results.real_seconds = absl::ToDoubleSeconds(absl::Now() - start);
   results.interrupted_by = absl::IsCancelled(status) ? InterruptSignal() : 0;
   if (!status.ok() && results.interrupted_by == 0) results.fault = std::string(status.message());
-  PrintReports(results);
+  if (campaign.prints_reports) PrintReports(results);
   if (!results.fault.empty()) Complain(status);
   return results;
 }

@@ -31,6 +31,7 @@ struct CampaignOptions {
   std::string strategy;
   bool isolated = false;
   bool coverage = false;
+  bool rows = false;
   std::string json;
   std::string junit;
 };
@@ -48,13 +49,28 @@ struct Campaign {
   std::vector<uint64_t> seeds;
   std::string strategy;
   std::set<std::string> strict_stages;  // their runs end at the first broken rule
+  bool race_is_rule = false;
+  // If `seeds` are only a part of the tests' seeds: the place of the first one, and the number of all.
+  size_t first_place = 0;
+  size_t all_seeds = 0;
   int jobs = 1;
   // By program. Other programs start from the site's path, without arguments.
   std::map<std::string, Launch> launches;
   // If set, a run starts only if this function returns true.
   std::function<bool()> go_on;
-  bool prints_table = true;  // a row for each test; failures are always printed
+  bool prints_table = true;    // a row for each test
+  bool prints_reports = true;  // the failures, the warnings and the summary
+
+  // Counts as the course does.
+  void Follow(const Course& course) {
+    strict_stages = course.StrictStages();
+    race_is_rule = course.race_is_rule;
+  }
 };
+
+// The tests that get no further seed, because the solution is stuck: with the first seed, they and most
+// other tests of their stage have waited in vain, by the same rule. REQUIRES: only that seed has run.
+std::set<std::string> StuckTests(const std::vector<TestResult>& results);
 
 // Checks the numbers and the name of the strategy. This does not need the test programs.
 absl::StatusOr<Campaign> MakeCampaign(const std::string& command, const CampaignOptions& options,
@@ -75,6 +91,8 @@ absl::Status RunPools(const Campaign& campaign, const Site& site,
 
 // Runs all tests. Prints the table, then the failures, the warnings and the summary.
 Results RunCampaign(const Campaign& campaign, const Site& site);
+
+void PrintReports(const Results& results);
 
 // The exit code of the command (terminal.h).
 int ExitCodeOf(const Results& results);

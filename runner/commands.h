@@ -30,9 +30,18 @@ struct ReplayOptions {
   bool isolated = false;
   bool check_determinism = false;
   std::string without;  // faults of the test that do not happen
+  std::string deviate;  // as in tests/cluster/deviations.h
   std::string stop_at;  // as in sim/world/excuses.h
   bool explain = false;
   std::string submission;  // the servers are those of this submission; only for staff
+};
+
+struct SearchOptions {
+  std::vector<std::string> names;
+  std::string seed = "1";
+  std::string seconds = "60";
+  std::string deviations = "2";
+  std::string html = "search.html";
 };
 
 struct SubmitOptions {
@@ -52,7 +61,8 @@ int TestCommand(const CampaignOptions& options, const Site& site);
 int SubmitCommand(const SubmitOptions& options, const Site& site);
 int ListCommand(const std::vector<std::string>& names, const Site& site);
 
-// This one becomes another program.
+// These become another program.
+int SearchCommand(const SearchOptions& options, const Site& site);
 int ReplayCommand(const ReplayOptions& options, const Site& site);
 
 // The command line that `replay` becomes, apart from gdb's; checks all options.

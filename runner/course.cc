@@ -48,6 +48,7 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   absl::StatusOr<nlohmann::json> json = labgob::OpenDocument(
       "raftlab-course-1", std::string(std::istreambuf_iterator<char>(file), {}));
   if (json.ok()) json->emplace("counting", "");
+  if (json.ok()) json->emplace("race_is_rule", false);
   absl::StatusOr<Course> course = json.ok() ? labgob::FromJson<Course>(*json) : json.status();
   if (course.ok()) return course;
   return absl::InvalidArgumentError(

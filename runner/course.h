@@ -46,6 +46,7 @@ struct Course {
   std::vector<ChangedPoints> points;
   std::vector<std::string> dropped;
   std::string counting;  // kByMistake or kStrictCounting; empty if the course does not say
+  bool race_is_rule = false;
 
   bool exists() const { return !stages.empty(); }
   // Null if the course does not use the stage.
@@ -55,7 +56,8 @@ struct Course {
   void Apply(std::vector<Stage>* all) const;
   void Apply(std::vector<Test>* all) const;
 };
-BOOST_DESCRIBE_STRUCT(Course, (), (name, skeleton, folder, stages, points, dropped, counting))
+BOOST_DESCRIBE_STRUCT(Course, (),
+                      (name, skeleton, folder, stages, points, dropped, counting, race_is_rule))
 
 // The course of the tree `root`.
 absl::StatusOr<Course> ReadCourse(const std::string& root);

@@ -129,6 +129,7 @@ absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& op
   if (!options.without.empty()) {
     arguments.insert(arguments.end(), {"--without", options.without});
   }
+  if (!options.deviate.empty()) arguments.insert(arguments.end(), {"--deviate", options.deviate});
   if (!options.stop_at.empty()) arguments.insert(arguments.end(), {"--stop-at", options.stop_at});
   if (!options.log.empty()) arguments.insert(arguments.end(), {"--log", options.log});
   absl::Status status = AddNodes(options.node, &arguments);

@@ -20,6 +20,7 @@ Action AddTest(CLI::App* app) {
   test->add_option("--seed", options->seed);
   test->add_flag("--isolated", options->isolated);
   test->add_flag("--coverage", options->coverage)->excludes("--isolated");
+  test->add_flag("--rows", options->rows);
   AddCampaignOptions(test, options.get());
   return [options](const Site& site) {
     TellWidth();
@@ -43,6 +44,7 @@ Action AddReplay(CLI::App* app) {
   replay->add_flag("--isolated", options->isolated);
   replay->add_flag("--check-determinism", options->check_determinism);
   replay->add_option("--without", options->without);
+  replay->add_option("--deviate", options->deviate);
   replay->add_option("--stop-at", options->stop_at);
   if (CanIsolateSubmissions()) {
     replay->add_option("--submission", options->submission);
@@ -63,6 +65,20 @@ Action AddExplain(CLI::App* app) {
   explain->add_option("--html", options->html);
   explain->add_option("--stop-at", options->stop_at);
   return [options](const Site& site) { return ReplayCommand(*options, site); };
+}
+
+Action AddSearch(CLI::App* app) {
+  const auto options = std::make_shared<SearchOptions>();
+  CLI::App* search = app->add_subcommand("search");
+  search->add_option("NAMES", options->names)->required();
+  search->add_option("--seed", options->seed);
+  search->add_option("--seconds", options->seconds);
+  search->add_option("--deviations", options->deviations);
+  search->add_option("--html", options->html);
+  return [options](const Site& site) {
+    TellWidth();
+    return SearchCommand(*options, site);
+  };
 }
 
 Action AddList(CLI::App* app) {
@@ -93,7 +109,7 @@ Action AddBuild(CLI::App* app) {
 }  // namespace
 
 std::vector<AddSubcommand> StudentSubcommands() {
-  return {AddTest, AddReplay, AddExplain, AddList, AddSubmit, AddBuild};
+  return {AddTest, AddReplay, AddExplain, AddSearch, AddList, AddSubmit, AddBuild};
 }
 
 }  // namespace grading

@@ -68,7 +68,7 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
   auto tests = SelectAll(catalog->tests, {stage});
   if (!tests.ok()) return tests.status();
   campaign->tests = *std::move(tests);
-  campaign->strict_stages = catalog->course.StrictStages();
+  campaign->Follow(catalog->course);
   CatchInterrupts();
   const absl::StatusOr<StageScore> own = ScoreOf(*campaign, *catalog, site);
   if (!own.ok()) return own.status();

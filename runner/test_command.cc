@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
 #include <fstream>
+#include <unistd.h>
 
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
@@ -8,6 +9,7 @@
 #include "runner/isolation.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
+#include "runner/results/screen.h"
 #include "runner/results/terminal.h"
 #include "runner/system/process.h"
 
@@ -56,7 +58,7 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   const auto tests = SelectAll(catalog->RunnableTests(), options.names);
   if (!tests.ok()) return Complain(tests.status());
   campaign->tests = *tests;
-  campaign->strict_stages = catalog->course.StrictStages();
+  campaign->Follow(catalog->course);
   std::map<std::string, Isolation> isolations;
   if (options.isolated) {
     auto made = IsolateOwnServers(site, ProgramsOf(campaign->tests));
@@ -74,14 +76,25 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   if (!files.ok()) return Complain(files.status());
   const auto costs = LoadCosts(site);
   if (!costs.ok()) return Complain(costs.status());
+  const bool is_short = !options.rows && isatty(STDOUT_FILENO) == 1;
+  campaign->prints_table = campaign->prints_reports = !is_short;
   const Results results = RunCampaign(*campaign, site);
-  if (!options.coverage && !options.isolated && CanBeCompared(results)) {
-    Print("the lines of your code that come with the failures: add --coverage to this command\n");
-  }
-  Print(CostsText(results, *costs));
   std::map<std::string, double> hidden;
   for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
-  Print(PointsText(catalog->stages, catalog->tests, results, hidden, campaign->strict_stages));
+  if (is_short && results.failed_tests() > 0 && results.interrupted_by == 0 &&
+      results.fault.empty()) {
+    Print(ScreenText(
+        results,
+        OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->strict_stages),
+        UseColour()));
+  } else {
+    if (is_short) PrintReports(results);
+    if (!options.coverage && !options.isolated && CanBeCompared(results)) {
+      Print("the lines of your code that come with the failures: add --coverage to this command\n");
+    }
+    Print(CostsText(results, *costs));
+    Print(PointsText(catalog->stages, catalog->tests, results, hidden, campaign->strict_stages));
+  }
   NameSuspect(results, site);
   const absl::Status written = files->Write(results, catalog->stages, nullptr);
   if (!written.ok()) return Complain(written);

@@ -204,6 +204,9 @@ void Server::Take(int machine, Output output) {
       if (!asked.empty()) asked.mapped()(std::move(output.bytes));
       return;
     }
+    case Output::Kind::kRace:  // only tests ask for these two
+    case Output::Kind::kWindow:
+      return;
     case Output::Kind::kWarning:
       return Say(output.bytes);
     case Output::Kind::kEvent:

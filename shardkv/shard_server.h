@@ -11,6 +11,7 @@
 #ifndef RAFTLAB_SHARDKV_SHARD_SERVER_H_
 #define RAFTLAB_SHARDKV_SHARD_SERVER_H_
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>  // [4C]
@@ -64,7 +65,7 @@ class ShardServer {
   CtrlClerk controller_;
   ShardState state_ ABSL_GUARDED_BY(replica_.mu);
   Replica replica_;
-  std::vector<bool> moving_;                         // by shard: true while a fiber moves it
+  std::vector<std::atomic<bool>> moving_;            // by shard: true while a fiber moves it
   std::unique_ptr<TransactionServer> transactions_;  // [4C]
 };
 

@@ -171,7 +171,7 @@ void TransactionServer::AskForDecisions() {
       waiting = state_->transactions().Waiting();
     }
     for (const auto& [attempt, coordinator] : waiting) {
-      if (!before.contains(attempt) || !asked_.insert(attempt).second) continue;
+      if (!before.contains(attempt) || !asked_.insert(attempt)) continue;
       sim::Go("decision", [this, attempt = attempt, coordinator = coordinator] {
         AskForDecision(attempt, coordinator);
         asked_.erase(attempt);

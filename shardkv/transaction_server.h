@@ -15,6 +15,7 @@
 #include <set>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "raft/raft.h"
 #include "shardkv/config.h"
 #include "shardkv/replica.h"
@@ -22,6 +23,7 @@
 #include "shardkv/transaction.h"
 #include "shardkv/transaction_messages.h"
 #include "shardkv/transaction_state.h"
+#include "sim/mutex.h"
 
 namespace shardkv {
 
@@ -41,6 +43,28 @@ class TransactionServer {
   SettleReply Settle(const Attempt& attempt);
 
  private:
+  // A set that several fibers share.
+  class Attempts {
+   public:
+    // Returns false if the attempt is there already.
+    bool insert(const Attempt& attempt) {
+      sim::MutexLock lock(&mu_);
+      return attempts_.insert(attempt).second;
+    }
+    void erase(const Attempt& attempt) {
+      sim::MutexLock lock(&mu_);
+      attempts_.erase(attempt);
+    }
+    bool contains(const Attempt& attempt) {
+      sim::MutexLock lock(&mu_);
+      return attempts_.contains(attempt);
+    }
+
+   private:
+    sim::Mutex mu_;
+    std::set<Attempt> attempts_ ABSL_GUARDED_BY(mu_);
+  };
+
   // A group that takes part.
   struct Group {
     std::vector<int> servers;
@@ -65,8 +89,8 @@ class TransactionServer {
   raft::Raft* const raft_;
   Replica* const replica_;
   const ShardState* const state_;
-  std::set<Attempt> under_way_;  // attempts that a fiber of this server coordinates
-  std::set<Attempt> asked_;      // attempts for whose decision a fiber asks
+  Attempts under_way_;  // attempts that a fiber of this server coordinates
+  Attempts asked_;      // attempts for whose decision a fiber asks
 };
 
 }  // namespace shardkv

@@ -1,5 +1,5 @@
 # The simulated world.
-file(GLOB sources CONFIGURE_DEPENDS *.cc world/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS *.cc races/*.cc world/*.cc)
 raftlab_library(sim QUICK SOURCES ${sources}
   DEPS labgob recording absl::strings absl::str_format absl::time absl::status absl::statusor Boost::fiber
        Boost::context ${CMAKE_DL_LIBS})

@@ -43,14 +43,31 @@ struct BootImage {
 // From the judge to the student's side.
 struct Input {
   enum class Kind : uint8_t {
-    kRequest,  // a remote call arrives: `id` for the reply, `method`, `bytes` = arguments
-    kReply,    // the reply to the call that this node sent as `id`
-    kLost,     // no reply to the call `id` will ever arrive
+    kRequest,   // a remote call arrives: `id` for the reply, `method`, `bytes` = arguments
+    kReply,     // the reply to the call that this node sent as `id`
+    kLost,      // no reply to the call `id` will ever arrive
+    kSlowDisk,  // from now on, sim::SaveState takes up to `id` nanoseconds
+    kWindows,  // the machine reports its windows (windows.h) if `id` is 1, and no longer if it is 0
+    kStop,  // a fiber stops at the window `method` when the machine passes it for the `id`th time
   };
   Kind kind = Kind::kRequest;
   uint64_t id = 0;
   std::string method;
   std::string bytes;
+};
+
+// One frame of a backtrace. The judge resolves it to file and line.
+struct Frame {
+  std::string module;   // path of the program or library
+  uint64_t offset = 0;  // of the instruction, within the module
+};
+
+// The student's code behind an output.
+struct Origin {
+  std::string fiber;          // its name
+  std::string note = {};      // about a race: the kind of the access, and the fiber's locks
+  std::vector<Frame> frames;  // innermost first
+  Frame start = {};           // the call of sim::Go, or of Service::Handle
 };
 
 // From the student's side to the judge.
@@ -63,6 +80,8 @@ struct Output {
     kEvent,    // an event of the lab (an applied entry): `method` is its name, `bytes` its data
     kLog,      // a line of the student's log: `method` is the topic, `bytes` the text
     kWarning,  // a warning for the student, not a failure: `bytes` is a sentence
+    kRace,     // the two `origins` race; `bytes` are equal for all races of one mistake
+    kWindow,   // a fiber is at the window `method` for the `id`th time; it stops if `has_extra`
   };
   Kind kind = Kind::kSend;
   Nanos at = 0;
@@ -72,6 +91,7 @@ struct Output {
   std::string method;
   std::string bytes;
   std::string extra;
+  std::vector<Origin> origins = {};  // of a race, and of each output of a run with a log
 };
 
 // The result of a step.

@@ -17,6 +17,7 @@
 
 #include "absl/time/time.h"
 #include "sim/fiber.h"
+#include "sim/race_hooks.h"
 #include "sim/sim.h"
 
 namespace sim {
@@ -33,6 +34,7 @@ class Channel {
   // mutex during Send: the receiver may need it. Returns false and drops the value if the channel
   // was already closed.
   bool Send(T value, const char* file = __builtin_FILE(), int line = __builtin_LINE()) {
+    const races::Section section(this);
     if (closed_) return false;
     WarnOfHeldLocks("a channel's ", "Send", {file, line});
     const uint64_t ticket = sent_++;
@@ -46,6 +48,7 @@ class Channel {
 
   // Waits for the next value. Returns nullopt if the channel is closed and empty.
   std::optional<T> Receive(const char* file = __builtin_FILE(), int line = __builtin_LINE()) {
+    const races::Section section(this);
     while (values_.empty() && !closed_) receivers_.Wait(WaitKind::kReceive, {file, line});
     return Take();
   }
@@ -53,6 +56,7 @@ class Channel {
   // Like Receive, but waits at most `timeout`. Returns nullopt on timeout.
   std::optional<T> ReceiveFor(absl::Duration timeout, const char* file = __builtin_FILE(),
                               int line = __builtin_LINE()) {
+    const races::Section section(this);
     const Nanos deadline = DeadlineAfter(internal::NowNanos(), timeout);
     while (values_.empty() && !closed_) {
       if (!receivers_.WaitUntil(deadline, WaitKind::kReceive, {file, line})) break;
@@ -61,16 +65,23 @@ class Channel {
   }
 
   // Returns the next value if there is one now. Never waits.
-  std::optional<T> TryReceive() { return Take(); }
+  std::optional<T> TryReceive() {
+    const races::Section section(this);
+    return Take();
+  }
 
   // Closes the channel. Later sends are refused. Receivers get the remaining values, then nullopt.
   void Close() {
+    const races::Section section(this);
     closed_ = true;
     receivers_.WakeAll();
     senders_.WakeAll();
   }
 
-  size_t size() const { return values_.size(); }
+  size_t size() const {
+    const races::Section section(this);
+    return values_.size();
+  }
 
  private:
   std::optional<T> Take() {

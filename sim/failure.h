@@ -11,22 +11,18 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/border.h"
 #include "sim/rule.h"
 #include "sim/verdict.h"
 
 namespace sim {
 
-// One frame of a backtrace. The parent process resolves it to file and line.
-struct Frame {
-  std::string module;   // path of the program or library
-  uint64_t offset = 0;  // of the instruction, within the module
-};
-
-// The way from a failure to the step of the protocol that went wrong.
+// The facts about a failure, and a guess at its cause.
 struct Diagnosis {
-  std::vector<std::string> seen = {};  // the evidence, in whole sentences
-  std::string step = {};               // such as "n1's handler of RequestVote"; empty if unknown
+  std::vector<std::string> seen = {};  // whole sentences that are certainly true
+  std::string step = {};               // the guess; if it is empty, the rule's `where` is used
   std::vector<int> servers = {};       // a report shows the events of these nodes; empty: of all
+  std::vector<int64_t> acts = {};      // a report shows the code behind these (world/acts.h)
 
   bool empty() const { return seen.empty() && step.empty(); }
 };
@@ -39,7 +35,7 @@ struct Failure {
   std::vector<Frame> backtrace;     // where it helps: crash, hang, contract
   bool by_real_clock = false;       // the real clock ended the run: a replay may end elsewhere
   int64_t index = 0;                // of the log entry that it is about, if any
-  std::vector<int64_t> lines;  // recorded lines that contradict each other (viewer/recording.h)
+  std::vector<int64_t> lines;       // lines of the trace that contradict each other (world/trace.h)
   bool is_about_operation = false;  // of a client; the last events of the run say little about it
   const Rule* rule = nullptr;       // null for a skip, a fault, or a test that names no rule
   Diagnosis diagnosis = {};         // if it is empty, a Diagnoser may add one (world/diagnoser.h)

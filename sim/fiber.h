@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_SIM_FIBER_H_
 #define RAFTLAB_SIM_FIBER_H_
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -15,6 +16,7 @@
 
 #include "absl/time/time.h"
 #include "sim/border.h"
+#include "sim/race_hooks.h"
 
 namespace sim {
 
@@ -42,10 +44,21 @@ enum class WaitKind : uint8_t {
   kJudge,    // for the judge, or for the service above
 };
 
+// Fiber::Describe has these words for kMutex.
+inline constexpr char kWaitsForMutex[] = "waits for a mutex";
+
 struct HeldLock {
   const Mutex* mutex = nullptr;
   Place place;
 };
+
+// The return addresses of a fiber, innermost first. Unused places are null.
+using Trail = std::array<const void*, 12>;
+
+// The state of a fiber in the race detector.
+namespace races {
+struct Actor;
+}
 
 // One thread of control on one machine. Fibers are recycled. `epoch` changes with each use and with
 // each wait, so code that remembers a fiber must remember its epoch too.
@@ -68,7 +81,11 @@ struct Fiber {
   int64_t turns = 0;     // locks, unlocks, waits and yields since turns_since
   int64_t timeouts = 0;  // sleeps and waits that a timer has ended since turns_since
   Nanos turns_since = 0;
-  int native_locks = 0;  // number of pthread mutexes that the fiber holds
+  int native_locks = 0;              // number of pthread mutexes that the fiber holds
+  const void* started_by = nullptr;  // an address in the student's code
+  Trail last_lock = {};              // only in a run with a log
+  int windows = 0;                   // number of windows that it has passed
+  races::Actor* actor = nullptr;
 
   // `"timer" waits for a mutex, at raft/raft.cc:88, for 2.100 s; "main" has held it since ...`.
   // With `now`, the text also tells for how long the fiber has waited.

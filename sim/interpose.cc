@@ -7,11 +7,15 @@
 // Not covered: system calls without libc, and an absl::Mutex held across a wait. Such a mutex stops
 // the program, and the watchdog reports it.
 
+#include <algorithm>
 #include <cstdlib>
 #include <dlfcn.h>
 #include <errno.h>
+#include <poll.h>
 #include <pthread.h>
 #include <string>
+#include <sys/epoll.h>
+#include <sys/select.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
@@ -71,6 +75,39 @@ void SleepVirtual(absl::Duration duration) {
 }
 
 bool InFiber() { return g_in_world && CurrentFiber() != nullptr; }
+
+// The judge's own fibers may wait for the files of isolated servers.
+bool IsWaitOfProgram(bool has_files) {
+  return InFiber() && (!has_files || Machine::Current()->id() != kJudge);
+}
+
+// A wait for no file is a sleep.
+int WaitForFiles(const char* function, bool has_files, absl::Duration timeout) {
+  if (has_files) {
+    Failure failure = FailureOf(
+        run_rules::kInterface,
+        std::string("the program called ") + function +
+            " to wait for a file or a socket: a run has none, because they do not follow virtual "
+            "time. Use labrpc for messages");
+    failure.backtrace = CaptureBacktrace();
+    Fail(std::move(failure));
+  }
+  SleepVirtual(timeout);
+  return 0;
+}
+
+// POSIX lets a wait for a condition end early without a reason. So a short sleep stands for it, and the
+// caller looks at its condition again.
+int WaitForCondition(pthread_mutex_t* mutex, clockid_t clock, const timespec& deadline) {
+  const auto left = [&] {
+    return absl::DurationFromTimespec(deadline) -
+           absl::DurationFromTimespec(VirtualTimespec(clock));
+  };
+  pthread_mutex_unlock(mutex);
+  SleepVirtual(std::clamp(left(), absl::ZeroDuration(), absl::Milliseconds(1)));
+  pthread_mutex_lock(mutex);
+  return left() > absl::ZeroDuration() ? 0 : ETIMEDOUT;
+}
 
 // A server must not end the program. The framework leaves the world before it ends a run.
 void RefuseExit(const char* function) {
@@ -173,6 +210,56 @@ unsigned sleep(unsigned seconds) {
   return 0;
 }
 
+int poll(pollfd* files, nfds_t count, int millis) {
+  if (!sim::IsWaitOfProgram(count > 0)) {
+    static auto* real = sim::Real<int(pollfd*, nfds_t, int)>("poll");
+    return real(files, count, millis);
+  }
+  return sim::WaitForFiles("poll()", count > 0,
+                           millis < 0 ? absl::InfiniteDuration() : absl::Milliseconds(millis));
+}
+
+int select(int count, fd_set* reads, fd_set* writes, fd_set* errors, timeval* timeout) {
+  const bool has_files = count > 0 && (reads != nullptr || writes != nullptr || errors != nullptr);
+  if (!sim::IsWaitOfProgram(has_files)) {
+    static auto* real = sim::Real<int(int, fd_set*, fd_set*, fd_set*, timeval*)>("select");
+    return real(count, reads, writes, errors, timeout);
+  }
+  return sim::WaitForFiles("select()", has_files,
+                           timeout == nullptr
+                               ? absl::InfiniteDuration()
+                               : absl::DurationFromTimeval(std::exchange(*timeout, {})));
+}
+
+int epoll_wait(int poller, epoll_event* events, int most, int millis) {
+  if (sim::IsWaitOfProgram(true)) return sim::WaitForFiles("epoll_wait()", true, {});
+  return epoll_pwait(poller, events, most, millis, nullptr);
+}
+
+int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
+                           const timespec* deadline) {
+  if (!sim::InFiber()) {
+    // On x86-64, dlsym may find a version from before 2003.
+    void* const versioned = dlvsym(RTLD_NEXT, "pthread_cond_timedwait", "GLIBC_2.3.2");
+    using Wait = int(pthread_cond_t*, pthread_mutex_t*, const timespec*);
+    Wait* const real = versioned != nullptr ? reinterpret_cast<Wait*>(versioned)
+                                            : sim::Real<Wait>("pthread_cond_timedwait");
+    return real(condition, mutex, deadline);
+  }
+  // The condition does not tell its clock. But the two virtual clocks are decades apart.
+  return sim::WaitForCondition(
+      mutex, deadline->tv_sec < sim::kEpochSeconds / 2 ? CLOCK_MONOTONIC : CLOCK_REALTIME,
+      *deadline);
+}
+
+int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
+                           const timespec* deadline) {
+  if (sim::InFiber()) return sim::WaitForCondition(mutex, clock, *deadline);
+  static auto* real = sim::Real<int(pthread_cond_t*, pthread_mutex_t*, clockid_t, const timespec*)>(
+      "pthread_cond_clockwait");
+  return real(condition, mutex, clock, deadline);
+}
+
 int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*body)(void*),
                    void* argument) noexcept {
   if (!sim::g_in_world) {
@@ -191,7 +278,9 @@ int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*
 int pthread_mutex_trylock(pthread_mutex_t* mutex) noexcept {
   static auto* real = sim::Real<int(pthread_mutex_t*)>("pthread_mutex_trylock");
   const int error = real(mutex);
-  if (error == 0 && sim::InFiber()) ++sim::CurrentFiber()->native_locks;
+  if (error != 0 || !sim::InFiber()) return error;
+  ++sim::CurrentFiber()->native_locks;
+  sim::races::Acquire(mutex);
   return error;
 }
 
@@ -210,6 +299,7 @@ int pthread_mutex_lock(pthread_mutex_t* mutex) noexcept {
 int pthread_mutex_unlock(pthread_mutex_t* mutex) noexcept {
   static auto* real = sim::Real<int(pthread_mutex_t*)>("pthread_mutex_unlock");
   if (sim::InFiber() && sim::CurrentFiber()->native_locks > 0) --sim::CurrentFiber()->native_locks;
+  if (sim::InFiber()) sim::races::Release(mutex);
   return real(mutex);
 }
 

@@ -14,6 +14,8 @@
 #include "sim/failure.h"
 #include "sim/memory.h"
 #include "sim/mutex.h"
+#include "sim/origin.h"
+#include "sim/races/detector.h"
 #include "sim/rules.h"
 #include "sim/saves.h"
 #include "sim/scheduler.h"
@@ -26,6 +28,15 @@ namespace {
 constexpr char kInterrupted[] = "(interrupted)";
 
 Machine* g_current = nullptr;
+
+void AddOrigin(Output* output) {
+  const Fiber& self = *CurrentFiber();
+  if (output->kind == Output::Kind::kReply) {  // the handler has returned by now
+    output->origins.push_back(OriginOf(self.name, self.last_lock, self.started_by));
+  } else if (output->kind <= Output::Kind::kEvent) {
+    output->origins.push_back(OriginHere());
+  }
+}
 
 }  // namespace
 
@@ -46,7 +57,7 @@ std::string WaitText(WaitKind kind) {
     case WaitKind::kNone:
       return "is ready to run";
     case WaitKind::kMutex:
-      return "waits for a mutex";
+      return kWaitsForMutex;
     case WaitKind::kCondVar:
       return "waits for a condition variable";
     case WaitKind::kSend:
@@ -92,9 +103,12 @@ void Machine::Boot(Program program, BootImage image) {
   Machine* const before = std::exchange(g_current, this);
   booted_ = false;
   ForgetSeedOf(this);
+  if (finds_races_) life_ = races::BeginLife();
   Go("main", [this, program = std::move(program), image = std::move(image)] {
     program(image);
     booted_ = true;
+    races::Release(this);  // for the handlers
+    const races::Unwatched unwatched;
     TakeInputs();  // waiting inputs compete with the fibers that the program has started
   });
   g_current = before;
@@ -102,6 +116,7 @@ void Machine::Boot(Program program, BootImage image) {
 
 void Machine::PowerOff() {
   for (Fiber* fiber : live_) AbandonFiber(fiber);
+  races::EndLife(std::exchange(life_, nullptr));
   live_.clear();
   ready_.clear();
   outputs_.clear();
@@ -119,12 +134,19 @@ StepResult Machine::Step(Nanos now, std::vector<Input> inputs) {
   FireTimers();
   large_bytes_ -= LargeBytesInUse();
   for (Input& input : inputs) {
+    if (windows_.Take(input)) continue;
+    if (input.kind == Input::Kind::kSlowDisk) {
+      disk_.set_slowest_save(absl::Nanoseconds(input.id));
+      continue;
+    }
+    if (input.kind != Input::Kind::kLost) windows_.NoteInput();
     large_bytes_ += LargeBytesOf(input.bytes);
     inbox_.push_back(std::move(input));
   }
   if (!booted_) RunFibers();
   TakeInputs();
   RunFibers();
+  if (ready_.empty() && windows_.Resume()) RunFibers();
   if (ready_.empty()) CheckDeadlock();
   large_bytes_ += LargeBytesInUse();
   g_current = before;
@@ -162,7 +184,9 @@ int64_t Machine::LargeBytes() const { return large_bytes_ + LargeBytesInUse(); }
 
 void Machine::Emit(Output output) {
   constexpr size_t kUsualOutputs = 4;  // of a step
+  const races::Unwatched unwatched;
   output.at = clock_;
+  if (logging_ && id_ != kJudge && CurrentFiber() != nullptr) AddOrigin(&output);
   large_bytes_ -= LargeBytesOf(output.bytes) + LargeBytesOf(output.extra);
   if (output.kind == Output::Kind::kPersist && KeepsOnlyLastSaves())
     FreeReplacedSaves(output, &outputs_);
@@ -171,11 +195,22 @@ void Machine::Emit(Output output) {
 }
 
 void Machine::Warn(const std::string& sentence) {
+  const races::Unwatched unwatched;
   if (!warned_.insert(sentence).second) return;
   Emit({.kind = Output::Kind::kWarning, .bytes = sentence});
 }
 
-void Machine::Go(std::string name, std::function<void()> body) {
+void Machine::Go(std::string name, std::function<void()> body, const void* started_by) {
+  const races::Unwatched unwatched;
+  if (id_ != kJudge && std::ssize(live_) == run_rules::kResources.count(3)) {
+    Failure failure = FailureOf(
+        run_rules::kResources,
+        absl::StrFormat("n%d has more than %s fibers. Does a loop start fibers without a pause, or "
+                        "fibers that wait for ever?",
+                        id_, run_rules::kResources.Shown(3)));
+    failure.backtrace = CaptureBacktrace();
+    Fail(std::move(failure));
+  }
   Fiber* fiber = TakeFiber();
   if (name.size() > kLongestName) name.resize(kLongestName);
   fiber->name = std::move(name);
@@ -185,12 +220,16 @@ void Machine::Go(std::string name, std::function<void()> body) {
   fiber->queue = nullptr;
   fiber->held.clear();
   fiber->native_locks = 0;
+  fiber->started_by = started_by;
+  fiber->last_lock = {};
+  fiber->windows = 0;
   // A loop may start a new fiber for each look, so a fiber continues the counts of its parent.
   const Fiber* parent = CurrentFiber();
   const bool has_parent = parent != nullptr && parent->machine == this;
   fiber->turns = has_parent ? parent->turns : 0;
   fiber->timeouts = has_parent ? parent->timeouts : 0;
   fiber->turns_since = has_parent ? parent->turns_since : clock_;
+  races::Start(fiber, has_parent ? parent : nullptr, life_);
   fiber->live_index = live_.size();
   live_.push_back(fiber);
   fiber->waits = WaitKind::kNone;
@@ -318,6 +357,7 @@ void Machine::FinishCurrent() {
   std::swap(live_[self->live_index], live_.back());
   live_.pop_back();
   strategy_.Forget(self);
+  races::Finish(self);
   FinishCurrentFiber(PickNext());
 }
 

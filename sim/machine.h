@@ -22,7 +22,9 @@
 #include "sim/choices.h"
 #include "sim/fiber.h"
 #include "sim/rules.h"
+#include "sim/slow_disk.h"
 #include "sim/strategy.h"
+#include "sim/windows.h"
 
 namespace sim {
 
@@ -37,6 +39,10 @@ inline constexpr int64_t kMostTurns = run_rules::kNoHang.count(1);
 inline constexpr int64_t kMostTimeouts = 2'000;
 // The maximum length of a fiber's name. Reports repeat these names.
 inline constexpr size_t kLongestName = 80;
+
+namespace races {
+struct Life;
+}
 
 class Machine {
  public:
@@ -64,6 +70,8 @@ class Machine {
   StepResult Step(Nanos now, std::vector<Input> inputs);
   // Switches log lines on or off. When they are off, sim::Log costs almost nothing.
   void set_logging(bool logging) { logging_ = logging; }
+  // Looks for data races from the next boot on (races/detector.h).
+  void set_finds_races(bool finds_races) { finds_races_ = finds_races; }
   // Returns a sentence for every fiber that has waited for `at_least` or longer. The longest waits
   // come first.
   std::vector<std::string> DescribeFibers(Nanos at_least = 0) const;
@@ -75,6 +83,7 @@ class Machine {
   bool logging() const { return logging_; }
   // The memory in this machine's large blocks (memory.h). Only differences have a meaning.
   int64_t LargeBytes() const;
+  SlowDisk& disk() { return disk_; }
   // The node's own random numbers.
   Choices& random() { return random_; }
   // Inputs that arrive before the program has returned wait until then.
@@ -83,11 +92,14 @@ class Machine {
   void Emit(Output output);
   // Gives the student a warning. A repeated sentence is given once.
   void Warn(const std::string& sentence);
-  void Go(std::string name, std::function<void()> body);
+  void Go(std::string name, std::function<void()> body, const void* started_by = nullptr);
   void Yield();
   void SleepUntil(Nanos deadline, WaitKind kind, Place place);
   // Called before a lock is taken and after it is released. Other fibers may run first.
   void AtLock(Place place);
+  void AtWindow(Windows::Kind kind, Place place) {
+    if (windows_.is_on() && booted_) windows_.Pass(kind, place);
+  }
 
   // Holds the per-machine state of the layer above (labrpc) until the next power cut.
   std::shared_ptr<void>& service_slot() { return service_slot_; }
@@ -134,6 +146,10 @@ class Machine {
   Strategy strategy_;
   Choices random_;
   bool logging_ = false;
+  bool finds_races_ = false;
+  races::Life* life_ = nullptr;  // null unless it looks for races
+  Windows windows_;
+  SlowDisk disk_;
   Nanos clock_ = 0;
   Nanos step_end_ = 0;
   std::vector<Fiber*> live_;

@@ -9,6 +9,8 @@
 
 #include "sim/memory.h"
 
+#include "sim/races/detector.h"
+
 #if defined(__SANITIZE_ADDRESS__)  // AddressSanitizer has its own heap and finds more errors
 
 void sim::GuardMemory() {}
@@ -148,6 +150,11 @@ void Free(void* block) {
   g_free[size] = new (block) FreeBlock{g_free[size]};
 }
 
+void ForgetAccesses(void* block) {
+  if (!races::g_has_history) return;
+  races::Forget(block, IsOurs(block) ? BytesOf(block) : malloc_usable_size(block));
+}
+
 int64_t IfLarge(size_t bytes) {
   return bytes >= kLargeBlockBytes ? static_cast<int64_t>(bytes) : 0;
 }
@@ -201,6 +208,7 @@ void* calloc(size_t count, size_t bytes) noexcept {
 
 void free(void* block) noexcept {
   const sim::Change change;
+  sim::ForgetAccesses(block);
   sim::IsOurs(block) ? sim::Free(block) : __libc_free(sim::Count(-1, block));
 }
 
@@ -208,6 +216,7 @@ void* realloc(void* block, size_t bytes) noexcept {
   if (block == nullptr) return malloc(bytes);
   if (!sim::IsOurs(block)) {
     const sim::Change change;
+    sim::ForgetAccesses(block);
     return sim::Count(+1, __libc_realloc(sim::Count(-1, block), bytes));
   }
   void* moved = malloc(bytes);

@@ -10,6 +10,7 @@
 #include "sim/check.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
+#include "sim/origin.h"
 #include "sim/rules.h"
 
 namespace sim {
@@ -30,7 +31,9 @@ Fiber* Self() {
 void Mutex::Lock(const char* file, int line) {
   Fiber* self = Self();
   const Place place{file, line};
+  self->machine->AtWindow(Windows::Kind::kLock, place);
   self->machine->AtLock(place);
+  if (self->machine->logging()) self->last_lock = TrailOf(*self);
   const uint64_t priority = self->priority;
   for (int lost = 0; holder_ != nullptr; ++lost) {
     CheckNoCircle(self, place);
@@ -51,6 +54,7 @@ void Mutex::Take(Fiber* self, Place place) {
   holder_ = self;
   held_at_ = place;
   self->held.push_back({this, place});
+  races::Acquire(this);
 }
 
 void Mutex::Unlock() {
@@ -58,13 +62,16 @@ void Mutex::Unlock() {
   Release();
   // Another fiber may destroy the mutex before this fiber runs again. No switch during an
   // exception: the C++ runtime keeps one list of exceptions for all fibers.
-  if (std::uncaught_exceptions() == 0) Self()->machine->AtLock(place);
+  if (std::uncaught_exceptions() > 0) return;
+  Self()->machine->AtWindow(Windows::Kind::kUnlock, place);
+  Self()->machine->AtLock(place);
 }
 
 void Mutex::Release() {
   AssertHeld();
   std::erase_if(holder_->held, [this](const HeldLock& held) { return held.mutex == this; });
   holder_ = nullptr;
+  races::Release(this);
   waiters_.WakeOne();
 }
 

@@ -23,7 +23,8 @@ std::string Rule::Shown(size_t limit) const {
 BrokenRule Rule::Broken() const {
   return {.id = std::string(id),
           .sentence = absl::StrReplaceAll(
-              std::string(sentence), {{"{0}", Shown(0)}, {"{1}", Shown(1)}, {"{2}", Shown(2)}}),
+              std::string(sentence),
+              {{"{0}", Shown(0)}, {"{1}", Shown(1)}, {"{2}", Shown(2)}, {"{3}", Shown(3)}}),
           .source = std::string(source),
           .stage = std::string(stage),
           .is_conduct = is_conduct};

@@ -13,6 +13,9 @@
 // Conduct is a duty in a message or a save, which prevents such outcomes. docs/points.md has the
 // price of each kind.
 //
+// The last field of a row says where to look for the mistake. Two empty pairs of braces come before it
+// if the rule has no limits and no subject.
+//
 // handout/rules.py reads the tables and lists them on the lab pages. So a row has only literals, in
 // this order.
 
@@ -25,6 +28,8 @@
 #include <cstdlib>
 #include <string>
 #include <string_view>
+
+#include <boost/describe.hpp>
 
 #include "absl/time/time.h"
 #include "sim/verdict.h"
@@ -54,6 +59,7 @@ struct BrokenRule {
 
   bool operator==(const BrokenRule&) const = default;
 };
+BOOST_DESCRIBE_STRUCT(BrokenRule, (), (id, sentence, source, stage, is_conduct))
 
 struct Rule {
   // Reports leave saves out of the last events, unless the broken rule is about them.
@@ -65,9 +71,11 @@ struct Rule {
   // of a SharedRule.
   std::string_view stage;
   std::string_view source;
-  std::string_view sentence;  // {0}, {1} and {2} stand for the limits
-  std::array<Limit, 3> limits = {};
+  std::string_view sentence;  // {0} to {3} stand for the limits
+  std::array<Limit, 4> limits = {};
   Subject subject = kAboutAnything;
+  // The usual places of the mistake, the likeliest first. A report offers this as a guess.
+  std::string_view where = {};
   bool is_conduct = false;
 
   // REQUIRES: the rule has this limit, of this kind.
@@ -89,8 +97,9 @@ struct Rule {
 struct Conduct : Rule {
   constexpr Conduct(std::string_view id, Verdict verdict, std::string_view stage,
                     std::string_view source, std::string_view sentence,
-                    std::array<Limit, 3> limits = {}, Subject subject = kAboutAnything)
-      : Rule{id, verdict, stage, source, sentence, limits, subject, /*is_conduct=*/true} {}
+                    std::array<Limit, 4> limits = {}, Subject subject = kAboutAnything,
+                    std::string_view where = {})
+      : Rule{id, verdict, stage, source, sentence, limits, subject, where, /*is_conduct=*/true} {}
 };
 
 // In place of an id: any rule that is not excused (sim/world/excuses.h).
@@ -105,6 +114,7 @@ constexpr bool IsLaterStage(std::string_view stage, std::string_view other) {
 struct SharedRule {
   std::string_view stage;
   const Rule& rule;
+  std::string_view where = {};  // in place of the rule's own
 };
 
 }  // namespace sim

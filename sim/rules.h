@@ -12,35 +12,51 @@ namespace sim::run_rules {
 using enum Verdict;
 
 // clang-format off
-inline constexpr Rule kNoCrash{"run.no-crash", kCrash, "all", "this course",
-    "A server or clerk does not crash, and lets no exception escape. Each fiber has a stack of "
-    "{0} KiB.", {256}};
-inline constexpr Rule kNoHang{"run.no-hang", kHang, "all", "this course",
+inline constexpr Rule kNoCrash{"run.no-crash", kCrash, "all", "Raftlab",
+    "A server or client does not crash, and lets no exception escape. Each fiber has a stack of "
+    "{0} KiB.", {256}, {},
+    "The first of your lines in the backtrace, and the code that has set the values which it "
+    "reads."};
+inline constexpr Rule kNoHang{"run.no-hang", kHang, "all", "Raftlab",
     "A fiber computes for less than {0} s of real time without a wait. It locks or waits at most "
-    "{1} times in a virtual second.", {2, 100'000}};
-inline constexpr Rule kRealTime{"run.real-time", kHang, "all", "this course",
+    "{1} times in a virtual second.", {2, 100'000}, {},
+    "The loop in the backtrace: its condition, and its wait."};
+inline constexpr Rule kRealTime{"run.real-time", kHang, "all", "Raftlab",
     "A run takes less than {0} s of processor time. Under the grader it takes less than {1} s of "
-    "real time, and each step less than {2} s.", {40, 30, 25}};
-inline constexpr Rule kNoDeadlock{"run.no-deadlock", kDeadlock, "all", "this course",
-    "Fibers do not wait for each other in a circle, and none locks a mutex that it holds."};
-inline constexpr Rule kRepeatable{"run.repeatable", kNondeterministic, "all", "this course",
-    "The same seed gives the same run."};
-inline constexpr Rule kInterface{"run.interface", kContract, "all", "this course",
+    "real time, and each step less than {2} s.", {40, 30, 25}, {},
+    "A loop that repeats a call without a pause, or a state that grows without end."};
+inline constexpr Rule kNoDeadlock{"run.no-deadlock", kDeadlock, "all", "Raftlab",
+    "Fibers do not wait for each other in a circle, and none locks a mutex that it holds.", {}, {},
+    "The places at which the listed fibers lock and wait."};
+inline constexpr Conduct kNoRace{"run.no-race", kContract, "all", "the C++ standard",
+    "Fibers do not use the same memory without a lock if one of them writes. A race is only a "
+    "warning, unless your course makes it a rule.", {}, {},
+    "The access that holds no lock."};
+inline constexpr Rule kRepeatable{"run.repeatable", kNondeterministic, "all", "Raftlab",
+    "The same seed gives the same run.", {}, {},
+    "A variable that was never set, a global variable, or a loop over a hash map."};
+inline constexpr Rule kInterface{"run.interface", kContract, "all", "Raftlab",
     "A program uses threads, locks, clocks and the network only through sim/ and labrpc/, as "
     "their headers say. The condition of each SIM_REQUIRE holds. Servers share no memory, and do "
-    "not exit. A run prints at most {0} MiB.", {16}};
-inline constexpr Rule kResources{"run.resources", kBudget, "all", "this course",
+    "not exit. A run prints at most {0} MiB.", {16}, {},
+    "The first of your lines in the backtrace, and the header of the function that it calls."};
+inline constexpr Rule kResources{"run.resources", kBudget, "all", "Raftlab",
     "A message has at most {0} MiB. All servers together use at most {1} MiB of memory. A server "
-    "causes at most {2} warnings.", {4, 768, 1'000}};
-inline constexpr Rule kLength{"run.length", kLiveness, "all", "this course",
-    "A test ends within {0} s of virtual time.", {120}};
-inline constexpr Rule kAtOnce{"run.at-once", kContract, "all", "this course",
+    "causes at most {2} warnings, and has at most {3} fibers.", {4, 768, 1'000, 10'000}, {},
+    "A loop that starts fibers or adds data without end."};
+inline constexpr Rule kLength{"run.length", kLiveness, "all", "Raftlab",
+    "A test ends within {0} s of virtual time.", {120}, {},
+    "Each wait that ends only with its timeout, and elections without need."};
+inline constexpr Rule kAtOnce{"run.at-once", kContract, "all", "Raftlab",
     "A function that must return at once takes at most {0}. On a slow disk it may also wait for "
-    "{1} saves.", {absl::Milliseconds(100), 100}};
-inline constexpr Rule kGivenReports{"run.given-reports", kContract, "all", "this course",
-    "Only the given files send reports to the tests."};
-inline constexpr Rule kNoCallToClient{"run.no-call-to-client", kContract, "all", "this course",
-    "Clients call servers. Nothing calls a client."};
+    "{1} saves.", {absl::Milliseconds(100), 100}, {},
+    "The fiber that holds the mutex, and the wait in which it does so."};
+inline constexpr Rule kGivenReports{"run.given-reports", kContract, "all", "Raftlab",
+    "Only the given files send reports to the tests.", {}, {},
+    "The given files: they must stay unchanged."};
+inline constexpr Rule kNoCallToClient{"run.no-call-to-client", kContract, "all", "Raftlab",
+    "Clients call servers. Nothing calls a client.", {}, {},
+    "The list of servers from which the caller takes its ClientEnd."};
 // clang-format on
 
 }  // namespace sim::run_rules

@@ -13,9 +13,10 @@
 
 namespace sim {
 
-// Replaces the state on this machine's disk, atomically and at once. After a crash, the machine
-// finds the state in BootImage::state.
+// Replaces the state on this machine's disk, atomically. After a crash, the machine finds the state
+// in BootImage::state. The call waits only if the test has asked for slow disks.
 inline void SaveState(std::string state) {
+  Machine::Current()->disk().Wait();
   Machine::Current()->Emit({.kind = Output::Kind::kPersist, .bytes = std::move(state)});
 }
 

@@ -19,6 +19,7 @@
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
 
+#include "sim/races/detector.h"
 #include "sim/rules.h"
 #endif
 
@@ -77,8 +78,8 @@ struct OwnStack {
   char* stack;
   boost::context::stack_context allocate() {
     boost::context::stack_context result;
-    result.size = kStackBytes;
-    result.sp = stack + kStackBytes;
+    result.size = StackBytes();
+    result.sp = stack + StackBytes();
     return result;
   }
   void deallocate(boost::context::stack_context&) noexcept {}
@@ -90,13 +91,13 @@ constexpr int kInstallGuard = 102;  // MADV_GUARD_INSTALL, which older headers l
 
 // Returns a stack. Allocates many stacks at a time, with a guard below each.
 char* AllocateStack() {
-  constexpr size_t kBytes = kGuardBytes + kStackBytes;
+  const size_t bytes = kGuardBytes + StackBytes();
   constexpr size_t kStacks = 32;
   static char* memory = nullptr;
   static size_t left = 0;
   static size_t made = 0;
   if (left == 0) {
-    void* more = mmap(nullptr, kStacks * kBytes, PROT_READ | PROT_WRITE,
+    void* more = mmap(nullptr, kStacks * bytes, PROT_READ | PROT_WRITE,
                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (more == MAP_FAILED) {
       Failure failure = FailureOf(
@@ -104,17 +105,17 @@ char* AllocateStack() {
           absl::StrFormat("there is no memory for more fibers: each of the %d fibers has a stack "
                           "of %d KiB. Does a loop start fibers without a pause, or fibers that "
                           "wait for ever?",
-                          made, kStackBytes >> 10));
+                          made, StackBytes() >> 10));
       failure.backtrace = CaptureBacktrace();
       Fail(std::move(failure));
     }
     // A fiber uses few pages of its stack. With huge pages, the whole stack would take memory.
-    madvise(more, kStacks * kBytes, MADV_NOHUGEPAGE);
+    madvise(more, kStacks * bytes, MADV_NOHUGEPAGE);
     made += kStacks;
     memory = static_cast<char*>(more);
     left = kStacks;
   }
-  char* guard = std::exchange(memory, memory + kBytes);
+  char* guard = std::exchange(memory, memory + bytes);
   --left;
   if (madvise(guard, kGuardBytes, kInstallGuard) != 0) mprotect(guard, kGuardBytes, PROT_NONE);
   return guard + kGuardBytes;
@@ -123,6 +124,7 @@ char* AllocateStack() {
 // Runs one body after another, because a new context costs more than most bodies do.
 void RunBodies(Fiber* fiber) {
   for (;;) {
+    fiber->machine->AtWindow(Windows::Kind::kStart, {});
     fiber->body();
     fiber->body = nullptr;  // on this fiber, because captured values may wait in a destructor
     fiber->machine->FinishCurrent();
@@ -132,7 +134,7 @@ void RunBodies(Fiber* fiber) {
 void MakeContext(Fiber* fiber) {
   Scheduler& scheduler = TheScheduler();
 #if defined(__SANITIZE_ADDRESS__)
-  __asan_unpoison_memory_region(fiber->stack, kStackBytes);
+  __asan_unpoison_memory_region(fiber->stack, StackBytes());
 #endif
   boost::fibers::fiber(boost::fibers::launch::post, std::allocator_arg, OwnStack{fiber->stack},
                        [fiber] { RunBodies(fiber); })
@@ -196,6 +198,7 @@ void SwitchTo(Fiber* next) {
   if (next == scheduler.current) return;
   ++scheduler.switches;
   scheduler.current = next;
+  races::Enter(next);
   scheduler.algorithm->next =
       next != nullptr ? static_cast<context*>(next->context) : scheduler.main;
   context::active()->suspend();

@@ -24,7 +24,7 @@ constexpr std::array<std::string_view, 21> kTopicNames = {
 }  // namespace
 
 void Go(std::string name, std::function<void()> body) {
-  Here().Go(std::move(name), std::move(body));
+  Here().Go(std::move(name), std::move(body), __builtin_return_address(0));
 }
 
 void Yield() { Here().Yield(); }

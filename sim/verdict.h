@@ -12,6 +12,8 @@
 #include <optional>
 #include <string_view>
 
+#include "labgob/enum_names.h"
+
 namespace sim {
 
 enum class Verdict : uint8_t {
@@ -45,5 +47,10 @@ constexpr std::optional<Verdict> VerdictFromName(std::string_view name) {
 }
 
 }  // namespace sim
+
+template <>
+struct labgob::EnumNames<sim::Verdict> {
+  static constexpr const auto& names = sim::kVerdictNames;
+};
 
 #endif  // RAFTLAB_SIM_VERDICT_H_

@@ -5,7 +5,14 @@ file(GLOB harness CONFIGURE_DEPENDS harness/*.cc)
 list(FILTER harness EXCLUDE REGEX "_host[.]cc$")
 raftlab_library(test_harness SOURCES ${harness} DEPS viewer labgob_json labrpc sim GTest::gtest)
 # Benchmarks have their own main().
-set_source_files_properties(harness/main.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set(given_files)
+foreach(lab ${raftlab_labs})
+  foreach(file ${${lab}_given})
+    string(APPEND given_files "${lab}/${file} ")
+  endforeach()
+endforeach()
+set_source_files_properties(harness/main.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+                                                       COMPILE_DEFINITIONS "RAFTLAB_GIVEN_FILES=\"${given_files}\"")
 file(GLOB cluster CONFIGURE_DEPENDS cluster/*.cc)
 raftlab_library(test_cluster SOURCES ${cluster} DEPS test_harness)
 
@@ -103,7 +110,8 @@ function(raftlab_test_program lab)
 
   # With the servers in the run's own process, for development...
   add_executable(${lab}_tests $<TARGET_OBJECTS:local_host> ${raftlab_explain})
-  target_link_libraries(${lab}_tests PRIVATE ${lab}_test_objects ${lab}_program)
+  target_link_libraries(${lab}_tests PRIVATE ${PROJECT_BINARY_DIR}/${lab}/joined.o ${lab}_test_objects ${lab})
+  add_dependencies(${lab}_tests ${lab}_joined)
 
   # ...the same with a counter for each line of the lab, for ./lab test --coverage...
   raftlab_lab_sources(sources ${lab})

@@ -39,7 +39,9 @@ std::string Recording::NameOf(int machine) const {
 void Recording::AddLine(int64_t at_ns, int machine, std::string_view topic, std::string_view text) {
   Line line{.machine = machine, .at_ns = at_ns};
   line.fails = topic == "FAIL";
-  if (machine < 0 && topic == "TEST") line.text = text;
+  const bool is_of_log =
+      machine >= 0 && steps_.empty() && (topic == "DISK" || topic == "CRSH");  // lab S
+  if ((machine < 0 && topic == "TEST") || is_of_log) line.text = text;
   if (const auto work = working_.find(machine); work != working_.end()) line.step = work->second;
   lines_.push_back(std::move(line));
   Add("line", at_ns, machine, topic, Text(std::string(text)));
@@ -96,6 +98,7 @@ void Recording::Copied(uint64_t id, uint64_t of) {
   if (original == messages_.end()) return;
   Message copy = original->second;
   copy.arrived = copy.answered = copy.replied = copy.lost = kNoLine;
+  copy.is_copy = true;
   messages_[id] = std::move(copy);
   Add("copy", id, of);
 }

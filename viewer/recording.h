@@ -77,11 +77,12 @@ enum class Change {
   kOperation,
   kReturned,
   kAdopted,
+  kRole,  // of a protocol that uses the library
   kNone,
 };
 inline constexpr const char* kChangeNames[] = {
-    "leads",  "stands",   "vote",  "term",  "took",      "dropped",  "applied",
-    "commit", "snapshot", "power", "pause", "operation", "returned", "adopted"};
+    "leads",    "stands", "vote",  "term",      "took",     "dropped", "applied", "commit",
+    "snapshot", "power",  "pause", "operation", "returned", "adopted", "role"};
 
 class Recording {
  public:
@@ -90,7 +91,7 @@ class Recording {
   struct Line {
     int machine = -1;
     int64_t at_ns = 0;
-    std::string text;      // of lines of the test itself
+    std::string text;      // of lines of the test itself, and of a log that the test calls
     int64_t step = -1;     // the work that it belongs to
     uint64_t message = 0;  // 0: none
     uint32_t changes = 0;  // a bit for each Change
@@ -118,6 +119,7 @@ class Recording {
     size_t entries = 0;
     int64_t reply_term = 0;
     bool yes = false;
+    bool is_copy = false;
     std::string reply;  // its text, if the kind is other
   };
   // The work of a machine at one moment, and the messages that it works on.

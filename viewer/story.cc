@@ -14,6 +14,8 @@ constexpr size_t kLongestChain = 12;
 constexpr size_t kLongestStory = 29;     // and the end of the run
 constexpr size_t kShortestStory = 9;     // a shorter one gets the events just before the failure
 constexpr size_t kMostRequests = 4;      // of an operation
+constexpr size_t kMostRoles = 6;         // the last changes of a role
+constexpr size_t kMostCauses = 3;        // of each kind
 constexpr int64_t kLate = 100'000'000;   // a message that travels longer is told twice
 constexpr size_t kLongestSummary = 300;  // of a run that passed
 
@@ -40,8 +42,11 @@ class Teller {
       AddOperation(operation);
     }
     AddReigns(fail);
+    AddRoles(fail);
     if (marks_.empty() && !accuses) AddLastSteps(fail);
-    for (int64_t i = fail - 1; i >= 0 && chain_.size() < kShortestStory; --i) {
+    AddCauses(fail);
+    const size_t shortest = recording_.steps().empty() ? kLongestStory : kShortestStory;
+    for (int64_t i = fail - 1; i >= 0 && chain_.size() < shortest; --i) {
       if (recording_.IsHot(i) && !IsArrival(i)) chain_.insert(i);
     }
     Story story{.lines = chain_};
@@ -77,7 +82,7 @@ class Teller {
     for (int64_t i = 0; i <= recording_.last_line() && lines.size() < kLongestSummary; ++i) {
       const Recording::Line& line = recording_.line(i);
       const bool tells = line.Has(Change::kLeads) || line.Has(Change::kPower) ||
-                         line.Has(Change::kOperation) ||
+                         line.Has(Change::kOperation) || line.Has(Change::kRole) ||
                          (line.Has(Change::kStands) && line.message != 0);
       if (tells || (!line.text.empty() && recording_.IsHot(i))) lines.insert(i);
     }
@@ -89,7 +94,8 @@ class Teller {
   void Shorten(const std::function<bool(int64_t)>& may_go, std::vector<Told>* told) const {
     for (auto it = told->begin(); told->size() > kLongestStory && it != told->end();) {
       const int64_t line = std::get<0>(*it);
-      const bool goes = may_go(line) && line != also_ && !marks_.contains(line);
+      const bool goes =
+          may_go(line) && line != also_ && !marks_.contains(line) && !causes_.contains(line);
       it = goes ? told->erase(it) : std::next(it);
     }
   }
@@ -116,6 +122,15 @@ class Teller {
     const auto last = std::find_if(inputs.rbegin(), inputs.rend(),
                                    [this](int64_t input) { return recording_.IsHot(input); });
     return last == inputs.rend() ? Recording::kNoLine : *last;
+  }
+
+  void AddRoles(int64_t fail) {
+    size_t left = kMostRoles;
+    for (int64_t i = fail - 1; i >= 0 && left > 0; --i) {
+      if (!recording_.line(i).Has(Change::kRole)) continue;
+      chain_.insert(i);
+      --left;
+    }
   }
 
   // Adds the line and its causes, at most back to the candidate that asked for a vote.
@@ -181,6 +196,39 @@ class Teller {
     }
   }
 
+  // Adds the faults that the story's events may rest on: the late copies of its messages, and the last
+  // pauses and power cuts of its machines.
+  void AddCauses(int64_t fail) {
+    std::set<int> machines;
+    for (const int64_t line : chain_) {
+      machines.insert(recording_.line(line).machine);
+      if (const Recording::Message* message = MessageOf(line)) machines.insert(message->to);
+    }
+    const int64_t opening = chain_.empty() ? fail : *chain_.begin();
+    const auto is_accused = [this](const Recording::Message& message) {
+      return std::ranges::any_of(recording_.operations(), [&](const Recording::Operation& it) {
+        return it.is_accused && it.machine == message.from && it.began < message.sent &&
+               (it.returned < 0 || message.sent < it.returned);
+      });
+    };
+    size_t copies = 0;
+    size_t stops = 0;
+    std::set<int> resumed;  // their pauses may have begun before the story
+    for (int64_t i = fail - 1; i >= 0; --i) {
+      const Recording::Line& line = recording_.line(i);
+      const Recording::Message* message = MessageOf(i);
+      const bool is_copy = message != nullptr && message->is_copy && i == message->arrived &&
+                           (chain_.contains(i) || is_accused(*message));
+      const bool is_stop = (line.Has(Change::kPause) || line.Has(Change::kPower)) &&
+                           machines.contains(line.machine) &&
+                           (i >= opening || resumed.contains(line.machine));
+      if (is_stop && resumed.erase(line.machine) == 0) resumed.insert(line.machine);
+      if ((is_copy && ++copies <= kMostCauses) || (is_stop && ++stops <= 2 * kMostCauses))
+        causes_.insert(i);
+    }
+    chain_.insert(causes_.begin(), causes_.end());
+  }
+
   // If nothing was wrong but something was missing, each machine's last step shows where it stopped,
   // and its last new entries where they came from.
   void AddLastSteps(int64_t fail) {
@@ -217,12 +265,13 @@ class Teller {
     std::set<std::string> said;
     for (const int64_t i : lines) {
       const Recording::Line& line = recording_.line(i);
-      const bool is_routine =
-          IsArrival(i) && !marks_.contains(i) && line.changes == 0 && !IsLate(i);
+      const bool is_routine = IsArrival(i) && !marks_.contains(i) && line.changes == 0 &&
+                              !IsLate(i) && !causes_.contains(i);
       if (line.fails || (is_routine && i != also_)) continue;
       std::string sentence = Sentence(i);
       const Recording::Message* message = MessageOf(i);
-      const bool may_repeat = i == also_ || marks_.contains(i) ||
+      const bool may_repeat = i == also_ || marks_.contains(i) || causes_.contains(i) ||
+                              recording_.steps().empty() ||
                               (message != nullptr && message->kind == "other");  // a client's retry
       if (said.insert(sentence).second || may_repeat) told.emplace_back(i, std::move(sentence));
     }
@@ -237,7 +286,7 @@ class Teller {
         message != nullptr && marks_.contains(i) && line.most != Change::kLeads;
     if (!line.sentence.empty() && !shows_message) return line.sentence;
     if (message != nullptr) return SentenceOf(*message, i);
-    return "the test: " + line.text;
+    return (line.machine < 0 ? "the test" : recording_.NameOf(line.machine)) + ": " + line.text;
   }
 
   std::string SentenceOf(const Recording::Message& message, int64_t i) const {
@@ -257,7 +306,8 @@ class Teller {
                                                           : Entries(message.entries);
       const std::string with_term =
           message.kind == "other" ? "" : " of term " + std::to_string(message.term);
-      return arrives ? to + " receives " + what + with_term + " from " + from
+      return arrives ? to + " receives " + (message.is_copy ? "a copy of " : "") + what +
+                           with_term + " from " + from
                      : from + " sends " + to + " " + what + with_term;
     }
     if (message.kind == "vote" && message.yes && i != message.answered) {
@@ -279,6 +329,7 @@ class Teller {
   const Recording& recording_;
   const std::set<int64_t> marks_;
   std::set<int64_t> chain_;    // the lines that the story tells
+  std::set<int64_t> causes_;   // those that stay in a short story
   std::set<int64_t> detours_;  // those of a client's requests that say least
   int64_t also_ = Recording::kNoLine;
 };

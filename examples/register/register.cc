@@ -11,6 +11,7 @@
 
 #include "labrpc/labrpc.h"
 #include "sim/channel.h"
+#include "sim/mutex.h"
 #include "sim/save_state.h"
 #include "sim/sim.h"
 
@@ -51,6 +52,7 @@ class Server {
 
   // Keeps the newer copy, and returns it.
   Copy Offer(const Copy& offered) {
+    const sim::MutexLock lock(&mu_);
     copy_ = Newer(copy_, offered);
     if (offered.version > 0) sim::SaveState(labgob::Encode(copy_));
     return copy_;
@@ -75,6 +77,7 @@ class Server {
   }
 
   const int servers_;
+  sim::Mutex mu_;
   Copy copy_;
 };
 

@@ -4,7 +4,6 @@
 // object at the program's start. So one test program can test many Rafts (`./lab mutants`).
 
 #include <algorithm>
-#include <cstdio>
 #include <dlfcn.h>
 
 #include "absl/strings/str_cat.h"
@@ -19,17 +18,6 @@ namespace {
 using ProgramFunction = void(const sim::BootImage&);
 
 ProgramFunction* g_program = nullptr;
-
-// Gives backtraces the lines of the loaded servers.
-std::string LookUpLines(const std::string& arguments) {
-  FILE* const pipe = popen(absl::StrCat("addr2line ", arguments, " 2>/dev/null").c_str(), "r");
-  if (pipe == nullptr) return "";
-  std::string text;
-  char buffer[4096];
-  while (const size_t got = fread(buffer, 1, sizeof(buffer), pipe)) text.append(buffer, got);
-  pclose(pipe);
-  return text;
-}
 
 }  // namespace
 
@@ -48,7 +36,7 @@ std::string PrepareHosts(std::vector<std::string>* arguments) {
   void* const program = library != nullptr ? dlsym(library, sim::kProgramName) : nullptr;
   if (program == nullptr) return absl::StrCat("the servers cannot be loaded: ", dlerror());
   g_program = reinterpret_cast<ProgramFunction*>(program);
-  sim::SetSymbolSource({.modules = {*(flag + 1)}, .ask = LookUpLines});
+  sim::SetSymbolSource({.modules = {*(flag + 1)}, .ask = {}});
   arguments->erase(flag, flag + 2);
   return "";
 }

@@ -110,8 +110,9 @@ class Builder {
   absl::Status Compile() {
     const bool header_changed = !std::ranges::all_of(changed_, IsSource);
     std::vector<std::string> link = {
-        "-shared", absl::StrCat("-Wl,--version-script=", site_.root, "/cmake/server_exports.txt"),
-        "-o", work_ / name_};
+        "-shared", "-fno-sanitize=thread",
+        absl::StrCat("-Wl,--version-script=", site_.root, "/cmake/server_exports.txt"), "-o",
+        work_ / name_};
     std::set<std::string> sources;
     std::ranges::copy_if(changed_, std::inserter(sources, sources.end()), IsSource);
     for (const std::string& object : objects_) {

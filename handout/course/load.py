@@ -57,6 +57,7 @@ def _join(folder: Path, root: Path, settings: Settings) -> Course:
     places += tuple(f"handout/pages/{stage}{end}" for lab in idle for stage in lab.stages for end in ".-")
     return Course(folder=folder, root=root, name=settings.name, skeleton=settings.skeleton, shares=settings.shares,
                   released=_released(settings), points=settings.points, dropped=settings.dropped, counting=settings.counting,
+                  race_is_rule=settings.race_is_rule,
                   labs=[lab for lab in labs if lab not in idle], declared=declared, record=record,
                   files={path: text for path, text in files.items() if not path.startswith(places)},
                   unused=[f"{lab.folder}/" for lab in idle] + [

@@ -24,6 +24,7 @@ class Course:
     points: Points  # only the changed ones
     dropped: list[str]
     counting: str  # "by-mistake" or "strict"; empty if the course does not say
+    race_is_rule: bool
     labs: list[Lab]  # all of Raftlab, and the own labs that the course uses
     files: Files  # the own tests, pages and labs, by their paths in the tree
     declared: list[Test]  # all tests of the labs, with the points in their sources
@@ -90,6 +91,7 @@ class Course:
         return json.dumps({
             "schema": SCHEMA, "name": self.name, "skeleton": self.skeleton, "folder": folder,
             **({"counting": self.counting} if self.counting else {}),
+            **({"race_is_rule": True} if self.race_is_rule else {}),
             "stages": [about(stage) for stage in stages],
             "points": [{"test": test, "points": points} for test, points in self.points.items() if test in present],
             "dropped": [test for test in self.dropped if test in present]}, indent=1, ensure_ascii=False) + "\n"

@@ -13,7 +13,7 @@ from handout.files import plain_text
 FILE = "course.toml"
 _FORMAT = 1
 _TABLES = ("stages", "points")
-_KEYS = ("format", "name", "skeleton", "counting", "released", "dropped", *_TABLES)
+_KEYS = ("format", "name", "skeleton", "counting", "races", "released", "dropped", *_TABLES)
 _SKELETONS = ("guided", "bare")
 _COUNTINGS = ("by-mistake", "strict")
 _MOST_POINTS = 1_000_000
@@ -34,6 +34,7 @@ class Settings:
     points: dict[str, float]
     dropped: list[str]
     counting: str  # empty if the course does not say
+    race_is_rule: bool
 
 
 def nearest(word: str, valid: Collection[str]) -> str:
@@ -59,7 +60,11 @@ def read_settings(path: Path) -> Settings:
     counting = _text(table, "counting", "")
     if "counting" in table and counting not in _COUNTINGS:
         raise Mistake(f"the counting is {' or '.join(_COUNTINGS)}, and not {counting!r}.")
-    return Settings(name=name.strip(), skeleton=skeleton, counting=counting, shares=_shares(table), points=_points(table),
+    races = _text(table, "races", "warning")
+    if races not in ("warning", "rule"):
+        raise Mistake(f"races are a warning or a rule, and not {races!r}.")
+    return Settings(name=name.strip(), skeleton=skeleton, counting=counting, race_is_rule=races == "rule",
+                    shares=_shares(table), points=_points(table),
                     released=_text(table, "released", "") if "released" in table else None, dropped=_dropped(table))
 
 

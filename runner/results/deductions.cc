@@ -78,7 +78,9 @@ class Deductions {
   }
 
  private:
-  bool IsEarlier(const Cause& cause) const { return cause.first().rule.stage != score_.stage.name; }
+  bool IsEarlier(const Cause& cause) const {
+    return cause.first().rule.stage != score_.stage.name && cause.first().rule.stage != "all";
+  }
 
   // Returns the points that it has taken.
   double Take(const Cause& cause, const std::string& why, double points) {

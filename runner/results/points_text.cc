@@ -24,10 +24,8 @@ If more than half of a test's runs do not count, its points stay open, and the s
 
 std::string StageLine(const StageScore& score, const std::vector<Test>& tests,
                       double hidden_points) {
-  // A small loss must not look like full points.
-  const double shown =
-      score.points < score.possible ? std::floor(score.points * 10 + 1e-6) / 10 : score.points;
-  std::string line = absl::StrFormat("  %s: %.1f of %.1f", score.stage.name, shown, score.possible);
+  std::string line =
+      absl::StrFormat("  %s: %.1f of %.1f", score.stage.name, ShownPoints(score), score.possible);
   const auto all = std::ranges::count(tests, score.stage.name, &Test::stage);
   if (std::ssize(score.tests) < all) {
     absl::StrAppend(&line, ", for ", score.tests.size(), " of its ", all, " tests");
@@ -81,6 +79,18 @@ std::string MistakeLines(const StageScore& score, const std::vector<Cause>& caus
 
 }  // namespace
 
+double ShownPoints(const StageScore& score) {
+  return score.points < score.possible ? std::floor(score.points * 10 + 1e-6) / 10 : score.points;
+}
+
+ScoreSheet OwnScoreSheet(const std::vector<Stage>& stages, std::vector<Test> tests,
+                         const Results& results, const std::map<std::string, double>& hidden_points,
+                         const std::set<std::string>& strict_stages) {
+  for (const auto& [stage, points] : hidden_points)
+    tests.push_back({.stage = stage, .points = points, .hidden = true});
+  return MakeScoreSheet(stages, tests, results.tests, strict_stages);
+}
+
 std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
                        const Results& results, const std::map<std::string, double>& hidden_points,
                        const std::set<std::string>& strict_stages) {
@@ -89,12 +99,8 @@ std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>
       results.tests, [](const TestResult& test) { return test.Count(Verdict::kSkip) > 0; });
   std::string text = has_skips ? kMeaningOfSkip : "";
   text += "\nPoints for these runs. The grader uses other seeds, and may have hidden tests.\n";
-  std::vector<Test> with_hidden = tests;
-  for (const auto& [stage, points] : hidden_points) {
-    with_hidden.push_back({.stage = stage, .points = points, .hidden = true});
-  }
   const std::vector<Cause> causes = FindCauses(results);
-  const ScoreSheet sheet = MakeScoreSheet(stages, with_hidden, results.tests, strict_stages);
+  const ScoreSheet sheet = OwnScoreSheet(stages, tests, results, hidden_points, strict_stages);
   for (const StageScore& score : sheet.stages) {
     const auto hidden = hidden_points.find(score.stage.name);
     text += StageLine(score, tests, hidden == hidden_points.end() ? 0 : hidden->second);

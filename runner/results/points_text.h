@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "runner/results/points.h"
 #include "runner/results/results.h"
 
 namespace grading {
@@ -21,6 +22,14 @@ std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>
                        const Results& results,
                        const std::map<std::string, double>& hidden_points = {},
                        const std::set<std::string>& strict_stages = {});
+
+// The points that PointsText shows.
+ScoreSheet OwnScoreSheet(const std::vector<Stage>& stages, std::vector<Test> tests,
+                         const Results& results, const std::map<std::string, double>& hidden_points,
+                         const std::set<std::string>& strict_stages);
+
+// Rounds down, because a small loss must not look like full points.
+double ShownPoints(const StageScore& score);
 
 }  // namespace grading
 

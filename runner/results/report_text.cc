@@ -193,8 +193,10 @@ std::string WarningsText(const Results& results) {
   std::string text;
   for (size_t i = 0; i < std::min(warnings.size(), kMostWarnings); ++i) {
     const Warning& warning = warnings[i];
-    absl::StrAppend(&text, "\n", Paragraph(PlainText(warning.text)), "  in ",
-                    Plural(warning.runs, "run"),
+    const bool is_race = warning.text.find('\n') != std::string::npos;  // its lines are laid out
+    absl::StrAppend(&text, "\n",
+                    is_race ? PlainText(warning.text) + "\n" : Paragraph(PlainText(warning.text)),
+                    "  in ", Plural(warning.runs, "run"),
                     ", first: ", ReplayLine(*warning.first, results.strategy), "\n");
   }
   if (warnings.size() > kMostWarnings) {

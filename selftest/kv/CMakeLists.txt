@@ -1,2 +1,2 @@
-# The reports of labs 1 and 3, on made-up calls.
-raftlab_unit_test(kv_reports_test DEPS kvraft_test_support kvserver_test_support local_host kvraft_program)
+# The parts of tests/cluster/ that watch the calls of clerks.
+raftlab_unit_test(calls_test DEPS test_cluster)

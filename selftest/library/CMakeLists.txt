@@ -10,9 +10,16 @@ raftlab_objects(example_test SOURCES ${example}/register_test.cc DEPS raftlab::l
 raftlab_program(example_tests ${example}/register.cc example_test)
 raftlab_program(mended_example_tests ${CMAKE_CURRENT_BINARY_DIR}/mended_register.cc example_test)
 target_include_directories(mended_example_tests PRIVATE ${example})
+set(example ${PROJECT_SOURCE_DIR}/examples/primary_backup)
+raftlab_program(primary_backup_tests "${example}/primary_backup.cc;${example}/primary_backup_test.cc" raftlab::harness)
+# Small servers and tests, of which many fail on purpose.
+add_executable(probes probes.cc)
+target_link_libraries(probes PRIVATE raftlab::harness)
+target_compile_options(probes PRIVATE ${raftlab_race_options})
+target_precompile_headers(probes REUSE_FROM solutions_precompiled)
 
 set(test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py ${PROJECT_BINARY_DIR})
-raftlab_check(library NEEDS python3 COMMAND ${test} InTree Configures)
+raftlab_check(library NEEDS python3 COMMAND ${test} InTree SplitBrain Probes Configures)
 raftlab_check(library_installed LONG NEEDS python3 COMMAND ${test} Installed)
 raftlab_check(library_fetched LONG NEEDS python3 git COMMAND ${test} Fetched)
 

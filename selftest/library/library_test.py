@@ -37,6 +37,9 @@ class Project(unittest.TestCase):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="library ")))
         self.example = shutil.copytree(ROOT / "examples/register", self.work / "register")
 
+    def other_example(self) -> Path:
+        return Path(shutil.copytree(ROOT / "examples/primary_backup", self.work / "primary_backup"))
+
     def type(self, *words: str | Path, code: int = 0) -> str:
         run = subprocess.run(words, cwd=self.work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.assertEqual(run.returncode, code, f"{words}:\n{run.stdout[-4000:]}")
@@ -85,6 +88,72 @@ class InTree(Project):
         self.assertIn("PASSED  ] 1 test", self.type(BUILD / "selftest/library/mended_example_tests", "--seeds", SEEDS))
 
 
+class SplitBrain(Project):
+    PROGRAM = BUILD / "selftest/library/primary_backup_tests"
+
+    def test_the_story_has_both_primaries_and_both_operations(self) -> None:
+        story = self.type(self.PROGRAM, "--explain", "WithoutArbiter.SplitBrain", "--seed", "1", code=1)
+        for event in (r"n0 is now primary alone", r"n1 is now primary alone", r"client 0.*Write\(2\)", r"client 1.*Read\(\).*1"):
+            self.assertRegex(story, rf"(?m)^ . +\d+\.\d+ +{event}")
+
+    def test_seeds_and_search_pass_with_the_arbiter(self) -> None:
+        output = self.type(self.PROGRAM, "--gtest_filter=WithArbiter.*", "--seeds", "20")
+        self.assertIn("PASSED  ] 3 tests", output)
+        self.assertNotIn("warning", output)
+        self.assertRegex(self.type(self.PROGRAM, "--search", "WithArbiter.*", "--deviations", "1", "--seconds", "600"),
+                         r"^All [\d,]+ runs of 1 scenario with up to 1 deviation pass, with the timers of seed 1.\n$")
+
+
+class Probes(Project):
+    """The tests of probes.cc."""
+
+    PROGRAM = BUILD / "selftest/library/probes"
+
+    def probe(self, test: str, *flags: str, code: int) -> str:
+        return " ".join(self.type(self.PROGRAM, f"--gtest_filter={test}", *flags, code=code).split())
+
+    def test_correct_code_passes_without_a_warning(self) -> None:
+        output = self.probe("Passes.*", "--seeds", "11", code=0)
+        self.assertIn("PASSED ] 4 tests", output)
+        self.assertNotIn("race", output)
+
+    def test_nothing_passes_in_silence(self) -> None:
+        for test, cause in (("Expectation", r"assertion of the test has failed at probes\.cc:\d+"),
+                            ("NoSuchClient", "n7, which is no client"), ("PollForFile", r"called poll\(\)")):
+            report = self.probe(f"Fails.{test}", code=1)
+            self.assertRegex(report, cause)
+            self.assertNotRegex(report, r"course|clerk|runner\.cc:\d+: Failure")
+
+    def test_failing_seeds_are_counted(self) -> None:
+        self.assertIn("3 of 6 seeds fail: 1, 3, 5", self.probe("Fails.OddSeeds", "--seeds", "6", "--count", code=1))
+
+    def test_help_is_no_error(self) -> None:
+        self.assertRegex(self.type(self.PROGRAM, "--help"), r"(?s)--seeds N.*--stack-kib N")
+
+    def test_limits_are_options(self) -> None:
+        for test, flag, small, large in (("DeepStack", "--stack-kib", "256", "1024"), ("MuchMemory", "--memory-mib", "50", "900"),
+                                         ("LongRun", "--virtual-seconds", "120", "300")):
+            self.assertIn(f"{flag} {small}", self.probe(f"Limits.{test}", flag, small, code=1).replace("\\ ", ""))
+            self.probe(f"Limits.{test}", flag, large, code=0)
+
+    def test_a_race_names_both_fibers_and_their_lines(self) -> None:
+        for test in ("Number", "Memcpy", "String", "Map", "DifferentLocks"):
+            output = self.probe(f"Races.{test}", "--seeds", "11", code=0)
+            self.assertEqual(output.count("data race"), 1, output)
+            for fiber in ("one", "other"):
+                self.assertRegex(output, rf'"{fiber}" (reads|writes), and holds [^"]*: \S*probes\.cc:\d+')
+
+    def test_a_search_finds_the_window_and_its_replay_fails_again(self) -> None:
+        report = self.type(self.PROGRAM, "--search", "Fails.*", code=1)
+        self.assertIn("a run with 1 deviation fails", report)
+        self.assertRegex(" ".join(report.split()), r"deviation: a fiber of n0 stops .*probes\.cc:\d+")
+        self.assertTrue((self.work / "search.html").is_file())
+        command = shlex.split(re.findall(r"replay: +(.*)", report.replace("\\\n", ""))[0])
+        self.assertIn("assertion of the test", self.type(*command, code=1))
+        self.assertIn("has not happened", " ".join(self.type(*command[:-1], "0+stop,n0,lock@gone.cc:1,1", code=1).split()))
+        self.probe("Fails.Window", code=1)
+
+
 class Configures(Project):
     def test_the_installed_package_is_complete_and_can_be_moved(self) -> None:
         prefix = self.install_and_move()
@@ -114,7 +183,9 @@ class Configures(Project):
         entries = json.loads((self.work / "build/compile_commands.json").read_text())
         commands = {Path(entry["file"]).name: entry["command"] for entry in entries}
         self.assertNotRegex(commands["plain.cc"], r" -(std|D|I|isystem|W|O|f)")
-        self.assertNotRegex(commands["user.cc"], r" -(W|O|f|g|-param|DNDEBUG|DLAB_)")
+        self.assertIn(" -fsanitize=thread", commands["user.cc"])
+        self.assertNotRegex(commands["user.cc"], r" -(W(?!no-tsan)|O|g|DNDEBUG|DLAB_)")
+        self.assertEqual([name for name, command in commands.items() if "-fsanitize" in command], ["user.cc"])
         targets = self.type("ninja", "-C", "build", "-t", "targets", "all")
         self.assertNotRegex(targets, rf"(?m)^raftlab/({'|'.join(LABS)}|runner|grading|selftest)/")
         self.type("cmake", "--install", "build", "--prefix", "installed")
@@ -130,12 +201,26 @@ class Installed(Project):
         self.build()
         self.assertRegex(self.type("build/register_tests", code=1), r"/register\.cc:\d+\s+raftlab_program")
 
+    def test_address_sanitizer(self) -> None:
+        example = self.other_example()
+        self.configure(example, f"-DCMAKE_PREFIX_PATH={self.install_and_move()}", "-DCMAKE_CXX_FLAGS=-fsanitize=address -g1")
+        self.build()
+        self.type("ctest", "--test-dir", "build", "--no-tests=error")
+        source = example / "primary_backup.cc"
+        source.write_text(source.read_text().replace("new Replica(image);", "delete new Replica(image);"))
+        self.build()
+        self.assertIn("heap-use-after-free", self.type("build/primary_backup_tests", code=1))
+
 
 class Fetched(Project):
     def test_fetch_content(self) -> None:
         """Fetches the last commit."""
         self.configure(self.example, f"-DRAFTLAB_URL={ROOT.as_uri()}")
         self.expect_same_bug_and_mend_it()
+        # The other example takes the place of the first one, so that the libraries are compiled once.
+        shutil.copytree(self.other_example(), self.example, dirs_exist_ok=True, copy_function=shutil.copy)
+        self.build()
+        self.type("ctest", "--test-dir", "build", "--no-tests=error", "-R", "split_brain")
 
 
 if __name__ == "__main__":

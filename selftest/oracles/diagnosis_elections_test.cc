@@ -32,7 +32,7 @@ TEST_F(Elections, VotesAreNotCounted) {
   Wait(2000);
   Stand(0, 1, true);
   Wait(300);
-  journal_.Says(0, 1, /*leads=*/false, now_);
+  digest_.Says(0, 1, /*leads=*/false, now_);
   EXPECT_THAT(Told(kElection), HasSubstr("=> The handling of replies to RequestVote on n0"));
 }
 
@@ -144,7 +144,7 @@ TEST_F(Elections, ALeaderSendsNoHeartbeat) {
   Wait(400);
   Stand(0, 1, true);
   Wait(200);
-  journal_.Says(0, 1, /*leads=*/true, now_);
+  digest_.Says(0, 1, /*leads=*/true, now_);
   Wait(200);
   Stand(1, 2, true);
   EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The way to a heartbeat on n0"));
@@ -173,7 +173,7 @@ TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
   Stand(0, 1, true);
   Beat({}, {}, 4);
   Wait(400);
-  journal_.Says(0, 1, /*leads=*/false, now_);
+  digest_.Says(0, 1, /*leads=*/false, now_);
   EXPECT_THAT(Told(raft_rules::kSteadyLeader),
               HasSubstr("=> Each place where n0 steps down: its check that a majority still"));
 }
@@ -181,7 +181,7 @@ TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
 TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
-  journal_.Says(0, 2, /*leads=*/true, now_);
+  digest_.Says(0, 2, /*leads=*/true, now_);
   EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> GetState() on n0"));
   EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("Then the adoption of a newer term"));
 }
@@ -197,7 +197,7 @@ TEST_F(Elections, ABrokenRuleNamesTheHandlerThatWasReplying) {
 
 TEST_F(Elections, TheFirstEntryAfterARestartNamesTheBoot) {
   EXPECT_THAT(Told(raft_rules::kApplyOrder, 1), HasSubstr("=> The fiber of n1 that applies"));
-  journal_.Booted(1, 9, now_);
+  digest_.Booted(1, 9, now_);
   EXPECT_THAT(Told(raft_rules::kApplyOrder, 1), HasSubstr("=> The boot of n1"));
 }
 
@@ -213,7 +213,7 @@ TEST_F(Elections, VotesOfAnEarlierRoundAreCounted) {
 TEST_F(Elections, StartClaimsATermWithoutAnElection) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
-  journal_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
+  digest_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
   EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("=> Start() on n0"));
 }
 

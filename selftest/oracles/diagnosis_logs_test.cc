@@ -51,12 +51,12 @@ TEST_F(Logs, ASilentServerIsNoLeader) {
 TEST_F(Logs, ALeaderRefusesCommands) {
   CommitOnAll();
   for (int beat = 0; beat < kBeats; ++beat) {
-    journal_.Started(0, {}, now_);
+    digest_.Started(0, {}, now_);
     Beat(calm_, calm_, 1);
   }
   EXPECT_THAT(Told(), HasSubstr("=> Start() on n0"));
-  journal_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
-  journal_.Transferred(0, {.successor = 2, .term = 2, .at = now_, .has_begun = false});
+  digest_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
+  digest_.Transferred(0, {.successor = 2, .term = 2, .at = now_, .has_begun = false});
   EXPECT_THAT(Told(), HasSubstr("=> The end of a transfer on n0"));
 }
 
@@ -73,7 +73,7 @@ TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
   CommitWithoutN2();
   Beat(calm_, {});
   EXPECT_THAT(Told(), HasSubstr("=> The making of an AppendEntries on n0"));
-  journal_.Compacted(0, 4);
+  digest_.Compacted(0, 4);
   EXPECT_THAT(Told(), HasSubstr("=> The choice between InstallSnapshot and AppendEntries on n0"));
   Install(2, 4, labrpc::Call::State::kRequestSent);
   Beat(calm_, {}, 100);
@@ -139,7 +139,7 @@ TEST_F(Logs, NoCommitAndNoApply) {
 
 TEST_F(Logs, EachStepOfATransfer) {
   CommitOnAll();
-  journal_.Transferred(0, {.successor = 1, .term = 1, .at = now_, .has_begun = true});
+  digest_.Transferred(0, {.successor = 1, .term = 1, .at = now_, .has_begun = true});
   EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The step of n0 that sends TimeoutNow"));
   Call(0, 1, Rpc::kTimeoutNow, raft::TimeoutNowArgs{1, 0}, raft::TimeoutNowReply{1});
   EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The handler of TimeoutNow on n1"));
@@ -151,7 +151,7 @@ TEST_F(Logs, EachStepOfAChange) {
   members_ = raft::Members{.voters = {0, 1, 2}};
   CommitOnAll();
   for (int beat = 0; beat < kBeats; ++beat) {
-    journal_.Changed(0, {.is_leader = true}, now_);
+    digest_.Changed(0, {.is_leader = true}, now_);
     Beat(calm_, calm_, 1);
   }
   EXPECT_THAT(Told(raft_rules::kChangeEnds), HasSubstr("its check whether a change may begin"));
@@ -178,7 +178,7 @@ TEST_F(Logs, HostileNumbersDoNoHarm) {
 }
 
 TEST_F(Logs, DoesNotBlameTheOnlyServerOfAService) {
-  journal_.Applied(0, {.index = 1, .term = 1}, now_);
+  digest_.Applied(0, {.index = 1, .term = 1}, now_);
   Scene alone = scene();
   alone.servers.count = 1;
   alone.has_service = true;
@@ -200,7 +200,7 @@ TEST_F(Logs, TheLeaderDoesNotCountItself) {
 TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
   CommitWithoutN2();
   Append(2, {.previous = 5, .reply = {.term = 1}});
-  journal_.Compacted(0, 5);
+  digest_.Compacted(0, 5);
   for (int beat = 0; beat < kBeats; ++beat) {
     Wait(100);
     Append(1, {.previous = 5, .commit = 5});

@@ -32,7 +32,7 @@ class Script : public ::testing::Test {
   static constexpr int kBeats = 40;
 
   Script() {
-    for (NodeId node = 0; node < kServers.count; ++node) journal_.Booted(node, 0, now_);
+    for (NodeId node = 0; node < kServers.count; ++node) digest_.Booted(node, 0, now_);
   }
 
   void Wait(int millis) { now_ += millis * kMilli; }
@@ -50,7 +50,7 @@ class Script : public ::testing::Test {
     for (int state = 0; state <= static_cast<int>(last); ++state) {
       now_ += kMilli / 10;
       call.state = static_cast<labrpc::Call::State>(state);
-      journal_.Moved(call, reader_, now_);
+      digest_.Moved(call, reader_, now_);
     }
   }
 
@@ -93,10 +93,10 @@ class Script : public ::testing::Test {
          raft::InstallSnapshotReply{1}, last);
   }
   void Take(int64_t index) {
-    journal_.Started(0, {.is_leader = true, .index = index, .term = 1}, now_);
+    digest_.Started(0, {.is_leader = true, .index = index, .term = 1}, now_);
   }
   void Apply(const std::vector<NodeId>& nodes, int64_t index) {
-    for (const NodeId node : nodes) journal_.Applied(node, {.index = index}, now_);
+    for (const NodeId node : nodes) digest_.Applied(node, {.index = index}, now_);
   }
   // n0 and n1 store and apply five entries. n2 gets none.
   void CommitWithoutN2() {
@@ -107,7 +107,7 @@ class Script : public ::testing::Test {
   }
 
   Scene scene() const {
-    return {.journal = journal_,
+    return {.digest = digest_,
             .servers = kServers,
             .now = now_,
             .steady = steady_,
@@ -124,7 +124,7 @@ class Script : public ::testing::Test {
 
   sim::World world_{{}};
   MessageReader reader_{world_};
-  Journal journal_{kServers, /*steady=*/true};
+  Digest digest_{kServers, /*steady=*/true};
   Nanos now_ = 0;
   uint64_t calls_ = 0;
   bool steady_ = false;

@@ -18,9 +18,10 @@ constexpr Nanos kMostOverrun = 60'000'000'000;
 constexpr size_t kMostMessageBytes = size_t{32} << 20;
 constexpr size_t kMostLines = 100;
 constexpr size_t kMostFrames = 64;  // in a backtrace
+constexpr uint8_t kMostOrigins = 2;
 // The minimum size of an encoded element: its numbers, and the lengths of its strings.
 constexpr size_t kInputBytes = 1 + 8 + 2 * 4;
-constexpr size_t kOutputBytes = 1 + 8 + 8 + 4 + 1 + 3 * 4;
+constexpr size_t kOutputBytes = 1 + 8 + 8 + 4 + 1 + 3 * 4 + 1;
 constexpr size_t kBacktraceBytes = 4 + 8;
 
 class Writer {
@@ -139,9 +140,38 @@ void CutLines(std::vector<std::string>* lines) {
   for (std::string& line : *lines) CutText(&line);
 }
 
+void PutBacktrace(const std::vector<Frame>& frames, Writer* writer) {
+  writer->Number(static_cast<uint32_t>(frames.size()));
+  for (const Frame& frame : frames) {
+    writer->Text(frame.module);
+    writer->Number(frame.offset);
+  }
+}
+
+std::vector<Frame> TakeBacktrace(Reader* reader) {
+  std::vector<Frame> frames;
+  for (size_t left = reader->Count(kBacktraceBytes); left > 0 && reader->ok(); --left) {
+    Frame frame;
+    frame.module = reader->Text();
+    frame.offset = reader->Number<uint64_t>();
+    CutText(&frame.module);
+    if (frames.size() < kMostFrames) frames.push_back(std::move(frame));
+  }
+  return frames;
+}
+
+Origin TakeOrigin(Reader* reader) {
+  Origin origin;
+  origin.fiber = reader->Text().substr(0, kLongestName);
+  origin.note = reader->Text().substr(0, kMostTextBytes);
+  origin.frames = TakeBacktrace(reader);
+  for (Frame& start : TakeBacktrace(reader)) origin.start = std::move(start);
+  return origin;
+}
+
 Output TakeOutput(Reader* reader) {
   Output output;
-  output.kind = reader->KindUpTo(Output::Kind::kWarning);
+  output.kind = reader->KindUpTo(Output::Kind::kWindow);
   output.at = reader->Number<Nanos>();
   output.id = reader->Number<uint64_t>();
   output.to = reader->Number<NodeId>();
@@ -149,7 +179,11 @@ Output TakeOutput(Reader* reader) {
   output.method = reader->Text();
   output.bytes = reader->Text();
   output.extra = reader->Text();
-  if (output.kind == Output::Kind::kLog || output.kind == Output::Kind::kWarning) {
+  for (auto left = reader->KindUpTo(kMostOrigins); left > 0 && reader->ok(); --left) {
+    output.origins.push_back(TakeOrigin(reader));
+  }
+  if (output.kind >= Output::Kind::kLog) {
+    CutText(&output.method);
     CutText(&output.bytes);
   }
   return output;
@@ -176,6 +210,7 @@ void WriteBoot(const BootFrame& boot, std::string* out) {
   PutSeed(boot.schedule, &writer);
   PutSeed(boot.random, &writer);
   writer.Number(boot.logging);
+  writer.Number(boot.finds_races);
 }
 
 absl::Status ReadBoot(std::string_view bytes, BootFrame* boot) {
@@ -190,6 +225,7 @@ absl::Status ReadBoot(std::string_view bytes, BootFrame* boot) {
   boot->schedule = TakeSeed(&reader);
   boot->random = TakeSeed(&reader);
   boot->logging = reader.Bool();
+  boot->finds_races = reader.Bool();
   return reader.AtEnd();
 }
 
@@ -211,7 +247,7 @@ absl::Status ReadStep(std::string_view bytes, Nanos* now, std::vector<Input>* in
   inputs->clear();
   for (size_t left = reader.Count(kInputBytes); left > 0 && reader.ok(); --left) {
     Input input;
-    input.kind = reader.KindUpTo(Input::Kind::kLost);
+    input.kind = reader.KindUpTo(Input::Kind::kStop);
     input.id = reader.Number<uint64_t>();
     input.method = reader.Text();
     input.bytes = reader.Text();
@@ -244,6 +280,13 @@ void WriteDone(const StepResult& result, std::string* out) {
     writer.Text(output.method);
     writer.Text(output.bytes);
     writer.Text(output.extra);
+    writer.Number(static_cast<uint8_t>(output.origins.size()));
+    for (const Origin& origin : output.origins) {
+      writer.Text(origin.fiber);
+      writer.Text(origin.note);
+      PutBacktrace(origin.frames, &writer);
+      PutBacktrace({origin.start}, &writer);
+    }
   }
 }
 
@@ -294,11 +337,7 @@ void WriteFailed(const Failure& failure, std::string* out) {
   writer.Text(VerdictName(failure.verdict));
   writer.Text(failure.message);
   writer.Texts(failure.detail);
-  writer.Number(static_cast<uint32_t>(failure.backtrace.size()));
-  for (const Frame& frame : failure.backtrace) {
-    writer.Text(frame.module);
-    writer.Number(frame.offset);
-  }
+  PutBacktrace(failure.backtrace, &writer);
   writer.Number(static_cast<uint8_t>(failure.may_be_memory_error));
 }
 
@@ -309,14 +348,7 @@ absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
   CutText(&failure->message);
   failure->detail = reader.Texts();
   CutLines(&failure->detail);
-  failure->backtrace.clear();
-  for (size_t left = reader.Count(kBacktraceBytes); left > 0 && reader.ok(); --left) {
-    Frame frame;
-    frame.module = reader.Text();
-    frame.offset = reader.Number<uint64_t>();
-    CutText(&frame.module);
-    if (failure->backtrace.size() < kMostFrames) failure->backtrace.push_back(std::move(frame));
-  }
+  failure->backtrace = TakeBacktrace(&reader);
   failure->may_be_memory_error = reader.Bool();
   if (!verdict.has_value()) return absl::InvalidArgumentError("a failure has no known verdict");
   failure->verdict = *verdict;

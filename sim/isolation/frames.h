@@ -45,6 +45,7 @@ struct BootFrame {
   StreamSeed schedule;
   StreamSeed random;
   bool logging = false;
+  bool finds_races = false;
 };
 
 // The beginning of every frame.

@@ -27,12 +27,16 @@
 #include "sim/isolation/node_control.h"
 #include "sim/isolation/old_systems.h"
 #include "sim/rules.h"
+#include "sim/scheduler.h"
 #include "sim/world/run.h"
 
 namespace sim {
 namespace {
 
-constexpr rlim_t kMostMemoryBytes = rlim_t{1} << 30;  // a fiber's stack takes 320 KiB
+// Of addresses. The stacks of the fibers use few of their pages.
+constexpr rlim_t kMostMemoryBytes =
+    (rlim_t{1} << 30) +
+    run_rules::kResources.count(3) * ((run_rules::kNoCrash.count() << 10) + kGuardBytes);
 constexpr int kSystemCalls = 1024;
 constexpr int64_t kNodeProcessId = 2;
 

@@ -101,6 +101,7 @@ class Node {
       : machine_(boot.image.node, Strategy(boot.strategy, Choices(boot.schedule)),
                  Choices(boot.random)) {
     machine_.set_logging(boot.logging);
+    machine_.set_finds_races(boot.finds_races);
     machine_.Boot(program, boot.image);
   }
 

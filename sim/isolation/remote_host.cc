@@ -64,6 +64,11 @@ std::string ReadFile(int file, size_t most) {
   return bytes;
 }
 
+// A node may name only the modules of the node host.
+bool IsForeign(const Frame& frame) {
+  return std::ranges::count(NodeHostModules(), frame.module) == 0;
+}
+
 // Interrupts waits regularly, so that the judge can give up. This replaces the watchdog for blocked
 // processes, because this process may wait for others.
 void TickWhileWaiting() {
@@ -137,7 +142,8 @@ void RemoteHost::Boot(const BootImage& image) {
              .strategy = options_.strategy,
              .schedule = SeedOfStream(options_.source.seed, LifeStream(image, "schedule")),
              .random = SeedOfStream(options_.source.seed, LifeStream(image, "random")),
-             .logging = options_.logging},
+             .logging = options_.logging,
+             .finds_races = options_.finds_races},
             &out_);
   StepResult nothing;
   if (auto failure = Exchange(image.node, FrameKind::kDone)) Fail(*std::move(failure));
@@ -166,6 +172,12 @@ StepResult RemoteHost::Step(NodeId node, Nanos now, std::vector<Input> inputs) {
   StepResult result;
   const absl::Status status = ReadDone(frame_, now, &result);
   if (!status.ok()) FailForForgery(node, status);
+  for (Output& output : result.outputs) {
+    for (Origin& origin : output.origins) {
+      std::erase_if(origin.frames, IsForeign);
+      if (IsForeign(origin.start)) origin.start = {};
+    }
+  }
   return result;
 }
 
@@ -249,11 +261,7 @@ Failure RemoteHost::WhatNodeSays(NodeId node) {
   Failure failure;
   const absl::Status status = ReadFailed(frame_, &failure);
   if (!status.ok()) return Forgery(node, std::string(status.message()));
-  // The node host may look only into its own modules.
-  std::erase_if(failure.backtrace, [](const Frame& frame) {
-    const std::vector<std::string>& modules = NodeHostModules();
-    return std::find(modules.begin(), modules.end(), frame.module) == modules.end();
-  });
+  std::erase_if(failure.backtrace, IsForeign);
   // The process runs the student's code. It may only report a failure of its own.
   if (failure.verdict == Verdict::kPass || failure.verdict == Verdict::kSkip ||
       failure.verdict == Verdict::kFrameworkFault) {

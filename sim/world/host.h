@@ -24,6 +24,7 @@ struct HostOptions {
   StrategyKind strategy = StrategyKind::kRandom;  // not kMix
   ChoiceSource source = {};
   bool logging = false;  // make log lines
+  bool finds_races = false;
 };
 
 // Names a stream of choices that belongs to one life of one node.
@@ -62,6 +63,7 @@ class LocalHost final : public Host {
     machine = std::make_unique<Machine>(
         image.node, Strategy(options_.strategy, choices("schedule")), choices("random"));
     machine->set_logging(options_.logging);
+    machine->set_finds_races(options_.finds_races);
     machine->Boot(program_, image);
   }
   void PowerOff(NodeId node) override { machines_.at(node)->PowerOff(); }

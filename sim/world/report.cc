@@ -3,86 +3,102 @@
 #include "sim/world/report.h"
 
 #include <algorithm>
-#include <cstdlib>
+#include <map>
 #include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "sim/world/own_code.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
 
 namespace sim {
 namespace {
 
-constexpr size_t kEventColumns = 130;
-constexpr size_t kMostEvents = 24;
-constexpr double kGapSeconds = 0.1;
+using Lines = std::vector<std::string>;
 
-// Heartbeats, saves, refused commands and calls to absent servers: most events, but rarely
-// the cause.
-bool IsNoise(const std::string& line, bool tells_of_disk) {
-  return (!tells_of_disk && absl::StrContains(line, " DISK  ")) ||
-         absl::StrContains(line, " nobody there") ||
-         absl::StrContains(line, "refused, not the leader") ||
-         absl::StrContains(line, "entries: [], ");
+constexpr size_t kMostLines = 60;
+constexpr size_t kMostLinesOnScreen = 52;  // the tables of ./lab test share it
+constexpr size_t kMostEvents = 16;
+constexpr size_t kMostColumns = 140;
+
+// A part of a report that may be shortened.
+struct Section {
+  std::string title;
+  Lines lines;
+  size_t fewest = 3;       // lines that stay
+  bool keeps_end = false;  // the last lines matter most
+  size_t cut = 0;
+
+  size_t size() const { return lines.size() + (lines.empty() || title.empty() ? 0 : 1); }
+  size_t spare() const { return lines.size() - std::min(lines.size(), fewest); }
+};
+
+Lines LinesOf(const std::string& text) { return absl::StrSplit(text, '\n', absl::SkipEmpty()); }
+
+// Of many lines that differ only in their numbers, keeps the first.
+Lines Folded(const Lines& lines) {
+  constexpr int kMany = 4;
+  std::map<std::string, int> alike;
+  for (const std::string& line : lines) ++alike[KeyOfWarning(line)];
+  Lines folded;
+  for (const std::string& line : lines) {
+    int& count = alike[KeyOfWarning(line)];
+    if (count > 0 && count < kMany) folded.push_back(line);
+    if (count >= kMany)
+      folded.push_back(absl::StrCat(line, " (and ", std::exchange(count, 0) - 1, " like it)"));
+  }
+  return folded;
 }
 
-// Returns the words of an event: its time, its node, its topic, and so on.
-std::vector<std::string> WordsOf(const std::string& line) {
-  return absl::StrSplit(line, ' ', absl::SkipEmpty());
+// Takes lines from the longest sections, until the sections fit.
+void Fit(size_t most, std::vector<Section>* sections) {
+  size_t size = 0;
+  for (const Section& section : *sections) size += section.size();
+  for (; size > most; --size) {
+    Section& longest = *std::ranges::max_element(*sections, {}, &Section::spare);
+    if (longest.spare() == 0) return;
+    longest.lines.erase(longest.keeps_end ? longest.lines.begin() : longest.lines.end() - 1);
+    ++longest.cut;
+  }
 }
 
-// Returns the events before the failure, with gaps marked. If the diagnosis names servers,
-// the events of other servers are left out.
-std::vector<std::string> EventsBefore(const RunResult& result) {
-  constexpr size_t kKept = 2;  // the message may be about the last events
-  std::set<std::string> nodes;
-  for (const NodeId node : result.diagnosis.servers) nodes.insert(absl::StrCat("n", node));
-  std::set<std::string> noisy_calls;    // such as "#113": the call's arrival is noise too
-  std::set<std::string> refused_calls;  // these matter, even if they are heartbeats
-  std::set<std::string> acts_of_test;   // their times
-  for (const std::string& line : result.last_lines) {
-    const std::vector<std::string> words = WordsOf(line);
-    if (words.size() < 4) continue;
-    if (absl::StrContains(line, "success: false")) refused_calls.insert(words[3]);
-    if (words[2] == "TEST") acts_of_test.insert(words[0]);
+std::string TextOf(const Section& section) {
+  if (section.lines.empty()) return "";
+  std::string text = section.title.empty() ? "" : absl::StrCat("  ", section.title, ":\n");
+  const size_t columns = TerminalColumns().value_or(kMostColumns);
+  for (const std::string& line : section.lines) {
+    const bool is_last = &line == &section.lines.back();
+    const std::string more = is_last && section.cut > 0 && !section.keeps_end
+                                 ? absl::StrCat(" (", section.cut, " more lines)")
+                                 : "";
+    const bool is_long = section.keeps_end && line.size() > columns;  // the replay has whole events
+    absl::StrAppend(&text, is_long ? line.substr(0, columns - 3) + "..." : line, more, "\n");
   }
-  std::vector<std::string> events;
-  for (size_t i = 0; i < result.last_lines.size(); ++i) {
-    const std::string& line = result.last_lines[i];
-    const std::vector<std::string> words = WordsOf(line);
-    if (words.size() < 4 || words[2] == "FAIL") continue;      // the failure itself
-    if (words[2] == "WARN") continue;                          // warnings have their own section
-    if (words[2] == "TEST" && words[0] == "0.000s") continue;  // the set-up
-    if (words[2] == "NETW" && acts_of_test.contains(words[0])) continue;  // the test's line says it
-    if (!nodes.empty() && words[1] != "--" && !nodes.contains(words[1])) continue;
-    // Before a crash, the calls of a log (lab S) matter.
-    const bool tells_of_disk =
-        result.is_about_saves || (!result.backtrace.empty() && words[3] != "state");
-    const bool is_noise = !refused_calls.contains(words[3]) &&
-                          (IsNoise(line, tells_of_disk) || noisy_calls.contains(words[3]));
-    if (is_noise && words[3].starts_with('#')) noisy_calls.insert(words[3]);
-    if (!is_noise || i + kKept >= result.last_lines.size()) events.push_back(line);
+  return text;
+}
+
+Lines Indented(const Lines& lines) {
+  Lines indented;
+  for (const std::string& text : lines) {
+    for (const std::string& line : LinesOf(text)) indented.push_back("    " + line);
   }
-  if (events.size() > kMostEvents) events.erase(events.begin(), events.end() - kMostEvents);
-  std::vector<std::string> shown;
-  double last = -1;
-  for (const std::string& line : events) {
-    const double at = std::atof(line.c_str());
-    if (last >= 0 && at - last > kGapSeconds) {
-      shown.push_back(absl::StrFormat("%9s  (%.2f s)", "...", at - last));
-    }
-    last = at;
-    shown.push_back(line.size() <= kEventColumns ? line
-                                                 : line.substr(0, kEventColumns - 3) + "...");
-  }
-  return shown;
+  return indented;
+}
+
+Lines FactsOf(const Diagnosis& diagnosis) {
+  return LinesOf(diagnosis.seen.empty() ? ""
+                                        : Wrapped(absl::StrJoin(diagnosis.seen, "\n"), "    "));
+}
+
+Lines HintOf(const Diagnosis& diagnosis) {
+  return LinesOf(diagnosis.step.empty() ? "" : Wrapped("Our guess: " + diagnosis.step, "    "));
 }
 
 std::vector<std::string> LinesOf(const std::vector<ToldEvent>& story) {
@@ -124,11 +140,8 @@ std::pair<std::string, std::string> SplitSentences(const std::string& message) {
 }
 
 std::string FormatDiagnosis(const Diagnosis& diagnosis) {
-  std::string out;
-  if (!diagnosis.seen.empty()) out += "  what the judge saw:\n";
-  for (const std::string& sentence : diagnosis.seen) out += Wrapped(sentence, "    ");
-  if (!diagnosis.step.empty()) out += "  where to look:\n" + Wrapped(diagnosis.step, "    ");
-  return out;
+  return TextOf({"what the judge saw", FactsOf(diagnosis)}) +
+         TextOf({"where to look", HintOf(diagnosis)});
 }
 
 std::string FormatWarnings(const std::vector<std::string>& warnings) {
@@ -148,37 +161,28 @@ std::string FormatReport(const RunResult& result, const std::string& name,
                                     StrategyName(ResolveStrategy(options.strategy, options.seed)),
                                     static_cast<double>(result.virtual_time) / 1e9);
   const auto [event, rest] = SplitMessage(result.message);
-  out += Wrapped(event, "  ");
-  if (!rest.empty()) out += Wrapped(rest, "  ");
-  for (const std::string& line : result.detail) absl::StrAppend(&out, "    ", line, "\n");
-  if (const BrokenRule& rule = result.rule; !rule.id.empty()) {
-    absl::StrAppend(&out, "  rule ", rule.id, " (", rule.source, "):\n",
-                    Wrapped(rule.sentence, "    "));
-  }
-  out += FormatDiagnosis(result.diagnosis);
-  const auto section = [&out](const std::string& title, const std::vector<std::string>& lines) {
-    if (lines.empty()) return;
-    absl::StrAppend(&out, "  ", title, ":\n");
-    for (const std::string& line : lines) absl::StrAppend(&out, "    ", line, "\n");
-  };
-  section("where it happened", result.backtrace);
-  if (!result.diagnosis.servers.empty()) {
-    section(absl::StrCat("the fibers of n", result.diagnosis.servers.front()), result.fibers);
-  }
-  if (!result.fibers.empty() && !result.diagnosis.step.empty()) {
-    out += "    If the step's fiber is missing here, look at the place that starts it.\n";
-  }
-  section("the servers at that moment, as their messages show them", result.states);
-  if (result.story.empty()) {
-    section("the events before it", EventsBefore(result));
-  } else {
-    section("how it came to this", LinesOf(result.story));
-  }
-  out += FormatWarnings(result.warnings);
-  if (!result.output.empty()) {
-    absl::StrAppend(&out, "  the program printed (beginning):\n",
-                    absl::string_view(result.output).substr(0, 2000), "\n");
-  }
+  const BrokenRule& rule = result.rule;
+  const bool has_story = !result.story.empty();
+  Lines events = has_story ? LinesOf(result.story) : result.last_news;
+  if (!has_story && events.size() > kMostEvents)
+    events.erase(events.begin(), events.end() - kMostEvents);
+  std::vector<Section> sections = {
+      {"this run has a race, which may be the cause, so mend it first",
+       Indented({result.races.empty() ? "" : DescribeRace(result.races.front())}), 11},
+      {"", LinesOf(Wrapped(event, "  ") + Wrapped(rest, "  ")), 8},
+      {"", Indented(Folded(result.detail))},
+      {absl::StrCat("rule ", rule.id, " (", rule.source, ")"),
+       LinesOf(Wrapped(rule.sentence, "    ")), 4},
+      {"what the judge saw", FactsOf(result.diagnosis), 10},
+      {"your code at these events", Indented(DescribeActs(result.acts)), 8},
+      {"where it happened", Indented(Folded(result.backtrace))},
+      {"where to look", HintOf(result.diagnosis), 4},
+      {"the servers at that moment, as their messages show them", Indented(result.states), 1},
+      {has_story ? "how it came to this" : "the events before it", Indented(events), 0, true},
+      {"", LinesOf(FormatWarnings(result.warnings))},
+      {"the program printed", Indented({result.output.substr(0, 2000)})}};
+  Fit((TerminalColumns().has_value() ? kMostLinesOnScreen : kMostLines) - 2, &sections);
+  for (const Section& section : sections) out += TextOf(section);
   absl::StrAppend(&out, "  replay: ", replay, "\n");
   return out;
 }

@@ -16,7 +16,7 @@ namespace sim {
 // Splits a message after its first sentence, which tells the event.
 std::pair<std::string, std::string> SplitMessage(const std::string& message);
 
-// Returns the broken rule, the facts, the backtrace and the last events. The text ends with a
+// Returns the broken rule, the facts, the code and the last events, in at most 60 lines. The text ends with a
 // newline. `name` is the test's name, `replay` the command that repeats the run.
 std::string FormatReport(const RunResult& result, const std::string& name,
                          const RunOptions& options, const std::string& replay);

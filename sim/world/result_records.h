@@ -19,7 +19,7 @@ namespace sim {
 std::string WriteResult(const Failure& failure, const RunOptions& options, const Tape& recorded);
 
 // Also finds the source lines of the backtrace.
-void ReadResultInto(RunResult* result, std::string_view bytes);
+RunResult ReadResult(std::string_view bytes);
 
 }  // namespace sim
 

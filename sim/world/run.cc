@@ -21,6 +21,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/check.h"
 #include "sim/clock.h"
+#include "sim/limits.h"
 #include "sim/memory.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
@@ -85,7 +86,9 @@ class Child {
         .seed = options_.seed,
         .strategy = options_.strategy,
         .verbose = options_.verbose,
+        .limit = g_limits.virtual_seconds * 1'000'000'000,
         .variation = options_.variation,
+        .finds_races = options_.finds_races,
     };
     if (options_.record_tape) world_options.record = &recorded_;
     if (!options_.replay_tape.empty()) {
@@ -128,6 +131,9 @@ class Child {
     });
     CountAsSwitch();  // the search gets its own time
     failure.diagnosis = Diagnoser::Of(failure);
+    if (failure.diagnosis.step.empty() && failure.rule != nullptr) {
+      failure.diagnosis.step = failure.rule->where;
+    }
     Finish(failure);
   }
 
@@ -170,7 +176,7 @@ class Child {
   }
   if (options.cpu >= 0) KeepOnProcessor(options.cpu);
   SetLimit(RLIMIT_CORE, 0);
-  SetLimit(RLIMIT_CPU, kCpuLimitSeconds);
+  SetLimit(RLIMIT_CPU, static_cast<rlim_t>(g_limits.cpu_seconds));
   // The end of the process frees a run's memory. Freeing it earlier costs more than it saves.
   mallopt(M_TRIM_THRESHOLD, 1 << 30);
   mallopt(M_MMAP_THRESHOLD, 1 << 30);
@@ -208,7 +214,6 @@ void ExplainSilentEnd(RunResult* result, int status) {
 void SetBroken(const Rule& rule, RunResult* result) {
   result->verdict = rule.verdict;
   result->rule = rule.Broken();
-  result->is_about_saves = rule.subject == Rule::kAboutSaves;
 }
 
 ChildRun ChildRun::Start(const RunOptions& options, const RunBody& body) {
@@ -224,21 +229,18 @@ ChildRun ChildRun::Start(const RunOptions& options, const RunBody& body) {
 }
 
 RunResult ChildRun::Collect() {
-  RunResult result;
   int status = 0;
   rusage usage{};
   while (wait4(pid_, &status, 0, &usage) < 0 && errno == EINTR) {
   }
-  result.real_micros = RealMicros() - started_micros_;
+  const int64_t ended_micros = RealMicros();
+  const std::string bytes = ReadAll(result_fd_, std::string::npos / 2);
+  RunResult result = bytes.empty() ? RunResult{} : ReadResult(bytes);
+  if (bytes.empty()) ExplainSilentEnd(&result, status);
+  result.real_micros = ended_micros - started_micros_;
   result.cpu_micros = (usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * int64_t{1'000'000} +
                       usage.ru_utime.tv_usec + usage.ru_stime.tv_usec;
   result.peak_kilobytes = usage.ru_maxrss;
-  const std::string bytes = ReadAll(result_fd_, std::string::npos / 2);
-  if (bytes.empty()) {
-    ExplainSilentEnd(&result, status);
-  } else {
-    ReadResultInto(&result, bytes);
-  }
   result.waited_micros = WaitedMicros(result);
   if (output_fd_ >= 0) result.output = ReadAll(output_fd_, kShownOutputBytes);
   close(result_fd_);
@@ -253,9 +255,8 @@ RunResult RunInChild(const RunOptions& options, const RunBody& body) {
 void RunHere(const RunOptions& options, const RunBody& body) {
   const int fd = memfd_create("raftlab-result", MFD_CLOEXEC);
   Child child(options, fd, [fd, &options] {
-    RunResult result;
-    ReadResultInto(&result, ReadAll(fd, std::string::npos / 2));
-    result.last_lines.clear();  // already printed
+    RunResult result = ReadResult(ReadAll(fd, std::string::npos / 2));
+    result.last_news.clear();  // already printed
     if (result.verdict == Verdict::kPass) return 0;
     std::fputs(FormatReport(result, "this run", options, "as you did").c_str(), stdout);
     return 1;

@@ -38,6 +38,7 @@ struct RunOptions {
   int64_t also_tell = -1;           // a line that the story must have
   Nanos look_from = 0;              // return the events between these two moments
   Nanos look_until = 0;
+  bool finds_races = false;
 };
 
 // One event of a story.
@@ -54,13 +55,15 @@ struct RunResult {
   BrokenRule rule;
   std::vector<Slip> slips;  // before the end of the run
   Diagnosis diagnosis;
-  bool may_be_memory_error = false;     // worth a run with AddressSanitizer
-  bool is_about_saves = false;          // the rule is
-  std::string context;                  // the beginning of the message that names the cluster
-  bool by_real_clock = false;           // as in Failure
-  std::vector<std::string> detail;      // further lines
-  std::vector<std::string> states;      // a table of the servers at the failure
-  std::vector<std::string> fibers;      // of the diagnosis's first node, if work has not ended
+  bool may_be_memory_error = false;  // worth a run with AddressSanitizer
+  std::string context;               // the beginning of the message that names the cluster
+  bool by_real_clock = false;        // as in Failure
+  std::vector<std::string> detail;   // further lines
+  std::vector<std::string> states;   // a table of the servers at the failure
+  std::vector<Act> acts;             // whose code the report shows
+  std::vector<Race> races;
+  std::vector<Frame> frames;            // of the backtrace
+  std::vector<std::string> last_news;   // the events that the report shows
   std::vector<std::string> backtrace;   // "raft/raft.cc:120 raft::Raft::Start()"
   std::vector<std::string> last_lines;  // the last events of each node, if verbose
   std::vector<std::string> warnings;
@@ -77,7 +80,8 @@ struct RunResult {
   int64_t waited_micros = 0;
   int64_t peak_kilobytes = 0;
   std::map<std::string, int64_t> stats;
-  std::vector<std::string> situations;  // the ids of those that the run has reached
+  std::vector<std::string> situations;       // the ids of those that the run has reached
+  std::vector<std::string> next_deviations;  // as in World
   std::string tape;
   int64_t index = 0;                // of the log entry that the failure is about, if any
   bool is_contradiction = false;    // events contradict each other, whatever the test expects

@@ -29,6 +29,7 @@
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
 
+#include "sim/limits.h"
 #include "sim/rules.h"
 #endif
 
@@ -46,6 +47,7 @@ int g_still_looks = 0;
 int64_t g_seen_cpu_micros = 0;
 const void* g_loop_instruction = nullptr;  // where the last tick has found an endless loop
 volatile sig_atomic_t g_is_out_of_time = 0;
+volatile sig_atomic_t g_has_ticked = 0;
 
 const bool* g_node_waits = nullptr;  // set in a node's own process
 bool g_has_handlers = false;
@@ -131,7 +133,7 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   bool is_wild = false;  // the address is neither null nor near the stack
   if (number == SIGSEGV && InGuardPage(info->si_addr)) {
     what = absl::StrFormat("overflowed its stack of %d KiB (does a function call itself for ever?)",
-                           kStackBytes >> 10);
+                           StackBytes() >> 10);
   } else if (number == SIGSEGV && address < 4096) {
     what =
         "used a null pointer. If no pointer there can be null, look for a container that nobody "
@@ -179,6 +181,7 @@ void OnOutputLimit(int) {
 }
 
 void OnCpuTick(int, siginfo_t*, void* context) {
+  g_has_ticked = 1;
   if (SwitchCount() != g_seen_switches) {
     g_seen_switches = SwitchCount();
     g_busy_ticks = 0;
@@ -308,15 +311,28 @@ void StartTimer(__itimer_which which, int64_t micros) {
 
 }  // namespace
 
+void CheckMemoryLimit() {
+  g_has_ticked = 0;
+  rusage usage{};
+  if (g_limits.memory_mib == 0 || getrusage(RUSAGE_SELF, &usage) != 0) return;
+  if (usage.ru_maxrss >> 10 < g_limits.memory_mib) return;
+  Failure failure = FailureOf(
+      run_rules::kResources,
+      absl::StrFormat("the run has used more than its %d MiB of memory", g_limits.memory_mib));
+  failure.by_real_clock = true;  // a replay may notice it at another event
+  Fail(std::move(failure));
+}
+
 // An honest run needs a hundredth of this limit. So this is a hang, even if the judge runs now.
 // The code that runs at this moment says nothing about the cause, so there is no backtrace.
 void CheckCpuLimit() {
+  if (g_has_ticked != 0) CheckMemoryLimit();
   if (g_is_out_of_time == 0) return;
   g_is_out_of_time = 0;
   Fail(run_rules::kRealTime,
        absl::StrFormat("the run used %d s of real CPU time. Do the last events show a request that "
                        "is repeated without end?",
-                       kCpuLimitSeconds));
+                       g_limits.cpu_seconds));
 }
 
 void RestCycleCounter() {

@@ -13,6 +13,8 @@ void InstallSignalHandlers();
 
 // Fails if the process has used up its CPU time. The world calls this between two events.
 void CheckCpuLimit();
+// Fails the run if it has exceeded the memory of sim/limits.h. CheckCpuLimit calls this now and then.
+void CheckMemoryLimit();
 
 // Switches the processor's cycle counter off in a judge's process, as it is off in the nodes'
 // processes. Otherwise the kernel switches it twice in each step, and a hypervisor makes that slow.

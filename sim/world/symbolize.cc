@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstring>
 #include <map>
+#include <set>
 #include <unistd.h>
 #include <utility>
 
@@ -22,6 +23,7 @@ namespace {
 
 SymbolSource g_source;
 bool g_shows_other_projects = false;
+std::string_view g_given;
 
 constexpr size_t kMostNameBytes = 100;
 constexpr size_t kMostPathBytes = 200;
@@ -85,65 +87,80 @@ std::string PlainName(const std::string& symbol) {
   return name;
 }
 
-// If the line is the address of a frame in `module`, returns the frame's index. Otherwise npos.
-size_t AnswerTo(const std::string& line, const std::vector<Frame>& frames,
-                const std::string& module) {
-  uint64_t offset = 0;
-  if (line.size() != kAddressBytes || !absl::SimpleHexAtoi(line, &offset)) return line.npos;
-  const auto frame = std::find_if(frames.begin(), frames.end(), [&](const Frame& candidate) {
-    return candidate.module == module && candidate.offset == offset;
-  });
-  return frame == frames.end() ? line.npos : static_cast<size_t>(frame - frames.begin());
+using Address = std::pair<std::string, uint64_t>;  // module and offset
+
+// The lines of each address that was looked up. Many runs of a wrong server fail at the same place.
+std::map<Address, std::vector<std::string>>& KnownLines() {
+  static auto* const known = new std::map<Address, std::vector<std::string>>;
+  return *known;
 }
 
 // Reads pairs of lines, a function and its place. Inlined functions come first, innermost first.
-void ReadAnswer(const std::string& text, const std::vector<Frame>& frames,
-                const std::string& module, bool framework,
-                std::vector<std::vector<std::string>>* lines_of) {
+void ReadAnswer(const std::string& text, const std::string& module,
+                const std::set<uint64_t>& asked) {
   const std::vector<std::string> answer = absl::StrSplit(text, '\n');
-  size_t frame = answer[0].npos;
-  for (size_t i = 0; i + 1 < answer.size();) {
-    if (const size_t begins = AnswerTo(answer[i], frames, module); begins != answer[i].npos) {
-      frame = begins;
-      (*lines_of)[frame].clear();
-      ++i;
+  std::vector<std::string>* lines = nullptr;
+  for (size_t i = 0; i + 1 < answer.size(); ++i) {
+    uint64_t offset = 0;
+    if (answer[i].size() == kAddressBytes && absl::SimpleHexAtoi(answer[i], &offset) &&
+        asked.contains(offset)) {
+      lines = &KnownLines()[{module, offset}];
+      lines->clear();
       continue;
     }
-    const std::vector<std::string> place = absl::StrSplit(answer[i + 1], " (discriminator");
-    const std::string path = OwnPath(place[0]);
     const std::string name = PlainName(answer[i]);
-    i += 2;
-    const bool is_framework =
-        (absl::StartsWith(path, "sim/") || absl::StartsWith(path, "labrpc/")) &&
-        !absl::StrContains(path, "_test.cc:");
-    if (frame == name.npos || path.empty() || (!framework && is_framework)) continue;
+    const std::string& place = answer[++i];
+    const std::string path = OwnPath(place.substr(0, place.find(" (discriminator")));
+    if (lines == nullptr || path.empty() || lines->size() == kMostSymbols) continue;
     const char* more = name.size() > kMostNameBytes ? "..." : "";
-    (*lines_of)[frame].push_back(
-        Readable(absl::StrCat(path, " ", name.substr(0, kMostNameBytes), more)));
+    lines->push_back(Readable(absl::StrCat(path, " ", name.substr(0, kMostNameBytes), more)));
   }
 }
 
-// Remembers the answers: many runs of a wrong server crash at the same place.
-const std::string& Addr2Line(const std::string& arguments) {
-  static std::map<std::string, std::string> answers;
-  const auto [answer, is_new] = answers.try_emplace(arguments);
-  std::string& text = answer->second;
-  if (!is_new) return text;
+std::string Addr2Line(const std::string& arguments) {
   FILE* pipe = popen(absl::StrCat("addr2line ", arguments, " 2>/dev/null").c_str(), "r");
-  if (pipe == nullptr) return text;
+  if (pipe == nullptr) return "";
+  std::string text;
   char buffer[4096];
   while (const size_t got = fread(buffer, 1, sizeof(buffer), pipe)) text.append(buffer, got);
   pclose(pipe);
   return text;
 }
 
-// Returns the offsets of the module's frames, as arguments for addr2line.
-std::string Offsets(const std::vector<Frame>& frames, const std::string& module) {
-  std::string offsets;
+// The project's libraries are linked into the program. Its module name may be the relative path that
+// started it.
+Address AddressOf(const Frame& frame) {
+  static const auto* const self = [] {
+    char path[4096] = {};
+    return new std::string(readlink("/proc/self/exe", path, sizeof(path) - 1) > 0 ? path : "");
+  }();
+  const bool is_self = frame.module == *self || (!frame.module.empty() && frame.module[0] != '/');
+  return {is_self ? "" : frame.module.empty() ? "?" : frame.module, frame.offset};
+}
+
+void LookUp(const std::vector<Frame>& frames) {
+  std::map<std::string, std::set<uint64_t>> unknown;
   for (const Frame& frame : frames) {
-    if (frame.module == module) absl::StrAppendFormat(&offsets, " 0x%x", frame.offset);
+    const Address address = AddressOf(frame);
+    if (KnownLines().try_emplace(address).second) unknown[address.first].insert(address.second);
   }
-  return offsets;
+  for (const auto& [module, asked] : unknown) {
+    std::string offsets;
+    for (const uint64_t offset : asked) absl::StrAppendFormat(&offsets, " 0x%x", offset);
+    if (module.empty()) {
+      ReadAnswer(Addr2Line(absl::StrCat(kFlags, "/proc/", getpid(), "/exe", offsets)), module,
+                 asked);
+    } else if (std::ranges::count(g_source.modules, module) > 0 &&
+               !absl::StrContains(module, " ")) {
+      const std::string arguments = absl::StrCat(kFlags, module, offsets);
+      ReadAnswer(g_source.ask ? g_source.ask(arguments) : Addr2Line(arguments), module, asked);
+    }
+  }
+}
+
+bool IsOfFramework(const std::string& line) {
+  return (line.starts_with("sim/") || line.starts_with("labrpc/")) &&
+         !absl::StrContains(line, "_test.cc:");
 }
 
 }  // namespace
@@ -152,31 +169,33 @@ void ShowSourcesOfOtherProjects() { g_shows_other_projects = true; }
 
 void SetSymbolSource(SymbolSource source) { g_source = std::move(source); }
 
+void SetGivenFiles(std::string_view paths) { g_given = paths; }
+
 std::vector<std::string> Symbolize(std::vector<Frame> frames, bool framework) {
-  std::vector<std::vector<std::string>> lines_of(frames.size());
-  char self[4096] = {};
-  if (readlink("/proc/self/exe", self, sizeof(self) - 1) <= 0) return {};
-  // The project's libraries are linked into the program, so only the program has the project's
-  // code. Its module name may be the relative path that started it.
-  for (Frame& frame : frames) {
-    if (!absl::StartsWith(frame.module, "/")) frame.module = self;
-  }
-  if (const std::string offsets = Offsets(frames, self); !offsets.empty()) {
-    ReadAnswer(Addr2Line(absl::StrCat(kFlags, "'", self, "'", offsets)), frames, self, framework,
-               &lines_of);
-  }
-  for (const std::string& module : g_source.modules) {
-    const std::string offsets = Offsets(frames, module);
-    if (offsets.empty() || absl::StrContains(module, " ")) continue;
-    ReadAnswer(g_source.ask(absl::StrCat(kFlags, module, offsets)), frames, module, framework,
-               &lines_of);
-  }
+  LookUp(frames);
   std::vector<std::string> lines;
-  for (const std::vector<std::string>& of_frame : lines_of) {
-    lines.insert(lines.end(), of_frame.begin(), of_frame.end());
+  for (const Frame& frame : frames) {
+    for (const std::string& line : KnownLines()[AddressOf(frame)]) {
+      if (lines.size() < kMostSymbols && (framework || !IsOfFramework(line))) lines.push_back(line);
+    }
   }
-  if (lines.size() > kMostSymbols) lines.resize(kMostSymbols);
   return lines;
+}
+
+std::vector<std::vector<std::string>> SymbolizeOwn(
+    const std::vector<std::vector<Frame>>& backtraces) {
+  std::vector<Frame> all;
+  for (const std::vector<Frame>& frames : backtraces)
+    all.insert(all.end(), frames.begin(), frames.end());
+  LookUp(all);
+  const std::set<std::string> given = absl::StrSplit(std::string(g_given), ' ');
+  std::vector<std::vector<std::string>> own;
+  for (const std::vector<Frame>& frames : backtraces) {
+    std::erase_if(own.emplace_back(Symbolize(frames, false)), [&given](const std::string& line) {
+      return line.starts_with("labgob/") || given.contains(line.substr(0, line.find(':')));
+    });
+  }
+  return own;
 }
 
 }  // namespace sim

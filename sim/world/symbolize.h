@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/failure.h"
@@ -16,6 +17,12 @@ namespace sim {
 // Slow (a process per module): for reports only.
 std::vector<std::string> Symbolize(std::vector<Frame> frames, bool framework);
 
+// The same for several backtraces, with one process for all. The given files of the labs stay out.
+std::vector<std::vector<std::string>> SymbolizeOwn(
+    const std::vector<std::vector<Frame>>& backtraces);
+// Their paths, with spaces between them. REQUIRES: the text lives as long as the program.
+void SetGivenFiles(std::string_view paths);
+
 // From now on, Symbolize also returns frames of sources outside of Raftlab, with their whole paths.
 // Frames in the headers of Raftlab's dependencies stay out.
 void ShowSourcesOfOtherProjects();
@@ -23,7 +30,7 @@ void ShowSourcesOfOtherProjects();
 // Who looks up frames of other modules. Its answers are not trusted.
 struct SymbolSource {
   std::vector<std::string> modules;
-  // Returns the output of addr2line with these arguments.
+  // Returns the output of addr2line with these arguments. If it is empty, this process asks addr2line.
   std::function<std::string(const std::string& arguments)> ask;
 };
 void SetSymbolSource(SymbolSource source);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -53,9 +54,63 @@ void Trace::Line(Nanos at, NodeId node, Topic topic, std::string_view text) {
   }
   std::string line = FormatEvent(at, node, topic, text);
   if (sink_) sink_(at, node, topic, line);
-  std::deque<Remembered>& lines = last_[node];
-  lines.push_back({lines_++, std::move(line)});
-  if (lines.size() > kLinesPerNode) lines.pop_front();
+  const Remembered remembered{lines_++, at, topic, std::move(line)};
+  for (Lines* const kept : {&last_, &news_}) {
+    if (kept == &news_ && IsRepeat(at, node, topic, text)) break;
+    std::deque<Remembered>& lines = (*kept)[node];
+    lines.push_back(remembered);
+    if (lines.size() > kLinesPerNode) lines.pop_front();
+  }
+}
+
+void Trace::Unlisted(Nanos at, NodeId node, Topic topic, absl::FunctionRef<std::string()> text) {
+  if (!verbose_) return;
+  ++lines_;
+  if (recording() != nullptr) recording_->AddLine(at, node, TopicName(topic), text());
+}
+
+// Heartbeats and retries come again and again. Faults are never routine.
+bool Trace::IsRepeat(Nanos at, NodeId node, Topic topic, std::string_view text) {
+  constexpr Nanos kRecent = 1'000'000'000;
+  const std::optional<uint64_t> given = std::exchange(shape_, std::nullopt);
+  if (!given.has_value() && topic != Topic::kCmnd && topic < Topic::kTerm) return false;
+  const uint64_t shape = Mix(given.value_or(HashBytes(text)),
+                             static_cast<uint64_t>(node) << 8 | static_cast<uint64_t>(topic));
+  const auto [last, is_new] = last_of_shape_.emplace(shape, at);
+  return !is_new && at - std::exchange(last->second, at) < kRecent;
+}
+
+std::vector<std::string> Trace::LastNews(const std::vector<NodeId>& nodes, bool with_disk) const {
+  constexpr size_t kAlwaysShown = 2;  // the failure may be about these lines
+  constexpr Nanos kGap = 100'000'000;
+  const auto merge = [&](const Lines& kept) {
+    std::map<int64_t, const Remembered*> merged;
+    for (const auto& [node, lines] : kept) {
+      if (node != kJudge && !nodes.empty() && std::ranges::count(nodes, node) == 0) continue;
+      for (const Remembered& it : lines) {
+        const bool is_elsewhere = it.topic == Topic::kFail || it.topic == Topic::kWarn ||
+                                  it.topic == Topic::kNetw ||
+                                  (it.topic == Topic::kTest && it.at < kGap / 100);
+        if (!is_elsewhere && (with_disk || it.topic != Topic::kDisk)) merged[it.order] = &it;
+      }
+    }
+    return merged;
+  };
+  auto shown = merge(news_);
+  const auto all = merge(last_);
+  shown.insert(std::prev(all.end(), static_cast<ptrdiff_t>(std::min(all.size(), kAlwaysShown))),
+               all.end());
+  std::vector<std::string> lines;
+  Nanos before = kNever;
+  for (const auto& [order, it] : shown) {
+    if (it->at - before > kGap) {
+      lines.push_back(
+          absl::StrFormat("%9s  (%.2f s)", "...", static_cast<double>(it->at - before) / 1e9));
+    }
+    before = it->at;
+    lines.push_back(it->line);
+  }
+  return lines;
 }
 
 std::vector<std::string> Trace::LastLines() const {

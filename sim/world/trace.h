@@ -12,8 +12,10 @@
 #include <initializer_list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -49,23 +51,37 @@ class Trace {
   // Adds a line that is not an event, such as a student's log line. It never changes the hash.
   void Line(Nanos at, NodeId node, Topic topic, std::string_view text);
 
+  // The same for a line that only the picture shows.
+  void Unlisted(Nanos at, NodeId node, Topic topic, absl::FunctionRef<std::string()> text);
+  // The next line repeats an earlier line if their shapes are equal. By default, the text is the shape.
+  void SetShape(uint64_t shape) { shape_ = shape; }
+  // The number of the last line, from 0 on; -1 in a quiet trace. The recording has the same numbers.
+  int64_t last_line() const { return lines_ - 1; }
+
   uint64_t hash() const { return hash_; }
   uint64_t events() const { return events_; }
 
   // Returns the last lines of each node, merged in order of time.
   std::vector<std::string> LastLines() const;
+  // The same for a report: only the lines of these nodes and of the test, without repeated lines. No
+  // nodes means all nodes.
+  std::vector<std::string> LastNews(const std::vector<NodeId>& nodes, bool with_disk) const;
 
  private:
   struct Remembered {
-    uint64_t order;
+    int64_t order;
+    Nanos at;
+    Topic topic;
     std::string line;
   };
+  using Lines = std::map<NodeId, std::deque<Remembered>>;
   static constexpr size_t kLinesPerNode = 60;
   static constexpr size_t kMostLineBytes = 16 << 10;  // longer lines are cut
   // A server that repeats something without a pause makes millions of lines. The recording has the
   // first ones, and the failure.
   static constexpr size_t kMostRecorded = 200'000;
 
+  bool IsRepeat(Nanos at, NodeId node, Topic topic, std::string_view text);
   bool is_full() const {
     return recording_ != nullptr && recording_->lines().size() >= kMostRecorded;
   }
@@ -75,8 +91,11 @@ class Trace {
   std::unique_ptr<viewer::Recording> recording_;
   uint64_t hash_ = 0;
   uint64_t events_ = 0;
-  uint64_t lines_ = 0;
-  std::map<NodeId, std::deque<Remembered>> last_;
+  int64_t lines_ = 0;
+  Lines last_;
+  Lines news_;
+  std::optional<uint64_t> shape_;
+  std::unordered_map<uint64_t, Nanos> last_of_shape_;  // never iterated
 };
 
 }  // namespace sim

@@ -187,7 +187,10 @@ void World::StepNode(NodeId id) {
   if (result.clock - now_ >= kLongestStep) BusyTimes()[id] += result.clock - now_;
   node.busy_until = result.clock;
   for (Output& output : result.outputs) {
-    if (!HandleOutput(id, output)) return;
+    if (output.kind <= Output::Kind::kEvent) acts_.Begin(id, output, trace_.last_line() + 1);
+    const bool goes_on = HandleOutput(id, output);
+    acts_.End(trace_.last_line());
+    if (!goes_on) return;
   }
   if (recording() != nullptr) RecordFibers(id);
   if (result.next_timer != kNever) ScheduleStep(id, result.next_timer);
@@ -197,7 +200,13 @@ void World::StepNode(NodeId id) {
 bool World::HandleOutput(NodeId id, Output& output) {
   CountAsSwitch();  // the outputs of one step may keep the judge busy for seconds
   Node& node = at(id);
+  if (tap_) tap_(id, output);
   switch (output.kind) {
+    case Output::Kind::kRace:
+      RecordRace(id, output);
+      return true;
+    case Output::Kind::kWindow:
+      return true;
     case Output::Kind::kPersist:
       RecordPersist(id, output);
       break;
@@ -232,6 +241,19 @@ bool World::HandleOutput(NodeId id, Output& output) {
     return false;
   }
   return true;
+}
+
+void World::RecordRace(NodeId id, Output& output) {
+  constexpr size_t kMostRaces = 8;
+  const bool is_known = std::ranges::count(races_, output.bytes, &Race::key) > 0;
+  if (is_known || races_.size() == kMostRaces || output.origins.size() != 2) return;
+  trace_.Line(output.at, id, Topic::kWarn,
+              absl::StrFormat("data race between the fibers \"%s\" and \"%s\"",
+                              output.origins[0].fiber, output.origins[1].fiber));
+  lines_of_races_.push_back(trace_.last_line());
+  races_.push_back(
+      {.key = std::move(output.bytes),
+       .act = {.at = output.at, .node = id, .what = "", .origins = std::move(output.origins)}});
 }
 
 void World::RecordFibers(NodeId id) {

@@ -28,6 +28,7 @@
 #include "sim/choices.h"
 #include "sim/machine.h"
 #include "sim/rules.h"
+#include "sim/world/acts.h"
 #include "sim/world/host.h"
 #include "sim/world/trace.h"
 
@@ -53,6 +54,8 @@ class World {
     uint64_t most_events = std::numeric_limits<uint64_t>::max();  // the same
     std::string stop_at = {};  // if set, no rule of conduct but this one ends the run (excuses.h)
     bool is_strict = false;    // no rule is excused
+    // If set, a sweep plays only one scenario, with these deviations (tests/cluster/deviations.h).
+    std::string deviations = {};
   };
   struct Options {
     uint64_t seed = 1;
@@ -63,6 +66,7 @@ class World {
     Nanos limit = run_rules::kLength.count() *
                   1'000'000'000;  // virtual time; a longer run fails for liveness
     Variation variation = {};
+    bool finds_races = false;
   };
   // Receives each output of each node, in order. Persisted data is already on the disk by then,
   // and no longer in the output.
@@ -81,9 +85,17 @@ class World {
   const Options& options() const { return options_; }
   // Options for the machines of this world.
   HostOptions host_options() const {
-    return {ResolveStrategy(options_.strategy, options_.seed), source_, options_.verbose};
+    return {ResolveStrategy(options_.strategy, options_.seed), source_, options_.verbose,
+            options_.finds_races};
   }
   Trace& trace() { return trace_; }
+  // Empty in a run without a log.
+  const Acts& acts() const { return acts_; }
+  // One for each mistake, and the line of the trace that tells it.
+  const std::vector<Race>& races() const { return races_; }
+  const std::vector<int64_t>& lines_of_races() const { return lines_of_races_; }
+  // Further deviations that this run allows, for a search.
+  std::vector<std::string>& next_deviations() { return next_deviations_; }
   // Random choices for the judge's side. Each name is a stream of its own.
   Choices& choices(const std::string& stream);
   // Figures for the run's one-line summary and for reports.
@@ -119,6 +131,8 @@ class World {
   // Adds nodes 0 to `count`-1, which live on `host`. All nodes are off.
   void AddNodes(std::unique_ptr<Host> host, int count);
   void SetOutputHandler(OutputHandler handler) { on_output_ = std::move(handler); }
+  // Also gets the outputs of the kind kWindow, and gets each output first.
+  void SetOutputTap(OutputHandler tap) { tap_ = std::move(tap); }
 
   // Runs `test` as the judge's first fiber until it returns. Then all nodes stop at once.
   void Run(std::function<void()> test);
@@ -188,6 +202,7 @@ class World {
   void ScheduleStep(NodeId node, Nanos when);
   // Acts on one output. Returns false if the node has crashed, which makes it the last output.
   bool HandleOutput(NodeId id, Output& output);
+  void RecordRace(NodeId id, Output& output);
   void RecordPersist(NodeId id, Output& output);
   void RecordFibers(NodeId id);
   [[noreturn]] void FailForLength();
@@ -196,6 +211,10 @@ class World {
   const Options options_;
   const ChoiceSource source_;
   Trace trace_;
+  Acts acts_;
+  std::vector<Race> races_;
+  std::vector<int64_t> lines_of_races_;
+  std::vector<std::string> next_deviations_;
   Machine judge_;
   Nanos judge_step_at_ = kNever;
   Nanos judge_busy_until_ = 0;
@@ -208,6 +227,7 @@ class World {
   std::unique_ptr<Host> host_;
   std::vector<Node> nodes_;
   OutputHandler on_output_;
+  OutputHandler tap_;
   std::map<std::string, Choices> choices_;
   std::map<std::string, int64_t> stats_;
   std::vector<std::string> warnings_;

@@ -10,6 +10,7 @@
 #define RAFTLAB_TESTS_CLUSTER_BASIC_CLUSTER_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -98,6 +99,8 @@ class BasicCluster {
   // From now on, this machine of a client reaches only these servers, in both directions.
   void ConnectClient(sim::NodeId client, const std::vector<int>& servers);
   void ConnectClientToAll(sim::NodeId client);
+  // Gives the disks this longest time of a save. The labs' servers get theirs when they boot.
+  virtual void SlowDownDisks(absl::Duration /*slowest_save*/) {}
   // Restores the beginning of the test, except for the time. All servers boot with empty disks and
   // are connected. The oracles start anew.
   void StartOver();
@@ -145,6 +148,10 @@ class BasicCluster {
   // Boots and connects all servers. REQUIRES: the derived class calls this once, in its constructor.
   void SwitchOn();
 
+  // From now on, Disconnect also cuts a server off from this client, and HealAll ends ConnectClient.
+  void AddOwnClient(sim::NodeId client);
+  Machines& machines() { return machines_; }
+
   // Starts the server's program with World::Boot.
   virtual void Boot(int server) = 0;
   // Called for each output of a server, and when a message between two servers leaves or arrives.
@@ -188,7 +195,8 @@ class BasicCluster {
   std::vector<bool> paused_;
   std::vector<int> pauses_;  // number of pauses, by server
   std::set<std::pair<int, int>> cut_one_way_;
-  std::set<int> side_;  // one side of a partition
+  std::map<sim::NodeId, std::vector<int>> own_clients_;  // the servers that each may reach
+  std::set<int> side_;                                   // one side of a partition
   struct PlannedCrash {
     int server = -1;  // none
     CrashPoint point = CrashPoint::kMessage;

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "sim/check.h"
 #include "sim/world/situation.h"
 #include "tests/cluster/basic_cluster.h"
 
@@ -22,6 +24,7 @@ void BasicCluster::UpdateLinks() {
                            side_.contains(from) == side_.contains(to));
     }
   }
+  for (const auto& [client, servers] : own_clients_) ConnectClient(client, servers);
 }
 
 void BasicCluster::Disconnect(int server) {
@@ -106,11 +109,23 @@ void BasicCluster::PartitionAtRandom() {
 }
 
 void BasicCluster::ConnectClient(sim::NodeId client, const std::vector<int>& servers) {
+  const bool is_server = client >= first_node_ && client < NodeOf(size());
+  SIM_REQUIRE(client >= 0 && client < world_.node_count() && !is_server,
+              absl::StrCat("the test has called ConnectClient for n", client,
+                           ", which is no client's machine"));
+  const auto own = own_clients_.find(client);
+  if (own != own_clients_.end()) own->second = servers;
   for (int server = 0; server < size(); ++server) {
-    const bool up = std::ranges::find(servers, server) != servers.end();
+    const bool up =
+        std::ranges::count(servers, server) > 0 && (own == own_clients_.end() || connected(server));
     network_.SetLink(client, NodeOf(server), up);
     network_.SetLink(NodeOf(server), client, up);
   }
+}
+
+void BasicCluster::AddOwnClient(sim::NodeId client) {
+  own_clients_[client] = {};
+  ConnectClientToAll(client);
 }
 
 void BasicCluster::ConnectClientToAll(sim::NodeId client) {
@@ -192,6 +207,7 @@ void BasicCluster::HealAll() {
   network_.SetDuplication(0);
   cut_one_way_.clear();
   Partition({});
+  for (const auto& [client, servers] : own_clients_) ConnectClientToAll(client);
   for (int server = 0; server < size(); ++server) {
     if (!up(server)) Restart(server);
     Resume(server);

@@ -50,6 +50,7 @@ std::string Forecast::ToString() const {
   every(one_way_cuts, "one-way cuts");
   every(lone_servers, "a server cut off");
   every(pairs_apart, "a pair apart");
+  every(partitions, "partitions");
   every(pauses, "pauses");
   every(crashes, "crashes");
   add(slowest_save > absl::ZeroDuration(), absl::StrCat("saves of up to ", Shown(slowest_save)));
@@ -79,6 +80,9 @@ Forecast DrawForecast(sim::World& world, const Climate& climate) {
   if (climate.slow_disks && exists()) {
     forecast.slowest_save = MillisBetween(chance, 1, 8, "slowest-save");
   }
+  if (climate.partitions && exists()) {
+    forecast.partitions = MillisBetween(chance, 500, 2000, "partition-period");
+  }
   const std::string text = "weather: " + forecast.ToString();
   sim::Log(sim::Topic::kTest, "%s", text);
   world.notes().push_back(text);
@@ -97,10 +101,12 @@ Weather::Weather(BasicCluster& cluster, const Forecast& forecast) : cluster_(clu
     model.reorder_span_millis = Millis(forecast.latest_reply) - model.reorder_base_millis;
   }
   network.SetDuplication(forecast.duplication_percent * 10);
+  if (forecast.slowest_save > absl::ZeroDuration()) cluster.SlowDownDisks(forecast.slowest_save);
   if (cluster.size() > 1) {
     Repeat("one-way cuts", forecast.one_way_cuts, [this] { CutOneWay(); });
     Repeat("lone servers", forecast.lone_servers, [this] { CutOff(); });
     Repeat("pairs apart", forecast.pairs_apart, [this] { CutPair(); });
+    Repeat("partitions", forecast.partitions, [this] { Split(); });
   }
   Repeat("pauses", forecast.pauses, [this] { Pause(); });
   Repeat("crashes", forecast.crashes, [this] { Crash(); });
@@ -149,6 +155,11 @@ void Weather::CutPair() {
       cluster_.After(one, 1 + static_cast<int>(cluster_.chance().Choose(others, "to")));
   cluster_.CutPair(one, other);
   if (Last(absl::Seconds(5))) cluster_.MendPair(one, other);
+}
+
+void Weather::Split() {
+  cluster_.PartitionAtRandom();
+  if (Last(absl::Seconds(3))) cluster_.Partition({});
 }
 
 void Weather::Pause() {

@@ -39,6 +39,7 @@ struct Forecast {
   absl::Duration crashes;
   // The disks.
   absl::Duration slowest_save;
+  absl::Duration partitions;  // a repeated fault: the servers are split into two sides
 
   // For example "loss 12%, one-way cuts every 0.8 s"; "calm" if there are no faults.
   std::string ToString() const;
@@ -51,6 +52,7 @@ struct Climate {
   bool pairs_apart = false;
   // Tests with different streams of chance have different weather in the same seed.
   std::string stream = "test";
+  bool partitions = false;
 };
 
 // Draws the faults of a run, logs them, and notes them for the report of a failure.
@@ -80,6 +82,7 @@ class Weather {
   void CutOneWay();
   void CutOff();
   void CutPair();
+  void Split();
   void Pause();
   void Crash();
 

@@ -269,5 +269,13 @@ LAB_TEST(Coord5A, SwarmSnapshots, 4, "The same with snapshots") {
   RunTreeSwarm(world, kSmallRaftState);
 }
 
+LAB_TEST(Coord5A, Windows, 3, "An input arrives between two critical sections") {
+  CoordCluster cluster(world, {.servers = 3, .clients = 2});
+  cluster.Do(0, Create("/a", cluster.NewText()));
+  SweepWork(cluster, [&](int client) {
+    cluster.DoSometime(client, {Set("/a", cluster.NewText()), Get("/a")});
+  });
+}
+
 }  // namespace
 }  // namespace tests

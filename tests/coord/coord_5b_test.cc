@@ -91,7 +91,7 @@ LAB_TEST(Coord5B, Gone, 14, "The nodes of a lost client go together") {
       absl::StrFormat("client 0's ephemeral nodes were gone %s after its last write. Its "
                       "session has a timeout of %s",
                       absl::FormatDuration(sim::Now() - heard), absl::FormatDuration(kTimeout)),
-      [](const auto& run) { return coord_diagnosis::EarlyEnd(run, 0); });
+      coord_diagnosis::OfClients({0}));
 }
 
 LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {
@@ -122,9 +122,7 @@ void CheckRefused(CoordCluster& cluster, int client, const coord::Operation& ope
       absl::StrFormat("client %d came back after its session had ended, and its call did "
                       "not return kSessionEnded. A client must learn that its nodes are gone",
                       client),
-      [&](const auto& run) {
-        return coord_diagnosis::AnswerAfterEnd(run, cluster.LastPlace(client));
-      });
+      coord_diagnosis::OfCall(cluster.LastPlace(client).call));
 }
 
 LAB_TEST(Coord5B, ComesBack, 12, "A client learns that its session has ended") {
@@ -226,6 +224,15 @@ LAB_TEST(Coord5B, Swarm, 6, "Sessions under changing faults") {
   SleepMillis(8000);
   weather.End();
   cluster.EndWork();
+}
+
+LAB_TEST(Coord5B, Windows, 3, "An input arrives between two critical sections") {
+  CoordCluster cluster(world, {.servers = 3, .clients = 3});
+  MoveIn(cluster, 2);
+  SweepWork(cluster, [&](int client) {
+    cluster.DoSometime(client, {Ephemeral(Create("/e", cluster.NewText())), Delete("/e")});
+  });
+  cluster.Close(2);
 }
 
 }  // namespace

@@ -141,5 +141,13 @@ LAB_TEST(Coord5C, Swarm, 15, "Watches under changing faults") {
   cluster.EndWork();
 }
 
+LAB_TEST(Coord5C, Windows, 3, "An input arrives between two critical sections") {
+  CoordCluster cluster(world, {.servers = 3, .clients = 2});
+  cluster.Do(0, Create("/a", cluster.NewText()));
+  SweepWork(cluster, [&](int client) {
+    cluster.DoSometime(client, {Set("/a", cluster.NewText()), Watched(Get("/a"))});
+  });
+}
+
 }  // namespace
 }  // namespace tests

@@ -308,5 +308,14 @@ LAB_TEST(Coord5D, LockSwarm, 6, "The lock under changing faults") {
   weather.End();
 }
 
+LAB_TEST(Coord5D, Windows, 3, "An input arrives between two critical sections") {
+  CoordCluster cluster(world, {.servers = 3, .clients = 2, .only_locks = true});
+  LockClients locks(cluster, 2);
+  locks.AllowFaults();
+  SweepWork(cluster, [&](int client) {
+    if (locks.Acquire(client)) locks.Release(client);
+  });
+}
+
 }  // namespace
 }  // namespace tests

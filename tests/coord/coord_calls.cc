@@ -15,7 +15,6 @@
 #include "coord/program.h"
 #include "labgob/labgob.h"
 #include "sim/rules.h"
-#include "sim/world/diagnoser.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
@@ -34,25 +33,6 @@ std::string AnswersText(const TreeCall& call) {
     answers.push_back(AnswerText(call.operations[i], call.answers[i]));
   }
   return absl::StrJoin(answers, ", ");
-}
-
-// A server may crash because the sender has built a wrong request.
-std::optional<sim::Diagnosis> FindOpenRequests(const Traffic& traffic, const sim::Failure& failure,
-                                               std::optional<sim::NodeId> node) {
-  constexpr int kMostRequests = 3;
-  if (failure.verdict != sim::Verdict::kCrash) return std::nullopt;
-  sim::Diagnosis found{.step =
-                           "the lines where it happened; or the sender's function that builds the "
-                           "request: check each field"};
-  int requests = 0;
-  for (auto it = traffic.exchanges.rbegin(); it != traffic.exchanges.rend(); ++it) {
-    const Exchange& call = it->second;
-    if (call.to != node || call.arrived == sim::kNever || call.answered != sim::kNever) continue;
-    coord_diagnosis::Append(found.seen, coord_diagnosis::Story(call));
-    found.servers = {call.to};
-    if (++requests == kMostRequests) break;
-  }
-  return requests > 0 ? std::optional(found) : std::nullopt;
 }
 
 }  // namespace
@@ -84,9 +64,7 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   const size_t index = calls_.size();
   calls_.push_back({.client = client, .operations = operations, .call_ns = world.now()});
   Record(calls_[index]);
-  clerks_.Begin(node, world.now());
   situations_.Began(node, calls_[index]);
-  const sim::Diagnoser diagnoser(std::bind_front(FindOpenRequests, std::cref(traffic_)));
 
   const auto bytes = network.Ask(
       node, "Judge.Operate", labgob::Encode(coord::OperateArgs{.operations = operations}), limit);
@@ -110,7 +88,7 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
     Fail(coord_rules::kClerkCalls,
          absl::StrFormat("client %d's clerk returned %d answers for %d operations: %s", client,
                          reply->answers.size(), operations.size(), CallsText(operations)),
-         [&](const auto& run) { return coord_diagnosis::WrongCount(run, calls_[index]); });
+         coord_diagnosis::OfCall(index));
   }
   TreeCall& call = calls_[index];
   call.answers = std::move(reply->answers);
@@ -134,9 +112,7 @@ void CoordCluster::CheckClosed(size_t index) {
          absl::StrFormat("client %d's %s returned %s after Close(), and not kSessionEnded",
                          call.client, CallText(call.operations[i]),
                          AnswerText(call.operations[i], call.answers[i])),
-         [&](const auto& run) {
-           return coord_diagnosis::AnswerAfterEnd(run, {index, i});
-         });
+         coord_diagnosis::OfCall(index));
   }
 }
 
@@ -151,9 +127,7 @@ void CoordCluster::CheckReplicated(size_t index) {
                            "servers' log held its text: a crash would lose it",
                            call.client, CallText(call.operations[i]),
                            static_cast<double>(*call.return_ns) / 1e9),
-           [&](const auto& run) {
-             return coord_diagnosis::EarlyAnswer(run, {index, i});
-           });
+           coord_diagnosis::OfCall(index));
     });
   }
 }

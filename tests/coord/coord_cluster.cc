@@ -15,6 +15,7 @@
 #include "tests/coord/rules.h"
 #include "tests/coord/situations/history_watch.h"
 #include "tests/coord/tree_picture.h"
+#include "tests/raft/wire.h"
 
 namespace tests {
 namespace {
@@ -37,12 +38,8 @@ Cluster::Options CoordCluster::OptionsOfServers() {
       .max_raft_state = options_.max_raft_state,
       .slowest_save_micros = absl::ToInt64Microseconds(options_.slowest_save),
       .servers = {}};
-  const auto note = [this](int server, const std::string& event, const std::string& bytes) {
-    sim::World& world = machines_.world();
-    if (event == "apply" && KeepsTraffic()) traffic_.NoteApplied(server, bytes, world.now());
-    if (event != "boot") return;
-    traffic_.NoteBoot(server, !world.disk(server).snapshot.empty(), world.now());
-    situations_.Booted(server);
+  const auto note = [this](int server, const std::string& event, const std::string& /*bytes*/) {
+    if (event == "boot") situations_.Booted(server);
   };
   return {.servers = options_.servers,
           .reliable = options_.reliable,
@@ -56,20 +53,14 @@ CoordCluster::CoordCluster(sim::World& world, const Options& options)
       machines_(world, all_servers() + options.clients + 1),
       situations_(world, &servers_, all_servers(), options.session_timeout),
       servers_(machines_, 0, OptionsOfServers()) {
-  machines_.SetWatch([this, &world, keeps_traffic = KeepsTraffic()](const labrpc::Call& call) {
+  machines_.SetWatch([this](const labrpc::Call& call) {
     situations_.Observe(call);
     CheckPause(call);
-    if (!keeps_traffic) return;
-    traffic_.Observe(call, world.now());
-    clerks_.Observe(call, world.now());
+    if (IsOfService(call)) journal_.Observe(call);
   });
   machines_.Add({.first = options.servers,
                  .count = options.observers,
-                 .output =
-                     [this, &world](sim::NodeId node, sim::Output& output) {
-                       if (output.kind != sim::Output::Kind::kEvent || !KeepsTraffic()) return;
-                       traffic_.NoteApplied(node, output.bytes, world.now());
-                     },
+                 .output = [](sim::NodeId, sim::Output&) {},
                  .sent = [](sim::NodeId) {},
                  .message = [](const labrpc::Call&) {}});
   if (!options.only_locks) {
@@ -126,7 +117,6 @@ void CoordCluster::Connect(sim::NodeId node, const std::vector<int>& servers) {
 }
 
 void CoordCluster::BootObserver(int observer) {
-  traffic_.NoteBoot(observer, false, servers_.world().now());
   servers_.world().Boot(observer, options_.servers,
                         labgob::Encode(coord::ProgramConfig{.observes = true}));
 }
@@ -173,7 +163,7 @@ void CoordCluster::Restart(int client) {
 void CoordCluster::Close(int client, absl::Duration limit) {
   RecordClose(servers_.world(), NodeOf(client));
   MayEnd(client);
-  const sim::Nanos since = closing_[client] = servers_.world().now();
+  closing_[client] = servers_.world().now();
   const auto reply = servers_.network().Ask(NodeOf(client), "Judge.Close",
                                             labgob::Encode(coord::CloseArgs{}), limit);
   if (!reply.has_value()) FailForOpenClose(client);
@@ -185,7 +175,7 @@ void CoordCluster::Close(int client, absl::Duration limit) {
   Fail(coord_rules::kClose,
        absl::StrFormat("client %d's Close() has returned, and its ephemeral nodes are still there",
                        client),
-       [&](const auto& run) { return coord_diagnosis::OpenAfterClose(run, client, since); });
+       coord_diagnosis::OfClients({client}));
 }
 
 // ---- Work in the background. ----

@@ -25,10 +25,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "coord/operation.h"
-#include "tests/cluster/clerk_watch.h"
 #include "tests/cluster/pause_budget.h"
-#include "tests/coord/diagnosis/evidence.h"
-#include "tests/coord/diagnosis/traffic.h"
+#include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/situations/message_watch.h"
 #include "tests/coord/tree_history.h"
@@ -158,10 +156,9 @@ class CoordCluster {
   // REQUIRES: no call is open, and the whole tree was read.
   void CheckHistory();
   [[noreturn]] void FailForHistory(const TreeReport& report);
+  std::optional<sim::Diagnosis> DiagnoseCrash(const sim::Failure& failure,
+                                              std::optional<sim::NodeId> node) const;
   [[noreturn]] void FailForOpenClose(int client);
-  // A failed run is repeated verbosely for its report, so a quiet run needs no evidence.
-  bool KeepsTraffic() { return machines_.world().options().verbose; }
-  bool Reaches(sim::NodeId one, sim::NodeId other);
   Cluster::Options OptionsOfServers();
   [[noreturn]] void FailForLateness(const TreeCall& call);
   void Record(const TreeCall& call);
@@ -173,8 +170,7 @@ class CoordCluster {
 
   const Options options_;
   Machines machines_;
-  Traffic traffic_;
-  ClerkWatch clerks_;
+  CallJournal journal_{machines_.world()};
   PauseBudget* pauses_ = nullptr;  // during CheckPauses()
   coord_situations::MessageWatch situations_;
   Cluster servers_;
@@ -188,6 +184,7 @@ class CoordCluster {
   int working_ = 0;
   bool is_ending_ = false;
   bool is_failing_ = false;
+  const sim::Diagnoser diagnoser_{std::bind_front(&CoordCluster::DiagnoseCrash, this)};
   TreeReport accused_;  // for the picture
   absl::Time progress_at_;
 };

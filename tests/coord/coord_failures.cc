@@ -31,38 +31,22 @@ void CoordCluster::Fail(sim::Verdict verdict, std::string message) {
   sim::Fail(verdict, std::move(message));
 }
 
-bool CoordCluster::Reaches(sim::NodeId one, sim::NodeId other) {
-  const labrpc::Network& network = servers_.network();
-  return servers_.world().up(one) && servers_.world().up(other) && network.LinkUp(one, other) &&
-         network.LinkUp(other, one);
+// A server may crash because the sender has built a wrong request.
+std::optional<sim::Diagnosis> CoordCluster::DiagnoseCrash(const sim::Failure& failure,
+                                                          std::optional<sim::NodeId> node) const {
+  if (failure.verdict != sim::Verdict::kCrash || !node.has_value()) return std::nullopt;
+  return DescribeOpenRequests(journal_, *node);
 }
 
 void CoordCluster::Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose) {
-  sim::World& world = servers_.world();
   // A diagnosis may read the tree, and other clients may fail meanwhile.
   if (std::exchange(is_failing_, true)) sim::SleepFor(kLongerThanAnyRun);
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   const sim::KnownFailure known(failure);
   const bool is_late = rule.verdict == sim::Verdict::kLiveness;
-  const RaftHealth health = servers_.Health();
-  if (is_late && health.blocked.has_value()) {
-    failure.diagnosis = *health.blocked;
-  } else {
-    // A quiet run must make the same probes as its repetition.
-    const coord_diagnosis::Evidence run(
-        {.servers = options_.servers,
-         .observers = options_.observers,
-         .session_timeout = absl::ToInt64Nanoseconds(options_.session_timeout),
-         .now = world.now(),
-         .leader = health.leader,
-         .has_committed_in_term = health.has_committed_in_term,
-         .reaches = std::bind_front(&CoordCluster::Reaches, this)},
-        traffic_, calls_);
-    failure.diagnosis = diagnose(run);
-    if (!KeepsTraffic()) failure.diagnosis = {};
-    if (!traffic_.is_complete()) failure.diagnosis = coord_diagnosis::Flood(run);
-    if (is_late) failure.diagnosis.seen.insert(failure.diagnosis.seen.begin(), health.summary);
-  }
+  failure.diagnosis = diagnose({journal_, calls_, NodeOf(0)});
+  if (is_late) AddRecentCalls(journal_, 0, all_servers() - 1, &failure.diagnosis);
+  servers_.AddFacts(is_late, &failure.diagnosis);
   sim::Fail(std::move(failure));
 }
 
@@ -80,31 +64,31 @@ std::optional<std::vector<coord::Answer>> CoordCluster::Probe(
 
 void CoordCluster::FailForLateness(const TreeCall& call) {
   const sim::Nanos now = servers_.world().now();
-  std::vector<sim::NodeId> helpers = AllServers();
-  std::erase_if(helpers, [&](sim::NodeId server) { return !Reaches(NodeOf(call.client), server); });
-  const ClerkBlock clerk = clerks_.FindBlock(NodeOf(call.client), helpers, now);
   const auto waited = absl::Trunc(absl::Nanoseconds(now - call.call_ns), absl::Milliseconds(100));
   Fail(coord_rules::kProgress,
        absl::StrFormat("client %d's %s has not returned after %s, though a majority of the servers "
                        "is up and connected",
                        call.client, CallsText(call.operations), absl::FormatDuration(waited)),
-       [&](const auto& run) { return coord_diagnosis::LateCall(run, call, clerk); });
+       [&](const auto& run) { return DescribeLateWork(journal_, run.WorkOf(call), std::nullopt); });
 }
 
 void CoordCluster::FailForOpenClose(int client) {
-  const sim::Nanos since = closing_.at(client);
   Fail(coord_rules::kProgress,
        absl::StrFormat("client %d's Close() has not returned after %s, though all servers are up "
                        "and connected",
                        client, coord_rules::kProgress.Shown()),
-       [&](const auto& run) { return coord_diagnosis::OpenAfterClose(run, client, since); });
+       coord_diagnosis::OfClients({client}));
 }
 
 void CoordCluster::FailForHistory(const TreeReport& report) {
   accused_ = report;
   // Before the stages of sessions and watches, such an answer is simply not the tree's.
   Fail(sim::IsOfLaterStage(*report.rule) ? coord_rules::kAnswers : *report.rule, report.explanation,
-       [&report](const auto& run) { return coord_diagnosis::WrongHistory(run, report); });
+       [&](const coord_diagnosis::Evidence& run) {
+         std::vector<ClientWork> witness;
+         for (const size_t call : report.witness) witness.push_back(run.WorkOf(calls_.at(call)));
+         return DescribeWork(journal_, witness);
+       });
 }
 
 void CoordCluster::CheckHistory() {

@@ -31,16 +31,6 @@ size_t NodesAtHome(CoordCluster& cluster, int reader, int client) {
 }
 
 void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout) {
-  const auto count_at = [&](int server) {
-    const auto answers =
-        cluster.Probe({coord::Sync(), coord::Children(CoordCluster::HomeOf(client))}, server);
-    return answers.has_value() ? std::ssize(answers->back().children) : -1;
-  };
-  const auto diagnose = [&](const coord_diagnosis::Evidence& run) {
-    const bool is_gone_only_at_leader = run.leader.has_value() && count_at(*run.leader) == 0 &&
-                                        count_at(cluster.servers().After(*run.leader)) > 0;
-    return coord_diagnosis::LateEnd(run, client, is_gone_only_at_leader);
-  };
   const absl::Duration limit = LongestSilence(timeout);
   const absl::Time end = sim::Now() + limit;
   while (true) {
@@ -51,7 +41,7 @@ void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duratio
                    absl::StrFormat("client %d has been silent for %s, and its ephemeral nodes are "
                                    "still there",
                                    client, absl::FormatDuration(limit)),
-                   diagnose);
+                   coord_diagnosis::OfClients({client}));
     }
     SleepMillis(100);
   }

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "sim/rules.h"
 #include "tests/coord/rules.h"
@@ -44,6 +45,27 @@ LockClients::~LockClients() {
     AcquireFree(client);
     Release(client);
   }
+}
+
+std::string LockClients::NameOfClient(int client) const {
+  return absl::StrCat("n", cluster_.NodeOf(client));
+}
+
+CoordCluster::Diagnose LockClients::OfLock(const std::vector<int>& clients) {
+  return [this, clients](const coord_diagnosis::Evidence& run) {
+    constexpr char kLockPath[] = "/lock";  // as in coord/program.cc
+    sim::Diagnosis diagnosis = run.OfClients(clients);
+    if (const auto answers = cluster_.Probe({coord::Sync(), coord::Children(kLockPath)})) {
+      diagnosis.seen.push_back(
+          absl::StrCat("Afterwards, a list of the children of ", kLockPath, " has {",
+                       shown::Name(absl::StrJoin(answers->back().children, " ")), "}."));
+    }
+    return diagnosis;
+  };
+}
+
+void LockClients::FailForStuckLock(const sim::Rule& rule, std::string message) {
+  cluster_.Fail(rule, std::move(message), OfLock({open_.empty() ? 0 : open_.begin()->first}));
 }
 
 void LockClients::FailForLateness(int client) {
@@ -114,7 +136,6 @@ std::optional<LockReply> LockClients::Ask(int client, Function function, absl::D
 // ---- The functions of a lock. ----
 
 bool LockClients::Acquire(int client, absl::Duration limit) {
-  if (restarted_.contains(client)) restarted_[client] = true;
   coord_situations::kWaits.ReachIf(owner_.value_or(client) != client);
   calls_before_[client] = CallsOf(client);
   const std::optional<LockReply> reply = Use(client, Function::kAcquire, limit);
@@ -128,9 +149,7 @@ bool LockClients::Acquire(int client, absl::Duration limit) {
     cluster_.Fail(
         coord_rules::kLockResults,
         absl::StrFormat("client %d's Acquire() returned true after the end of its session", client),
-        [&](const auto& run) {
-          return coord_diagnosis::UnnoticedEnd(run, client, ended_[client]);
-        });
+        coord_diagnosis::OfClients({client}));
   }
   if (owner_.value_or(client) != client) {
     coord_situations::kLockTaken.Reach();
@@ -158,7 +177,7 @@ void LockClients::CheckEnded(int client) {
                   absl::StrFormat("client %d's Acquire() returned false, but its session goes on: "
                                   "its next Sync was carried out",
                                   client),
-                  [&](const auto& run) { return coord_diagnosis::EarlyRefusal(run, client); });
+                  coord_diagnosis::OfClients({client}));
   }
   // The skeleton's clerk gives no answers, and has no session that could end.
   if (reply.ok() && reply->answers.empty()) {
@@ -167,14 +186,14 @@ void LockClients::CheckEnded(int client) {
         absl::StrFormat("client %d's Acquire() returned false, but its clerk does not say "
                         "that the session has ended: a Sync got no answer",
                         client),
-        [&](const auto& run) { return coord_diagnosis::EarlyRefusal(run, client); });
+        coord_diagnosis::OfClients({client}));
   }
   if (may_end_) return;
   cluster_.Fail(coord_rules::kSessionLives,
                 absl::StrFormat("client %d's Acquire() returned false, but this client could reach "
                                 "all servers all the time",
                                 client),
-                [client](const auto& run) { return coord_diagnosis::EarlyEnd(run, client); });
+                coord_diagnosis::OfClients({client}));
 }
 
 int64_t LockClients::CallsOf(int client) {
@@ -232,12 +251,11 @@ bool LockClients::Holds(int client) {
 
 void LockClients::CheckKeeps(int client) {
   if (Holds(client)) return;
-  cluster_.Fail(
-      coord_rules::kLockStays,
-      absl::StrFormat("client %d has got the lock, has not released it, and reaches all "
-                      "servers. But its Holds() is false",
-                      client),
-      [&](const auto& run) { return coord_diagnosis::LostLock(run, ReadScene(), client); });
+  cluster_.Fail(coord_rules::kLockStays,
+                absl::StrFormat("client %d has got the lock, has not released it, and reaches all "
+                                "servers. But its Holds() is false",
+                                client),
+                OfLock({client}));
 }
 
 void LockClients::CheckAlone(int client) {
@@ -247,16 +265,13 @@ void LockClients::CheckAlone(int client) {
                   absl::StrFormat("client %d has got the lock while client %d held it: for "
                                   "both, Holds() was true",
                                   client, other),
-                  [&](const auto& run) {
-                    return coord_diagnosis::TwoHolders(run, ReadScene(), client, other);
-                  });
+                  OfLock({client, other}));
   }
 }
 
 void LockClients::CheckHolder(int client) {
   const std::optional<int> owner = owner_;
   const int64_t turns = turns_;
-  const sim::Nanos since = cluster_.servers().world().now();
   const bool has_owner = owner.has_value() && Holds(*owner);
   const std::optional<LockReply> reply = Use(client, Function::kHolder, LimitOfShortCalls());
   if (!reply.has_value() || !has_owner || turns_ != turns || owner_ != owner || !Holds(*owner)) {
@@ -269,13 +284,10 @@ void LockClients::CheckHolder(int client) {
                 absl::StrFormat("client %d's Holder() returned \"%s\", but client %d with the name "
                                 "\"%s\" has held the lock all the time",
                                 client, shown::Name(reply->holder), *owner, name),
-                [&](const auto& run) {
-                  return coord_diagnosis::WrongHolder(run, ReadScene(), client, since);
-                });
+                OfLock({client}));
 }
 
 void LockClients::CheckNoHolder() {
-  const sim::Nanos since = cluster_.servers().world().now();
   const std::string name = Use(0, Function::kHolder, kLongestTurn).value_or(LockReply{}).holder;
   if (name.empty()) return;
   cluster_.Fail(
@@ -283,12 +295,7 @@ void LockClients::CheckNoHolder() {
       absl::StrFormat("client 0's Holder() returned \"%s\", but all clients have released "
                       "the lock, and none waits for it",
                       shown::Name(name)),
-      [&](const auto& run) {
-        const coord_diagnosis::LockScene scene = ReadScene();
-        return scene.nodes.has_value() && !scene.nodes->empty()
-                   ? coord_diagnosis::StuckLock(run, scene)
-                   : coord_diagnosis::WrongHolder(run, scene, 0, since);
-      });
+      OfLock({0}));
 }
 
 // ---- Work in the background, and faults. ----
@@ -316,7 +323,6 @@ int LockClients::AwaitOther(int client, absl::Duration limit, const std::string&
 void LockClients::NoteEnd(int client) { ended_[client] = cluster_.servers().world().now(); }
 
 void LockClients::AwaitRefusal(int client) {
-  const sim::Nanos back_at = ended_.at(client);
   const absl::Time end = sim::Now() + coord_rules::kWaiterEnds.time();
   while (IsWaiting(client)) {
     if (sim::Now() > end) {
@@ -325,7 +331,7 @@ void LockClients::AwaitRefusal(int client) {
           absl::StrFormat("client %d's session has ended, and it reaches all servers. The lock has "
                           "been free for %s, but its Acquire() still waits",
                           client, coord_rules::kWaiterEnds.Shown()),
-          [&](const auto& run) { return coord_diagnosis::UnnoticedEnd(run, client, back_at); });
+          coord_diagnosis::OfClients({client}));
     }
     SleepMillis(20);
   }
@@ -369,7 +375,6 @@ void LockClients::Restart(int client) {
                                            open_[client] == Function::kAcquire);
   open_.erase(client);
   ended_.erase(client);
-  restarted_[client] = false;
   paused_.erase(client);
   holding_.erase(client);
   if (owner_ == client) owner_.reset();

@@ -92,11 +92,9 @@ class LockClients {
   int64_t CallsOf(int client);
   void NoteRelease(int client);
 
-  // --- lock_failures.cc ---
   std::string NameOfClient(int client) const;
-  coord_diagnosis::LockScene ReadScene();
-  std::optional<std::vector<coord_diagnosis::LockScene::Node>> ReadNodes(
-      const std::vector<coord_diagnosis::LockScene::State>& states);
+  // Tells the nodes of the lock, and the last calls of these clients.
+  CoordCluster::Diagnose OfLock(const std::vector<int>& clients);
   [[noreturn]] void FailForStuckLock(const sim::Rule& rule, std::string message);
 
   CoordCluster& cluster_;
@@ -105,7 +103,6 @@ class LockClients {
   bool may_end_ = false;
   std::set<int> paused_;
   bool has_faults_ = false;
-  std::map<int, bool> restarted_;    // by client: true if it has called Acquire() since then
   std::map<int, sim::Nanos> ended_;  // clients whose sessions have certainly ended by this time
   std::map<int, Function> open_;     // the calls that have not returned, by client
   std::set<int> holding_;            // between Acquire and Release, even if they have lost the lock

@@ -6,10 +6,9 @@
 #include "tests/cluster/calls.h"
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
+#include "tests/raft/scenarios.h"
 
 namespace tests {
-
-bool IsOfService(const labrpc::Call& call) { return !call.method.starts_with("Raft."); }
 
 int64_t RandomMillis(CoordCluster& cluster, uint64_t most) {
   return static_cast<int64_t>(cluster.chance().Choose(most, "pause"));
@@ -35,10 +34,18 @@ void OldRequests::Repeat() {
   SleepMillis(300);
 }
 
+void SweepWork(CoordCluster& cluster, const std::function<void(int client)>& work) {
+  const auto begin = [&](int client, int server) {
+    cluster.ConnectClient(client, {server});
+    cluster.BeginOnce(client, [&work, client] { work(client); });
+  };
+  SweepService(cluster.servers(), {begin, [&] { cluster.EndWork(); }}, 12);
+}
+
 void CheckLives(CoordCluster& cluster, int client, const sim::Rule& rule, std::string_view why) {
   if (cluster.Do(client, coord::Sync()).code != coord::Code::kSessionEnded) return;
   cluster.Fail(rule, absl::StrFormat("client %d's session has ended, though %s", client, why),
-               [client](const auto& run) { return coord_diagnosis::EarlyEnd(run, client); });
+               coord_diagnosis::OfClients({client}));
 }
 
 void CheckQuiet(CoordCluster& cluster, int client) {
@@ -63,16 +70,12 @@ void CheckQuiet(CoordCluster& cluster, int client) {
 void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why) {
   constexpr absl::Duration kLongest = coord_rules::kEventSoon.time();
   const absl::Time end = sim::Now() + kLongest;
-  const sim::Nanos changed = cluster.servers().world().now();
   while (!cluster.HasHeard(client, path)) {
     if (sim::Now() > end) {
       cluster.Fail(coord_rules::kEventSoon,
                    absl::StrFormat("client %d has heard no event of \"%s\" for %s, though %s",
                                    client, path, absl::FormatDuration(kLongest), why),
-                   [&](const auto& run) {
-                     return coord_diagnosis::LateEvent(run, cluster.LastWatch(client, path),
-                                                       changed);
-                   });
+                   coord_diagnosis::OfClients({client}));
     }
     SleepMillis(50);
   }

@@ -6,20 +6,20 @@
 #define RAFTLAB_TESTS_COORD_STEPS_H_
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "labrpc/network.h"
 #include "tests/coord/coord_cluster.h"
+#include "tests/raft/wire.h"
 
 namespace tests {
 
 // A limit for Raft's state. A few writes reach it.
 inline constexpr int64_t kSmallRaftState = 1000;
 
-// False for the calls of Raft.
-bool IsOfService(const labrpc::Call& call);
 int64_t RandomMillis(CoordCluster& cluster, uint64_t most);
 // The client writes until servers with kSmallRaftState have made a snapshot.
 void FillLog(CoordCluster& cluster, int client);
@@ -40,6 +40,9 @@ class OldRequests {
   labrpc::Network& network_;
   std::vector<labrpc::Call> requests_;
 };
+
+// A sweep (tests/cluster/sweep.h) in which clients 0 and 1 do this work. REQUIRES: three servers.
+void SweepWork(CoordCluster& cluster, const std::function<void(int client)>& work);
 
 // Fails the run if the client's session has ended. `why` completes "..., though ...".
 void CheckLives(CoordCluster& cluster, int client, const sim::Rule& rule, std::string_view why);

@@ -13,6 +13,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "sim/world/own_code.h"
 #include "sim/world/report.h"
 #include "tests/explain/curve.h"
 #include "tests/explain/laboratory.h"
@@ -167,6 +169,8 @@ class Explainer {
     run.verbose = run.record_run = true;
     if (likely_.has_value()) run.also_tell = likely_->line;
     sim::RunResult result = sim::RunInChild(run, BodyOf(test_));
+    told_.diagnosis = result.diagnosis;
+    told_.acts = result.acts;
     for (const sim::ToldEvent& told : result.story) {
       if (told.is_mark) broken_.insert(told.line);
     }
@@ -208,7 +212,8 @@ class Explainer {
     result.verdict = failed_.verdict;
     result.message = failed_.message;
     result.rule = failed_.rule;
-    result.diagnosis = failed_.diagnosis;
+    result.diagnosis = told_.diagnosis;
+    result.acts = told_.acts;
     result.context = failed_.context;
     WritePicture(page, test_, best_, result,
                  {.points = points_, .line = likely_.has_value() ? likely_->line : -1});
@@ -231,7 +236,11 @@ class Explainer {
     }
     const std::string more = sim::SplitSentences(failed_.message).second;
     if (!more.empty()) absl::StrAppend(&comments, "   ", more, "\n");
-    comments += sim::FormatDiagnosis(failed_.diagnosis);
+    comments += sim::FormatDiagnosis(told_.diagnosis);
+    const std::vector<std::string> code = sim::DescribeActs(told_.acts);
+    if (!code.empty())
+      absl::StrAppend(&comments, "  your code at these events:\n    ",
+                      absl::StrJoin(code, "\n    "), "\n");
     if (shows_) {
       absl::StrAppendFormat(&comments, " x is the consequence, at %.3f s: %s\n",
                             static_cast<double>(symptom_->virtual_time) / 1e9,
@@ -264,6 +273,7 @@ class Explainer {
   const uint64_t first_seed_;
   sim::RunResult first_failed_;
   sim::RunResult failed_;  // of the best run
+  sim::RunResult told_;    // the same with a log, which has more facts
   std::string rule_;
   std::set<int64_t> broken_;  // the lines that contradict each other
   std::optional<sim::RunResult> symptom_;

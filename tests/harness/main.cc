@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
 #include "sim/system_random.h"
+#include "sim/world/symbolize.h"
 #include "tests/harness/runner.h"
 
 namespace {
@@ -12,5 +13,6 @@ namespace {
 
 int main(int argc, char** argv) {
   sim::EndLoading();
+  sim::SetGivenFiles(RAFTLAB_GIVEN_FILES);
   return tests::Main(argc, argv);
 }

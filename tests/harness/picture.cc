@@ -6,6 +6,7 @@
 #include <iostream>
 #include <utility>
 
+#include "sim/world/own_code.h"
 #include "sim/world/report.h"
 #include "tests/harness/runner.h"
 #include "viewer/page.h"
@@ -58,6 +59,8 @@ void WritePicture(const std::string& path, const LabTest& test, const sim::RunOp
                          .places = result.backtrace,
                          .replay = ReplayCommand(test, options),
                          .likely = likelihood.line};
+  for (const std::string& line : sim::DescribeActs(result.acts)) about.places.push_back(line);
+  for (const sim::Race& race : result.races) about.details.push_back(sim::DescribeRace(race));
   for (const auto& [at, part] : likelihood.points) about.curve.push_back({at, part});
   WriteFile("the picture", path, viewer::MakePage(about, result.recording));
   std::cout << "the picture of this run: " << path << "\n";

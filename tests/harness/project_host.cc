@@ -3,12 +3,16 @@
 // The host of a project that uses Raftlab as a library. Its servers run in the run's own process.
 // Such a project has no ./lab, and its sources may be anywhere.
 
+#include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <unistd.h>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "sim/border.h"
+#include "sim/limits.h"
 #include "sim/world/symbolize.h"
 #include "tests/harness/host.h"
 #include "tests/harness/runner.h"
@@ -18,6 +22,37 @@ extern "C" void raftlab_program(const sim::BootImage& image);
 
 namespace tests {
 namespace {
+
+constexpr char kLimitsHelp[] = R"(
+With each of these:
+  --gdb                  with --replay: in the debugger
+  --stack-kib N          the stack of each fiber (default 256)
+  --virtual-seconds N    the longest run (default 120)
+  --cpu-seconds N        the processor time of a run (default 40)
+  --memory-mib N         the memory of a run (default: no limit)
+)";
+[[maybe_unused]] const bool has_help = (HelpOfHost() = kLimitsHelp, true);
+
+// The flags that a replay must repeat.
+std::string& LimitFlags() {
+  static auto* flags = new std::string;
+  return *flags;
+}
+
+// Removes the flag, and returns a complaint if its value is bad.
+std::string TakeLimit(const std::string& flag, int64_t least, int64_t* limit,
+                      std::vector<std::string>* arguments) {
+  constexpr int64_t kMost = 1'000'000;
+  const auto place = std::ranges::find(*arguments, flag);
+  if (place == arguments->end()) return "";
+  if (place + 1 == arguments->end() || !absl::SimpleAtoi(place[1], limit) || *limit < least ||
+      *limit > kMost) {
+    return absl::StrCat(flag, " needs a whole number from ", least, " to ", kMost);
+  }
+  absl::StrAppend(&LimitFlags(), " ", flag, " ", *limit);
+  arguments->erase(place, place + 2);
+  return "";
+}
 
 // The name of this program as one word for a shell.
 std::string QuotedProgram() {
@@ -46,6 +81,15 @@ std::string PrepareHosts(std::vector<std::string>* arguments) {
     BecomeDebugger(*arguments);
     return "--gdb needs the debugger gdb, which is not installed";
   }
+  sim::RunLimits& limits = sim::g_limits;
+  for (const std::string& complaint :
+       {TakeLimit("--stack-kib", 64, &limits.stack_kib, arguments),
+        TakeLimit("--virtual-seconds", 1, &limits.virtual_seconds, arguments),
+        TakeLimit("--cpu-seconds", 1, &limits.cpu_seconds, arguments),
+        TakeLimit("--memory-mib", 1, &limits.memory_mib, arguments)}) {
+    if (!complaint.empty()) return complaint;
+  }
+  limits.stack_kib = (limits.stack_kib + 63) / 64 * 64;  // whole pages on each processor
   ReplayWords() = QuotedProgram() + " --replay";
   sim::ShowSourcesOfOtherProjects();
   return "";
@@ -55,6 +99,6 @@ void ReleaseHosts() {}
 
 bool RunsTakeTurns() { return false; }
 
-std::string HostFlag() { return ""; }
+std::string HostFlag() { return LimitFlags(); }
 
 }  // namespace tests

@@ -16,6 +16,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "sim/world/overtime.h"
+#include "sim/world/own_code.h"
 #include "sim/world/report.h"
 #include "sim/world/run.h"
 #include "tests/harness/picture.h"
@@ -103,6 +104,8 @@ Complaint ReadFlag(const std::string& flag, const std::string& value, Request* r
     request->options.strategy = *strategy;
   } else if (flag == "--without") {
     return ReadNumbers(value, "a fault", &request->options.variation.left_out);
+  } else if (flag == "--deviate") {
+    request->options.variation.deviations = value;
   } else if (flag == "--stop-at") {
     request->options.variation.stop_at = value;
   } else if (flag == "--log") {
@@ -214,7 +217,7 @@ int Replay(const std::vector<std::string>& arguments) {
   if (request.explain) return ExplainRun(request);
 
   sim::RunOptions& options = request.options;
-  options.verbose = true;
+  options.verbose = options.finds_races = true;
   options.print_lines = !options.record_run;  // the page has the log
   options.line_filter = [&request](sim::Nanos at, sim::NodeId node, sim::Topic topic) {
     const double seconds = static_cast<double>(at) / 1e9;
@@ -230,14 +233,19 @@ int Replay(const std::vector<std::string>& arguments) {
     std::cout << "\ninterrupted: the run had not ended\n";
     return 128 + g_interrupted;
   }
-  if (options.print_lines) result.last_lines.clear();  // the run has just printed them
+  if (options.print_lines) result.last_news.clear();  // the run has just printed them
   if (!request.record_path.empty()) WriteFile("the tape", request.record_path, result.tape);
   const std::string hash = absl::StrFormat("%016x", result.hash);
   if (const std::string& rule = options.variation.stop_at;
       !rule.empty() && rule != sim::kFirstOutcome && rule != result.rule.id) {
     std::cout << "No rule called " << rule << " has stopped this run.\n";
   }
+  if (!options.variation.deviations.empty() && !result.stats.contains("scenarios")) {
+    std::cout << "This run has played no scenario, so --deviate has changed nothing.\n";
+  }
   if (result.verdict == sim::Verdict::kPass) {
+    for (const sim::Race& race : result.races)
+      std::cout << "warning: " << sim::DescribeRace(race) << "\n";
     std::cout << "pass: " << request.test->about.name << ", seed " << options.seed << ", hash "
               << hash << "\n";
   } else {

@@ -18,18 +18,8 @@
 
 #include <boost/describe.hpp>
 
-#include "labgob/enum_names.h"
 #include "sim/rule.h"
 #include "sim/verdict.h"
-
-template <>
-struct labgob::EnumNames<sim::Verdict> {
-  static constexpr const auto& names = sim::kVerdictNames;
-};
-
-namespace sim {
-BOOST_DESCRIBE_STRUCT(BrokenRule, (), (id, sentence, source, stage, is_conduct))
-}  // namespace sim
 
 namespace tests {
 
@@ -51,11 +41,20 @@ struct Job {
   uint64_t seed = 1;
   std::string strategy = "mix";
   bool log = false;  // keep the log lines for the report
-  // These two may be missing in a line. sim/world/excuses.h explains them.
+  // The fields below may be missing in a line. sim/world/excuses.h explains the first two.
   std::string stop_at = {};
   bool is_strict = false;
+  bool finds_races = false;
+  bool race_is_rule = false;  // and not only a warning
 };
-BOOST_DESCRIBE_STRUCT(Job, (), (id, test, seed, strategy, log, stop_at, is_strict))
+BOOST_DESCRIBE_STRUCT(Job, (),
+                      (id, test, seed, strategy, log, stop_at, is_strict, finds_races,
+                       race_is_rule))
+
+// A watched run costs several times as much, and most races show with any seed. So only some runs of a
+// test look for races. `place` counts the test's `seeds` from 0. The first one
+// is left out if possible, because it may be the only run of a stuck solution.
+inline bool FindsRaces(uint64_t place, uint64_t seeds) { return seeds == 1 || place % 5 == 1; }
 
 // One test with one seed, until its first broken rule.
 struct Run {

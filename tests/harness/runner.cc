@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <iostream>
 #include <map>
+#include <set>
 #include <sys/wait.h>
 #include <tuple>
 #include <unistd.h>
@@ -19,20 +20,62 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "gtest/gtest-spi.h"
+#include "sim/failure.h"
 #include "sim/rules.h"
+#include "sim/world/own_code.h"
 #include "sim/world/report.h"
+#include "sim/world/signals.h"
 #include "tests/harness/host.h"
 #include "tests/harness/replay.h"
+#include "tests/harness/search.h"
 #include "tests/harness/worker.h"
 
 namespace tests {
 namespace {
+
+constexpr char kHelp[] = R"(Runs tests in a simulated world. The same seed gives the same run.
+
+  --seeds N              each test with the seeds 1 to N (default 1); a test stops at its first failure
+  --seed S               only this seed
+  --count                go on after a failure, and count the seeds that fail
+  --strategy NAME        how fibers are scheduled: random, pct, fifo, mix (default mix)
+  --gtest_filter=TESTS   only these tests, as in 'Suite.*'; --gtest_help lists more such flags
+
+  --replay TEST --seed S     one run with its log; --node N, --log TOPIC, --from T and --until T select lines
+      --html FILE            a picture in place of the log
+      --check-determinism    the first event that depends on more than the seed
+  --explain TEST --seed S    a shorter run with the same failure, and its story; also with --html FILE
+  --search TESTS             all runs of the tests' sweeps with one deviation, and then with two;
+                             also with --seed S, --seconds N, --deviations N and --html FILE
+)";
 
 // The seeds and the strategy for tests under GoogleTest, from the command line.
 struct Seeds {
   uint64_t first = 1;
   uint64_t last = 1;
   sim::StrategyKind strategy = sim::StrategyKind::kMix;
+  bool counts_failures = false;  // and does not stop at the first one
+};
+
+// In a run, a failed assertion of GoogleTest ends the run.
+class AssertionsFailTheRun : public testing::ScopedFakeTestPartResultReporter {
+ public:
+  AssertionsFailTheRun() : ScopedFakeTestPartResultReporter(INTERCEPT_ALL_THREADS, nullptr) {}
+
+  void ReportTestPartResult(const testing::TestPartResult& result) override {
+    if (result.passed()) return;
+    const std::string_view path = result.file_name() != nullptr ? result.file_name() : "";
+    const std::string place =
+        absl::StrCat(std::string(path.substr(path.rfind('/') + 1)), ":", result.line_number());
+    if (result.skipped())
+      sim::Fail(sim::Verdict::kSkip, absl::StrCat(place, ": ", result.summary()));
+    sim::Failure failure;
+    failure.verdict = sim::Verdict::kContract;
+    failure.message = "an assertion of the test has failed at " + place;
+    failure.detail = absl::StrSplit(result.summary(), '\n', absl::SkipEmpty());
+    sim::Fail(std::move(failure));
+  }
 };
 
 // The main file of a stage is raft_2a_test.cc; others have more words, as in raft_2a_terms_test.cc.
@@ -73,8 +116,17 @@ bool Register(const std::string& suite, const std::string& name, const Worth& wo
 sim::RunBody BodyOf(const LabTest& test) {
   return [body = test.body, stage = test.about.stage](sim::World& world) {
     sim::SetStageOfTest(stage);
-    world.Run([&world, body] { body(world); });
+    const AssertionsFailTheRun assertions;
+    world.Run([&world, body] {
+      body(world);
+      sim::CheckMemoryLimit();
+    });
   };
+}
+
+std::string& HelpOfHost() {
+  static auto* help = new std::string;
+  return *help;
 }
 
 std::string& ReplayWords() {
@@ -90,6 +142,9 @@ std::string ReplayCommand(const LabTest& test, const sim::RunOptions& options) {
   }
   if (!options.variation.left_out.empty()) {
     absl::StrAppend(&command, " --without ", absl::StrJoin(options.variation.left_out, ","));
+  }
+  if (!options.variation.deviations.empty()) {
+    absl::StrAppend(&command, " --deviate ", options.variation.deviations);
   }
   if (!options.variation.stop_at.empty()) {
     absl::StrAppend(&command, " --stop-at ", options.variation.stop_at);
@@ -128,14 +183,37 @@ std::string StopOfReplay(const LabTest& test, const sim::RunOptions& options,
   return result.slips.empty() ? "" : options.variation.stop_at;
 }
 
+// A log makes a run several times as slow. So only the first long waits in vain get one, for each rule.
+constexpr uint64_t kLongRun = 10'000;  // events
+constexpr int kMostLongReports = 2;
+
+bool HasEnoughReports(const sim::RunResult& result) {
+  static std::map<std::string, int> reports;
+  return result.verdict == sim::Verdict::kLiveness && result.events >= kLongRun &&
+         ++reports[result.rule.id] > kMostLongReports;
+}
+
+std::string ShortReport(const LabTest& test, const sim::RunOptions& options,
+                        sim::RunResult result) {
+  sim::RunOptions replay = options;
+  replay.variation.stop_at = StopOfReplay(test, options, result);
+  result.diagnosis = {};
+  result.detail.emplace_back(
+      "Earlier runs have broken the same rule. The replay gives the whole report of this one.");
+  return sim::FormatReport(result, test.about.name, options, ReplayCommand(test, replay));
+}
+
 }  // namespace
 
 ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
                      const sim::RunResult& first) {
   const bool passed = first.verdict == sim::Verdict::kPass || first.verdict == sim::Verdict::kSkip;
   if (passed && options.seed % kSeedsToASecondLook != 0) return {first, ""};
+  if (!passed && HasEnoughReports(first))
+    return {first, ShortReport(test, options, first), StopOfReplay(test, options, first)};
   sim::RunOptions verbose = options;
   verbose.verbose = true;
+  verbose.finds_races = options.finds_races || first.events < kLongRun;
   // The last events of a run say little about operations long before.
   verbose.record_run =
       (first.verdict == sim::Verdict::kLinearizability || first.is_about_operation) &&
@@ -171,22 +249,53 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
 
 namespace {
 
+void TellRaces(const LabTest& test, const sim::RunOptions& options, const sim::RunResult& result) {
+  static std::set<std::string> told;
+  for (const sim::Race& race : result.races) {
+    if (!told.insert(race.key).second) continue;
+    std::cout << "warning: " << sim::DescribeRace(race)
+              << "\n  replay: " << ReplayCommand(test, options) << "\n";
+  }
+}
+
 void RunUnderGoogleTest(const LabTest& test, const Seeds& seeds) {
+  constexpr size_t kMostListed = 20;
   bool passed = false;
   std::string skipped;
-  for (uint64_t seed = seeds.first; seed <= seeds.last; ++seed) {
-    sim::RunOptions options;
-    options.seed = seed;
-    options.strategy = seeds.strategy;
-    const ConfirmedRun run = Confirm(test, options, sim::RunInChild(options, BodyOf(test)));
+  std::vector<uint64_t> failed;
+  for (uint64_t seed = seeds.first; seed <= seeds.last && (failed.empty() || seeds.counts_failures);
+       ++seed) {
+    const sim::RunOptions options{
+        .seed = seed,
+        .strategy = seeds.strategy,
+        .finds_races = FindsRaces(seed - seeds.first, seeds.last - seeds.first + 1)};
+    const sim::RunResult first = sim::RunInChild(options, BodyOf(test));
+    if (!failed.empty()) {  // one report is enough
+      if (first.verdict != sim::Verdict::kPass && first.verdict != sim::Verdict::kSkip)
+        failed.push_back(seed);
+      continue;
+    }
+    const ConfirmedRun run = Confirm(test, options, first);
     if (run.result.verdict == sim::Verdict::kSkip) skipped = run.result.message;
     passed = passed || run.result.verdict == sim::Verdict::kPass;
-    if (!run.report.empty()) {
-      ADD_FAILURE() << run.report << sim::FormatWarnings(run.result.warnings);
-      return;
+    if (run.report.empty()) {
+      TellRaces(test, options, run.result);
+      continue;
     }
+    failed.push_back(seed);
+    ADD_FAILURE_AT(std::string(test.file).c_str(), test.line)
+        << run.report << sim::FormatWarnings(run.result.warnings);
   }
-  if (!passed) GTEST_SKIP() << skipped;
+  if (seeds.counts_failures) {
+    const size_t count = failed.size();
+    std::cout << count << " of " << seeds.last - seeds.first + 1 << " seeds fail"
+              << (count > 0 ? ": " : "")
+              << absl::StrJoin(
+                     failed.begin(),
+                     failed.begin() + static_cast<ptrdiff_t>(std::min(count, kMostListed)), ", ")
+              << (count > kMostListed ? ", ...\n" : "\n");
+  }
+  if (!passed && failed.empty()) GTEST_SKIP() << skipped;
 }
 
 void AddToGoogleTest(const LabTest& test, const Seeds& seeds) {
@@ -204,12 +313,13 @@ void AddToGoogleTest(const LabTest& test, const Seeds& seeds) {
 
 // Runs as a GoogleTest program, with GoogleTest's flags and the flags for seeds.
 int RunGoogleTest(std::vector<std::string> words) {
+  Seeds seeds{.counts_failures = std::erase(words, "--count") > 0};
   std::vector<char*> argv = {const_cast<char*>("tests")};
   for (std::string& word : words) argv.push_back(word.data());
   argv.push_back(nullptr);
   int argc = static_cast<int>(argv.size()) - 1;
   testing::InitGoogleTest(&argc, argv.data());
-  Seeds seeds;
+  if (std::ranges::count(words, "--gtest_help") > 0) return 0;
   for (int i = 1; i < argc; i += 2) {
     const std::string flag = argv[static_cast<size_t>(i)];
     const std::string value = i + 1 < argc ? argv[static_cast<size_t>(i) + 1] : "";
@@ -227,9 +337,7 @@ int RunGoogleTest(std::vector<std::string> words) {
       good = false;
     }
     if (good) continue;
-    std::cerr << "cannot use \"" << flag << " " << value
-              << "\"; the flags are --seeds N, --seed S, --strategy random|pct|fifo|mix, --list, "
-                 "--worker, --replay Suite.Test, and GoogleTest's\n";
+    std::cerr << "cannot use \"" << flag << " " << value << "\"; --help lists the flags\n";
     return 2;
   }
   for (const LabTest& test : AllTests()) AddToGoogleTest(test, seeds);
@@ -244,6 +352,10 @@ int Main(int argc, char** argv) {
   const auto has = [&](const char* flag) {
     return std::find(arguments.begin(), arguments.end(), flag) != arguments.end();
   };
+  if (has("--help") || has("-h")) {
+    std::cout << kHelp << HelpOfHost();
+    return 0;
+  }
   if (has("--list")) return ListTests();
   if (has("--list-situations")) return ListSituations();
   if (const std::string complaint = PrepareHosts(&arguments); !complaint.empty()) {
@@ -252,6 +364,7 @@ int Main(int argc, char** argv) {
   }
   const int code = has("--worker")                       ? ServeJobs(arguments)
                    : has("--replay") || has("--explain") ? Replay(arguments)
+                   : has("--search")                     ? Search(arguments)
                                                          : RunGoogleTest(arguments);
   ReleaseHosts();
   return code;

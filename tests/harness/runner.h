@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A test program runs all tests of a lab, each (test, seed) in a child process. It has three modes.
+// A test program runs all tests of a lab, each (test, seed) in a child process. It has four modes.
 //
 //   raft_tests [GoogleTest's flags] [--seeds N | --seed S] [--strategy NAME]
 //       A GoogleTest program, for ctest and editors. It runs seeds 1 to N (default 1), or seed S.
@@ -8,6 +8,8 @@
 //       The program that ./lab uses (worker.h).
 //   raft_tests --replay Suite.Test --seed S ...
 //       One run with its log (replay.h).
+//   raft_tests --search 'Raft2B.*' ...
+//       All runs of some scenarios with a few deviations (search.h).
 
 #ifndef RAFTLAB_TESTS_HARNESS_RUNNER_H_
 #define RAFTLAB_TESTS_HARNESS_RUNNER_H_
@@ -24,6 +26,9 @@ sim::RunBody BodyOf(const LabTest& test);
 
 // The words of a replay command before the test's name: "./lab replay", unless a host changes them.
 std::string& ReplayWords();
+
+// The lines of --help about the flags that only this program's host has.
+std::string& HelpOfHost();
 
 // Returns `./lab replay Raft2A.InitialElection --seed 17`, with all options that are not defaults.
 std::string ReplayCommand(const LabTest& test, const sim::RunOptions& options);

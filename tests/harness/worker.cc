@@ -24,6 +24,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "labgob/json.h"
+#include "sim/world/own_code.h"
 #include "sim/world/processor.h"
 #include "sim/world/run.h"
 #include "sim/world/situation.h"
@@ -131,6 +132,30 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
   first->behind.push_back(RecordOf(started, end));
 }
 
+// A race is a warning, or the run's first broken rule. All runs with one mistake get the same text.
+void AddRaces(const StartedJob& started, const std::vector<sim::Race>& races, Run* run) {
+  static std::map<std::string, std::string> texts;
+  for (const sim::Race& race : races) {
+    std::string& text = texts[race.key];
+    if (text.empty()) text = sim::DescribeRace(race);
+    run->warnings.push_back(text);
+  }
+  if (races.empty() || !started.job.race_is_rule) return;
+  Run rest = *run;
+  if (rest.verdict != sim::Verdict::kPass) {
+    rest.warnings.clear();
+    rest.behind.clear();
+    run->behind.insert(run->behind.begin(), std::move(rest));
+  }
+  const sim::Rule& rule = sim::run_rules::kNoRace;
+  run->verdict = rule.verdict;
+  run->rule = rule.Broken();
+  run->report = texts[races.front().key] + "\n";
+  run->message = run->report.substr(0, run->report.find('\n'));
+  run->place.clear();
+  run->is_excused = true;
+}
+
 // The processor that fewest of these jobs stay on; -1, any, if that does not matter.
 int ProcessorFor(const std::map<pid_t, StartedJob>& running) {
   static const std::vector<int> processors = sim::UsableProcessors();
@@ -149,7 +174,7 @@ void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
   absl::StatusOr<nlohmann::json> json = labgob::ParseJson(line);
   if (json.ok() && json->is_object()) {
     json->emplace("stop_at", "");
-    json->emplace("is_strict", false);
+    for (const char* key : {"is_strict", "finds_races", "race_is_rule"}) json->emplace(key, false);
   }
   const absl::StatusOr<Job> job =
       json.ok() ? labgob::FromJson<Job>(*std::move(json)) : absl::StatusOr<Job>(json.status());
@@ -168,6 +193,7 @@ void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
   started.options.verbose = job->log;
   started.options.variation.stop_at = job->stop_at;
   started.options.variation.is_strict = job->is_strict;
+  started.options.finds_races = job->finds_races;
   started.options.cpu = ProcessorFor(*running);
   started.run = sim::ChildRun::Start(started.options, BodyOf(*started.test));
   running->emplace(started.run.pid(), std::move(started));
@@ -198,6 +224,7 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
     if (!whole.slips.empty() && run.result.rule == whole.slips.front().rule) {
       AddRest(started, whole, &answer.run);
     }
+    AddRaces(started, whole.races.empty() ? run.result.races : whole.races, &answer.run);
     Print(answer);
   }
 }

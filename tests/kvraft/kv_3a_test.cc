@@ -11,6 +11,7 @@
 #include "linearizability/kv_model.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
+#include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
 
@@ -154,6 +155,12 @@ LAB_TEST(Kv3A, PersistPartitionUnreliableLinearizable, 5, "All faults together, 
 }
 
 LAB_TEST(Kv3A, Swarm, 5, "Operations under changing faults") { RunKvSwarm(world, 0); }
+
+LAB_TEST(Kv3A, Windows, 3, "An input arrives between two critical sections") {
+  KvCluster cluster(world, {.servers = 3, .clients = 2});
+  SweepKey(cluster, cluster.servers(), 16);
+  cluster.RestartAndReadOnSomeSeeds();
+}
 
 }  // namespace
 }  // namespace tests

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
+#include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
 
@@ -120,6 +121,13 @@ LAB_TEST(Kv3B, SnapshotUnreliableRecoverConcurrentPartitionLinearizable, 12,
 }
 
 LAB_TEST(Kv3B, Swarm, 12, "Snapshots under changing faults") { RunKvSwarm(world, kMaxRaftState); }
+
+LAB_TEST(Kv3B, Windows, 3, "An input arrives between two critical sections") {
+  KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
+  SweepKey(cluster, cluster.servers(), 12);
+  cluster.CheckLogSizes();
+  cluster.RestartAndReadOnSomeSeeds();
+}
 
 }  // namespace
 }  // namespace tests

@@ -16,6 +16,7 @@
 #include "sim/rules.h"
 #include "sim/world/known_failure.h"
 #include "sim/world/overtime.h"
+#include "tests/cluster/history_picture.h"
 #include "tests/kvraft/rules.h"
 
 namespace tests {
@@ -35,19 +36,14 @@ OperationKind KindOf(KvInput::Kind kind) { return static_cast<OperationKind>(kin
 static_assert(static_cast<int>(OperationKind::kAppend) == static_cast<int>(KvInput::Kind::kAppend));
 static_assert(static_cast<int>(OperationKind::kPut) == static_cast<int>(KvInput::Kind::kPut));
 
-// Adds the order in which the operations took effect, or those that no order explains.
-void RecordOrder(const linearizability::KvHistory& history, viewer::Recording& recording) {
-  const linearizability::Report report = linearizability::CheckKv(history, {.wants_order = true});
-  recording.Add("order", report.order);
-  if (report.verdict != linearizability::Verdict::kIllegal) return;
-  recording.Accuse(report.culprit.has_value() ? static_cast<int64_t>(*report.culprit) : -1,
-                   report.witness);
+void RecordKvOrder(const linearizability::KvHistory& history, viewer::Recording& recording) {
+  RecordOrder(linearizability::CheckKv(history, {.wants_order = true}), recording);
 }
 
 }  // namespace
 
 void KvClients::BeginHistory() {
-  world().SetLastRows([this](viewer::Recording& recording) { RecordOrder(history_, recording); });
+  world().SetLastRows([this](viewer::Recording& recording) { RecordKvOrder(history_, recording); });
   for (int client = 0; client < clients(); ++client) {
     if (viewer::Recording* recording = world().recording()) {
       recording->AddClient(NodeOf(client), client);
@@ -65,7 +61,7 @@ void KvClients::EndHistory() {
   history_ended_ = true;
   world().stats()["operations"] = static_cast<int64_t>(history_.size());
   world().SetLastRows([history = std::move(history_)](viewer::Recording& recording) {
-    RecordOrder(history, recording);
+    RecordKvOrder(history, recording);
   });
 }
 
@@ -83,26 +79,10 @@ void KvClients::NewClerk(int client) {
 }
 
 void KvClients::Record(size_t index) {
-  const linearizability::KvModel model;
   const KvOperation& operation = history_[index];
-  const sim::NodeId node = NodeOf(static_cast<int>(operation.client));
-  const bool returned = !operation.is_open();
-  world().trace().Record(world().now(), node, sim::Topic::kCmnd, {operation.client, returned},
-                         returned ? operation.output.value : operation.input.value, [&] {
-                           const std::string call = model.Call(operation.input);
-                           if (!returned)
-                             return absl::StrFormat("client %d: %s", operation.client, call);
-                           return absl::StrFormat("client %d: %s %s", operation.client, call,
-                                                  model.Result(operation.input, operation.output));
-                         });
-  viewer::Recording* const recording = world().recording();
-  if (recording == nullptr) return;
-  if (returned) {
-    recording->Returned(node, model.Call(operation.input),
-                        model.Result(operation.input, operation.output));
-  } else {
-    recording->Began(node, model.Call(operation.input), static_cast<int64_t>(index));
-  }
+  RecordOperation(world(), NodeOf(static_cast<int>(operation.client)), linearizability::KvModel(),
+                  operation, index,
+                  operation.is_open() ? operation.input.value : operation.output.value);
 }
 
 size_t KvClients::Call(int client, OperationKind kind, const std::string& key,
@@ -163,9 +143,7 @@ void KvClients::CheckClerkCalls(size_t operation) {
                           "until one reports success. Then write the service (%s)",
                           words_.clerk, words_.server);
   }
-  sim::Failure failure = sim::FailureOf(kvraft_rules::kClerkCalls, std::move(message));
-  failure.diagnosis.step = "the clerk's function for this operation, before its first call";
-  sim::Fail(std::move(failure));
+  Fail(kvraft_rules::kClerkCalls, std::move(message));
 }
 
 void KvClients::CheckReplicated(size_t operation) {
@@ -202,17 +180,29 @@ void KvClients::FailFor(const sim::Rule& rule, size_t operation, std::string mes
     recording->Suspect(static_cast<int64_t>(operation));
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   failure.is_about_operation = true;
-  FailWith(std::move(failure), Symptom::kEarly, {operation});
+  FailWith(std::move(failure), {operation});
 }
 
 void KvClients::FailForValue(const sim::Rule& rule, std::string message) {
-  FailWith(sim::FailureOf(rule, std::move(message)), Symptom::kWrongAnswer, {history_.size() - 1});
+  std::vector<size_t> on_key;
+  for (size_t i = 0; i < history_.size(); ++i) {
+    if (history_[i].input.key == history_.back().input.key) on_key.push_back(i);
+  }
+  FailWith(sim::FailureOf(rule, std::move(message)), on_key);
 }
 
-void KvClients::FailWith(sim::Failure failure, Symptom symptom,
-                         const std::vector<size_t>& operations) {
-  const sim::KnownFailure known(failure);
-  failure.diagnosis = Diagnose(symptom, operations);
+ClientWork KvClients::WorkOf(size_t number) const {
+  const KvOperation& operation = history_[number];
+  return {absl::StrCat("client ", operation.client, "'s ",
+                       linearizability::KvModel().Call(operation.input)),
+          NodeOf(static_cast<int>(operation.client)), operation.call_ns,
+          operation.return_ns.value_or(sim::kNever)};
+}
+
+void KvClients::FailWith(sim::Failure failure, const std::vector<size_t>& operations) {
+  std::vector<ClientWork> work;
+  for (const size_t operation : operations) work.push_back(WorkOf(operation));
+  failure.diagnosis = DiagnoseResults(work);
   sim::Fail(std::move(failure));
 }
 
@@ -223,7 +213,10 @@ void KvClients::FailForLateness(const sim::Rule& rule, size_t operation, std::st
       "client %d's %s has not returned after %s; it should, because %s", late.client,
       linearizability::KvModel().Call(late.input), absl::FormatDuration(waited), because);
   if (*words_.if_late != '\0') absl::StrAppend(&message, ". ", words_.if_late);
-  FailWith(sim::FailureOf(rule, std::move(message)), Symptom::kLate, {operation});
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  const sim::KnownFailure known(failure);
+  failure.diagnosis = DiagnoseLateness(WorkOf(operation), late.input.key);
+  sim::Fail(std::move(failure));
 }
 
 void KvClients::Fail(const sim::Rule& rule, std::string message) {
@@ -334,7 +327,7 @@ void KvClients::CheckHistory() {
               absl::StrFormat("%s So the history is not linearizable: one table that executes one "
                               "operation at a time cannot explain it.%s",
                               report.explanation, DescribeEntries(report.witness))),
-          Symptom::kWrongAnswer, report.witness);
+          report.witness);
     case linearizability::Verdict::kUnknown:
       Fail(Verdict::kFrameworkFault,
            absl::StrFormat("it is unknown whether the history is linearizable: %s; the check "

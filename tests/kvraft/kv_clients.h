@@ -21,6 +21,7 @@
 #include "absl/time/time.h"
 #include "kvraft/program.h"
 #include "linearizability/kv_model.h"
+#include "tests/cluster/call_diagnosis.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/claims.h"
 #include "tests/raft/cluster.h"
@@ -107,15 +108,9 @@ class KvClients {
   // The clusters that may have committed the client's last operation, the likeliest first.
   virtual std::vector<const Cluster*> CarriedOutBy(int client) = 0;
 
-  // Finds the step that went wrong. `operations` are numbers in history().
-  enum class Symptom : uint8_t {
-    kLate,         // the operation does not return
-    kEarly,        // it has returned without a committed entry, or without a majority
-    kWrongAnswer,  // the operations contradict each other
-  };
-  virtual sim::Diagnosis Diagnose(Symptom /*symptom*/, const std::vector<size_t>& /*operations*/) {
-    return {};
-  }
+  // The facts about an operation that does not return, or about operations with wrong results.
+  virtual sim::Diagnosis DiagnoseLateness(const ClientWork& late, const std::string& key) = 0;
+  virtual sim::Diagnosis DiagnoseResults(const std::vector<ClientWork>& work) = 0;
   const linearizability::KvHistory& history() const { return history_; }
 
   // Boots all clerks. Called at the end of the constructor.
@@ -138,8 +133,8 @@ class KvClients {
   [[noreturn]] void FailForLostWrite(size_t operation);
   // The report shows the operation's requests and replies, and not the last events of the run.
   [[noreturn]] void FailFor(const sim::Rule& rule, size_t operation, std::string message);
-  [[noreturn]] void FailWith(sim::Failure failure, Symptom symptom,
-                             const std::vector<size_t>& operations);
+  [[noreturn]] void FailWith(sim::Failure failure, const std::vector<size_t>& operations);
+  ClientWork WorkOf(size_t operation) const;
   // Sentences that name the committed entries with the texts of these operations, if they are few.
   std::string DescribeEntries(const std::vector<size_t>& operations);
   [[noreturn]] void FailForLateness(const sim::Rule& rule, size_t operation,

@@ -12,11 +12,9 @@
 #include <vector>
 
 #include "absl/time/time.h"
-#include "tests/cluster/clerk_watch.h"
 #include "tests/cluster/pause_budget.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
-#include "tests/kvraft/kv_trail.h"
 #include "tests/kvraft/rules.h"
 #include "tests/kvraft/situations/kv_watch.h"
 #include "tests/raft/cluster.h"
@@ -78,17 +76,15 @@ class KvCluster : public KvClients {
 
   void Begins(int client) override;
   void Returns(int client, const std::string& /*key*/) override;
-  sim::Diagnosis Diagnose(Symptom symptom, const std::vector<size_t>& operations) override;
-  sim::Diagnosis DiagnoseLateness(const linearizability::KvOperation& late);
+  sim::Diagnosis DiagnoseLateness(const ClientWork& late, const std::string& key) override;
+  sim::Diagnosis DiagnoseResults(const std::vector<ClientWork>& work) override;
   void HandleMessage(const labrpc::Call& call);
-  sim::Diagnosis DiagnoseLargeState() const;
   Cluster::Options OptionsOfServers();
   void HandleEvent(int server, const std::string& event, const std::string& bytes);
 
   const Options options_;
   std::function<void(int)> saved_;
-  KvTrail trail_;
-  ClerkWatch clerks_;
+  CallJournal calls_;
   PauseBudget pauses_{kvraft_rules::kClerkPauses};
   KvWatch situations_;
   Machines machines_;

@@ -7,10 +7,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
 #include "tests/kvserver/rules.h"
-#include "tests/kvserver/wrong_result.h"
 
 namespace tests {
 namespace {
@@ -111,8 +111,30 @@ LAB_TEST(Kv1A, Speed, 5, "An operation takes one round trip to the server") {
       kvserver_rules::kSpeed,
       absl::StrFormat("a Put takes %.1f ms on average; wanted at most %.1f ms. A message needs at "
                       "most 0.5 ms",
-                      absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)),
-      DiagnoseSlowPuts(service.log(), each));
+                      absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)));
+}
+
+LAB_TEST(Kv1A, Windows, 3, "An input arrives between two critical sections") {
+  KvService service(world, {.clients = 2});
+  uint64_t version = 0;
+  const auto play = [&] {
+    service.HoldPuts(1);
+    service.EachClient([&](int client) {
+      if (client == 0) sim::SleepFor(absl::Milliseconds(1));
+      service.Put(client, "k", service.NewText(), version);
+      if (client == 0) service.ReleasePuts();
+    });
+  };
+  const auto after = [&] {
+    version = service.Get(0, "k").version;
+    service.CheckHistory();
+  };
+  Sweep(world, {.network = &service.network(), .count = 1})
+      .Run({{.about = "two clients put at one version",
+             .play = play,
+             .supply = [&](int /*server*/) { service.ReleasePuts(); },
+             .after = after,
+             .allows = OnlyStops}});
 }
 
 }  // namespace

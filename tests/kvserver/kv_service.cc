@@ -15,12 +15,9 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/world/excuses.h"
-#include "sim/world/known_failure.h"
 #include "sim/world/overtime.h"
 #include "tests/harness/registry.h"
-#include "tests/kvserver/lock_mistake.h"
 #include "tests/kvserver/rules.h"
-#include "tests/kvserver/wrong_result.h"
 
 namespace tests {
 namespace {
@@ -36,13 +33,6 @@ constexpr sim::NodeId kServer = 0;
 constexpr absl::Duration kLongestOperation = kvserver_rules::kProgress.time();
 constexpr absl::Duration kLongestWork = kvserver_rules::kProgress.time(1);
 
-// The student's function of an operation, for reports.
-std::string FunctionOf(kvserver::OperationKind kind) {
-  constexpr const char* kFunctions[] = {"the clerk's Get()", "the clerk's Put()", "Acquire()",
-                                        "Release()"};
-  return kFunctions[static_cast<size_t>(kind)];
-}
-
 bool IsPutOf(int client, const labrpc::Call& call) {
   return call.from == KvService::NodeOf(client) && absl::EndsWith(call.method, ".Put");
 }
@@ -56,6 +46,7 @@ KvService::KvService(sim::World& world, const Options& options)
     : world_(world),
       clients_(options.clients),
       machines_(world, 1 + options.clients),
+      log_(world),
       situations_(options.clients),
       answers_(Index(options.clients)),
       last_puts_(Index(options.clients)) {
@@ -67,8 +58,7 @@ KvService::KvService(sim::World& world, const Options& options)
   machines_.SetWatch([this](const labrpc::Call& call) {
     const int client = call.from - NodeOf(0);
     if (client < 0) return;
-    log_.Observe(call, world_.now());
-    clerks_.Observe(call, world_.now());
+    log_.Observe(call);
     situations_.Observe(client, call, IsPutOf(client, call), world_.now());
     if (call.state == Message::kReplied) ++answers_[Index(client)];
     if (call.state == Message::kRequestSent && IsPutOf(client, call)) {
@@ -110,10 +100,8 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
                                           const std::string& name) {
   const int64_t answers_before = answers_[Index(client)];
   Log(client, name);
-  log_.Begins(
-      NodeOf(client),
-      {.client = client, .args = args, .name = absl::StrCat("client ", client, "'s ", name)});
-  clerks_.Begin(NodeOf(client), world_.now());
+  const size_t number = work_.size();
+  work_.push_back({absl::StrCat("client ", client, "'s ", name), NodeOf(client), world_.now()});
   situations_.Begins(client, args, world_.now());
   const uint64_t put_before = LastPut(client).id;
   if (viewer::Recording* recording = world_.recording()) {
@@ -122,9 +110,10 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
   const std::optional<std::string> bytes =
       network().Ask(NodeOf(client), "Judge.Operate", labgob::Encode(args), kLongestOperation);
   if (!bytes.has_value()) {
-    FailForLateness(kvserver_rules::kProgress, client,
-                    absl::StrFormat("client %d's %s has not returned after %s", client, name,
-                                    absl::FormatDuration(kLongestOperation)));
+    Fail(kvserver_rules::kProgress,
+         absl::StrFormat("client %d's %s has not returned after %s", client, name,
+                         absl::FormatDuration(kLongestOperation)),
+         DescribeLateWork(log_, work_[number], kServer));
   }
   const auto reply = labgob::Decode<kvserver::OperateReply>(*bytes);
   if (!reply.ok()) {
@@ -133,19 +122,14 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
                               "kvserver/program.cc may send reports to the tests",
                               client, reply.status().message()));
   }
-  log_.Returns(NodeOf(client), *reply);
+  work_[number].returned = world_.now();
   situations_.Returns(client, reply->error, world_.now());
   if (LastPut(client).id != put_before) finished_puts_.push_back(LastPut(client));
   if (answers_[Index(client)] == answers_before) {
-    const int64_t calls = clerks_.CountCalls(NodeOf(client));
     Fail(kvserver_rules::kAsksServer,
          absl::StrFormat("client %d's %s has returned without an answer from the server", client,
                          name),
-         {.seen = {calls == 0
-                       ? "The client made no call for it."
-                       : absl::StrFormat("Calls for it: %d. None of them had got a reply.", calls)},
-          .step = FunctionOf(args.kind) + (calls == 0 ? ": it must call the server"
-                                                      : ": it must call until a reply comes")});
+         DescribeWork(log_, {work_[number]}));
   }
   return *reply;
 }
@@ -233,9 +217,17 @@ void KvService::CheckHistory() {
     sim::Fail(Verdict::kFrameworkFault,
               "it is unknown whether the history is linearizable: " + report.explanation);
   }
+  std::vector<ClientWork> witness;
+  for (const size_t number : report.witness) {
+    const Operation& operation = history_[number];
+    witness.push_back(*std::ranges::find_if(work_, [&](const ClientWork& it) {
+      return it.node == NodeOf(static_cast<int>(operation.client)) && it.began == operation.call_ns;
+    }));
+  }
   Fail(kvserver_rules::kLinearizable,
        absl::StrFormat("no single table can give these answers, one operation after the other: %s",
-                       report.explanation));
+                       report.explanation),
+       DescribeWork(log_, witness));
 }
 
 void KvService::Acquire(int client, const std::string& lock) {
@@ -247,7 +239,7 @@ void KvService::Acquire(int client, const std::string& lock) {
   Fail(kvserver_rules::kOneHolder,
        absl::StrFormat("client %d's %s has returned, but client %d holds the lock", client, name,
                        holder->second),
-       DiagnoseTwoHolders(log_, lock, holder->second, client));
+       DescribeWork(log_, {LastWorkOf(holder->second), LastWorkOf(client)}));
 }
 
 void KvService::Release(int client, const std::string& lock) {
@@ -261,36 +253,16 @@ void KvService::Release(int client, const std::string& lock) {
 
 void KvService::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  const sim::KnownFailure known(failure);
-  // A clerk and a lock may go wrong only because the server has misled them.
-  failure.diagnosis =
-      FindMistakeOfServer(log_).value_or(FindMistakeOfClerk(log_).value_or(std::move(diagnosis)));
+  failure.diagnosis = std::move(diagnosis);
+  if (failure.diagnosis.empty()) {
+    failure.diagnosis = &rule == &kvserver_rules::kSpeed ? DescribeSpeed(log_, work_.size())
+                                                         : DescribeWork(log_, work_);
+  }
   sim::Fail(std::move(failure));
 }
 
-void KvService::FailForLateness(const sim::Rule& rule, int client, std::string message) {
-  const sim::KnownFailure known(sim::FailureOf(rule, message));
-  const auto late = std::ranges::find(log_.operations().rbegin(), log_.operations().rend(), client,
-                                      &CallLog::Operation::client);
-  const kvserver::OperationKind kind = late->args.kind;
-  const ClerkBlock block = clerks_.FindBlock(NodeOf(client), {kServer}, world_.now());
-  const bool is_silent = block.step == ClerkBlock::Step::kNoAnswer ||
-                         block.step == ClerkBlock::Step::kNoCall ||
-                         clerks_.IsSilent(NodeOf(client), world_.now());
-  const bool is_of_lock =
-      kind == kvserver::OperationKind::kAcquire || kind == kvserver::OperationKind::kRelease;
-  if (is_of_lock && !is_silent) Fail(rule, std::move(message), DiagnoseEndlessLock(log_, client));
-  sim::Diagnosis diagnosis{.seen = {block.sentence + "."},
-                           .step = FunctionOf(kind) + ": its loop and its pauses"};
-  if (block.step == ClerkBlock::Step::kNoAnswer) {
-    const bool has_handler = !world_.DescribeFibers(kServer).empty();
-    diagnosis.step = has_handler ? "the server's handler of this request"
-                                 : "the server's constructor: no fiber handles the request, so "
-                                   "labrpc::Serve() was not called";
-  }
-  diagnosis.servers = {NodeOf(client), kServer};
-  if (block.step == ClerkBlock::Step::kNoAnswer) std::ranges::reverse(diagnosis.servers);
-  Fail(rule, std::move(message), std::move(diagnosis));
+const ClientWork& KvService::LastWorkOf(int client) const {
+  return *std::ranges::find(work_.rbegin(), work_.rend(), NodeOf(client), &ClientWork::node);
 }
 
 // ---- Directed tests. ----
@@ -342,8 +314,7 @@ uint64_t KvService::AwaitHeldPut(Message message) {
        absl::StrFormat("a client uses the lock, and has not called the "
                        "server's Put for %s. A lock is a key on the "
                        "server (kvserver/lock.h)",
-                       kvserver_rules::kLockIsAKey.Shown()),
-       DiagnoseMissingPut(log_));
+                       kvserver_rules::kLockIsAKey.Shown()));
 }
 
 }  // namespace tests

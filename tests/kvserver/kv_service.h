@@ -22,9 +22,8 @@
 #include "sim/failure.h"
 #include "sim/sim.h"
 #include "sim/world/world.h"
-#include "tests/cluster/clerk_watch.h"
+#include "tests/cluster/call_diagnosis.h"
 #include "tests/harness/machines.h"
-#include "tests/kvserver/call_log.h"
 #include "tests/kvserver/situations/service_watch.h"
 
 namespace tests {
@@ -44,7 +43,7 @@ class KvService {
 
   int clients() const { return clients_; }
   labrpc::Network& network() { return machines_.network(); }
-  const CallLog& log() const { return log_; }
+  const CallJournal& log() const { return log_; }
   // Returns a new text.
   std::string NewText();
   // Runs `work` for each client at the same time, and waits until all have returned.
@@ -65,8 +64,7 @@ class KvService {
   void Acquire(int client, const std::string& lock);
   void Release(int client, const std::string& lock);
 
-  // Fails the run. The report names the first mistake of the server or a clerk that the calls show.
-  // If they show none, it has `diagnosis`.
+  // Fails the run. Without a `diagnosis`, the report tells the calls of the last operations.
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis = {});
 
   // --- Directed tests. ---
@@ -103,16 +101,16 @@ class KvService {
   // Runs an operation on the client's machine. `name` is for messages, such as `Get("k")`.
   kvserver::OperateReply Operate(int client, const kvserver::OperateArgs& args,
                                  const std::string& name);
-  // Fails the run for the client's open operation.
-  [[noreturn]] void FailForLateness(const sim::Rule& rule, int client, std::string message);
+  // REQUIRES: the client has had an operation.
+  const ClientWork& LastWorkOf(int client) const;
   void Log(int client, const std::string& line);
   void LogReturn(int client, const std::string& name, const std::string& result);
 
   sim::World& world_;
   const int clients_;
   Machines machines_;
-  CallLog log_;
-  ClerkWatch clerks_;
+  CallJournal log_;
+  std::vector<ClientWork> work_;  // each operation, also those of the lock
   ServiceWatch situations_;
   std::vector<int64_t> answers_;  // replies that have reached each client
   std::vector<labrpc::Call> last_puts_;

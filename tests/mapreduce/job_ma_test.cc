@@ -3,6 +3,7 @@
 // Lab MA: jobs without faults. The oracles (job_oracle.h) check all rules in each test. So a test
 // only chooses a job in which a mistake shows, and waits for its end.
 
+#include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
 #include "tests/mapreduce/job_cluster.h"
 
@@ -106,6 +107,24 @@ LAB_TEST(JobMA, ManyTasks, 8, "Many short tasks, and requests that arrive togeth
     return true;
   });
   cluster.AwaitEnd();
+}
+
+LAB_TEST(JobMA, Windows, 3, "An input arrives between two critical sections") {
+  JobCluster cluster(world, {.workers = 3});
+  // Tasks of equal length end together, so the requests of the workers meet.
+  const auto begin = [&] {
+    Workload workload(world, {.maps = 3, .reduces = 3});
+    for (const auto kind : {Task::kMap, Task::kReduce}) {
+      for (int task = 0; task < 3; ++task) workload.SetTime({kind, task}, absl::Milliseconds(50));
+    }
+    cluster.Begin(workload);
+  };
+  Sweep(cluster).Run({{.about = "three workers run a job",
+                       .before = begin,
+                       .play = [&] { cluster.RunFor(absl::Seconds(3)); },
+                       .after = [&] { cluster.AwaitEnd(); },
+                       .allows = OnlyStops}},
+                     8);
 }
 
 }  // namespace

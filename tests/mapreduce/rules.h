@@ -16,49 +16,65 @@ using enum sim::Verdict;
 // clang-format off
 inline constexpr Rule kOutput{"mapreduce.output", kSafety, "MA", "mapreduce/job.h",
     "Each partition has a final file. It has one line for each of its keys, in ascending order: "
-    "the key, a space, and the result of Reduce.", {}, Rule::kAboutSaves};
+    "the key, a space, and the result of Reduce.", {}, Rule::kAboutSaves,
+    "The reduce task: its grouping of the keys, and the lines that it writes."};
 inline constexpr Rule kMapInput{"mapreduce.map-input", kContract, "MA", "mapreduce/functions.h",
-    "Map gets the name and the whole contents of an input file.", {}, Rule::kAboutSaves};
+    "Map gets the name and the whole contents of an input file.", {}, Rule::kAboutSaves,
+    "The map task: the file that it reads, and the arguments of Map."};
 inline constexpr Rule kAllValues{"mapreduce.all-values", kSafety, "MA", "MapReduce paper, 3.1",
     "Reduce gets a key with exactly the values that one run of each map task has made for it.", {},
-    Rule::kAboutSaves};
+    Rule::kAboutSaves,
+    "The files that a map task writes, and those that a reduce task reads."};
 inline constexpr Rule kWork{"mapreduce.work", kContract, "MA", "this lab",
     "The workers call Map for each input file, and Reduce for each key. The coordinator calls "
-    "neither."};
+    "neither.", {}, {},
+    "The worker's two kinds of task."};
 inline constexpr Rule kOnce{"mapreduce.once", kBudget, "MA", "this lab",
-    "Without a fault, Map runs once for each input file, and Reduce once for each key."};
+    "Without a fault, Map runs once for each input file, and Reduce once for each key.", {}, {},
+    "The coordinator's note that a task has begun, and its timeout."};
 inline constexpr Rule kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduce paper, 3.1",
     "Without a fault, no worker is idle for {0} while a task could begin. A reduce task could "
-    "begin when all calls of Map have returned.", {absl::Seconds(3)}};
+    "begin when all calls of Map have returned.", {absl::Seconds(3)}, {},
+    "The coordinator's choice of the next task, and the worker's pause."};
 inline constexpr Rule kNoEarlyEnd{"mapreduce.no-early-end", kSafety, "MA", "this lab",
     "Run() returns only when all final files are complete, on the coordinator and on each worker. "
-    "These files do not change afterwards."};
+    "These files do not change afterwards.", {}, {},
+    "The condition under which the coordinator calls the job finished."};
 inline constexpr Rule kEnd{"mapreduce.end", kLiveness, "MA", "this lab",
     "Without a fault, Run() returns on all machines within {0} after the last final file is "
-    "complete.", {absl::Seconds(5)}};
+    "complete.", {absl::Seconds(5)}, {},
+    "The coordinator's answer to a worker after the last task."};
 inline constexpr Rule kProgress{"mapreduce.progress", kLiveness, "MA", "this lab",
     "A job ends within {0} after its start or its last fault, if a worker runs. Then Run() has "
-    "returned on the coordinator and on each running worker.", {absl::Seconds(45)}};
+    "returned on the coordinator and on each running worker.", {absl::Seconds(45)}, {},
+    "The coordinator's handling of a finished task, and its timeout for a silent worker."};
 inline constexpr Conduct kWaitInPeace{"mapreduce.wait-in-peace", kBudget, "MA", "this lab",
     "On a good network, a machine makes at most {0} remote calls and reads of files in a second.",
-    {1'000}};
+    {1'000}, {},
+    "The loop in which this machine waits: it needs a pause."};
 inline constexpr Rule kInputsStay{"mapreduce.inputs-stay", kContract, "MA", "mapreduce/files.h",
-    "Nobody changes, renames or removes an input file.", {}, Rule::kAboutSaves};
+    "Nobody changes, renames or removes an input file.", {}, Rule::kAboutSaves,
+    "The names of the files that the tasks write."};
 inline constexpr Rule kFileLimits{"mapreduce.file-limits", kBudget, "MA", "this lab",
     "A test's job has at most {0} files. A file has at most {1} KiB, and its name has 1 to {2} "
-    "bytes.", {1'000, 64, 100}, Rule::kAboutSaves};
+    "bytes.", {1'000, 64, 100}, Rule::kAboutSaves,
+    "The names and the sizes of the files that the tasks write."};
 inline constexpr Rule kOpenCalls{"mapreduce.open-calls", kBudget, "MA", "this lab",
-    "A machine has at most {0} open calls of the files, Map and Reduce.", {500}};
+    "A machine has at most {0} open calls of the files, Map and Reduce.", {500}, {},
+    "The loop that starts these calls."};
 
 inline constexpr Rule kFinal{"mapreduce.final", kSafety, "MB", "MapReduce paper, 3.3",
     "A final file is complete from its first moment, and never changes or disappears. Rename may "
-    "replace it by a file with the same bytes.", {}, Rule::kAboutSaves};
+    "replace it by a file with the same bytes.", {}, Rule::kAboutSaves,
+    "The reduce task: it must write a draft, and then rename it."};
 inline constexpr Rule kTakeOver{"mapreduce.take-over", kLiveness, "MB", "MapReduce paper, 3.3",
     "If a worker crashes in a task on a good network, an idle worker begins this task within the "
-    "job's timeout plus {0}.", {absl::Seconds(5)}};
+    "job's timeout plus {0}.", {absl::Seconds(5)}, {},
+    "The coordinator's timeout for a task."};
 inline constexpr Rule kKeepWork{"mapreduce.keep-work", kBudget, "MB", "this lab",
     "On a good network, the workers that have never crashed or paused run each task at most once, "
-    "all together."};
+    "all together.", {}, {},
+    "The coordinator's timeout for a task, and its handling of a late report."};
 // clang-format on
 
 }  // namespace tests::mapreduce_rules

@@ -58,10 +58,6 @@
 
 namespace tests {
 
-namespace diagnosis {
-struct Scene;
-}  // namespace diagnosis
-
 // Reports do not call a server the leader if it has shown no sign of it for this long.
 inline constexpr sim::Nanos kLongestSilence = 2'000'000'000;
 
@@ -87,13 +83,8 @@ class OtherRules {
   virtual Standing StandingOf(sim::NodeId node, int64_t seen) const = 0;
   virtual void TookCommand(sim::NodeId /*node*/, int64_t /*index*/) {}
   virtual void SaysItFollows(sim::NodeId /*node*/) {}
-  // The step that has caused the failure, if the messages show it. Without a failure, the first step
-  // that does not happen. `applied` has the last index of each server.
-  virtual std::optional<sim::Diagnosis> Diagnose(const diagnosis::Scene& /*scene*/,
-                                                 const std::vector<int64_t>& /*applied*/,
-                                                 const sim::Failure* /*failure*/) const {
-    return std::nullopt;
-  }
+  // The guess for a rule of Raft's table, in the words of this protocol. Empty: the rule's own.
+  virtual std::string_view WhereToLook(const sim::Rule& /*rule*/) const { return {}; }
 };
 
 class MessageOracles {

@@ -17,268 +17,423 @@ using enum sim::Verdict;
 inline constexpr Rule kMessageFields{
     "raft.message-fields", kContract, "2A", "Raft paper, Figures 2 and 13",
     "Messages keep the names and types of the given fields. The indices and terms of entries "
-    "begin with 1."};
+    "begin with 1.", {}, {},
+    "The structs of the messages, and the first index and term of the log."};
 inline constexpr Conduct kNoOwnHeartbeat{"raft.no-own-heartbeat", kContract, "2A", "this lab",
     "No RPC of your own replaces AppendEntries. A leader that calls other servers sends an "
-    "AppendEntries at least once in {0}.", {absl::Seconds(1)}};
+    "AppendEntries at least once in {0}.", {absl::Seconds(1)}, {},
+    "The leader's loop of heartbeats: it must send AppendEntries."};
 inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5.2",
-    "A connected majority has a leader within {0}.", {absl::Seconds(5)}};
+    "A connected majority has a leader within {0}.", {absl::Seconds(5)}, {},
+    "The election timer, the start of an election, and the count of the votes."};
 inline constexpr Rule kHardElection{"raft.hard-election", kLiveness, "2A", "Raft paper, 5.2",
     "After a split vote, a crash or a partial partition, a connected majority has a leader "
-    "within {0}. Heartbeats of a deposed leader do not prevent this.", {absl::Seconds(10)}};
+    "within {0}. Heartbeats of a deposed leader do not prevent this.", {absl::Seconds(10)}, {},
+    "The choice of the election timeout, and each place that restarts the timer."};
 inline constexpr Rule kOneLeader{"raft.one-leader", kSafety, "2A", "Raft paper, Figure 3",
-    "A term has at most one leader."};
+    "A term has at most one leader.", {}, {},
+    "The count of votes in the handling of replies to RequestVote. Then the handler of "
+    "RequestVote, which grants one vote in a term."};
 inline constexpr Rule kMajorityVote{"raft.majority-vote", kSafety, "2A", "Raft paper, 5.2",
     "A leader has the votes of a majority of all servers, all from its own term. Each voter "
-    "counts once."};
+    "counts once.", {}, {},
+    "The handling of replies to RequestVote: which replies it counts, and how many make a "
+    "majority. Each election must begin a new count."};
 inline constexpr Conduct kLeadOwnTerm{"raft.lead-own-term", kSafety, "2A", "Raft paper, 5.1",
     "A server acts as leader only in a term in which it stood for election. The first election "
-    "begins term 1."};
+    "begins term 1.", {}, {},
+    "The leader's loop and the making of its requests: the role and the term must be read under "
+    "one lock. A newer term must end the role of leader."};
 inline constexpr Conduct kOneVote{"raft.one-vote", kSafety, "2A", "Raft paper, 5.2",
-    "A server votes for at most one candidate in a term."};
+    "A server votes for at most one candidate in a term.", {}, {},
+    "The handler of RequestVote, which checks and sets votedFor. A candidate must set it, too, and "
+    "only a newer term may clear it."};
 inline constexpr Conduct kNewestTerm{"raft.newest-term", kSafety, "2A", "Raft paper, Figure 2",
     "A server adopts a newer term from a request or reply within {0}, and replies with that term. "
     "Its term never falls. It may ignore vote requests for {1} after it has heard a leader.",
-    {absl::Milliseconds(250), absl::Seconds(5)}};
+    {absl::Milliseconds(250), absl::Seconds(5)}, {},
+    "The handling of the request or reply that brought the newer term: the server must adopt that "
+    "term, and become a follower."};
 inline constexpr Conduct kOldTerm{"raft.old-term", kSafety, "2A", "Raft paper, 5.1",
-    "A server refuses every request of an older term."};
+    "A server refuses every request of an older term.", {}, {},
+    "The handler of that request: its check for an older term."};
 inline constexpr Rule kSameTerm{"raft.same-term", kLiveness, "2A", "Raft paper, 5.1",
     "A leader's heartbeats bring all connected servers into its term within {0}.",
-    {absl::Milliseconds(50)}};
+    {absl::Milliseconds(50)}, {},
+    "The handler of AppendEntries, which adopts a newer term. Then the leader's first heartbeat, "
+    "and the term that GetState() returns."};
 inline constexpr Rule kLeaderStays{"raft.leader-stays", kLiveness, "2A", "Raft paper, 5.6",
-    "A leader keeps its term while a majority hears it and nothing else fails."};
+    "A leader keeps its term while a majority hears it and nothing else fails.", {}, {},
+    "The terms that GetState() and Start() return. Then each place that ends the role of leader."};
 inline constexpr Conduct kTimerReset{"raft.timer-reset", kLiveness, "2A", "Raft paper, Figure 2",
     "Each request of the current leader resets the election timer, even a refused request. A "
-    "candidate of that term becomes a follower."};
+    "candidate of that term becomes a follower.", {}, {},
+    "The handler of AppendEntries: it makes the server a follower and restarts the election timer, "
+    "before it looks at the log."};
 inline constexpr Conduct kVoteResetsTimer{
     "raft.vote-resets-timer", kLiveness, "2A", "Raft paper, Figure 2",
-    "After it has granted a vote, a server begins no election for {0}.", {absl::Milliseconds(100)}};
+    "After it has granted a vote, a server begins no election for {0}.",
+    {absl::Milliseconds(100)}, {},
+    "The handler of RequestVote: a granted vote restarts the election timer."};
 inline constexpr Rule kTimerRuns{"raft.timer-runs", kLiveness, "2A", "Raft paper, Figure 2",
     "A server that hears no leader stands for election within {0}. Requests that it refuses do "
-    "not reset its timer.", {absl::Seconds(5)}};
+    "not reset its timer.", {absl::Seconds(5)}, {},
+    "The handlers of the refused requests: they must not restart the election timer. Then the "
+    "timer itself, which must also expire for a candidate."};
 inline constexpr Conduct kRpcBudget{"raft.rpc-budget", kBudget, "2A", "this lab",
     "A run makes at most {0} RPCs a second from each server to each other server. It may add {1} "
-    "for each server and command, and {2} more.", {60, 20, 1'000}};
+    "for each server and command, and {2} more.", {60, 20, 1'000}, {},
+    "The pause in the leader's loop, and each reply that causes another request at once."};
 
 inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper, 5.3",
     "The servers of a connected majority apply a command within {0}, and within {1} if the "
     "leader's term lasts. On an unreliable network, time without a leader does not count, up to "
-    "{2} in all.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}};
+    "{2} in all.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}, {},
+    "The way of an entry: Start(), the handler of AppendEntries, the handling of its reply, the "
+    "commit rule, and the fiber that applies entries."};
 inline constexpr Rule kCatchUp{"raft.catch-up", kLiveness, "2B", "Raft paper, 5.3",
-    "A connected server applies a committed entry within {0}.", {absl::Seconds(30)}};
+    "A connected server applies a committed entry within {0}.", {absl::Seconds(30)}, {},
+    "The leader's nextIndex for a follower that is behind, and the follower's commit index."};
 inline constexpr Rule kNextIndex{"raft.next-index", kLiveness, "2B", "Raft paper, 5.3",
     "A leader moves nextIndex back after a refusal. It sends the same refused request fewer than "
-    "{0} times.", {20'000}};
+    "{0} times.", {20'000}, {},
+    "The leader's choice of nextIndex after a refusal. Then the follower's check of the previous "
+    "entry, and the hint in its refusal."};
 inline constexpr Rule kStartAppends{"raft.start-appends", kContract, "2B", "Raft paper, Figure 2",
     "A leader accepts each command, also an equal one, and also if it reaches nobody. Commands "
-    "in a row get consecutive indices."};
+    "in a row get consecutive indices.", {}, {},
+    "Start(), and the appending of its entry."};
 inline constexpr Rule kStartIndex{"raft.start-index", kSafety, "2B", "Raft paper, Figure 2",
     "A new command gets an index after all committed entries. It stays there while the leader's "
-    "term lasts. No other entry is applied with this index and term."};
+    "term lasts. No other entry is applied with this index and term.", {}, {},
+    "The index that Start() returns, and the appending of its entry. Then the kind of the "
+    "ApplyMsg."};
 inline constexpr Rule kApplyOrder{"raft.apply-order", kContract, "2B", "Raft paper, Figure 2",
-    "A server applies entries in the order of the log, each once."};
+    "A server applies entries in the order of the log, each once.", {}, {},
+    "The fiber that applies entries: its choice of the next entry, and the index in the ApplyMsg. "
+    "Several such fibers can overtake each other."};
 inline constexpr Rule kApplyTerm{"raft.apply-term", kContract, "2B", "raft/apply.h",
-    "An applied entry or snapshot carries the term of the entry at its index."};
+    "An applied entry or snapshot carries the term of the entry at its index.", {}, {},
+    "The making of an ApplyMsg: its field term."};
 inline constexpr Rule kSameEntry{"raft.same-entry", kSafety, "2B", "Raft paper, Figure 3",
-    "All servers apply the same entry at an index."};
+    "All servers apply the same entry at an index.", {}, {},
+    "The handler of AppendEntries: its check of the previous entry, its storing of entries, and "
+    "its new commit index. Then the entry that the applier takes for an index. Also each place "
+    "that appends an entry, such as a no-op: only a leader may do that."};
 inline constexpr Rule kGivenCommands{"raft.given-commands", kSafety, "2B", "Raft paper, Figure 2",
     "Each applied command was given to Start(), with the same bytes, and at least as often. An "
-    "entry of Raft's own is applied as kNoop."};
+    "entry of Raft's own is applied as kNoop.", {}, {},
+    "The making of an ApplyMsg: its kind and its data. Then each entry that a leader appends, in "
+    "Start() or as a no-op. Then the follower's storing of entries."};
 inline constexpr Rule kAnyCommand{"raft.any-command", kContract, "2B", "this lab",
     "A command has 1 to {0} bytes of any value.",
-    {200'000}};
+    {200'000}, {},
+    "Each place that treats a command as text, or that limits its size."};
 inline constexpr Rule kCommitMajority{"raft.commit-majority", kSafety, "2B", "Raft paper, 5.3",
     "An entry is committed only when a majority has acknowledged it. A success counts only for "
-    "the entries and the term of its request."};
+    "the entries and the term of its request.", {}, {},
+    "The leader's commit rule, and the matchIndex that it reads. A reply to AppendEntries moves "
+    "matchIndex, and each new leader resets it. Then the fiber that applies entries: it must stop "
+    "at the commit index."};
 inline constexpr Rule kCommitOwnTerm{
     "raft.commit-own-term", kSafety, "2B", "Raft paper, 5.4.2, Figure 8",
     "A leader counts replicas only for entries of its own term. Older entries are committed with "
-    "them."};
+    "them.", {}, {},
+    "The leader's commit rule: its check of the entry's term."};
 inline constexpr Conduct kFollowerCommit{"raft.follower-commit", kSafety, "2B", "Raft paper, Figure 2",
     "A follower commits no further than leaderCommit, and no further than the last entry that a "
-    "request has checked."};
+    "request has checked.", {}, {},
+    "The follower's new commit index, in the handler of AppendEntries. Then the fiber that applies "
+    "entries: it must stop at the commit index."};
 inline constexpr Conduct kPreviousEntry{"raft.previous-entry", kSafety, "2B", "Raft paper, Figure 2",
     "A follower refuses a request unless its log has the entry at prevLogIndex with the term "
-    "prevLogTerm."};
+    "prevLogTerm.", {}, {},
+    "The handler of AppendEntries: its check of the previous entry."};
 inline constexpr Rule kLogMatching{"raft.log-matching", kSafety, "2B", "Raft paper, Figure 3",
     "Two logs with an entry of the same index and term are identical up to that entry. Terms in "
-    "a log never fall, and never exceed the server's term."};
+    "a log never fall, and never exceed the server's term.", {}, {},
+    "The handler of AppendEntries: its check of the previous entry, and its storing of entries. "
+    "Then the leader's request: its entries must follow prevLogIndex and prevLogTerm. Also the "
+    "term that a leader gives a new entry."};
 inline constexpr Rule kAppendOnly{"raft.append-only", kSafety, "2B", "Raft paper, Figure 3",
-    "A leader never overwrites or deletes entries in its log."};
+    "A leader never overwrites or deletes entries in its log.", {}, {},
+    "The leader's request: prevLogIndex, prevLogTerm and the entries. Then each place where a "
+    "leader changes its log."};
 inline constexpr Rule kLeaderCompleteness{
     "raft.leader-completeness", kSafety, "2B", "Raft paper, Figure 3",
-    "A committed entry is in the logs of all later leaders."};
+    "A committed entry is in the logs of all later leaders.", {}, {},
+    "The voter's comparison of the two logs, and the last index and term that a candidate sends. "
+    "Then each place that removes entries."};
 inline constexpr Conduct kUpToDate{"raft.up-to-date", kSafety, "2B", "Raft paper, 5.4.1",
-    "A server votes only for a candidate with a log that is at least as up-to-date as its own."};
+    "A server votes only for a candidate with a log that is at least as up-to-date as its own.",
+    {}, {},
+    "The voter's comparison of the two logs."};
 inline constexpr Rule kKeepEntries{"raft.keep-entries", kSafety, "2B", "Raft paper, Figure 2",
-    "A server deletes entries only from the first conflict with its leader's log on."};
+    "A server deletes entries only from the first conflict with its leader's log on.", {}, {},
+    "The handler of AppendEntries: its removal of entries."};
 inline constexpr Rule kConflict{"raft.conflict", kSafety, "2B", "Raft paper, Figure 2",
-    "A follower deletes a conflicting entry, and all entries after it."};
+    "A follower deletes a conflicting entry, and all entries after it.", {}, {},
+    "The handler of AppendEntries: its storing of entries, which must cut the log at a conflict."};
 inline constexpr Conduct kNewTermTimer{"raft.new-term-timer", kLiveness, "2B", "Raft paper, Figure 2",
     "A server that only refuses votes in ever newer terms stands for election within {0}.",
-    {absl::Seconds(3)}};
+    {absl::Seconds(3)}, {},
+    "The handler of RequestVote, and the adoption of a newer term: neither may restart the timer "
+    "of a follower that refuses."};
 inline constexpr Rule kApplySoon{"raft.apply-soon", kBudget, "2B", "this lab",
     "A server applies an entry within {0} on average after it knows of the commit.",
-    {absl::Milliseconds(30)}};
+    {absl::Milliseconds(30)}, {},
+    "The wake-up of the fiber that applies entries, after each new commit index of a leader or a "
+    "follower."};
 inline constexpr Rule kApplyEach{"raft.apply-each", kBudget, "2B", "this lab",
     "A server applies each entry within {0} after it knows of the commit.",
-    {absl::Milliseconds(80)}};
+    {absl::Milliseconds(80)}, {},
+    "The wake-up of the fiber that applies entries, after each new commit index of a leader or a "
+    "follower. Then the wait of that fiber, and its condition."};
 inline constexpr Rule kFastBackup{"raft.fast-backup", kBudget, "2B", "Raft paper, 5.3",
     "A leader needs at most {0} refusals to get past {1} entries that a follower lacks or must "
-    "replace.", {25, 100}};
+    "replace.", {25, 100}, {},
+    "The leader's choice of nextIndex after a refusal, and the hint that the follower puts into "
+    "the refusal."};
 inline constexpr Rule kBytes{"raft.bytes", kBudget, "2B", "this lab",
     "Three servers send at most {0} bytes for {1} commands of {2} bytes each.",
-    {200'000, 10, 5'000}};
+    {200'000, 10, 5'000}, {},
+    "The leader's nextIndex after a successful AppendEntries, and its choice of the entries to "
+    "send."};
 inline constexpr Rule kBytesAfterElection{"raft.bytes-after-election", kBudget, "2B", "this lab",
     "Two servers with equal logs send at most {0} bytes to elect a leader and to agree on a "
-    "short command.", {50'000}};
+    "short command.", {50'000}, {},
+    "The moment at which a server becomes leader: the first value of nextIndex. Then the leader's "
+    "choice of the entries to send, which must begin at nextIndex."};
 inline constexpr Rule kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
-    "Three servers make at most {0} RPCs until the test sees their first leader.", {30}};
+    "Three servers make at most {0} RPCs until the test sees their first leader.", {30}, {},
+    "The election timer, and the pause in the leader's loop of heartbeats."};
 inline constexpr Rule kCommandRpcs{"raft.command-rpcs", kBudget, "2B", "this lab",
     "Three servers make at most {0} RPCs for {1} commands that come one right after the other.",
-    {100, 12}};
+    {100, 12}, {},
+    "Each place that sends AppendEntries: Start(), the leader's loop, and the handling of a reply."};
 inline constexpr Rule kIdleRpcs{"raft.idle-rpcs", kBudget, "2B", "this lab",
-    "An idle cluster makes at most {0} RPCs a second for each server.", {20}};
+    "An idle cluster makes at most {0} RPCs a second for each server.", {20}, {},
+    "The pause in the leader's loop of heartbeats, and each reply that causes another request at "
+    "once."};
 
 inline constexpr Conduct kSaveTerm{"raft.save-term", kSafety, "2C", "Raft paper, Figure 2",
     "A server saves a new term before any message of that term leaves. It restarts as a follower "
-    "in the saved term.", {}, Rule::kAboutSaves};
+    "in the saved term.", {}, Rule::kAboutSaves,
+    "The start of an election, and the adoption of a newer term: both must save the term. Then the "
+    "reading of the saved state at boot."};
 inline constexpr Conduct kSaveVote{"raft.save-vote", kSafety, "2C", "Raft paper, Figure 2",
     "A server saves its vote before the reply leaves, and keeps the vote after a restart.",
-    {}, Rule::kAboutSaves};
+    {}, Rule::kAboutSaves,
+    "The handler of RequestVote, which must save votedFor before it returns. Then the saved state, "
+    "and its reading at boot."};
 inline constexpr Conduct kSaveEntries{"raft.save-entries", kSafety, "2C", "Raft paper, Figure 2",
     "A follower saves entries before it acknowledges them. A leader saves an entry before it "
-    "counts itself for that entry.", {}, Rule::kAboutSaves};
+    "counts itself for that entry.", {}, Rule::kAboutSaves,
+    "The handler of AppendEntries, and the leader's appending of an entry: both must save the log."};
 
 inline constexpr Rule kSnapshotOrder{"raft.snapshot-order", kContract, "2D", "Raft paper, 7",
-    "A service gets no snapshot through an index that it has applied already."};
+    "A service gets no snapshot through an index that it has applied already.", {}, {},
+    "The delivery of a snapshot to the service: its condition, and the last applied index after "
+    "it. Then the handler of InstallSnapshot, which must ignore an old snapshot."};
 inline constexpr Rule kSnapshotContent{"raft.snapshot-content", kSafety, "2D", "Raft paper, 7",
     "A snapshot has the unchanged bytes that a service made at its index. It covers only applied "
-    "entries."};
+    "entries.", {}, {},
+    "The way of a snapshot: its saving in Snapshot() and in the handler of InstallSnapshot, its "
+    "sending, and its delivery to the service. Index and bytes must stay together. Each other save "
+    "must keep the snapshot."};
 inline constexpr Rule kInstallDiscards{
     "raft.install-discards", kSafety, "2D", "Raft paper, Figure 13",
-    "A follower discards its whole log if the log contradicts a snapshot."};
+    "A follower discards its whole log if the log contradicts a snapshot.", {}, {},
+    "The handler of InstallSnapshot: its decision to keep or discard the log."};
 inline constexpr Rule kInstallKeeps{"raft.install-keeps", kSafety, "2D", "Raft paper, Figure 13",
     "A follower keeps the entries after a snapshot that agrees with its log. Old requests remove "
-    "no applied entries."};
+    "no applied entries.", {}, {},
+    "The handler of InstallSnapshot: its decision to keep or discard the log."};
 inline constexpr Rule kInstallApplies{
     "raft.install-applies", kLiveness, "2D", "Raft paper, Figure 13",
     "The service gets an installed snapshot within {0}, even if no entry follows.",
-    {absl::Seconds(2)}};
+    {absl::Seconds(2)}, {},
+    "The handler of InstallSnapshot: it must move the commit index, and wake the fiber that "
+    "applies entries."};
 inline constexpr Conduct kInstallResetsTimer{
     "raft.install-resets-timer", kLiveness, "2D", "Raft paper, Figure 13",
     "After each snapshot of its leader, a follower begins no election for {0}.",
-    {absl::Milliseconds(120)}};
+    {absl::Milliseconds(120)}, {},
+    "The handler of InstallSnapshot: it restarts the election timer, before it looks at the "
+    "snapshot."};
 inline constexpr Rule kLogSize{"raft.log-size", kBudget, "2D", "this lab",
     "The saved state stays below {0} bytes if the service makes a snapshot every {1} entries.",
-    {2'000, 10}};
+    {2'000, 10}, {},
+    "Snapshot(): it must remove the covered entries from the log, and save the shorter log."};
 inline constexpr Rule kFewInstalls{"raft.few-installs", kBudget, "2D", "this lab",
-    "While nothing fails, at most one InstallSnapshot is sent for every {0} entries.", {3}};
+    "While nothing fails, at most one InstallSnapshot is sent for every {0} entries.", {3}, {},
+    "The leader's choice between InstallSnapshot and AppendEntries, and its nextIndex after a "
+    "reply."};
 inline constexpr Rule kFreeMemory{"raft.free-memory", kBudget, "2D", "this lab",
     "A server's memory grows by at most {0} percent of the size of the commands that snapshots "
-    "have replaced.", {75}};
+    "have replaced.", {75}, {},
+    "Each place that keeps entries after a snapshot: the log, a queue for the applier, or the "
+    "arguments of a call."};
 
 inline constexpr Conduct kPreVoteFirst{"raft.pre-vote-first", kSafety, "2E", "dissertation, 9.6",
     "A server begins a term only after a majority has said yes to its PreVote for that term. A "
-    "yes counts until the term changes or a leader is heard."};
+    "yes counts until the term changes or a leader is heard.", {}, {},
+    "The handling of replies to PreVote: which replies it counts. Each round must begin a new "
+    "count, and the election timer must start a round first. Then the handler of AppendEntries: it "
+    "must note that a leader was heard."};
 inline constexpr Conduct kPreVoteKeepsTerm{
     "raft.pre-vote-keeps-term", kSafety, "2E", "dissertation, 9.6",
-    "A PreVote does not change the receiver's term."};
+    "A PreVote does not change the receiver's term.", {}, {},
+    "The handler of PreVote."};
 inline constexpr Conduct kPreVoteTimer{"raft.pre-vote-timer", kLiveness, "2E", "dissertation, 9.6",
     "A PreVote does not reset the election timer. A server that hears no leader sends its own "
-    "PreVote within {0}.", {absl::Seconds(6)}};
+    "PreVote within {0}.", {absl::Seconds(6)}, {},
+    "The handler of PreVote: it must not restart the election timer."};
 inline constexpr Conduct kLoyalty{"raft.loyalty", kSafety, "2E", "Raft paper, 6",
     "A server that has heard its leader in the last {0} refuses a PreVote. It also ignores a "
-    "RequestVote and its term.", {absl::Milliseconds(50)}};
+    "RequestVote and its term.", {absl::Milliseconds(50)}, {},
+    "The check for a current leader in the handlers of PreVote and RequestVote, and the time that "
+    "the handler of AppendEntries notes for it."};
 inline constexpr Rule kSteadyLeader{"raft.steady-leader", kLiveness, "2E", "dissertation, 4.2.3",
     "No server deposes a leader that a majority hears. The servers that reach this leader apply "
-    "each command within {0}.", {absl::Seconds(2)}};
+    "each command within {0}.", {absl::Seconds(2)}, {},
+    "The check for a current leader in the handlers of RequestVote and PreVote, also on the leader "
+    "itself. Then the leader's check that a majority still answers it."};
 inline constexpr Rule kStepDown{"raft.step-down", kLiveness, "2E", "dissertation, 6.2",
-    "A leader steps down within {0} if no majority answers it.", {absl::Seconds(5)}};
+    "A leader steps down within {0} if no majority answers it.", {absl::Seconds(5)}, {},
+    "The leader's check that a majority still answers it, and the loop that makes this check. Then "
+    "the place that notes an answer: a call without a reply is no answer."};
 inline constexpr Rule kNoLonelyTerm{"raft.no-lonely-term", kLiveness, "2E", "dissertation, 9.6",
-    "A server that reaches no majority begins no term."};
+    "A server that reaches no majority begins no term.", {}, {},
+    "The election timer, which must start a round of PreVote first. Then the count of the replies "
+    "to PreVote."};
 inline constexpr Rule kLostCandidate{"raft.lost-candidate", kLiveness, "2E", "Raft paper, Figure 2",
     "If one connected server is in a newer term, all servers have the same term within {0}.",
-    {absl::Seconds(10)}};
+    {absl::Seconds(10)}, {},
+    "The handler of AppendEntries: it must refuse an older term, and reply with its own term. Then "
+    "the handling of that reply, which must make the leader step down."};
 inline constexpr Conduct kVoteNow{"raft.vote-now", kSafety, "2E", "dissertation, 3.10, 4.2.3",
     "A candidate sends RequestVoteNow only after a TimeoutNow. In that election it sends no "
-    "RequestVote."};
+    "RequestVote.", {}, {},
+    "The election that the handler of TimeoutNow starts, and the RPC that each kind of election "
+    "sends. Then the check for a TimeoutNow of an older term."};
 inline constexpr Rule kTransfer{"raft.transfer", kLiveness, "2E", "dissertation, 3.10",
     "A leader hands over to a connected successor within {0}, with one election.",
-    {absl::Seconds(2)}};
+    {absl::Seconds(2)}, {},
+    "The way of a transfer: the leader's TimeoutNow, the successor's election, and its start as "
+    "leader."};
 inline constexpr Conduct kTransferLogFirst{
     "raft.transfer-log-first", kSafety, "2E", "dissertation, 3.10",
-    "A leader sends TimeoutNow only after its successor has received all its entries."};
+    "A leader sends TimeoutNow only after its successor has received all its entries.", {}, {},
+    "The leader's condition for sending TimeoutNow."};
 inline constexpr Rule kTransferNoCommand{
     "raft.transfer-no-command", kContract, "2E", "dissertation, 3.10",
-    "A leader takes no command while it hands over."};
+    "A leader takes no command while it hands over.", {}, {},
+    "The check for a transfer in Start(), and the time for which a transfer lasts."};
 inline constexpr Rule kTransferToLaggard{
     "raft.transfer-to-laggard", kLiveness, "2E", "dissertation, 3.10",
     "A successor that lacks {1} entries leads within {0}, if the leader is asked once a second.",
-    {absl::Seconds(15), 300}};
+    {absl::Seconds(15), 300}, {},
+    "The leader's condition for sending TimeoutNow, which must run after each success of the "
+    "successor."};
 inline constexpr Rule kOnlyLeaderTransfers{
     "raft.only-leader-transfers", kContract, "2E", "raft/raft.h",
-    "TransferLeadership() returns false on a server that does not lead."};
+    "TransferLeadership() returns false on a server that does not lead.", {}, {},
+    "TransferLeadership(): its check of the role."};
 inline constexpr Rule kTransferEnds{"raft.transfer-ends", kLiveness, "2E", "dissertation, 3.10",
-    "If its successor is down, a leader takes commands again within {0}.", {absl::Seconds(5)}};
+    "If its successor is down, a leader takes commands again within {0}.", {absl::Seconds(5)}, {},
+    "The time for which a transfer lasts, and the check for a transfer in Start()."};
 
 inline constexpr Rule kOneVoter{"raft.one-voter", kSafety, "2F", "dissertation, 4.1",
-    "A change adds or removes one voter. The last voter stays."};
+    "A change adds or removes one voter. The last voter stays.", {}, {},
+    "ChangeMembers() or ReplaceVoters(): the new members that it puts into the entry. Then the "
+    "search for the latest members in the log and the snapshot, from which it begins."};
 inline constexpr Conduct kOneChange{"raft.one-change", kSafety, "2F", "dissertation, 4.1",
-    "A leader begins a change only when the last change is committed."};
+    "A leader begins a change only when the last change is committed.", {}, {},
+    "ChangeMembers() and ReplaceVoters(): their check that the last change is committed."};
 inline constexpr Conduct kOwnTermFirst{"raft.own-term-first", kSafety, "2F", "this lab",
-    "A leader commits an entry of its own term before it adds or removes a voter."};
+    "A leader commits an entry of its own term before it adds or removes a voter.", {}, {},
+    "ChangeMembers() and ReplaceVoters(): their check for a committed entry of the leader's term."};
 inline constexpr Rule kVotersCommit{"raft.voters-commit", kSafety, "2F", "dissertation, 4.1, 4.2.2",
     "An entry is committed only by a majority of the latest voters in the leader's log. The "
-    "leader counts only if it is a voter."};
+    "leader counts only if it is a voter.", {}, {},
+    "The count of a majority among the voters, and the search for the latest members in the log "
+    "and the snapshot. Then the new members that a change puts into its entry."};
 inline constexpr Rule kSnapshotMembers{"raft.snapshot-members", kSafety, "2F", "Raft paper, 7",
-    "A snapshot begins with the members as of its last index."};
+    "A snapshot begins with the members as of its last index.", {}, {},
+    "Snapshot(): the members that it puts before the service's bytes, and the search for the "
+    "members at an index."};
 inline constexpr Rule kChangeEnds{"raft.change-ends", kLiveness, "2F", "dissertation, 4.1",
     "A change is committed within {0}, if the leader is asked again and again. Its entry is "
-    "applied as kNoop, with the members.", {absl::Seconds(20)}};
+    "applied as kNoop, with the members.", {absl::Seconds(20)}, {},
+    "The conditions under which a leader begins a change, and the servers to which it sends "
+    "entries."};
 inline constexpr Rule kSenselessChange{"raft.senseless-change", kContract, "2F", "raft/raft.h",
     "ChangeMembers() returns index 0 if it is asked to add a member, to promote a server that is "
-    "no learner, or to remove a server that is no member."};
+    "no learner, or to remove a server that is no member.", {}, {},
+    "The making of the new members in ChangeMembers(): its checks of the server's present role."};
 inline constexpr Rule kOnlyTheChange{"raft.only-the-change", kContract, "2F", "this lab",
     "A change does only what was asked. A removed voter does not become a learner, and each other "
-    "learner stays."};
+    "learner stays.", {}, {},
+    "The making of the new members in ChangeMembers() or ReplaceVoters(), and at the end of a "
+    "joint phase. Then the search for the latest members, from which they begin."};
 inline constexpr Rule kSuccessorVotes{"raft.successor-votes", kContract, "2F", "this lab",
-    "TransferLeadership() returns false if the successor is no voter."};
+    "TransferLeadership() returns false if the successor is no voter.", {}, {},
+    "TransferLeadership(): its check that the successor is a voter."};
 inline constexpr Rule kLearnerFirst{"raft.learner-first", kLiveness, "2F", "dissertation, 4.2.1",
     "A learner becomes a voter only if it has all committed entries, and has answered in the last {0}.",
-    {absl::Seconds(5)}};
+    {absl::Seconds(5)}, {},
+    "The leader's check that a learner has caught up, before it becomes a voter."};
 inline constexpr Rule kRemovedLeader{"raft.removed-leader", kLiveness, "2F", "dissertation, 4.2.2",
     "A leader steps down when its removal is committed. A voter leads within {0}.",
-    {absl::Seconds(10)}};
+    {absl::Seconds(10)}, {},
+    "The leader's step after each new commit index: it must step down when its removal is "
+    "committed."};
 
 inline constexpr Rule kJointPhase{"raft.joint-phase", kSafety, "2G", "Raft paper, 6",
     "A joint phase has the old and the new voters, and needs a majority of each. It ends with "
-    "the new voters, after its entry is committed."};
+    "the new voters, after its entry is committed.", {}, {},
+    "The count of a majority in a joint phase, and the step that ends this phase: its condition "
+    "and its members. Then the joint members that ReplaceVoters() makes."};
 inline constexpr Rule kSenselessVoters{"raft.senseless-voters", kContract, "2G", "raft/raft.h",
     "ReplaceVoters() returns index 0 for an empty set, and for a set with a server that is no "
-    "member."};
+    "member.", {}, {},
+    "The making of the joint members in ReplaceVoters(): its checks of the new voters."};
 inline constexpr Rule kJointPhaseEnds{"raft.joint-phase-ends", kLiveness, "2G", "dissertation, 4.3",
-    "Any leader ends a joint phase without being asked, within {0}.", {absl::Seconds(10)}};
+    "Any leader ends a joint phase without being asked, within {0}.", {absl::Seconds(10)}, {},
+    "The step that ends a joint phase. It must run after each new commit index, and for a new "
+    "leader."};
 
 inline constexpr Rule kReadId{"raft.read-id", kContract, "2H", "raft/apply.h",
-    "The answer to a read carries the id that StartRead() received on that server."};
+    "The answer to a read carries the id that StartRead() received on that server.", {}, {},
+    "StartRead(): the ApplyMsg that answers a read."};
 inline constexpr Rule kReadFresh{"raft.read-fresh", kSafety, "2H", "dissertation, 6.4",
-    "The index of a read covers every entry that was applied before the read began."};
+    "The index of a read covers every entry that was applied before the read began.", {}, {},
+    "The wait of a read: the index that it chooses, and its conditions for an answer. Then "
+    "StartRead(): the index in the ApplyMsg that answers the read."};
 inline constexpr Rule kReadConfirmed{"raft.read-confirmed", kSafety, "2H", "dissertation, 6.4",
     "A leader answers a read only after a majority of the voters has answered requests that left "
-    "after the read began."};
+    "after the read began.", {}, {},
+    "The leader's check that a majority has confirmed it since the read began, and the times that "
+    "it notes for each reply."};
 inline constexpr Rule kReadEnds{"raft.read-ends", kLiveness, "2H", "dissertation, 6.4",
     "With a connected majority, a read ends within {0}, also if nobody writes. A leader that keeps "
     "its term answers every read.",
-    {absl::Seconds(10)}};
+    {absl::Seconds(10)}, {},
+    "The wait of a read, and the entry of its own term that a new leader needs for it."};
 inline constexpr Rule kReadSpeed{"raft.read-speed", kBudget, "2H", "this lab",
-    "A read takes at most {0} on average.", {absl::Milliseconds(50)}};
+    "A read takes at most {0} on average.", {absl::Milliseconds(50)}, {},
+    "The wait of a read: it must start a round of heartbeats at once, and wake up at each reply. "
+    "Then the handling of replies to AppendEntries, which must wake it."};
 inline constexpr Rule kReadNoEntry{"raft.read-no-entry", kBudget, "2H", "dissertation, 6.4",
-    "The log grows by fewer than {0} entries during {1} reads.", {10, 20}};
+    "The log grows by fewer than {0} entries during {1} reads.", {10, 20}, {},
+    "StartRead(): its condition for appending an entry."};
 
 inline constexpr Rule kServiceCompacts{"raft.service-compacts", kBudget, "", "Raft paper, 7",
     "Raft's saved state is at most {0} times as large as the limit that the service was given.",
-    {8}};
+    {8}, {},
+    "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
+    "limit. Then Raft's Snapshot(), which must save a shorter log."};
 // clang-format on
 
 }  // namespace tests::raft_rules

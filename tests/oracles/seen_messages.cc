@@ -107,8 +107,7 @@ std::string Abridged(const std::string& command) {
 }  // namespace
 
 Moment MomentNow(sim::World& world, uint64_t event) {
-  const viewer::Recording* recording = world.recording();
-  return {event, world.now(), recording != nullptr ? recording->last_line() : -1};
+  return {event, world.now(), world.trace().last_line()};
 }
 
 // Its empty id means that the failure names no rule.

@@ -8,7 +8,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "sim/world/diagnoser.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/rules.h"
 
@@ -28,25 +27,17 @@ int64_t LastSlot(const std::map<int64_t, Value>& slots) {
   return slots.empty() ? 0 : slots.rbegin()->first;
 }
 
-// The last slot to which the server has recently said yes, as a command or in a snapshot.
-int64_t LastTaken(const paxos_diagnosis::Transcript& transcript, NodeId node) {
-  using paxos_diagnosis::Peek;
-  int64_t last = 0;
-  for (const auto& [id, call] : transcript.calls()) {
-    if (call.to != node || call.method != kAcceptLog) continue;
-    if (!Peek<AcceptLogReply>(call.reply).ok) continue;
-    const auto args = Peek<AcceptLogArgs>(call.args);
-    last = std::max({last, args.forgotten.through, LastSlot(args.commands)});
-  }
-  return last;
-}
-
 }  // namespace
 
 void MultiPaxosOracle::Moved(const Call& call) {
   picture_.Moved(call);
   if (call.method != kPrepareLog && call.method != kAcceptLog) return;
-  if (world_.options().verbose) transcript_.Moved(call, world_.now());
+  if (world_.options().verbose && call.method == kAcceptLog &&
+      call.state == Call::State::kReplySent &&
+      labgob::Decode<AcceptLogReply>(call.reply).value_or(AcceptLogReply{}).ok) {
+    const auto args = labgob::Decode<AcceptLogArgs>(call.args).value_or(AcceptLogArgs{});
+    taken_[call.to] = std::max({taken_[call.to], args.forgotten.through, LastSlot(args.commands)});
+  }
   const Moment now = Now();
   switch (call.state) {
     case Call::State::kRequestSent:
@@ -106,7 +97,6 @@ void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
   }
   for (const auto& [slot, command] : message.commands) {
     const auto [known, is_new] = campaign.commands.try_emplace(slot, command);
-    last_slot_ = slot;
     if (is_new) CheckCommand(message.ballot, campaign, slot, command);
     if (known->second == command) continue;
     FailForMessage(paxos_rules::kOneProposal, {},
@@ -198,8 +188,6 @@ void MultiPaxosOracle::ReplyArrived(const Call& call, Moment now) {
 }
 
 void MultiPaxosOracle::CheckElected(int64_t /*term*/, NodeId node) {
-  transcript_.Interrupt();
-  claims_[node].led = world_.now();
   const bool may_lead = std::ranges::any_of(campaigns_, [&](const auto& pair) {
     return pair.second.proposer == node && pair.second.promises.size() + 1 >= majority();
   });
@@ -327,8 +315,6 @@ void MultiPaxosOracle::AcceptAnswered(const Call& call, const Request& request, 
 // ---- Learners. ----
 
 void MultiPaxosOracle::Applied(NodeId node, const raft::ApplyMsg& msg) {
-  transcript_.Interrupt();
-  last_slot_ = msg.index;
   situations_.Applied(node, msg.index);
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) return;
   Chosen chosen{.node = node, .at = Now()};
@@ -382,33 +368,11 @@ size_t MultiPaxosOracle::CountAcceptors(const Campaign& campaign, int64_t slot) 
 
 // ---- Reports. ----
 
-void MultiPaxosOracle::TookCommand(NodeId node, int64_t index) {
-  claims_[node].taken = index;
-  claims_[node].taken_at = world_.now();
-}
-
-std::optional<sim::Diagnosis> MultiPaxosOracle::Diagnose(const diagnosis::Scene& scene,
-                                                         const std::vector<int64_t>& applied,
-                                                         const sim::Failure* failure) const {
-  if (!world_.options().verbose) return std::nullopt;  // there is no transcript
-  const paxos_diagnosis::View view{.transcript = transcript_,
-                                   .servers = servers_,
-                                   .now = scene.now,
-                                   .calm_since = scene.calm_since,
-                                   .runs = scene.runs,
-                                   .link = scene.link,
-                                   .life = [this](NodeId node) { return world_.incarnation(node); },
-                                   .long_waits = scene.long_waits};
-  if (failure != nullptr && failure->verdict != sim::Verdict::kLiveness &&
-      failure->rule != &sim::run_rules::kRealTime) {
-    return FindLogStep(view, failure->rule, sim::NodeInStep::node(),
-                       failure->index > 0 ? failure->index : last_slot_);
+std::string_view MultiPaxosOracle::WhereToLook(const sim::Rule& rule) const {
+  for (const sim::SharedRule& shared : paxos_rules::kShared) {
+    if (shared.rule.id == rule.id) return shared.where;
   }
-  paxos_diagnosis::LogView log{.claims = claims_};
-  for (int server = 0; server < servers_.count; ++server) {
-    log.applied[servers_.first + server] = applied[server];
-  }
-  return FindBlockedLog(view, log, failure == nullptr ? nullptr : failure->rule);
+  return {};
 }
 
 const char* MultiPaxosOracle::RoleIn(const Campaign& campaign) const {
@@ -423,7 +387,7 @@ const char* MultiPaxosOracle::RoleIn(const Campaign& campaign) const {
 Standing MultiPaxosOracle::StandingOf(NodeId node, int64_t seen) const {
   Standing standing{.term = seen};
   standing.log_end.index =
-      std::max(LastSlot(acceptors_[node].accepted), LastTaken(transcript_, node));
+      std::max(LastSlot(acceptors_[node].accepted), taken_.contains(node) ? taken_.at(node) : 0);
   const std::map<Ballot, Moment>& asked = acceptors_[node].asked;
   Ballot highest = asked.empty() ? Ballot{} : asked.rbegin()->first;
   for (const auto& [ballot, campaign] : campaigns_) {

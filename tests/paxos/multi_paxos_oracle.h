@@ -27,7 +27,6 @@
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/servers.h"
 #include "tests/oracles/term_oracle.h"
-#include "tests/paxos/diagnosis/log_diagnosis.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/paxos_picture.h"
 #include "tests/paxos/situations/log_watch.h"
@@ -46,12 +45,9 @@ class MultiPaxosOracle : public OtherRules {
   void Saved(sim::NodeId node) override;
   void Applied(sim::NodeId node, const raft::ApplyMsg& msg) override;
   void CheckElected(int64_t term, sim::NodeId node) override;
-  void TookCommand(sim::NodeId node, int64_t index) override;
   void SaysItFollows(sim::NodeId node) override { denied_[node] = world_.now(); }
   Standing StandingOf(sim::NodeId node, int64_t seen) const override;
-  std::optional<sim::Diagnosis> Diagnose(const diagnosis::Scene& scene,
-                                         const std::vector<int64_t>& applied,
-                                         const sim::Failure* failure) const override;
+  std::string_view WhereToLook(const sim::Rule& rule) const override;
 
  private:
   using Ballot = paxos::Ballot;
@@ -152,11 +148,9 @@ class MultiPaxosOracle : public OtherRules {
   int64_t told_through_ = 0;                    // some leader has said that these slots are chosen
   paxos_situations::LogWatch situations_;
 
-  // For reports. A failed run is repeated verbosely, so a quiet run keeps no transcript.
-  paxos_diagnosis::Transcript transcript_{/*most_calls=*/1'000};
-  std::map<sim::NodeId, paxos_diagnosis::Claims> claims_;
+  // For reports.
+  std::map<sim::NodeId, int64_t> taken_;      // the last slot to which a server has said yes
   std::map<sim::NodeId, sim::Nanos> denied_;  // when a server last said that it does not lead
-  int64_t last_slot_ = 0;  // of the last check of a proposal or an applied command
 };
 
 }  // namespace tests

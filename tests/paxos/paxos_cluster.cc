@@ -60,7 +60,6 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
   }
   if (event == "save") oracle_.Saved(server);
   if (event != "decide") return;
-  transcript_.Interrupt();
   const auto decision = labgob::Decode<paxos::Decision>(bytes);
   if (!decision.ok()) {
     servers_.Fail(
@@ -86,7 +85,6 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
 }
 
 void PaxosCluster::HandleMessage(const labrpc::Call& call) {
-  if (HasTranscript()) transcript_.Moved(call, servers_.world().now());
   picture_.Moved(call);
   oracle_.Moved(call);
   situations_.Moved(call);
@@ -156,10 +154,11 @@ int64_t PaxosCluster::Min(int server) {
 void PaxosCluster::CheckKept(int server, int64_t slot, std::string_view why) {
   const int64_t min = Min(server);
   if (min <= slot) return;
-  FailForMin(paxos_rules::kKeepSlots, server, min,
-             absl::StrFormat("Min() of n%d returns %d, so the slots before are forgotten. But slot "
-                             "%d is still needed, because %s",
-                             server, min, slot, why));
+  servers_.Fail(
+      paxos_rules::kKeepSlots,
+      absl::StrFormat("Min() of n%d returns %d, so the slots before are forgotten. But slot "
+                      "%d is still needed, because %s",
+                      server, min, slot, why));
 }
 
 void PaxosCluster::CheckMin(int server) {
@@ -172,11 +171,12 @@ void PaxosCluster::AwaitForgotten(int64_t slot, int64_t next) {
     for (int64_t min = Min(server); min != slot; min = Min(server)) {
       if (min > slot) CheckKept(server, slot, "a service has not called Done() for it");
       if (sim::Now() >= end) {
-        FailForMin(paxos_rules::kForgetSlots, server, min,
-                   absl::StrFormat("Min() of n%d returns %d after %s with new slots; it should be "
-                                   "%d, 1 more than the least slot for which a service has called "
-                                   "Done()",
-                                   server, min, paxos_rules::kForgetSlots.Shown(), slot));
+        servers_.Fail(
+            paxos_rules::kForgetSlots,
+            absl::StrFormat("Min() of n%d returns %d after %s with new slots; it should be "
+                            "%d, 1 more than the least slot for which a service has called "
+                            "Done()",
+                            server, min, paxos_rules::kForgetSlots.Shown(), slot));
       }
       for (const int proposer : All()) Start(proposer, next++);
       SleepMillis(300);

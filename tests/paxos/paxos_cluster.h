@@ -17,8 +17,6 @@
 #include <vector>
 
 #include "absl/time/time.h"
-#include "sim/world/diagnoser.h"
-#include "tests/paxos/diagnosis/slot_diagnosis.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/paxos/paxos_picture.h"
 #include "tests/paxos/rules.h"
@@ -97,13 +95,6 @@ class PaxosCluster {
   [[noreturn]] void FailForSilence(const sim::Rule& rule, int server, int64_t slot,
                                    absl::Duration waited);
   std::vector<std::string> DescribeServers() const;
-  // A failed run is repeated verbosely for its report, so a quiet run keeps no transcript.
-  bool HasTranscript() const { return servers_.world().options().verbose; }
-  paxos_diagnosis::View ViewNow() const;
-  paxos_diagnosis::SlotView ViewOf(int64_t slot) const;
-  [[noreturn]] void FailForMin(const sim::Rule& rule, int server, int64_t min, std::string message);
-  std::optional<sim::Diagnosis> Diagnose(const sim::Failure& failure,
-                                         std::optional<sim::NodeId> in_step) const;
 
   PaxosOracle oracle_;
   PaxosPicture picture_;
@@ -111,11 +102,9 @@ class PaxosCluster {
   std::vector<std::map<int64_t, std::string>> decisions_;  // by server, since its last boot
   std::vector<int64_t> done_;                              // by server
   std::set<std::pair<int, int64_t>> started_;              // servers and slots, since the last boot
-  paxos_diagnosis::Transcript transcript_{/*most_calls=*/20'000};
   const bool has_unusual_values_;
   int64_t values_ = 0;
   Cluster servers_;
-  const sim::Diagnoser diagnoser_{std::bind_front(&PaxosCluster::Diagnose, this)};
 };
 
 }  // namespace tests

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
 #include "tests/paxos/paxos_cluster.h"
 #include "tests/paxos/rules.h"
@@ -176,6 +177,10 @@ LAB_TEST(PaxosPA, Unreliable, 8, "Many slots on an unreliable network") {
 }
 
 LAB_TEST(PaxosPA, Swarm, 12, "Many slots under changing faults") { RunSlotSwarm(world, {}); }
+
+LAB_TEST(PaxosPA, Windows, 3, "An input arrives between two critical sections") {
+  SweepSlots(world, NoCrashes);
+}
 
 }  // namespace
 }  // namespace tests

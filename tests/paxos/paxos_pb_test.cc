@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
 #include "tests/cluster/calls.h"
+#include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
 #include "tests/paxos/paxos_cluster.h"
 #include "tests/paxos/rules.h"
@@ -211,6 +212,10 @@ LAB_TEST(PaxosPB, ForgottenStays, 14, "A forgotten slot is not an empty one") {
 LAB_TEST(PaxosPB, Swarm, 16, "Many slots under changing faults, with crashes and slow disks") {
   RunSlotSwarm(world, {.crashes = true, .slow_disks = true, .pairs_apart = true, .stream = "disks"},
                /*forgets=*/true);
+}
+
+LAB_TEST(PaxosPB, Windows, 3, "An input arrives between two critical sections") {
+  SweepSlots(world, AllKinds);
 }
 
 }  // namespace

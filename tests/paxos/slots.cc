@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "tests/cluster/sweep.h"
+
 namespace tests {
 
 bool DrawUnusual(sim::World& world) { return world.choices("values").Chance(1, 2, "unusual"); }
@@ -50,6 +52,32 @@ void RunSlotSwarm(sim::World& world, const Climate& climate, bool forgets) {
     for (const int server : cluster.All()) cluster.Start(server, slot);
   }
   AwaitSlots(cluster, kSlots);
+}
+
+void SweepSlots(sim::World& world, bool (*allows)(const Deviation&)) {
+  PaxosCluster cluster(world, {.servers = 3});
+  Cluster& servers = cluster.servers();
+  int64_t slot = 0;
+  const auto decide = [&] {
+    servers.HealAll();
+    for (const int server : cluster.All()) cluster.StartOnce(server, slot);
+    cluster.AwaitDecision(slot, cluster.All());
+  };
+  const auto play = [&] {
+    cluster.Start(0, ++slot);
+    SleepMillis(30);
+  };
+  // The rival's messages reach the server while its fiber waits.
+  const auto rival = [&](int server) { cluster.StartOnce(servers.After(server), slot); };
+  Sweep(servers).Run({{.about = "a server proposes",
+                       .play = play,
+                       .supply = rival,
+                       .after = decide,
+                       .allows = allows}},
+                     32);
+  if (allows == NoCrashes) return;
+  for (const int server : cluster.All()) servers.Crash(server);
+  decide();
 }
 
 }  // namespace tests

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 
+#include "tests/cluster/deviations.h"
 #include "tests/cluster/weather.h"
 #include "tests/paxos/paxos_cluster.h"
 
@@ -23,6 +24,9 @@ void FinishKnownSlots(PaxosCluster& cluster, int server);
 // all servers must decide all slots.
 // With `forgets`, services are done with old slots meanwhile.
 void RunSlotSwarm(sim::World& world, const Climate& climate, bool forgets = false);
+
+// A sweep in which two servers propose for one slot. With crashes, it ends with a restart of all servers.
+void SweepSlots(sim::World& world, bool (*allows)(const Deviation&));
 
 }  // namespace tests
 

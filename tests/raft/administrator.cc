@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "tests/cluster/calls.h"
 #include "tests/oracles/rules.h"
+#include "tests/raft/scenarios.h"
 
 namespace tests {
 
@@ -228,6 +229,41 @@ void Administrator::CheckNoProgress() {
       last + 1,
       absl::StrFormat("at most half of the voters are connected; the members are %s", members),
       raft_rules::kVotersCommit);
+}
+
+void SweepChangeTwice(Cluster& cluster, const std::function<void()>& prepare,
+                      const std::function<std::optional<raft::StartReply>(int server)>& ask) {
+  std::set<int64_t> begun;
+  int open = 0;
+  const auto change = [&](int leader) {
+    ++open;
+    const auto reply = ask(leader);
+    --open;
+    if (reply.has_value() && reply->is_leader && reply->index > 0) begun.insert(reply->index);
+    if (begun.size() < 2) return;
+    cluster.Fail(
+        raft_rules::kOneChange,
+        absl::StrFormat("n%d was asked for a change twice at the same moment, and has begun both, "
+                        "at the indices %d and %d",
+                        leader, *begun.begin(), *begun.rbegin()));
+  };
+  const auto agree = [&] {
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  };
+  Scenarios scenarios(cluster, {Commands(cluster).begin, agree}, /*crashes=*/true);
+  Scenario scenario = scenarios.AtLeader("a leader is asked for a change twice", change);
+  scenario.before = [&, find_leader = scenario.before] {
+    cluster.StartOver();
+    prepare();
+    agree();
+    begun.clear();
+    find_leader();
+  };
+  scenario.supply = [&, give_command = scenario.supply](int server) {
+    open == 1 && server == scenario.focus() ? change(server) : give_command(server);
+  };
+  Sweep(cluster).Run({scenario}, 12);
+  cluster.StartOver();
 }
 
 void BeginLoad(Cluster& cluster) {

@@ -86,6 +86,11 @@ class Administrator {
   int leader_ = 0;    // the last one that was seen
 };
 
+// A sweep (tests/cluster/sweep.h) in which a leader is asked for one change twice at once. `prepare` lets
+// the new servers of each play reach the point at which the change is allowed.
+void SweepChangeTwice(Cluster& cluster, const std::function<void()>& prepare,
+                      const std::function<std::optional<raft::StartReply>(int server)>& ask);
+
 // Gives a command to each server ten times a second, as long as the test runs.
 void BeginLoad(Cluster& cluster);
 

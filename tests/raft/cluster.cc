@@ -11,7 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
-#include "tests/oracles/diagnosis/journal.h"
+#include "tests/oracles/diagnosis/digest.h"
 #include "tests/oracles/rules.h"
 #include "tests/oracles/situations/watch.h"
 #include "tests/raft/wire.h"
@@ -51,7 +51,7 @@ Cluster::Cluster(Machines& machines, int first_node, const Options& options)
 }
 
 void Cluster::Begin() {
-  journal_ = std::make_unique<diagnosis::Journal>(servers_, options_.steady);
+  digest_ = std::make_unique<diagnosis::Digest>(servers_, options_.steady);
   situations_ = std::make_unique<SituationWatch>(servers_, options_.steady, options_.founders);
   network().SetLongDelays(!options_.service_config.has_value());  // clerks try all servers in turn
   SwitchOn();
@@ -93,7 +93,7 @@ void Cluster::AwaitProgressOfMajority() {
 }
 
 void Cluster::ResetOracles() {
-  MakeAnew(*journal_, servers_, options_.steady);
+  MakeAnew(*digest_, servers_, options_.steady);
   MakeAnew(*situations_, servers_, options_.steady, options_.founders);
   MakeAnew(messages_, world(), servers_, options_.steady, options_.founders);
   MakeAnew(applies_, world(), servers_, options_.service_config.has_value());
@@ -115,9 +115,10 @@ void Cluster::HandleOutput(int server, sim::Output& output) {
 void Cluster::HandleMessage(const labrpc::Call& call) {
   installs_ += IsRequest(call, kInstallSnapshot);
   if (messages_.other_rules() == nullptr) {
-    journal_->Moved(call, messages_.reader(), world().now());
+    digest_->Moved(call, messages_.reader(), world().now());
     if (!options_.service_config.has_value()) situations_->Moved(call, messages_.reader());
   }
+  if (!runs_raft() || options_.service_states) calls_.Observe(call);
   messages_.Moved(call);
   if (options_.echoes && options_.slowest_save > absl::ZeroDuration()) Echo(call);
   if (options_.service_message) options_.service_message(call);
@@ -150,7 +151,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   const NodeId node = NodeOf(server);
   if (!applies_.Applied(node, *msg)) return;
   messages_.Applied(node, *msg);
-  journal_->Applied(node, *msg, world().now());
+  digest_->Applied(node, *msg, world().now());
   situations_->Applied(node, *msg);
   if (options_.service_config.has_value()) return messages_.Offered(node, msg->index);
   const int64_t interval = SnapshotInterval(server);
@@ -167,7 +168,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
     world().At(world().now() + static_cast<sim::Nanos>(chance().Choose(800, "still")) * 1'000'000,
                [this, server] { Resume(server); });
   }
-  journal_->Compacted(node, msg->index);
+  digest_->Compacted(node, msg->index);
   situations_->Compacted(node, msg->index);
   messages_.Compacted(node, msg->index, msg->term);
   const auto make_snapshot = [this, node, index = msg->index] {
@@ -203,13 +204,13 @@ void Cluster::Boot(int server) {
   if (options_.service_config.has_value()) {
     const bool has_snapshot = !world().disk(node).snapshot.empty();
     has_snapshot ? applies_.BootedFromOwnSnapshot(node) : applies_.Booted(node, 0);
-    journal_->Booted(node, 0, world().now());
+    digest_->Booted(node, 0, world().now());
     if (options_.service_event) options_.service_event(server, "boot", "");
     world().Boot(node, size(), *options_.service_config);
     return messages_.Booted(node);
   }
   applies_.Booted(node, CheckSnapshotOnDisk(server));
-  journal_->Booted(node, applies_.last_applied(node), world().now());
+  digest_->Booted(node, applies_.last_applied(node), world().now());
   situations_->Booted(node);
   raft::ServerConfig config{
       .snapshot_interval = SnapshotInterval(server),
@@ -242,7 +243,7 @@ std::optional<raft::StartReply> Cluster::Start(int server, const std::string& co
                                                   reply->term, reply->index)
                                 : absl::StrFormat("%s refused, not the leader", Shown(command));
       });
-  journal_->Started(NodeOf(server), *reply, world().now());
+  digest_->Started(NodeOf(server), *reply, world().now());
   situations_->Started(NodeOf(server), *reply);
   if (reply->is_leader) {
     ++starts_;
@@ -263,13 +264,12 @@ std::optional<raft::GetStateReply> Cluster::GetState(int server) {
 bool Cluster::Transfer(int server, int successor) {
   sim::Log(sim::Topic::kTest, "ask %s to hand over to %s", NameOf(server), NameOf(successor));
   messages_.AskedToTransfer(NodeOf(server));
-  diagnosis::Transfer transfer{.successor = NodeOf(successor),
-                               .term = (*journal_)[NodeOf(server)].term,
-                               .at = world().now()};
+  diagnosis::Transfer transfer{
+      .successor = NodeOf(successor), .term = (*digest_)[NodeOf(server)].term, .at = world().now()};
   const auto reply = Ask<raft::TransferReply>(server, "TransferLeadership",
                                               raft::TransferArgs{.successor = successor});
   transfer.has_begun = reply.has_value() && reply->has_begun;
-  journal_->Transferred(NodeOf(server), transfer);
+  digest_->Transferred(NodeOf(server), transfer);
   return transfer.has_begun;
 }
 
@@ -299,7 +299,7 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
   if (!reply.ok())
     FailForBytes(server, absl::StrCat("its answer to ", method, "()"), reply.status());
   const sim::FailureContext context(Context());
-  journal_->Changed(NodeOf(server), *reply, world().now());
+  digest_->Changed(NodeOf(server), *reply, world().now());
   situations_->Changed(NodeOf(server), *reply);
   messages_.AnsweredChange(NodeOf(server), *reply, asked);
   if (reply->is_leader) applies_.Placed(NodeOf(server), reply->index, reply->term, std::nullopt);
@@ -308,10 +308,10 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
 
 bool Cluster::StartRead(int server, const std::string& id) {
   const sim::NodeId node = NodeOf(server);
-  const int64_t term = (*journal_)[node].term;
+  const int64_t term = (*digest_)[node].term;
   if (!Ask<bool>(server, "StartRead", id).value_or(false)) return false;
   situations_->BeganRead(node);
-  journal_->BeganRead(node, term, world().now());
+  digest_->BeganRead(node, term, world().now());
   return true;
 }
 
@@ -340,7 +340,7 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
             "latest term server has seen, increases monotonically)",
             NodeOf(server), newest_before, reply->term));
   }
-  journal_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
+  digest_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
   situations_->Says(NodeOf(server), reply->term, reply->is_leader);
   messages_.Says(NodeOf(server), reply->term, reply->is_leader);
   int64_t& newest = newest_term_[Index(server)];

@@ -31,6 +31,7 @@
 #include "sim/world/diagnoser.h"
 #include "sim/world/world.h"
 #include "tests/cluster/basic_cluster.h"
+#include "tests/cluster/call_diagnosis.h"
 #include "tests/harness/machines.h"
 #include "tests/oracles/apply_oracle.h"
 #include "tests/oracles/diagnosis/health.h"
@@ -41,7 +42,7 @@
 namespace tests {
 
 namespace diagnosis {
-class Journal;
+class Digest;
 struct Scene;
 }  // namespace diagnosis
 class SituationWatch;
@@ -151,6 +152,9 @@ class Cluster : public BasicCluster {
   // Finds the leader and the first blocked step in the messages so far. Asks no server, so no time
   // passes. A failure without a diagnosis gets the blocked step by itself.
   RaftHealth Health() const;
+  // Adds the facts about this log to the diagnosis of a service on it. If an operation `is_late` and
+  // the log is blocked, the diagnosis of the log replaces that of the service.
+  void AddFacts(bool is_late, sim::Diagnosis* diagnosis) const;
 
   // --- Checks. ---
 
@@ -254,7 +258,8 @@ class Cluster : public BasicCluster {
   int64_t commands_made_ = 0;
   int next_to_ask_ = 0;
   std::vector<Spared> spared_ = std::vector<Spared>(Index(size()));
-  std::unique_ptr<diagnosis::Journal> journal_;
+  std::unique_ptr<diagnosis::Digest> digest_;
+  CallJournal calls_{world()};  // only of other protocols than Raft
   std::unique_ptr<SituationWatch> situations_;
   const sim::Diagnoser diagnoser_{std::bind_front(&Cluster::Diagnose, this)};
 };

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "tests/cluster/shown.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/raft/cluster.h"
 
@@ -39,14 +40,14 @@ std::string CellsOf(const Standing& standing, int servers, int64_t applied) {
                    knows_commit ? absl::StrCat(*standing.most_commit) : "-");
 }
 
-// The oracles know the state that a server should have. The journal has the server's own last word.
-Standing AsLastShown(Standing standing, const diagnosis::Journal& journal, sim::NodeId node,
+// The oracles know the state that a server should have. The digest has the server's own last word.
+Standing AsLastShown(Standing standing, const diagnosis::Digest& digest, sim::NodeId node,
                      sim::Nanos now) {
-  const diagnosis::Life& life = journal[node];
-  const diagnosis::Act& act = journal.last_act();
+  const diagnosis::Life& life = digest[node];
+  const diagnosis::Act& act = digest.last_act();
   const bool is_replying = act.is_reply && act.node == node && act.at == now;
   if (is_replying && life.unread == diagnosis::kNotYet && life.term > 0) standing.term = life.term;
-  const bool has_stood = std::ranges::any_of(journal.rounds(), [&](const diagnosis::Round& round) {
+  const bool has_stood = std::ranges::any_of(digest.rounds(), [&](const diagnosis::Round& round) {
     return round.candidate == node && round.term == standing.term &&
            round.rpc != diagnosis::Rpc::kPreVote && round.began >= life.booted;
   });
@@ -72,7 +73,7 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
       .seen = {absl::StrFormat("n%d has made %d of all %d calls.", busiest, network.sent(busiest),
                                all)},
       .step = absl::StrFormat(
-          "The loop that makes the calls of n%d below, and the wait in it.%s", busiest,
+          "The loop that makes the calls of n%d, and the wait in it.%s", busiest,
           is_server ? " If the calls bring ever new entries, look for the loop that asks for them. "
                       "It may be in a handler that proposes its request again. Or it is in a "
                       "clerk, such as the loop of its signs of life."
@@ -85,7 +86,7 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
 
 diagnosis::Scene Cluster::SceneNow() const {
   return {
-      .journal = *journal_,
+      .digest = *digest_,
       .servers = servers_,
       .now = world().now(),
       .calm_since = calm_since(),
@@ -118,8 +119,8 @@ std::vector<std::string> Cluster::DescribeServers() const {
       continue;
     }
     Standing standing = standing_of(server);
-    if (journal_ != nullptr) {
-      standing = AsLastShown(standing, *journal_, NodeOf(server), world().now());
+    if (digest_ != nullptr) {
+      standing = AsLastShown(standing, *digest_, NodeOf(server), world().now());
     }
     const int64_t applied = applies_.last_applied(NodeOf(server));
     lines.push_back(absl::StrFormat(
@@ -138,25 +139,54 @@ RaftHealth Cluster::Health() const {
   }
   health.summary =
       absl::StrFormat("The last index that any server has applied is %d.", health.committed);
-  if (other != nullptr) health.blocked = other->Diagnose(SceneNow(), health.applied, nullptr);
   return health;
+}
+
+void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
+  const std::string context = name().empty() ? "" : absl::StrCat("In ", name(), ": ");
+  if (is_late) {
+    const RaftHealth health = Health();
+    if (health.blocked.has_value()) *diagnosis = *health.blocked;
+    std::string facts = context + health.summary;
+    const raft::ApplyMsg* last = nullptr;
+    for (int server = 0; server < size() && last == nullptr; ++server)
+      last = applies_.At(NodeOf(server), last_committed());
+    if (last != nullptr && last->kind == raft::ApplyMsg::Kind::kCommand &&
+        !health.blocked.has_value()) {
+      absl::StrAppend(&facts, " Entry ", last->index, " is ", shown::Fields(last->data), ".");
+    }
+    diagnosis->seen.insert(diagnosis->seen.begin(), facts);
+    return;
+  }
+  for (int server = 0; server < size(); ++server) {
+    if (std::ranges::count(diagnosis->servers, NodeOf(server)) == 0) continue;
+    const diagnosis::Life& life = (*digest_)[NodeOf(server)];
+    if (!life.is_first) {
+      diagnosis->seen.push_back(absl::StrFormat(
+          "%s has restarted at %s. Its disk has %s snapshot now.", NameOf(server),
+          shown::Time(life.booted), world().disk(NodeOf(server)).snapshot.empty() ? "no" : "a"));
+    }
+    if (life.installed.value() > 0) {
+      diagnosis->seen.push_back(absl::StrFormat(
+          "%s has answered an InstallSnapshot through index %d at %s.", NameOf(server),
+          life.installed.value(), shown::Time(life.installed.at())));
+    }
+  }
 }
 
 std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
                                                 std::optional<sim::NodeId> in_step) const {
   const bool is_of_another = !failure.context.empty() && failure.context != Context();
-  if (journal_ == nullptr || options_.service_states || is_of_another) return std::nullopt;
-  const OtherRules* const other = messages_.other_rules();
-  diagnosis::Found found = other != nullptr
-                               ? other->Diagnose(SceneNow(), Health().applied, &failure)
-                               : diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
-  const bool saves_wait = options_.slowest_save > absl::ZeroDuration();
-  if (found.has_value() && !found->step.empty() && saves_wait &&
-      failure.verdict == sim::Verdict::kSafety) {
-    found->step +=
-        " Other fibers ran during each save. So also check that Start(), and each other function "
-        "that changes the state, takes the lock.";
+  if (digest_ == nullptr || is_of_another) return std::nullopt;
+  if (const OtherRules* const other = messages_.other_rules();
+      other != nullptr || options_.service_states) {
+    sim::Diagnosis found;
+    if (in_step.has_value()) found = DescribeOpenRequests(calls_, *in_step);
+    if (!in_step.has_value()) AddRecentCalls(calls_, NodeOf(0), NodeOf(size() - 1), &found);
+    if (other != nullptr && failure.rule != nullptr) found.step = other->WhereToLook(*failure.rule);
+    return found;
   }
+  diagnosis::Found found = diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
   if (found.has_value() || failure.rule != &sim::run_rules::kRealTime) {
     return found;
   }

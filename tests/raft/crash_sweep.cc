@@ -9,9 +9,13 @@ namespace tests {
 namespace {
 
 constexpr absl::Duration kLook = absl::Milliseconds(4);
-// No crash is planned after this time. A Raft with long election timeouts needs some seconds to
-// recover, and the last crash must fit into the 120 s of a run.
-constexpr sim::Nanos kLastBegin = 90'000'000'000;
+
+Deviation CrashOf(const CrashSweep::Part& part, int k) {
+  return {.kind = Deviation::Kind::kCrash,
+          .node = part.victim,
+          .point = part.point == Cluster::CrashPoint::kSave ? "save" : "message",
+          .count = static_cast<uint64_t>(k)};
+}
 
 }  // namespace
 
@@ -20,6 +24,9 @@ CrashSweep::CrashSweep(Cluster& cluster) : cluster_(cluster) {
 }
 
 void CrashSweep::Run(const std::vector<Part>& parts) {
+  std::vector<Scenario> scenarios;
+  for (const Part& part : parts) scenarios.push_back(ScenarioOf(part));
+  if (sweep_.PlayRequest(scenarios)) return;
   // Agree without a crash first. A Raft that does nothing sends no message to crash after.
   cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = 3, .retry = true});
   const size_t first = cluster_.chance().Choose(parts.size(), "first-part");
@@ -28,31 +35,40 @@ void CrashSweep::Run(const std::vector<Part>& parts) {
   for (size_t i = 0; i < parts.size() && to_do > 0; ++i) {
     const Part& part = parts[(first + i) % parts.size()];
     int k = 1;
-    while (k <= part.most && cluster_.world().now() <= kLastBegin && RunOnce(part, k)) ++k;
+    while (k <= part.most && sweep_.HasTime() && RunOnce(part, k)) ++k;
     if (k > 1) --to_do;  // a server that never saves has no save to crash after
     if (k > part.most) unfinished = &part;
   }
   // Idle outputs must not hide the later ones. So one more crash comes at any later output.
-  if (unfinished == nullptr || cluster_.world().now() > kLastBegin) return;
+  if (unfinished == nullptr || !sweep_.HasTime()) return;
   sim::Choices& chance = cluster_.chance();
   const uint64_t range = uint64_t{4} << chance.Choose(8, "range");
   RunOnce(*unfinished, unfinished->most + 1 + static_cast<int>(chance.Choose(range, "later-k")));
 }
 
 bool CrashSweep::RunOnce(const Part& part, int k) {
-  const char* const what = part.point == Cluster::CrashPoint::kSave ? "save" : "message";
-  sim::Log(sim::Topic::kTest, "%s: n%d crashes after %s %d", part.about, part.victim, what, k);
-  victim_ = part.victim;
-  cluster_.StartOver();
-  cluster_.Pause(1);
-  cluster_.Pause(2);
-  part.before();
-  cluster_.CrashAfter(part.victim, part.point, k);
-  part.scenario();
-  cluster_.CancelCrash();
-  if (!VictimIsDown()) return false;
-  Recover(part.victim);
-  return true;
+  return sweep_.PlayWith(ScenarioOf(part), CrashOf(part, k));
+}
+
+Scenario CrashSweep::ScenarioOf(const Part& part) {
+  const auto before = [this, &part] {
+    victim_ = part.victim;
+    cluster_.StartOver();
+    cluster_.Pause(1);
+    cluster_.Pause(2);
+    part.before();
+  };
+  const auto after = [this] {
+    if (VictimIsDown()) Recover(victim_);
+  };
+  const auto allows = [&part](const Deviation& one) {
+    return one == CrashOf(part, static_cast<int>(one.count));
+  };
+  return {.about = part.about,
+          .before = before,
+          .play = part.scenario,
+          .after = after,
+          .allows = allows};
 }
 
 void CrashSweep::Elect(const std::vector<int>& voters) {

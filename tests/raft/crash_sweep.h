@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Crash sweeps. A sweep repeats a short scenario, each time with new servers. One server crashes
+// A crash sweep is a sweep (tests/cluster/sweep.h) with new servers in each play. One server crashes
 // right after its k-th message or save, for k = 1, 2, 3, ... until it makes fewer than k. So a
 // crash hits every moment between two outputs. After each crash the server restarts, and the
 // servers must make progress. The oracles check that the server keeps its promises from before the
@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "tests/cluster/sweep.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -54,12 +55,14 @@ class CrashSweep {
  private:
   // Returns false if the victim had fewer than k outputs.
   bool RunOnce(const Part& part, int k);
+  Scenario ScenarioOf(const Part& part);
   // Restarts the victim, at once or later. At first it is often alone with a server that may lack
   // entries. Then its promises can only come from its disk.
   void Recover(int victim);
   bool VictimIsDown() const { return !cluster_.up(victim_); }
 
   Cluster& cluster_;
+  Sweep sweep_{cluster_};
   int victim_ = 0;
 };
 

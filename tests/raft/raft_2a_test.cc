@@ -7,6 +7,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
+#include "tests/raft/scenarios.h"
 #include "tests/raft/swarm.h"
 
 namespace tests {
@@ -112,6 +113,13 @@ LAB_TEST(Raft2A, Swarm, 8, "Elections under changing faults") {
 
 LAB_TEST(Raft2A, AllAtOnce, 3, "Elections when many events coincide") {
   RunRush(world, {.commands = false});
+}
+
+LAB_TEST(Raft2A, Windows, 3, "An input arrives between two critical sections") {
+  Cluster cluster(world, {.servers = 3});
+  Scenarios scenarios(cluster, Questions(cluster), /*crashes=*/false);
+  Sweep(cluster).Run({scenarios.DeposedLeader(), scenarios.LateFollower(0)}, 8);
+  cluster.AwaitOneLeader();
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
+#include "tests/raft/scenarios.h"
 #include "tests/raft/swarm.h"
 
 namespace tests {
@@ -279,6 +280,12 @@ LAB_TEST(Raft2B, Swarm, 5, "Agreement under changing faults") {
 
 LAB_TEST(Raft2B, AllAtOnce, 4, "Messages and commands that come at the same moment") {
   RunRush(world, {});
+}
+
+LAB_TEST(Raft2B, Windows, 3, "An input arrives between two critical sections") {
+  Cluster cluster(world, {.servers = 3});
+  Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/false);
+  Sweep(cluster).Run({scenarios.ReturningLeader(), scenarios.DeposedLeader()}, 12);
 }
 
 }  // namespace

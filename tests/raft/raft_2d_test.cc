@@ -9,6 +9,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/rush.h"
+#include "tests/raft/scenarios.h"
 #include "tests/raft/swarm.h"
 
 namespace tests {
@@ -145,6 +146,13 @@ LAB_TEST(Raft2D, Swarm, 8, "Snapshots under changing faults") {
 
 LAB_TEST(Raft2D, AllAtOnce, 3, "Snapshots meet entries and commands") {
   RunRush(world, {.snapshots = true, .slowest_save = absl::Milliseconds(4)});
+}
+
+LAB_TEST(Raft2D, Windows, 3, "An input arrives between two critical sections") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
+  Sweep(cluster).Run({scenarios.LateFollower(15)});
+  cluster.AwaitSavedSnapshot();
 }
 
 }  // namespace

@@ -370,5 +370,61 @@ LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow of an earlier leader changes no
   director.MaybeRestartAll();
 }
 
+// A follower needs a snapshot. The other follower is cut off, so the leader has no majority. Returns the
+// leader, or nothing if it has lost its term.
+std::optional<Reign> LeaveLeaderAlone(Cluster& cluster) {
+  cluster.HealAll();
+  const Reign reign = AwaitCalm(cluster);
+  cluster.Disconnect(cluster.After(reign.leader));
+  for (int64_t i = 0; i < 3 * raft_rules::kLogSize.count(1); ++i) {
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+  }
+  const auto state = cluster.GetState(reign.leader);
+  if (!state.has_value() || !state->is_leader || state->term != reign.term) return std::nullopt;
+  cluster.Disconnect(cluster.After(reign.leader, 2));
+  return reign;
+}
+
+// The first round measures when a leader without a majority steps down. In the others, a follower
+// answers a snapshot shortly before that moment.
+LAB_TEST(Raft2E, SnapshotIsHeard, 2, "The answer to a snapshot counts for the leader's majority") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true, .steady = true});
+  labrpc::Network& network = cluster.network();
+  network.SetLongDelays(false);
+  std::optional<absl::Duration> patience;
+  for (int round = 0; round < 3; ++round) {
+    const std::optional<Reign> reign = LeaveLeaderAlone(cluster);
+    if (!reign.has_value()) continue;
+    const auto leads = [&] { return cluster.GetState(reign->leader).value().is_leader; };
+    const absl::Time began = sim::Now();
+    if (!patience.has_value()) {
+      while (leads() && sim::Now() < began + raft_rules::kStepDown.time()) SleepMillis(10);
+      if (leads()) return AwaitStepDown(cluster, *reign);
+      patience = sim::Now() - began;
+      continue;
+    }
+    const int follower = cluster.After(reign->leader);
+    sim::SleepFor(*patience - absl::Milliseconds(50 + cluster.chance().Choose(150, "earlier")));
+    network.Hold([](const Call& call) { return IsReply(call, kInstallSnapshot); });
+    cluster.Connect(follower);
+    while (network.Held().empty() && sim::Now() < began + 2 * *patience) SleepMillis(1);
+    network.Hold({});
+    cluster.Disconnect(follower);
+    const bool is_answered = !network.Held().empty();
+    for (const Call& reply : network.Held()) network.Release(reply.id);
+    SleepMillis(1);
+    if (!is_answered || !leads()) continue;
+    // No election timeout is as short as this.
+    const absl::Duration stay = std::min(absl::Milliseconds(120), *patience / 4);
+    sim::SleepFor(stay);
+    if (leads()) continue;
+    cluster.Fail(raft_rules::kSteadyLeader,
+                 absl::StrFormat(
+                     "n%d has answered a snapshot of n%d, so a majority heard it. But less than "
+                     "%d ms later, n%d does not lead any more",
+                     follower, reign->leader, absl::ToInt64Milliseconds(stay) + 2, reign->leader));
+  }
+}
+
 }  // namespace
 }  // namespace tests

@@ -10,6 +10,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/scenarios.h"
 #include "tests/raft/steady.h"
 
 namespace tests {
@@ -181,6 +182,26 @@ LAB_TEST(Raft2E, CrashSweepTransfer, 6, "Servers crash in the middle of a transf
     }
   }
   sweep.Run(parts);
+}
+
+LAB_TEST(Raft2E, Windows, 3, "An input arrives between two critical sections") {
+  Cluster cluster(world, {.servers = 3, .steady = true});
+  Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
+  const auto transfer = [&](int leader) {
+    const int successor = cluster.After(leader);
+    if (!cluster.Transfer(leader, successor)) return;
+    const auto started = cluster.Start(leader, cluster.NewCommand());
+    if (!started.has_value() || !started->is_leader) return;
+    cluster.Fail(
+        raft_rules::kTransferNoCommand,
+        absl::StrFormat("TransferLeadership(%d) of n%d has returned true, and right after that "
+                        "its Start() took a command",
+                        successor, leader));
+  };
+  Sweep(cluster).Run({scenarios.AtLeader("a leader hands over", transfer), scenarios.Election()},
+                     12);
+  const Reign reign = AwaitCalm(cluster);
+  AwaitTransfer(cluster, reign, cluster.After(reign.leader));
 }
 
 }  // namespace

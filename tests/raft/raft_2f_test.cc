@@ -308,5 +308,13 @@ LAB_TEST(Raft2F, Swarm, 8, "Random changes under changing faults") {
   administrator.AwaitAgreement(majority);
 }
 
+LAB_TEST(Raft2F, Windows, 3, "An input arrives between two critical sections") {
+  Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2}});
+  SweepChangeTwice(
+      cluster, [] {},
+      [&](int leader) { return cluster.ChangeMembers(leader, raft::Change::kAddLearner, 3); });
+  Administrator(cluster).Add(3);
+}
+
 }  // namespace
 }  // namespace tests

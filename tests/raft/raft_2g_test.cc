@@ -181,5 +181,16 @@ LAB_TEST(Raft2G, Swarm, 8, "Random voters replace the others under changing faul
   administrator.AwaitAgreement(4);
 }
 
+LAB_TEST(Raft2G, Windows, 3, "An input arrives between two critical sections") {
+  Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2}});
+  Administrator administrator(cluster);
+  const std::set<int> voters = {2, 3, 4};
+  const auto add_learners = [&] { AddLearners(administrator, 3, 5); };
+  SweepChangeTwice(cluster, add_learners,
+                   [&](int leader) { return cluster.ReplaceVoters(leader, voters); });
+  add_learners();
+  administrator.Replace(voters);
+}
+
 }  // namespace
 }  // namespace tests

@@ -12,6 +12,7 @@
 #include "tests/raft/directed.h"
 #include "tests/raft/reads.h"
 #include "tests/raft/requests.h"
+#include "tests/raft/scenarios.h"
 #include "tests/raft/steady.h"
 #include "tests/raft/weather.h"
 
@@ -231,6 +232,19 @@ LAB_TEST(Raft2H, Swarm, 4, "Reads and writes under changing faults") {
   changes ? cluster.HealAll() : void(cluster.HealMajority());
   SleepMillis(3000);  // calls from the time of the faults end
   reads.AwaitRead();
+  CheckReadsNeedNoEntries(reads);
+}
+
+LAB_TEST(Raft2H, Windows, 3, "An input arrives between two critical sections") {
+  Reads reads(world, {.servers = 3, .steady = true});
+  Cluster& cluster = reads.cluster();
+  const auto read = [&](int /*client*/, int server) { reads.Start(server); };
+  const auto write_and_read = [&] {
+    Write(cluster);
+    reads.AwaitRead();
+  };
+  Scenarios scenarios(cluster, {read, write_and_read}, /*crashes=*/true);
+  Sweep(cluster).Run({scenarios.StalledLeader(), scenarios.Election()}, 12);
   CheckReadsNeedNoEntries(reads);
 }
 

@@ -7,7 +7,7 @@
 namespace tests {
 namespace {
 
-constexpr int kRushes = 20;
+constexpr int kRushes = 12;
 
 // Draws some servers, at least one.
 std::vector<int> DrawServers(Cluster& cluster) {

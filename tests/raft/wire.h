@@ -78,6 +78,11 @@ InstallRequest ReadInstallRequest(const labrpc::Call& call);
 TermOnly ReadInstallReply(const labrpc::Call& call);
 int64_t ReadReplyTerm(const labrpc::Call& call);  // of any of the three RPCs
 
+// True unless the call belongs to the log below a service.
+inline bool IsOfService(const labrpc::Call& call) {
+  return !call.method.starts_with("Raft.") && !call.method.starts_with("PaxosLog.");
+}
+
 }  // namespace tests
 
 #endif  // RAFTLAB_TESTS_RAFT_WIRE_H_

@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "tests/harness/registry.h"
+#include "tests/raft/scenarios.h"
 #include "tests/shardkv/config_oracle.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -293,6 +294,28 @@ LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader answers no Query") {
   }
   servers.HealAll();
   CheckSame(cluster, wanted, cluster.Query(), "before");
+}
+
+LAB_TEST(Shard4A, Windows, 3, "An input arrives between two critical sections") {
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
+  Groups wanted;
+  int joining = 0;
+  const auto join = [&](int client, int server) {
+    const Gid gid = 100 + std::ssize(wanted);
+    wanted[gid] = {client};
+    cluster.ConnectControl(client, {server});
+    ++joining;
+    sim::Go("client", [&, client, gid] {
+      cluster.JoinGids({{gid, {client}}}, client);
+      --joining;
+    });
+  };
+  const auto finish = [&] {
+    for (const int client : {0, 1}) cluster.ConnectControl(client, {0, 1, 2});
+    while (joining > 0) SleepMillis(5);
+  };
+  SweepService(cluster.controller(), {join, finish}, 12);
+  CheckGroups(cluster, wanted);
 }
 
 }  // namespace

@@ -10,7 +10,6 @@
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/rules.h"
-#include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
@@ -207,7 +206,7 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
               "client 1's Get(\"%s\") has returned, though no group has been in the configuration "
               "for more than %s: a group does not serve shards that it no longer has",
               KeyOf(round), shardkv_rules::kOwnShards.Shown()),
-          DiagnoseAnswerWithoutOwner(cluster.SceneOf({}), cluster.NodeOf(1), began));
+          cluster.DiagnoseResults({{"the operation", cluster.NodeOf(1), began}}));
     }
     if (cluster.chance().Chance(1, 2, "restart")) {
       cluster.CrashGroup(last);

@@ -13,6 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "shardkv/config.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/rules.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -317,6 +318,15 @@ LAB_TEST(Shard4B, Challenge2Partial, 4, "A shard that has arrived is served at o
     cluster.Put(kMain, KeyOf(key), text);
     cluster.CheckValue(kMain, KeyOf(key), text);
   }
+}
+
+LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") {
+  ShardCluster cluster(world, {.groups = 2, .sizes = {3, 1}, .clients = 2, .controllers = 1});
+  cluster.Join({0});
+  SweepKey(cluster, cluster.group(0), 12);
+  cluster.Join({1});
+  cluster.Leave({0});
+  cluster.Get(0, "k");
 }
 
 }  // namespace

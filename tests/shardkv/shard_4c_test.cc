@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/raft/scenarios.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -267,6 +268,25 @@ LAB_TEST(Shard4C, CrossingLocks, 2, "Ten clients lock four keys in any order") {
   });
   SleepMillis(kWorkMillis);
   two.transactions.End(shardkv_rules::kTransactionsEnd, "no new transactions begin");
+  two.transactions.CheckAll(0);
+}
+
+LAB_TEST(Shard4C, Windows, 1, "An input arrives between two critical sections") {
+  Two two(world, 2);
+  Cluster& servers = two.cluster.group(0);
+  two.AwaitService();
+  two.transactions.Run(1, {Get(two.x)});
+  const auto begin = [&](int client, int server) {
+    const std::string text = two.cluster.NewText();
+    servers.ConnectClient(two.cluster.NodeOf(client), {server});
+    two.transactions.Start(client, {Append(two.x, text), Append(two.y, text)});
+  };
+  const auto finish = [&] {
+    for (const int client : {0, 1}) servers.ConnectClientToAll(two.cluster.NodeOf(client));
+    for (const int client : {0, 1})
+      two.transactions.AwaitClient(client, "all servers are up and connected");
+  };
+  SweepService(servers, {begin, finish}, 6);
   two.transactions.CheckAll(0);
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/rules.h"
@@ -223,6 +224,28 @@ LAB_TEST(Shard4D, Swarm, 3, "All faults at once, and shards move") {
   RunTransactionSwarm(
       world,
       {.groups = 2, .clients = 5, .seconds = 8, .max_raft_state = 1000, .moves_shards = true});
+}
+
+LAB_TEST(Shard4D, Windows, 3, "An input arrives between two critical sections") {
+  Moving moving(world, 2);
+  ShardCluster& cluster = moving.cluster;
+  moving.transactions.Run(0, moving.Work(2, 2));
+  const auto play = [&] {
+    moving.transactions.Start(1, moving.Work(2, 2));
+    MoveKey(cluster, KeyOf(0), 1 - OwnerOf(cluster, KeyOf(0)));
+    SleepMillis(200);
+  };
+  const auto after = [&] {
+    cluster.group(0).HealAll();
+    moving.transactions.AwaitClient(1, kNoMoreMoves);
+  };
+  Sweep(cluster.group(0))
+      .Run({{.about = "a shard moves during a transaction",
+             .play = play,
+             .after = after,
+             .allows = AllKinds}},
+           12);
+  moving.transactions.CheckAll(0);
 }
 
 }  // namespace

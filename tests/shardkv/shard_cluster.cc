@@ -10,8 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "sim/rules.h"
-#include "sim/world/diagnoser.h"
-#include "tests/shardkv/diagnosis.h"
+#include "tests/raft/wire.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -46,6 +45,7 @@ const char* NameOf(ControlKind kind) {
 
 // Such as "the Join of 100 101".
 std::string NameOf(const ControlArgs& args) {
+  if (args.kind == ControlKind::kQuery) return absl::StrCat("the Query of ", args.number);
   if (args.kind == ControlKind::kMove) {
     return absl::StrCat("the Move of shard ", args.shard, " to ", args.gid);
   }
@@ -79,7 +79,8 @@ int ShardCluster::MachinesOf(const Options& options) {
 ShardCluster::ShardCluster(sim::World& world, const Options& options)
     : KvClients(options.clients, kWords),
       options_(options),
-      situations_(world, journal_, changes_),
+      past_(world, static_cast<size_t>(options.shards)),
+      situations_(world, past_, changes_),
       machines_(world, MachinesOf(options)) {
   controller_ = MakeController("the controller", 0);
   ProgramConfig config{.role = Role::kGroup,
@@ -90,7 +91,7 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
   for (int group = 0; group < options.groups; ++group) {
     config.peers = NodesOf(group);
     config.gid = GidOf(group);
-    for (const int node : config.peers) journal_.SetParty(node, config.gid);
+    for (const int node : config.peers) past_.SetParty(node, config.gid);
     situations_.AddServers(config.gid, FirstNodeOf(group), SizeOf(options, group));
     auto events = [this, first = FirstNodeOf(group)](int server, const std::string& event,
                                                      const std::string& bytes) {
@@ -123,7 +124,7 @@ std::unique_ptr<Cluster> ShardCluster::MakeController(const std::string& name, s
   config.peers = Controllers(first);
   config.controllers = config.peers;
   const Party party = first == 0 ? kControllers : kOtherControllers;
-  for (const int node : config.peers) journal_.SetParty(node, party);
+  for (const int node : config.peers) past_.SetParty(node, party);
   situations_.AddServers(party, first, options_.controllers);
   auto events = [this, first](int server, const std::string& event, const std::string& bytes) {
     if (event != "adopt") HandleEvent(first + server, event, bytes);
@@ -152,7 +153,7 @@ sim::NodeId ShardCluster::FirstNodeOf(int group) const {
 }
 
 int ShardCluster::GroupOf(sim::NodeId node) const {
-  const Party party = journal_.PartyOf(node);
+  const Party party = past_.PartyOf(node);
   return party > 0 ? static_cast<int>(party - GidOf(0)) : -1;
 }
 
@@ -195,12 +196,12 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
                          const auto text = labgob::Describe(labgob::Encode(args));
                          return absl::StrCat(NameOf(args.kind), " ", text.ok() ? *text : "");
                        });
-  clerks_.Begin(node, world.now());
   pauses_.Begin(node);
   situations_.ControlBegins(node);
-  const sim::Nanos began = open_controls_[node] = world.now();
+  const size_t number = controls_.size();
+  controls_.push_back({NameOf(args), node, world.now()});
   const auto answer = network().Ask(node, "Judge.Control", labgob::Encode(args), limit);
-  if (answer.has_value() || limit == kLongerThanAnyRun) open_controls_.erase(node);
+  if (answer.has_value() || limit == kLongerThanAnyRun) controls_[number].returned = world.now();
   if (!answer.has_value()) return std::nullopt;
   situations_.ControlReturns(node);
   auto reply = labgob::Decode<shardkv::ControlReply>(*answer);
@@ -221,8 +222,7 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
                             ". Write the clerk first (shardkv/ctrl_clerk.cc), then the service "
                             "(shardkv/ctrl_server.cc)");
     }
-    Fail(shardkv_rules::kConfigurations, message,
-         DiagnoseEmptyConfig(SceneOf({}), {.name = "the Query", .node = node, .began = began}));
+    Fail(shardkv_rules::kConfigurations, message);
   }
   return std::move(reply->config);
 }
@@ -234,10 +234,8 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
   const size_t change = changes_.size();
   if (!is_query) {
     owners_.ChangeBegins(world().now());
-    changes_.push_back({.name = NameOf(args),
-                        .node = ControlNode(control),
-                        .began = world().now(),
-                        .control = labgob::Encode(args)});
+    changes_.push_back(
+        {.name = NameOf(args), .node = ControlNode(control), .began = world().now()});
   }
   const int64_t before = controller_->last_committed();
   std::optional<Config> config = AskClerk(ControlNode(control), args, limit);
@@ -247,7 +245,7 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
   if (is_query && config.has_value()) {
     CheckNumber(*config);
     configs_.Published(*config);
-    journal_.Learn(*config);
+    past_.Learn(*config);
   }
   return config;
 }
@@ -343,28 +341,28 @@ Config ShardCluster::Query(int64_t number, int control) {
 
 // Most applied entries are known from another server, and decoding them again is expensive.
 bool ShardCluster::MayBeNews(sim::NodeId node) {
-  const Party party = journal_.PartyOf(node);
+  const Party party = past_.PartyOf(node);
   if (party == kOtherControllers) return false;
   const Cluster& servers = party == kControllers ? *controller_ : group(GroupOf(node));
-  return servers.last_committed() > journal_.last_index(party) ||
+  return servers.last_committed() > past_.last_index(party) ||
          !world().disk(node).snapshot.empty() || servers.installs() > 0;
 }
 
 void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
                                const std::string& bytes) {
   sim::World& world = machines_.world();
-  using Kind = ShardJournal::Event::Kind;
+  using Kind = GroupHistory::Event::Kind;
   if (event == "boot") {
     const bool has_snapshot = !world.disk(node).snapshot.empty();
     configs_.Booted(node, has_snapshot);
     situations_.Boots(node);
     const Kind kind = has_snapshot ? Kind::kRestartFromSnapshot : Kind::kRestart;
-    if (!world.disk(node).state.empty()) journal_.Add({kind, node, world.now()});
+    if (!world.disk(node).state.empty()) past_.Add({kind, node, world.now()});
   }
   if (event == "apply" && MayBeNews(node)) {
     auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
     if (msg.ok() && msg->kind == raft::ApplyMsg::Kind::kSnapshot) configs_.LoadedSnapshot(node);
-    if (msg.ok()) journal_.Applied(node, *std::move(msg), world.now());
+    if (msg.ok()) past_.Applied(node, *std::move(msg), world.now());
   }
   if (event != "adopt") return;
   const auto config = labgob::Decode<Config>(bytes);
@@ -382,15 +380,14 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
                        absl::StrCat("adopts configuration ", config->number));
   }
   configs_.Adopted(node, *config);
-  journal_.Learn(*config);
-  journal_.Add({Kind::kAdoption, node, world.now(), config->number});
+  past_.Learn(*config);
+  past_.Add({Kind::kAdoption, node, world.now(), config->number});
 }
 
 void ShardCluster::HandleMessage(const labrpc::Call& call) {
-  journal_.Observe(call, world().now());
+  if (IsOfService(call)) past_.Observe(call);
   situations_.Observe(call);
   if (call.from < ControlNode(0)) return;
-  clerks_.Observe(call, world().now());
   pauses_.Check(call, world().now());
   const int client = call.from - NodeOf(0);
   if (client < 0 || client >= clients()) return;
@@ -412,7 +409,6 @@ void ShardCluster::BeginSteps(int client, std::vector<shardkv::Step> steps, bool
   situations_.Begins(NodeOf(client), std::move(steps), is_transaction);
   pauses_.Begin(NodeOf(client));
   owners_.Begins(client);
-  clerks_.Begin(NodeOf(client), world().now());
   first_groups_.erase(NodeOf(client));
 }
 
@@ -465,11 +461,6 @@ void ShardCluster::Audit() {
   CheckLogged(newest);
   std::vector<Config> configs;
   for (int64_t number = 0; number <= newest.number; ++number) configs.push_back(query(number));
-  const sim::Diagnoser diagnoser([this](const sim::Failure& failure, std::optional<sim::NodeId>) {
-    const bool can_tell = failure.rule != nullptr && journal_.is_complete();
-    return can_tell ? std::optional(DiagnoseWrongControl(SceneOf({}), *failure.rule))
-                    : std::nullopt;
-  });
   configs_.CheckAll(configs);
   if (auto wrong = owners_.FindWrongOwner(configs))
     Fail(shardkv_rules::kOneOwner, *std::move(wrong));

@@ -18,15 +18,13 @@
 #include "absl/time/time.h"
 #include "shardkv/config.h"
 #include "shardkv/program.h"
-#include "tests/cluster/clerk_watch.h"
 #include "tests/cluster/pause_budget.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
 #include "tests/raft/cluster.h"
 #include "tests/shardkv/config_oracle.h"
 #include "tests/shardkv/owner_oracle.h"
-#include "tests/shardkv/shard_journal.h"
-#include "tests/shardkv/shard_scene.h"
+#include "tests/shardkv/situations/group_history.h"
 #include "tests/shardkv/situations/shard_watch.h"
 
 namespace tests {
@@ -137,14 +135,19 @@ class ShardCluster : public KvClients {
 
   // --- Reports. ---
 
-  // Fails the run. The rules about configurations and about disks get a diagnosis.
+  // Fails the run. Without a diagnosis, the report tells the last calls.
   using KvClients::Fail;
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis);
   // The same for the oldest open call to the controller.
   [[noreturn]] void FailForLateControl(const sim::Rule& rule, std::string message);
-  // The run up to now, with this history.
-  ShardScene SceneOf(std::vector<ClientWork> work);
+  sim::Diagnosis DiagnoseLateness(const ClientWork& late, const std::string& key) override;
+  sim::Diagnosis DiagnoseResults(const std::vector<ClientWork>& work) override;
+  // For instructors' tests of release 0.7 (diagnosis.h).
+  const CallJournal& SceneOf(const std::vector<ClientWork>& /*work*/) const {
+    return past_.calls();
+  }
+
   // A transaction of the client begins or returns. A plain operation is one step.
   void BeginSteps(int client, std::vector<shardkv::Step> steps, bool is_transaction);
   void EndSteps(int client, bool is_refused) { situations_.Returns(NodeOf(client), is_refused); }
@@ -186,7 +189,8 @@ class ShardCluster : public KvClients {
   void Begins(int client) override;
   void Returns(int client, const std::string& key) override;
   std::vector<const Cluster*> CarriedOutBy(int client) override;
-  sim::Diagnosis Diagnose(Symptom symptom, const std::vector<size_t>& operations) override;
+  // Tells the configurations and the calls of the groups.
+  void AddGroups(sim::Diagnosis* diagnosis) const;
   // Fails the run if some of the configurations cannot be in the controller's log.
   void CheckLogged(const Config& newest);
   // Reads all configurations, and uses them to check the run.
@@ -198,13 +202,12 @@ class ShardCluster : public KvClients {
   const Options options_;
   ConfigOracle configs_;
   OwnerOracle owners_;
-  ShardJournal journal_{static_cast<size_t>(options_.shards)};
-  ClerkWatch clerks_;
+  GroupHistory past_;
   PauseBudget pauses_{kvraft_rules::kClerkPauses};
   std::vector<ClientWork> changes_;
+  std::vector<ClientWork> controls_;  // also the Queries
   ShardWatch situations_;
-  std::map<sim::NodeId, sim::Nanos> open_controls_;  // when each open call to the controller began
-  std::map<sim::NodeId, int> first_groups_;          // of each clerk since BeginSteps()
+  std::map<sim::NodeId, int> first_groups_;  // of each clerk since BeginSteps()
   Machines machines_;
   std::unique_ptr<Cluster> controller_;
   std::unique_ptr<Cluster> other_controller_;  // only if clients are misled

@@ -117,7 +117,7 @@ void ShardCluster::RestartAndReadOnSomeSeeds(int client) {
 void ShardCluster::RestartAndRepeatRequests(Cluster& single) {
   constexpr size_t kMostRequests = 30;
   std::vector<labrpc::Call> requests;
-  const ShardJournal::Exchanges all = journal_.Find(0, [&](const ShardJournal::Exchange& exchange) {
+  const CallJournal::Entries all = past_.calls().Find(0, [&](const CallJournal::Entry& exchange) {
     return exchange.call.to == single.NodeOf(0) && exchange.is_answered();
   });
   for (size_t i = all.size(); i > 0 && requests.size() < kMostRequests; --i) {

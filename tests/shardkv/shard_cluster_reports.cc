@@ -1,87 +1,83 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The failures of a ShardCluster that have a diagnosis.
+// The failures of a ShardCluster, with their facts.
 
 #include <algorithm>
-#include <string>
+#include <map>
 #include <utility>
-#include <vector>
 
-#include "absl/strings/str_cat.h"
-#include "sim/world/known_failure.h"
-#include "tests/shardkv/diagnosis.h"
+#include "absl/strings/str_format.h"
+#include "tests/cluster/shown.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
 namespace tests {
-namespace {
 
-ClientWork WorkOf(const linearizability::KvOperation& operation) {
-  using Kind = linearizability::KvInput::Kind;
-  const linearizability::KvInput& input = operation.input;
-  ClientWork work{.name = absl::StrCat("client ", operation.client, "'s ",
-                                       linearizability::KvModel().Call(input)),
-                  .began = operation.call_ns,
-                  .returned = operation.return_ns.value_or(sim::kNever),
-                  .keys = {input.key}};
-  if (input.kind != Kind::kGet) {
-    work.writes = {{input.key, input.value, input.kind == Kind::kPut}};
-  } else if (!work.is_open()) {
-    work.reads = {{input.key, operation.output.value}};
+void ShardCluster::AddGroups(sim::Diagnosis* diagnosis) const {
+  std::map<Party, GroupHistory::Event> newest;
+  for (const GroupHistory::Event& event : past_.events()) {
+    GroupHistory::Event& known = newest[past_.PartyOf(event.node)];
+    if (event.number > known.number) known = event;
   }
-  return work;
+  std::string sentence = absl::StrFormat("The test has asked for %d changes.", changes_.size());
+  for (const auto& [group, event] : newest) {
+    if (event.number == 0) continue;
+    absl::StrAppendFormat(&sentence, " Group %d (from n%d on) has reported configuration %d at %s.",
+                          group, FirstNodeOf(GroupOf(event.node)), event.number,
+                          shown::Time(event.at));
+  }
+  diagnosis->seen.push_back(sentence);
+  if (groups() > 0) AddRecentCalls(past_.calls(), FirstNodeOf(0), ControlNode(0) - 1, diagnosis);
 }
 
-}  // namespace
-
-ShardScene ShardCluster::SceneOf(std::vector<ClientWork> work) {
-  std::map<Party, RaftHealth> health = {{kControllers, controller_->Health()}};
-  for (int number = 0; number < groups(); ++number) health[GidOf(number)] = group(number).Health();
-  return {journal_, clerks_, world().now(), std::move(health), std::move(work), changes_};
+sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std::string& key) {
+  const std::vector<Gid>& owners = past_.newest().shards;
+  const size_t shard = shardkv::ShardOf(key, past_.shards());
+  const int64_t owner = shard < owners.size() ? owners[shard] - GidOf(0) : -1;
+  const bool has_owner = owner >= 0 && owner < groups();
+  const Cluster& servers = has_owner ? group(static_cast<int>(owner)) : *controller_;
+  sim::Diagnosis diagnosis =
+      DescribeLateWork(past_.calls(), late, has_owner ? servers.Health().leader : std::nullopt);
+  if (has_owner) {
+    diagnosis.seen.push_back(
+        absl::StrFormat("Configuration %d gives shard %d, with this key, to group %d.",
+                        past_.newest().number, shard, owners[shard]));
+  }
+  AddGroups(&diagnosis);
+  servers.AddFacts(/*is_late=*/true, &diagnosis);
+  return diagnosis;
 }
 
-sim::Diagnosis ShardCluster::Diagnose(Symptom symptom, const std::vector<size_t>& operations) {
-  if (operations.empty() || !journal_.is_complete()) return {};
-  std::vector<ClientWork> work;
-  for (const linearizability::KvOperation& operation : history()) {
-    work.push_back(WorkOf(operation));
-    work.back().node = NodeOf(static_cast<int>(operation.client));
-    work.back().is_deaf = IsDeaf(static_cast<int>(operation.client));
-  }
-  const ShardScene scene = SceneOf(std::move(work));
-  if (symptom == Symptom::kWrongAnswer) return DiagnoseWrongAnswer(scene, operations);
-  const ClientWork& subject = scene.work[operations.front()];
-  return symptom == Symptom::kLate ? DiagnoseLateWork(scene, subject)
-                                   : DiagnoseEarlyReturn(scene, subject);
+sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work) {
+  sim::Diagnosis diagnosis = DescribeWork(past_.calls(), work);
+  controller_->AddFacts(/*is_late=*/false, &diagnosis);
+  for (const auto& servers : groups_) servers->AddFacts(/*is_late=*/false, &diagnosis);
+  return diagnosis;
 }
 
 void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
-  const sim::KnownFailure known(sim::FailureOf(rule, message));
-  if (&rule == &shardkv_rules::kOwnShards || &rule == &shardkv_rules::kOneOwner) {
-    Fail(rule, std::move(message),
-         {.step = "the check whether the group serves a shard, when it executes an operation; or "
-                  "the state that the adoption of a configuration gives to the shard; or the "
-                  "clerk, which may return only after a success"});
+  sim::Diagnosis diagnosis;
+  if (rule.stage == shardkv_rules::kQuery.stage) {
+    diagnosis = DiagnoseResults(controls_);
+  } else {
+    AddGroups(&diagnosis);
   }
-  const ShardScene scene = SceneOf({});
-  const bool is_about_disks =
-      &rule == &shardkv_rules::kDeleteMoved || &rule == &shardkv_rules::kDeleteEverywhere;
-  Fail(rule, std::move(message),
-       is_about_disks ? DiagnoseKeptShards(scene) : DiagnoseWrongControl(scene, rule));
+  Fail(rule, std::move(message), std::move(diagnosis));
 }
 
 void ShardCluster::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  if (journal_.is_complete()) failure.diagnosis = std::move(diagnosis);
+  failure.diagnosis = std::move(diagnosis);
   sim::Fail(std::move(failure));
 }
 
 void ShardCluster::FailForLateControl(const sim::Rule& rule, std::string message) {
-  const sim::KnownFailure known(sim::FailureOf(rule, message));
-  const auto oldest =
-      std::ranges::min_element(open_controls_, {}, [](const auto& call) { return call.second; });
-  if (oldest == open_controls_.end()) Fail(rule, std::move(message), {});
-  Fail(rule, std::move(message), DiagnoseLateControl(SceneOf({}), oldest->first));
+  const auto oldest = std::ranges::find(controls_, sim::kNever, &ClientWork::returned);
+  sim::Diagnosis diagnosis;
+  if (oldest != controls_.end())
+    diagnosis = DescribeLateWork(past_.calls(), *oldest, controller_->Health().leader);
+  controller_->AddFacts(/*is_late=*/true, &diagnosis);
+  Fail(rule, std::move(message), std::move(diagnosis));
 }
 
 }  // namespace tests

@@ -14,10 +14,8 @@
 #include "linearizability/kv_model.h"
 #include "linearizability/transactions/transaction_check.h"
 #include "sim/rules.h"
-#include "sim/world/known_failure.h"
 #include "sim/world/overtime.h"
 #include "tests/kvraft/rules.h"
-#include "tests/shardkv/diagnosis.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -47,31 +45,6 @@ void RecordOrder(const TransactionHistory& history, viewer::Recording& recording
   recording.Add("order", report.order);
   if (report.verdict != linearizability::Verdict::kIllegal) return;
   recording.Accuse(report.culprit ? static_cast<int64_t>(*report.culprit) : -1, report.witness);
-}
-
-ClientWork WorkOf(const TransactionOperation& operation, bool is_transaction) {
-  using Kind = TransactionStep::Kind;
-  const auto& [refused_by, seen] = operation.output;
-  ClientWork work{.name = absl::StrCat("client ", operation.client, "'s ",
-                                       is_transaction ? "transaction " : "plain operation ",
-                                       TransactionModel().Call(operation.input)),
-                  .began = operation.call_ns - kCallDelay,
-                  .returned = operation.return_ns.value_or(sim::kNever),
-                  .is_transaction = is_transaction,
-                  .is_refused = refused_by.has_value()};
-  size_t results = 0;
-  for (const TransactionStep& step : operation.input.steps) {
-    const bool reads = refused_by ? *refused_by == work.keys.size() : step.kind == Kind::kGet;
-    if (reads && results < seen.size()) work.reads.push_back({step.key, seen[results++]});
-    if (step.kind == Kind::kCheck && !refused_by && !work.is_open()) {
-      work.reads.push_back({step.key, step.value});
-    }
-    if (step.kind == Kind::kPut || step.kind == Kind::kAppend) {
-      work.writes.push_back({step.key, step.value, step.kind == Kind::kPut});
-    }
-    work.keys.push_back(step.key);
-  }
-  return work;
 }
 
 }  // namespace
@@ -153,10 +126,8 @@ void Transactions::CheckShape(size_t number, const Outcome& outcome) {
   const std::vector<TransactionStep>& steps = operation.input.steps;
   const std::string call = TransactionModel().Call(operation.input);
   const auto fail = [&](std::string message) {
-    const sim::KnownFailure known(sim::FailureOf(shardkv_rules::kOutcome, message));
-    const ShardScene scene = MakeScene();
     cluster_.Fail(shardkv_rules::kOutcome, std::move(message),
-                  DiagnoseWrongOutcome(scene, scene.work[number], outcome.refused_by.has_value()));
+                  cluster_.DiagnoseResults({WorkOf(number)}));
   };
   if (outcome.refused_by.has_value()) {
     const int64_t place = *outcome.refused_by;
@@ -204,11 +175,10 @@ void Transactions::RunAlone(int client, const Steps& steps) {
                               linearizability::Quoted(state[step.key])));
   }
   sim::Watch([&] {
-    const ShardScene scene = MakeScene();
     cluster_.Fail(shardkv_rules::kSerializable,
                   absl::StrCat(linearizability::Describe(model, done),
                                ". That is wrong: before it, ", absl::StrJoin(texts, ", ")),
-                  DiagnoseLonelyTransaction(scene, scene.work.back()));
+                  cluster_.DiagnoseResults({WorkOf(history_->size() - 1)}));
   });
 }
 
@@ -226,24 +196,22 @@ void Transactions::Operate(int client, const Step& step) {
 }
 
 void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::string_view because) {
-  const ShardScene scene = MakeScene();
-  const ClientWork& late = scene.work[number];
+  const ClientWork late = WorkOf(number);
   const std::string message =
       absl::StrFormat("%s has not returned after %s; it should, because %s", late.name,
                       absl::FormatDuration(absl::Nanoseconds(world_.now() - late.began)), because);
-  const sim::KnownFailure known(sim::FailureOf(rule, message));
-  cluster_.Fail(rule, message, DiagnoseLateWork(scene, late));
+  const std::vector<TransactionStep>& steps = (*history_)[number].input.steps;
+  cluster_.Fail(rule, message,
+                cluster_.DiagnoseLateness(late, steps.empty() ? "" : steps.front().key));
 }
 
-ShardScene Transactions::MakeScene() {
-  std::vector<ClientWork> work;
-  for (const TransactionOperation& operation : *history_) {
-    const auto client = static_cast<int>(operation.client);
-    work.push_back(WorkOf(operation, !plain_.contains(work.size())));
-    work.back().node = cluster_.NodeOf(client);
-    work.back().is_deaf = cluster_.IsDeaf(client);
-  }
-  return cluster_.SceneOf(std::move(work));
+ClientWork Transactions::WorkOf(size_t number) const {
+  const TransactionOperation& operation = (*history_)[number];
+  return {absl::StrCat("client ", operation.client, "'s ",
+                       plain_.contains(number) ? "operation " : "transaction ",
+                       TransactionModel().Call(operation.input)),
+          cluster_.NodeOf(static_cast<int>(operation.client)), operation.call_ns,
+          operation.return_ns.value_or(sim::kNever)};
 }
 
 void Transactions::StartOperations(int client, const Steps& steps) {
@@ -322,9 +290,10 @@ void Transactions::CheckHistory() {
     Fail(Verdict::kFrameworkFault,
          "the history of the transactions is not decided: " + report.explanation);
   }
-  const sim::KnownFailure known(sim::FailureOf(shardkv_rules::kSerializable, report.explanation));
+  std::vector<ClientWork> witness;
+  for (const size_t number : report.witness) witness.push_back(WorkOf(number));
   cluster_.Fail(shardkv_rules::kSerializable, report.explanation,
-                DiagnoseWrongAnswer(MakeScene(), report.witness));
+                cluster_.DiagnoseResults(witness));
 }
 
 }  // namespace tests

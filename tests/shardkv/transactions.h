@@ -95,7 +95,7 @@ class Transactions {
   void CheckShape(size_t number, const shardkv::Outcome& outcome);
   std::optional<shardkv::Outcome> Await(size_t number, absl::Duration limit);
   [[noreturn]] void FailForLateness(const sim::Rule& rule, size_t number, std::string_view because);
-  ShardScene MakeScene();
+  ClientWork WorkOf(size_t number) const;
 
   ShardCluster& cluster_;
   sim::World& world_;

@@ -30,7 +30,7 @@ constexpr size_t kRetoldLines = 14;
 // A failed write has only its arrived bytes, so the length of the call is unknown.
 std::string FailedInWords(const Operation& operation) {
   if (operation.kind != Operation::Kind::kWrite) return InWords(operation);
-  return absl::StrFormat("Write(%s, ... at %d)", Quoted(operation.name), operation.offset);
+  return absl::StrFormat("Write(%s, ... at %d)", QuotedName(operation.name), operation.offset);
 }
 
 std::string LineOf(const Operation& operation, bool fails) {
@@ -264,7 +264,7 @@ void LogWatch::Spoil(const SimulatedDisk::Sector& sector, SimulatedDisk::Damage 
                      uint64_t random) {
   constexpr const char* kHarms[] = {"has one wrong bit", "has only zeros", "has garbage"};
   disk_.Spoil(sector, damage, random);
-  evidence_.damage = absl::StrFormat("sector %d of %s %s", sector.number, Quoted(sector.file),
+  evidence_.damage = absl::StrFormat("sector %d of %s %s", sector.number, QuotedName(sector.file),
                                      kHarms[static_cast<size_t>(damage)]);
   evidence_.marks = disk_.Marks();
   Tell(sim::Topic::kCrsh, 2, evidence_.damage, [&] { return "damage: " + evidence_.damage; });

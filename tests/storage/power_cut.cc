@@ -156,10 +156,10 @@ void SimulatedDisk::DecideFile(File& file, const std::string& name, uint64_t gar
     if (chosen.contains(sector)) NoteLoss(file.sectors[sector].since, Loss::Kind::kBytes, loss);
     if (file.dropped.contains(sector)) NoteLoss(file.dropped[sector], Loss::Kind::kDropped, loss);
   }
-  if (!lost.empty()) loss->phrases.push_back(Quoted(name) + " loses " + SectorsInWords(lost));
+  if (!lost.empty()) loss->phrases.push_back(QuotedName(name) + " loses " + SectorsInWords(lost));
   if (length != std::ssize(file.cache)) {
     loss->phrases.push_back(
-        absl::StrCat(Quoted(name), " has ", length, " bytes, not ", file.cache.size()));
+        absl::StrCat(QuotedName(name), " has ", length, " bytes, not ", file.cache.size()));
     loss->shortens_file |= length < std::ssize(file.cache);
     NoteLoss(file.lengths.since, Loss::Kind::kBytes, loss);
   }

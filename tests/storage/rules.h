@@ -19,39 +19,50 @@ using enum sim::Verdict;
 // clang-format off
 inline constexpr Rule kDurable{"storage.durable", kSafety, "SA", "this lab",
     "Open() returns the effect of each call before the last successful Flush().",
-    {}, Rule::kAboutSaves};
+    {}, Rule::kAboutSaves,
+    "The syncs in Flush(), and the way in which Open() reads the records."};
 inline constexpr Rule kPrefix{"storage.prefix", kSafety, "SA", "this lab",
     "Open() returns the log as it was after some call. It has no hole, and no invented entry.",
-    {}, Rule::kAboutSaves};
+    {}, Rule::kAboutSaves,
+    "The checksums, and the place at which Open() stops reading."};
 inline constexpr Rule kStable{"storage.stable", kSafety, "SA", "this lab",
     "The result of Open() is final. A later crash removes nothing from it, and brings no lost "
-    "entry back.", {}, Rule::kAboutSaves};
+    "entry back.", {}, Rule::kAboutSaves,
+    "Open(): it must remove the bytes behind the last whole record, and sync this."};
 inline constexpr Rule kStarts{"storage.starts", kLiveness, "SA", "this lab",
     "Open() succeeds after any crashes. It may fail only if one of its own operations gets an "
-    "error from the disk, or if synced bytes are damaged.", {}, Rule::kAboutSaves};
+    "error from the disk, or if synced bytes are damaged.", {}, Rule::kAboutSaves,
+    "The place in Open() that returns the error."};
 inline constexpr Rule kFlushes{"storage.flushes", kLiveness, "SA", "this lab",
     "Flush() succeeds, unless the disk has reported an error since the start.",
-    {}, Rule::kAboutSaves};
+    {}, Rule::kAboutSaves,
+    "The place in Flush() that returns the error."};
 inline constexpr Rule kFewBytes{"storage.few-bytes", kBudget, "SA", "this lab",
     "After Open(), a log writes at most {0} times the bytes that it gets. It may add {1} bytes for "
-    "each call, and {2} bytes once.", {4, 512, 16'384}, Rule::kAboutSaves};
+    "each call, and {2} bytes once.", {4, 512, 16'384}, Rule::kAboutSaves,
+    "The bytes that Flush() writes: only the new ones."};
 inline constexpr Rule kFewSyncs{"storage.few-syncs", kBudget, "SA", "this lab",
     "{0} short entries and one Flush() need at most {1} syncs on average.",
-    {40, 6}, Rule::kAboutSaves};
+    {40, 6}, Rule::kAboutSaves,
+    "The syncs in Append() and Flush()."};
 
 inline constexpr Rule kTogether{"storage.together", kSafety, "SB", "Raft paper, Figure 2 and section 7",
     "Term and vote change together. A snapshot and its index change together, and the entries "
-    "begin right behind it.", {}, Rule::kAboutSaves};
+    "begin right behind it.", {}, Rule::kAboutSaves,
+    "The records for the term, the vote and the snapshot, and the order of their writes."};
 inline constexpr Rule kAfterError{"storage.after-error", kSafety, "SB", "this lab",
     "After an error of the disk, Flush() and Open() succeed only if their result is durable.",
-    {}, Rule::kAboutSaves};
+    {}, Rule::kAboutSaves,
+    "Each operation of the disk whose result is not checked."};
 inline constexpr Rule kFreesSpace{"storage.frees-space", kBudget, "SB", "this lab",
     "After a snapshot and a Flush(), the files have at most {0} times the bytes of the snapshot and "
-    "the remaining entries, and {1} bytes more.", {3, 16'384}, Rule::kAboutSaves};
+    "the remaining entries, and {1} bytes more.", {3, 16'384}, Rule::kAboutSaves,
+    "The removal of old files or bytes after a snapshot."};
 
 inline constexpr Rule kHonest{"storage.honest", kSafety, "SC", "Protocol-Aware Recovery (FAST 2018)",
     "After damage to synced bytes, Open() returns the right contents or an error.",
-    {}, Rule::kAboutSaves};
+    {}, Rule::kAboutSaves,
+    "Open(): a bad record with flushed data behind it is no torn write."};
 // clang-format on
 
 #if __has_include("tests/oracles/rules.h")

@@ -25,10 +25,10 @@ Nanos LastRequestOf(const Round& round) {
 
 // The last moment at which the server had a reason to restart its election timer.
 Nanos LastReasonToWait(const Scene& scene, NodeId node) {
-  const Life& life = scene.journal[node];
+  const Life& life = scene.digest[node];
   Nanos last =
       std::max({life.booted, life.heard.at, life.office.last_call, life.own_call, life.unread});
-  for (const Round& round : scene.journal.rounds()) {
+  for (const Round& round : scene.digest.rounds()) {
     if (round.candidate == node) last = std::max(last, LastRequestOf(round));
     const auto asked = round.asked.find(node);
     if (round.rpc == Rpc::kPreVote || asked == round.asked.end()) continue;
@@ -38,15 +38,15 @@ Nanos LastReasonToWait(const Scene& scene, NodeId node) {
 }
 
 bool IsCandidate(const Scene& scene, NodeId node) {
-  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+  return std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
     return round.candidate == node && round.rpc != Rpc::kPreVote && round.led == kNotYet &&
-           round.term == scene.journal[node].term;
+           round.term == scene.digest[node].term;
   });
 }
 
 // A candidate that asks for votes in the same term for ever.
 Found FindEndlessElection(const Scene& scene) {
-  for (const Round& round : scene.journal.rounds()) {
+  for (const Round& round : scene.digest.rounds()) {
     const Nanos last = LastRequestOf(round);
     if (round.led != kNotYet || last - round.began < kLongOverdue || scene.now - last > kOverdue)
       continue;
@@ -62,24 +62,24 @@ Found FindEndlessElection(const Scene& scene) {
 }
 
 bool IsAsked(const Scene& scene, NodeId node) {
-  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+  return std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
     const auto asked = round.asked.find(node);
     return asked != round.asked.end() && asked->second.arrived > scene.now - kOverdue;
   });
 }
 
 void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
-  const Life& life = scene.journal[node];
-  if (!scene.journal.has_seen_call() && scene.IsMajority({node})) {
+  const Life& life = scene.digest[node];
+  if (!scene.digest.has_seen_call() && scene.IsMajority({node})) {
     found->seen = {
         StrFormat("n%d is a majority by itself, and has reached term %d.", node, life.term)};
     found->step += " Its own vote is enough, and no reply will come.";
-  } else if (!scene.journal.has_seen_call() && life.term == 0) {
+  } else if (!scene.digest.has_seen_call() && life.term == 0) {
     found->seen = {"No server has sent any message, and all terms are 0."};
     if (scene.steady || scene.has_service || life.booted > 0) return;
     found->step +=
         " If you have written nothing yet, begin with this timer, RequestVote() and GetState().";
-  } else if (!scene.journal.has_seen_call()) {
+  } else if (!scene.digest.has_seen_call()) {
     found->seen = {
         StrFormat("No server has sent any message, but n%d has reached term %d.", node, life.term)};
     found->step = StrFormat("The start of an election: it must send %s to all other servers.",

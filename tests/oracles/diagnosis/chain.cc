@@ -25,7 +25,7 @@ bool IsAmong(const sim::Rule* rule, std::initializer_list<const sim::Rule*> some
 // True if several leaders have come and gone since the last fault.
 bool IsRestless(const Scene& scene) {
   constexpr int kManyLeaders = 4;
-  return std::ranges::count_if(scene.journal.rounds(), [&](const Round& round) {
+  return std::ranges::count_if(scene.digest.rounds(), [&](const Round& round) {
            return round.rpc == Rpc::kVote && round.led > scene.calm_since &&
                   scene.now - round.led < 3 * kLongOverdue;
          }) >= kManyLeaders;
@@ -60,7 +60,7 @@ Found FindBlockedStep(const Scene& scene, const RaftHealth& health) {
 std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
   std::vector<std::string> applied;
   for (const NodeId node : scene.Running()) {
-    applied.push_back(StrFormat("%d on n%d", scene.journal[node].applied.value(), node));
+    applied.push_back(StrFormat("%d on n%d", scene.digest[node].applied.value(), node));
   }
   const std::string office =
       !health.has_majority ? "No majority of the servers runs and is connected"
@@ -75,7 +75,7 @@ std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
 }
 
 Found FindLeaderWithoutHeartbeats(const Scene& scene) {
-  for (const Round& round : Backwards(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.digest.rounds())) {
     if (round.claimed == kNotYet || round.began <= scene.calm_since) continue;
     return FindUncountedVotes(scene, round);
   }
@@ -86,7 +86,7 @@ Found FindLeaderWithoutHeartbeats(const Scene& scene) {
 Found FindForgottenPeer(const Scene& scene) {
   const std::optional<NodeId> leader = scene.Leader();
   if (!leader.has_value()) return std::nullopt;
-  const Office& office = scene.journal[*leader].office;
+  const Office& office = scene.digest[*leader].office;
   for (const NodeId peer : scene.PeersOf(*leader)) {
     if (office.lanes.empty() || office.lanes.contains(peer)) continue;
     return Diagnosis{
@@ -103,8 +103,8 @@ Found FindForgottenPeer(const Scene& scene) {
 Found FindSlowFollower(const Scene& scene) {
   const std::optional<NodeId> leader = scene.Leader();
   if (!leader.has_value()) return std::nullopt;
-  const Office& office = scene.journal[*leader].office;
-  const auto is_short = [](const Exchange& call) {
+  const Office& office = scene.digest[*leader].office;
+  const auto is_short = [](const SeenCall& call) {
     return call.rpc == Rpc::kAppend && call.through < call.log_end &&
            (call.reply.yes || call.replied == kNotYet);
   };
@@ -112,8 +112,8 @@ Found FindSlowFollower(const Scene& scene) {
     if (lane.calls.size() < 2 || !std::ranges::all_of(lane.calls, is_short) ||
         scene.now - lane.stored.at() > kOverdue)
       continue;
-    const Exchange& first = lane.calls.front();
-    const Exchange& last = lane.calls.back();
+    const SeenCall& first = lane.calls.front();
+    const SeenCall& last = lane.calls.back();
     return Diagnosis{
         .seen = {StrFormat("n%d has acknowledged index %d of %d. In %s, the last %d requests of "
                            "n%d have gone only from index %d to %d.",
@@ -155,7 +155,7 @@ bool IsAboutOneStep(const sim::Rule* rule) {
 Found FindSilentHandler(const Scene& scene) {
   for (const NodeId node : scene.Running()) {
     for (size_t rpc = 0; rpc < kRpcs; ++rpc) {
-      const Streak& waiting = scene.journal[node].unanswered[rpc];
+      const Streak& waiting = scene.digest[node].unanswered[rpc];
       if (waiting.times == 0 || waiting.first <= scene.calm_since ||
           scene.now - waiting.first < kLongOverdue)
         continue;
@@ -175,7 +175,7 @@ Found FindSilentHandler(const Scene& scene) {
 RaftHealth HealthOf(const Scene& scene) {
   RaftHealth health{.leader = scene.Leader(), .committed = scene.LastApplied()};
   for (NodeId node = scene.servers.first; node < scene.servers.end(); ++node) {
-    const Life& life = scene.journal[node];
+    const Life& life = scene.digest[node];
     health.has_majority = health.has_majority || scene.ReachesMajority(node);
     health.term = std::max(health.term, life.term);
     health.committed = std::max(health.committed, life.office.commit.value());
@@ -191,7 +191,7 @@ RaftHealth HealthOf(const Scene& scene) {
     return health;
   }
   if (health.leader.has_value()) {
-    const Life& life = scene.journal[*health.leader];
+    const Life& life = scene.digest[*health.leader];
     health.term = life.term;
     health.has_committed_in_term = life.office.term == life.term && life.office.first_own > 0 &&
                                    health.committed >= life.office.first_own;

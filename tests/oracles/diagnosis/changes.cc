@@ -13,9 +13,9 @@ namespace {
 using absl::StrFormat;
 
 // The successor has received TimeoutNow.
-Found ExplainSuccessor(const Scene& scene, const Exchange& order) {
+Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
   const NodeId successor = order.to;
-  const auto& rounds = scene.journal.rounds();
+  const auto& rounds = scene.digest.rounds();
   const auto round = std::ranges::find_if(rounds, [&](const Round& one) {
     return one.candidate == successor && one.term > order.term && one.rpc == Rpc::kVoteNow;
   });
@@ -53,7 +53,7 @@ Found ExplainSuccessor(const Scene& scene, const Exchange& order) {
 
 Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfer) {
   const NodeId successor = transfer.successor;
-  const Office& office = scene.journal[leader].office;
+  const Office& office = scene.digest[leader].office;
   const auto lane = office.lanes.find(successor);
   if (office.term != transfer.term || lane == office.lanes.end()) return std::nullopt;
   if (!transfer.has_begun) {
@@ -63,7 +63,7 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
                           leader),
         .servers = {leader}};
   }
-  const std::optional<Exchange>& order = lane->second.last_timeout_now;
+  const std::optional<SeenCall>& order = lane->second.last_timeout_now;
   if (order.has_value() && order->arrived != kNotYet) return ExplainSuccessor(scene, *order);
   if (order.has_value()) return std::nullopt;
   const int64_t stored = lane->second.stored.value();
@@ -82,7 +82,7 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
 }
 
 Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members& latest) {
-  const Office& office = scene.journal[leader].office;
+  const Office& office = scene.digest[leader].office;
   const std::string members = raft::ToString(latest);
   if (latest == scene.members) {
     return Diagnosis{.seen = {StrFormat("The entry of the joint phase %s is committed. But the "
@@ -111,7 +111,7 @@ Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members&
 
 // The latest members are not committed, and are of an earlier term.
 Found FindInheritedChange(const Scene& scene, NodeId leader, const raft::Members& latest) {
-  const Office& office = scene.journal[leader].office;
+  const Office& office = scene.digest[leader].office;
   if (office.first_own != 0) return std::nullopt;
   Diagnosis found{
       .seen = {StrFormat("The entry with the members %s is not committed. The leader n%d has sent "
@@ -129,7 +129,7 @@ Found FindInheritedChange(const Scene& scene, NodeId leader, const raft::Members
 }
 
 Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
-  const Life& life = scene.journal[leader];
+  const Life& life = scene.digest[leader];
   Diagnosis found{
       .seen = {StrFormat("The leader n%d has refused the last %d requests for a change, since %s.",
                          leader, life.refused_changes.times, At(life.refused_changes.first)),
@@ -159,21 +159,21 @@ Found FindBlockedTransfer(const Scene& scene) {
   std::optional<NodeId> leader;
   Nanos newest = kNotYet;
   for (const NodeId node : scene.Running()) {
-    const std::optional<Transfer>& transfer = scene.journal[node].transfer;
+    const std::optional<Transfer>& transfer = scene.digest[node].transfer;
     if (!transfer.has_value() || transfer->at <= newest) continue;
     leader = node;
     newest = transfer->at;
   }
   if (!leader.has_value()) return std::nullopt;
-  return ExplainTransfer(scene, *leader, scene.journal[*leader].transfer.value_or(Transfer()));
+  return ExplainTransfer(scene, *leader, scene.digest[*leader].transfer.value_or(Transfer()));
 }
 
 Found FindBlockedChange(const Scene& scene) {
   const std::optional<NodeId> leader = scene.Leader();
   const std::optional<raft::Members> latest = scene.LatestMembers();
   if (!leader.has_value() || !latest.has_value()) return std::nullopt;
-  const Life& life = scene.journal[*leader];
-  const auto& sent = scene.journal.members();
+  const Life& life = scene.digest[*leader];
+  const auto& sent = scene.digest.members();
   if (!sent.empty() && sent.rbegin()->first <= life.applied.value() &&
       sent.rbegin()->second != scene.members && sent.rbegin()->first >= life.office.first_own &&
       life.office.first_own > 0) {

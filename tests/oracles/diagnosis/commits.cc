@@ -20,7 +20,7 @@ struct Stored {
 };
 
 Stored LastOnMajority(const Scene& scene, NodeId leader) {
-  const Office& office = scene.journal[leader].office;
+  const Office& office = scene.digest[leader].office;
   const Nanos then = scene.now - kOverdue;
   if (scene.IsMajority({leader}) && office.first_own > 0) return {office.log_end.Before(then), {}};
   Stored best;
@@ -56,7 +56,7 @@ std::string WayToService(const Scene& scene, NodeId node, const std::string& set
         node);
   }
   const bool others_apply = std::ranges::any_of(scene.Running(), [&](NodeId other) {
-    return scene.journal[other].applied.value() > scene.journal[node].applied.value();
+    return scene.digest[other].applied.value() > scene.digest[node].applied.value();
   });
   return others_apply
              ? absl::StrCat(setter, ", and wake the ", applier,
@@ -69,7 +69,7 @@ std::string WayToService(const Scene& scene, NodeId node, const std::string& set
 }  // namespace
 
 Found FindBlockedCommit(const Scene& scene, NodeId leader) {
-  const Life& life = scene.journal[leader];
+  const Life& life = scene.digest[leader];
   const Office& office = life.office;
   if (office.term != life.term || scene.CalmFor(office.since) < kOverdue) return std::nullopt;
   const Stored stored = LastOnMajority(scene, leader);
@@ -108,7 +108,7 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
                "More than %s later, it has applied index %d, and its requests say leaderCommit %d.",
                For(kOverdue), life.applied.value(), office.commit.value())},
       .servers = {leader}};
-  const Exchange& last = office.lanes.at(stored.followers.front()).calls.back();
+  const SeenCall& last = office.lanes.at(stored.followers.front()).calls.back();
   if (last.rpc == Rpc::kAppend && last.position.index < stored.index &&
       last.through >= stored.index) {
     found.seen.push_back(
@@ -128,7 +128,7 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
         "matchIndex, or the commit rule must count the leader. Then the size of a majority.",
         leader);
   } else {
-    found.seen.push_back("It does not send these entries again, so it has noticed the successes.");
+    found.seen.push_back("It does not send these entries again.");
     found.step = StrFormat(
         "The commit rule of n%d: its search for an index that a majority has, and its check of the "
         "entry's "
@@ -140,7 +140,7 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
 }
 
 Found FindBlockedApply(const Scene& scene, NodeId node) {
-  const Life& life = scene.journal[node];
+  const Life& life = scene.digest[node];
   const int64_t applied = life.applied.value();
   if (scene.CalmFor(life.applied.at()) < kOverdue) return std::nullopt;
   // The judge cannot read the snapshot that a service boots from.

@@ -18,10 +18,10 @@ using Rounds = std::vector<const Round*>;  // newest first
 Rounds RecentRounds(const Scene& scene) {
   Nanos since = scene.calm_since;
   for (const NodeId node : scene.Running()) {
-    if (scene.ReachesMajority(node)) since = std::max(since, scene.journal[node].office.last_call);
+    if (scene.ReachesMajority(node)) since = std::max(since, scene.digest[node].office.last_call);
   }
   Rounds rounds;
-  for (const Round& round : Backwards(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.digest.rounds())) {
     if (round.began >= since && scene.ReachesMajority(round.candidate)) rounds.push_back(&round);
   }
   return rounds;
@@ -90,7 +90,7 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
     for (const auto& [voter, call] : (*earlier)->asked) {
       const bool knew = call.returned != kNotYet && call.returned + kPrompt < next.began;
       if (!knew || call.returned - call.sent > kPrompt || call.reply.term < next.term) continue;
-      if (next.rpc == Rpc::kPreVote && next.term <= scene.journal[next.candidate].term) {
+      if (next.rpc == Rpc::kPreVote && next.term <= scene.digest[next.candidate].term) {
         return Diagnosis{
             .seen = {StrFormat("At %s, n%d sent PreVote for term %d, which it has reached already.",
                                At(next.began), next.candidate, next.term)},
@@ -127,7 +127,7 @@ Found FindUncountedRounds(const Scene& scene, const Rounds& rounds) {
 bool SkipsEachOtherTerm(const Scene& scene) {
   constexpr size_t kManyTerms = 3;
   std::set<int64_t> terms;
-  for (const Round& round : scene.journal.rounds()) {
+  for (const Round& round : scene.digest.rounds()) {
     if (round.rpc != Rpc::kPreVote) terms.insert(round.term);
   }
   return terms.size() >= kManyTerms &&
@@ -151,7 +151,7 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
   if (won == kNotYet || !scene.IsMajority(votes) || scene.now - won < kPrompt) return std::nullopt;
   if (round.led != kNotYet) return std::nullopt;
   const bool is_pre_vote = round.rpc == Rpc::kPreVote;
-  for (const Round& other : scene.journal.rounds()) {
+  for (const Round& other : scene.digest.rounds()) {
     if (other.rpc == Rpc::kPreVote || other.began > won + kPrompt) continue;
     if (other.term > round.term || (is_pre_vote && other.term == round.term)) return std::nullopt;
   }

@@ -17,10 +17,10 @@ using absl::StrFormat;
 Found FindOwnEntries(const Scene& scene) {
   constexpr int64_t kManyEntries = 500;
   const int64_t applied = scene.LastApplied();
-  if (scene.has_service || applied - scene.journal.commands() < kManyEntries) return std::nullopt;
+  if (scene.has_service || applied - scene.digest.commands() < kManyEntries) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat("The log has %d entries, but leaders have taken only %d from the test.",
-                         applied, scene.journal.commands())},
+                         applied, scene.digest.commands())},
       .step = "Each place where a leader appends an entry by itself, such as after a commit."};
 }
 
@@ -28,9 +28,9 @@ Found FindOwnEntries(const Scene& scene) {
 Found FindResentEntries(const Scene& scene) {
   const std::optional<NodeId> leader = scene.Leader();
   if (!leader.has_value()) return std::nullopt;
-  for (const auto& [follower, lane] : scene.journal[*leader].office.lanes) {
+  for (const auto& [follower, lane] : scene.digest[*leader].office.lanes) {
     const Rise& stored = lane.stored;
-    const auto is_resent = [&stored](const Exchange& call) {
+    const auto is_resent = [&stored](const SeenCall& call) {
       return call.rpc == Rpc::kAppend && call.sent > stored.at() &&
              call.position.index < std::min(call.through, stored.value());
     };
@@ -51,7 +51,7 @@ Found FindResentEntries(const Scene& scene) {
 }  // namespace
 
 Diagnosis MostFrequentRpc(const Scene& scene) {
-  const auto& calls = scene.journal.calls();
+  const auto& calls = scene.digest.calls();
   const auto* const most = std::ranges::max_element(calls);
   const auto rpc = static_cast<Rpc>(most - calls.begin());
   if (*most == 0) return {};
@@ -72,11 +72,11 @@ Diagnosis MostFrequentRpc(const Scene& scene) {
 Found FindDoubledRequests(const Scene& scene) {
   constexpr size_t kFewestCalls = 6;
   for (const NodeId node : scene.Running()) {
-    for (const auto& [follower, lane] : scene.journal[node].office.lanes) {
+    for (const auto& [follower, lane] : scene.digest[node].office.lanes) {
       size_t pairs = 0;
       for (size_t i = 1; i < lane.calls.size(); ++i) {
-        const Exchange& first = lane.calls[i - 1];
-        const Exchange& second = lane.calls[i];
+        const SeenCall& first = lane.calls[i - 1];
+        const SeenCall& second = lane.calls[i];
         const bool follows_reply = first.returned != kNotYet && first.returned <= second.sent;
         if (follows_reply || second.sent - first.sent > kMilli ||
             second.position != first.position || second.through != first.through ||

@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(Hint, (), (conflict_index))
 namespace {
 
 using absl::StrFormat;
-using Tries = std::vector<const Exchange*>;  // newest first
+using Tries = std::vector<const SeenCall*>;  // newest first
 
 constexpr size_t kTries = 6;
 
@@ -31,7 +31,7 @@ constexpr size_t kTries = 6;
 // each reply when it made the next request.
 Tries LastTries(const Lane& lane, Nanos since) {
   Tries tries;
-  for (const Exchange& call : Backwards(lane.calls)) {
+  for (const SeenCall& call : Backwards(lane.calls)) {
     if (call.sent < since || tries.size() == kTries) break;
     const bool is_prompt = call.returned != kNotYet && call.returned - call.sent < kPrompt;
     if (!is_prompt || call.rpc == Rpc::kTimeoutNow) continue;
@@ -40,7 +40,7 @@ Tries LastTries(const Lane& lane, Nanos since) {
   return tries;
 }
 
-std::optional<int64_t> ConflictIndexOf(const Exchange& call) {
+std::optional<int64_t> ConflictIndexOf(const SeenCall& call) {
   const auto changes = labgob::CompareFields<Hint>(call.refusal);
   if (!changes.ok() || !changes->missing.empty()) return std::nullopt;
   const absl::StatusOr<Hint> hint = labgob::Decode<Hint>(call.refusal);
@@ -49,7 +49,7 @@ std::optional<int64_t> ConflictIndexOf(const Exchange& call) {
 
 std::string Story(const Tries& tries) {
   std::vector<std::string> parts;
-  for (const Exchange* call : Backwards(tries)) {
+  for (const SeenCall* call : Backwards(tries)) {
     parts.push_back(call->rpc == Rpc::kSnapshot
                         ? absl::StrCat("a snapshot through ", call->through)
                         : absl::StrCat("prevLogIndex ", call->position.index,
@@ -62,23 +62,23 @@ std::string Story(const Tries& tries) {
 class StuckLane {
  public:
   StuckLane(const Scene& scene, NodeId leader, NodeId follower, const Lane& lane)
-      : life_(scene.journal[leader]),
+      : life_(scene.digest[leader]),
         lane_(lane),
         leader_(leader),
         follower_(follower),
-        tries_(LastTries(lane, scene.journal[follower].booted)) {}
+        tries_(LastTries(lane, scene.digest[follower].booted)) {}
 
   Found Explain() const {
     if (tries_.size() < kTries) return std::nullopt;
-    if (All([](const Exchange& call) { return call.reply.term > call.term; })) return NewerTerm();
-    if (All([](const Exchange& call) { return call.rpc == Rpc::kSnapshot; })) return Snapshots();
-    const auto is_refusal = [](const Exchange& call) { return !call.reply.yes; };
+    if (All([](const SeenCall& call) { return call.reply.term > call.term; })) return NewerTerm();
+    if (All([](const SeenCall& call) { return call.rpc == Rpc::kSnapshot; })) return Snapshots();
+    const auto is_refusal = [](const SeenCall& call) { return !call.reply.yes; };
     const auto refusal =
-        std::ranges::find_if(tries_, [&](const Exchange* call) { return is_refusal(*call); });
+        std::ranges::find_if(tries_, [&](const SeenCall* call) { return is_refusal(*call); });
     if (refusal == tries_.end()) return Successes();
     // One refusal is normal, and so is a newer term that the leader has only just learned.
     const auto refusals =
-        std::ranges::count_if(tries_, [&](const Exchange* call) { return is_refusal(*call); });
+        std::ranges::count_if(tries_, [&](const SeenCall* call) { return is_refusal(*call); });
     if (refusals < 2 || last().reply.term > last().term) return std::nullopt;
     if (Found found = WrongRefusal(**refusal)) return found;
     return Refusals(**refusal, All(is_refusal));
@@ -87,9 +87,9 @@ class StuckLane {
  private:
   template <class Test>
   bool All(Test test) const {
-    return std::ranges::all_of(tries_, [&](const Exchange* call) { return test(*call); });
+    return std::ranges::all_of(tries_, [&](const SeenCall* call) { return test(*call); });
   }
-  const Exchange& last() const { return *tries_.front(); }
+  const SeenCall& last() const { return *tries_.front(); }
   Diagnosis Says(std::vector<std::string> seen, std::string step) const {
     return {.seen = std::move(seen), .step = std::move(step), .servers = {leader_, follower_}};
   }
@@ -104,7 +104,7 @@ class StuckLane {
   }
 
   Found Snapshots() const {
-    if (!All([&](const Exchange& call) { return call.through == last().through; }))
+    if (!All([&](const SeenCall& call) { return call.through == last().through; }))
       return std::nullopt;
     return Says(
         {StrFormat(
@@ -119,12 +119,12 @@ class StuckLane {
 
   Found Successes() const {
     if (last().through >= life_.office.log_end.Before(last().sent - kOverdue)) return std::nullopt;
-    if (!All([](const Exchange& call) { return call.through < call.log_end; })) return std::nullopt;
+    if (!All([](const SeenCall& call) { return call.through < call.log_end; })) return std::nullopt;
     const std::string lacks = StrFormat(
         "The log of the leader n%d reaches index %d. n%d has acknowledged it only through index "
         "%d.",
         leader_, last().log_end, follower_, lane_.stored.value());
-    if (!All([](const Exchange& call) { return call.through == call.position.index; })) {
+    if (!All([](const SeenCall& call) { return call.through == call.position.index; })) {
       return Says(
           {lacks,
            StrFormat(
@@ -142,7 +142,7 @@ class StuckLane {
                                             "its entries, from nextIndex on.",
                                             leader_));
     }
-    const std::optional<Exchange>& snapshot = lane_.last_snapshot;
+    const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
     const bool is_lost = snapshot.has_value() && snapshot->returned == kNotYet;
     return Says(
         {lacks,
@@ -160,9 +160,9 @@ class StuckLane {
   }
 
   // The follower refuses a request that it must accept.
-  Found WrongRefusal(const Exchange& call) const {
+  Found WrongRefusal(const SeenCall& call) const {
     const int64_t previous = call.position.index;
-    const std::optional<Exchange>& snapshot = lane_.last_snapshot;
+    const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
     const std::string refuses = StrFormat(
         "n%d refuses AppendEntries of its leader n%d with prevLogIndex %d and prevLogTerm %d.",
         follower_, leader_, previous, call.position.term);
@@ -197,9 +197,9 @@ class StuckLane {
             previous == 0 ? "" : ", and whether it has stored the entries that it acknowledged"));
   }
 
-  Found Refusals(const Exchange& call, bool has_only_refusals) const {
+  Found Refusals(const SeenCall& call, bool has_only_refusals) const {
     const int64_t previous = call.position.index;
-    const bool is_same = All([&](const Exchange& one) { return one.position.index == previous; });
+    const bool is_same = All([&](const SeenCall& one) { return one.position.index == previous; });
     const bool goes_back =
         has_only_refusals && std::ranges::adjacent_find(tries_, [](auto* later, auto* earlier) {
                                return later->position.index >= earlier->position.index;
@@ -280,14 +280,14 @@ class StuckLane {
 }  // namespace
 
 Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower) {
-  const Office& office = scene.journal[leader].office;
+  const Office& office = scene.digest[leader].office;
   const auto found = office.lanes.find(follower);
-  if (found == office.lanes.end() || office.term != scene.journal[leader].term) return std::nullopt;
+  if (found == office.lanes.end() || office.term != scene.digest[leader].term) return std::nullopt;
   const Lane& lane = found->second;
   const Tries tries = LastTries(lane, 0);
   // A leader that repeats a refused request at once makes many tries in no time.
   const bool spins =
-      tries.size() == kTries && std::ranges::all_of(tries, [&](const Exchange* call) {
+      tries.size() == kTries && std::ranges::all_of(tries, [&](const SeenCall* call) {
         return !call->reply.yes && call->position == tries.front()->position;
       });
   if (!spins && scene.CalmFor(std::max(lane.stored.at(), office.since)) < kOverdue)

@@ -15,7 +15,7 @@ using absl::StrFormat;
 constexpr Nanos kShortestTimeout = 150 * kMilli;  // for an election, in the paper
 
 Found FindRefusedCommands(const Scene& scene, NodeId leader) {
-  const Life& life = scene.journal[leader];
+  const Life& life = scene.digest[leader];
   const Streak& refused = life.refused_commands;
   const bool has_handed_over = life.transfer.has_value() && life.transfer->has_begun;
   const Nanos since = std::max(refused.first, has_handed_over ? life.transfer->at : kNotYet);
@@ -44,7 +44,7 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
 
 // The steps that end the time of a leader.
 std::string StepsDown(const Scene& scene, NodeId leader) {
-  if (scene.journal[leader].office.lanes.contains(leader)) {
+  if (scene.digest[leader].office.lanes.contains(leader)) {
     return StrFormat("The list of the servers that n%d sends to: it has sent requests to itself.",
                      leader);
   }
@@ -67,9 +67,9 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
                         "servers that it sends to.",
                         leader),
       .servers = {leader, follower}};
-  const Office& office = scene.journal[leader].office;
+  const Office& office = scene.digest[leader].office;
   const auto own = office.lanes.find(follower);
-  const int64_t compacted = scene.journal[leader].compacted;
+  const int64_t compacted = scene.digest[leader].compacted;
   const bool is_served = own == office.lanes.end() || own->second.stored.value() >= compacted;
   if (!is_served &&
       (office.last_call > from + kPrompt || !own->second.calls.back().refusal.empty())) {
@@ -81,7 +81,7 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
     return found;
   }
   for (const auto& [other, lane] : office.lanes) {
-    for (const Exchange& call : lane.calls) {
+    for (const SeenCall& call : lane.calls) {
       if (call.sent < from - kPrompt || call.sent > from + kPrompt || call.replied != kNotYet)
         continue;
       found.seen.push_back(
@@ -103,19 +103,19 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
 
 // The leader has stopped, though its term went on.
 Found FindAbdication(const Scene& scene, NodeId leader) {
-  const Life& life = scene.journal[leader];
+  const Life& life = scene.digest[leader];
   const Office& office = life.office;
   if (office.last_call <= scene.calm_since || life.transfer.has_value()) return std::nullopt;
   if (!scene.IsVoter(leader)) return std::nullopt;
-  const auto election = std::ranges::find_if(scene.journal.rounds(), [&](const Round& round) {
+  const auto election = std::ranges::find_if(scene.digest.rounds(), [&](const Round& round) {
     return round.candidate == leader && round.term == office.term && round.rpc != Rpc::kPreVote;
   });
-  if (election == scene.journal.rounds().end() || election->denied <= office.last_call)
+  if (election == scene.digest.rounds().end() || election->denied <= office.last_call)
     return std::nullopt;
   std::vector<NodeId> answered;
   for (const auto& [follower, lane] : office.lanes) {
     if (std::ranges::any_of(lane.calls,
-                            [&](const Exchange& call) { return call.reply.term > office.term; })) {
+                            [&](const SeenCall& call) { return call.reply.term > office.term; })) {
       return std::nullopt;
     }
     if (lane.calls.back().returned != kNotYet) answered.push_back(follower);
@@ -155,7 +155,7 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
   }
   // The leader is not to blame for a request that got lost.
   if (round.leader_called == kNotYet || round.leader_called > heard.at) return std::nullopt;
-  const Office& office = scene.journal[heard.leader].office;
+  const Office& office = scene.digest[heard.leader].office;
   Diagnosis found = ExplainSilence(scene, heard.leader, round.candidate, heard.at, round.began);
   found.seen.insert(found.seen.begin(), stood);
   if (pace > kShortestTimeout) {
@@ -176,7 +176,7 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
 }  // namespace
 
 Found FindIdleLeader(const Scene& scene, NodeId leader) {
-  const Life& life = scene.journal[leader];
+  const Life& life = scene.digest[leader];
   const bool has_office = life.office.term == life.term;
   const Nanos last_call = has_office ? life.office.last_call : kNotYet;
   if (life.denials.times >= 2 && last_call - life.denials.first > kOverdue) {
@@ -214,7 +214,7 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
 }
 
 Found FindDeposedLeader(const Scene& scene) {
-  const std::deque<Round>& rounds = scene.journal.rounds();
+  const std::deque<Round>& rounds = scene.digest.rounds();
   for (const NodeId node : scene.Running()) {
     if (Found found = FindAbdication(scene, node)) return found;
   }

@@ -16,10 +16,10 @@ using absl::StrFormat;
 
 // The end of the voter's log at that moment, if no entry has reached it since its last request.
 std::optional<Position> LogOfVoter(const Scene& scene, NodeId voter, Nanos moment) {
-  const Life& life = scene.journal[voter];
+  const Life& life = scene.digest[voter];
   const Nanos changed = std::max(life.heard.at, life.office.last_call);
   if (changed > moment) return std::nullopt;
-  for (const Round& round : Backwards(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.digest.rounds())) {
     if (round.candidate == voter && round.began > std::max(changed, life.booted))
       return round.log_end;
   }
@@ -27,8 +27,8 @@ std::optional<Position> LogOfVoter(const Scene& scene, NodeId voter, Nanos momen
   return is_empty ? std::optional(Position()) : std::nullopt;
 }
 
-bool HasVotedForAnother(const Scene& scene, const Exchange& call) {
-  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+bool HasVotedForAnother(const Scene& scene, const SeenCall& call) {
+  return std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
     if (round.rpc == Rpc::kPreVote || round.term != call.term) return false;
     const auto asked = round.asked.find(call.to);
     const bool has_granted = asked != round.asked.end() && asked->second.reply.yes;
@@ -37,12 +37,12 @@ bool HasVotedForAnother(const Scene& scene, const Exchange& call) {
 }
 
 // Returns the voter's log if the refusal has none of the four reasons.
-std::optional<Position> LogIfUnfounded(const Scene& scene, const Exchange& call) {
+std::optional<Position> LogIfUnfounded(const Scene& scene, const SeenCall& call) {
   if (call.replied == kNotYet || call.reply.yes) return std::nullopt;
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
   if (is_pre_vote ? call.reply.term >= call.term : call.reply.term > call.term) return std::nullopt;
   if (!is_pre_vote && HasVotedForAnother(scene, call)) return std::nullopt;
-  const Life& life = scene.journal[call.to];
+  const Life& life = scene.digest[call.to];
   const Nanos led = std::max({life.heard.at, life.office.last_call, life.claimed, life.booted});
   const bool may_be_loyal =
       call.rpc != Rpc::kVoteNow && (is_pre_vote || call.reply.term < call.term);
@@ -54,20 +54,20 @@ std::optional<Position> LogIfUnfounded(const Scene& scene, const Exchange& call)
 }
 
 bool HasGrantedAny(const Scene& scene, Rpc rpc) {
-  return std::ranges::any_of(scene.journal.rounds(), [rpc](const Round& round) {
+  return std::ranges::any_of(scene.digest.rounds(), [rpc](const Round& round) {
     return round.rpc == rpc &&
            std::ranges::any_of(round.asked, [](const auto& one) { return one.second.reply.yes; });
   });
 }
 
-Diagnosis ExplainRefusal(const Scene& scene, const Exchange& call, Position own) {
+Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own) {
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
   Diagnosis found{.servers = {call.from, call.to}};
   found.seen = {
       StrFormat("n%d refused the %s of n%d for term %d at %s. It was in term %d, %s.", call.to,
                 NameOf(call.rpc), call.from, call.term, At(call.replied), call.reply.term,
                 is_pre_vote ? "and had heard no leader for seconds"
-                            : "and had voted for nobody in the candidate's term"),
+                            : "and no message shows a vote of it in the candidate's term"),
       own == call.position
           ? StrFormat("By their requests, both logs end at %s. Equal logs are up-to-date.",
                       Entry(own))
@@ -104,7 +104,7 @@ std::string DoubtAboutLogEnd(const Scene& scene, const Round& round, bool trusts
   if ((end.index > 0) != (end.term > 0)) return "But no log can end there.";
   if (!trusts_storing) return "";
   const NodeId leader = round.heard.leader;
-  const Office& office = scene.journal[leader].office;
+  const Office& office = scene.digest[leader].office;
   const auto lane = office.lanes.find(round.candidate);
   if (round.heard.at == kNotYet || office.term != round.heard.term || lane == office.lanes.end())
     return "";
@@ -116,7 +116,7 @@ std::string DoubtAboutLogEnd(const Scene& scene, const Round& round, bool trusts
 }  // namespace
 
 Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
-  for (const Round& round : Backwards(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.digest.rounds())) {
     const std::string doubt = DoubtAboutLogEnd(scene, round, trusts_storing);
     if (doubt.empty()) continue;
     return Diagnosis{
@@ -128,7 +128,7 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
             StrFormat("The making of a %s on n%d: its last index and last term. If they are "
                       "right, %s.",
                       NameOf(round.rpc), round.candidate,
-                      scene.journal[round.candidate].compacted > 0
+                      scene.digest[round.candidate].compacted > 0
                           ? "the cutting of the log, which must keep the snapshot's index and term"
                           : "the steps that store and remove entries"),
         .servers = {round.candidate}};

@@ -17,7 +17,7 @@ std::vector<raft::Members> MembersThatMayCount(const Scene& scene) {
   std::vector<raft::Members> all = {scene.members.value_or(everyone)};
   if (!scene.members.has_value()) return all;
   const int64_t applied = scene.LastApplied();
-  for (const auto& [index, members] : scene.journal.members()) {
+  for (const auto& [index, members] : scene.digest.members()) {
     if (index > applied) all.push_back(members);
   }
   return all;
@@ -78,7 +78,7 @@ std::optional<raft::Members> Scene::LatestMembers() const {
 int64_t Scene::LastApplied() const {
   int64_t last = 0;
   for (NodeId node = servers.first; node < servers.end(); ++node) {
-    last = std::max(last, journal[node].applied.value());
+    last = std::max(last, digest[node].applied.value());
   }
   return last;
 }
@@ -86,13 +86,13 @@ int64_t Scene::LastApplied() const {
 std::optional<NodeId> Scene::Leader() const {
   std::optional<NodeId> leader;
   for (const NodeId node : Running()) {
-    const Life& life = journal[node];
+    const Life& life = digest[node];
     const bool has_office = life.office.term == life.term && life.office.since != kNotYet;
     const bool calls =
         has_office && life.office.last_call != kNotYet && now - life.office.last_call < kOverdue;
     const bool claims = life.claimed != kNotYet && now - life.claimed < kLongOverdue;
     if (!(calls || claims) || !ReachesMajority(node)) continue;
-    if (!leader.has_value() || life.term > journal[*leader].term) leader = node;
+    if (!leader.has_value() || life.term > digest[*leader].term) leader = node;
   }
   return leader;
 }

@@ -2,7 +2,7 @@
 //
 // A Raft cluster at the moment of a failure, and the searches for its first blocked step.
 //
-// Each search returns a diagnosis only if the journal shows that a step is overdue. It returns nothing
+// Each search returns a diagnosis only if the digest shows that a step is overdue. It returns nothing
 // for a busy cluster, for messages that the test holds back, and for a design that it cannot read.
 // A diagnosis names steps of the protocol, because students name their functions as they like.
 
@@ -19,8 +19,8 @@
 
 #include "raft/members.h"
 #include "sim/failure.h"
+#include "tests/oracles/diagnosis/digest.h"
 #include "tests/oracles/diagnosis/health.h"
-#include "tests/oracles/diagnosis/journal.h"
 
 namespace tests::diagnosis {
 
@@ -35,7 +35,7 @@ inline constexpr Nanos kLongOverdue = 2900 * kMilli;
 inline constexpr Nanos kPrompt = 100 * kMilli;
 
 struct Scene {
-  const Journal& journal;
+  const Digest& digest;
   Servers servers;
   Nanos now = 0;
   Nanos calm_since = 0;  // the last fault began or ended then
@@ -118,11 +118,9 @@ sim::Diagnosis MostFrequentRpc(const Scene& scene);
 RaftHealth HealthOf(const Scene& scene);
 // Chooses the searches by the broken rule. `in_step` is as in sim::Diagnoser.
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step);
-// The steps that can break this rule of lab 2, or an empty text (step_table.cc).
-std::string_view StepsThatCanBreak(const sim::Rule& rule);
 // A handler that has changed the log just before the server stopped, as in a crash (steps.cc).
 Found StepBeforeStop(const Scene& scene, NodeId node);
-// The same as the table, but only those that fit the failing server's past (steps.cc).
+// The rule's own guess, narrowed by the failing server's past (steps.cc).
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);
 
 }  // namespace tests::diagnosis

@@ -14,19 +14,19 @@ namespace {
 using absl::StrFormat;
 
 bool HasStood(const Scene& scene, NodeId node, int64_t term) {
-  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+  return std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
     return round.candidate == node && round.term == term && round.rpc != Rpc::kPreVote;
   });
 }
 
 bool HasLateVote(const Scene& scene, NodeId node) {
   const auto is_new_yes = [&scene](const auto& asked) {
-    const Exchange& call = asked.second;
+    const SeenCall& call = asked.second;
     return call.reply.yes && call.returned != kNotYet && scene.now - call.returned <= kMilli;
   };
-  return std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+  return std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
     return round.candidate == node && round.rpc != Rpc::kPreVote &&
-           round.term < scene.journal[node].term && std::ranges::any_of(round.asked, is_new_yes);
+           round.term < scene.digest[node].term && std::ranges::any_of(round.asked, is_new_yes);
   });
 }
 
@@ -34,7 +34,7 @@ bool HasLateVote(const Scene& scene, NodeId node) {
 
 Found ExplainSecondVote(const Scene& scene, const Act& act) {
   const NodeId node = act.node;
-  const Life& life = scene.journal[node];
+  const Life& life = scene.digest[node];
   Diagnosis found{.servers = {node, act.other}};
   if (!act.is_reply) {
     found.step = StrFormat(
@@ -55,7 +55,7 @@ Found ExplainSecondVote(const Scene& scene, const Act& act) {
         "a follower in the handler of AppendEntries: only a newer term may clear votedFor.",
         node);
   } else if (HasStood(scene, node, life.term)) {
-    found.seen = {StrFormat("n%d is a candidate in this term itself.", node)};
+    found.seen = {StrFormat("n%d has asked for votes in this term itself.", node)};
     found.step = StrFormat(
         "The start of an election on n%d, which must set votedFor. Then the handler of "
         "RequestVote, which must check it. Then the candidateId that a candidate sends.",
@@ -74,9 +74,9 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
   std::set<NodeId> fresh = {node};
   std::set<NodeId> old;
   bool has_late_yes = false;
-  for (const Round& round : Backwards(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.digest.rounds())) {
     if (round.candidate != node || (round.rpc == Rpc::kPreVote) != is_pre_vote) continue;
-    if (round.began < scene.journal[node].booted) break;
+    if (round.began < scene.digest[node].booted) break;
     if (last == nullptr) last = &round;
     for (const auto& [voter, call] : round.asked) {
       if (call.returned == kNotYet || !call.reply.yes) continue;
@@ -112,9 +112,9 @@ Found ExplainMereClaim(const Scene& scene) {
   const auto is_yes = [](const auto& asked) {
     return asked.second.returned != kNotYet && asked.second.reply.yes;
   };
-  for (const Round& round : Backwards(scene.journal.rounds())) {
+  for (const Round& round : Backwards(scene.digest.rounds())) {
     const NodeId node = round.candidate;
-    const Life& life = scene.journal[node];
+    const Life& life = scene.digest[node];
     if (round.rpc == Rpc::kPreVote || round.term != life.term || life.claimed == kNotYet ||
         life.office.term == life.term || std::ranges::any_of(round.asked, is_yes)) {
       continue;
@@ -133,17 +133,17 @@ Found ExplainMereClaim(const Scene& scene) {
 
 Found ExplainFalseLeader(const Scene& scene) {
   for (const NodeId node : scene.Running()) {
-    const Life& life = scene.journal[node];
+    const Life& life = scene.digest[node];
     const bool acts =
         life.claimed != kNotYet || (life.office.term == life.term && life.office.since != kNotYet);
-    const auto& rounds = scene.journal.rounds();
+    const auto& rounds = scene.digest.rounds();
     if (!acts || (!rounds.empty() && life.term < rounds.front().term)) continue;
     if (HasStood(scene, node, life.term) || scene.IsMajority({node})) continue;
     Diagnosis found{
         .seen = {StrFormat("n%d acts as leader of term %d, but has asked for no vote in that term.",
                            node, life.term)},
         .servers = {node}};
-    const bool has_won = std::ranges::any_of(scene.journal.rounds(), [&](const Round& round) {
+    const bool has_won = std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
       return round.candidate == node && round.began > life.booted && round.led != kNotYet;
     });
     if (HasLateVote(scene, node)) {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <iterator>
 
-#include "tests/paxos/diagnosis/transcript.h"
+#include "labgob/labgob.h"
 #include "tests/paxos/rules.h"
 #include "tests/paxos/situations.h"
 
@@ -14,7 +14,12 @@ namespace tests::paxos_situations {
 namespace {
 
 using labrpc::Call;
-using paxos_diagnosis::Peek;
+
+// Unreadable bytes give an empty message. The oracle reports them.
+template <class Message>
+Message Peek(const std::string& bytes) {
+  return labgob::Decode<Message>(bytes).value_or(Message{});
+}
 
 constexpr sim::Nanos kMinute = 60'000'000'000;
 

@@ -15,8 +15,7 @@
 #include "shardkv/config.h"
 #include "shardkv/transaction.h"
 #include "sim/border.h"
-#include "tests/shardkv/shard_journal.h"
-#include "tests/shardkv/shard_scene.h"
+#include "tests/shardkv/situations/group_history.h"
 
 namespace tests {
 
@@ -39,14 +38,14 @@ struct Course {
     }
   };
 
-  const ShardJournal& journal;
+  const GroupHistory& history;
   const std::vector<Work>& work;           // in the order of their beginnings
   const std::vector<ClientWork>& changes;  // the same; change i has made configuration i + 1
   const std::vector<shardkv::Config>& configs;
   std::vector<ShardMove> moves;  // between two groups
 
   size_t ShardOf(const shardkv::Step& step) const {
-    return shardkv::ShardOf(step.key, journal.shards());
+    return shardkv::ShardOf(step.key, history.shards());
   }
   // REQUIRES: 1 <= number < configs.size().
   const ClientWork& ChangeOf(int64_t number) const {

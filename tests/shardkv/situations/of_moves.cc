@@ -40,7 +40,7 @@ void SeeMove(const Course& course, const ShardMove& move) {
     rows::kTwoSources.ReachIf(other.number == move.number && other.to == move.to &&
                               other.from != move.from);
   }
-  rows::kOtherSize.ReachIf(course.journal.SizeOf(move.from) != course.journal.SizeOf(move.to));
+  rows::kOtherSize.ReachIf(course.history.SizeOf(move.from) != course.history.SizeOf(move.to));
   if (!SeeValuesOf(course, move)) return;
   rows::kMove.Reach();
   rows::kNobody.ReachIf(course.ConfigOf(move.number - 1).shards[move.shard] == shardkv::kNobody);
@@ -55,8 +55,8 @@ void SeeMove(const Course& course, const ShardMove& move) {
 sim::Nanos CommitOf(const Course& course, const Course::Work& write, Party group) {
   const std::string& text = write.steps[0].value;
   if (text.empty()) return sim::kNever;
-  for (const ShardJournal::Entry* entry :
-       course.journal.EntriesOf(group, write.began, write.ended)) {
+  for (const GroupHistory::Entry* entry :
+       course.history.EntriesOf(group, write.began, write.ended)) {
     if (absl::StrContains(entry->step.data, text)) return entry->at;
   }
   return sim::kNever;
@@ -108,28 +108,32 @@ void SeeOperation(const Course& course, const Course::Work& work) {
 
 // Without transactions, all calls between groups belong to moves.
 void SeeRestarts(const Course& course) {
-  const ShardJournal::Exchanges calls =
-      course.journal.Find(0, &ShardJournal::Exchange::is_between_groups);
-  for (const ShardJournal::Event& event : course.journal.events()) {
+  const auto party = [&course](sim::NodeId node) { return course.history.PartyOf(node); };
+  const CallJournal::Entries calls =
+      course.history.calls().Find(0, [&](const CallJournal::Entry& it) {
+        return party(it.call.from) > 0 && party(it.call.to) > 0;
+      });
+  for (const GroupHistory::Event& event : course.history.events()) {
     if (rows::kRestartInMove.reached()) return;
     if (!event.is_restart()) continue;
-    const Party group = course.journal.PartyOf(event.node);
+    const Party group = course.history.PartyOf(event.node);
     const int64_t number = course.ConfigAt(event.at).number;
-    for (const ShardJournal::Exchange* exchange : calls) {
-      rows::kRestartInMove.ReachIf(exchange->call.sent_at >= event.at &&
-                                   (exchange->from == group || exchange->to == group) &&
-                                   course.ConfigAt(exchange->call.sent_at).number == number);
+    for (const CallJournal::Entry* exchange : calls) {
+      rows::kRestartInMove.ReachIf(
+          exchange->call.sent_at >= event.at &&
+          (party(exchange->call.from) == group || party(exchange->call.to) == group) &&
+          course.ConfigAt(exchange->call.sent_at).number == number);
     }
   }
 }
 
 void SeeEvents(const Course& course) {
-  using Kind = ShardJournal::Event::Kind;
+  using Kind = GroupHistory::Event::Kind;
   std::map<Party, int64_t> adopted;
-  for (const ShardJournal::Event& event : course.journal.events()) {
+  for (const GroupHistory::Event& event : course.history.events()) {
     rows::kLoadedSnapshot.ReachIf(event.kind == Kind::kSnapshot ||
                                   event.kind == Kind::kRestartFromSnapshot);
-    int64_t& newest = adopted[course.journal.PartyOf(event.node)];
+    int64_t& newest = adopted[course.history.PartyOf(event.node)];
     if (event.kind != Kind::kAdoption || event.number <= newest) continue;
     newest = event.number;
     rows::kGroupBehind.ReachIf(newest < std::ssize(course.configs) - 1 &&

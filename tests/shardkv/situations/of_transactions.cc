@@ -105,9 +105,9 @@ void FindSituationsOfTransactions(const Course& course) {
     const std::set<Party> groups = GroupsOf(course, work);
     SeeSteps(work, groups.size());
     SeeMoves(course, work, groups);
-    for (const ShardJournal::Event& event : course.journal.events()) {
+    for (const GroupHistory::Event& event : course.history.events()) {
       rows::kRestartInTransaction.ReachIf(event.is_restart() && work.IsOpenAt(event.at) &&
-                                          groups.contains(course.journal.PartyOf(event.node)));
+                                          groups.contains(course.history.PartyOf(event.node)));
     }
   }
 }

@@ -32,7 +32,7 @@ void ShardWatch::AddServers(Party party, sim::NodeId first, int count) {
 }
 
 void ShardWatch::Boots(sim::NodeId server) {
-  requests_.at(journal_.PartyOf(server)).Booted(server, world_.now());
+  requests_.at(history_.PartyOf(server)).Booted(server, world_.now());
 }
 
 // ---- Clients. ----
@@ -73,12 +73,12 @@ void ShardWatch::Returns(sim::NodeId client, bool is_refused) {
 // ---- Messages. ----
 
 void ShardWatch::Observe(const labrpc::Call& call) {
-  const Party to = journal_.PartyOf(call.to);
+  const Party to = history_.PartyOf(call.to);
   if (to == kClients) return;
   RequestWatch& requests = requests_.at(to);
   requests.Observe(call, world_.now());
   if (requests.Has(call.from)) return;
-  const Party from = journal_.PartyOf(call.from);
+  const Party from = history_.PartyOf(call.from);
   if (call.duplicate) {
     if (to > 0 && call.state == labrpc::Call::State::kHandling) ObserveCopy(call, from > 0);
     return;
@@ -146,7 +146,7 @@ void ShardWatch::End(const std::vector<shardkv::Config>& configs) const {
     // The groups of stage 4A do not exist, so nothing moves there.
     if (!work_.empty()) by_number[config.number] = config;
   }
-  Course course{journal_, work_, changes_, configs, MovesOf(by_number, journal_.shards())};
+  Course course{history_, work_, changes_, configs, MovesOf(by_number, history_.shards())};
   std::erase_if(course.moves, [](const ShardMove& move) { return move.from == shardkv::kNobody; });
   FindSituationsOfController(course);
   FindSituationsOfMoves(course);

@@ -16,17 +16,16 @@
 #include "shardkv/transaction.h"
 #include "sim/world/world.h"
 #include "tests/kvraft/situations/request_watch.h"
-#include "tests/shardkv/shard_journal.h"
-#include "tests/shardkv/shard_scene.h"
 #include "tests/shardkv/situations/course.h"
+#include "tests/shardkv/situations/group_history.h"
 
 namespace tests {
 
 class ShardWatch {
  public:
   // `changes` has each Join, Leave and Move from its beginning on. All arguments outlive the watch.
-  ShardWatch(sim::World& world, const ShardJournal& journal, const std::vector<ClientWork>& changes)
-      : world_(world), journal_(journal), changes_(changes) {}
+  ShardWatch(sim::World& world, const GroupHistory& history, const std::vector<ClientWork>& changes)
+      : world_(world), history_(history), changes_(changes) {}
 
   // Call this before the party's servers boot.
   void AddServers(Party party, sim::NodeId first, int count);
@@ -58,7 +57,7 @@ class ShardWatch {
   bool IsLate(const labrpc::Call& call);
 
   sim::World& world_;
-  const ShardJournal& journal_;
+  const GroupHistory& history_;
   const std::vector<ClientWork>& changes_;
   std::map<Party, RequestWatch> requests_;
   std::vector<Course::Work> work_;

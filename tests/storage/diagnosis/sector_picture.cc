@@ -32,8 +32,8 @@ std::string Strip(const std::string& marks) {
 }
 
 viewer::Fact BoxOf(const std::string& file, size_t sector, char mark) {
-  const std::string place = absl::StrFormat("sector %d of %s, from byte %d: ", sector, Quoted(file),
-                                            sector * storage::kSectorBytes);
+  const std::string place = absl::StrFormat("sector %d of %s, from byte %d: ", sector,
+                                            QuotedName(file), sector * storage::kSectorBytes);
   const std::string number = absl::StrCat(sector % 100);
   switch (mark) {
     case SimulatedDisk::kWritten:
@@ -72,9 +72,10 @@ void SectorPicture::Show(const SimulatedDisk& disk) {
     const std::string row = Strip(marks) + (has_name ? "" : ", name not synced");
     ShowBoxes(*recording, file, marks);
     if (std::exchange(rows_[file], row) == row) continue;
-    facts.Set(kFileRows, file, {.label = Quoted(file), .text = row});
+    facts.Set(kFileRows, file, {.label = QuotedName(file), .text = row});
     if (!has_boxes_) continue;
-    const std::string text = "the name " + Quoted(file) + (has_name ? ": synced" : ": not synced");
+    const std::string text =
+        "the name " + QuotedName(file) + (has_name ? ": synced" : ": not synced");
     facts.Set(kSectorBoxes, file + "/", {.label = "f", .text = text, .is_firm = has_name});
   }
 }
@@ -104,7 +105,7 @@ std::vector<std::string> DrawSectors(const std::string& heading,
       lines.push_back(absl::StrCat("  and ", marks.size() - kMostFiles, " more files"));
       break;
     }
-    lines.push_back(absl::StrFormat("  %-14s %s", Quoted(file), Strip(signs)));
+    lines.push_back(absl::StrFormat("  %-14s %s", QuotedName(file), Strip(signs)));
   }
   return lines;
 }

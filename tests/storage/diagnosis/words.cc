@@ -22,6 +22,11 @@ std::string Quoted(std::string_view bytes) {
                  : absl::StrCat("\"", shown, "\"");
 }
 
+std::string QuotedName(std::string_view name) {
+  constexpr size_t kLongest = 255;
+  return absl::StrCat("\"", absl::CHexEscape(std::string(name.substr(0, kLongest))), "\"");
+}
+
 std::string ErrorInWords(const std::string& error) {
   constexpr size_t kLongest = 200;
   std::string words = error.substr(0, kLongest);
@@ -52,7 +57,7 @@ std::string FunctionOf(storage::LogCall::Kind kind) {
 
 std::string InWords(const storage::Operation& operation) {
   using enum storage::Operation::Kind;
-  const std::string name = Quoted(operation.name);
+  const std::string name = QuotedName(operation.name);
   switch (operation.kind) {
     case kRead:
       return absl::StrFormat("Read(%s)", name);
@@ -66,7 +71,7 @@ std::string InWords(const storage::Operation& operation) {
     case kSync:
       return absl::StrFormat("Sync(%s)", name);
     case kRename:
-      return absl::StrFormat("Rename(%s, %s)", name, Quoted(operation.bytes));
+      return absl::StrFormat("Rename(%s, %s)", name, QuotedName(operation.bytes));
     case kRemove:
       return absl::StrFormat("Remove(%s)", name);
     case kSyncFolder:

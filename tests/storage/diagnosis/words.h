@@ -16,6 +16,8 @@ namespace tests {
 
 // The bytes in quotes, or the beginning of a long text with its size.
 std::string Quoted(std::string_view bytes);
+// The whole name of a file.
+std::string QuotedName(std::string_view name);
 // The text of a log's own error, on one line and not too long.
 std::string ErrorInWords(const std::string& error);
 // Such as: sectors 2, 4 to 6

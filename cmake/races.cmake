@@ -1,0 +1,89 @@
+# How code is compiled and linked for the race detector (sim/races/detector.h), or else for AddressSanitizer. No program
+# links the compiler's own runtime for races. A student's folder and the installed library read this file, too.
+
+# raftlab_race_options(RESULT FLAG...): the options of watched code. There are none if one of the flags asks for a
+# sanitizer with its own view of the memory, because a compiler refuses two of them.
+function(raftlab_race_options result)
+  set(options -fsanitize=thread -fno-omit-frame-pointer)
+  if("${ARGN}" MATCHES "-fsanitize=[a-z,-]*(address|thread|memory|leak)")
+    set(options)
+  elseif(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    list(APPEND options -fno-sanitize-thread-func-entry-exit)
+  else()
+    list(APPEND options --param=tsan-instrument-func-entry-exit=0 -Wno-tsan -fno-gnu-unique)
+  endif()
+  set(${result} ${options} PARENT_SCOPE)
+endfunction()
+
+# raftlab_join_servers(LAB PROGRAM ARCHIVE...): the target LAB_joined links the objects of the target PROGRAM, with those
+# that they need from the archives, to the one object LAB/joined.o of the build folder.
+#
+# A linker keeps one copy of each template. The race detector would then miss a solution's use of std::vector, or slow the
+# judge down. So the joined object keeps its own copies, as a shared object does.
+function(raftlab_join_servers lab program)
+  set(joined ${PROJECT_BINARY_DIR}/${lab}/joined.o)
+  add_custom_command(OUTPUT ${joined} DEPENDS $<TARGET_OBJECTS:${program}> ${ARGN}
+    COMMAND ${CMAKE_LINKER} -r --force-group-allocation -o ${joined} $<TARGET_OBJECTS:${program}> --start-group ${ARGN} --end-group
+    COMMAND sh -c [["$1" -P "$0" | sed -n 's/ W .*//p' >"$0.weak" && "$2" --localize-symbols="$0.weak" "$0"]]
+            ${joined} ${CMAKE_NM} ${CMAKE_OBJCOPY}
+    COMMENT "Joining the servers of ${lab}" COMMAND_EXPAND_LISTS VERBATIM)
+  add_custom_target(${lab}_joined DEPENDS ${joined})
+  add_dependencies(${lab}_joined ${program})
+  file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
+endfunction()
+
+# raftlab_sanitize_addresses(TARGET): the simulated world must tell AddressSanitizer about its stacks, and leave the heap
+# to it. So the project compiles an installed sim/ again, and its programs take nothing from the archive.
+function(raftlab_sanitize_addresses target)
+  get_target_property(is_installed ${target} IMPORTED)
+  set(sanitized ${target})
+  if(is_installed)
+    set(sanitized raftlab_sanitized_sim)
+    get_target_property(folders ${target} INTERFACE_INCLUDE_DIRECTORIES)
+    list(FILTER folders INCLUDE REGEX "/include/raftlab$")
+    list(GET folders 0 folder)
+    if(NOT TARGET ${sanitized})
+      file(GLOB_RECURSE sources "${folder}/sim/*.cc")
+      add_library(${sanitized} OBJECT ${sources})
+      target_link_libraries(${sanitized} PRIVATE ${target})
+      set_target_properties(${sanitized} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0 EXCLUDE_FROM_ALL ON)
+    endif()
+    set_property(TARGET ${target} APPEND PROPERTY INTERFACE_SOURCES
+                 "$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:$<TARGET_OBJECTS:${sanitized}>>")
+  endif()
+  target_compile_options(${sanitized} PRIVATE -fsanitize=address)
+  set_property(TARGET ${target} APPEND PROPERTY INTERFACE_LINK_OPTIONS -fsanitize=address)
+endfunction()
+
+# raftlab_watch_users(TARGET): in another project, the C++ code that links the target is watched, unless RAFTLAB_RACES is
+# OFF. REQUIRES: the project has all its targets, because each of them may ask for a sanitizer.
+function(raftlab_watch_users target)
+  string(TOUPPER "CMAKE_CXX_FLAGS_${CMAKE_BUILD_TYPE}" flags_of_type)
+  set(flags -fsanitize=${LAB_SANITIZE})
+  set(folders ${CMAKE_CURRENT_SOURCE_DIR})
+  while(folders)
+    list(POP_FRONT folders folder)
+    get_directory_property(more DIRECTORY ${folder} SUBDIRECTORIES)
+    get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
+    list(APPEND folders ${more})
+    foreach(variable CMAKE_CXX_FLAGS ${flags_of_type})
+      get_directory_property(more DIRECTORY ${folder} DEFINITION ${variable})
+      list(APPEND flags ${more})
+    endforeach()
+    foreach(each ${targets})
+      foreach(property COMPILE_OPTIONS INTERFACE_COMPILE_OPTIONS COMPILE_FLAGS)
+        get_property(more TARGET ${each} PROPERTY ${property})
+        list(APPEND flags ${more})
+      endforeach()
+    endforeach()
+  endwhile()
+  if(flags MATCHES "-fsanitize=[a-z,-]*address")
+    raftlab_sanitize_addresses(${target})
+  endif()
+  raftlab_race_options(options ${flags})
+  if(options AND (RAFTLAB_RACES OR NOT DEFINED RAFTLAB_RACES))
+    list(JOIN options "$<SEMICOLON>" options)
+    set_property(TARGET ${target} APPEND PROPERTY INTERFACE_COMPILE_OPTIONS
+                 "$<$<AND:$<COMPILE_LANGUAGE:CXX>,$<NOT:$<BOOL:$<TARGET_PROPERTY:IS_RAFTLABS>>>>:${options}>")
+  endif()
+endfunction()

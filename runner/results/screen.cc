@@ -1,0 +1,126 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/results/screen.h"
+
+#include <algorithm>
+#include <tuple>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "runner/results/causes.h"
+#include "runner/results/deductions.h"
+#include "runner/results/points_text.h"
+#include "runner/results/report_text.h"
+#include "runner/results/terminal.h"
+#include "runner/system/plain_text.h"
+
+namespace grading {
+namespace {
+
+constexpr int64_t kMostLines = 80;
+constexpr size_t kMostStageRows = 8;
+
+struct Mistake {
+  const Cause* cause;
+  std::string name;
+  double price = 0;
+  std::vector<std::string> prices = {};  // such as "12.5 in 2A"
+};
+
+int64_t LinesIn(const std::string& text) { return std::ranges::count(text, '\n'); }
+
+// Later stages build on the earlier ones. In one stage, the most expensive mistake comes first.
+std::vector<Mistake> MistakesOf(const std::vector<Cause>& causes, const ScoreSheet& sheet) {
+  std::vector<Mistake> mistakes;
+  for (const Cause& cause : causes) {
+    const Run& run = cause.first();
+    Mistake& mistake = mistakes.emplace_back(
+        Mistake{&cause, run.rule.id.empty() ? std::string(VerdictName(run.verdict)) : run.rule.id});
+    for (const StageScore& score : sheet.stages) {
+      const double price = PriceOf(cause, score);
+      mistake.price += price;
+      if (price > 0)
+        mistake.prices.push_back(absl::StrFormat("%.1f in %s", price, score.stage.name));
+    }
+  }
+  std::ranges::stable_sort(mistakes, {}, [&sheet](const Mistake& it) {
+    const auto stage = std::ranges::find(sheet.stages, it.cause->tests.front().test->test.stage,
+                                         [](const StageScore& score) { return score.stage.name; });
+    return std::tuple(stage - sheet.stages.begin(), it.cause->first().report.empty(), -it.price);
+  });
+  return mistakes;
+}
+
+std::string StageRows(const ScoreSheet& sheet) {
+  std::vector<std::string> rows;
+  std::vector<std::string> complete;
+  for (const StageScore& score : sheet.stages) {
+    if (sheet.stages.size() > kMostStageRows && score.points == score.possible) {
+      complete.push_back(score.stage.name);
+      continue;
+    }
+    const auto passed = std::ranges::count_if(
+        score.tests, [](const TestScore& it) { return it.graded && it.tally.failed == 0; });
+    const auto open = std::ranges::count(score.tests, false, &TestScore::graded);
+    rows.push_back(absl::StrFormat("%-6s %5.1f of %5.1f points  %2d of %2d tests pass%s\n",
+                                   score.stage.name, ShownPoints(score), score.possible, passed,
+                                   score.tests.size(),
+                                   open > 0 ? absl::StrCat(", ", open, " have open points") : ""));
+  }
+  const size_t more = rows.size() - std::min(rows.size(), kMostStageRows);
+  rows.resize(rows.size() - more);
+  if (more > 0)
+    rows.push_back(absl::StrCat("and ", Plural(more, "later stage"), " with failures\n"));
+  if (!complete.empty())
+    rows.push_back(absl::StrCat("all points: ", absl::StrJoin(complete, " "), "\n"));
+  return absl::StrJoin(rows, "");
+}
+
+std::string RuleRow(const Mistake& mistake) {
+  const std::vector<Cause::In>& tests = mistake.cause->tests;
+  const std::string names = absl::StrCat(
+      tests.front().test->test.name, tests.size() > 1 ? absl::StrCat(" +", tests.size() - 1) : "");
+  return absl::StrFormat("%-26s %-30s %s\n", mistake.name, names,
+                         mistake.prices.empty() ? "nothing" : absl::StrJoin(mistake.prices, ", "));
+}
+
+}  // namespace
+
+std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour) {
+  const std::vector<Cause> causes = FindCauses(results);
+  const std::vector<Mistake> mistakes = MistakesOf(causes, sheet);
+  const Run& first = mistakes.front().cause->first();
+  const std::string report = absl::StrCat(
+      "\n",
+      Paint(first.verdict,
+            absl::StrCat("==== Mend this first: ", PlainText(mistakes.front().name), " ===="),
+            colour),
+      "\n", PlainText(first.report.empty() ? first.message + "\n" : first.report),
+      first.report.find("\n  replay: ") == std::string::npos
+          ? "  replay: " + ReplayLine(first, results.strategy) + "\n"
+          : "");
+  const bool has_more = !WarningsText(results).empty() || results.faulty_tests() > 0;
+  const std::string end =
+      absl::StrCat("\nAdd --html run.html to a replay for a picture. Add --rows here for each test",
+                   has_more ? " and each warning.\n" : ".\n");
+  std::string rules =
+      absl::StrFormat("%s\n%-26s %-30s %s\n", StageRows(sheet), "broken rule", "tests", "costs");
+  std::string others = mistakes.size() > 1 ? "\nThe reports of the other mistakes:\n" : "";
+  // One line is for the number of the mistakes that find no room.
+  const int64_t room = kMostLines - LinesIn(rules + report + others + end) - 1;
+  const size_t shown =
+      std::min(mistakes.size(), static_cast<size_t>(std::max<int64_t>(1, (room + 1) / 2)));
+  for (size_t i = 0; i < shown; ++i) {
+    rules += PlainText(RuleRow(mistakes[i]));
+    if (i > 0)
+      absl::StrAppend(&others, "  ", ReplayLine(mistakes[i].cause->first(), results.strategy),
+                      "\n");
+  }
+  if (shown < mistakes.size())
+    absl::StrAppend(&rules, "and ", Plural(mistakes.size() - shown, "more broken rule"), "\n");
+  return rules + report + others + end;
+}
+
+}  // namespace grading

@@ -1,0 +1,234 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A project that uses the library. library_test.py knows which of these tests must fail, and how.
+
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <cstring>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <poll.h>
+#include <string>
+#include <sys/select.h>
+#include <vector>
+
+#include "labrpc/labrpc.h"
+#include "sim/channel.h"
+#include "sim/mutex.h"
+#include "sim/report_to_test.h"
+#include "sim/save_state.h"
+#include "tests/cluster/plain_cluster.h"
+#include "tests/cluster/sweep.h"
+#include "tests/cluster/weather.h"
+#include "tests/harness/sim_test.h"
+
+namespace {
+
+using tests::PlainCluster;
+using tests::SleepMillis;
+
+// The work of the method Probe.Run. All machines share the test's process.
+std::function<void()>& Work() {
+  static auto* work = new std::function<void()>([] {});
+  return *work;
+}
+
+// Returns the virtual time that a server needs for the work.
+absl::Duration RunOnServer(PlainCluster& cluster, std::function<void()> work) {
+  Work() = std::move(work);
+  const auto millis = cluster.Call<int64_t>(0, "Probe.Run", true, absl::Seconds(60));
+  EXPECT_TRUE(millis.has_value());
+  return absl::Milliseconds(millis.value_or(0));
+}
+
+// Two fibers of a server run these at the same time.
+void RunTogether(sim::World& world, const std::function<void()>& one,
+                 const std::function<void()>& other) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [&] {
+    sim::Go("one", one);
+    sim::Go("other", other);
+    SleepMillis(10);
+  });
+}
+
+SIM_TEST(Fails, Expectation) { EXPECT_EQ(1, 2); }
+
+SIM_TEST(Fails, NoSuchClient) { PlainCluster(world, {.servers = 3}).ConnectClient(7, {0}); }
+
+SIM_TEST(Fails, PollForFile) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [] {
+    pollfd input{.fd = 0, .events = POLLIN, .revents = 0};
+    poll(&input, 1, 10);
+  });
+}
+
+SIM_TEST(Fails, OddSeeds) { EXPECT_EQ(world.options().seed % 2, 0U); }
+
+// A server checks under one lock, and acts under the next one.
+SIM_TEST(Fails, Window) {
+  PlainCluster cluster(world, {.servers = 1});
+  sim::Mutex mu;
+  int stock = 0;
+  Work() = [&] {
+    mu.Lock();
+    const bool has_stock = stock > 0;
+    mu.Unlock();
+    const sim::MutexLock lock(&mu);
+    if (has_stock) sim::Report("stock", --stock);
+  };
+  cluster.OnReport<int>("stock", [](int /*server*/, int left) { EXPECT_GE(left, 0); });
+  const auto buy = [&](int /*server*/) {
+    cluster.Call<int64_t>(0, "Probe.Run", true, absl::Seconds(1));
+  };
+  tests::Sweep(cluster).Run(
+      {{.about = "a sale", .before = [&] { stock = 1; }, .play = [&] { buy(0); }, .supply = buy}});
+}
+
+SIM_TEST(Limits, DeepStack) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [] {
+    volatile char large[300 << 10];
+    for (size_t i = sizeof(large); i > 0; i -= 1024) large[i - 1] = 1;
+  });
+}
+
+SIM_TEST(Limits, LongRun) { SleepMillis(200'000); }
+
+SIM_TEST(Limits, MuchMemory) {
+  EXPECT_EQ(std::string(size_t{100} << 20, 'x').find('y'), std::string::npos);
+}
+
+SIM_TEST(Passes, FaultsTouchCalls) {
+  PlainCluster cluster(world, {.servers = 2, .clients = 2});
+  const auto answers = [&](int client) {
+    return cluster.CallFrom<int64_t>(client, 0, "Probe.Run", true, absl::Seconds(1)).has_value();
+  };
+  cluster.Disconnect(0);
+  EXPECT_FALSE(answers(0));
+  cluster.Connect(0);
+  cluster.ConnectClient(cluster.ClientNode(1), {1});
+  EXPECT_TRUE(answers(0));
+  EXPECT_FALSE(answers(1));
+  cluster.HealAll();
+  EXPECT_TRUE(answers(1));
+}
+
+SIM_TEST(Passes, WaitsTakeVirtualTime) {
+  PlainCluster cluster(world, {.servers = 1});
+  const auto waits = [] {
+    poll(nullptr, 0, 1000);
+    timeval timeout{.tv_sec = 2, .tv_usec = 0};
+    select(0, nullptr, nullptr, nullptr, &timeout);
+    std::mutex mu;
+    std::condition_variable changed;
+    std::unique_lock lock(mu);
+    changed.wait_for(lock, std::chrono::milliseconds(40), [] { return false; });
+    changed.wait_until(lock, std::chrono::system_clock::now() + std::chrono::milliseconds(80),
+                       [] { return false; });
+  };
+  EXPECT_EQ(RunOnServer(cluster, waits), absl::Milliseconds(3120));
+}
+
+SIM_TEST(Passes, SlowDisks) {
+  PlainCluster cluster(world, {.servers = 1});
+  const auto saves = [] {
+    for (int i = 0; i < 100; ++i) sim::SaveState("x");
+  };
+  EXPECT_EQ(RunOnServer(cluster, saves), absl::ZeroDuration());
+  const tests::Weather weather(cluster, {.slowest_save = absl::Milliseconds(4)});
+  cluster.RestartAndConnect(0);
+  EXPECT_GT(RunOnServer(cluster, saves), absl::Milliseconds(100));
+}
+
+SIM_TEST(Races, Number) {
+  static int number = 0;
+  RunTogether(
+      world, [] { ++number; }, [] { ++number; });
+}
+
+SIM_TEST(Races, Memcpy) {
+  static std::vector<char> bytes(64);
+  const auto copy = [] { std::memcpy(bytes.data(), &bytes[32], bytes.size() / 2); };
+  RunTogether(world, copy, copy);
+}
+
+SIM_TEST(Races, String) {
+  static std::string text = "a text that is too long for the string itself";
+  RunTogether(
+      world, [] { text += "!"; }, [] { EXPECT_NE(text, ""); });
+}
+
+SIM_TEST(Races, Map) {
+  static std::map<int, int> map = {{1, 1}};
+  RunTogether(
+      world, [] { map[2] = 2; }, [] { EXPECT_EQ(map.count(3), 0U); });
+}
+
+SIM_TEST(Races, DifferentLocks) {
+  static int number = 0;
+  const auto add = [] {
+    static std::deque<sim::Mutex> locks(2);
+    static std::atomic<size_t> used = 0;
+    const sim::MutexLock lock(&locks[used++]);
+    SleepMillis(1);
+    ++number;
+  };
+  RunTogether(world, add, add);
+}
+
+SIM_TEST(Passes, SynchronisedFibersDoNotRace) {
+  static int by_std_mutex = 0;
+  static std::mutex std_mutex;
+  static std::atomic<bool> is_ready = false;
+  static std::string behind_flag;
+  static sim::Mutex queue_mutex;
+  static std::deque<std::unique_ptr<std::string>> queue;
+  const auto channel = std::make_shared<sim::Channel<std::string*>>(1);
+  const auto shared = std::make_shared<const std::string>(100, 'x');
+  const auto common = [shared] {
+    static const std::vector<int> kOnce(100, 1);
+    EXPECT_EQ(kOnce.size(), std::shared_ptr(shared)->size());
+    const std::lock_guard lock(std_mutex);
+    ++by_std_mutex;
+  };
+  const auto give = [=] {
+    common();
+    behind_flag = "ready";
+    is_ready = true;
+    channel->Send(new std::string("by a channel"));
+    auto text = std::make_unique<std::string>("by a queue");
+    const sim::MutexLock lock(&queue_mutex);
+    queue.push_back(std::move(text));
+  };
+  const auto take = [=] {
+    common();
+    while (!is_ready) SleepMillis(1);
+    EXPECT_EQ(behind_flag, "ready");
+    const std::unique_ptr<std::string> sent(channel->Receive().value_or(nullptr));
+    *sent += "!";
+    SleepMillis(1);
+    queue_mutex.Lock();
+    const std::unique_ptr<std::string> queued = std::move(queue.front());
+    queue_mutex.Unlock();
+    *queued += "!";
+  };
+  RunTogether(world, give, take);
+}
+
+}  // namespace
+
+extern "C" void raftlab_program(const sim::BootImage& /*image*/) {
+  labrpc::Service service("Probe");
+  service.Handle<bool>("Run", [](bool /*unused*/) {
+    const absl::Time began = sim::Now();
+    Work()();
+    return absl::ToInt64Milliseconds(sim::Now() - began);
+  });
+  labrpc::Serve(service);
+}

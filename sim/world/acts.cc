@@ -1,0 +1,91 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/acts.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/choices.h"
+
+namespace sim {
+namespace {
+
+constexpr size_t kMostShown = 5;
+
+std::string WordsOf(const Output& output) {
+  switch (output.kind) {
+    case Output::Kind::kSend:
+      return absl::StrCat("calls ", output.method, " of n", output.to);
+    case Output::Kind::kReply:
+      return absl::StrCat("answers ", output.origins.front().fiber);
+    case Output::Kind::kPersist:
+      return "saves";
+    default:
+      return absl::StrCat("reports \"", output.method, "\" to the test");
+  }
+}
+
+}  // namespace
+
+void Acts::Begin(NodeId node, const Output& output, int64_t next_line) {
+  if (output.origins.empty()) return;
+  std::string what = WordsOf(output);
+  uint64_t hash = HashBytes(what);
+  for (const Origin& origin : output.origins) {
+    hash = Mix(hash, origin.start.offset);
+    for (const Frame& frame : origin.frames) hash = Mix(hash, frame.offset);
+  }
+  const auto [shared, is_new] = shared_.try_emplace(hash);
+  if (is_new) shared->second = {.what = std::move(what), .origins = output.origins};
+  all_.push_back({output.at, next_line, INT64_MAX, &shared->second, node, output.kind});
+  is_open_ = true;
+}
+
+void Acts::End(int64_t last_line) {
+  if (std::exchange(is_open_, false)) all_.back().last_line = last_line;
+}
+
+std::vector<int64_t> Acts::LastOf(NodeId node, size_t most, bool only_saves) const {
+  std::vector<int64_t> found;
+  std::set<std::string> fibers;
+  for (int64_t i = std::ssize(all_) - 1; i >= 0 && found.size() < most; --i) {
+    const Kept& act = all_[static_cast<size_t>(i)];
+    if (act.node != node || (act.kind == Output::Kind::kPersist) != only_saves) continue;
+    if (fibers.insert(act.shared->origins.front().fiber).second) found.push_back(i);
+  }
+  return found;
+}
+
+std::vector<Act> Acts::Behind(const Failure& failure) const {
+  std::vector<int64_t> wanted = {current()};  // the most telling ones come first
+  for (const int64_t line : failure.lines) {
+    const auto after = std::ranges::upper_bound(all_, line, {}, &Kept::first_line);
+    if (after != all_.begin() && line <= after[-1].last_line)
+      wanted.push_back(after - all_.begin() - 1);
+  }
+  wanted.insert(wanted.end(), failure.diagnosis.acts.begin(), failure.diagnosis.acts.end());
+  std::erase(wanted, kNone);
+  if (!failure.diagnosis.servers.empty() && failure.backtrace.empty()) {
+    const NodeId suspect = failure.diagnosis.servers.front();
+    if (wanted.empty()) wanted = LastOf(suspect, 3, /*only_saves=*/false);
+    if (failure.rule != nullptr && failure.rule->subject == Rule::kAboutSaves) {
+      std::ranges::copy(LastOf(suspect, 1, /*only_saves=*/true), std::back_inserter(wanted));
+    }
+  }
+  std::set<int64_t> shown;
+  for (const int64_t number : wanted) {
+    if (shown.size() < kMostShown) shown.insert(number);
+  }
+  std::vector<Act> acts;
+  for (const int64_t number : shown) {
+    const Kept& kept = all_.at(static_cast<size_t>(number));
+    acts.push_back({kept.at, kept.node, kept.shared->what, kept.shared->origins,
+                    kept.kind == Output::Kind::kReply});
+  }
+  return acts;
+}
+
+}  // namespace sim

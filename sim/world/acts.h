@@ -1,0 +1,68 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// An act is something that a machine has done: a call, a reply, a save, or a report to the test. In a
+// run with a log, each act comes with the student's code behind it. A report shows the code of the
+// acts that contradict each other. That needs no knowledge of the protocol, or of the design.
+
+#ifndef RAFTLAB_SIM_WORLD_ACTS_H_
+#define RAFTLAB_SIM_WORLD_ACTS_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/border.h"
+#include "sim/failure.h"
+
+namespace sim {
+
+struct Act {
+  Nanos at = 0;
+  NodeId node = 0;
+  std::string what;  // such as "calls Raft.RequestVote of n2"
+  std::vector<Origin> origins;
+  bool is_reply = false;
+};
+
+// Two accesses to the same memory without an order (races/detector.h).
+struct Race {
+  std::string key;  // equal for the races of one mistake
+  Act act;          // its origins are the earlier access and the later one
+};
+
+class Acts {
+ public:
+  static constexpr int64_t kNone = -1;
+
+  // The judge looks at the output between these two calls. The numbers are those of the trace's lines.
+  void Begin(NodeId node, const Output& output, int64_t next_line);
+  void End(int64_t last_line);
+  // The number of the act that the judge is looking at, or kNone.
+  int64_t current() const { return is_open_ ? std::ssize(all_) - 1 : kNone; }
+
+  // The acts for the report of this failure, in the order of time.
+  std::vector<Act> Behind(const Failure& failure) const;
+
+ private:
+  // Many acts share their words and their code.
+  struct Kept {
+    Nanos at;
+    int64_t first_line;
+    int64_t last_line;
+    const Act* shared;
+    NodeId node;
+    Output::Kind kind;
+  };
+
+  // The last acts of the node that have different code, at most `most` of them.
+  std::vector<int64_t> LastOf(NodeId node, size_t most, bool only_saves) const;
+
+  std::vector<Kept> all_;
+  std::map<uint64_t, Act> shared_;  // by a hash
+  bool is_open_ = false;
+};
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_ACTS_H_

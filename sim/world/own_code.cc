@@ -1,0 +1,81 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/own_code.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "sim/world/symbolize.h"
+
+namespace sim {
+namespace {
+
+constexpr size_t kMostFrames = 3;
+
+struct Code {
+  std::vector<std::string> lines;  // innermost first
+  std::string start;
+};
+
+std::vector<Code> CodeOf(const std::vector<Origin>& origins) {
+  std::vector<std::vector<Frame>> backtraces;
+  for (const Origin& origin : origins) {
+    backtraces.push_back(origin.frames);
+    backtraces.push_back({origin.start});
+  }
+  std::vector<std::vector<std::string>> lines = SymbolizeOwn(backtraces);
+  std::vector<Code> code;
+  for (size_t i = 0; i < lines.size(); i += 2) {
+    lines[i].erase(std::unique(lines[i].begin(), lines[i].end()), lines[i].end());
+    lines[i].resize(std::min(lines[i].size(), kMostFrames));
+    code.push_back({std::move(lines[i]), lines[i + 1].empty() ? "" : lines[i + 1].front()});
+  }
+  return code;
+}
+
+}  // namespace
+
+std::vector<std::string> DescribeActs(const std::vector<Act>& acts) {
+  std::vector<Origin> origins;
+  for (const Act& act : acts) origins.insert(origins.end(), act.origins.begin(), act.origins.end());
+  const std::vector<Code> code = CodeOf(origins);
+  std::vector<std::string> text;
+  std::vector<std::string> before;
+  auto next = code.begin();
+  for (const Act& act : acts) {
+    std::vector<std::string> lines;
+    for (size_t i = 0; i < act.origins.size(); ++i, ++next) {
+      lines.insert(lines.end(), next->lines.begin(), next->lines.end());
+      // The function that has started the fiber often has built its message.
+      if (next->lines.size() < kMostFrames && !next->start.empty() && !act.is_reply) {
+        lines.push_back("in a fiber from " + next->start);
+      } else if (next->lines.empty() && !next->start.empty()) {
+        lines.push_back("in the handler from " + next->start);
+      }
+    }
+    if (lines.empty()) continue;
+    text.push_back(
+        absl::StrFormat("%8.3fs n%d %s", static_cast<double>(act.at) / 1e9, act.node, act.what));
+    if (lines == before) text.back() += ", with the same code";
+    for (size_t i = 0; i < lines.size() && lines != before; ++i)
+      text.push_back("            " + lines[i]);
+    before = std::move(lines);
+  }
+  return text;
+}
+
+std::string DescribeRace(const Race& race) {
+  const std::vector<Code> code = CodeOf(race.act.origins);
+  std::string text = "data race: two fibers use the same memory, and no lock orders them.";
+  for (size_t i = 0; i < code.size(); ++i) {
+    const Origin& origin = race.act.origins[i];
+    absl::StrAppendFormat(&text, "\n%s the fiber \"%s\" %s:", i == 0 ? "First" : "Then",
+                          origin.fiber, origin.note);
+    for (const std::string& line : code[i].lines) absl::StrAppend(&text, "\n  ", line);
+    if (!code[i].start.empty()) absl::StrAppend(&text, "\n  in a fiber from ", code[i].start);
+  }
+  return text;
+}
+
+}  // namespace sim

@@ -1,0 +1,23 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The parts of a report that show the student's own lines. They start addr2line, so they are slow.
+
+#ifndef RAFTLAB_SIM_WORLD_OWN_CODE_H_
+#define RAFTLAB_SIM_WORLD_OWN_CODE_H_
+
+#include <string>
+#include <vector>
+
+#include "sim/world/acts.h"
+
+namespace sim {
+
+// A line for each act, and below it the code. Acts without a line of the student's stay out.
+std::vector<std::string> DescribeActs(const std::vector<Act>& acts);
+
+// Several lines. The text names no node and no time, so it is the same in all runs with this race.
+std::string DescribeRace(const Race& race);
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_OWN_CODE_H_

@@ -1,0 +1,208 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/cluster/call_diagnosis.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "tests/cluster/shown.h"
+#include "tests/cluster/waits.h"
+
+namespace tests {
+namespace {
+
+using Entry = CallJournal::Entry;
+using Entries = CallJournal::Entries;
+
+// A step is missing if it has not happened for this long. No usual timeout or pause is longer.
+constexpr sim::Nanos kLongSilence = 2'000'000'000;
+constexpr sim::Nanos kRecent = 5'000'000'000;
+
+std::string Times(size_t count) { return count == 1 ? "once" : absl::StrCat(count, " times"); }
+
+// The calls of each method. The method with the latest call comes first.
+std::vector<Entries> ByMethod(const Entries& calls, size_t most) {
+  std::map<std::string, Entries> of_method;
+  for (const Entry* entry : calls) of_method[entry->call.method].push_back(entry);
+  std::vector<Entries> groups;
+  groups.reserve(of_method.size());
+  for (auto& [method, entries] : of_method) groups.push_back(std::move(entries));
+  std::ranges::sort(groups, std::greater(), [](const Entries& it) { return it.back()->call.id; });
+  groups.resize(std::min(groups.size(), most));
+  return groups;
+}
+
+// Tells the last request of one method, and the last answer of each server to that caller.
+void AddMethod(const Entries& calls, sim::Diagnosis* diagnosis) {
+  constexpr size_t kMostAnswers = 2;
+  const labrpc::Call& last = calls.back()->call;
+  std::map<sim::NodeId, const Entry*> answers;
+  size_t count = 0;
+  for (const Entry* entry : calls) {
+    if (entry->call.from != last.from) continue;
+    ++count;
+    if (entry->is_answered()) answers[entry->call.to] = entry;
+  }
+  std::string sentence =
+      absl::StrFormat("n%d called %s %s, last at %s with %s.", last.from, shown::Name(last.method),
+                      Times(count), shown::Time(last.sent_at), shown::Fields(last.args));
+  diagnosis->acts.push_back(calls.back()->request_act);
+  std::map<std::string, std::vector<const Entry*>> by_reply;
+  for (const auto& [server, entry] : answers) by_reply[entry->call.reply].push_back(entry);
+  std::vector<Entries> alike;
+  alike.reserve(by_reply.size());
+  for (auto& [reply, entries] : by_reply) alike.push_back(std::move(entries));
+  // The rare answer is mostly the leader's.
+  std::ranges::sort(
+      alike, {}, [](const Entries& it) { return std::pair(it.size(), -it.back()->answered_at); });
+  alike.resize(std::min(alike.size(), kMostAnswers));
+  for (const Entries& entries : alike) {
+    const std::string servers = absl::StrJoin(
+        entries, " ",
+        [](std::string* out, const Entry* entry) { absl::StrAppend(out, "n", entry->call.to); });
+    absl::StrAppendFormat(&sentence, " The last answer of %s was %s.", servers,
+                          shown::Fields(entries.back()->call.reply));
+    diagnosis->acts.push_back(entries.back()->reply_act);
+  }
+  diagnosis->seen.push_back(alike.empty() ? sentence + " No server answered." : sentence);
+}
+
+// The oldest request that a running server has not answered for a long time, or null.
+const Entry* FindUnanswered(const Entries& calls, const sim::World& world) {
+  std::map<sim::NodeId, const Entry*> open;  // the first request after each server's last answer
+  for (const Entry* entry : calls) {
+    const labrpc::Call& call = entry->call;
+    if (entry->is_answered()) open.erase(call.to);
+    const bool is_alive = world.up(call.to) && world.incarnation(call.to) == call.to_incarnation;
+    if (!entry->is_answered() && is_alive && world.now() - entry->arrived_at >= kLongSilence) {
+      open.emplace(call.to, entry);
+    }
+  }
+  return open.empty() ? nullptr : open.begin()->second;
+}
+
+void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagnosis* diagnosis) {
+  const Entries calls = journal.Find(work.began, [&work](const Entry& entry) {
+    return entry.call.from == work.node && entry.call.sent_at <= work.returned;
+  });
+  const auto heard = [&work](const Entry* entry) {
+    return entry->heard_at <= work.returned ? entry->heard_at : -1;
+  };
+  const auto last = std::ranges::max_element(calls, {}, heard);
+  if (last == calls.end() || heard(*last) < 0) {
+    diagnosis->seen.push_back(absl::StrFormat("For %s, n%d made %d calls, and got no answer.",
+                                              work.name, work.node, calls.size()));
+    return;
+  }
+  const labrpc::Call& call = (*last)->call;
+  const auto lost = std::ranges::count_if(
+      calls, [](const Entry* entry) { return entry->is_answered() && !entry->is_heard(); });
+  diagnosis->seen.push_back(absl::StrFormat(
+      "For %s, n%d called %s%s. Its last answer came from n%d: %s for %s.", work.name, work.node,
+      Times(calls.size()),
+      lost > 0 ? absl::StrCat(", and ", lost, " of the answers did not reach it") : "", call.to,
+      shown::Fields(call.reply), shown::Fields(call.args)));
+  diagnosis->acts.insert(diagnosis->acts.begin(), {(*last)->reply_act, (*last)->request_act});
+  diagnosis->servers.insert(diagnosis->servers.begin(), {call.to, work.node});
+}
+
+}  // namespace
+
+sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> work) {
+  constexpr size_t kMostOperations = 3;
+  std::erase_if(work, [&journal](const ClientWork& it) { return !journal.Covers(it.began); });
+  std::ranges::stable_sort(work, {}, &ClientWork::began);
+  sim::Diagnosis diagnosis;
+  for (size_t i = work.size() - std::min(work.size(), kMostOperations); i < work.size(); ++i) {
+    AddFinished(journal, work[i], &diagnosis);
+  }
+  return diagnosis;
+}
+
+sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& late,
+                                std::optional<sim::NodeId> helper) {
+  constexpr size_t kMostMethods = 2;
+  sim::World& world = journal.world();
+  const sim::Nanos since = journal.Covers(late.began) ? late.began : world.now() - kRecent;
+  if (!journal.Covers(since)) return {};
+  const Entries calls =
+      journal.Find(since, [&late](const Entry& entry) { return entry.call.from == late.node; });
+  sim::Diagnosis diagnosis{.servers = {late.node}};
+  for (const Entries& of_method : ByMethod(calls, kMostMethods)) AddMethod(of_method, &diagnosis);
+  const auto calls_helper = [&](const Entry* entry) { return entry->call.to == helper; };
+  if (const Entry* const open = FindUnanswered(calls, world)) {
+    const sim::NodeId server = open->call.to;
+    diagnosis.seen.push_back(absl::StrFormat("n%d has not answered the %s that arrived at %s.",
+                                             server, shown::Name(open->call.method),
+                                             shown::Time(open->arrived_at)));
+    AddWaits(world, server, &diagnosis, open->call.method);
+    diagnosis.step = absl::StrFormat(
+        "The wait of that handler on n%d, and the code that must end this wait.", server);
+    diagnosis.servers = {server, late.node};
+  } else if (calls.empty() || world.now() - calls.back()->call.sent_at >= kLongSilence) {
+    if (calls.empty())
+      diagnosis.seen.push_back(
+          absl::StrFormat("n%d has made no call since %s.", late.node, shown::Time(since)));
+    AddWaits(world, late.node, &diagnosis);
+    diagnosis.step =
+        "The client's code for this operation: it must call, and call again until it can return.";
+  } else if (helper.has_value() && std::ranges::none_of(calls, calls_helper)) {
+    diagnosis.seen.push_back(absl::StrFormat("n%d has not called n%d since %s.", late.node, *helper,
+                                             shown::Time(since)));
+    diagnosis.step =
+        "The clerk's choice of the next server, or of the next group: it must try each one that "
+        "can help.";
+  } else if (helper.has_value()) {
+    diagnosis.servers.push_back(*helper);
+  }
+  return diagnosis;
+}
+
+void AddRecentCalls(const CallJournal& journal, sim::NodeId first, sim::NodeId last,
+                    sim::Diagnosis* diagnosis) {
+  constexpr size_t kMostMethods = 3;
+  const auto is_theirs = [=](const Entry& entry) {
+    return entry.call.from >= first && entry.call.from <= last;
+  };
+  Entries calls = journal.Find(journal.world().now() - kRecent, is_theirs);
+  if (calls.empty()) calls = journal.Find(0, is_theirs);
+  if (calls.empty() && journal.Covers(0)) {
+    diagnosis->seen.push_back(
+        first == last ? absl::StrFormat("n%d has made no call of its own.", first)
+                      : absl::StrFormat("n%d to n%d have made no call of their own.", first, last));
+  }
+  for (const Entries& of_method : ByMethod(calls, kMostMethods)) AddMethod(of_method, diagnosis);
+}
+
+sim::Diagnosis DescribeOpenRequests(const CallJournal& journal, sim::NodeId node) {
+  const Entries open = journal.Find(journal.world().now() - kRecent, [node](const Entry& entry) {
+    return entry.call.to == node && entry.arrived_at != sim::kNever && !entry.is_answered();
+  });
+  if (open.empty()) return {.servers = {node}};
+  const labrpc::Call& call = open.back()->call;
+  return {.seen = {absl::StrFormat("At %s, n%d got %s from n%d with %s, and has not answered it.",
+                                   shown::Time(open.back()->arrived_at), node,
+                                   shown::Name(call.method), call.from, shown::Fields(call.args))},
+          .servers = {node},
+          .acts = {open.back()->request_act}};
+}
+
+sim::Diagnosis DescribeSpeed(const CallJournal& journal, size_t operations) {
+  const Entries calls = journal.Find(0, &Entry::is_answered);
+  if (!journal.Covers(0) || calls.empty() || operations == 0) return {};
+  double in_servers = 0;
+  for (const Entry* entry : calls)
+    in_servers += static_cast<double>(entry->answered_at - entry->arrived_at) / 1e6;
+  const auto count = static_cast<double>(operations);
+  return {.seen = {absl::StrFormat("For each operation, the servers answered %.1f calls on "
+                                   "average, and took %.1f ms for them.",
+                                   static_cast<double>(calls.size()) / count, in_servers / count)},
+          .acts = {calls.back()->request_act, calls.back()->reply_act}};
+}
+
+}  // namespace tests

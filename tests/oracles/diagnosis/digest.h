@@ -1,0 +1,258 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The recent past of a Raft cluster: its elections, the calls of its leaders, and the servers' answers
+// to the test. The digest only takes notes, and its size is bounded. The other files of this folder
+// read it when a run has failed.
+
+#ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_DIGEST_H_
+#define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_DIGEST_H_
+
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "labrpc/network.h"
+#include "raft/apply.h"
+#include "raft/members.h"
+#include "raft/program.h"
+#include "sim/border.h"
+#include "tests/oracles/log_oracle.h"
+#include "tests/oracles/seen_messages.h"
+#include "tests/oracles/servers.h"
+
+namespace tests::diagnosis {
+
+using sim::Nanos;
+using sim::NodeId;
+
+inline constexpr Nanos kNotYet = -1;
+inline constexpr Nanos kMilli = 1'000'000;
+
+// For a loop from the last element to the first. Clang 14 cannot compile std::views::reverse.
+template <class Container>
+auto Backwards(Container& container) {
+  struct Range {
+    Container& all;
+    auto begin() const { return all.rbegin(); }
+    auto end() const { return all.rend(); }
+  };
+  return Range{container};
+}
+
+enum class Rpc : uint8_t { kPreVote, kVote, kVoteNow, kAppend, kSnapshot, kTimeoutNow };
+inline constexpr size_t kRpcs = 6;
+const char* NameOf(Rpc rpc);
+inline bool IsElection(Rpc rpc) { return rpc <= Rpc::kVoteNow; }
+// Nothing for a student's own RPC. Without `steady`, those of stage 2E count as such.
+std::optional<Rpc> RpcOf(const labrpc::Call& call, bool steady);
+// `asked` is the term of the request.
+SeenReply ReplyIn(const labrpc::Call& call, Rpc rpc, int64_t asked, MessageReader& reader);
+
+// One call with its reply.
+struct SeenCall {
+  uint64_t id = 0;
+  Rpc rpc = Rpc::kAppend;
+  NodeId from = 0;
+  NodeId to = 0;
+  int64_t term = 0;
+  Position position =
+      {};               // the previous entry, the end of the snapshot, or the candidate's last one
+  int64_t through = 0;  // the last index that a leader's request covers
+  int64_t last_term = 0;  // the term at `through`
+  int64_t commit = 0;
+  int64_t log_end = 0;  // the leader's log was at least so long
+  Nanos sent = kNotYet;
+  Nanos arrived = kNotYet;
+  Nanos replied = kNotYet;
+  Nanos returned = kNotYet;  // the reply has reached the caller
+  SeenReply reply = {};
+  std::string refusal = {};  // the bytes of a reply that refuses entries
+};
+
+// A number that only grows, with some of its earlier values.
+class Rise {
+ public:
+  void Raise(int64_t value, Nanos now);
+  int64_t value() const { return value_; }
+  Nanos at() const { return at_; }
+  // A value that the number had reached at this moment; 0 if none is known.
+  int64_t Before(Nanos moment) const;
+
+ private:
+  int64_t value_ = 0;
+  Nanos at_ = 0;
+  std::vector<std::pair<Nanos, int64_t>> earlier_;
+};
+
+// The dealings of a leader with one follower.
+struct Lane {
+  std::deque<SeenCall> calls;  // the last ones, oldest first
+  Rise stored;                 // the leader has received successes through this index
+  Rise stored_own;             // the same for successes that end with an entry of its term
+  int64_t stored_term = 0;     // of the entry at `stored`
+  std::optional<SeenCall> last_snapshot;
+  std::optional<SeenCall> last_timeout_now;
+
+  // Rare calls must outlast the heartbeats.
+  void Keep(const SeenCall& call) {
+    if (call.rpc == Rpc::kAppend) return;
+    auto& last = call.rpc == Rpc::kSnapshot ? last_snapshot : last_timeout_now;
+    if (!last.has_value() || last->id <= call.id) last = call;
+  }
+};
+
+// The last term that a server has led in this life.
+struct Office {
+  int64_t term = 0;
+  Nanos since = kNotYet;
+  Nanos last_call = kNotYet;
+  Rise log_end;
+  int64_t first_own = 0;  // the first known entry of this term; 0: none
+  Rise commit;            // as sent
+  std::map<NodeId, Lane> lanes;
+
+  void HasOwnEntry(int64_t index) {
+    if (first_own == 0 || index < first_own) first_own = index;
+  }
+};
+
+// The last request of a leader that has reached a server.
+struct Heard {
+  NodeId leader = 0;
+  Rpc rpc = Rpc::kAppend;
+  int64_t term = 0;
+  Nanos at = kNotYet;
+  Nanos first = kNotYet;  // of this term
+  int times = 0;
+};
+
+// The requests of one candidate for one term, or one round of its pre-votes.
+struct Round {
+  Rpc rpc = Rpc::kVote;
+  NodeId candidate = 0;
+  int64_t term = 0;
+  Position log_end = {};
+  Nanos began = 0;
+  std::map<NodeId, SeenCall> asked = {};
+  Nanos led = kNotYet;            // its first call as leader of this term
+  Nanos denied = kNotYet;         // its last word that it does not lead this term
+  Nanos claimed = kNotYet;        // its last word that it does
+  Heard heard = {};               // by the candidate, before the round
+  Nanos leader_called = kNotYet;  // the last request of that leader to the candidate has left
+  int64_t own_term = 0;  // the last term that the candidate has led, and its last call then
+  Nanos own_last_call = kNotYet;
+};
+
+// Equal answers in a row.
+struct Streak {
+  int times = 0;
+  Nanos first = kNotYet;
+  Nanos last = kNotYet;
+
+  void Add(Nanos now) { *this = {times + 1, times == 0 ? now : first, now}; }
+};
+
+struct Transfer {
+  NodeId successor = 0;
+  int64_t term = 0;
+  Nanos at = kNotYet;
+  bool has_begun = false;
+};
+
+// One life of a server.
+struct Life {
+  Nanos booted = kNotYet;
+  bool is_first = true;
+  int64_t term = 0;  // the newest one that it has shown
+  Heard heard;
+  Nanos heard_old_leader = kNotYet;  // the last request of a leader of an older term
+  Nanos ordered = kNotYet;           // the last TimeoutNow
+  Nanos unread = kNotYet;  // the last request that was a duplicate, or too old for the digest
+  Office office;
+  Nanos answered = kNotYet;  // the last reply to one of its requests as a leader has arrived
+  Nanos claimed = kNotYet;   // GetState() or Start() has last said that it leads `term`
+  Streak denials;            // of GetState(), in `term`
+  Streak refused_commands;   // in `term`
+  Streak refused_changes;
+  int changes_begun = 0;
+  bool has_taken_command = false;
+  std::optional<Transfer> transfer;  // the last one that has begun, or else the last one
+  Rise told;                         // it has accepted requests that commit this index
+  Rise installed;                    // it has answered a snapshot through this index
+  Rise applied;
+  int64_t compacted = 0;  // its log begins after this index, or later
+  std::optional<raft::ApplyMsg::Kind> last_applied_kind;
+  std::array<Streak, kRpcs> unanswered;  // by Rpc: requests that have arrived since its last reply
+  Nanos own_call = kNotYet;              // its last RPC of a student's own
+  Nanos read_as_follower = kNotYet;      // the first StartRead() that it has wrongly taken
+};
+
+// The last message that has left a server.
+struct Act {
+  bool is_reply = false;
+  NodeId node = 0;
+  NodeId other = 0;  // the receiver
+  Rpc rpc = Rpc::kAppend;
+  Nanos at = kNotYet;
+};
+
+class Digest {
+ public:
+  // Without `steady`, the RPCs of stage 2E are a student's own, and have no known form.
+  Digest(const Servers& servers, bool steady) : steady_(steady), lives_(servers) {}
+
+  // REQUIRES: called whenever a message between servers leaves or arrives.
+  void Moved(const labrpc::Call& call, MessageReader& reader, Nanos now);
+  void Booted(NodeId node, int64_t snapshot_index, Nanos now);
+  void Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now);
+  void Compacted(NodeId node, int64_t index);
+  // The answers of GetState(), Start(), TransferLeadership(), and of a change of the members.
+  void Says(NodeId node, int64_t term, bool leads, Nanos now);
+  void Started(NodeId node, const raft::StartReply& reply, Nanos now);
+  void Transferred(NodeId node, const Transfer& transfer);
+  void Changed(NodeId node, const raft::StartReply& reply, Nanos now);
+  // StartRead() has returned true. `term` is the server's term before that call.
+  void BeganRead(NodeId node, int64_t term, Nanos now);
+
+  const Life& operator[](NodeId node) const { return lives_[node]; }
+  const std::deque<Round>& rounds() const { return rounds_; }  // the last ones, oldest first
+  // The members entries that leaders have sent, by index.
+  const std::map<int64_t, raft::Members>& members() const { return members_; }
+  const Act& last_act() const { return last_act_; }
+  const std::array<int64_t, kRpcs>& calls() const { return calls_; }  // their number, by Rpc
+  bool has_seen_call() const { return has_seen_call_; }               // of any method
+  int64_t commands() const { return commands_; }                      // that leaders have taken
+
+ private:
+  void RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now);
+  void VoteLeft(SeenCall call, const SeenVote& vote);
+  void AppendLeft(SeenCall call, const SeenAppend& append);
+  void LeaderCalled(SeenCall call);
+  void Arrived(const labrpc::Call& call, Rpc rpc, Nanos now);
+  void Replied(SeenCall& call, Nanos now);
+  void Returned(SeenCall& call, Nanos now);
+  // Null if the call is too old, or a duplicate.
+  SeenCall* Find(const labrpc::Call& call, Rpc rpc);
+  Round* ElectionOf(NodeId candidate, int64_t term);
+  // Null if the server has led a later term.
+  Office* OfficeOf(NodeId leader, int64_t term, Nanos now);
+  void Reaches(NodeId node, int64_t term);
+
+  const bool steady_;
+  PerServer<Life> lives_;
+  std::deque<Round> rounds_;
+  std::map<int64_t, raft::Members> members_;
+  Act last_act_;
+  std::array<int64_t, kRpcs> calls_ = {};
+  bool has_seen_call_ = false;
+  int64_t commands_ = 0;
+};
+
+}  // namespace tests::diagnosis
+
+#endif  // RAFTLAB_TESTS_ORACLES_DIAGNOSIS_DIGEST_H_
