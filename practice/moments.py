@@ -1,41 +1,24 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Moments for an interview: a request arrives at a student's server in a named situation, and the server answers."""
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from handout.labs import Lab
+from practice.facts import Exchange, State, false_facts
 from practice.material import draw, notes_of, shuffled, stages_through
 from practice.programs import Tester
-from practice.recording import Line, Message, Recording
+from practice.recording import Line, Recording
 
 WANTED = 4
 _TRIES, _MOST_RUNS, _MOST_HANGS = 3, 30, 2  # for one situation; for one student
 
 
-@dataclass
-class State:
-    """Of a server, as its messages and saves show it. viewer/run.js reads the same rows."""
-
-    role: str = "follower"
-    term: int = 0
-    vote: int = -1
-    commit: int = 0
-    snapshot: int = 0
-    log: list[int] = field(default_factory=list)  # the terms; 0 if no message has shown the entry
-    disk: str = ""
-    restarts: int = -1
-
-
 @dataclass(frozen=True)
-class Moment:
+class Moment(Exchange):
     situation: str
     test: str
     seed: int
     seconds: float
-    message: Message
-    before: State
-    after: State
-    is_yes: bool
     saves: int  # between the request and the reply
     logged: list[str]  # the student's own lines in that time
     broken_rule: str  # by this run, at any time; empty if it passes
@@ -60,11 +43,17 @@ def moments_of(lab: Lab, stage: str, tester: Tester, chance: str) -> list[Moment
             runs += 1
             hangs += run is None or run.about["verdict"] == "hang"
             moment = moment_in(run, id_) if run else None
-            # Some designs may give an unusual answer. Then the note would not explain it.
-            if moment and (moment.fails_here or notes[id_].get("answer") != ("no" if moment.is_yes else "yes")):
+            if moment and is_explained(moment, notes[id_]):
                 found.append(moment)
                 break
     return found
+
+
+def is_explained(moment: Moment, note: dict[str, str]) -> bool:
+    """True if the note's answer is about this moment. A design may do something unusual, and a wrong one breaks the rule."""
+    if false_facts(moment, note.get("given", "")):
+        return False
+    return moment.fails_here or not false_facts(moment, note.get("answer", ""))
 
 
 def moment_in(run: Recording, situation: str) -> Moment | None:
@@ -82,13 +71,14 @@ def moment_in(run: Recording, situation: str) -> Moment | None:
     marks = [marks[-1] for _, (marks,) in run.find("marks") if marks]
     if not replies or (replies[0][1] < before.term and marks != [last]):
         return None
-    asked = [term for _, (id_, _, term, *_) in run.find("request") if id_ == (message.original or message.id)]
-    if after.term > max([before.term, *asked]):  # no message had shown the server's term
+    term, entries = next((row[2:4] for _, row in run.find("request") if row[0] == (message.original or message.id)), (0, 0))
+    if after.term > max(before.term, term):  # no message had shown the server's term
         return None
     between = [line for line in own if line.number > first]
     is_failed = run.about["verdict"] not in ("pass", "skip")
-    return Moment(situation, run.about["test"], run.about["seed"], run.lines[first].nanos / 1e9, message, before, after,
-                  is_yes=replies[0][2], saves=sum(bool(line.values("saved")) for line in between),
+    return Moment(message, entries, before, after, is_yes=replies[0][2], situation=situation, test=run.about["test"],
+                  seed=run.about["seed"], seconds=run.lines[first].nanos / 1e9,
+                  saves=sum(bool(line.values("saved")) for line in between),
                   logged=[line.text for line in between if not line.rows and line.topic not in ("DISK", "APLY", "NETW", "CMND")],
                   broken_rule=run.about["headline"]["rule_id"] if is_failed else "",
                   failure=run.about["headline"]["event"] if is_failed else "", fails_here=is_failed and marks == [last])

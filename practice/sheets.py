@@ -12,8 +12,9 @@ from handout.files import CXX_SUFFIXES
 from handout.labs import Lab
 from handout.rules import load_tables
 from practice.events import plain_fields
+from practice.facts import State
 from practice.material import clear_rules, notes_of, sentence_of
-from practice.moments import Moment, State
+from practice.moments import Moment
 from practice.students import Student
 
 _SHOWN_ENTRIES, _LONGEST_VALUE, _MOST_PLACES = 12, 330, 3
@@ -69,7 +70,8 @@ class Sheets:
 
     def _questions(self, moment: Moment) -> list[tuple[str, str]]:
         note = self._notes[moment.situation]
-        questions = [("What does your server answer?", _value(moment.message.reply)), (note["ask"], _text(note["why"]))]
+        why = f"{changes_in(moment)} {'This answer is wrong. For a correct server: ' if moment.fails_here else ''}{note['why']}"
+        questions = [("What does your server answer?", _value(moment.message.reply)), (note["ask"], _text(why))]
         if not self._has_disk:
             return questions
         needed = must_save(moment)
@@ -92,6 +94,17 @@ class Sheets:
             rows.append(("Failure", f"{when} {_text(moment.broken_rule or 'a rule')}: {_text(moment.failure[:400])}"))
         replay = f"./lab replay {moment.test} --seed {moment.seed} --from {moment.seconds:.6f} --submission {shlex.quote(str(home))}"
         return _table([*rows, ("Replay", f"<code>{_text(replay)}</code>")], "evidence")
+
+
+def changes_in(moment: Moment) -> str:
+    """Returns a sentence about the server's term and log in the replay."""
+    before, after = moment.before, moment.after
+    changes = [f"its term stays {after.term}" if after.term == before.term else f"its term goes from {before.term} to {after.term}"]
+    if after.snapshot != before.snapshot:
+        changes.append(f"it takes the snapshot through index {after.snapshot}")
+    elif index := moment.first_change():
+        changes.append(f"it writes its log from index {index} on")
+    return f"In the replay, {', and '.join(changes)}."
 
 
 def must_save(moment: Moment) -> list[str]:

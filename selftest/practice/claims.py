@@ -12,6 +12,7 @@ from handout.labs import ROOT, Lab
 from practice.events import plain_fields
 from practice.moments import Moment
 from practice.programs import Json, Tester
+from practice.sheets import changes_in
 
 
 class Claims(unittest.TestCase):
@@ -43,6 +44,15 @@ class Claims(unittest.TestCase):
         for reply in re.findall(rf"RPLY +#{message.id} \S+ -> n\d+ +(.*)", log):  # unless it is lost
             self.assertEqual(plain_fields(reply), plain_fields(message.reply))
         self.assertRegex(message.reply, rf"\bterm: {moment.after.term}\b")
+        # The answer key: the server's last message before the request has its old term, or an even older one.
+        earlier = re.split(rf"RECV +#{message.id} ", log)[0]
+        said = re.findall(rf"n{message.callee} +(?:SEND|RPLY) +#\d+ Raft\.(?:RequestVote|AppendEntries) .*?\bterm: (\d+)", earlier)
+        old, new = max(map(int, said), default=0), moment.after.term
+        if "its term goes" in changes_in(moment):
+            self.assertLess(old, new)
+            self.assertRegex(message.args, rf"\{{term: {new}\b")
+        self.assertLessEqual(old, moment.before.term)
+        self.assertRegex(changes_in(moment), rf"its term (stays|goes from \d+ to) {new}\b")
         for term in re.findall(r"\bcurrent_term: (\d+)", moment.before.disk):
             self.assertLessEqual(int(term), moment.before.term)
 

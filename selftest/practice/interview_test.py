@@ -9,14 +9,17 @@ from pathlib import Path
 from claims import Claims
 from handout.files import write_files
 from handout.labs import lab_in
-from practice.moments import moments_of
+from practice.facts import FACTS
+from practice.material import notes_of
+from practice.moments import is_explained, moment_in, moments_of
 from practice.programs import Programs
 from practice.repair import without_inner_comments
-from practice.sheets import Interview, Sheets, must_save
+from practice.sheets import Interview, Sheets, changes_in, must_save
 from practice.students import Student
 
 RAFT = lab_in("raft")
 REFERENCE = Programs(RAFT).reference()
+NOTES = notes_of(RAFT).moments
 
 
 class Interviews(Claims):
@@ -28,6 +31,34 @@ class Interviews(Claims):
             for moment in moments:
                 self.check_moment(REFERENCE, moment)
                 self.assertTrue(moment.saves or not must_save(moment), moment)
+
+    def test_each_note_names_facts_that_the_reference_shows(self):
+        tests = {situation["id"]: situation["tests"] for situation in REFERENCE.ask("--list-situations")}
+        for situation, note in NOTES.items():
+            with self.subTest(situation):
+                self.assertLessEqual({*note["given"].split(), *note["answer"].split()}, FACTS.keys())
+                moments = (moment_in(REFERENCE.record(test, seed), situation) for seed in (1, 2, 3) for test in tests[situation])
+                if moment := next(filter(None, moments), None):
+                    self.assertTrue(is_explained(moment, note), moment)
+                    self.check_moment(REFERENCE, moment)
+                else:  # the reference's runs never show its state beyond doubt there
+                    self.assertEqual(situation, "raft.entries-in-snapshot")
+
+    def test_a_follower_does_not_adopt_the_term_that_it_has(self):
+        moment = moment_in(REFERENCE.record("Raft2A.OverruledLeader", 3), "raft.newer-term-in-request")
+        self.assertIn(f"its term goes from {moment.before.term} to {moment.asked('term')}", changes_in(moment))
+        for fails_here in (False, True):
+            same_term = dataclasses.replace(moment, before=moment.after, fails_here=fails_here)
+            self.assertFalse(is_explained(same_term, NOTES[moment.situation]))
+
+    def test_a_wrong_answer_is_called_wrong(self):
+        moment = moment_in(REFERENCE.record("Raft2A.OldTermGetsNoVote", 1), "raft.old-candidate")
+        unusual = dataclasses.replace(moment, is_yes=True)
+        wrong = dataclasses.replace(unusual, fails_here=True)
+        self.assertEqual([is_explained(it, NOTES[moment.situation]) for it in (moment, unusual, wrong)], [True, False, True])
+        for it in (moment, wrong):
+            page = Sheets(RAFT, "2A").page([Interview(Student("ada", "Ada"), Path("none"), [it], "")], with_answers=True)
+            self.assertEqual("This answer is wrong" in page, it.fails_here)
 
     def test_each_student_has_own_moments_that_never_change(self):
         ada, again, bob = (moments_of(RAFT, "2A", REFERENCE, name) for name in ("ada", "ada", "bob"))
