@@ -26,7 +26,12 @@ class Lab:
     edited: dict[str, str]  # maps each file of the skeleton to the stage that brings it
     tracked: Collection[str] | None = None  # if set, all other files of the tree are ignored
     is_alone: bool = False  # the lab has handouts of its own
-    needs: dict[str, list[str]] = field(default_factory=dict)  # by stage: the stages of other labs that come first
+    needs: dict[str, list[str]] = field(default_factory=dict)  # by stage, as in the manifest
+
+    def needs_of(self, stage: str) -> list[str]:
+        """A stage needs the stage before it, unless the manifest names another stage of this lab."""
+        named = self.needs.get(stage, [])
+        return named if set(named) & set(self.stages) else self.stages[:self.stages.index(stage)][-1:] + named
 
     def builds_on_in(self, stage: str) -> list[str]:
         """A lab with handouts of its own uses other labs only from its first stage that needs one."""

@@ -74,16 +74,20 @@ def _check_stages(settings: Settings, labs: list[Lab]) -> None:
                 raise Mistake(f"{stage} needs {needed}, which is not in [stages]; add {needed}, or leave out {stage}.")
             if needed not in stages[:at]:
                 raise Mistake(f"{stage} needs {needed}, so {needed} must come before {stage} in [stages].")
+    for lab in labs:  # a skeleton grows in the order of its lab
+        chosen = [stage for stage in stages if stage in lab.stages]
+        for stage, following in zip(chosen, chosen[1:]):
+            if lab.stages.index(stage) > lab.stages.index(following):
+                raise Mistake(f"{following} must come before {stage} in [stages], as in lab {lab.name}.")
     if abs(sum(settings.shares.values()) - 100) > 0.101:  # three times 33.3 is good enough
         raise Mistake(f"the shares in [stages] are percents of the course, but add up to {sum(settings.shares.values()):g}.")
 
 
 def _needs_of(stage: str, labs: list[Lab]) -> list[str]:
     lab = lab_of(stage, labs)
-    before = lab.stages[:lab.stages.index(stage)][-1:]
     # A manifest without any `needs` needs the first stage of each lab that it builds on.
     below = [other.stages[0] for other in labs if other.folder in lab.builds_on and not lab.needs]
-    return before + lab.needs.get(stage, []) + below
+    return lab.needs_of(stage) + below
 
 
 def _released(settings: Settings) -> list[str]:

@@ -6,7 +6,7 @@ from functools import cache
 from pathlib import Path
 
 from handout.cut import lines_to_write
-from handout.labs import ROOT, Lab, lab_of, load_labs
+from handout.labs import ROOT, lab_of, load_labs
 from handout.manual.commands import commands_text
 from handout.manual.contents import CONTENTS
 from handout.manual.runs import MARKED, public_tests
@@ -58,11 +58,8 @@ class Tables:
     def _stage_rows(self) -> str:
         return _table("stage | subject | lines | tests | builds on", [
             f"[{stage}](../handout/pages/{stage}.md) | {lab.title(stage)} | {self.lines_of(stage)} | "
-            f"{len(self._tests(stage))} | {', '.join(self._needs_of(lab, stage)) or 'nothing'}"
+            f"{len(self._tests(stage))} | {', '.join(lab.needs_of(stage)) or 'nothing'}"
             for lab in self._labs for stage in lab.stages])
-
-    def _needs_of(self, lab: Lab, stage: str) -> list[str]:
-        return lab.stages[:lab.stages.index(stage)][-1:] + lab.needs.get(stage, [])
 
     def _rule_names(self) -> str:
         tables = load_tables()

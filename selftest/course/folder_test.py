@@ -32,6 +32,7 @@ WRONG_ENTRIES = [
     ({"stages": "2A = 50;2B = 40"}, "add up to 90"),
     ({"stages": "2A = nan"}, "2A in [stages] needs a number"),
     ({"stages": "2A = 50;2C = 50"}, "2C needs 2B, which is not in [stages]"),
+    ({"stages": "2A = 30;2B = 10;2C = 10;2D = 10;2E = 10;2F = 10;2H = 10;2G = 10"}, "2G must come before 2H"),
     ({"stages": "2A = 50;3A = 50"}, "3A needs 2C, which is not in [stages]"),
     ({"stages": "2B = 50;2A = 50"}, "2A must come before 2B"),
     ({"points": "Raft2A.ReElecton = 3"}, "the nearest is Raft2A.ReElection."),

@@ -37,6 +37,12 @@ class HandoutsTest(CourseInRepository):
         self.assertIn("no stage 2B; the nearest is 2A", self.release(f"--course={self.folder}", "2B", code=1))
         self.assertIn("has the bare skeleton", self.release(f"--course={self.folder}", "--skeleton=guided", "2A", code=1))
 
+    def test_a_course_may_leave_out_2g(self):
+        self.settle("2A = 40;2B = 10;2C = 10;2D = 10;2E = 10;2F = 10;2H = 10")
+        files = self.handout("2H")
+        self.assertEqual([stage["name"] for stage in json.loads(files["course.json"])["stages"]][-2:], ["2F", "2H"])
+        self.assertEqual({"handout/pages/2G.md", "handout/pages/2H.md"} & files.keys(), {"handout/pages/2H.md"})
+
     def test_a_lab_that_is_only_needed_to_compile_is_in_no_solution(self):
         self.settle("PA = 50;2A = 50")
         self.assertEqual({path.split("/")[1] for path in self.handout("--solution", "PA")}, {"README.md", "paxos"})
