@@ -39,7 +39,8 @@ folder=$(find_folder)
 unset RAFTLAB_FOLDER
 case $command in
   '' | -h | --help | help)
-    cat "$share/folder/help.txt" <(sed -e '1,/^$/d' -e '/lab install/d' "$share/runner/help.txt") \
+    cat "$share/folder/help.txt"
+    cat <(sed -e '1,/^$/d' -e '/lab install/d' "$share/runner/help.txt") \
       <([[ ! -d $staff ]] || cat "$share/folder/staff_help.txt") | sed -E 's,^  \./lab (.*)  ( +[^ ]),  raftlab \1\2,; s,\./lab,raftlab,'
     exit 0 ;;
   --version) echo "Raftlab $(<"$share/VERSION")"; exit 0 ;;
@@ -97,14 +98,38 @@ make_targets() {
   fi
 }
 
+# need_stages: reads the names of a command. Ends it if one is a lab, a stage or a test that this folder has not received.
+# The tool would take such a word for a part of a test's name.
+need_stages() {
+  local word name manifest first
+  while IFS= read -r word; do
+    ! grep -rqsF --include='*.cc' "LAB_TEST(${word%%.*}," "$folder/tests" || continue
+    name=${word^^} && name=${name#LAB}
+    [[ ! $word =~ ^[A-Z][a-z]+([0-9A-Z][A-Z])(\.|$) ]] || name=${BASH_REMATCH[1]}
+    [[ $name =~ ^[0-9A-Z][A-Z]?$ ]] || continue
+    manifest=$(cd "$share" && grep -l "\"name\": \"$name" -- */lab.json) || continue
+    ! grep -q "\"name\": \"$name" "$root/$manifest" || continue
+    first=$(grep -m1 -o "\"name\": \"${name}[A-Z]*" "$share/$manifest") && first=${first##*\"}
+    if [[ $name == "$first" ]]; then name="stage $name"; else name="lab $name"; fi
+    say "this folder has no $name; its current stage is $stage. \`raftlab next $first\` adds stage $first."
+    exit 2
+  done
+}
+
 # Without a name, a command is about the current stage.
 case $command in
   test | list | build)
     parse "$program" "$@"
+    need_stages < <(values_of NAMES)
     [[ $command == list ]] || is_given NAMES || set -- "$@" "$stage" ${own:+"$own"} ;;
+  replay | explain)
+    parse "$program" "$@"
+    need_stages < <(values_of TEST) ;;
   submit)
     RAFTLAB_PARSE_ONLY=1 "$program" "$@" "$stage" &>/dev/null
-    (($? != 100)) || set -- "$@" "$stage" ;;
+    (($? != 100)) || set -- "$@" "$stage"
+    parse "$program" "$@"
+    need_stages < <(values_of STAGE) ;;
   wordcount)
     labs | grep -qx mapreduce ||
       { say "this folder has no MapReduce: raftlab wordcount comes with stage MA."; exit 2; } ;;

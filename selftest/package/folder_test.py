@@ -2,6 +2,7 @@
 """A student's folder, with only the students' part installed. packages_test.py has the commands that compile much."""
 
 import json
+import re
 import subprocess
 import unittest
 from pathlib import Path
@@ -83,6 +84,25 @@ class FolderTest(InstalledCase):
         self.raftlab(folder, "next", code=2, says="--course NEW_FILE")
         (self.work / "course.json").write_text(json.dumps(course | {"stages": [{"name": "2A"}, {"name": "PA"}]}))
         self.raftlab(folder, "next", "--course", "../course.json", says="The current stage is PA")
+
+    def test_a_stage_that_the_folder_lacks_is_named(self):
+        folder = self.start("2A")
+        for command, missing, first in [("test 3", "lab 3", "3A"), ("test 2A lab3", "lab 3", "3A"), ("test PA", "stage PA", "PA"),
+                                        ("list pa", "stage PA", "PA"), ("test 2B", "stage 2B", "2B"), ("submit 3A", "stage 3A", "3A"),
+                                        ("replay Raft2B.Backup --seed 1", "stage 2B", "2B")]:
+            self.raftlab(folder, *command.split(), code=2, says=f"no {missing}; its current stage is 2A. `raftlab next {first}`")
+
+    def test_the_help_names_both_commands(self):
+        text = self.raftlab(self.work, "--help", says="In your folder, ./lab is another name for it.")
+        self.assertEqual(text.count("./lab"), 1)
+
+    def test_the_files_in_the_commands_of_lab_m_exist(self):
+        folder = self.start("MA")
+        for stage in ("MA", "MB"):
+            blocks = re.findall(r"```sh\n(.*?)```", (folder / f"given/handout/pages/{stage}.md").read_text(), re.DOTALL)
+            patterns = re.findall(r"(?<= )\w+/\S+", "".join(blocks))
+            self.assertTrue(patterns)
+            self.assertEqual([pattern for pattern in patterns if not list(folder.glob(pattern))], [])
 
     def test_wrong_places_and_commands(self):
         self.raftlab(self.work, "test", code=2, says="raftlab start")

@@ -64,6 +64,7 @@ stub ninja <<'END'
 [[ " $* " != *" -n "* ]] || exit 0
 echo "${*:3}" >>"$WORK/built"
 echo "[1/2] Building a.o"
+[[ -z ${NINJA_ERROR-} ]] || { echo "ninja: error: $NINJA_ERROR"; exit 1; }
 [[ ! -p $2/go ]] || cat "$2/go"
 echo "[2/2] Linking a"
 END
@@ -109,6 +110,9 @@ expect 0 $?
 system "$all libboost-fiber-dev=1.99" "gdb=13"
 lab build && touch -d 2000-01-01 "$root"/build/release/{CMakeCache.txt,build.ninja} && lab install
 [[ $root/build/release/CMakeCache.txt -nt $root/build/release/build.ninja ]] || fail "CMake does not learn of new packages"
+
+NINJA_ERROR="unknown target 'x'" lab build
+expect 3 $? "ninja: error: unknown target 'x'" 'the first error above'
 
 system "" "${all//cmake=99/cmake=3.18.4-2} libboost-fiber-dev=1.99"
 lab test 2A
