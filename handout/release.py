@@ -5,6 +5,7 @@ import fcntl
 import hashlib
 import json
 import re
+import shlex
 import shutil
 import tarfile
 import zlib
@@ -73,6 +74,12 @@ def release(root: Path, order: Order) -> None:
     archive = commit.tar_gz(tree, LONG_AGO if order.update else commit.time)
     write_whole(order.out, archive)
     say(f"wrote {order.out}: {len(tree)} files, {size_and_sum(archive)}")
+    if not order.solution and not order.update:
+        say(f"a handout has no folder at its top. Tell your students to unpack it into a new one: {unpack_command(order.out.name)}")
+
+
+def unpack_command(archive: str) -> str:
+    return f"mkdir my-labs && tar -xzf {shlex.quote(archive)} -C my-labs && cd my-labs"
 
 
 def size_and_sum(archive: bytes) -> str:

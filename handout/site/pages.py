@@ -8,16 +8,20 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from handout.course.load import load_course
+from handout.course.model import Course
 from handout.course.pages import pages_of
+from handout.course.published import PUBLISHED
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of, stages_until
 from handout.leaks import hidden_tests_in
 from handout.manual.contents import CONTENTS, STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links, without_markers
 from handout.marks import with_marked, without_marked
+from handout.release import unpack_command
 
 PAGES = "handout/pages/"
 HOME = "README.md"
+_PICTURE = f"{PAGES}figures/failing-two-leaders.svg"
 
 Menu = list[tuple[str, "str | Menu"]]  # titles, each with a page or a further menu
 
@@ -31,6 +35,7 @@ class Site:
     is_for_students: bool
     hidden_tests: list[str] = field(default_factory=list)
     shares: dict[str, float] = field(default_factory=dict)  # of a course: the percent of each stage
+    downloads: Files = field(default_factory=dict)  # of a course, by their names
 
     @property
     def menu(self) -> Menu:
@@ -71,8 +76,16 @@ def site_of_stage(stage: str, skeleton: str) -> Site:
 def site_of_course(folder: Path) -> Site:
     course = load_course(folder)
     hidden = [test.name for test in course.declared if test.hidden]
-    site = Site(course.name, course.labs, course.released, pages_of(course, course.released), True, hidden, course.shares)
+    site = Site(course.name, course.labs, course.released, pages_of(course, course.released), True, hidden, course.shares,
+                _downloads_of(course))
     return _for_students(site, course.skeleton, own=[path for path in course.files if path.endswith(".md")])
+
+
+def _downloads_of(course: Course) -> Files:
+    """Returns the released handouts and updates that lie in the course's folder. A course without any uses the package."""
+    paths = [course.folder / f"{kind}-{stage}.tar.gz" for stage in course.released for kind in ("handout", "update")]
+    archives = {path.name: read_text(path) for path in paths if path.is_file()}
+    return archives or ({PUBLISHED: course.for_students(course.released)} if course.released else {})
 
 
 def _for_students(site: Site, skeleton: str, own: Iterable[str] = ()) -> Site:
@@ -87,22 +100,59 @@ def _for_students(site: Site, skeleton: str, own: Iterable[str] = ()) -> Site:
             site.files[path] = files[path]
             pending += [linked for linked, _ in links_in(path, files[path])] if path.endswith(".md") else []
     site.files |= {path: files[path] for path in STUDENT_PAGES if path in files}
+    site.files |= {f"downloads/{name}": text for name, text in site.downloads.items()}
     site.files[HOME] = _home_of(site)
     return site
 
 
 def _home_of(site: Site) -> str:
-    shares = site.shares
-    rows = [f"| [{stage}]({PAGES}{stage}.md) | {_plain(lab_of(stage, site.labs).title(stage))} |"
-            + (f" {shares[stage]:g}% |" if shares else "") for stage in site.stages]
-    head = ["| stage | subject | share |", "|---|---|---|"] if shares else ["| stage | subject |", "|---|---|"]
     others = [f"- [{_plain(_title_of(path, site.files[path]))}]({path.replace(' ', '%20')})" for path in site.other_pages()]
+    picture = [f"![Two servers that both lead the same term]({_PICTURE})", "",
+               "*A failed run: two servers lead in the same term. Each server has a line, and the arrows are messages.*", ""]
     return "\n".join([
         f"# {_plain(site.name)}", "",
-        "You write servers in C++. They run on simulated machines, on a network that loses, delays and reorders messages.",
-        "Every failure can be replayed exactly.", "",
-        *(head + rows if rows else ["No stage is released yet."]), "", *others, "",
-        "If you are new here, read [Installing](docs/install.md) and [The simulated world](docs/world.md).", ""])
+        "A service should keep working when some of its machines fail. In these labs, you write such servers in C++.",
+        "They run on simulated machines, on a network that loses, delays and reorders messages.",
+        "A failed test names the rule that your code has broken. You can repeat that run exactly, and draw it:", "",
+        *(picture if _PICTURE in site.files else []),
+        *([*_first_steps(site), "", "## Stages", "", *_stage_rows(site)] if site.stages else ["No stage is released yet."]), "",
+        "## Read next", "", *others,
+        "- [The simulated world](docs/world.md): fibers, locks, time and remote calls",
+        f"- [When a test fails]({PAGES}when-a-test-fails.md): from a report to the bug",
+        "- [Handing in](docs/handing-in.md), and [how runs become points](docs/points.md)", ""])
+
+
+def _first_steps(site: Site) -> list[str]:
+    first = site.stages[0] if site.shares else site.stages[-1]
+    lines = ["## Begin", "", "You need Linux. On Windows or a Mac, [prepare your laptop](docs/other-systems.md) first.", ""]
+    handouts = [stage for stage in site.stages if f"handout-{stage}.tar.gz" in site.downloads]
+    stage = (handouts or [first])[0]
+    handout = f"handout-{stage}.tar.gz"
+    with_handout = ["```sh", unpack_command(handout), f"./lab test {stage}", "```", ""]
+    if PUBLISHED in site.downloads:
+        lines += [f"If your course uses the package, [install it](docs/install.md). Download {_download(PUBLISHED)}, and type:", "",
+                  "```sh", f"raftlab start {stage} my-labs --course {PUBLISHED} && cd my-labs", "raftlab test", "```", "",
+                  "If your course has given you a handout instead, type:", "", *with_handout]
+    else:
+        lines += [f"Download {_download(handout)}, and type:" if handouts else "Get the handout from your course, and type:", "",
+                  *with_handout]
+    return [*lines, f"The tests fail until you write your part. [The page of {stage}]({PAGES}{stage}.md) explains the task."]
+
+
+def _stage_rows(site: Site) -> list[str]:
+    columns = {"stage": [f"[{stage}]({PAGES}{stage}.md)" for stage in site.stages],
+               "subject": [_plain(lab_of(stage, site.labs).title(stage)) for stage in site.stages],
+               "share": [f"{site.shares[stage]:g}%" if site.shares else "" for stage in site.stages],
+               "download": [", ".join(_download(name) for name in site.downloads if name.endswith(f"-{stage}.tar.gz"))
+                            for stage in site.stages]}
+    rows = zip(*([title, "---", *cells] for title, cells in columns.items() if any(cells)))
+    has_updates = any(name.startswith("update-") for name in site.downloads)
+    return [*(f"| {' | '.join(row)} |" for row in rows),
+            *(["", "Unpack an update inside your folder, and type `./lab build`. All your edits stay."] if has_updates else [])]
+
+
+def _download(name: str) -> str:
+    return f"[{name}](downloads/{name})"
 
 
 def _read(paths: list[str]) -> Files:

@@ -5,7 +5,9 @@
 import json
 import re
 import shutil
+import tempfile
 import unittest
+from pathlib import Path
 
 from handout.commit import Commit
 from handout.cut import solution_of
@@ -58,6 +60,13 @@ class ReleaseTest(RepositoryCase):
         self.assertIn(version, files["MANIFEST.sha256"])
         self.assertNotRegex(self.lab("--help"), "grade|release")
         self.assert_formatted()
+
+    def test_a_release_says_how_to_unpack_without_a_mess(self):
+        command = self.release("--no-verify", "1A", out="a handout.tar.gz").rpartition("a new one: ")[2]
+        place = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.move(WORK / "a handout.tar.gz", place)
+        self.expect(0, "sh", "-ec", f"{command.strip()} && ./lab --version", cwd=place)
+        self.assertEqual({path.name for path in place.iterdir()}, {"a handout.tar.gz", "my-labs"})
 
     def test_a_later_handout_has_the_earlier_labs(self):
         self.assert_paths(self.released("4A"),

@@ -10,7 +10,7 @@ if(LAB_SOLUTION AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/rel
   raftlab_check(manual_first_commands COMMAND ${python} ${here}/walk_test.py FirstCommands)
   raftlab_check(manual_grading LONG COMMAND ${python} ${here}/walk_test.py Grading)
   raftlab_check(manual_writing LONG RANK 5 NEEDS bwrap COMMAND ${python} ${here}/walk_test.py Writing)
-  raftlab_check(site NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Folder Students.test_a_secret_on_a_page_stops_the_site)
+  raftlab_check(site NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Folder StartPage Students.test_a_secret_on_a_page_stops_the_site)
   raftlab_check(students_site LONG NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Students)
   raftlab_check(whole_site LONG NEEDS mkdocs chromium COMMAND ${python} ${here}/site_test.py Project)
 endif()

@@ -23,7 +23,7 @@ from handout.manual.runs import MARKED
 from handout.problem import Problem
 from handout.site.folder import LIST, replace_site
 from handout.site.leaks import secrets_in, unpacked
-from handout.site.pages import site_of_stage
+from handout.site.pages import site_of_course, site_of_stage
 
 NAME = 'Systèmes <b>& "more": #1'
 COURSE = {
@@ -144,6 +144,24 @@ class Students(Case):
         site = site_of_stage("1A", "guided")
         site.files = {"runs/a.html": base64.b64encode(gzip.compress(A_LINE.encode())).decode()}
         self.assertIn(f"runs/a.html has a line of the solution ({SOLUTION[A_LINE]}).", list(secrets_in(site)))
+
+
+class StartPage(Case):
+    def course(self, *archives):
+        write_files(self.work / "course", COURSE | dict.fromkeys(archives, "\x1f\udc8b\r\n"))
+        return site_of_course(self.work / "course").files
+
+    def test_it_offers_only_the_released_archives(self):
+        files = self.course("handout-2A.tar.gz", "update-2B.tar.gz", "solution-2A.tar.gz")
+        self.assertEqual({path: text for path, text in files.items() if path.startswith("downloads/")},
+                         {"downloads/handout-2A.tar.gz": "\x1f\udc8b\r\n"})
+        self.assertRegex(files["README.md"], r"(?s)!\[.*\(downloads/handout-2A.tar.gz\).*mkdir my-labs.*\./lab test 2A")
+        self.assertNotIn("raftlab start", files["README.md"])
+
+    def test_without_archives_it_offers_the_file_for_the_package(self):
+        files = self.course()
+        self.assertIn("raftlab start 2A my-labs --course course.json", files["README.md"])
+        self.assertNotRegex(files["downloads/course.json"], "2B|SecretBallot")
 
 
 class Project(Case):
