@@ -6,8 +6,9 @@ STUDENTS = "Students"
 # Maps each reader to the paths and short titles of the pages.
 CONTENTS = {
     STUDENTS: {
-        "docs/install.md": "Installing",
-        "docs/your-folder.md": "Your folder, and learning alone",
+        "docs/other-systems.md": "Supported systems",
+        "docs/install.md": "Installing the package",
+        "docs/your-folder.md": "Your folder",
         "docs/world.md": "The simulated world",
         "handout/pages/when-a-test-fails.md": "When a test fails",
         "docs/own-tests.md": "A test of your own",
@@ -23,11 +24,13 @@ CONTENTS = {
         "docs/clusters.md": "Clusters",
     },
     "Instructors": {
-        "docs/planning.md": "Planning a term",
+        "docs/planning.md": "Teaching a course",
         "docs/course.md": "The course folder",
         "docs/handouts.md": "Handouts",
         "docs/site.md": "The website",
         "docs/practice.md": "Practice and interviews",
+    },
+    "Authors of tests and labs": {
         "docs/writing-tests.md": "Graded tests",
         "docs/directed-tests.md": "Directed tests",
         "docs/rules.md": "Rules",
@@ -39,7 +42,6 @@ CONTENTS = {
         "docs/commands.md": "Commands",
         "docs/formats.md": "Formats and limits",
         "docs/sandbox.md": "The sandbox",
-        "docs/other-systems.md": "Other systems",
         "docs/library.md": "The library",
         "docs/upgrading.md": "Upgrading",
         "docs/measurements.md": "Measurements",
@@ -54,5 +56,4 @@ CONTENTS = {
 TITLES = {path: title for pages in CONTENTS.values() for path, title in pages.items()}
 
 # Every handout has these pages of docs/, without the parts between LAB_STAFF marks.
-STUDENT_PAGES = [*(path for path in CONTENTS[STUDENTS] if path.startswith("docs/")), "docs/points.md", "docs/glossary.md",
-                 "docs/other-systems.md"]
+STUDENT_PAGES = [*(path for path in CONTENTS[STUDENTS] if path.startswith("docs/")), "docs/points.md", "docs/glossary.md"]

@@ -5,7 +5,7 @@
 import re
 import unittest
 
-from handout.labs import ROOT
+from handout.labs import ROOT, load_labs, stages_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import anchors_of, links_in, without_dead_links, without_markers
 from handout.marks import without_marked
@@ -40,6 +40,24 @@ class PagesTest(unittest.TestCase):
         texts = {path: without_marked("LAB_STAFF", path, MANUAL[path]) for path in STUDENT_PAGES}
         self.assertEqual([f"{page}: {path}#{anchor}" for page, text in texts.items() for path, anchor in links_in(page, text)
                           if anchor and path in texts and anchor not in anchors_of(texts[path])], [])
+
+    def test_students_are_not_sent_to_the_solutions(self):
+        paths = [*STUDENT_PAGES, "handout/student_README.md", "folder/files/README.md", *(path for path in PAGES if path.startswith("handout/"))]
+        self.assertEqual([f"{path}: {words}" for path in paths for words in re.findall(
+            r"git clone|raftlab-staff|raftlab source|lab package|checkout", without_marked("LAB_STAFF", path, (ROOT / path).read_text()))], [])
+
+    def test_each_container_may_switch_address_randomisation_off(self):
+        commands = re.findall(r"docker run -.*", "\n".join([*PAGES.values(), (ROOT / "lab").read_text()]))
+        self.assertTrue(commands)
+        self.assertEqual([command for command in commands if "--security-opt seccomp=unconfined" not in command], [])
+
+    def test_each_stage_has_a_problem_a_reading_and_a_difficulty(self):
+        stages = stages_of(load_labs())
+        for stage in stages:
+            self.assertRegex(PAGES[f"handout/pages/{stage}.md"].partition("\n## ")[0],
+                             r"(?s)\A# [^\n]*\n\n\*\*The problem\.\*\*.*\*\*Goal\.\*\*.*\]\(https://", stage)
+        rows = re.findall(r"^\| (?:easy|medium|hard) \|.*", MANUAL["docs/planning.md"], re.MULTILINE)
+        self.assertCountEqual(re.findall(r"\b[0-9A-Z][A-Z]\b", "".join(rows)), stages)
 
     def test_named_files_exist(self):
         folders = "|".join(path.name for path in ROOT.iterdir() if path.is_dir() and not path.name.startswith(("build", ".", "site")))
