@@ -46,8 +46,9 @@ class Claims(unittest.TestCase):
         self.assertRegex(message.reply, rf"\bterm: {moment.after.term}\b")
         # The answer key: the server's last message before the request has its old term, or an even older one.
         earlier = re.split(rf"RECV +#{message.id} ", log)[0]
+        earlier = re.split(rf"n{message.callee} +BOOT +boot \d+ from 0 bytes", earlier)[-1]  # a test may begin anew
         said = re.findall(rf"n{message.callee} +(?:SEND|RPLY) +#\d+ Raft\.(?:RequestVote|AppendEntries) .*?\bterm: (\d+)", earlier)
-        old, new = max(map(int, said), default=0), moment.after.term
+        old, new = int(said[-1]) if said else 0, moment.after.term
         if "its term goes" in changes_in(moment):
             self.assertLess(old, new)
             self.assertRegex(message.args, rf"\{{term: {new}\b")
