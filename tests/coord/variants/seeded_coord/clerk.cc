@@ -43,6 +43,7 @@ Clerk::Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnE
     : on_event_(std::move(on_event)), link_(std::move(servers)), pulse_(&link_, timeout) {}
 
 std::vector<Answer> Clerk::Do(const std::vector<Operation>& operations) {
+  sim::MutexLock lock(&mu_);
   std::vector<Answer> answers;
   for (const std::vector<Operation>& part : PartsOf(operations)) {
     TellLateEvents();
@@ -52,7 +53,7 @@ std::vector<Answer> Clerk::Do(const std::vector<Operation>& operations) {
     }
   }
   if (std::ranges::any_of(operations, &Operation::watch) && kEarlyEvents.Flag("lingers")) {
-    sim::SleepFor(kMoment);
+    Pause(kMoment);
   }
   return answers;
 }
@@ -74,6 +75,7 @@ std::vector<Answer> Clerk::DoPart(const std::vector<Operation>& operations) {
 }
 
 void Clerk::Close() {
+  sim::MutexLock lock(&mu_);
   TellLateEvents();
   pulse_.Stop();
   if (pulse_.has_ended() && kEndedSession.Flag("by itself")) return;
@@ -83,8 +85,10 @@ void Clerk::Close() {
 Reply Clerk::Send(const Command& command) {
   const absl::Time sent = sim::Now();
   is_sending_ = true;
-  Reply reply = link_.Ask({.command = command, .seen_index = seen_index_, .watches = watches_},
-                          ClerkPatience());
+  const Request request{.command = command, .seen_index = seen_index_, .watches = watches_};
+  mu_.Unlock();
+  Reply reply = link_.Ask(request, ClerkPatience());
+  mu_.Lock();
   is_sending_ = false;
   pulse_.Note(command, sent, reply);
   Accept(reply);
@@ -96,7 +100,10 @@ void Clerk::Accept(const Reply& reply) {
   const bool has_changed = DigestOf(reply.watches) != DigestOf(watches_);
   watches_ = reply.watches;
   if (has_changed) {
-    sim::Go("listen", [this, generation = ++generation_] { Listen(generation); });
+    sim::Go("listen", [this, generation = ++generation_] {
+      sim::MutexLock lock(&mu_);
+      Listen(generation);
+    });
   }
   TellLateEvents();
   late_events_ = reply.own_events;
@@ -105,6 +112,7 @@ void Clerk::Accept(const Reply& reply) {
   if (late_events_.empty()) return;
   sim::Go("late events", [this] {
     sim::SleepFor(kMoment);
+    sim::MutexLock lock(&mu_);
     TellLateEvents();
   });
 }
@@ -121,14 +129,24 @@ void Clerk::Listen(int64_t generation) {
   };
   const Command command = pulse_.CommandOf(Command::Kind::kListen);
   while (is_wanted()) {
-    sim::SleepFor(is_sending_ ? std::max(pause, kMoment) : pause);
-    const Reply reply =
-        link_.Ask({.command = command, .seen_index = seen_index_, .watches = watches_},
-                  OpenCall() + ClerkPatience(), is_wanted);
+    Pause(is_sending_ ? std::max(pause, kMoment) : pause);
+    const Request request{.command = command, .seen_index = seen_index_, .watches = watches_};
+    mu_.Unlock();
+    const Reply reply = link_.Ask(request, OpenCall() + ClerkPatience(), [&] {
+      sim::MutexLock lock(&mu_);
+      return is_wanted();
+    });
+    mu_.Lock();
     if (!reply.done || is_sending_ || !is_wanted()) continue;
     pulse_.Note(command, sim::Now(), reply);
     Accept(reply);
   }
+}
+
+void Clerk::Pause(absl::Duration length) {
+  mu_.Unlock();
+  sim::SleepFor(length);
+  mu_.Lock();
 }
 
 }  // namespace coord

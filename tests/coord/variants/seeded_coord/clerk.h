@@ -16,10 +16,10 @@
 #include "coord/operation.h"
 #include "coord/pulse.h"
 #include "labrpc/labrpc.h"
+#include "sim/mutex.h"
 
 namespace coord {
 
-// No function waits while its fields are half changed, so there is no lock.
 class Clerk {
  public:
   using OnEvent = std::function<void(const Event&)>;
@@ -34,16 +34,20 @@ class Clerk {
   Pulse& pulse() { return pulse_; }
 
  private:
+  // All of these need `mu_`. It is free only during calls and pauses.
+
   // Carries out a part of a list with one request.
   std::vector<Answer> DoPart(const std::vector<Operation>& operations);
   Reply Send(const Command& command);
   void Accept(const Reply& reply);
   void TellLateEvents();
   void Listen(int64_t generation);
+  void Pause(absl::Duration length);
 
   const OnEvent on_event_;
   Link link_;
   Pulse pulse_;
+  sim::Mutex mu_;  // guards the fields below, and keeps the events in order
   int64_t writes_ = 0;
   int64_t seen_index_ = 0;
   int64_t seen_zxid_ = 0;

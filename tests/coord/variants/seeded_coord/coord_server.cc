@@ -37,12 +37,15 @@ CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
 Reply CoordServer::Ask(const Request& request) {
   Request whole = request;
   if (!whole.watches.has_value()) {
+    sim::MutexLock lock(&mu_);
     const auto kept = watches_.find(request.digest);
     if (kept == watches_.end()) return {};
     whole.watches = kept->second;
   }
   Reply reply = Route(whole);
-  if (ServersKeepWatches()) watches_[DigestOf(reply.watches)] = reply.watches;
+  if (!ServersKeepWatches()) return reply;
+  sim::MutexLock lock(&mu_);
+  watches_[DigestOf(reply.watches)] = reply.watches;
   return reply;
 }
 

@@ -18,6 +18,7 @@
 #include "raft/apply.h"
 #include "raft/persister.h"
 #include "raft/raft.h"
+#include "sim/mutex.h"
 
 namespace coord {
 
@@ -41,8 +42,8 @@ class CoordServer {
   Replica replica_;
   Leadership leadership_;
   Peers peers_;
-  // By digest. No fiber waits while it uses the map.
-  std::map<uint64_t, std::vector<Watch>> watches_;
+  sim::Mutex mu_;
+  std::map<uint64_t, std::vector<Watch>> watches_ ABSL_GUARDED_BY(mu_);  // by digest
 };
 
 }  // namespace coord

@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_COORD_LINK_H_
 #define RAFTLAB_COORD_LINK_H_
 
+#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <utility>
@@ -28,7 +29,7 @@ class Link {
 
  private:
   const std::vector<labrpc::ClientEnd> servers_;
-  size_t current_ = 0;  // a guess, so it needs no lock
+  std::atomic<size_t> current_ = 0;  // a guess
 };
 
 }  // namespace coord

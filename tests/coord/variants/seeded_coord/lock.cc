@@ -29,7 +29,7 @@ bool Lock::Acquire() {
   do {
     if (clerk_->Do({Sync()}).front().code != Code::kOk) return false;
   } while (!clerk_->pulse().IsCertain());
-  acquired_ = sim::Now();
+  SetAcquired(sim::Now());
   return true;
 }
 
@@ -60,19 +60,33 @@ bool Lock::WaitInTheQueue() {
 }
 
 bool Lock::AwaitEnd(const std::string& node) {
-  awaited_ = node;
+  {
+    sim::MutexLock lock(&mu_);
+    awaited_ = node;
+  }
   if (clerk_->Do({Watched(Get(node))}).front().code == Code::kNoNode) return true;
-  while (!awaited_.empty() && !clerk_->pulse().has_ended()) sim::SleepFor(absl::Milliseconds(50));
+  while (Awaits() && !clerk_->pulse().has_ended()) sim::SleepFor(absl::Milliseconds(50));
   return !clerk_->pulse().has_ended();
 }
 
+bool Lock::Awaits() const {
+  sim::MutexLock lock(&mu_);
+  return !awaited_.empty();
+}
+
+void Lock::SetAcquired(std::optional<absl::Time> time) {
+  sim::MutexLock lock(&mu_);
+  acquired_ = time;
+}
+
 void Lock::Release() {
-  acquired_.reset();
+  SetAcquired(std::nullopt);
   clerk_->pulse().set_needs_proof(false);
   if (!node_.empty()) clerk_->Do({Delete(std::exchange(node_, ""))});
 }
 
 bool Lock::Holds() const {
+  sim::MutexLock lock(&mu_);
   const Pulse& pulse = clerk_->pulse();
   return acquired_.has_value() && pulse.IsCertain() &&
          (pulse.certain_since() <= *acquired_ || kDoubt.Flag("may pass"));
@@ -89,6 +103,7 @@ std::string Lock::Holder() {
 }
 
 void Lock::Hear(const Event& event) {
+  sim::MutexLock lock(&mu_);
   if (event.path == awaited_) awaited_.clear();
 }
 

@@ -11,10 +11,10 @@
 #include "absl/time/time.h"
 #include "coord/clerk.h"
 #include "coord/operation.h"
+#include "sim/mutex.h"
 
 namespace coord {
 
-// No function waits while its fields are half changed, so there is no mutex.
 class Lock {
  public:
   Lock(Clerk* clerk, std::string path, std::string name);
@@ -33,11 +33,15 @@ class Lock {
   bool WaitInTheQueue();
   bool AwaitEnd(const std::string& node);
 
+  void SetAcquired(std::optional<absl::Time> time);
+  bool Awaits() const;
+
   Clerk* const clerk_;
   const std::string path_;
   const std::string name_;
-  std::string node_;     // empty if this client has none
-  std::string awaited_;  // a node; empty after its event
+  std::string node_;       // empty if this client has none
+  mutable sim::Mutex mu_;  // guards the fields below; free during calls of the clerk
+  std::string awaited_;    // a node; empty after its event
   std::optional<absl::Time> acquired_;
 };
 

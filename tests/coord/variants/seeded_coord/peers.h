@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_COORD_PEERS_H_
 #define RAFTLAB_COORD_PEERS_H_
 
+#include <atomic>
 #include <cstddef>
 #include <vector>
 
@@ -37,7 +38,7 @@ class Peers {
   const std::vector<labrpc::ClientEnd> servers_;
   const size_t self_;
   Leadership* const leadership_;
-  size_t leader_ = 0;  // a guess, so it needs no lock
+  std::atomic<size_t> leader_ = 0;  // a guess
 };
 
 }  // namespace coord

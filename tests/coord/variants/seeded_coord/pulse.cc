@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <limits>
-#include <utility>
 #include <vector>
 
 #include "coord/freedoms.h"
@@ -20,13 +19,13 @@ Pulse::Pulse(Link* link, absl::Duration timeout)
 }
 
 void Pulse::Begin() {
-  if (std::exchange(has_begun_, true)) return;
+  if (has_begun_.exchange(true)) return;
   sim::Go("pulse", [this] {
     // A sign of life also finds out that the server is cut off. A watch cannot wait long for that.
     const absl::Duration pause =
         std::min(timeout_ / kSignsOfLife.Between("in a timeout", 3, 10), absl::Seconds(1));
     while (!has_ended_ && !is_stopped_) {
-      const absl::Time due = proven_ + pause;
+      const absl::Time due = proven() + pause;
       if (sim::Now() < due && kSignsOfLife.Flag("writes count")) {
         sim::SleepUntil(due);
         continue;
@@ -40,7 +39,7 @@ void Pulse::Begin() {
 
 void Pulse::Beat() {
   const bool is_logged =
-      needs_proof_ || proven_ == absl::InfinitePast() || kSignsOfLife.Flag("through the log");
+      needs_proof_ || proven() == absl::InfinitePast() || kSignsOfLife.Flag("through the log");
   Command command = CommandOf(is_logged ? Command::Kind::kBeat : Command::Kind::kGossip);
   command.number = ++beats_;
   const absl::Time sent = sim::Now();
@@ -51,9 +50,10 @@ void Pulse::Beat() {
 }
 
 void Pulse::Note(const Command& command, absl::Time sent, const Reply& reply) {
-  has_ended_ = has_ended_ || reply.has_ended;
+  if (reply.has_ended) has_ended_ = true;
   if (command.kind != Command::Kind::kBeat && command.kind != Command::Kind::kWrite) return;
-  if (!IsCertain()) certain_since_ = sim::Now();
+  sim::MutexLock lock(&mu_);
+  if (!IsCertainWith(proven_)) certain_since_ = sim::Now();
   proven_ = std::max(proven_, sent);
 }
 
@@ -61,9 +61,19 @@ Command Pulse::CommandOf(Command::Kind kind) const {
   return {.kind = kind, .session = session_, .timeout_millis = absl::ToInt64Milliseconds(timeout_)};
 }
 
-bool Pulse::IsCertain() const {
+absl::Time Pulse::certain_since() const {
+  sim::MutexLock lock(&mu_);
+  return certain_since_;
+}
+
+absl::Time Pulse::proven() const {
+  sim::MutexLock lock(&mu_);
+  return proven_;
+}
+
+bool Pulse::IsCertainWith(absl::Time proven) const {
   const absl::Duration lease = timeout_ * kDoubt.Between("percent", 75, 100) / 100;
-  return !has_ended_ && !is_stopped_ && sim::Now() < proven_ + lease;
+  return !has_ended_ && !is_stopped_ && sim::Now() < proven + lease;
 }
 
 }  // namespace coord

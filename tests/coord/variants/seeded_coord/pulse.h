@@ -5,15 +5,16 @@
 #ifndef RAFTLAB_COORD_PULSE_H_
 #define RAFTLAB_COORD_PULSE_H_
 
+#include <atomic>
 #include <cstdint>
 
 #include "absl/time/time.h"
 #include "coord/link.h"
 #include "coord/messages.h"
+#include "sim/mutex.h"
 
 namespace coord {
 
-// No function waits between two uses of a field, so there is no lock.
 class Pulse {
  public:
   Pulse(Link* link, absl::Duration timeout);
@@ -29,21 +30,24 @@ class Pulse {
 
   Command CommandOf(Command::Kind kind) const;
   bool has_ended() const { return has_ended_; }
-  bool IsCertain() const;
+  bool IsCertain() const { return IsCertainWith(proven()); }
   // The last moment at which a time without certainty ended.
-  absl::Time certain_since() const { return certain_since_; }
+  absl::Time certain_since() const;
 
  private:
   void Beat();
+  absl::Time proven() const;
+  bool IsCertainWith(absl::Time proven) const;
 
   Link* const link_;
   const absl::Duration timeout_;
   const int64_t session_;
-  bool has_begun_ = false;
-  bool needs_proof_ = false;
-  bool is_stopped_ = false;
-  bool has_ended_ = false;
-  int64_t beats_ = 0;
+  std::atomic<bool> has_begun_ = false;
+  std::atomic<bool> needs_proof_ = false;
+  std::atomic<bool> is_stopped_ = false;
+  std::atomic<bool> has_ended_ = false;
+  int64_t beats_ = 0;                         // only for the fiber that beats
+  mutable sim::Mutex mu_;                     // guards the fields below
   absl::Time proven_ = absl::InfinitePast();  // when the newest command in the log left
   absl::Time certain_since_;
 };

@@ -41,8 +41,8 @@ void Worker::Pull() {
 
 Note Worker::Obey(const Order& order) {
   if (order.must_stop) stop_.Close();
-  if (!order.ticket.has_value() || is_busy_) return {.is_busy = is_busy_};
-  is_busy_ = true;
+  if (!order.ticket.has_value()) return {.is_busy = is_busy_};
+  if (is_busy_.exchange(true)) return {.is_busy = true};
   if (design_.flow == Design::kPushAndWait) {
     const Note note{.receipt = Work(*order.ticket)};
     is_busy_ = false;
@@ -65,7 +65,7 @@ std::optional<Receipt> Worker::Work(const Ticket& ticket) {
     });
   }
   std::optional<Receipt> receipt = bench_.Work(ticket);
-  works_on_.reset();
+  works_on_ = kNoTicket;
   return receipt;
 }
 

@@ -3,6 +3,8 @@
 #ifndef RAFTLAB_MAPREDUCE_WORKER_H_
 #define RAFTLAB_MAPREDUCE_WORKER_H_
 
+#include <atomic>
+#include <cstdint>
 #include <optional>
 
 #include "labrpc/labrpc.h"
@@ -13,13 +15,14 @@
 
 namespace mapreduce {
 
-// It needs no mutex, because no fiber waits between a look at a field and its change.
 class Worker {
  public:
   Worker(int me, labrpc::ClientEnd coordinator, Files* files, Functions* functions);
   void Run();
 
  private:
+  static constexpr int64_t kNoTicket = -1;
+
   void Pull();
   Note Obey(const Order& order);
   std::optional<Receipt> Work(const Ticket& ticket);
@@ -29,8 +32,8 @@ class Worker {
   const Design design_;
   const labrpc::ClientEnd coordinator_;
   Bench bench_;
-  std::optional<int64_t> works_on_;
-  bool is_busy_ = false;
+  std::atomic<int64_t> works_on_ = kNoTicket;  // a serial number
+  std::atomic<bool> is_busy_ = false;
   sim::Channel<bool> stop_;
 };
 

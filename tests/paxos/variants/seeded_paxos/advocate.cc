@@ -13,7 +13,7 @@ namespace paxos {
 
 void Advocate::Begin(int64_t slot, const std::string& value) {
   if (!busy_.insert(slot).second) return;
-  sim::Go("advocate", [this, slot, value] {
+  monitor_.Go("advocate", [this, slot, value] {
     for (absl::Duration pause = choices_.first_pause; !ledger_.IsForgotten(slot); pause *= 2) {
       const absl::Time began = sim::Now();
       if (const auto chosen = TryBallot(slot, value)) herald_.Proclaim(slot, *chosen);
@@ -21,7 +21,7 @@ void Advocate::Begin(int64_t slot, const std::string& value) {
       // A rival needs about as long for its ballot, and must fit into the pause.
       const absl::Duration length = sim::Now() - began;
       pause = std::clamp(pause, length, std::max(choices_.longest_pause, 4 * length));
-      sim::SleepFor(sim::Random::Duration(absl::ZeroDuration(), pause));
+      monitor_.SleepFor(sim::Random::Duration(absl::ZeroDuration(), pause));
       if (ledger_.IsDecided(slot)) break;
     }
     busy_.erase(slot);
@@ -61,19 +61,20 @@ std::optional<Advocate::Promises> Advocate::CollectPromises(const PrepareArgs& a
   ledger_.AwaitSaved();
   Poll poll(choices_, AcceptorsInOrder(), majority(),
             [=, this](int acceptor) -> std::optional<bool> {
+              sim::MutexLock lock(&monitor_);
               std::optional<PrepareReply> reply;
               if (IsLocal(acceptor)) {
                 reply = own.has_value() ? *own : ledger_.Promise(args);
                 ledger_.AwaitSaved();
               } else {
-                reply = peers_[acceptor].Call<PrepareReply>("Paxos.Prepare", args);
+                reply = monitor_.Call<PrepareReply>(peers_[acceptor], "Paxos.Prepare", args);
               }
               if (!reply.has_value()) return std::nullopt;
               if (reply->ok) (*promises)[acceptor] = reply->accepted;
               if (reply->promised > args.ballot) NoteRival(args.slot, reply->promised);
               return reply->ok;
             });
-  const std::optional<std::set<int>> counted = poll.Run();
+  const std::optional<std::set<int>> counted = monitor_.Outside([&] { return poll.Run(); });
   if (!counted.has_value()) return std::nullopt;
   Promises result;
   for (const int acceptor : *counted) result[acceptor] = promises->at(acceptor);
@@ -86,19 +87,20 @@ bool Advocate::CollectAccepts(const AcceptArgs& args, const Promises& promises) 
                                           [&](int one) { return promises.contains(one); });
   if (choices_.accept_to_promisers) acceptors.erase(rest, acceptors.end());
   Poll poll(choices_, acceptors, majority(), [=, this](int acceptor) -> std::optional<bool> {
+    sim::MutexLock lock(&monitor_);
     std::optional<AcceptReply> reply;
     if (IsLocal(acceptor)) {
       reply = ledger_.Accept(args);
       ledger_.AwaitSaved();
       if (reply->ok) herald_.ReportAccepted(args);
     } else {
-      reply = peers_[acceptor].Call<AcceptReply>("Paxos.Accept", args);
+      reply = monitor_.Call<AcceptReply>(peers_[acceptor], "Paxos.Accept", args);
     }
     if (!reply.has_value()) return std::nullopt;
     if (reply->promised > args.proposal.ballot) NoteRival(args.slot, reply->promised);
     return reply->ok;
   });
-  return poll.Run().has_value();
+  return monitor_.Outside([&] { return poll.Run(); }).has_value();
 }
 
 std::vector<int> Advocate::AcceptorsInOrder() const {

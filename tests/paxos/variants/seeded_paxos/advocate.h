@@ -20,9 +20,14 @@ namespace paxos {
 
 class Advocate {
  public:
-  Advocate(const SlotChoices& choices, const std::vector<labrpc::ClientEnd>& peers, int me,
-           Ledger* ledger, Herald* herald)
-      : choices_(choices), peers_(peers), me_(me), ledger_(*ledger), herald_(*herald) {}
+  Advocate(const SlotChoices& choices, Monitor* monitor,
+           const std::vector<labrpc::ClientEnd>& peers, int me, Ledger* ledger, Herald* herald)
+      : choices_(choices),
+        monitor_(*monitor),
+        peers_(peers),
+        me_(me),
+        ledger_(*ledger),
+        herald_(*herald) {}
 
   // Tries ballots until the slot is decided, and at least one. A slot has one such task at a time.
   void Begin(int64_t slot, const std::string& value);
@@ -42,6 +47,7 @@ class Advocate {
   size_t majority() const { return peers_.size() / 2 + 1; }
 
   const SlotChoices& choices_;
+  Monitor& monitor_;
   const std::vector<labrpc::ClientEnd>& peers_;
   const int me_;
   Ledger& ledger_;

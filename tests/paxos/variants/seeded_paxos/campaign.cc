@@ -2,8 +2,6 @@
 
 #include "paxos/campaign.h"
 
-#include "sim/sim.h"
-
 namespace paxos {
 
 void Campaign::Run() {
@@ -12,10 +10,10 @@ void Campaign::Run() {
   while (IsOpen()) {
     for (int peer = 0; peer < std::ssize(seat_.peers); ++peer) {
       if (promisers_.contains(peer)) continue;
-      sim::Go("prepare", [peer, self = shared_from_this()] { self->Ask(peer); });
+      seat_.monitor.Go("prepare", [peer, self = shared_from_this()] { self->Ask(peer); });
     }
     if (!seat_.choices.repeats_prepare) return;
-    sim::SleepFor(2 * seat_.choices.heartbeat);
+    seat_.monitor.SleepFor(2 * seat_.choices.heartbeat);
   }
 }
 
@@ -24,7 +22,8 @@ bool Campaign::IsOpen() const {
 }
 
 void Campaign::Ask(int peer) {
-  const auto reply = seat_.peers[peer].Call<PrepareLogReply>("PaxosLog.Prepare", args_);
+  const auto reply =
+      seat_.monitor.Call<PrepareLogReply>(seat_.peers[peer], "PaxosLog.Prepare", args_);
   if (!reply.has_value()) return;
   if (reply->promised > seat_.replica.promised()) seat_.on_higher_ballot(reply->promised);
   if (reply->ok && IsOpen()) TakePromise(peer, *reply);

@@ -6,9 +6,16 @@
 
 namespace paxos {
 
-Herald::Herald(const SlotChoices& choices, const std::vector<labrpc::ClientEnd>& peers, int me,
-               Ledger* ledger, DecisionChannel* decisions)
-    : choices_(choices), peers_(peers), me_(me), ledger_(*ledger), decisions_(*decisions) {
+Herald::Herald(const SlotChoices& choices, Monitor* monitor,
+               const std::vector<labrpc::ClientEnd>& peers, int me, Ledger* ledger,
+               DecisionChannel* decisions)
+    : choices_(choices),
+      monitor_(*monitor),
+      peers_(peers),
+      me_(me),
+      ledger_(*ledger),
+      decisions_(*decisions) {
+  sim::MutexLock lock(&monitor_);
   for (int peer = 0; peer < std::ssize(peers); ++peer) {
     if (peer != me) others_.push_back(peer);
   }
@@ -17,10 +24,10 @@ Herald::Herald(const SlotChoices& choices, const std::vector<labrpc::ClientEnd>&
     if (choices_.teaches_at_boot) TeachAll(slot);
   }
   if (!choices_.asks_for_news && choices_.done_with_learn) return;
-  sim::Go("news", [this] {
+  monitor_.Go("news", [this] {
     while (true) {
-      sim::SleepFor(absl::Seconds(1));
-      for (const int peer : others_) sim::Go("news", [this, peer] { AskForNews(peer); });
+      monitor_.SleepFor(absl::Seconds(1));
+      for (const int peer : others_) monitor_.Go("news", [this, peer] { AskForNews(peer); });
     }
   });
 }
@@ -40,11 +47,11 @@ bool Herald::Note(int64_t slot, const std::string& value) {
 }
 
 void Herald::Deliver(int64_t slot) {
-  sim::Go("decision", [this, slot, value = ledger_.pages().decided.at(slot)] {
+  monitor_.Go("decision", [this, slot, value = ledger_.pages().decided.at(slot)] {
     if (choices_.decision_delay > absl::ZeroDuration()) {
-      sim::SleepFor(sim::Random::Duration(absl::ZeroDuration(), choices_.decision_delay));
+      monitor_.SleepFor(sim::Random::Duration(absl::ZeroDuration(), choices_.decision_delay));
     }
-    decisions_.Send({.slot = slot, .value = value});
+    monitor_.Outside([&] { decisions_.Send({.slot = slot, .value = value}); });
   });
 }
 
@@ -54,13 +61,14 @@ void Herald::TeachAll(int64_t slot) {
 
 void Herald::Teach(int peer, int64_t slot) {
   if (!lessons_.emplace(peer, slot).second) return;
-  sim::Go("teacher", [this, peer, slot] {
+  monitor_.Go("teacher", [this, peer, slot] {
     while (ledger_.IsDecided(slot)) {
-      const auto reply = peers_[peer].Call<LearnReply>(
-          "Paxos.Learn", LearnArgs{slot, ledger_.pages().decided.at(slot), DoneForLearn()});
+      const auto reply = monitor_.Call<LearnReply>(
+          peers_[peer], "Paxos.Learn",
+          LearnArgs{slot, ledger_.pages().decided.at(slot), DoneForLearn()});
       if (reply.has_value()) ledger_.MergeDone(reply->done);
       if (reply.has_value() || choices_.asks_for_news) break;
-      sim::SleepFor(choices_.learn_pause);
+      monitor_.SleepFor(choices_.learn_pause);
     }
     lessons_.erase({peer, slot});
   });
@@ -71,6 +79,7 @@ std::vector<int64_t> Herald::DoneForLearn() const {
 }
 
 LearnReply Herald::Learn(const LearnArgs& args) {
+  sim::MutexLock lock(&monitor_);
   ledger_.MergeDone(args.done);
   const bool is_new = Note(args.slot, args.value);
   if (is_new && choices_.learning == SlotChoices::Learning::kPassOn) TeachAll(args.slot);
@@ -80,31 +89,38 @@ LearnReply Herald::Learn(const LearnArgs& args) {
 void Herald::ReportAccepted(const AcceptArgs& args) {
   if (choices_.learning != SlotChoices::Learning::kAcceptorsTell) return;
   const AcceptedArgs word{.acceptor = me_, .accepted = args};
-  Accepted(word);
+  Count(word);
   for (const int peer : others_) {
-    sim::Go("teller", [this, peer, word] { peers_[peer].Call<bool>("Paxos.Accepted", word); });
+    monitor_.Go("teller",
+                [this, peer, word] { monitor_.Call<bool>(peers_[peer], "Paxos.Accepted", word); });
   }
 }
 
 bool Herald::Accepted(const AcceptedArgs& args) {
+  sim::MutexLock lock(&monitor_);
+  Count(args);
+  return true;
+}
+
+void Herald::Count(const AcceptedArgs& args) {
   const auto& [slot, proposal] = args.accepted;
-  if (ledger_.IsForgotten(slot) || ledger_.IsDecided(slot)) return true;
+  if (ledger_.IsForgotten(slot) || ledger_.IsDecided(slot)) return;
   std::set<int>& acceptors = acceptors_[slot][proposal.ballot];
   acceptors.insert(args.acceptor);
   if (2 * acceptors.size() > peers_.size()) Note(slot, proposal.value);
-  return true;
 }
 
 void Herald::AskForNews(int peer) {
   NewsArgs args{.first_kept = ledger_.pages().first_kept};
   for (const auto& [slot, value] : ledger_.pages().decided) args.known.insert(slot);
-  const auto reply = peers_[peer].Call<NewsReply>("Paxos.News", args);
+  const auto reply = monitor_.Call<NewsReply>(peers_[peer], "Paxos.News", args);
   if (!reply.has_value()) return;
   ledger_.MergeDone(reply->done);
   for (const auto& [slot, value] : reply->decided) Note(slot, value);
 }
 
 NewsReply Herald::News(const NewsArgs& args) {
+  sim::MutexLock lock(&monitor_);
   NewsReply reply;
   if (!choices_.done_with_learn) reply.done = ledger_.pages().done;
   if (!choices_.asks_for_news) return reply;

@@ -39,8 +39,8 @@ BOOST_DESCRIBE_STRUCT(NewsReply, (), (decided, done))
 
 class Herald {
  public:
-  Herald(const SlotChoices& choices, const std::vector<labrpc::ClientEnd>& peers, int me,
-         Ledger* ledger, DecisionChannel* decisions);
+  Herald(const SlotChoices& choices, Monitor* monitor, const std::vector<labrpc::ClientEnd>& peers,
+         int me, Ledger* ledger, DecisionChannel* decisions);
 
   // This server's proposer has found the chosen value.
   void Proclaim(int64_t slot, const std::string& value);
@@ -50,6 +50,7 @@ class Herald {
   void Deliver(int64_t slot);
   void Teach(int peer, int64_t slot);
 
+  // The handlers take the mutex.
   LearnReply Learn(const LearnArgs& args);
   bool Accepted(const AcceptedArgs& args);
   NewsReply News(const NewsArgs& args);
@@ -57,11 +58,13 @@ class Herald {
  private:
   // Returns true if the decision is new.
   bool Note(int64_t slot, const std::string& value);
+  void Count(const AcceptedArgs& args);
   void TeachAll(int64_t slot);
   void AskForNews(int peer);
   std::vector<int64_t> DoneForLearn() const;
 
   const SlotChoices& choices_;
+  Monitor& monitor_;
   const std::vector<labrpc::ClientEnd>& peers_;
   const int me_;
   Ledger& ledger_;

@@ -8,8 +8,12 @@
 
 namespace paxos {
 
-Ledger::Ledger(const SlotChoices& choices, size_t servers, raft::Persister* persister)
-    : choices_(choices), persister_(persister), disk_(choices.save_delay, [this] { Save(); }) {
+Ledger::Ledger(const SlotChoices& choices, Monitor* monitor, size_t servers,
+               raft::Persister* persister)
+    : choices_(choices),
+      monitor_(*monitor),
+      persister_(persister),
+      disk_(monitor, choices.save_delay, [this] { Save(); }) {
   if (!persister->booted_state().empty()) {
     pages_ = labgob::Decode<Pages>(persister->booted_state()).value();
   }
@@ -64,8 +68,8 @@ void Ledger::MergeDone(const std::vector<int64_t>& done) {
   }
   if (std::ranges::min(pages_.done) == before) return;
   if (choices_.forget_delay == absl::ZeroDuration()) return Forget();
-  sim::Go("sweeper", [this] {
-    sim::SleepFor(choices_.forget_delay);
+  monitor_.Go("sweeper", [this] {
+    monitor_.SleepFor(choices_.forget_delay);
     Forget();
   });
 }
@@ -82,7 +86,7 @@ void Ledger::Forget() {
 void Ledger::Save() {
   Pages pages = pages_;
   if (!choices_.saves_decisions) pages.decided.clear();
-  persister_->Save(labgob::Encode(pages));
+  monitor_.Outside([&] { persister_->Save(labgob::Encode(pages)); });
 }
 
 }  // namespace paxos

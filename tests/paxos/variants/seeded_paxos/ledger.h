@@ -35,7 +35,7 @@ BOOST_DESCRIBE_STRUCT(Pages, (), (votes, decided, done, first_kept, used_round))
 // No method but AwaitSaved() waits. Call it before a message leaves that depends on a change.
 class Ledger {
  public:
-  Ledger(const SlotChoices& choices, size_t servers, raft::Persister* persister);
+  Ledger(const SlotChoices& choices, Monitor* monitor, size_t servers, raft::Persister* persister);
 
   PrepareReply Promise(const PrepareArgs& args);
   AcceptReply Accept(const AcceptArgs& args);
@@ -54,6 +54,7 @@ class Ledger {
   void Save();
 
   const SlotChoices& choices_;
+  Monitor& monitor_;
   raft::Persister* const persister_;
   Disk disk_;
   Pages pages_;

@@ -12,9 +12,9 @@ Paxos::Paxos(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* pers
              DecisionChannel* decisions)
     : peers_(std::move(peers)),
       me_(me),
-      ledger_(choices_, peers_.size(), persister),
-      herald_(choices_, peers_, me, &ledger_, decisions),
-      advocate_(choices_, peers_, me, &ledger_, &herald_) {
+      ledger_(choices_, &monitor_, peers_.size(), persister),
+      herald_(choices_, &monitor_, peers_, me, &ledger_, decisions),
+      advocate_(choices_, &monitor_, peers_, me, &ledger_, &herald_) {
   labrpc::Service service("Paxos");
   service.Handle("Prepare", this, &Paxos::Prepare);
   service.Handle("Accept", this, &Paxos::Accept);
@@ -25,18 +25,26 @@ Paxos::Paxos(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* pers
 }
 
 void Paxos::Start(int64_t slot, const std::string& value) {
+  sim::MutexLock lock(&monitor_);
   if (ledger_.IsForgotten(slot)) return;
   if (ledger_.IsDecided(slot)) herald_.Deliver(slot);
   if (!ledger_.IsDecided(slot) || !choices_.starts_locally) advocate_.Begin(slot, value);
 }
 
 void Paxos::Done(int64_t slot) {
+  sim::MutexLock lock(&monitor_);
   std::vector<int64_t> done(peers_.size());
   done[me_] = slot;
   ledger_.MergeDone(done);
 }
 
+int64_t Paxos::Min() const {
+  sim::MutexLock lock(&monitor_);
+  return ledger_.pages().first_kept;
+}
+
 PrepareReply Paxos::Prepare(const PrepareArgs& args) {
+  sim::MutexLock lock(&monitor_);
   const PrepareReply reply = AnswersWithLearn(args.slot, args.ballot)
                                  ? PrepareReply{.promised = ledger_.VoteOf(args.slot).promised}
                                  : ledger_.Promise(args);
@@ -45,6 +53,7 @@ PrepareReply Paxos::Prepare(const PrepareArgs& args) {
 }
 
 AcceptReply Paxos::Accept(const AcceptArgs& args) {
+  sim::MutexLock lock(&monitor_);
   const AcceptReply reply = AnswersWithLearn(args.slot, args.proposal.ballot)
                                 ? AcceptReply{.promised = ledger_.VoteOf(args.slot).promised}
                                 : ledger_.Accept(args);
@@ -62,8 +71,8 @@ bool Paxos::AnswersWithLearn(int64_t slot, const Ballot& ballot) {
 
 void Paxos::Watch(int64_t slot) {
   if (!watched_.insert(slot).second) return;
-  sim::Go("watch", [this, slot] {
-    sim::SleepFor(sim::Random::Duration(absl::Seconds(1), absl::Seconds(2)));
+  monitor_.Go("watch", [this, slot] {
+    monitor_.SleepFor(sim::Random::Duration(absl::Seconds(1), absl::Seconds(2)));
     watched_.erase(slot);
     if (ledger_.IsForgotten(slot) || ledger_.IsDecided(slot)) return;
     advocate_.Begin(slot, ledger_.VoteOf(slot).accepted.value);

@@ -26,7 +26,7 @@ class Paxos {
 
   void Start(int64_t slot, const std::string& value);
   void Done(int64_t slot);
-  int64_t Min() const { return ledger_.pages().first_kept; }
+  int64_t Min() const;
 
   PrepareReply Prepare(const PrepareArgs& args);
   AcceptReply Accept(const AcceptArgs& args);
@@ -40,6 +40,7 @@ class Paxos {
   const SlotChoices choices_;
   const std::vector<labrpc::ClientEnd> peers_;
   const int me_;
+  mutable Monitor monitor_;
   Ledger ledger_;
   Herald herald_;
   Advocate advocate_;

@@ -13,31 +13,35 @@ namespace paxos {
 PaxosLog::PaxosLog(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* persister,
                    raft::ApplyChannel* apply_channel)
     : peers_(std::move(peers)),
-      replica_(choices_, std::ssize(peers_), persister, apply_channel),
-      seat_{choices_, peers_, me, replica_,
-            [this](const Ballot& ballot) { NoteHigherBallot(ballot); }} {
+      replica_(choices_, &monitor_, std::ssize(peers_), persister, apply_channel),
+      seat_{choices_, monitor_, peers_,
+            me,       replica_, [this](const Ballot& ballot) { NoteHigherBallot(ballot); }} {
   labrpc::Service service("PaxosLog");
   service.Handle("Prepare", this, &PaxosLog::Prepare);
   service.Handle("Accept", this, &PaxosLog::Accept);
   labrpc::Serve(service);
-  sim::Go("timer", [this] { WatchLeader(); });
+  monitor_.Go("timer", [this] { WatchLeader(); });
 }
 
 PaxosLog::StartResult PaxosLog::Start(std::string command) {
-  const State state = GetState();
-  if (!state.is_leader) return {.term = state.term};
-  return {.is_leader = true, .index = reign_->Append(std::move(command)), .term = state.term};
+  sim::MutexLock lock(&monitor_);
+  const int64_t term = replica_.TermOf(replica_.promised());
+  if (!Leads()) return {.term = term};
+  return {.is_leader = true, .index = reign_->Append(std::move(command)), .term = term};
 }
 
 PaxosLog::State PaxosLog::GetState() const {
+  sim::MutexLock lock(&monitor_);
   return {.term = replica_.TermOf(replica_.promised()), .is_leader = Leads()};
 }
 
 void PaxosLog::Snapshot(int64_t index, std::string snapshot) {
+  sim::MutexLock lock(&monitor_);
   replica_.Forget({.through = index, .snapshot = std::move(snapshot)});
 }
 
 PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
+  sim::MutexLock lock(&monitor_);
   PrepareLogReply reply{.promised = replica_.promised()};
   const bool is_loyal = choices_.stays_loyal && sim::Now() - leader_heard_ < choices_.timeout;
   const bool is_high =
@@ -52,6 +56,7 @@ PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
 }
 
 AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
+  sim::MutexLock lock(&monitor_);
   AcceptLogReply reply;
   if (args.ballot >= replica_.promised()) {
     replica_.Promise(args.ballot);
@@ -74,7 +79,7 @@ AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
 void PaxosLog::WatchLeader() {
   Postpone();
   while (true) {
-    sim::SleepUntil(std::min(deadline_, sim::Now() + choices_.timeout));
+    monitor_.SleepUntil(std::min(deadline_, sim::Now() + choices_.timeout));
     if (Leads()) Postpone();
     if (sim::Now() >= deadline_) Stand();
   }
@@ -92,7 +97,7 @@ void PaxosLog::Stand() {
     reign_ = std::make_shared<Reign>(seat_);
     reign_->Begin(named);
   });
-  sim::Go("campaign", [campaign] { campaign->Run(); });
+  monitor_.Go("campaign", [campaign] { campaign->Run(); });
 }
 
 void PaxosLog::NoteHigherBallot(const Ballot& ballot) {

@@ -48,6 +48,7 @@ class PaxosLog {
 
   const LogChoices choices_;
   const std::vector<labrpc::ClientEnd> peers_;
+  mutable Monitor monitor_;
   Replica replica_;
   const Seat seat_;
   std::shared_ptr<Reign> reign_;

@@ -20,13 +20,13 @@ void Reign::Begin(const std::map<int64_t, Entry>& named) {
     }
   }
   if (seat_.choices.first_noop) Propose(++last_, std::nullopt);
-  sim::Go("holes", [this, self = shared_from_this()] {
-    sim::SleepFor(seat_.choices.hole_wait);
+  seat_.monitor.Go("holes", [this, self = shared_from_this()] {
+    seat_.monitor.SleepFor(seat_.choices.hole_wait);
     while (lasts() && !holes_.empty()) Append(std::nullopt);
   });
-  sim::Go("heart", [this, self = shared_from_this()] {
-    sim::SleepUntil(first_beat_);
-    for (; lasts(); sim::SleepFor(seat_.choices.heartbeat)) Beat();
+  seat_.monitor.Go("heart", [this, self = shared_from_this()] {
+    seat_.monitor.SleepUntil(first_beat_);
+    for (; lasts(); seat_.monitor.SleepFor(seat_.choices.heartbeat)) Beat();
   });
 }
 
@@ -42,7 +42,7 @@ void Reign::Propose(int64_t slot, const Command& command) {
   for (int peer = 0; peer < std::ssize(followers_); ++peer) {
     if (peer != seat_.me) followers_[peer].unsent.insert(slot);
   }
-  sim::Go("own acceptor", [this, slot, self = shared_from_this()] {
+  seat_.monitor.Go("own acceptor", [this, slot, self = shared_from_this()] {
     replica_.AwaitSaved();
     followers_[seat_.me].accepted.insert(slot);
     if (lasts()) Count();
@@ -101,9 +101,10 @@ void Reign::SendBatch(int peer, size_t most) {
   }
   follower.told_chosen = args.chosen_through;
   ++follower.open_calls;
-  sim::Go("accept", [this, peer, args, self = shared_from_this()] {
+  seat_.monitor.Go("accept", [this, peer, args, self = shared_from_this()] {
     if (!seat_.choices.sends_while_saving) replica_.AwaitSaved();
-    const auto reply = seat_.peers[peer].Call<AcceptLogReply>("PaxosLog.Accept", args);
+    const auto reply =
+        seat_.monitor.Call<AcceptLogReply>(seat_.peers[peer], "PaxosLog.Accept", args);
     if (!reply.has_value()) return;
     if (reply->promised > replica_.promised()) seat_.on_higher_ballot(reply->promised);
     if (lasts()) TakeReply(peer, args, *reply);

@@ -21,6 +21,7 @@ namespace paxos {
 // The parts of a server that a Campaign and a Reign work with. They outlive both.
 struct Seat {
   const LogChoices& choices;
+  Monitor& monitor;
   const std::vector<labrpc::ClientEnd>& peers;
   int me;
   Replica& replica;

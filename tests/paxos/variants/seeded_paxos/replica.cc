@@ -5,24 +5,24 @@
 #include <utility>
 
 #include "labgob/labgob.h"
-#include "sim/sim.h"
 
 namespace paxos {
 
-Replica::Replica(const LogChoices& choices, int servers, raft::Persister* persister,
-                 raft::ApplyChannel* service)
+Replica::Replica(const LogChoices& choices, Monitor* monitor, int servers,
+                 raft::Persister* persister, raft::ApplyChannel* service)
     : choices_(choices),
+      monitor_(*monitor),
       servers_(servers),
       persister_(*persister),
       service_(*service),
-      disk_(choices.save_delay, [this] { Save(); }),
+      disk_(monitor, choices.save_delay, [this] { Save(); }),
       snapshot_(persister->snapshot()) {
   if (!persister->booted_state().empty()) {
     log_ = labgob::Decode<SavedLog>(persister->booted_state()).value();
   }
   if (!choices_.saves_chosen) log_.chosen = log_.forgotten;
   saved_snapshot_ = log_.forgotten;
-  sim::Go("feeder", [this, booted = log_.forgotten] { FeedService(booted); });
+  monitor_.Go("feeder", [this, booted = log_.forgotten] { FeedService(booted); });
 }
 
 void Replica::Promise(const Ballot& ballot) {
@@ -39,7 +39,7 @@ void Replica::Choose(int64_t through) {
   if (through <= log_.chosen) return;
   log_.chosen = through;
   if (choices_.saves_chosen) disk_.NoteChange();
-  if (more_chosen_.size() == 0) more_chosen_.Send(true);
+  more_chosen_.WakeAll();
 }
 
 void Replica::Forget(const Forgotten& forgotten) {
@@ -68,10 +68,11 @@ int64_t Replica::CompleteThrough() const {
 }
 
 void Replica::Save() {
+  std::string state = labgob::Encode(log_);
   if (std::exchange(saved_snapshot_, log_.forgotten) == log_.forgotten) {
-    persister_.Save(labgob::Encode(log_));
+    monitor_.Outside([&] { persister_.Save(std::move(state)); });
   } else {
-    persister_.Save(labgob::Encode(log_), snapshot_);
+    monitor_.Outside([&, snapshot = snapshot_] { persister_.Save(std::move(state), snapshot); });
   }
 }
 
@@ -79,16 +80,20 @@ void Replica::FeedService(int64_t applied) {
   using Kind = raft::ApplyMsg::Kind;
   while (true) {
     if (applied == log_.chosen) {
-      more_chosen_.Receive();
+      more_chosen_.Wait(&monitor_);
     } else if (applied < log_.forgotten) {
       applied = log_.forgotten;
-      service_.Send({Kind::kSnapshot, applied, TermOf(log_.promised), snapshot_});
+      Hand({Kind::kSnapshot, applied, TermOf(log_.promised), snapshot_});
     } else {
       const auto [ballot, command] = log_.entries.at(++applied);
-      service_.Send({command.has_value() ? Kind::kCommand : Kind::kNoop, applied, TermOf(ballot),
-                     command.value_or("")});
+      Hand({command.has_value() ? Kind::kCommand : Kind::kNoop, applied, TermOf(ballot),
+            command.value_or("")});
     }
   }
+}
+
+void Replica::Hand(raft::ApplyMsg step) {
+  monitor_.Outside([&] { service_.Send(std::move(step)); });
 }
 
 }  // namespace paxos

@@ -14,7 +14,7 @@
 #include "paxos/log_messages.h"
 #include "raft/apply.h"
 #include "raft/persister.h"
-#include "sim/channel.h"
+#include "sim/mutex.h"
 
 namespace paxos {
 
@@ -29,7 +29,7 @@ BOOST_DESCRIBE_STRUCT(SavedLog, (), (promised, entries, forgotten, chosen))
 // No method but AwaitSaved() waits. Call it before a message leaves that depends on a change.
 class Replica {
  public:
-  Replica(const LogChoices& choices, int servers, raft::Persister* persister,
+  Replica(const LogChoices& choices, Monitor* monitor, int servers, raft::Persister* persister,
           raft::ApplyChannel* service);
 
   // REQUIRES: the ballot is not lower than the promised one.
@@ -56,8 +56,10 @@ class Replica {
  private:
   void Save();
   void FeedService(int64_t applied);
+  void Hand(raft::ApplyMsg step);
 
   const LogChoices& choices_;
+  Monitor& monitor_;
   const int servers_;
   raft::Persister& persister_;
   raft::ApplyChannel& service_;
@@ -65,7 +67,7 @@ class Replica {
   SavedLog log_;
   std::string snapshot_;
   int64_t saved_snapshot_ = 0;
-  sim::Channel<bool> more_chosen_{1};
+  sim::CondVar more_chosen_;
 };
 
 }  // namespace paxos

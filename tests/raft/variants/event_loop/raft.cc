@@ -484,9 +484,11 @@ InstallSnapshotReply Raft::InstallSnapshot(const InstallSnapshotArgs& args) {
 
 template <class Reply, class Args>
 Reply Raft::Queue(const Args& args) {
-  const uint64_t ticket = ++tickets_;
   auto answer = std::make_shared<sim::Channel<AnyReply>>(1);
+  mu_.Lock();
+  const uint64_t ticket = ++tickets_;
   waiting_[ticket] = answer;
+  mu_.Unlock();
   inbox_.Send(Request<Args>{.ticket = ticket, .args = args});
   return std::get<Reply>(*answer->Receive());
 }
@@ -531,7 +533,10 @@ void Raft::Settle() {
     if (ready.empty()) return;
     for (Outgoing& call : ready.calls) Place(std::move(call));
     for (auto& [ticket, reply] : ready.answers) {
-      waiting_.extract(ticket).mapped()->Send(std::move(reply));
+      mu_.Lock();
+      const auto answer = std::move(waiting_.extract(ticket).mapped());
+      mu_.Unlock();
+      answer->Send(std::move(reply));
     }
     for (ApplyMsg& msg : ready.applies) applies_.Send(std::move(msg));
   }

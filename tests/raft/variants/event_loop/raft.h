@@ -234,12 +234,13 @@ class Raft {
 
   sim::Channel<Event> inbox_{kEndless};
   sim::Channel<ApplyMsg> applies_{kEndless};
-  uint64_t tickets_ = 0;
-  std::map<uint64_t, std::shared_ptr<sim::Channel<AnyReply>>> waiting_;  // by ticket
 
   sim::Mutex mu_;
   Core core_ ABSL_GUARDED_BY(mu_);
   State shown_ ABSL_GUARDED_BY(mu_);  // the core's state at the last save
+  uint64_t tickets_ ABSL_GUARDED_BY(mu_) = 0;
+  // By ticket.
+  std::map<uint64_t, std::shared_ptr<sim::Channel<AnyReply>>> waiting_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace raft

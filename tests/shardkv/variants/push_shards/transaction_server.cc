@@ -39,19 +39,16 @@ void Notary::LookForOldDeals() {
   std::map<uint64_t, int64_t> before;  // numbers by client
   for (;; sim::SleepFor(kBetweenLooks)) {
     if (!journal_->IsInOffice()) continue;
-    std::map<uint64_t, Deal> open;
-    {
-      sim::MutexLock lock(&journal_->mu);
-      open = depot_->ledger().open;
-    }
+    sim::MutexLock lock(&journal_->mu);
     std::map<uint64_t, int64_t> now;
-    for (const auto& [client, deal] : open) {
+    for (const auto& [client, deal] : depot_->ledger().open) {
       now[client] = deal.number;
       const auto known = before.find(client);
       if (known == before.end() || known->second != deal.number) continue;
       if (!asking_.insert(client).second) continue;
       sim::Go("ask the judge", [this, deal = deal] {
         AskJudge(deal);
+        sim::MutexLock done(&journal_->mu);
         asking_.erase(deal.client);
       });
     }

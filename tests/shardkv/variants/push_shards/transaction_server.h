@@ -42,7 +42,7 @@ class Notary {
 
   Journal* const journal_;
   const Depot* const depot_;
-  std::set<uint64_t> asking_;  // clients about whose deal a fiber asks
+  std::set<uint64_t> asking_ ABSL_GUARDED_BY(journal_->mu);  // clients whose deal is asked about
 };
 
 }  // namespace shardkv

@@ -16,13 +16,14 @@
 #include "labrpc/labrpc.h"
 #include "shardkv/design.h"
 #include "sim/channel.h"
+#include "sim/mutex.h"
 #include "sim/sim.h"
 
 namespace shardkv {
 
 using Servers = std::vector<int>;
 
-// Several fibers may share a caller: it never waits while it changes its field.
+// Several fibers may share a caller.
 class Caller {
  public:
   // Asks each server once. Returns the first reply that has `answered`.
@@ -46,6 +47,7 @@ class Caller {
         if (!arrival) break;
         --open;
         if (arrival->second && arrival->second->answered) {
+          sim::MutexLock lock(&mu_);
           first_[servers] = arrival->first;
           return std::move(arrival->second);
         }
@@ -57,18 +59,21 @@ class Caller {
 
   // A deposed leader may refuse for ever, so the next round begins behind it.
   void Distrust(const Servers& servers) {
+    sim::MutexLock lock(&mu_);
     ++first_[servers];
     distrusts_ = true;
   }
 
  private:
   size_t FirstOf(const Servers& servers) {
+    sim::MutexLock lock(&mu_);
     if (std::exchange(distrusts_, false)) return first_[servers];
     if (design::kFirstServer == design::First::kLastGood) return first_[servers];
     if (design::kFirstServer == design::First::kLowest) return 0;
     return static_cast<size_t>(sim::Random::Int(0, 1000));
   }
 
+  sim::Mutex mu_;  // guards all fields
   std::map<Servers, size_t> first_;
   bool distrusts_ = false;
 };

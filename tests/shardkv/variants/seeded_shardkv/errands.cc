@@ -87,9 +87,11 @@ void Errands::ListDoubts(List& list) {
 
 void Errands::Start(const List& list) {
   for (const auto& errand : list) {
+    sim::MutexLock lock(&mu_);
     if (!running_.insert(errand.first).second) continue;
     sim::Go("errand", [this, errand] {
       errand.second();
+      sim::MutexLock end_lock(&mu_);
       running_.erase(errand.first);
     });
   }

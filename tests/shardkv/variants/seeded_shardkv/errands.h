@@ -15,6 +15,7 @@
 #include "shardkv/replica.h"
 #include "shardkv/router.h"
 #include "shardkv/shard_state.h"
+#include "sim/mutex.h"
 
 namespace shardkv {
 
@@ -44,7 +45,8 @@ class Errands {
   Replica& replica_;
   Router& router_;
   CtrlClerk controller_;
-  std::set<std::string> running_;
+  sim::Mutex mu_;
+  std::set<std::string> running_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace shardkv

@@ -36,7 +36,7 @@ Result Router::Send(const Command& command, absl::Time deadline) {
     }
     if (IsAnswer(result)) return result;
     Refresh();
-    if (config_.number == number) sim::SleepFor(pause);
+    if (config().number == number) sim::SleepFor(pause);
     if (design::kBacksOff) pause = std::min(2 * pause, absl::Milliseconds(100));
   }
   return {};
@@ -77,12 +77,17 @@ std::vector<Result> Router::Ask(const Servers& servers, const std::vector<Comman
 }
 
 Config Router::config() {
-  if (config_.shards.empty()) Refresh();
-  return config_;
+  {
+    sim::MutexLock lock(&mu_);
+    if (!config_.shards.empty()) return config_;
+  }
+  Refresh();
+  return config();
 }
 
 void Router::Refresh() {
   Config newest = controller_.Query(-1);
+  sim::MutexLock lock(&mu_);
   if (newest.number >= config_.number) config_ = std::move(newest);
 }
 

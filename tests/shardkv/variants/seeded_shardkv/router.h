@@ -12,6 +12,7 @@
 #include "shardkv/caller.h"
 #include "shardkv/ctrl_clerk.h"
 #include "shardkv/shard_messages.h"
+#include "sim/mutex.h"
 
 namespace shardkv {
 
@@ -39,7 +40,8 @@ class Router {
   const std::function<Response(const Request&)> local_;
   CtrlClerk controller_;
   Caller caller_;
-  Config config_;
+  sim::Mutex mu_;
+  Config config_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace shardkv
