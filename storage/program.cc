@@ -35,6 +35,7 @@ void CallMethodOfStageB(AnyWal& wal, const LogCall& call) {
 
 // For the log, an operation is no wait. So the fiber may keep its mutexes meanwhile.
 Receipt AskJudge(const Operation& operation) {
+  const sim::races::Unwatched unwatched;  // the race detector reads the list of locks
   sim::Fiber* const self = sim::CurrentFiber();
   std::vector<sim::HeldLock> held = std::exchange(self->held, {});
   const int native_locks = std::exchange(self->native_locks, 0);

@@ -137,8 +137,12 @@ endfunction()
 foreach(lab ${raftlab_labs})
   raftlab_test_program(${lab})
   # One seed each under ctest, with a label for each stage; ./lab test runs more.
+  set(no_races)
+  # LAB_STAFF begin
+  set(no_races FAIL_REGULAR_EXPRESSION "warning: data race")
+  # LAB_STAFF end
   foreach(stage ${${lab}_stages})
     gtest_discover_tests(${lab}_tests TEST_FILTER "*${stage}.*" TEST_LIST tests_${stage}
-      PROPERTIES LABELS "stage;${stage}" TIMEOUT 300 DISCOVERY_TIMEOUT 60 DISCOVERY_MODE PRE_TEST)
+      PROPERTIES LABELS "stage;${stage}" TIMEOUT 300 ${no_races} DISCOVERY_TIMEOUT 60 DISCOVERY_MODE PRE_TEST)
   endforeach()
 endforeach()

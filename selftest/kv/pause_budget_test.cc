@@ -4,7 +4,6 @@
 
 #include <gtest/gtest.h>
 
-#include "selftest/kv/made_up_calls.h"
 #include "sim/rule.h"
 
 namespace tests {
@@ -13,6 +12,7 @@ namespace {
 class PauseBudgetTest : public testing::Test {
  protected:
   static constexpr sim::NodeId kClient = 3;
+  static constexpr sim::Nanos kOneSecond = 1'000'000'000;
   static constexpr sim::Nanos kMillisecond = kOneSecond / 1000;
   static constexpr sim::Rule kRule{
       "a.b", sim::Verdict::kBudget, "",

@@ -26,12 +26,13 @@ class GradedTestsTest(SampleCase):
         with self.subTest("every old path"):
             self.expect_to_compile(list(self.work.glob("headers/*/*.h")))
 
-    def test_0218729(self):
-        tree = self.unpack("tests-0218729")
-        for lab in ("kvserver", "raft", "kvraft", "shardkv", "coord", "paxos"):
-            with self.subTest(lab):
-                # Some tests of Paxos include tests of Raft.
-                self.expect_to_compile(list(tree.glob(f"tests/{lab}/*_test.cc")), "-iquote", tree)
+    def test_later_releases(self):
+        for release in ("0218729", "3cfb6420"):
+            tree = self.unpack(f"tests-{release}")
+            for lab in sorted(tree.glob("tests/*")):
+                with self.subTest(release=release, lab=lab.name):
+                    # Some tests of Paxos include tests of Raft.
+                    self.expect_to_compile(list(lab.glob("*_test.cc")), "-iquote", tree)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,113 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""reports_test.py RAFTLAB_STAFF BUILD CLASS...: the facts in the reports of known bugs, and the warnings of races."""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+from unittest import mock
+
+ROOT = Path(__file__).resolve().parents[2]
+STAFF, BUILD = sys.argv[1], Path(sys.argv[2])
+
+
+def output_of(*words, given=None):
+    return subprocess.run(words, input=given, stdout=subprocess.PIPE, text=True, check=False).stdout
+
+
+def built(*words):
+    return output_of(STAFF, "mutants", "--build-only", *words).split()
+
+
+def program_for(library):
+    lab = re.fullmatch(r"lib(\w+)_server.so", Path(library).name)[1]
+    return [BUILD / f"grading/{lab}_tests_loaded", "--server", library]
+
+
+def runs_of(program, tests, seed=1, **job):
+    jobs = "".join(json.dumps({"id": 1, "test": test, "seed": int(seed), "strategy": "mix", "log": False, **job}) + "\n"
+                   for test in tests)
+    runs = [json.loads(line)["run"] for line in output_of(program[0], "--worker", *program[1:], given=jobs).splitlines()]
+    assert len(runs) == len(tests)
+    return runs
+
+
+def races_of(run):
+    return [warning for warning in run["warnings"] if warning.startswith("data race")]
+
+
+class Reports(unittest.TestCase):
+    def witness_of(self, lab, name):
+        """Returns the program with the known bug, the test, the seed, and the report."""
+        [file] = ROOT.glob(f"tests/{lab}/known_bugs/{name}*.bug")
+        test, seed = re.search(r"^Witness: (\S+) (\d+)", file.read_text(), re.MULTILINE).groups()
+        program = program_for(built(file.stem)[0])
+        [run] = runs_of(program, [test], seed)
+        self.assertLessEqual(run["report"].count("\n"), 60, run["report"])
+        self.assertNotIn("the fibers of", run["report"])
+        return program, test, seed, run["report"]
+
+    def test_two_votes_show_the_lines_of_the_voter(self):
+        report = self.witness_of("raft", "E02_votes")[-1]
+        self.assertRegex(report, r"(?s)your code at these events:.*raft/election.cc:\d+ raft::Raft::RequestVote\(\)")
+        self.assertIn("Our guess:", report)
+
+    def test_a_write_that_is_done_twice_shows_its_calls(self):
+        report = " ".join(self.witness_of("kvraft", "K01_no_duplicate")[-1].split())
+        self.assertRegex(report, r"what the judge saw:.*client \d+'s .* called .*kvraft/clerk.cc:\d+")
+
+    def test_a_failure_in_a_sweep_names_its_deviation(self):
+        report = " ".join(self.witness_of("kvraft", "K15_term")[-1].split())
+        self.assertRegex(report, r"deviation: a fiber of n\d stops .* raft/\w+.cc:\d+")
+
+    def test_lab_s_has_a_story(self):
+        program, test, seed, _ = self.witness_of("storage", "D01_")
+        story = output_of(*program, "--explain", test, "--seed", seed)
+        self.assertGreater(len(re.findall(r"(?m)^ . +\d+\.\d{3}  ", story)), 2, story)
+
+
+class Races(unittest.TestCase):
+    TESTS = ["Raft2A.ReElection"]
+
+    @classmethod
+    def setUpClass(cls):
+        [cls.library] = built("--zoo", Path(__file__).parent / "zoo")
+        cls.program = program_for(cls.library)
+
+    def test_a_race_is_one_warning_and_does_not_change_the_run(self):
+        [plain], [watched] = (runs_of(self.program, self.TESTS, finds_races=finds) for finds in (False, True))
+        self.assertEqual((watched["verdict"], watched["hash"]), ("pass", plain["hash"]))
+        self.assertEqual(races_of(plain), [])
+        [race] = races_of(watched)
+        self.assertRegex(race, r"reads, and holds no lock:\n +raft/raft.cc:\d+ raft::Raft::GetState")
+        self.assertRegex(race, r"writes, and holds the mutex locked at raft/\w+.cc:\d+")
+
+    def test_isolated_servers_have_the_same_race(self):
+        judge = [BUILD / "tests/raft_judge", "--node-host", BUILD / "tests/node_host", self.library]
+        [run] = runs_of(judge, self.TESTS, finds_races=True)
+        self.assertTrue(run["isolated"])
+        self.assertIn("raft::Raft::GetState", "".join(races_of(run)))
+
+    def test_a_course_can_make_it_a_rule(self):
+        [run] = runs_of(self.program, self.TESTS, finds_races=True, race_is_rule=True)
+        self.assertEqual((run["rule"]["id"], run["is_excused"]), ("run.no-race", True))
+
+
+class Variants(unittest.TestCase):
+    def test_no_variant_has_a_race(self):
+        libraries = built("variant-*")
+        self.assertGreater(len(libraries), 8)
+        for library in libraries:
+            program = program_for(library)
+            tests = [json.loads(line)["name"] for line in output_of(program[0], "--list").splitlines()]
+            tests = [test for test in tests if re.search(r"Windows|Swarm|^(Kv1|Lock1|Job|LogS)", test)]
+            for seed in range(1, 6 if "seeded" in library else 2):
+                with self.subTest(library=library, seed=seed), mock.patch.dict(os.environ, RAFTLAB_DRAW=str(seed)):
+                    self.assertEqual([race for run in runs_of(program, tests, seed, finds_races=True) for race in races_of(run)], [])
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:])

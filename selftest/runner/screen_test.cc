@@ -1,0 +1,81 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/results/screen.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "runner/campaign.h"
+#include "selftest/runner/some_results.h"
+
+namespace grading {
+namespace {
+
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+TestResult BrokenBy(const std::string& name, const std::string& stage, Verdict verdict,
+                    const std::string& rule) {
+  TestResult result = MakeResult(name, stage, {verdict});
+  Run& run = result.runs.front();
+  run.rule = {.id = rule, .stage = stage};
+  run.report = "the report of " + name + std::string(52, '\n');
+  return result;
+}
+
+std::string ScreenOf(const std::vector<TestResult>& results) {
+  std::vector<grading::Test> tests;
+  tests.reserve(results.size());
+  for (const TestResult& result : results) tests.push_back(result.test);
+  const std::vector<Stage> stages = {{.name = "2A", .lab = "2"}, {.name = "2B", .lab = "2"}};
+  return ScreenText(MakeResults(results), MakeScoreSheet(stages, tests, results), /*colour=*/false);
+}
+
+TEST(ScreenTest, HasOnlyTheReportOfTheEarliestStage) {
+  const std::string screen = ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"),
+                                       MakeResult("Raft2A.Fine", "2A", {kPass}),
+                                       BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second")});
+  EXPECT_THAT(screen, HasSubstr("the report of Raft2A.One"));
+  EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2B.Two")));
+  EXPECT_THAT(screen, HasSubstr("./lab replay Raft2B.Two --seed 1"));
+  EXPECT_THAT(screen, testing::ContainsRegex("second +Raft2B.Two +100.0 in 2B"));
+}
+
+TEST(ScreenTest, FortyMistakesFitIntoEightyLines) {
+  std::vector<TestResult> results;
+  results.reserve(40);
+  for (int i = 0; i < 40; ++i) {
+    results.push_back(
+        BrokenBy(absl::StrCat("Raft2A.T", i), "2A", Verdict::kLiveness, absl::StrCat("rule", i)));
+  }
+  const std::string screen = ScreenOf(results);
+  EXPECT_LE(std::ranges::count(screen, '\n'), 80);
+  EXPECT_THAT(screen, HasSubstr("more broken rules"));
+}
+
+// Twelve tests of a stage, of which some fail.
+std::vector<TestResult> FirstSeed(int failing, Verdict verdict, int rules = 1) {
+  std::vector<TestResult> results;
+  results.reserve(12);
+  for (int i = 0; i < 12; ++i) {
+    const std::string name = absl::StrCat("Raft2A.T", i);
+    results.push_back(i < failing ? BrokenBy(name, "2A", verdict, absl::StrCat("rule", i % rules))
+                                  : MakeResult(name, "2A", {kPass}));
+  }
+  return results;
+}
+
+TEST(StuckTestsTest, TwoThirdsOfAStageMustWaitInVainByOneRule) {
+  EXPECT_THAT(StuckTests(FirstSeed(8, Verdict::kLiveness)), SizeIs(8));
+  EXPECT_THAT(StuckTests(FirstSeed(7, Verdict::kLiveness)), IsEmpty());
+  EXPECT_THAT(StuckTests(FirstSeed(12, Verdict::kLiveness, /*rules=*/2)), IsEmpty());
+  EXPECT_THAT(StuckTests(FirstSeed(12, Verdict::kSafety)), IsEmpty());
+}
+
+}  // namespace
+}  // namespace grading
