@@ -106,8 +106,10 @@ function(raftlab_precompile target)
   target_precompile_headers(${target} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h ${ARGN})
 endfunction()
 raftlab_precompile(raftlab_precompiled)
-raftlab_precompile(solutions_precompiled)
-target_compile_options(solutions_precompiled PRIVATE ${raftlab_race_options})
+if(PROJECT_IS_TOP_LEVEL)  # another project gets no lab
+  raftlab_precompile(solutions_precompiled)
+  target_compile_options(solutions_precompiled PRIVATE ${raftlab_race_options})
+endif()
 
 # raftlab_link(TARGET targets...): the target and its users in this project get our flags. Other projects keep their own.
 # Inside of another project, the names of our targets begin with raftlab_prefix.

@@ -40,6 +40,10 @@ class RegisterModel {
   std::optional<State> Step(const State& state, const Input& input, const Output* output) const;
   bool IsReadOnly(const Input& input, const Output* output) const;
   Fingerprint Hash(const State& state) const { return FingerprintOf(state); }
+  bool MayNotice(const Input& open, const Input& input, const Output* output) const {
+    if (input.kind == Input::Kind::kCas) return true;
+    return input.kind == Input::Kind::kRead && output != nullptr && output->value == open.value;
+  }
   std::string Call(const Input& input) const;
   std::string Result(const Input& input, const Output& output) const;
 };

@@ -119,7 +119,8 @@ class Probes(Project):
 
     def test_nothing_passes_in_silence(self) -> None:
         for test, cause in (("Expectation", r"assertion of the test has failed at probes\.cc:\d+"),
-                            ("NoSuchClient", "n7, which is no client"), ("PollForFile", r"called poll\(\)")):
+                            ("NoSuchClient", "n7, which is no client"), ("PollForFile", r"called poll\(\)"),
+                            ("StaleReadAmongManyOpenWrites", r"Write\(2\) by client 0 returned Read\(\) by client 0 returned 1")):
             report = self.probe(f"Fails.{test}", code=1)
             self.assertRegex(report, cause)
             self.assertNotRegex(report, r"course|clerk|runner\.cc:\d+: Failure")
@@ -185,7 +186,7 @@ class Configures(Project):
         self.assertNotRegex(commands["plain.cc"], r" -(std|D|I|isystem|W|O|f)")
         self.assertIn(" -fsanitize=thread", commands["user.cc"])
         self.assertNotRegex(commands["user.cc"], r" -(W(?!no-tsan)|O|g|DNDEBUG|DLAB_)")
-        self.assertEqual([name for name, command in commands.items() if "-fsanitize" in command], ["user.cc"])
+        self.assertEqual([name for name, command in commands.items() if "-fsanitize=thread" in command], ["user.cc"])
         targets = self.type("ninja", "-C", "build", "-t", "targets", "all")
         self.assertNotRegex(targets, rf"(?m)^raftlab/({'|'.join(LABS)}|runner|grading|selftest)/")
         self.type("cmake", "--install", "build", "--prefix", "installed")

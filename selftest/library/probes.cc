@@ -17,10 +17,12 @@
 #include <vector>
 
 #include "labrpc/labrpc.h"
+#include "linearizability/simple_models.h"
 #include "sim/channel.h"
 #include "sim/mutex.h"
 #include "sim/report_to_test.h"
 #include "sim/save_state.h"
+#include "tests/cluster/clients.h"
 #include "tests/cluster/plain_cluster.h"
 #include "tests/cluster/sweep.h"
 #include "tests/cluster/weather.h"
@@ -69,6 +71,20 @@ SIM_TEST(Fails, PollForFile) {
 }
 
 SIM_TEST(Fails, OddSeeds) { EXPECT_EQ(world.options().seed % 2, 0U); }
+
+SIM_TEST(Fails, StaleReadAmongManyOpenWrites) {
+  using linearizability::RegisterInput;
+  using Try = tests::Try<linearizability::RegisterOutput>;
+  PlainCluster cluster(world, {.servers = 1});
+  tests::Clients<linearizability::RegisterModel> clients(
+      cluster, [](int, int, const RegisterInput& input) {
+        return input.value > 100 ? Try{} : Try{linearizability::RegisterOutput{.value = 1}};
+      });
+  for (int64_t value = 101; value < 150; ++value)
+    clients.Do(0, {RegisterInput::Kind::kWrite, value});
+  for (const int64_t value : {1, 2}) clients.Do(0, {RegisterInput::Kind::kWrite, value});
+  clients.Do(0, {});
+}
 
 // A server checks under one lock, and acts under the next one.
 SIM_TEST(Fails, Window) {

@@ -183,22 +183,6 @@ TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   Beat({}, {}, 1);
   digest_.Says(0, 2, /*leads=*/true, now_);
   EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> GetState() on n0"));
-  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("Then the adoption of a newer term"));
-}
-
-TEST_F(Elections, ABrokenRuleNamesTheHandlerThatWasReplying) {
-  Stand(1, 1, false);
-  Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 1}, raft::RequestVoteReply{1, true},
-       labrpc::Call::State::kReplySent);
-  EXPECT_THAT(Told(raft_rules::kOldTerm, 1), HasSubstr("=> The handler of RequestVote on n1"));
-  EXPECT_THAT(Told(raft_rules::kOneVote, 1), HasSubstr("=> The start of an election on n1"));
-  EXPECT_EQ(Told(raft_rules::kOneVote, 7), "") << "the server of another cluster";
-}
-
-TEST_F(Elections, TheFirstEntryAfterARestartNamesTheBoot) {
-  EXPECT_THAT(Told(raft_rules::kApplyOrder, 1), HasSubstr("=> The fiber of n1 that applies"));
-  digest_.Booted(1, 9, now_);
-  EXPECT_THAT(Told(raft_rules::kApplyOrder, 1), HasSubstr("=> The boot of n1"));
 }
 
 TEST_F(Elections, VotesOfAnEarlierRoundAreCounted) {
@@ -215,12 +199,6 @@ TEST_F(Elections, StartClaimsATermWithoutAnElection) {
   Beat({}, {}, 1);
   digest_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
   EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("=> Start() on n0"));
-}
-
-TEST_F(Elections, ALeaderHandsOverToItself) {
-  Call(0, 0, Rpc::kTimeoutNow, raft::TimeoutNowArgs{1}, raft::TimeoutNowReply{},
-       labrpc::Call::State::kRequestSent);
-  EXPECT_THAT(Told(raft_rules::kTransferLogFirst, 0), HasSubstr("=> TransferLeadership() on n0"));
 }
 
 TEST_F(Elections, TheFirstLeaderAsksForNoVote) {

@@ -119,7 +119,8 @@ class Script : public ::testing::Test {
   std::string Told(const sim::Rule& rule = raft_rules::kAgreement,
                    std::optional<NodeId> in_step = std::nullopt) const {
     const Found found = DiagnosisOf(scene(), sim::FailureOf(rule), in_step);
-    return found.has_value() ? absl::StrJoin(found->seen, " ") + " => " + found->step : "";
+    if (!found.has_value() || (found->seen.empty() && found->step == rule.where)) return "";
+    return absl::StrJoin(found->seen, " ") + " => " + found->step;
   }
 
   sim::World world_{{}};

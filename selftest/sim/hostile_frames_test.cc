@@ -185,7 +185,7 @@ TEST(HostileFrames, UnknownKindsAndVerdictsAreErrors) {
   one.clock = kNow + 1;
   one.outputs = {SomeOutput(Output::Kind::kSend, kNow)};
   std::string frame = Done(one);
-  frame[kFrameHeaderBytes + 20] = static_cast<char>(Output::Kind::kWarning) + 1;
+  frame[kFrameHeaderBytes + 20] = static_cast<char>(Output::Kind::kWindow) + 1;
   StepResult result;
   EXPECT_FALSE(ReadDone(Body(frame), kNow, &result).ok());
 

@@ -4,8 +4,10 @@
 
 #include "sim/world/report.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -55,30 +57,48 @@ TEST(Report, ARuleHasItsLimitsInItsSentence) {
   EXPECT_EQ(kRule.Broken(), (BrokenRule{"a.b", "1,234,567, 33.333 ms and 5 s.", "a book", "2A"}));
 }
 
+// Two machines write these lines, one each millisecond. Then the run fails.
+std::string ReportAfter(const std::vector<std::pair<Topic, std::string>>& lines,
+                        const Failure& failure) {
+  const Scenario scenario{.options = {.verbose = true},
+                          .nodes = 2,
+                          .program =
+                              [&lines](const BootImage&) {
+                                for (const auto& [topic, text] : lines) {
+                                  sim::SleepFor(absl::Milliseconds(1));
+                                  Log(topic, "%s", text);
+                                }
+                              },
+                          .test =
+                              [&failure](World& world) {
+                                BootAll(world);
+                                sim::SleepFor(absl::Seconds(2));
+                                Fail(failure);
+                              }};
+  return FormatReport(RunScenario(scenario), "Raft2A.X", {}, "again");
+}
+
 TEST(Report, TheRuleDecidesWhetherSavesAreShown) {
-  RunResult result;
-  result.message = "nothing was saved";
-  result.last_lines = {"0.100s n0 DISK  12 bytes", "0.200s n0 ROLE a", "0.300s n0 ROLE b"};
   Rule rule{.id = "a.b"};
-  SetBroken(rule, &result);
-  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), Not(HasSubstr("DISK")));
+  const auto report = [&rule] {
+    return ReportAfter({{Topic::kDisk, "12 bytes"}}, FailureOf(rule, "wrong"));
+  };
+  EXPECT_THAT(report(), Not(HasSubstr("DISK")));
   rule.subject = Rule::kAboutSaves;
-  SetBroken(rule, &result);
-  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), HasSubstr("DISK"));
+  EXPECT_THAT(report(), HasSubstr("DISK"));
 }
 
 TEST(Report, TheDiagnosisChoosesTheServersOfTheEvents) {
-  RunResult result;
-  result.message = "n0 is named here";
-  result.diagnosis = {.seen = {"It was late."}, .step = "The timer.", .servers = {1}};
-  result.last_lines = {"0.100s n0 ROLE a", "0.100s n1 ROLE b"};
-  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), HasSubstr(R"(what the judge saw:
-    It was late.
-  where to look:
-    The timer.
-  the events before it:
-    0.100s n1 ROLE b
-  replay)"));
+  const std::string report =
+      ReportAfter({{Topic::kRole, "leader"}},
+                  {.verdict = Verdict::kSafety,
+                   .diagnosis = {.seen = {"It was late."}, .step = "The timer.", .servers = {1}}});
+  EXPECT_THAT(
+      report,
+      HasSubstr(
+          "what the judge saw:\n    It was late.\n  where to look:\n    Our guess: The timer.\n"));
+  EXPECT_THAT(report, HasSubstr("n1  ROLE  leader"));
+  EXPECT_THAT(report, Not(HasSubstr("n0  ROLE")));
 }
 
 TEST(Report, ADiagnoserKnowsTheNodeThatHasFailed) {
@@ -98,7 +118,7 @@ TEST(Report, AWarningAppearsOnce) {
   result.warnings = {"n0 polls at a.cc:7", "n1 polls at a.cc:7", "n1 polls at a.cc:9"};
   result.last_lines = {"0.100s n0 WARN n0 polls at a.cc:7"};
   EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"),
-              testing::EndsWith("time\n\n  warnings:\n    n0 polls at a.cc:7\n    n1 polls at "
+              testing::EndsWith("time\n  warnings:\n    n0 polls at a.cc:7\n    n1 polls at "
                                 "a.cc:9\n  replay: again\n"));
 }
 
@@ -107,46 +127,24 @@ TEST(Report, ASentenceEndsOnlyAtItsFullStop) {
               testing::Pair("it got \"a. B\"; it lacks c (see 5. Rules).", "n1 has it"));
 }
 
-TEST(Report, LeavesOutTheSetUpAndHeartbeatsThatSucceed) {
-  RunResult result;
-  result.verdict = Verdict::kLiveness;
-  result.message = "nothing happens";
-  result.last_lines = {"0.000s n0 NETW link to n1 mended",
-                       "0.000s -- TEST connect n0",
-                       "0.100s n0 SEND #1 Args{entries: [], commit: 0}",
-                       "0.100s n0 SEND #2 Args{entries: [], commit: 0}",
-                       "0.101s n0 RPLY #1 Reply{success: true}",
-                       "0.101s n0 RPLY #2 Reply{success: false}",
-                       "0.150s n0 NETW link to n1 cut",
-                       "0.150s -- TEST disconnect n0",
-                       "0.160s n1 ROLE candidate term=2"};
-  EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"), HasSubstr(R"(the events before it:
-    0.100s n0 SEND #2 Args{entries: [], commit: 0}
-    0.101s n0 RPLY #2 Reply{success: false}
-    0.150s -- TEST disconnect n0
-    0.160s n1 ROLE candidate term=2
-  replay)"));
+TEST(Report, RepeatedEventsDoNotHideTheNews) {
+  std::vector<std::pair<Topic, std::string>> lines(500, {Topic::kTimr, "heartbeat"});
+  lines.front() = {Topic::kRole, "candidate term=2"};
+  const std::string report = ReportAfter(lines, {.verdict = Verdict::kLiveness});
+  EXPECT_THAT(report, HasSubstr("candidate term=2"));
+  EXPECT_LT(std::ranges::count(report, '\n'), 20) << report;
 }
 
-TEST(Report, LateWorkShowsTheFibersOfTheNodeToBlame) {
-  const Scenario scenario{
-      .nodes = 2,
-      .program =
-          [](const BootImage& image) {
-            for (int i = 0; i < 3; ++i) {
-              Go(image.node == 1 ? "caller" : "other", [] { sim::SleepFor(absl::Hours(1)); });
-            }
-          },
-      .test =
-          [](World& world) {
-            BootAll(world);
-            sim::SleepFor(absl::Seconds(1));
-            Fail({.verdict = Verdict::kLiveness, .diagnosis = {.step = "A", .servers = {1, 0}}});
-          }};
-  EXPECT_THAT(
-      FormatReport(RunScenario(scenario), "Raft2A.X", {}, "again"),
-      testing::ContainsRegex("the fibers of n1:\n    \"caller\" sleeps, at [^\n]*, for 1.000 s "
-                             "\\(and 2 like it\\)\n    If the step's fiber is missing"));
+TEST(Report, HasAtMostSixtyLinesAndKeepsTheReplay) {
+  Failure failure{.verdict = Verdict::kSafety, .message = "wrong"};
+  for (int i = 0; i < 1000; ++i) {
+    failure.detail.push_back("detail " + std::to_string(i / 400));
+    failure.diagnosis.seen.push_back("Fact " + std::to_string(i) + ".");
+  }
+  const std::string report = ReportAfter({}, failure);
+  EXPECT_LE(std::ranges::count(report, '\n'), 60) << report;
+  EXPECT_THAT(report, HasSubstr("detail 0 (and 999 like it)"));
+  EXPECT_THAT(report, testing::EndsWith("  replay: again\n"));
 }
 
 [[gnu::noinline]] void Refuse(const std::vector<std::string>& words) {

@@ -23,9 +23,10 @@ def code_of(path):
     return re.sub(r'"(?:[^"\\\n]|\\.)*"|//.*', "", path.read_text(errors="replace"))
 
 
-# All code that can fail a graded test. Hidden tests belong to an instructor, and need no rules.
+# All code that can fail a graded test. Hidden tests belong to an instructor, and need no rules. clients.h has
+# the rules of the library.
 SOURCES = {path: code_of(path) for pattern in ("tests/*/*", "sim/**/*", "labrpc/*") for path in sorted(ROOT.glob(pattern))
-           if path.suffix in (".h", ".cc") and path.name not in ("rule.h", "rules.h", "verdict.h", "excuses.h")
+           if path.suffix in (".h", ".cc") and path.name not in ("rule.h", "rules.h", "verdict.h", "excuses.h", "clients.h")
            and not path.name.endswith("_hidden_test.cc")}
 
 
@@ -40,7 +41,7 @@ def rules_in(path):
     """The names of the rules in a source, and in the sources that it includes as text."""
     included = re.findall(r'#include "(.*\.cc)"', path.read_text(errors="replace"))
     code = re.sub(r"Enforce\([^;]*;", "", SOURCES[path])  # this demands nothing, unless another check names the rule
-    return set(re.findall(r"\w+_rules::k\w+", code)).union(*(rules_in(ROOT / other) for other in included))
+    return set(re.findall(r"\w+_rules::k(?!Shared\b)\w+", code)).union(*(rules_in(ROOT / other) for other in included))
 
 
 class TreeTest(unittest.TestCase):

@@ -43,14 +43,16 @@ void AddMethod(const Entries& calls, sim::Diagnosis* diagnosis) {
   const labrpc::Call& last = calls.back()->call;
   std::map<sim::NodeId, const Entry*> answers;
   size_t count = 0;
+  sim::Nanos first = last.sent_at;
   for (const Entry* entry : calls) {
     if (entry->call.from != last.from) continue;
     ++count;
+    first = std::min(first, entry->call.sent_at);
     if (entry->is_answered()) answers[entry->call.to] = entry;
   }
-  std::string sentence =
-      absl::StrFormat("n%d called %s %s, last at %s with %s.", last.from, shown::Name(last.method),
-                      Times(count), shown::Time(last.sent_at), shown::Fields(last.args));
+  std::string sentence = absl::StrFormat(
+      "From %s on, n%d called %s %s, last at %s with %s.", shown::Time(first), last.from,
+      shown::Name(last.method), Times(count), shown::Time(last.sent_at), shown::Fields(last.args));
   diagnosis->acts.push_back(calls.back()->request_act);
   std::map<std::string, std::vector<const Entry*>> by_reply;
   for (const auto& [server, entry] : answers) by_reply[entry->call.reply].push_back(entry);
@@ -95,18 +97,20 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
   };
   const auto last = std::ranges::max_element(calls, {}, heard);
   if (last == calls.end() || heard(*last) < 0) {
-    diagnosis->seen.push_back(absl::StrFormat("For %s, n%d made %d calls, and got no answer.",
+    diagnosis->seen.push_back(absl::StrFormat("During %s, n%d made %d calls, and got no answer.",
                                               work.name, work.node, calls.size()));
     return;
   }
   const labrpc::Call& call = (*last)->call;
-  const auto lost = std::ranges::count_if(
-      calls, [](const Entry* entry) { return entry->is_answered() && !entry->is_heard(); });
+  const auto lost = std::ranges::count_if(calls, [&](const Entry* entry) {
+    return entry->answered_at <= work.returned && heard(entry) < 0;
+  });
   diagnosis->seen.push_back(absl::StrFormat(
-      "For %s, n%d called %s%s. Its last answer came from n%d: %s for %s.", work.name, work.node,
-      Times(calls.size()),
-      lost > 0 ? absl::StrCat(", and ", lost, " of the answers did not reach it") : "", call.to,
-      shown::Fields(call.reply), shown::Fields(call.args)));
+      "During %s, n%d called %s%s. The last answer that it got in this time came from n%d: %s for "
+      "%s.",
+      work.name, work.node, Times(calls.size()),
+      lost > 0 ? absl::StrCat(", and ", lost, " of the answers had not reached it at the end") : "",
+      call.to, shown::Fields(call.reply), shown::Fields(call.args)));
   diagnosis->acts.insert(diagnosis->acts.begin(), {(*last)->reply_act, (*last)->request_act});
   diagnosis->servers.insert(diagnosis->servers.begin(), {call.to, work.node});
 }

@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_TESTS_CLUSTER_CLIENTS_H_
 #define RAFTLAB_TESTS_CLUSTER_CLIENTS_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -43,6 +44,38 @@ struct Try {
   bool is_refused = false;
 };
 
+// Each operation without an answer doubles the work of the checker. So this leaves out those that cannot
+// matter. For that, a model may have MayNotice(open, input, output): false if that operation certainly
+// does not show whether the open one has taken effect.
+template <linearizability::Model Model>
+linearizability::Report CheckWhatMatters(const linearizability::History<Model>& history,
+                                         bool wants_order) {
+  const auto matters = [&history](const auto& open) {
+    if constexpr (requires { &Model::MayNotice; }) {
+      return std::ranges::any_of(history, [&open](const auto& other) {
+        return Model().MayNotice(open.input, other.input,
+                                 other.is_open() ? nullptr : &other.output);
+      });
+    }
+    return true;
+  };
+  linearizability::History<Model> kept;
+  std::vector<size_t> places;
+  for (size_t place = 0; place < history.size(); ++place) {
+    if (history[place].is_open() && !matters(history[place])) continue;
+    kept.push_back(history[place]);
+    places.push_back(place);
+  }
+  // More steps would look like a hang.
+  linearizability::Report report = linearizability::Check(
+      Model(), kept,
+      {.max_steps = 1'000'000, .max_explain_steps = 500'000, .wants_order = wants_order});
+  for (size_t& place : report.witness) place = places[place];
+  for (size_t& place : report.order) place = places[place];
+  if (report.culprit.has_value()) report.culprit = places[*report.culprit];
+  return report;
+}
+
 template <linearizability::Model Model>
 class Clients {
  public:
@@ -56,7 +89,7 @@ class Clients {
     for (int client = 0; client < cluster.clients(); ++client)
       servers_.push_back(client % cluster.size());
     cluster.world().SetLastRows([history = history_](viewer::Recording& recording) {
-      RecordOrder(linearizability::Check(Model(), *history, {.wants_order = true}), recording);
+      RecordOrder(CheckWhatMatters<Model>(*history, /*wants_order=*/true), recording);
     });
   }
 
@@ -143,10 +176,11 @@ class Clients {
   }
 
   void CheckHistory() const {
-    const linearizability::Report report = linearizability::Check(Model(), *history_);
+    const linearizability::Report report =
+        CheckWhatMatters<Model>(*history_, /*wants_order=*/false);
     if (report.verdict == linearizability::Verdict::kLegal) return;
     SIM_REQUIRE(report.verdict == linearizability::Verdict::kIllegal,
-                "the history is too hard to check, so use fewer clients or operations: " +
+                "the history is too hard to check, so let fewer writes stay without an answer: " +
                     report.explanation);
     sim::Failure failure = sim::FailureOf(rule_, report.explanation);
     std::vector<ClientWork> witness;

@@ -7,7 +7,7 @@
 //   request@Raft.PreVote     lose, hold, repeat   a held message or a copy arrives when the scenario ends
 //   reply@Raft.PreVote       lose, hold
 //   message, save            crash                right after this output
-//   lock@raft/raft.cc:71     stop                 until the server has handled an input (sim/windows.h)
+//   lock@server.cc:71        stop                 until the server has handled an input (sim/windows.h)
 //
 // Nothing here knows a protocol. sweep.h chooses the deviations.
 

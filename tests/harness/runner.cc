@@ -58,6 +58,10 @@ struct Seeds {
   bool counts_failures = false;  // and does not stop at the first one
 };
 
+// No graded test has such assertions, so the rule is on no page.
+constexpr sim::Rule kAssertion{"test.assertion", sim::run_rules::kInterface.verdict, "", "the test",
+                               "The assertions of the test hold."};
+
 // In a run, a failed assertion of GoogleTest ends the run.
 class AssertionsFailTheRun : public testing::ScopedFakeTestPartResultReporter {
  public:
@@ -70,9 +74,8 @@ class AssertionsFailTheRun : public testing::ScopedFakeTestPartResultReporter {
         absl::StrCat(std::string(path.substr(path.rfind('/') + 1)), ":", result.line_number());
     if (result.skipped())
       sim::Fail(sim::Verdict::kSkip, absl::StrCat(place, ": ", result.summary()));
-    sim::Failure failure;
-    failure.verdict = sim::Verdict::kContract;
-    failure.message = "an assertion of the test has failed at " + place;
+    sim::Failure failure =
+        sim::FailureOf(kAssertion, "an assertion of the test has failed at " + place);
     failure.detail = absl::StrSplit(result.summary(), '\n', absl::SkipEmpty());
     sim::Fail(std::move(failure));
   }

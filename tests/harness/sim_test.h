@@ -10,7 +10,8 @@
 #ifndef RAFTLAB_TESTS_HARNESS_SIM_TEST_H_
 #define RAFTLAB_TESTS_HARNESS_SIM_TEST_H_
 
-#include "gtest/gtest.h"
+#include <gtest/gtest.h>
+
 #include "tests/harness/registry.h"
 
 #define SIM_TEST(suite, test_name) LAB_TEST(suite, test_name, 0, "")

@@ -65,7 +65,7 @@ LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may retur
   if (outcome != Outcome::kMaybe && outcome != Outcome::kOk) {
     service.Fail(
         kvserver_rules::kMaybe,
-        "a Put has written, but its reply was lost. The clerk called again and returned an "
+        "a Put has written, but its reply was lost. The clerk made another call, and returned an "
         "error, as if the Put has not written. The clerk cannot know that: return kMaybe");
   }
   service.CheckGet(1, "k", {.outcome = Outcome::kOk, .value = text, .version = 2});
