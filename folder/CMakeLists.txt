@@ -48,7 +48,7 @@ if(LAB_SANITIZE)
   list(APPEND options -fsanitize=${LAB_SANITIZE} -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${LAB_SANITIZE})
 endif()
-raftlab_race_options(watched ${options} "${CMAKE_CXX_FLAGS}")
+raftlab_race_options(raftlab_race_options ${options} "${CMAKE_CXX_FLAGS}")
 add_compile_options(${options} -Wall -Wextra -Wno-missing-field-initializers -Wno-unused-parameter)
 add_compile_definitions(LAB_SOLUTION=1)
 # Reports show only paths such as raft/raft.cc (sim/world/symbolize.cc).
@@ -70,12 +70,12 @@ endif()
 include_directories("${programs}" "${share}" "${folder}")
 
 # The package has the common headers precompiled. Another compiler or other options need their own.
-execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${options} ${watched} "-I${programs}" "-I${share}" -Werror=invalid-pch -H
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${options} ${raftlab_race_options} "-I${programs}" "-I${share}" -Werror=invalid-pch -H
                         -include cmake/precompiled.h -fsyntax-only -x c++ /dev/null
                 WORKING_DIRECTORY ${PROJECT_BINARY_DIR} OUTPUT_QUIET ERROR_VARIABLE read)
 if(NOT read MATCHES "^! ")
   add_library(raftlab_precompiled OBJECT "${share}/cmake/precompiled.cc")
-  target_compile_options(raftlab_precompiled PRIVATE ${watched})
+  target_compile_options(raftlab_precompiled PRIVATE ${raftlab_race_options})
   target_precompile_headers(raftlab_precompiled PRIVATE "${share}/cmake/precompiled.h")
 endif()
 
@@ -87,13 +87,13 @@ function(folder_library name kind lab)
   foreach(each ${lab} ${${lab}_builds_on})  # for #include <log.h>
     target_compile_options(${name} PRIVATE "-idirafter${folder}/${each}")
   endforeach()
-  if(ARG_UNWATCHED AND watched)  # the precompiled headers do not fit
+  if(ARG_UNWATCHED AND raftlab_race_options)  # the precompiled headers do not fit
     target_compile_options(${name} PRIVATE "SHELL:-include \"${share}/cmake/precompiled.h\"")
   elseif(TARGET raftlab_precompiled)
-    target_compile_options(${name} PRIVATE ${watched})
+    target_compile_options(${name} PRIVATE ${raftlab_race_options})
     target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
   else()
-    target_compile_options(${name} PRIVATE ${watched} "SHELL:-include cmake/precompiled.h")
+    target_compile_options(${name} PRIVATE ${raftlab_race_options} "SHELL:-include cmake/precompiled.h")
   endif()
   if("paxos" IN_LIST ${lab}_builds_on AND LAB_ON_PAXOS)
     file(CONFIGURE OUTPUT on_paxos/raft/raft.h CONTENT

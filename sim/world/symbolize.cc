@@ -42,6 +42,7 @@ bool IsSourceOfOtherProject(const std::string& path) {
 // Returns the path from the project's folder on, or "" for foreign code. Graded builds write such
 // paths already. Some builds write all paths relative to the build's folder.
 std::string OwnPath(const std::string& path) {
+  if (absl::StartsWith(path, "./")) return OwnPath(path.substr(2));  // from a precompiled header
   const std::string here = __FILE__;
   const std::string root = here.substr(0, here.size() - std::strlen("sim/world/symbolize.cc"));
   const size_t at = root[0] == '/' ? 0 : path.find(root);

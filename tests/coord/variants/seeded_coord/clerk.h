@@ -10,6 +10,7 @@
 #include <functional>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/time/time.h"
 #include "coord/link.h"
 #include "coord/messages.h"
@@ -37,12 +38,13 @@ class Clerk {
   // All of these need `mu_`. It is free only during calls and pauses.
 
   // Carries out a part of a list with one request.
-  std::vector<Answer> DoPart(const std::vector<Operation>& operations);
-  Reply Send(const Command& command);
+  std::vector<Answer> DoPart(const std::vector<Operation>& operations)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  Reply Send(const Command& command) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Accept(const Reply& reply);
   void TellLateEvents();
-  void Listen(int64_t generation);
-  void Pause(absl::Duration length);
+  void Listen(int64_t generation) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void Pause(absl::Duration length) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   const OnEvent on_event_;
   Link link_;

@@ -27,7 +27,7 @@ class Disk {
 
   // Returns when all earlier changes are saved.
   void AwaitSaved() {
-    for (const int64_t needed = changes_; saved_ < needed;) save_ended_.Wait(&monitor_);
+    for (const int64_t needed = changes_; saved_ < needed;) monitor_.Await(&save_ended_);
   }
 
  private:

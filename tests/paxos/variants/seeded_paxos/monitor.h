@@ -39,6 +39,7 @@ class Monitor : public sim::Mutex {
   std::optional<Reply> Call(const labrpc::ClientEnd& peer, const char* method, const Args& args) {
     return Outside([&] { return peer.Call<Reply>(method, args); });
   }
+  void Await(sim::CondVar* changed) ABSL_NO_THREAD_SAFETY_ANALYSIS { changed->Wait(this); }
   void SleepFor(absl::Duration length) {
     Outside([&] { sim::SleepFor(length); });
   }

@@ -80,7 +80,7 @@ void Replica::FeedService(int64_t applied) {
   using Kind = raft::ApplyMsg::Kind;
   while (true) {
     if (applied == log_.chosen) {
-      more_chosen_.Wait(&monitor_);
+      monitor_.Await(&more_chosen_);
     } else if (applied < log_.forgotten) {
       applied = log_.forgotten;
       Hand({Kind::kSnapshot, applied, TermOf(log_.promised), snapshot_});
