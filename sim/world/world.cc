@@ -19,6 +19,7 @@
 #include "sim/world/diagnoser.h"
 #include "sim/world/signals.h"
 #include "sim/world/situation.h"
+#include "viewer/facts.h"
 
 namespace sim {
 namespace {
@@ -251,6 +252,14 @@ void World::RecordRace(NodeId id, Output& output) {
               absl::StrFormat("data race between the fibers \"%s\" and \"%s\"",
                               output.origins[0].fiber, output.origins[1].fiber));
   lines_of_races_.push_back(trace_.last_line());
+  if (recording() != nullptr) {
+    constexpr viewer::Table kRacePins{"Data races", viewer::Form::kPins,
+                                      "The later access of a race."};
+    viewer::AddTable(*recording(), kRacePins);
+    viewer::Facts(*recording(), id)
+        .Set(kRacePins, output.bytes, {.label = "data race", .is_firm = true});
+    recording()->Changed(id, viewer::Change::kRole, "has a data race");  // so the story tells it
+  }
   races_.push_back(
       {.key = std::move(output.bytes),
        .act = {.at = output.at, .node = id, .what = "", .origins = std::move(output.origins)}});

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "linearizability/check.h"
 #include "sim/channel.h"
 #include "sim/check.h"
@@ -113,7 +114,7 @@ class Clients {
     operation.output = *last.output;
     operation.return_ns = cluster_.world().now();
     Record(place);
-    CheckHistory();
+    CheckHistory(place);
     return last.output;
   }
 
@@ -175,14 +176,17 @@ class Clients {
             operation.return_ns.value_or(sim::kNever)};
   }
 
-  void CheckHistory() const {
+  void CheckHistory(size_t last) const {
     const linearizability::Report report =
         CheckWhatMatters<Model>(*history_, /*wants_order=*/false);
     if (report.verdict == linearizability::Verdict::kLegal) return;
     SIM_REQUIRE(report.verdict == linearizability::Verdict::kIllegal,
                 "the history is too hard to check, so let fewer writes stay without an answer: " +
                     report.explanation);
-    sim::Failure failure = sim::FailureOf(rule_, report.explanation);
+    sim::Failure failure =
+        sim::FailureOf(rule_, linearizability::Describe(Model(), (*history_)[last]) +
+                                  ", which contradicts other operations");
+    failure.detail = absl::StrSplit(report.explanation, '\n', absl::SkipEmpty());
     std::vector<ClientWork> witness;
     for (const size_t place : report.witness) witness.push_back(WorkOf(place));
     failure.diagnosis = DescribeWork(cluster_.journal(), witness);
