@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -54,6 +55,11 @@ Standing AsLastShown(Standing standing, const diagnosis::Digest& digest, sim::No
   if (has_stood && std::max(life.heard.term, life.office.term) < standing.term) {
     standing.role = "candidate";
     standing.vote = node;
+  }
+  // The oracles know only the first leader of a term.
+  if (standing.term > 0 && life.office.term == standing.term &&
+      standing.role == std::string_view("follower")) {
+    standing.role = "leader";
   }
   return standing;
 }
