@@ -61,6 +61,8 @@ def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) ->
     files = {path: text for path, text in files.items()
              if not path.startswith("handout/pages/figures/") or path.removeprefix("handout/pages/") in pages}
     files |= {path: without_dead_links(path, files[path], files) for path in STUDENT_PAGES if path in files}
+    if (first := "handout/pages/2A.md") in files:  # it links to an example of the library
+        files[first] = without_dead_links(first, files[first], files)
     files |= exercises or {}
     version = "Raftlab " + "".join(re.findall(r"^project\(raftlab VERSION ([0-9.]+)", files["CMakeLists.txt"], re.M))
     files["README.md"] += f"\nThis handout is part of {version}.\n"

@@ -202,6 +202,8 @@ ClientWork KvClients::WorkOf(size_t number) const {
 void KvClients::FailWith(sim::Failure failure, const std::vector<size_t>& operations) {
   std::vector<ClientWork> work;
   for (const size_t operation : operations) work.push_back(WorkOf(operation));
+  // Of many operations, only the last one certainly matters. The story tells the suspect ones.
+  if (work.size() > 3) work.erase(work.begin(), work.end() - 1);
   failure.diagnosis = DiagnoseResults(work);
   sim::Fail(std::move(failure));
 }
