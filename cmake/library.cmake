@@ -28,6 +28,10 @@ foreach(name ${libraries})
 endforeach()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
+  # Without optimisation, code on a server's fiber would call the project's watched copies of small templates.
+  foreach(name sim labrpc labgob)
+    target_compile_options(${raftlab_prefix}${name} PRIVATE -O2)
+  endforeach()
   cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raftlab_watch_users raftlab_sim)
   return()
 endif()
