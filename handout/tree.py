@@ -12,8 +12,8 @@ from handout.course.pages import about_course, fitted, is_due
 from handout.cut import given_of, skeleton_of
 from handout.files import MANIFEST, Files, sha256_of, sums_in
 from handout.labs import Lab, lab_of, stages_of
-from handout.manual.contents import STUDENT_PAGES
-from handout.manual.links import without_dead_links, without_markers
+from handout.manual.contents import STUDENT_PAGES, TITLES
+from handout.manual.links import links_in, without_dead_links, without_markers
 from handout.marks import has_sides, with_marked, without_marked
 from handout.pieces import digests_of
 from handout.problem import Problem
@@ -61,8 +61,10 @@ def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) ->
     files = {path: text for path, text in files.items()
              if not path.startswith("handout/pages/figures/") or path.removeprefix("handout/pages/") in pages}
     files |= {path: without_dead_links(path, files[path], files) for path in STUDENT_PAGES if path in files}
-    if (first := "handout/pages/2A.md") in files:  # it links to an example of the library
-        files[first] = without_dead_links(first, files[first], files)
+    # A lab page may link to any page of the manual. Its other dead links are errors (leaks.py).
+    absent = TITLES.keys() - files.keys()
+    files |= {path: without_dead_links(path, text, {target for target, _ in links_in(path, text)} - absent)
+              for path, text in files.items() if path.startswith("handout/pages/") and path.endswith(".md")}
     files |= exercises or {}
     version = "Raftlab " + "".join(re.findall(r"^project\(raftlab VERSION ([0-9.]+)", files["CMakeLists.txt"], re.M))
     files["README.md"] += f"\nThis handout is part of {version}.\n"
