@@ -15,7 +15,7 @@
 
 namespace tests {
 
-// What the users of the servers do.
+// The operations of the clients.
 struct Work {
   // Client 0 or 1 begins an operation, and reaches only this server. It does not wait for the end.
   std::function<void(int client, int server)> begin;
