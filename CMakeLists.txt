@@ -58,16 +58,17 @@ foreach(lab ${raftlab_labs})
 endforeach()
 add_subdirectory(tests)
 include(cmake/library.cmake)
-add_subdirectory(runner)
-if(EXISTS ${PROJECT_SOURCE_DIR}/serve/CMakeLists.txt)  # not in each handout
-  add_subdirectory(serve)
+# Scripts find the tools' programs at the top of the build folder.
+add_subdirectory(tools/runner runner)
+if(EXISTS ${PROJECT_SOURCE_DIR}/tools/serve/CMakeLists.txt)  # not in each handout
+  add_subdirectory(tools/serve serve)
 endif()
 if(TARGET mapreduce)
-  add_subdirectory(wordcount)
+  add_subdirectory(tools/wordcount wordcount)
 endif()
 # LAB_STAFF begin
 add_subdirectory(grading)
-add_subdirectory(package)
+add_subdirectory(tools/install/package package)
 add_subdirectory(selftest)
 add_subdirectory(handout/pages)
 find_package(benchmark QUIET)

@@ -15,6 +15,7 @@ find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS fiber context)
 include(GoogleTest)
 include(${CMAKE_CURRENT_LIST_DIR}/subfolders.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/races.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/lab_targets.cmake)
 
 # raftlab_link_statically(RESULT): Abseil and Boost are linked statically from now on, where the system has both forms;
 # their own CMake files name the shared one. RESULT lists these targets. Every run and every life of a server is a fork,
@@ -270,12 +271,8 @@ function(raftlab_lab_sources result lab)
   set(${result} "${sources}" PARENT_SCOPE)
 endfunction()
 
-# raftlab_lab(LAB): the servers of one lab, from its folder. program.cc boots them on a machine. Each file is compiled
-# alone, as an edit changes few.
-#
-#   LAB, LAB_program   the libraries
-#   LAB_joined         the same objects for servers in the run's own process (cmake/races.cmake)
-#   LAB_server         the same objects for isolated runs: the node host (tests/) loads it, and has the rest
+# raftlab_lab(LAB): the libraries LAB and LAB_program, and the servers from them. program.cc boots the servers on a machine.
+# Each file is compiled alone, as an edit changes few.
 function(raftlab_lab lab)
   raftlab_lab_sources(sources ${lab})
   set(program ${PROJECT_SOURCE_DIR}/${lab}/program.cc)
@@ -289,15 +286,7 @@ function(raftlab_lab lab)
   target_compile_options(${lab} PUBLIC -idirafter${PROJECT_SOURCE_DIR}/${lab})  # for #include <log.h>
   raftlab_library(${lab}_program WATCHED SOURCES ${program} DEPS ${lab})
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
-    # Another raft/raft.h comes first.
-    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/on_paxos/raft/raft.h @ONLY CONTENT
-"#pragma once
-#include \"paxos/paxos_log.h\"
-namespace raft {
-using Raft = paxos::PaxosLog;
-}
-")
-    target_compile_options(${lab} PUBLIC "SHELL:-iquote ${PROJECT_BINARY_DIR}/on_paxos")
+    raftlab_put_on_paxos(${lab} PUBLIC)
   endif()
   if(DEFINED ${lab}_published)
     target_compile_options(${lab} PUBLIC "-iquote${${lab}_published}")
@@ -310,19 +299,9 @@ using Raft = paxos::PaxosLog;
   set_target_properties(${lab} ${lab}_program PROPERTIES UNITY_BUILD OFF)
   target_compile_options(${lab} PUBLIC ${raftlab_unfinished_flags})
 
-  # From the libraries, the linker takes only the needed objects, as it does for the test program. Their files are named,
-  # because the targets would also bring the framework.
-  add_library(${lab}_server MODULE $<TARGET_OBJECTS:${lab}_program>)
   set(libraries ${lab} ${${lab}_builds_on})
-  list(TRANSFORM libraries REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE archives)
-  target_link_libraries(${lab}_server PRIVATE raftlab_flags -Wl,--start-group ${archives} -Wl,--end-group)
-  add_dependencies(${lab}_server ${libraries})
-  raftlab_join_servers(${lab} ${lab}_program ${archives})
-  add_dependencies(${lab}_joined ${libraries})
-  set(exports ${PROJECT_SOURCE_DIR}/cmake/server_exports.txt)
-  target_link_options(${lab}_server PRIVATE -Wl,--version-script=${exports})
-  set_target_properties(${lab}_server PROPERTIES LINKER_LANGUAGE CXX LINK_DEPENDS ${exports}
-                                                 LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
+  raftlab_add_servers(${lab} ${libraries})
+  target_link_libraries(${lab}_server PRIVATE raftlab_flags)
   # LAB_STAFF begin
   # For ./lab mutants, which compiles some of the objects anew and links them with the others.
   list(INSERT libraries 1 ${lab}_program)

@@ -1,7 +1,7 @@
 # A student's lab may have subfolders. Both a handout and the build of a student's folder use this file.
 
 # raftlab_add_subfolders(TARGET FOLDER): the library also gets the sources in the subfolders of FOLDER, after its other
-# sources. As in runner/labs.cc, a source with the name of a file in FOLDER itself counts as a copy.
+# sources. As in tools/runner/labs.cc, a source with the name of a file in FOLDER itself counts as a copy.
 function(raftlab_add_subfolders target folder)
   file(GLOB_RECURSE paths CONFIGURE_DEPENDS RELATIVE "${folder}" "${folder}/*/*.cc" "${folder}/*/*.cpp")
   list(FILTER paths EXCLUDE REGEX "(^|/)([.]|CMakeFiles/)")

@@ -37,16 +37,6 @@ struct GradeOptions {
   bool merge = false;
 };
 
-struct ReleaseOptions {
-  std::string stage;
-  std::string out;       // default: handout-STAGE.tar.gz, update-... or solution-... in this folder
-  std::string previous;  // with `update`: the handout that students have
-  std::string skeleton;  // "guided" (default) or "bare"; with `previous`, by default as there
-  bool update = false;
-  bool solution = false;  // only the solution of the stage
-  bool no_verify = false;
-  bool without_explain = false;
-};
 struct AutograderOptions {
   std::string stage;       // the last stage to grade
   std::string stages;      // only these stages: "2A,2B"
@@ -99,7 +89,6 @@ int ExportCommand(const ExportOptions& options, const Site& site);
 int MutantsCommand(const MutantsOptions& options, const Site& site);
 // These commands also replace this process by another program.
 int GradescopeCommand(const AutograderOptions& options, const Site& site);
-int ReleaseCommand(const ReleaseOptions& options, const Site& site);
 
 }  // namespace grading
 

@@ -31,8 +31,8 @@ inline std::string GradesFolderOf(const CLI::App& command) {
 
 // Gives the option to a command that can follow a course.
 inline Action WithCourseOption(CLI::App* command, const Action& action) {
-  const std::set<std::string> followers = {"test",  "replay", "explain", "list",
-                                           "grade", "export", "release", "gradescope"};
+  const std::set<std::string> followers = {"test",  "replay", "explain",   "list",
+                                           "grade", "export", "gradescope"};
   if (!followers.contains(command->get_name())) return action;
   const auto folder = std::make_shared<std::string>();
   command
@@ -40,9 +40,7 @@ inline Action WithCourseOption(CLI::App* command, const Action& action) {
                    "the folder with course.toml (docs/course.md); a folder of grades remembers it")
       ->check([](const std::string& path) { return path.empty() ? "it is empty" : ""; });
   return [command, folder, action](const Site& site) {
-    const CourseRequest request = {.folder = *folder,
-                                   .grades = GradesFolderOf(*command),
-                                   .needs_programs = command->get_name() != "release"};
+    const CourseRequest request = {.folder = *folder, .grades = GradesFolderOf(*command)};
     return RunInCourse(request, site, action);
   };
 }

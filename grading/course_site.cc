@@ -29,7 +29,7 @@ int PrepareCourseSite(const CourseRequest& request, Site* site) {
   if (!request.grades.empty()) arguments.push_back("--grades=" + request.grades);
   if (!request.needs_programs) arguments.emplace_back("--no-build");
   for (const std::string& lab : site->labs) arguments.push_back("--lab=" + lab);
-  const absl::StatusOr<int> code = RunInForeground(CourseProgram(arguments));
+  const absl::StatusOr<int> code = RunInForeground(PythonProgram("handout.course", arguments));
   if (!code.ok()) return Complain(code.status());
   if (*code != kPassed) return *code;
   // The lines of the answer are the root, the build folder, and the labs that have programs there.
@@ -53,25 +53,16 @@ int RunInCourse(const CourseRequest& request, const Site& framework, const Actio
 absl::Status RememberCourse(const Site& site, const std::string& grades) {
   const absl::StatusOr<Course> course = ReadCourse(site.root);
   if (!course.ok() || course->folder.empty()) return course.status();
-  const absl::StatusOr<int> code = RunInForeground(
-      CourseProgram({"remember", "--course=" + course->folder, "--grades=" + grades}));
+  const absl::StatusOr<int> code = RunInForeground(PythonProgram(
+      "handout.course", {"remember", "--course=" + course->folder, "--grades=" + grades}));
   if (!code.ok() || *code == kPassed) return code.status();
   return absl::UnavailableError(absl::StrCat(grades, " cannot remember its course."));
 }
 
-absl::Status ExecInCourse(const Site& site, const std::string& script,
-                          const std::vector<std::string>& arguments) {
-  const absl::StatusOr<Course> course = ReadCourse(site.root);
-  if (!course.ok()) return course.status();
-  std::vector<std::string> command = {"bash", absl::StrCat(Site::Find().root, "/", script)};
-  if (!course->folder.empty()) command.push_back("--course=" + course->folder);
-  command.insert(command.end(), arguments.begin(), arguments.end());
-  return Exec(command);
-}
-
-std::vector<std::string> CourseProgram(const std::vector<std::string>& arguments) {
+std::vector<std::string> PythonProgram(const std::string& module,
+                                       const std::vector<std::string>& arguments) {
   std::vector<std::string> command = {"env", "PYTHONPATH=" + Site::Find().root, "python3", "-BPm",
-                                      "handout.course"};
+                                      module};
   command.insert(command.end(), arguments.begin(), arguments.end());
   return command;
 }

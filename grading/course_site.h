@@ -29,13 +29,9 @@ int RunInCourse(const CourseRequest& request, const Site& framework, const Actio
 // Later commands on the folder of grades will use the course of this site, if it has one.
 absl::Status RememberCourse(const Site& site, const std::string& grades);
 
-// Replaces this process by a script of the framework, such as "handout/release.sh". The script gets
-// the course of the site as --course.
-absl::Status ExecInCourse(const Site& site, const std::string& script,
-                          const std::vector<std::string>& arguments);
-
-// The command line that starts handout/course/ with these arguments.
-std::vector<std::string> CourseProgram(const std::vector<std::string>& arguments);
+// The command line that starts a Python module of the framework, such as "handout.course".
+std::vector<std::string> PythonProgram(const std::string& module,
+                                       const std::vector<std::string>& arguments);
 
 }  // namespace grading
 

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// `./lab gradescope` checks its arguments and becomes gradescope/make_zip.sh.
+// `./lab gradescope` makes the course key, and lets handout/autograder.py write the archive.
 
 #include <algorithm>
 #include <filesystem>
@@ -16,10 +16,12 @@
 #include "grading/course_site.h"
 #include "grading/reports/platforms.h"
 #include "grading/submissions/crypto.h"
+#include "runner/course.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/output_file.h"
+#include "runner/system/process.h"
 
 namespace grading {
 namespace {
@@ -102,10 +104,12 @@ int GradescopeCommand(const AutograderOptions& options, const Site& site) {
   if (!checked.ok()) return Complain(checked);
   const auto key = KeyFileOf(options, out);
   if (!key.ok()) return Complain(key.status());
-  // The script replaces this process, so its output and its exit code are ours.
-  return Complain(ExecInCourse(
-      site, "grading/gradescope/make_zip.sh",
-      {*stages, seeds, minutes, visibility, *key, std::filesystem::absolute(out).string()}));
+  const absl::StatusOr<Course> course = ReadCourse(site.root);
+  if (!course.ok()) return Complain(course.status());
+  std::vector<std::string> words = {
+      "autograder", *stages, seeds, minutes, visibility, *key, std::filesystem::absolute(out)};
+  if (!course->folder.empty()) words.push_back("--course=" + course->folder);
+  return Complain(Exec(PythonProgram("handout", words)));
 }
 
 }  // namespace grading

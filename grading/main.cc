@@ -45,20 +45,6 @@ Action AddGrade(CLI::App* app) {
   return [options](const Site& site) { return GradeCommand(*options, site); };
 }
 
-Action AddRelease(CLI::App* app) {
-  const auto options = std::make_shared<ReleaseOptions>();
-  CLI::App* release = app->add_subcommand("release");
-  release->add_option("STAGE", options->stage);
-  release->add_option("--out", options->out);
-  release->add_flag("--update", options->update);
-  release->add_option("--previous", options->previous);
-  release->add_option("--skeleton", options->skeleton);
-  release->add_flag("--solution", options->solution);
-  release->add_flag("--no-verify", options->no_verify);
-  release->add_flag("--without-explain", options->without_explain);
-  return [options](const Site& site) { return ReleaseCommand(*options, site); };
-}
-
 Action AddGradescope(CLI::App* app) {
   const auto options = std::make_shared<AutograderOptions>();
   CLI::App* command = app->add_subcommand("gradescope");
@@ -84,7 +70,7 @@ Action AddCourse(CLI::App* app) {
     std::vector<std::string> arguments = {"show", "--course=" + folder->as<std::string>()};
     if (!publish->empty()) arguments.push_back("--publish=" + publish->as<std::string>());
     if (!accept->empty()) arguments.emplace_back("--accept");
-    return Complain(Exec(CourseProgram(arguments)));
+    return Complain(Exec(PythonProgram("handout.course", arguments)));
   };
   return [=](const Site& site) {
     return RunInCourse({.folder = folder->as<std::string>(), .needs_programs = no_build->empty()},
@@ -144,9 +130,12 @@ Action AddMutants(CLI::App* app) {
 
 int main(int argc, char** argv) {
   using namespace grading;
+  if (argc > 1 && std::string(argv[1]) == "release") {  // scripts may still ask this program
+    return Complain(Exec(PythonProgram("tools.publish.release", {argv + 2, argv + argc})));
+  }
   SetIsolateSubmission(BuildServers);
   std::vector<AddSubcommand> subcommands = StudentSubcommands();
-  subcommands.insert(subcommands.end(), {AddGrade, AddExport, AddRelease, AddGradescope, AddCourse,
-                                         AddMutants, AddLendJudge});
+  subcommands.insert(subcommands.end(),
+                     {AddGrade, AddExport, AddGradescope, AddCourse, AddMutants, AddLendJudge});
   return RunTool(argc, argv, subcommands, WithCourseOption);
 }

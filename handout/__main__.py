@@ -2,8 +2,6 @@
 """Makes what students receive. docs/handouts.md explains it. Exit codes are those of ./lab."""
 
 import argparse
-import signal
-import sys
 from pathlib import Path
 
 from handout.agreement import interface_differences, traces_of_later_stages
@@ -12,8 +10,8 @@ from handout.commit import Commit
 from handout.cut import skeleton_of, solution_of
 from handout.files import write_files
 from handout.labs import ROOT, lab_of, load_labs, stages_of
-from handout.problem import Problem, say
-from handout.release import Order, release, solution_with_readme
+from handout.problem import FAILED, Problem, exit_on_problem
+from handout.release import solution_with_readme
 from handout.tree import Edition, tree_of
 
 
@@ -53,8 +51,6 @@ def make_parser() -> argparse.ArgumentParser:
         ("solution", write_solution, "--as-released stage folder", "write the solution of a stage"),
         ("check", check, "stages...", "compare skeleton and solution, and look for traces of later stages"),
         ("tree", write_tree, "--skeleton --without-explain root stage folder", "write the students' tree, unchecked"),
-        ("release", lambda **order: release(ROOT, Order(**order)),
-         "--course --update --previous --skeleton --solution --no-verify --without-explain stage out", "see ./lab release"),
         ("autograder", lambda **order: make_autograder(ROOT, **order),
          "--course stages seeds minutes visibility key out", "see ./lab gradescope"),
     ]
@@ -62,7 +58,7 @@ def make_parser() -> argparse.ArgumentParser:
         command = commands.add_parser(name, help=about)
         command.set_defaults(action=action)
         for word in words.split():
-            if word in ("root", "folder", "key", "out", "--previous", "--course"):
+            if word in ("root", "folder", "key", "out", "--course"):
                 command.add_argument(word, type=Path)
             elif word == "--skeleton":
                 command.add_argument(word, choices=["guided", "bare"])
@@ -75,21 +71,11 @@ def make_parser() -> argparse.ArgumentParser:
     return parser
 
 
-def main() -> int:
+def main() -> None:
     arguments = vars(make_parser().parse_args())
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    try:
+    with exit_on_problem(FAILED):
         arguments.pop("action")(**arguments)
-    except Problem as problem:
-        print(problem, file=sys.stderr)
-        return 1
-    except OSError as error:
-        say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
-        return 3
-    except KeyboardInterrupt:
-        return 130
-    return 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

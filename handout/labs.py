@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The labs of a tree, from their manifests. runner/labs.h explains the fields."""
+"""The labs of a tree, from their manifests. tools/runner/labs.h explains the fields."""
 
 import json
 from collections.abc import Collection

@@ -103,4 +103,4 @@ def _squeezed(text: str) -> str:
 
 
 def _folder_of(path: str) -> str:
-    return path.removeprefix("tests/").split("/")[0]
+    return path.removeprefix("tests/").removeprefix("tools/").split("/")[0]

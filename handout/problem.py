@@ -2,15 +2,19 @@
 """Messages for the user."""
 
 import re
+import signal
 import subprocess
 import sys
 import threading
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 from typing import TypeVar
 
 Item = TypeVar("Item")
+
+FAILED, USAGE, FAULT, INTERRUPTED = 1, 2, 3, 130  # the exit codes of ./lab
 
 
 class Problem(Exception):
@@ -23,6 +27,22 @@ class Problem(Exception):
 def say(sentence: str) -> None:
     print(f"lab: {sentence}", file=sys.stderr)
     Progress.silent_since = time.monotonic()
+
+
+@contextmanager
+def exit_on_problem(code: int) -> Iterator[None]:
+    """Ends the command with a sentence. A Problem has this exit code; a file's error and a signal have their own."""
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        yield
+    except Problem as problem:
+        print(problem, file=sys.stderr)
+        sys.exit(code)
+    except OSError as error:
+        say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
+        sys.exit(FAULT)
+    except KeyboardInterrupt:
+        sys.exit(INTERRUPTED)
 
 
 class Progress:

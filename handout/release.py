@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""`./lab release`: makes a handout, an update or a solution, checks it, and writes its archive."""
+"""Makes a handout, an update or a solution, checks it, and writes its archive."""
 
 import fcntl
 import hashlib
@@ -9,14 +9,13 @@ import shlex
 import shutil
 import tarfile
 import zlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from handout.agreement import traces_of_later_stages
 from handout.commit import LONG_AGO, Commit, files_in
-from handout.course.load import check_stage, load_course
 from handout.course.model import Course
 from handout.cut import solution_of
 from handout.files import MANIFEST, Files, read_text, sums_in, write_whole
@@ -27,7 +26,6 @@ from handout.problem import Problem, say
 from handout.tree import Edition, skeletons_of, tree_of
 from handout.trial import Trial
 from handout.update import MODULES, RECEIPT, STAGING, Plan
-from practice.pages import pages_of
 
 
 @dataclass(frozen=True)
@@ -42,13 +40,10 @@ class Order:
     solution: bool
     no_verify: bool
     without_explain: bool
-    course: Path | None = None
 
 
-def release(root: Path, order: Order) -> None:
-    course = load_course(order.course, root) if order.course else None
-    if course:
-        _check_fit(course, order)
+def release(root: Path, order: Order, course: Course | None, exercises_of: Callable[[Path, list[str]], Files]) -> None:
+    """`exercises_of` returns the page with the exercises for each of some stages. It needs a build."""
     commit = Commit(root, course=course)
     lab = lab_of(order.stage, commit.labs)
     previous = _read_previous(order.previous) if order.previous else {}
@@ -60,7 +55,8 @@ def release(root: Path, order: Order) -> None:
     edition = Edition(order.stage, kind, not order.without_explain)
     say(f"making the {'solution and the ' if order.solution else ''}students' tree of {order.stage} ({kind} skeleton) "
         f"from commit {commit.name}")
-    tree = tree_of(commit, edition, _exercises_of(commit, order))
+    exercises = {} if order.solution or order.no_verify else exercises_of(root, commit.stages_until(order.stage))
+    tree = tree_of(commit, edition, {f"handout/practice/{stage}.html": page for stage, page in exercises.items()})
     try:
         _check(commit, order, tree)
     except Problem as problem:
@@ -111,18 +107,6 @@ def update_of(commit: Commit, edition: Edition, tree: Files, previous: Files) ->
     return ({path: text for path, text in tree.items() if path not in skeleton and path != RECEIPT}
             | {f"{STAGING}/{path}": text for path, text in program.items()}
             | {f"{STAGING}/{edition.stage}.json": json.dumps(asdict(plan), indent=1)})
-
-
-def _exercises_of(commit: Commit, order: Order) -> Files:
-    """They need a build."""
-    stages = [] if order.solution or order.no_verify else commit.stages_until(order.stage)
-    return {f"handout/practice/{stage}.html": page for stage, page in pages_of(commit.root, stages).items()}
-
-
-def _check_fit(course: Course, order: Order) -> None:
-    check_stage(course, order.stage)
-    if order.skeleton not in (None, course.skeleton):
-        raise Problem(f"the course has the {course.skeleton} skeleton: change course.toml, or leave out --skeleton.")
 
 
 def _labs_of_solution(labs: list[Lab], stage: str, course: Course | None) -> list[tuple[Lab, str]]:

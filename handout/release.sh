@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
-# `./lab release` checks its arguments and becomes this script. See handout/release.py.
-PYTHONPATH=$(dirname "${BASH_SOURCE[0]}")/.. exec python3 -BPm handout release "$@"
+# handout/release.sh [OPTION...] STAGE ARCHIVE is `./lab release` for the scripts of earlier releases.
+PYTHONPATH=$(dirname "${BASH_SOURCE[0]}")/.. exec python3 -BPm tools.publish.release "${@:1:$#-1}" --out "${!#}"

@@ -21,14 +21,14 @@ from handout.update import RECEIPT, Receipt
 
 # Regular expressions for paths.
 _EVERYWHERE = [r"CMakeLists\.txt|CMakePresets\.json|LICENSE|lab|\.clang-format|\.gitignore|tests/CMakeLists\.txt",
-               r"\.devcontainer/[^/]*|(\.vscode|cmake|sim|labgob|labrpc|viewer|linearizability|runner)/.*",
+               r"\.devcontainer/[^/]*|(\.vscode|cmake|sim|labgob|labrpc|viewer|linearizability|tools/runner)/.*",
                r"tests/(harness|cluster)/.*", r"handout/pages/(when-a-test-fails\.md|figures/failing-.*)",
                r"environment\.yml", *(re.escape(page) for page in STUDENT_PAGES)]
-_WITH_LAB = {"mapreduce": r"wordcount/.*",
+_WITH_LAB = {"mapreduce": r"tools/wordcount/.*",
              "raft": r"tests/oracles/.*",
-             "kvraft": r"serve/(?!labs/).*|serve/labs/(raft|clerks|kv_commands|stored_value)\.(cc|h)|handout/pages/serve\.md"}
+             "kvraft": r"tools/serve/((?!labs/).*|labs/(raft|clerks|kv_commands|stored_value)\.(cc|h))|handout/pages/serve\.md"}
 # These files would give away a lab. A course with that lab gets them only after the lab's last stage.
-_AFTER_LAB = {"storage": r"serve/.*|handout/pages/serve\.md"}
+_AFTER_LAB = {"storage": r"tools/serve/.*|handout/pages/serve\.md"}
 
 
 @dataclass(frozen=True)
@@ -86,7 +86,7 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
         wanted += [re.escape(path) for path in course.files if is_due(course, path, shown)]
     wanted += ["tests/explain/.*"] if edition.has_explain else []
     for lab in labs:
-        wanted += [rf"(tests/)?{re.escape(lab.folder)}/[^/]*|serve/labs/{re.escape(lab.folder)}\.cc"]
+        wanted += [rf"(tests/)?{re.escape(lab.folder)}/[^/]*|tools/serve/labs/{re.escape(lab.folder)}\.cc"]
         wanted += [rf"tests/{re.escape(lab.folder)}/(diagnosis|situations)/[^/]*", _WITH_LAB.get(lab.folder, "")]
     later = [re.escape(stage.lower()) + "(_.*)?" for stage in stages_of(commit.labs) if stage not in stages]
     unwanted = "|".join([rf".*_({'|'.join(['hidden', *later])})_test\.cc", *_held_back(commit.course, edition.stage)])
@@ -125,7 +125,7 @@ def _for_students(path: str, text: str, edition: Edition, stages: list[str]) -> 
         return without_markers(text)
     if re.fullmatch(r"tests/.*/costs\.csv", path):
         return "".join(re.findall(rf"^(?:test,|[A-Za-z]+(?:{'|'.join(stages)})\.).*\n", text, re.MULTILINE))
-    if not edition.has_explain and path in ("README.md", "runner/help.txt"):
+    if not edition.has_explain and path in ("README.md", "tools/runner/help.txt"):
         return re.sub(r".*lab explain.*\n( {20}.*\n)?", "", text)
     return text
 

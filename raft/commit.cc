@@ -5,30 +5,32 @@
 #include <algorithm>
 #include <utility>
 
-#include "raft/constants.h"  // [2G]
 #include "raft/raft.h"
 
 namespace raft {
 
-// Figure 2, Rules for Leaders, rule 4.
+// Figure 2, Rules for Leaders, rule 4. The largest such N is the match index of some server.
 void Raft::AdvanceCommitIndex() {
-  int64_t majority = commit_index_;  // the largest index that a majority has
-  for (const int64_t index : match_index_) {
-    if (index <= majority) continue;
-    std::set<int> holders;
-    for (int server = 0; server < static_cast<int>(peers_.size()); ++server) {
-      if (match_index_[server] >= index) holders.insert(server);
+  for (const Progress& candidate : progress_) {
+    const int64_t n = candidate.match_index;
+    const auto has_n = [n](const Progress& server) { return server.match_index >= n; };
+    // An entry of an earlier term can be overwritten, even if a majority has it (Figure 8).
+    if (n > commit_index_ && HoldsForMajority(has_n) &&
+        persistent_.log.TermAt(n) == persistent_.current_term) {
+      commit_index_ = n;
+      sim::Log(sim::Topic::kComt, "commit_index=%d", commit_index_);
+      commit_advanced_.WakeAll();
     }
-    if (HasMajority(holders)) majority = index;
   }
-  if (majority <= commit_index_) return;
-  // An entry of an earlier term can be overwritten, even if a majority has it (Figure 8).
-  if (persistent_.log.TermAt(majority) != persistent_.current_term) return;
-  commit_index_ = majority;
-  sim::Log(sim::Topic::kComt, "commit_index=%d", commit_index_);
-  commit_advanced_.WakeAll();
-  EndJointPhase();                                  // [2G]
-  if (IsOut()) StepDown(persistent_.current_term);  // [2F]
+}
+
+// True if the condition holds for the progress of a majority. This leader counts, too.
+bool Raft::HoldsForMajority(absl::FunctionRef<bool(const Progress&)> condition) const {
+  std::set<int> servers;
+  for (int server = 0; server < std::ssize(progress_); ++server) {
+    if (condition(progress_[server])) servers.insert(server);
+  }
+  return HasMajority(servers);
 }
 
 // Figure 2, AppendEntries receiver, rule 5.
@@ -53,6 +55,7 @@ void Raft::ApplyCommitted() {
       });
       next = TakeNextToApply();
     }
+    HideOwnData(&next);                     // [2F]
     apply_channel_->Send(std::move(next));  // without the lock: the service may call Raft meanwhile
   }
 }
@@ -63,16 +66,10 @@ ApplyMsg Raft::TakeNextToApply() {
   if (last_applied_ < log.snapshot_index) return TakeSnapshotToApply();  // [2D]
   ++last_applied_;
   const LogEntry& entry = log.At(last_applied_);
-  ApplyMsg next{.kind = ApplyMsg::Kind::kCommand,
-                .index = last_applied_,
-                .term = entry.term,
-                .data = entry.command};
-  if (MembersIn(entry.command).has_value()) next.kind = ApplyMsg::Kind::kNoop;  // [2F]
-  if (entry.command == kNoopCommand) {                                          // [2G]
-    next.kind = ApplyMsg::Kind::kNoop;
-    next.data.clear();
-  }
-  return next;
+  return {.kind = ApplyMsg::Kind::kCommand,
+          .index = last_applied_,
+          .term = entry.term,
+          .data = entry.command};
 }
 
 }  // namespace raft

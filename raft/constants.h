@@ -22,7 +22,8 @@ constexpr absl::Duration kLongestElectionTimeout = absl::Milliseconds(700);
 // behind or unreachable would get the whole backlog again and again.
 constexpr int64_t kMostEntries = 128;
 
-// [2G] The command of a no-op. It is not empty, because a service may start an empty command.
+// [2G] The command of a no-op, whose commit also commits all earlier entries (section 8).
+// It is not empty, because a service may start an empty command.
 constexpr std::string_view kNoopCommand = "\x01no-op\x01";
 
 }  // namespace raft

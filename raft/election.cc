@@ -37,12 +37,12 @@ void Raft::ResetElectionTimer() {
 // ---- The candidate. ----
 
 // Figure 2, Rules for Candidates, rule 1: becomes a candidate, and asks all others for votes.
-void Raft::StartElection() {
+void Raft::StartElection(const char* rpc) {
   BecomeCandidate();
   if (HasMajority(votes_)) return BecomeLeader();  // a cluster of one
   const RequestVoteArgs args = VoteRequest();
   for (const int peer : Others()) {
-    sim::Go("candidate", [this, peer, args] { AskForVote(peer, args); });
+    sim::Go("candidate", [this, peer, rpc, args] { AskForVote(peer, rpc, args); });
   }
 }
 
@@ -67,8 +67,8 @@ RequestVoteArgs Raft::VoteRequest() const {
 }
 
 // Asks one server for its vote and waits for the reply. Runs on its own fiber.
-void Raft::AskForVote(int peer, const RequestVoteArgs& args) {
-  const auto reply = peers_[peer].Call<RequestVoteReply>("Raft.RequestVote", args);
+void Raft::AskForVote(int peer, const char* rpc, const RequestVoteArgs& args) {
+  const auto reply = peers_[peer].Call<RequestVoteReply>(rpc, args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
   HandleVoteReply(peer, args, *reply);
@@ -88,22 +88,18 @@ void Raft::HandleVoteReply(int peer, const RequestVoteArgs& args, const RequestV
 // Starts to lead this term: Figure 2, volatile state on leaders, and Rules for Leaders, rule 1.
 void Raft::BecomeLeader() {
   role_ = Role::kLeader;
-  next_index_.assign(peers_.size(), persistent_.log.last_index() + 1);  // [2B]
-  match_index_.assign(peers_.size(), 0);                                // [2B]
-  match_index_[me_] = persistent_.log.last_index();                     // [2B]
-  answered_.assign(peers_.size(), sim::Now());                          // [2E]
-  transfer_ends_ = absl::InfinitePast();                                // [2E]
+  progress_.assign(peers_.size(), {.next_index = persistent_.log.last_index() + 1});  // [2B]
+  progress_[me_] = Progress::OfLeader(persistent_.log.last_index());                  // [2B]
   sim::Log(sim::Topic::kRole, "leader term=%d votes=%d/%d", persistent_.current_term, votes_.size(),
            peers_.size());
   sim::Go("leader", [this, term = persistent_.current_term] { Lead(term); });
-  ResumeJointPhase();  // [2G]
 }
 
 // ---- The voter. ----
 
 RequestVoteReply Raft::RequestVote(const RequestVoteArgs& args) {
   sim::MutexLock lock(&mu_);
-  if (options_.steady && HasLeader()) return IgnoreCandidate(args);  // [2E]
+  if (options_.steady && HasLeader()) return {.term = persistent_.current_term};  // [2E]
   if (args.term > persistent_.current_term) StepDown(args.term);
   const bool free_to_vote =
       persistent_.voted_for == -1 || persistent_.voted_for == args.candidate_id;

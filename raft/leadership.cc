@@ -8,18 +8,19 @@
 
 namespace raft {
 
-// ---- Loyalty (section 4.2.3): a server that hears its leader helps no candidate. ----
-
-// True if this server leads, or has heard from its leader within the shortest election timeout.
-bool Raft::HasLeader() const {
-  return role_ == Role::kLeader || sim::Now() - leader_heard_ < kShortestElectionTimeout;
+void Raft::HandleSteadyRpcs(labrpc::Service* service) {
+  service->Handle("PreVote", this, &Raft::PreVote);
+  service->Handle("RequestVoteNow", this, &Raft::RequestVoteNow);
+  service->Handle("TimeoutNow", this, &Raft::TimeoutNow);
 }
 
-// The reply of a server that has a leader. The request changes nothing, not even the term.
-RequestVoteReply Raft::IgnoreCandidate(const RequestVoteArgs& args) const {
-  sim::Log(sim::Topic::kVote, "term=%d ignored n%d: there is a leader", args.term,
-           args.candidate_id);
-  return {.term = persistent_.current_term, .vote_granted = false};
+// ---- Loyalty (section 4.2.3): a server that hears its leader helps no candidate. ----
+
+// True if this server leads, or has heard its term's leader within the shortest election timeout.
+bool Raft::HasLeader() const {
+  if (role_ == Role::kLeader) return true;
+  return leader_heard_.term == persistent_.current_term &&
+         sim::Now() - leader_heard_.time < kShortestElectionTimeout;
 }
 
 // ---- Pre-vote (section 9.6): a server that cannot win does not raise its term. ----
@@ -27,7 +28,7 @@ RequestVoteReply Raft::IgnoreCandidate(const RequestVoteArgs& args) const {
 // Asks all others whether they would vote for this server. Only a majority starts an election.
 void Raft::StartPreVote() {
   ResetElectionTimer();  // without a majority, this server asks again after a new timeout
-  if (IsOut()) return;   // [2F]
+  if (CurrentMembership().IsOut(me_)) return;  // [2F]
   pre_votes_ = {me_};
   if (HasMajority(pre_votes_)) return StartElection();  // a cluster of one
   const PreVoteArgs args{.next_term = persistent_.current_term + 1,
@@ -45,16 +46,10 @@ void Raft::AskForPreVote(int peer, const PreVoteArgs& args) {
   const auto reply = peers_[peer].Call<PreVoteReply>("Raft.PreVote", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
-  HandlePreVoteReply(peer, args, *reply, asked);
-}
-
-// The question left at `asked`.
-void Raft::HandlePreVoteReply(int peer, const PreVoteArgs& args, const PreVoteReply& reply,
-                              absl::Time asked) {
-  if (reply.term > persistent_.current_term) return StepDown(reply.term);
+  if (reply->term > persistent_.current_term) return StepDown(reply->term);
   // The answer is out of date in another term, or if a leader was heard since the question.
   if (args.next_term != persistent_.current_term + 1 || role_ == Role::kLeader) return;
-  if (!reply.would_vote || leader_heard_ >= asked) return;
+  if (!reply->would_vote || leader_heard_.time >= asked) return;
   pre_votes_.insert(peer);
   if (HasMajority(pre_votes_)) StartElection();
 }
@@ -70,13 +65,11 @@ PreVoteReply Raft::PreVote(const PreVoteArgs& args) {
 
 // ---- Check-quorum (section 6.2): a leader without a majority steps down. ----
 
-// True if a majority has answered this leader within the longest election timeout.
-bool Raft::ReachesMajority() const {
-  std::set<int> reached = {me_};
-  for (const int peer : Others()) {
-    if (sim::Now() - answered_[peer] < kLongestElectionTimeout) reached.insert(peer);
-  }
-  return HasMajority(reached);
+// A follower has answered this leader. So it is active, and may be ready for a leader's next step.
+void Raft::NoteAnswer(int peer) {
+  progress_[peer].answered = sim::Now();
+  ContinueChange();  // [2F]
+  FinishTransfer();
 }
 
 // ---- Transfer (section 3.10): the leader completes a successor's log, and lets it stand. ----
@@ -84,51 +77,36 @@ bool Raft::ReachesMajority() const {
 bool Raft::TransferLeadership(int successor) {
   sim::MutexLock lock(&mu_);
   if (role_ != Role::kLeader || !Others().contains(successor) || IsHandingOver()) return false;
-  if (!LatestMembers().voters.contains(successor)) return false;  // [2F]
-  successor_ = successor;
-  transfer_ends_ = sim::Now() + kLongestElectionTimeout;
+  if (!CurrentMembership().IsVoter(successor)) return false;  // [2F]
+  transfer_ = {.term = persistent_.current_term,
+               .successor = successor,
+               .ends = sim::Now() + kLongestElectionTimeout};
   sim::Log(sim::Topic::kRole, "hands over to n%d", successor);
   FinishTransfer();  // otherwise the successor's next reply does it
   return true;
 }
 
-bool Raft::IsHandingOver() const { return sim::Now() < transfer_ends_; }
+bool Raft::IsHandingOver() const {
+  return transfer_.term == persistent_.current_term && sim::Now() < transfer_.ends;
+}
 
 // Sends TimeoutNow to the successor if its log has all entries of this leader.
 void Raft::FinishTransfer() {
-  if (!IsHandingOver() || match_index_[successor_] < persistent_.log.last_index()) return;
+  if (!IsHandingOver()) return;
+  const int peer = transfer_.successor;
+  if (progress_[peer].match_index < persistent_.log.last_index()) return;
   const TimeoutNowArgs args{.term = persistent_.current_term, .leader_id = me_};
-  sim::Go("leader", [this, peer = successor_, args] { CallTimeoutNow(peer, args); });
-}
-
-void Raft::CallTimeoutNow(int peer, const TimeoutNowArgs& args) {
   // The successor's requests for votes bring the news, so nobody needs the reply.
-  peers_[peer].Call<TimeoutNowReply>("Raft.TimeoutNow", args);
+  sim::Go("leader",
+          [this, peer, args] { peers_[peer].Call<TimeoutNowReply>("Raft.TimeoutNow", args); });
 }
 
 TimeoutNowReply Raft::TimeoutNow(const TimeoutNowArgs& args) {
   sim::MutexLock lock(&mu_);
   if (args.term < persistent_.current_term) return {.term = persistent_.current_term};
   StepDown(args.term);
-  StartElectionNow();
+  StartElection("Raft.RequestVoteNow");
   return {.term = persistent_.current_term};
-}
-
-// Like StartElection(), but loyal servers answer, too.
-void Raft::StartElectionNow() {
-  BecomeCandidate();
-  if (HasMajority(votes_)) return BecomeLeader();  // [2F] this server is the only voter
-  const RequestVoteArgs args = VoteRequest();
-  for (const int peer : Others()) {
-    sim::Go("candidate", [this, peer, args] { AskForVoteNow(peer, args); });
-  }
-}
-
-void Raft::AskForVoteNow(int peer, const RequestVoteArgs& args) {
-  const auto reply = peers_[peer].Call<RequestVoteReply>("Raft.RequestVoteNow", args);
-  if (!reply.has_value()) return;
-  sim::MutexLock lock(&mu_);
-  HandleVoteReply(peer, args, *reply);
 }
 
 RequestVoteReply Raft::RequestVoteNow(const RequestVoteArgs& args) {

@@ -24,9 +24,7 @@ Raft::Raft(std::vector<labrpc::ClientEnd> peers, int me, Persister* persister,
   service.Handle("RequestVote", this, &Raft::RequestVote);
   service.Handle("AppendEntries", this, &Raft::AppendEntries);
   service.Handle("InstallSnapshot", this, &Raft::InstallSnapshot);  // [2D]
-  service.Handle("PreVote", this, &Raft::PreVote);                  // [2E]
-  service.Handle("RequestVoteNow", this, &Raft::RequestVoteNow);    // [2E]
-  service.Handle("TimeoutNow", this, &Raft::TimeoutNow);            // [2E]
+  HandleSteadyRpcs(&service);                                       // [2E]
   labrpc::Serve(service);
   sim::Go("election timer", [this] { RunElectionTimer(); });
   sim::Go("applier", [this] { ApplyCommitted(); });  // [2B]
@@ -42,8 +40,7 @@ void Raft::StepDown(int64_t term) {
   if (term > persistent_.current_term) {
     persistent_.current_term = term;
     persistent_.voted_for = -1;
-    leader_heard_ = absl::InfinitePast();  // [2E] nobody leads the new term yet
-    Persist();                             // [2C]
+    Persist();  // [2C]
     sim::Log(sim::Topic::kTerm, "term=%d", term);
   }
   if (role_ == Role::kFollower) return;
@@ -52,9 +49,16 @@ void Raft::StepDown(int64_t term) {
   sim::Log(sim::Topic::kRole, "follower term=%d", term);
 }
 
+// A request from the leader of `term` has arrived. REQUIRES: the term is not an old one.
+void Raft::FollowLeader(int64_t term) {
+  StepDown(term);
+  ResetElectionTimer();
+  leader_heard_ = {.term = term, .time = sim::Now()};  // [2E]
+}
+
 // All servers of the cluster but this one.
 std::set<int> Raft::Others() const {
-  if (options_.founders.has_value()) return OtherMembers();  // [2F]
+  if (options_.founders.has_value()) return CurrentMembership().Others(me_);  // [2F]
   std::set<int> others;
   for (int server = 0; server < std::ssize(peers_); ++server) others.insert(server);
   others.erase(me_);
@@ -63,7 +67,7 @@ std::set<int> Raft::Others() const {
 
 // True if more than half of the cluster's servers are among these.
 bool Raft::HasMajority(const std::set<int>& servers) const {
-  if (options_.founders.has_value()) return HasMajorityOfVoters(servers);  // [2F]
+  if (options_.founders.has_value()) return CurrentMembership().HasMajority(servers);  // [2F]
   return 2 * servers.size() > peers_.size();
 }
 

@@ -13,21 +13,22 @@
 #define RAFTLAB_RAFT_RAFT_H_
 
 #include <cstdint>
-#include <map>       // [2H]
 #include <optional>  // [2F]
 #include <set>
 #include <string>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
+#include "absl/functional/function_ref.h"  // [2B]
 #include "absl/time/time.h"
 #include "labrpc/labrpc.h"
 #include "raft/apply.h"
 #include "raft/log.h"
-#include "raft/members.h"  // [2F]
+#include "raft/membership.h"  // [2F]
 #include "raft/messages.h"
 #include "raft/options.h"
 #include "raft/persister.h"
+#include "raft/progress.h"
 #include "sim/mutex.h"
 #include "sim/sim.h"
 
@@ -114,16 +115,17 @@ class Raft {
 
   // --- Terms and majorities: raft.cc. ---
   void StepDown(int64_t term) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void FollowLeader(int64_t term) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   std::set<int> Others() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool HasMajority(const std::set<int>& servers) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   // --- Elections: election.cc. ---
   void RunElectionTimer();
   void ResetElectionTimer() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void StartElection() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void StartElection(const char* rpc = "Raft.RequestVote") ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void BecomeCandidate() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   RequestVoteArgs VoteRequest() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void AskForVote(int peer, const RequestVoteArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
+  void AskForVote(int peer, const char* rpc, const RequestVoteArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
   void HandleVoteReply(int peer, const RequestVoteArgs& args, const RequestVoteReply& reply)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void BecomeLeader() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -148,6 +150,8 @@ class Raft {
 
   // --- [2B] Commitment: commit.cc. ---
   void AdvanceCommitIndex() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  bool HoldsForMajority(absl::FunctionRef<bool(const Progress&)> condition) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void FollowCommitIndex(const AppendEntriesArgs& args) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void ApplyCommitted() ABSL_LOCKS_EXCLUDED(mu_);
   ApplyMsg TakeNextToApply() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -162,45 +166,24 @@ class Raft {
   ApplyMsg TakeSnapshotToApply() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   // --- [2E] Steady leaders: leadership.cc. ---
+  void HandleSteadyRpcs(labrpc::Service* service);
   bool HasLeader() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  RequestVoteReply IgnoreCandidate(const RequestVoteArgs& args) const
-      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void StartPreVote() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void AskForPreVote(int peer, const PreVoteArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
-  void HandlePreVoteReply(int peer, const PreVoteArgs& args, const PreVoteReply& reply,
-                          absl::Time asked) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool ReachesMajority() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void NoteAnswer(int peer) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool IsHandingOver() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void FinishTransfer() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void CallTimeoutNow(int peer, const TimeoutNowArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
-  void StartElectionNow() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void AskForVoteNow(int peer, const RequestVoteArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
-  // --- [2F] Changing members: membership.cc. ---
-  Members LatestMembers() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // --- [2F] Changing members: changes.cc. ---
+  Membership CurrentMembership() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   Members MembersAt(int64_t index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  std::set<int> OtherMembers() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool HasMajorityOfVoters(const std::set<int>& servers) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool MembersAreCommitted() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool IsOut() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool MayChangeMembers() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  std::optional<Members> MembersAfter(Change change, int server) const
-      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool HasCaughtUp(int learner) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  StartResult Propose(const std::optional<Members>& members) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void ContinueChange() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   StartResult Adopt(const Members& members) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  StartResult RefuseChange() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-
-  // --- [2G] The joint phase: membership.cc. ---
-  std::optional<Members> JointMembers(const std::set<int>& voters) const
-      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void EndJointPhase() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void ResumeJointPhase() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void AppendNoop() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   // --- [2H] Reads without log entries: reads.cc. ---
   std::optional<int64_t> AwaitReadIndex(int64_t term) ABSL_LOCKS_EXCLUDED(mu_);
   void NoteConfirmation(int peer, absl::Time sent) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool IsConfirmedSince(absl::Time moment) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   // --- The state. ---
   enum class Role { kFollower, kCandidate, kLeader };
@@ -218,25 +201,32 @@ class Raft {
   std::set<int> votes_ ABSL_GUARDED_BY(mu_);  // for this candidate, in the current term
   sim::CondVar send_now_;                     // the leader does not wait for the next heartbeat
 
-  // --- [2B] Figure 2, volatile state. Only a leader uses the vectors, indexed by server. ---
+  // --- [2B] Figure 2, volatile state. ---
   int64_t commit_index_ ABSL_GUARDED_BY(mu_) = 0;
   int64_t last_applied_ ABSL_GUARDED_BY(mu_) = 0;
-  sim::CondVar commit_advanced_;  // commit_index_ > last_applied_
-  std::vector<int64_t> next_index_ ABSL_GUARDED_BY(mu_);
-  std::vector<int64_t> match_index_ ABSL_GUARDED_BY(mu_);
+  sim::CondVar commit_advanced_;                         // commit_index_ > last_applied_
+  std::vector<Progress> progress_ ABSL_GUARDED_BY(mu_);  // a leader's, indexed by server
 
   // --- [2E] The state of steady leaders. None of it survives a crash. ---
-  absl::Time leader_heard_ ABSL_GUARDED_BY(mu_) = absl::InfinitePast();  // in this term
-  std::set<int> pre_votes_ ABSL_GUARDED_BY(mu_);           // servers that would vote for this one
-  std::vector<absl::Time> answered_ ABSL_GUARDED_BY(mu_);  // a leader's last answer of each server
-  int successor_ ABSL_GUARDED_BY(mu_) = -1;
-  absl::Time transfer_ends_ ABSL_GUARDED_BY(mu_) = absl::InfinitePast();
+  struct Contact {
+    int64_t term = 0;
+    absl::Time time = absl::InfinitePast();
+  };
+  struct Transfer {
+    int64_t term = 0;
+    int successor = -1;
+    absl::Time ends = absl::InfinitePast();
+  };
+  Contact leader_heard_ ABSL_GUARDED_BY(mu_);     // the last request of a leader
+  std::set<int> pre_votes_ ABSL_GUARDED_BY(mu_);  // servers that would vote for this one
+  Transfer transfer_ ABSL_GUARDED_BY(mu_);        // the last one that this server has begun
 
   // --- [2H] The state of reads. ---
-  // For each server, the time at which its newest answered AppendEntries left.
-  std::map<int, absl::Time> confirmed_ ABSL_GUARDED_BY(mu_);
   sim::CondVar answer_came_;
 };
+
+// [2F] Entries and snapshots may contain Raft's own data. The service must not take it for its own.
+void HideOwnData(ApplyMsg* message);
 
 }  // namespace raft
 

@@ -14,7 +14,7 @@ namespace raft {
 bool Raft::StartRead(std::string id) {
   sim::MutexLock lock(&mu_);
   if (role_ != Role::kLeader || IsHandingOver()) return false;
-  if (persistent_.log.last_term() != persistent_.current_term) AppendNoop();
+  if (persistent_.log.last_term() != persistent_.current_term) Append(std::string(kNoopCommand));
   sim::Go("reader", [this, id = std::move(id), term = persistent_.current_term] {
     const std::optional<int64_t> index = AwaitReadIndex(term);
     if (!index.has_value()) return;
@@ -28,10 +28,11 @@ bool Raft::StartRead(std::string id) {
 std::optional<int64_t> Raft::AwaitReadIndex(int64_t term) {
   sim::MutexLock lock(&mu_);
   const absl::Time began = sim::Now();
+  const auto has_confirmed = [began](const Progress& server) { return server.confirmed > began; };
   send_now_.WakeAll();  // one round of heartbeats serves all waiting reads
   while (persistent_.current_term == term && role_ == Role::kLeader) {
     const bool knows_commits = persistent_.log.TermAt(commit_index_) == term;
-    if (knows_commits && IsConfirmedSince(began)) return commit_index_;
+    if (knows_commits && HoldsForMajority(has_confirmed)) return commit_index_;
     answer_came_.WaitFor(&mu_, kHeartbeatInterval);
   }
   return std::nullopt;
@@ -39,17 +40,8 @@ std::optional<int64_t> Raft::AwaitReadIndex(int64_t term) {
 
 // The time of the request counts, because its reply may have travelled for seconds.
 void Raft::NoteConfirmation(int peer, absl::Time sent) {
-  confirmed_[peer] = std::max(confirmed_[peer], sent);
+  progress_[peer].confirmed = std::max(progress_[peer].confirmed, sent);
   answer_came_.WakeAll();
-}
-
-// True if a majority has answered requests that left after `moment`.
-bool Raft::IsConfirmedSince(absl::Time moment) const {
-  std::set<int> servers = {me_};
-  for (const auto& [peer, sent] : confirmed_) {
-    if (sent > moment) servers.insert(peer);
-  }
-  return HasMajority(servers);
 }
 
 }  // namespace raft

@@ -27,7 +27,7 @@ Raft::StartResult Raft::Append(std::string command) {
   Persist();  // [2C]
   const int64_t index = persistent_.log.last_index();
   sim::Log(sim::Topic::kLogs, "append %d/%d", persistent_.current_term, index);
-  match_index_[me_] = index;
+  progress_[me_].match_index = index;
   AdvanceCommitIndex();  // a cluster of one commits at once
   send_now_.WakeAll();
   return {.is_leader = true, .index = index, .term = persistent_.current_term};
@@ -40,7 +40,7 @@ Raft::StartResult Raft::Append(std::string command) {
 void Raft::Lead(int64_t term) {
   sim::MutexLock lock(&mu_);
   while (role_ == Role::kLeader && persistent_.current_term == term) {
-    if (options_.steady && !ReachesMajority()) return StepDown(term);  // [2E]
+    if (options_.steady && !HoldsForMajority(&Progress::IsActive)) return StepDown(term);  // [2E]
     for (const int peer : Others()) ReplicateTo(peer);
     send_now_.WaitFor(&mu_, kHeartbeatInterval);
   }
@@ -49,7 +49,7 @@ void Raft::Lead(int64_t term) {
 // Sends the follower one request, with the next part of the log that it lacks. Does not wait.
 void Raft::ReplicateTo(int peer) {
   const Log& log = persistent_.log;                              // [2B]
-  const int64_t previous = next_index_[peer] - 1;                // [2B]
+  const int64_t previous = progress_[peer].next_index - 1;       // [2B]
   if (previous < log.snapshot_index) return SendSnapshot(peer);  // [2D]
   AppendEntriesArgs args{
       .term = persistent_.current_term,
@@ -76,21 +76,21 @@ void Raft::HandleAppendReply(int peer, const AppendEntriesArgs& args,
   if (reply.term > persistent_.current_term) return StepDown(reply.term);
   // [2B] The state may have changed during the call. Replies to an earlier leadership do not count.
   if (role_ != Role::kLeader || persistent_.current_term != args.term) return;
-  answered_[peer] = sim::Now();  // [2E]
-  if (reply.success) {           // [2B]
+  Progress& follower = progress_[peer];  // [2B]
+  if (reply.success) {                   // [2B]
     // Replies may arrive out of order, so the match index must not decrease.
     const int64_t match = args.prev_log_index + static_cast<int64_t>(args.entries.size());
-    match_index_[peer] = std::max(match_index_[peer], match);
-    next_index_[peer] = std::max(next_index_[peer], match_index_[peer] + 1);
+    follower.match_index = std::max(follower.match_index, match);
+    follower.next_index = std::max(follower.next_index, follower.match_index + 1);
     AdvanceCommitIndex();
-    FinishTransfer();                                                 // [2E]
     if (std::ssize(args.entries) == kMostEntries) ReplicateTo(peer);  // there may be more
-  } else if (args.prev_log_index == next_index_[peer] - 1) {          // otherwise it is old news
-    next_index_[peer] = std::max(match_index_[peer] + 1, NextIndexAfter(args, reply));
+  } else if (args.prev_log_index == follower.next_index - 1) {        // otherwise it is old news
+    follower.next_index = std::max(follower.match_index + 1, NextIndexAfter(args, reply));
     sim::Log(sim::Topic::kLogs, "n%d refused prev=%d/%d, next_index=%d", peer, args.prev_log_term,
-             args.prev_log_index, next_index_[peer]);
+             args.prev_log_index, follower.next_index);
     ReplicateTo(peer);
   }
+  NoteAnswer(peer);  // [2E]
 }
 
 // [2B] The next index to try after a refusal. If this log has entries of the conflicting term, both
@@ -107,9 +107,7 @@ AppendEntriesReply Raft::AppendEntries(const AppendEntriesArgs& args) {
   if (args.term < persistent_.current_term) {  // rule 1
     return {.term = persistent_.current_term, .success = false};
   }
-  StepDown(args.term);
-  ResetElectionTimer();
-  leader_heard_ = sim::Now();                               // [2E]
+  FollowLeader(args.term);
   if (!HoldsPrevious(args)) return DescribeConflict(args);  // [2B] rule 2
   if (MergeEntries(args)) {                                 // [2B] rules 3 and 4
     sim::Log(sim::Topic::kLogs, "log ends at %d/%d", persistent_.log.last_term(),

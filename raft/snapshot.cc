@@ -3,7 +3,6 @@
 // [2D] Log compaction (section 7). A snapshot replaces a prefix of the log. The snapshot and the
 // shorter log are saved in one step, so a crash cannot separate them.
 
-#include <algorithm>
 #include <utility>
 
 #include "labgob/labgob.h"
@@ -42,12 +41,9 @@ void Raft::CallInstallSnapshot(int peer, const InstallSnapshotArgs& args) {
   const auto reply = peers_[peer].Call<InstallSnapshotReply>("Raft.InstallSnapshot", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
-  if (reply->term > persistent_.current_term) return StepDown(reply->term);
-  // The state may have changed during the call.
-  if (role_ != Role::kLeader || persistent_.current_term != args.term) return;
-  answered_[peer] = sim::Now();  // [2E]
-  match_index_[peer] = std::max(match_index_[peer], args.last_included_index);
-  next_index_[peer] = std::max(next_index_[peer], match_index_[peer] + 1);
+  // The reply means the same as a successful heartbeat after the snapshot's last entry.
+  HandleAppendReply(peer, {.term = args.term, .prev_log_index = args.last_included_index},
+                    {.term = reply->term, .success = true});
 }
 
 // ---- The follower. The rules are those of Figure 13. ----
@@ -55,9 +51,7 @@ void Raft::CallInstallSnapshot(int peer, const InstallSnapshotArgs& args) {
 InstallSnapshotReply Raft::InstallSnapshot(const InstallSnapshotArgs& args) {
   sim::MutexLock lock(&mu_);
   if (args.term < persistent_.current_term) return {.term = persistent_.current_term};  // rule 1
-  StepDown(args.term);
-  ResetElectionTimer();
-  leader_heard_ = sim::Now();  // [2E]
+  FollowLeader(args.term);
   // This server applies committed entries from its own log and needs no snapshot for them.
   if (args.last_included_index <= commit_index_) return {.term = persistent_.current_term};
 
@@ -77,12 +71,10 @@ InstallSnapshotReply Raft::InstallSnapshot(const InstallSnapshotArgs& args) {
 ApplyMsg Raft::TakeSnapshotToApply() {
   const Log& log = persistent_.log;
   last_applied_ = log.snapshot_index;
-  ApplyMsg next{.kind = ApplyMsg::Kind::kSnapshot,
-                .index = log.snapshot_index,
-                .term = log.snapshot_term,
-                .data = persister_->snapshot()};
-  next.data = WithoutMembers(next.data);  // [2F]
-  return next;
+  return {.kind = ApplyMsg::Kind::kSnapshot,
+          .index = log.snapshot_index,
+          .term = log.snapshot_term,
+          .data = persister_->snapshot()};
 }
 
 }  // namespace raft

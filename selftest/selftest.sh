@@ -22,7 +22,7 @@ while (($# > 0)); do
   esac
   shift
 done
-[[ -z ${RAFTLAB_PARSE_ONLY-} ]] || exit 100  # see runner/parsed_command.h
+[[ -z ${RAFTLAB_PARSE_ONLY-} ]] || exit 100  # see tools/runner/parsed_command.h
 
 build=${RAFTLAB_BUILD:?the build folder}
 unset RAFTLAB_ROOT RAFTLAB_BUILD RAFTLAB_LABS  # checks choose their own trees

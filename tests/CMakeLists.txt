@@ -73,9 +73,23 @@ function(raftlab_set_apart)
   endforeach()
 endfunction()
 
-# raftlab_test_program(LAB): the graded tests of one lab. Its other sources are a library, LAB_test_support, which the
+# cmake/lab_targets.cmake needs these two.
+function(raftlab_unwatched_code name lab)
+  raftlab_objects(${name} SOURCES ${ARGN} DEPS ${lab})
+endfunction()
+function(raftlab_test_program name lab host)
+  add_executable(${name} $<TARGET_OBJECTS:${host}>)
+  if(host STREQUAL remote_host)
+    target_link_libraries(${name} PRIVATE sim_isolation ${lab}_test_objects)
+  else()
+    target_sources(${name} PRIVATE ${raftlab_explain})
+    target_link_libraries(${name} PRIVATE ${ARGN} ${lab}_test_objects ${lab})
+  endif()
+endfunction()
+
+# raftlab_graded_tests(LAB): the graded tests of one lab. Its other sources are a library, LAB_test_support, which the
 # tests of later labs may use as well.
-function(raftlab_test_program lab)
+function(raftlab_graded_tests lab)
   set(libraries ${${lab}_includes})
   if(NOT TARGET test_oracles)  # lab S includes them only if the tree has them
     list(REMOVE_ITEM libraries test_oracles)
@@ -108,26 +122,8 @@ function(raftlab_test_program lab)
   raftlab_add_old_tests(${lab}_test_objects ${lab} ${PROJECT_SOURCE_DIR})
   # LAB_STAFF end
 
-  # With the servers in the run's own process, for development...
-  add_executable(${lab}_tests $<TARGET_OBJECTS:local_host> ${raftlab_explain})
-  target_link_libraries(${lab}_tests PRIVATE ${PROJECT_BINARY_DIR}/${lab}/joined.o ${lab}_test_objects ${lab})
-  add_dependencies(${lab}_tests ${lab}_joined)
-
-  # ...the same with a counter for each line of the lab, for ./lab test --coverage...
   raftlab_lab_sources(sources ${lab})
-  raftlab_objects(${lab}_covered SOURCES ${sources} ${PROJECT_SOURCE_DIR}/${lab}/program.cc DEPS ${lab})
-  # Early inlining gives the count of a line to the functions that the line calls.
-  target_compile_options(${lab}_covered PRIVATE --coverage -fprofile-filter-files=${lab}/[^/]*$
-                         $<$<CXX_COMPILER_ID:GNU>:-fno-early-inlining> ${raftlab_quick_to_compile})
-  add_executable(${lab}_tests_covered $<TARGET_OBJECTS:local_host>)
-  target_link_libraries(${lab}_tests_covered PRIVATE ${lab}_covered ${lab}_test_objects --coverage -Wl,-u,__gcov_dump)
-  set_target_properties(${lab}_covered ${lab}_tests_covered PROPERTIES
-                        EXCLUDE_FROM_ALL ON UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
-
-  # ...and with each in a locked-down process, for grading: the judge has no line of a student's code.
-  add_executable(${lab}_judge $<TARGET_OBJECTS:remote_host>)
-  target_link_libraries(${lab}_judge PRIVATE sim_isolation ${lab}_test_objects)
-
+  raftlab_add_test_programs(${lab} ${sources} ${PROJECT_SOURCE_DIR}/${lab}/program.cc)
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
     target_sources(${lab}_test_objects PRIVATE paxos/paxos_pc_rules_test.cc)
     target_link_libraries(${lab}_test_objects PUBLIC paxos_test_support)
@@ -135,7 +131,7 @@ function(raftlab_test_program lab)
 endfunction()
 
 foreach(lab ${raftlab_labs})
-  raftlab_test_program(${lab})
+  raftlab_graded_tests(${lab})
   # One seed each under ctest, with a label for each stage; ./lab test runs more.
   set(no_races)
   # LAB_STAFF begin

@@ -101,7 +101,7 @@ def bug_file(candidate: Candidate) -> str | None:
     stage = source.lab.stages[0] if source.variant else stages_of_reference(source.lab, candidate.path)[line]
     return (f"Number: {candidate.name}\nTitle: {mistake.kind} in {candidate.function.name}, at {candidate.path}:{line + 1}\n"
             + (f"Builds on: {source.variant}\n" if source.variant else "")
-            + f"Rule: unknown\nClass: generated\nHard: 2\nStage: {stage}\nKilled by: unknown\n\n{edit}")
+            + f"Rule: unknown\nClass: generated\nHard: 2\nStage: {stage}\n\n{edit}")
 
 
 def _edits(candidate: Candidate) -> Iterator[str]:

@@ -28,8 +28,8 @@ namespace fs = std::filesystem;
 
 constexpr const char* kKinds[] = {"safety",   "durability", "liveness",       "performance",
                                   "contract", "undefined",  "nondeterminism", "generated"};
-constexpr const char* kOptional[] = {"Witness",   "Source",      "Seen in",
-                                     "Builds on", "Reported as", "Message"};
+constexpr const char* kOptional[] = {"Witness",     "Source",  "Seen in",  "Builds on",
+                                     "Reported as", "Message", "Killed by"};
 constexpr size_t kSampled = 10;
 
 // Reads the header's lines into the fields. Returns a sentence about what is wrong with them.
@@ -90,6 +90,7 @@ std::string TakeHeader(const std::string& text, const Lab& lab, Mutant* mutant) 
                         ".");
   }
   mutant->witness = *parsed;
+  if (mutant->killed_by.empty()) mutant->killed_by = parsed->test;
   return "";
 }
 
@@ -141,6 +142,24 @@ std::set<fs::path> PathsIn(const fs::path& folder) {
   return paths;
 }
 
+// A pattern finds no retired variant. If nothing fits, the word may have a bug's earlier number.
+std::vector<const Mutant*> Called(const std::vector<Mutant>& zoo, const std::string& word) {
+  const std::string title = word.substr(std::min(word.find('_'), word.size()));
+  std::vector<const Mutant*> found;
+  std::vector<const Mutant*> renumbered;
+  for (const Mutant& mutant : zoo) {
+    const auto fits = [&](const std::string& name) {
+      return mutant.is_retired ? word == name : MatchesGlob(word, name);
+    };
+    if (fits(mutant.name) || fits(mutant.id()) || fits(mutant.shown()) || fits(mutant.number)) {
+      found.push_back(&mutant);
+    } else if (!title.empty() && mutant.name == mutant.number + title) {
+      renumbered.push_back(&mutant);
+    }
+  }
+  return found.empty() ? renumbered : found;
+}
+
 }  // namespace
 
 int SeedsToKill(const Mutant& mutant) { return mutant.hard == 1 ? 1 : mutant.hard == 2 ? 20 : 100; }
@@ -170,8 +189,12 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder,
       if (HasChanges(path)) status.Update(load(path, lab, ParseMutant, &bugs));
     }
     for (const fs::path& path : PathsIn(home / "variants")) {
+      if (path.filename() == "retired") continue;
       if (fs::is_directory(path)) variants.push_back(LoadVariant(path, lab));
       if (HasChanges(path)) status.Update(load(path, lab, ParseVariant, &variants));
+    }
+    for (const fs::path& path : PathsIn(home / "variants/retired")) {
+      variants.emplace_back(LoadVariant(path, lab)).is_retired = true;
     }
   }
   if (!status.ok()) return status;
@@ -192,22 +215,16 @@ absl::StatusOr<std::vector<Mutant>> SelectMutants(const std::vector<Mutant>& zoo
   std::vector<std::string> known;
   for (const Mutant& mutant : zoo) known.push_back(mutant.name);
   for (const std::string& word : names) {
-    bool found = false;
-    for (const Mutant& mutant : zoo) {
-      if (MatchesGlob(word, mutant.name) || MatchesGlob(word, mutant.id()) ||
-          MatchesGlob(word, mutant.shown()) || MatchesGlob(word, mutant.number)) {
-        wanted.insert(mutant.id());
-        found = true;
-      }
-    }
-    if (!found) {
+    const std::vector<const Mutant*> found = Called(zoo, word);
+    if (found.empty()) {
       return absl::InvalidArgumentError(
           absl::StrCat("no known bug or variant is called ", word, NearestHint(word, known)));
     }
+    for (const Mutant* mutant : found) wanted.insert(mutant->id());
   }
   std::vector<Mutant> selected;
   std::ranges::copy_if(zoo, std::back_inserter(selected), [&](const Mutant& mutant) {
-    return (names.empty() || wanted.contains(mutant.id())) &&
+    return (names.empty() ? !mutant.is_retired : wanted.contains(mutant.id())) &&
            (stage.empty() || mutant.stage == stage);
   });
   if (!selected.empty()) return selected;

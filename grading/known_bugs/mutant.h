@@ -39,9 +39,10 @@ struct Mutant {
   std::string message;    // a note; bugs of earlier releases have it
   std::vector<std::string> reported_as;  // the ids of the rules that may report it; empty: any
   Witness witness;                       // optional
-  std::string last_stage;  // of a control, or of the one below; empty if it solves all stages
-  std::string wrong;       // an error in the file, as a sentence, or empty
-  uint64_t draw = 0;       // of a seeded solution (tests/harness/freedom.h), or 0
+  std::string last_stage;   // of a control, or of the one below; empty if it solves all stages
+  std::string wrong;        // an error in the file, as a sentence, or empty
+  bool is_retired = false;  // a variant that only serves the bugs that build on it
+  uint64_t draw = 0;        // of a seeded solution (tests/harness/freedom.h), or 0
 
   // All draws of a seeded solution share one program.
   std::string program() const { return (control ? "control-" : "") + name; }
@@ -58,7 +59,7 @@ struct Mutant {
 BOOST_DESCRIBE_STRUCT(Mutant, (),
                       (name, path, folder, control, number, title, rule, source, builds_on, kind,
                        hard, stage, killed_by, message, reported_as, witness, last_stage, wrong,
-                       draw))
+                       is_retired, draw))
 
 // The tests of the mutant's stage must kill it within this many seeds.
 int SeedsToKill(const Mutant& mutant);

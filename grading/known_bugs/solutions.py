@@ -48,12 +48,13 @@ def mutants_of(lab: Lab) -> list[Path]:
     """Returns the lab's known bugs and variants."""
     tests = lab.root / "tests" / lab.folder
     return sorted(path for path in [*tests.glob("known_bugs/*"), *tests.glob("variants/*")]
-                  if path.is_dir() or path.suffix in SUFFIXES)
+                  if (path.is_dir() and path.name != "retired") or path.suffix in SUFFIXES)
 
 
 def stored_references(lab: Lab) -> list[Files]:
-    """Returns the references of earlier releases. A patch or an edit may fit only one of them."""
-    return [_unpack(path) for path in sorted(lab.root.glob(f"tests/{lab.folder}/known_bugs/reference-*.tar.xz"))]
+    """Returns the references of earlier releases, newest first. The oldest ones have a commit in place of a version."""
+    paths = lab.root.glob(f"tests/{lab.folder}/known_bugs/reference-*.tar.xz")
+    return [_unpack(path) for path in sorted(paths, key=lambda path: (path.name.count("."), path.name), reverse=True)]
 
 
 def write_files(files: Files, folder: Path) -> None:
@@ -63,7 +64,8 @@ def write_files(files: Files, folder: Path) -> None:
 
 
 def _files_in(folder: Path, lab: Lab) -> Files:
-    files = lab.solution_in(folder)
+    archive = folder / "sources.tar.xz"  # of a retired variant
+    files = _unpack(archive) if archive.exists() else lab.solution_in(folder)
     if not files:
         raise Misfit("its folder has no C++ file of a solution.")
     return files
@@ -71,7 +73,8 @@ def _files_in(folder: Path, lab: Lab) -> Files:
 
 def _find_variant(name: str, bug: Path, lab: Lab) -> Path:
     """Looks beside the bug first, and then among the project's own variants."""
-    for folder in (bug.parent.parent / "variants", lab.root / "tests" / lab.folder / "variants"):
+    ours = lab.root / "tests" / lab.folder / "variants"
+    for folder in (bug.parent.parent / "variants", ours, ours / "retired"):
         for suffix in ("", *SUFFIXES):
             if (folder / (name + suffix)).exists():
                 return folder / (name + suffix)

@@ -5,13 +5,14 @@ import argparse
 import sys
 from pathlib import Path
 
+from handout.course.changes import accept, report_changes
 from handout.course.link import course_of, remember
 from handout.course.load import load_course
 from handout.course.model import Course
-from handout.course.record import RECORD, Points, differences, write_record
+from handout.course.record import RECORD
 from handout.course.site import make_site
 from handout.files import bytes_of, write_whole
-from handout.problem import Problem, say
+from handout.problem import USAGE, Problem, exit_on_problem, say
 
 
 def show(arguments: argparse.Namespace) -> None:
@@ -22,7 +23,7 @@ def show(arguments: argparse.Namespace) -> None:
     for name in course.unused:
         say(f"{name} is not used, because its stage is not in [stages].")
     if arguments.accept:
-        _record(course)
+        accept(course)
         say(f"{RECORD} has the tests of this version.")
     if arguments.publish:
         if not course.released:
@@ -33,7 +34,7 @@ def show(arguments: argparse.Namespace) -> None:
 
 def prepare(arguments: argparse.Namespace) -> None:
     course = course_of(arguments.grades, arguments.course) if arguments.grades else load_course(arguments.course)
-    _report_changes(course)
+    report_changes(course)
     site = make_site(course, arguments.build, arguments.lab, not arguments.no_build)
     arguments.answer.write_bytes(bytes_of("".join(f"{line}\n" for line in [site.root, site.build, *site.labs])))
 
@@ -54,27 +55,7 @@ def _summary(course: Course) -> str:
     return "\n".join(lines)
 
 
-def _report_changes(course: Course) -> None:
-    if course.record is None:
-        try:
-            _record(course)
-        except OSError as error:
-            say(f"{course.folder / RECORD} cannot be written ({error.strerror}), so new tests will not be reported.")
-    elif changes := differences(course.record, _our_tests(course), course.stages, course.named):
-        say("\n  ".join([f"Raftlab's tests differ from {course.folder / RECORD}, until `./lab course --accept`:", *changes]))
-
-
-def _record(course: Course) -> None:
-    """A test that is gone stays known while course.toml names it."""
-    named = {test: points for test, points in (course.record or {}).items() if test in course.named}
-    write_record(course.folder, named | _our_tests(course))
-
-
-def _our_tests(course: Course) -> Points:
-    return {test.name: test.points for test in course.declared if (course.root / test.path).exists()}
-
-
-def main() -> int:
+def main() -> None:
     actions = {"show": show, "prepare": prepare, "remember": link}
     parser = argparse.ArgumentParser(prog="python3 -m handout.course", description=__doc__)
     parser.add_argument("action", choices=actions)
@@ -84,18 +65,9 @@ def main() -> int:
     parser.add_argument("--accept", action="store_true")
     parser.add_argument("--no-build", action="store_true")
     arguments = parser.parse_args()
-    try:
+    with exit_on_problem(USAGE):
         actions[arguments.action](arguments)
-    except Problem as problem:
-        print(problem, file=sys.stderr)
-        return 2
-    except OSError as error:
-        say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
-        return 3
-    except KeyboardInterrupt:
-        return 130
-    return 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""course.json: the form of a course that programs read. runner/course.h explains the fields."""
+"""course.json: the form of a course that programs read. tools/runner/course.h explains the fields."""
 
 import json
 from dataclasses import dataclass

@@ -80,7 +80,7 @@ def _sources_of(course: Course) -> Files:
     """The top CMakeLists.txt is that of a handout, so the build needs none of the staff's folders."""
     root = course.root
     top = without_marked("LAB_STAFF", "CMakeLists.txt", read_text(root / "CMakeLists.txt"))
-    folders = ["cmake", "handout/skeletons", "grading/submissions/opaque", *re.findall(r"add_subdirectory\((\w+)", top),
+    folders = ["cmake", "handout/skeletons", "grading/submissions/opaque", *re.findall(r"add_subdirectory\(([\w/]+)", top),
                *(lab.folder for lab in course.labs)]
     files = {"CMakeLists.txt": top, "CMakePresets.json": read_text(root / "CMakePresets.json")}
     for folder in folders:

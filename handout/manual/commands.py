@@ -7,7 +7,7 @@ from pathlib import Path
 
 from handout.problem import Problem
 
-_HELP_FILES = ("runner/help.txt", "grading/staff_help.txt")
+_HELP_FILES = ("tools/runner/help.txt", "grading/staff_help.txt")
 _LIST = re.compile(r"^Options:\n((?: .*\n)*)", re.MULTILINE)
 
 

@@ -34,8 +34,8 @@ class HandoutsTest(CourseInRepository):
         self.assertEqual((plan["stages"], plan["kind"]), (["2A", "0A"], "bare"))
         self.assertIn("Your code here", plan["skeleton"]["toy/sum.cc"])
         self.assertIn("tests/toy/toy_0a_test.cc", files)
-        self.assertIn("no stage 2B; the nearest is 2A", self.release(f"--course={self.folder}", "2B", code=1))
-        self.assertIn("has the bare skeleton", self.release(f"--course={self.folder}", "--skeleton=guided", "2A", code=1))
+        self.assertIn("no stage 2B; the nearest is 2A", self.release(f"--course={self.folder}", "2B", code=2))
+        self.assertIn("has the bare skeleton", self.release(f"--course={self.folder}", "--skeleton=guided", "2A", code=2))
 
     def test_a_course_may_leave_out_2g(self):
         self.settle("2A = 40;2B = 10;2C = 10;2D = 10;2E = 10;2F = 10;2H = 10")

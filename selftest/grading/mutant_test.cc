@@ -64,6 +64,20 @@ TEST(MutantTest, AWitnessIsOptionalAndCanBeReplaced) {
   }
 }
 
+TEST(MutantTest, TheWitnessStandsForAMissingNoteOnTheTest) {
+  EXPECT_EQ(Parse("Killed by: elections", "Witness: Raft2A.A 3").killed_by, "Raft2A.A");
+}
+
+TEST(MutantTest, NamesOfEarlierReleasesStillWork) {
+  const std::vector<Mutant> zoo = {Parse(),
+                                   {.name = "pipelined", .control = true, .is_retired = true}};
+  EXPECT_THAT(*SelectMutants(zoo, {}, ""), testing::ElementsAre(zoo[0]));
+  EXPECT_THAT(*SelectMutants(zoo, {"*"}, ""), testing::ElementsAre(zoo[0]));
+  EXPECT_THAT(*SelectMutants(zoo, {"V7_vote"}, ""), testing::ElementsAre(zoo[0]));
+  EXPECT_THAT(*SelectMutants(zoo, {"variant-pipelined"}, ""), testing::ElementsAre(zoo[1]));
+  EXPECT_FALSE(SelectMutants(zoo, {"V7"}, "").ok());
+}
+
 TEST(MutantTest, ASourceAndAVariantAreOptional) {
   const Mutant mutant = Parse("Hard:", "Source: Figure 8\nBuilds on: pipelined\nHard:");
   EXPECT_EQ(mutant.wrong, "");

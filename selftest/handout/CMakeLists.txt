@@ -19,7 +19,7 @@ raftlab_check(whole_course SOAK COMMAND ${python} ${here}/course_test.py WholeCo
 set_tests_properties(handout handout_contents handouts course whole_course PROPERTIES RESOURCE_LOCK release_test)
 
 # The long run releases the last stage of labs 1 to 3. Its tests then stay in the compiler's cache for the next lab.
-set(release ${PROJECT_SOURCE_DIR}/handout/release.sh)
+set(release ${PROJECT_SOURCE_DIR}/lab release)
 foreach(lab ${raftlab_labs})
   execute_process(COMMAND grep -rqF LAB_GUIDE ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab}
                   ERROR_QUIET RESULT_VARIABLE no_guide)
@@ -29,14 +29,14 @@ foreach(lab ${raftlab_labs})
     if(stage STREQUAL last_stage AND stage MATCHES "^[1-3]")
       set(kind LONG RANK 2)
     endif()
-    raftlab_check(handout_${stage} ${kind} COMMAND ${release} ${stage} ${PROJECT_BINARY_DIR}/handout-${stage}.tar.gz)
+    raftlab_check(handout_${stage} ${kind} COMMAND ${release} ${stage} --out ${PROJECT_BINARY_DIR}/handout-${stage}.tar.gz)
     # Releases of one tree wait for each other, and a waiting step would leave a core idle.
     set_tests_properties(handout_${stage} PROPERTIES RESOURCE_LOCK release)
     raftlab_check(solution_${stage} SOAK COMMAND ${release} --solution ${stage}
-                  ${PROJECT_BINARY_DIR}/solution-${stage}.tar.gz)
+                  --out ${PROJECT_BINARY_DIR}/solution-${stage}.tar.gz)
     if(NOT no_guide)
       raftlab_check(handout_bare_${stage} SOAK COMMAND ${release} --skeleton bare ${stage}
-                    ${PROJECT_BINARY_DIR}/handout-bare-${stage}.tar.gz)
+                    --out ${PROJECT_BINARY_DIR}/handout-bare-${stage}.tar.gz)
     endif()
   endforeach()
 endforeach()

@@ -34,7 +34,7 @@ class ReleaseTest(RepositoryCase):
         self.assert_paths(files, "lab toy/sum.cc toy/program.cc tests/toy/toy_0a_test.cc handout/pages/0A.md",
                           "raft/ tests/explain/ tests/oracles/")
         self.assertNotRegex(files["README.md"] + files[".vscode/tasks.json"] + files[".vscode/launch.json"], "2A|raft/")
-        self.assertNotIn("lab explain", files["README.md"] + files["runner/help.txt"])
+        self.assertNotIn("lab explain", files["README.md"] + files["tools/runner/help.txt"])
 
     def test_handout_of_2a(self):
         for untracked in ("notes.txt", "raft/notes.cc", "handout/skeletons/raft/notes.cc"):
@@ -71,15 +71,15 @@ class ReleaseTest(RepositoryCase):
     def test_a_later_handout_has_the_earlier_labs(self):
         self.assert_paths(self.released("4A"),
                           "tests/raft/raft_2d_test.cc tests/kvraft/kv_3b_test.cc kvraft/kv_server.cc "
-                          "tests/shardkv/shard_4a_test.cc shardkv/config.cc shardkv/ctrl_server.cc serve/labs/raft.cc",
-                          "tests/shardkv/shard_4b shardkv/shard_server selftest/ coord/ serve/labs/coord")
+                          "tests/shardkv/shard_4a_test.cc shardkv/config.cc shardkv/ctrl_server.cc tools/serve/labs/raft.cc",
+                          "tests/shardkv/shard_4b shardkv/shard_server selftest/ coord/ tools/serve/labs/coord")
         self.assert_formatted()
 
     def test_mapreduce_comes_alone(self):
         today = Commit(REPOSITORY)
-        self.assert_paths(tree_of(today, Edition("MA")), "mapreduce/worker.cc tests/mapreduce/job_ma_test.cc wordcount/main.cc",
-                          "raft/ kvserver/ tests/raft/ tests/oracles/ serve/ tests/mapreduce/job_mb tests/mapreduce/known_bugs")
-        self.assert_paths(tree_of(today, Edition("PA")), "paxos/paxos.cc", "mapreduce/ tests/mapreduce/ wordcount/")
+        self.assert_paths(tree_of(today, Edition("MA")), "mapreduce/worker.cc tests/mapreduce/job_ma_test.cc tools/wordcount/main.cc",
+                          "raft/ kvserver/ tests/raft/ tests/oracles/ tools/serve/ tests/mapreduce/job_mb tests/mapreduce/known_bugs")
+        self.assert_paths(tree_of(today, Edition("PA")), "paxos/paxos.cc", "mapreduce/ tests/mapreduce/ tools/wordcount/")
 
     def test_each_page_fits_the_handout_of_its_stage(self):
         today = Commit(REPOSITORY)
@@ -165,7 +165,14 @@ class ReleaseTest(RepositoryCase):
             self.tearDown()
 
     def test_a_release_needs_a_stage_and_a_commit(self):
-        self.assertIn("no stage is called 2X; there are 0A ", self.release("2X", code=1))
+        for words, sentence in (
+                ("", "name a stage"), ("2a", "no stage is called 2a; the nearest is 2A."), ("--update 0A", "0A is the first stage"),
+                ("2A --previous x", "add --update"), ("2A --skeleton none", "--skeleton none: it is guided or bare"),
+                ("--solution 2B --skeleton bare", "no option for handouts"), ("--solution 2B --update", "no option for handouts"),
+                ("--update 2B --previous absent", "cannot read --previous"), ("2A --out .", "it is a folder"),
+                ("2A --out no/such/file", "its folder is missing"), ("2A --quick", "--quick; `./lab release --help`")):
+            self.assertIn(sentence, self.expect(2, REPOSITORY / "lab", "release", *words.split()))
+        self.assertFalse((REPOSITORY / "build/release").exists(), "the command needs no build")
         append(REPOSITORY / "raft/raft.cc", "// changed")
         self.assertIn("tracked files differ from it (raft/raft.cc): commit them", self.release("2A", code=1))
         (REPOSITORY / ".git").rename(REPOSITORY / "no-git")

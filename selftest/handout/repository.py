@@ -79,7 +79,7 @@ class RepositoryCase(unittest.TestCase):
 
     def release(self, *words: str, code: int = 0, out: str = "made.tar.gz") -> str:
         (WORK / out).unlink(missing_ok=True)
-        said = self.expect(code, REPOSITORY / "handout/release.sh", *words, out)
+        said = self.expect(code, REPOSITORY / "lab", "release", *words, "--out", out)
         self.assertEqual((WORK / out).exists(), code == 0)
         return said
 

@@ -31,7 +31,7 @@ plant() {
 
 # ---- A project with a unity build, a precompiled header, and one exempt file that has a mistake. ----
 
-cp -r "$root"/{lab,lint,CMakePresets.json,.gitignore} . && mkdir handout && cp "$root"/handout/{__init__,problem}.py handout/
+(cd "$root" && cp -r --parents lab tools/lint CMakePresets.json .gitignore handout/{__init__,problem}.py "$work/project")
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.25)
 project(small LANGUAGES CXX)
@@ -45,7 +45,7 @@ target_precompile_headers(code PRIVATE <cstddef>)
 END
 printf '%s\n' 'using Number = double;' 'inline bool IsOld(int n) { return n == n; }' >code/old.h
 printf '%s\n' '#include "code/old.h"' 'double Half(Number n) { return 1.0 * (n / FROM_CMAKE); }' >code/half.cc
-printf '%s\n' lab {lint,handout}/*.py code/old.h >lint/exempt.txt
+printf '%s\n' lab {tools/lint,handout}/*.py code/old.h >tools/lint/exempt.txt
 git init -q
 
 expect 0 'clang-tidy: passed \(files: 1, unchanged: 0\)'
@@ -97,7 +97,7 @@ expect 1 'code/used.h.*redundant-expression'
 
 mkdir "$work/bin" && ln -s "$(command -v git)" "$work/bin/"
 python=$(python3 -c 'import sys; print(sys.executable)')
-PATH=$work/bin PYTHONPATH=. RAFTLAB_ROOT=. RAFTLAB_BUILD=build/release "$python" -B lint/main.py |
+PATH=$work/bin PYTHONPATH=. RAFTLAB_ROOT=. RAFTLAB_BUILD=build/release "$python" -B tools/lint/main.py |
   grep -F 'clang-tidy: skipped, because it is not installed' || { echo "FAILED: no word of the skip" && failures=1; }
 
 ((failures == 0)) && echo "lint finds each planted mistake"

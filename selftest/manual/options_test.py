@@ -14,9 +14,10 @@ from handout.manual.commands import arguments_in, help_texts
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 PROGRAMS = {"grade --reference": [BUILD / "grading/raftlab_reference", "grade"], "linearize": [BUILD / "runner/linearize_command"],
             "serve": [BUILD / "serve/raftlab_serve"], "wordcount": [BUILD / "wordcount/raftlab_wordcount"],
-            "site": [ROOT / "handout/site/main.py"], "lint": [ROOT / "lint/main.py"],
-            **{name: ["python3", "-BPm", "practice", name] for name in ("practice", "repair", "interview")}}
-SCRIPTS = {"package": "package/package.sh", "selftest": "selftest/selftest.sh", "soak": "selftest/selftest.sh"}
+            "site": [ROOT / "tools/publish/website.py"], "lint": [ROOT / "tools/lint/main.py"],
+            "release": ["python3", "-BPm", "tools.publish.release"],
+            **{name: ["python3", "-BPm", "tools.practice", name] for name in ("practice", "repair", "interview")}}
+SCRIPTS = {"package": "tools/install/package/package.sh", "selftest": "selftest/selftest.sh", "soak": "selftest/selftest.sh"}
 
 
 def options_of(name):
@@ -36,7 +37,7 @@ class OptionsTest(unittest.TestCase):
         for name, text in help_texts(ROOT).items():
             with self.subTest(name):
                 explained = {argument.split()[0] for argument, _ in arguments_in(text) if argument.startswith("--")}
-                self.assertEqual(explained, options_of(name), "see runner/options.txt and grading/staff_options.txt")
+                self.assertEqual(explained, options_of(name), "see tools/runner/options.txt and grading/staff_options.txt")
 
 
 if __name__ == "__main__":

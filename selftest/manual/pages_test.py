@@ -42,7 +42,7 @@ class PagesTest(unittest.TestCase):
                           if anchor and path in texts and anchor not in anchors_of(texts[path])], [])
 
     def test_students_are_not_sent_to_the_solutions(self):
-        paths = [*STUDENT_PAGES, "handout/student_README.md", "folder/files/README.md", *(path for path in PAGES if path.startswith("handout/"))]
+        paths = [*STUDENT_PAGES, "handout/student_README.md", "tools/install/folder/files/README.md", *(path for path in PAGES if path.startswith("handout/"))]
         self.assertEqual([f"{path}: {words}" for path in paths for words in re.findall(
             r"git clone|raftlab-staff|raftlab source|lab package|checkout", without_marked("LAB_STAFF", path, (ROOT / path).read_text()))], [])
 
@@ -86,7 +86,7 @@ class PagesTest(unittest.TestCase):
         self.assertEqual([figure for figure in figures if f" {figure}" not in MANUAL["docs/measurements.md"]], [])
 
     def test_one_word_for_known_bug_and_for_variant(self):
-        texts = PAGES | {path: (ROOT / path).read_text() for path in ("runner/help.txt", "grading/staff_help.txt")}
+        texts = PAGES | {path: (ROOT / path).read_text() for path in ("tools/runner/help.txt", "grading/staff_help.txt")}
         del texts["docs/glossary.md"]
         prose = {path: re.sub(r"`[^`\n]*`|(lab |# ?)mutants", "", without_markers(text)) for path, text in texts.items()}
         self.assertEqual([f"{path}: {word}" for path, text in prose.items() for word in re.findall(r"(?i)\b(?:mutants?|zoo)\b", text)], [])

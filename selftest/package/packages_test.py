@@ -14,8 +14,8 @@ from installed import BUILD, InstalledCase, contents_of
 
 from handout.cut import skeleton_of, solution_of
 from handout.labs import ROOT, load_labs
-from package.secrets import secrets_in_binaries
-from package.sources import Sources, students_tree
+from tools.install.package.secrets import secrets_in_binaries
+from tools.install.package.sources import Sources, students_tree
 
 OWN_TEST = """#include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"

@@ -6,8 +6,8 @@ import unittest
 
 from claims import Claims
 from handout.labs import load_labs
-from practice.material import bugs_of
-from practice.pages import exercises_of
+from tools.practice.material import bugs_of
+from tools.practice.pages import exercises_of
 
 
 class AllStages(Claims):

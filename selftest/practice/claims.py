@@ -9,10 +9,10 @@ import subprocess
 import unittest
 
 from handout.labs import ROOT, Lab
-from practice.events import plain_fields
-from practice.moments import Moment
-from practice.programs import Json, Tester
-from practice.sheets import changes_in
+from tools.practice.events import plain_fields
+from tools.practice.moments import Moment
+from tools.practice.programs import Json, Tester
+from tools.practice.sheets import changes_in
 
 
 class Claims(unittest.TestCase):
@@ -59,4 +59,4 @@ class Claims(unittest.TestCase):
 
 
 def run_practice(*words: object) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(["python3", "-B", "-m", "practice", *map(str, words)], cwd=ROOT, capture_output=True, text=True, check=False)
+    return subprocess.run(["python3", "-B", "-m", "tools.practice", *map(str, words)], cwd=ROOT, capture_output=True, text=True, check=False)

@@ -14,8 +14,8 @@ from claims import Claims, run_practice
 from handout.cut import skeleton_of
 from handout.files import write_files
 from handout.labs import ROOT, lab_in
-from practice.moments import moments_of
-from practice.programs import Programs
+from tools.practice.moments import moments_of
+from tools.practice.programs import Programs
 
 RAFT = lab_in("raft")
 STAFF = Path(os.environ["RAFTLAB_BUILD"]) / "grading/raftlab_staff"
@@ -33,7 +33,7 @@ class GradedClass(Claims):
     def setUpClass(cls):
         cls.work = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="a class ")))
         cls.grades = cls.work / "grades"
-        solutions = {name: RAFT.solution_in(ROOT / "tests/raft/variants" / name) for name in ("event_loop", "polling_ticker")}
+        solutions = {name: RAFT.solution_in(ROOT / "tests/raft/variants" / name) for name in ("etcd_style", "polling_ticker")}
         solutions |= {"reference": RAFT.reference(), "skeleton": skeleton_of(RAFT, "2A"),
                       "broken": skeleton_of(RAFT, "2A") | {"raft/raft.cc": "#error\n"}}
         for name, files in solutions.items():
@@ -43,13 +43,13 @@ class GradedClass(Claims):
     def test_interview(self):
         done = run_practice("interview", self.grades, "--stage", "2A")
         self.assertEqual(done.returncode, 0, done.stderr)
-        for words in ("reference: 4 moments", "event_loop: 4 moments", "polling_ticker: 4 moments",
+        for words in ("reference: 4 moments", "etcd_style: 4 moments", "polling_ticker: 4 moments",
                       "broken: The code does not build", "skeleton: The runs of this code reach none"):
             self.assertIn(words, done.stdout)
-        answers = (self.grades / "interview/2A/answers/event_loop.html").read_text()
-        with Programs(RAFT).submission(self.grades / "submissions/event_loop", "2A") as tester:
+        answers = (self.grades / "interview/2A/answers/etcd_style.html").read_text()
+        with Programs(RAFT).submission(self.grades / "submissions/etcd_style", "2A") as tester:
             self.assertIn("bwrap", " ".join(tester.arguments))
-            for moment in moments_of(RAFT, "2A", tester, "event_loop 2A"):
+            for moment in moments_of(RAFT, "2A", tester, "etcd_style 2A"):
                 self.assertIn(f"{moment.test} --seed {moment.seed} ", answers)
                 self.check_moment(tester, moment)
         self.assertIn("no graded files of 2B", run_practice("interview", self.grades, "--stage", "2B").stderr)

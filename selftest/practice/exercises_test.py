@@ -13,10 +13,10 @@ from handout.rules import load_tables
 from handout.site.exercises import add_exercises
 from handout.site.leaks import secrets_in
 from handout.site.pages import site_of_stage
-from practice.events import plain_fields
-from practice.exercises import Search
-from practice.material import bugs_of, notes_of
-from practice.pages import page_of
+from tools.practice.events import plain_fields
+from tools.practice.exercises import Search
+from tools.practice.material import bugs_of, notes_of
+from tools.practice.pages import page_of
 
 RAFT = lab_in("raft")
 
@@ -68,7 +68,7 @@ class Exercises(Claims):
 
     def test_student_opens_the_page_without_a_build(self):
         def practice(*words):
-            return subprocess.run([ROOT / "runner/practice.sh", self.work, *words], capture_output=True, text=True, check=False)
+            return subprocess.run([ROOT / "tools/runner/practice.sh", self.work, *words], capture_output=True, text=True, check=False)
         self.assertIn(f"{self.work}/2A.html", practice("2a").stdout)
         for words in (["2B"], [], ["2A", "2B"]):
             self.assertEqual(practice(*words).returncode, 2)

@@ -9,13 +9,13 @@ from pathlib import Path
 from claims import Claims
 from handout.files import write_files
 from handout.labs import lab_in
-from practice.facts import FACTS
-from practice.material import notes_of
-from practice.moments import is_explained, moment_in, moments_of
-from practice.programs import Programs
-from practice.repair import without_inner_comments
-from practice.sheets import Interview, Sheets, changes_in, must_save
-from practice.students import Student
+from tools.practice.facts import FACTS
+from tools.practice.material import notes_of
+from tools.practice.moments import is_explained, moment_in, moments_of
+from tools.practice.programs import Programs
+from tools.practice.repair import without_inner_comments
+from tools.practice.sheets import Interview, Sheets, changes_in, must_save
+from tools.practice.students import Student
 
 RAFT = lab_in("raft")
 REFERENCE = Programs(RAFT).reference()

@@ -7,7 +7,7 @@ set -uo pipefail
 tool=$1 reference=$2 fake=$3 testdata=$4 lab=$(dirname "$0")/../../lab
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-mkdir -p "$work/build/tests" "$work/root"/{raft,tests/raft,handout} "$work/state"
+mkdir -p "$work/build/tests" "$work/root"/{raft,tests/raft} "$work/state"
 ln -s "$fake" "$work/build/tests/raft_tests"
 cp "$testdata/lab.json" "$work/root/raft/" && cp "$testdata/costs.csv" "$work/root/tests/raft/"
 export RAFTLAB_ROOT=$work/root RAFTLAB_BUILD=$work/build FAKE_STATE=$work/state
@@ -167,27 +167,6 @@ with
 sed -i 's/"share"/"chare"/' "$work/root/raft/lab.json"
 expect 3 'raft/lab.json: stages[0].share is missing' test 2A
 cp "$testdata/lab.json" "$work/root/raft/"
-
-# `release` becomes handout/release.sh.
-echo 'printf "[%s]" "$@"' >"$work/root/handout/release.sh"
-expect 0 "[2A][$work/handout.tar.gz]" release 2A --out "$work/handout.tar.gz"
-expect 0 "[--update][--no-verify][2B][$PWD/update-2B.tar.gz]" release --update 2B --no-verify
-expect 0 "[--update][--previous][$work/output][2B][" release --update 2B --previous "$work/output"
-expect 0 "[--skeleton][bare][2A][$PWD/handout-2A.tar.gz]" release 2A --skeleton bare
-expect 0 "[--solution][2B][$PWD/solution-2B.tar.gz]" release --solution 2B
-tool=$lab expect 0 'refused while a tracked file differs' release --help
-expect 2 'name a stage' release
-expect 2 'no stage is called 9Z.' release 9Z --out "$work/handout.tar.gz"
-expect 2 'no stage is called 2a; the nearest is 2A.' release 2a
-expect 2 '2A is the first stage' release --update 2A
-expect 2 'add --update' release 2A --previous "$work/output"
-expect 2 '--skeleton none: it is guided or bare' release 2A --skeleton none
-expect 2 'no option for handouts goes with it' release --solution 2B --skeleton bare
-expect 2 'no option for handouts goes with it' release --solution 2B --update
-expect 2 'cannot read --previous' release --update 2B --previous "$work/none"
-expect 2 'it is a folder' release 2A --out "$work"
-expect 2 'No such file or directory' release 2A --out "$work/no/such/file"
-[[ ! -e $work/handout.tar.gz ]] || fail "a check of --out left a file"
 
 # After Ctrl-C the tool prints the known results and writes the files.
 with FAKE_SLEEP=50

@@ -13,10 +13,10 @@ from handout.course.load import load_course  # noqa: E402
 from handout.labs import ROOT  # noqa: E402
 from handout.leaks import problems_of_pages  # noqa: E402
 from handout.tree import Edition, tree_of  # noqa: E402
-from package.sources import Sources  # noqa: E402
+from tools.install.package.sources import Sources  # noqa: E402
 
 RAFT = ("raft/", "tests/raft/", "tests/oracles/")
-SOLUTION = ("serve/disk/", "storage/record")
+SOLUTION = ("tools/serve/disk/", "storage/record")
 
 
 def handout(stage, course=""):
@@ -59,7 +59,7 @@ class HandoutsTest(unittest.TestCase):
             files = handout(stage, course)
             self.assertEqual(paths_in(files, SOLUTION), [])
             self.assertEqual(list(problems_of_pages(files)), [])
-        self.assertIn("serve/disk/format.cc", handout("3B", course))
+        self.assertIn("tools/serve/disk/format.cc", handout("3B", course))
 
 
 if __name__ == "__main__":

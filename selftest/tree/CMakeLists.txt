@@ -1,5 +1,4 @@
-raftlab_unit_test(includes_test SOURCES includes_test.cc DEPS absl::strings)
-target_compile_definitions(includes_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+raftlab_check(layers NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/layers_test.py)
 raftlab_check(rules NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
 
 # The launcher, on systems that are made up.

@@ -12,7 +12,7 @@ work=$(mktemp -d) && export work && trap 'rm -rf "$work"' EXIT
 shift 2
 
 check() {
-  local folders=(-I.) lab said
+  local folders=(-I. -Itools) lab said
   # An alternative Raft or service replaces files of the reference.
   # Includes of LAB/file.h therefore find the variant's file first.
   if [[ $1 == */variants/* ]]; then

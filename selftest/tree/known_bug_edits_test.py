@@ -77,10 +77,20 @@ class FileTest(unittest.TestCase):
             self.assertEqual(self.files_of("a.bug", text.encode()), clean)
 
     def test_a_bug_builds_on_a_variant(self):
-        files = self.files_of("a.bug", f"Builds on: event_loop\n{self.BUG}".encode())
-        variant = lab_in("raft").solution_in(lab_in("raft").root / "tests/raft/variants/event_loop")
-        self.assertEqual({path: text.replace("  Wrong();\n", "") for path, text in files.items()}, variant)
-        self.assertNotEqual(files, variant)
+        lab = lab_in("raft")
+        for folder in ("polling_ticker", "retired/event_loop"):
+            files = self.files_of("a.bug", f"Builds on: {Path(folder).name}\n{self.BUG}".encode())
+            variant = solution_of(lab.root / "tests/raft/variants" / folder, lab, {}).files
+            self.assertEqual({path: text.replace("  Wrong();\n", "") for path, text in files.items()}, variant)
+            self.assertNotEqual(files, variant)
+
+    def test_an_edit_of_an_earlier_reference_still_fits(self):
+        files = self.files_of("a.bug", b"Title: t\n\nIn: Raft::StartElectionNow\n- BecomeCandidate();\n+ Wrong();\n")
+        self.assertIn("Wrong();", files["raft/leadership.cc"])
+
+    def test_a_number_finds_one_bug(self):
+        numbers = Counter(path.name.split("_")[0] for lab in load_labs() for path in mutants_of(lab) if path.suffix == ".bug")
+        self.assertEqual([number for number, count in numbers.items() if count > 1], [])
 
     def test_a_patch_fits_the_reference_of_today_or_of_a_release(self):
         for base in (lab_in("raft").reference(), *stored_references(lab_in("raft"))):

@@ -20,7 +20,7 @@ failures=0
 # ---- The simulated system. ----
 
 mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab environment.yml cmake/conda.sh raft/lab.json kvraft/lab.json \
-  runner/options.txt grading/staff_options.txt {serve,wordcount}/CMakeLists.txt "$root/")
+  tools/runner/options.txt grading/staff_options.txt tools/{serve,wordcount}/CMakeLists.txt "$root/")
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch uname; do
   ln -s "$(command -v "$program")" "$bin/"
 done
@@ -184,7 +184,7 @@ expect 0 $? "Raftlab $(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$2/CMakeCac
 # ---- Help needs no package and no build. ----
 
 system "" "$all"
-for command in $(sed -sn 's/^  \.\/lab \([a-z]\+\).*/\1/p' "$1"/{runner/help.txt,grading/staff_help.txt} | sort -u); do
+for command in $(sed -sn 's/^  \.\/lab \([a-z]\+\).*/\1/p' "$1"/{tools/runner/help.txt,grading/staff_help.txt} | sort -u); do
   lab "$command" --help
   expect 0 $? "Usage: ./lab $command"
 done

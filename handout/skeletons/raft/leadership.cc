@@ -13,12 +13,6 @@ bool Raft::HasLeader() const {
   return false;
 }
 
-// The reply of a server that has a leader. The request changes nothing, not even the term.
-RequestVoteReply Raft::IgnoreCandidate(const RequestVoteArgs& args) const {
-  // Your code here (2E).
-  return {};
-}
-
 // Asks all others whether they would vote for this server. Only a majority starts an election.
 void Raft::StartPreVote() {
   // Your code here (2E). It looks much like StartElection(), but changes no persistent state:
@@ -26,18 +20,12 @@ void Raft::StartPreVote() {
 }
 
 void Raft::AskForPreVote(int peer, const PreVoteArgs& args) {
-  const absl::Time asked = sim::Now();
+  [[maybe_unused]] const absl::Time asked = sim::Now();
   const auto reply = peers_[peer].Call<PreVoteReply>("Raft.PreVote", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
-  HandlePreVoteReply(peer, args, *reply, asked);
-}
-
-// The question left at `asked`.
-void Raft::HandlePreVoteReply(int peer, const PreVoteArgs& args, const PreVoteReply& reply,
-                              absl::Time asked) {
   // Your code here (2E). The state may have changed during the call. Has this server heard from a
-  // leader since it asked, or is it in another term?
+  // leader since `asked`, or is it in another term?
 }
 
 // LAB_GUIDE end
@@ -51,6 +39,11 @@ PreVoteReply Raft::PreVote(const PreVoteArgs& args) {
 bool Raft::ReachesMajority() const {
   // Your code here (2E).
   return true;
+}
+
+// A follower has answered this leader. So it is active, and may be ready for a leader's next step.
+void Raft::NoteAnswer(int peer) {
+  // Your code here (2E).
 }
 
 // LAB_GUIDE end
@@ -67,35 +60,19 @@ bool Raft::IsHandingOver() const {
 
 // Sends TimeoutNow to the successor if its log has all entries of this leader.
 void Raft::FinishTransfer() {
-  // Your code here (2E).
-  //   sim::Go("leader", [this, peer, args] { CallTimeoutNow(peer, args); });
-}
-
-void Raft::CallTimeoutNow(int peer, const TimeoutNowArgs& args) {
-  // The successor's requests for votes bring the news, so nobody needs the reply.
-  peers_[peer].Call<TimeoutNowReply>("Raft.TimeoutNow", args);
+  // Your code here (2E). Call "Raft.TimeoutNow" on a new fiber. Nobody needs the reply.
 }
 
 // LAB_GUIDE end
 TimeoutNowReply Raft::TimeoutNow(const TimeoutNowArgs& args) {
   // Your code here (2E).
+  // LAB_GUIDE begin
+  // This election calls "Raft.RequestVoteNow". Do not copy StartElection() and AskForVote() for it:
+  // give both a parameter with the name of the RPC.
+  // LAB_GUIDE end
   return {};
 }
 
-// LAB_GUIDE begin
-// Like StartElection(), but loyal servers answer, too.
-void Raft::StartElectionNow() {
-  // Your code here (2E).
-}
-
-void Raft::AskForVoteNow(int peer, const RequestVoteArgs& args) {
-  const auto reply = peers_[peer].Call<RequestVoteReply>("Raft.RequestVoteNow", args);
-  if (!reply.has_value()) return;
-  sim::MutexLock lock(&mu_);
-  HandleVoteReply(peer, args, *reply);
-}
-
-// LAB_GUIDE end
 RequestVoteReply Raft::RequestVoteNow(const RequestVoteArgs& args) {
   // Your code here (2E).
   return {};

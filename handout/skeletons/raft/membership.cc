@@ -9,8 +9,44 @@
 namespace raft {
 
 // LAB_GUIDE begin
-// The members that count now: the latest in the log, committed or not.
-Members Raft::LatestMembers() const {
+std::set<int> Membership::Others(int me) const {
+  // Your code here (2F).
+  return {};
+}
+
+bool Membership::IsVoter(int server) const {
+  // Your code here (2F).
+  return true;
+}
+
+bool Membership::HasMajority(const std::set<int>& servers) const {
+  // Your code here (2F).
+  return false;
+}
+
+bool Membership::IsSettled() const {
+  // Your code here (2F).
+  return true;
+}
+
+bool Membership::IsOut(int server) const {
+  // Your code here (2F).
+  return false;
+}
+
+std::optional<Members> Membership::After(Change change, int server,
+                                         const std::set<int>& caught_up) const {
+  // Your code here (2F).
+  return std::nullopt;
+}
+
+Membership Raft::CurrentMembership() const {
+  // Your code here (2F).
+  return {Members(), Members()};
+}
+
+// The members of the last members entry through `index`, or of the snapshot, or the founders.
+Members Raft::MembersAt(int64_t index) const {
   if (!options_.founders.has_value()) {  // the members never change
     Members all;
     for (int server = 0; server < std::ssize(peers_); ++server) all.voters.insert(server);
@@ -20,36 +56,6 @@ Members Raft::LatestMembers() const {
   return {};
 }
 
-// The members of the last members entry through `index`, or of the snapshot, or the founders.
-Members Raft::MembersAt(int64_t index) const {
-  // Your code here (2F).
-  return {};
-}
-
-// Others() for the latest members. Learners receive the log, too.
-std::set<int> Raft::OtherMembers() const {
-  // Your code here (2F).
-  return {};
-}
-
-// HasMajority() for the latest members. Learners do not count.
-bool Raft::HasMajorityOfVoters(const std::set<int>& servers) const {
-  // Your code here (2F).
-  return false;
-}
-
-// True if the last change is over.
-bool Raft::MembersAreCommitted() const {
-  // Your code here (2F).
-  return true;
-}
-
-// True if this server is no voter, and knows that this is committed. Then it does not lead.
-bool Raft::IsOut() const {
-  // Your code here (2F).
-  return false;
-}
-
 // LAB_GUIDE end
 Raft::StartResult Raft::ChangeMembers(Change change, int server) {
   // Your code here (2F).
@@ -57,31 +63,19 @@ Raft::StartResult Raft::ChangeMembers(Change change, int server) {
 }
 
 // LAB_GUIDE begin
-// True if this server is a leader that may begin a change now.
-bool Raft::MayChangeMembers() const {
-  // Your code here (2F).
-  return false;
-}
-
-// The members after this change, or nothing if it makes no sense now.
-std::optional<Members> Raft::MembersAfter(Change change, int server) const {
-  // Your code here (2F).
-  return std::nullopt;
-}
-
-// True if the learner answers, and has all committed entries.
-bool Raft::HasCaughtUp(int learner) const {
-  // Your code here (2F).
-  return false;
-}
-
-// The members count from now on, before their entry is committed.
-Raft::StartResult Raft::Adopt(const Members& members) {
+// Appends these members, if this server may begin a change now. Returns what ChangeMembers() returns.
+Raft::StartResult Raft::Propose(const std::optional<Members>& members) {
   // Your code here (2F).
   return {};
 }
 
-Raft::StartResult Raft::RefuseChange() const {
+// Takes this leader's next step in a change, if it has one.
+void Raft::ContinueChange() {
+  // Your code here (2F).
+}
+
+// The members count from now on, before their entry is committed.
+Raft::StartResult Raft::Adopt(const Members& members) {
   // Your code here (2F).
   return {};
 }
@@ -95,25 +89,20 @@ Raft::StartResult Raft::ReplaceVoters(const std::set<int>& voters) {
 }
 
 // LAB_GUIDE begin
-// The members while these voters replace those of now, or nothing if one of them is not ready.
-std::optional<Members> Raft::JointMembers(const std::set<int>& voters) const {
+bool Membership::IsJoint() const {
+  // Your code here (2G).
+  return false;
+}
+
+std::optional<Members> Membership::JointWith(const std::set<int>& voters,
+                                             const std::set<int>& caught_up) const {
   // Your code here (2G).
   return std::nullopt;
 }
 
-// If this leader's log ends in a joint phase that is committed, the new voters go on alone.
-void Raft::EndJointPhase() {
+std::optional<Members> Membership::AfterJointPhase() const {
   // Your code here (2G).
-}
-
-// Lets a new leader finish the joint phase of an earlier leader.
-void Raft::ResumeJointPhase() {
-  // Your code here (2G).
-}
-
-// Appends an entry without an effect. Its commit also commits all earlier entries (section 8).
-void Raft::AppendNoop() {
-  // Your code here (2G). The service must receive the entry as ApplyMsg::Kind::kNoop.
+  return std::nullopt;
 }
 
 // LAB_GUIDE end

@@ -17,6 +17,7 @@
 #include <optional>  // [2F]
 #include <set>
 #include <string>
+#include <utility>  // [2F]
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -36,6 +37,40 @@ namespace raft {
 // Your code here (2A): constants for the heartbeat interval and the election timeouts. Send fewer
 // than ten heartbeats per second. An election timeout lasts several heartbeats, so that one lost or
 // late heartbeat does not depose the leader (section 5.6).
+
+// [2F] The members of a cluster as one server sees them at one moment.
+class Membership {
+ public:
+  // `latest` are the last members in the log. They count at once, committed or not.
+  Membership(Members latest, Members committed)
+      : latest_(std::move(latest)), committed_(std::move(committed)) {}
+
+  // All members but `me`. Learners receive the log, too.
+  std::set<int> Others(int me) const;
+  bool IsVoter(int server) const;
+  // True if these servers can decide. Learners do not count.
+  bool HasMajority(const std::set<int>& servers) const;
+  // True if the last change is over.
+  bool IsSettled() const;
+  // True if the server is no voter, and this is committed. Then it does not lead.
+  bool IsOut(int server) const;
+
+  // The members after a change of one server, or nothing if the change makes no sense now.
+  // Only a learner in `caught_up` may become a voter.
+  std::optional<Members> After(Change change, int server, const std::set<int>& caught_up) const;
+
+  // --- [2G] The joint phase. ---
+  bool IsJoint() const;
+  // The members while `voters` replace the voters of now, or nothing if one of them is not ready.
+  std::optional<Members> JointWith(const std::set<int>& voters,
+                                   const std::set<int>& caught_up) const;
+  // The new voters alone, or nothing unless a joint phase is committed.
+  std::optional<Members> AfterJointPhase() const;
+
+ private:
+  Members latest_;
+  Members committed_;
+};
 
 // LAB_GUIDE end
 class Raft {
@@ -161,44 +196,23 @@ class Raft {
 
   // --- [2E] Steady leaders: leadership.cc. ---
   bool HasLeader() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  RequestVoteReply IgnoreCandidate(const RequestVoteArgs& args) const
-      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void StartPreVote() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void AskForPreVote(int peer, const PreVoteArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
-  void HandlePreVoteReply(int peer, const PreVoteArgs& args, const PreVoteReply& reply,
-                          absl::Time asked) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool ReachesMajority() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void NoteAnswer(int peer) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool IsHandingOver() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void FinishTransfer() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void CallTimeoutNow(int peer, const TimeoutNowArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
-  void StartElectionNow() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void AskForVoteNow(int peer, const RequestVoteArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
 
   // --- [2F] Changing members: membership.cc. ---
-  Members LatestMembers() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  Membership CurrentMembership() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   Members MembersAt(int64_t index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  std::set<int> OtherMembers() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool HasMajorityOfVoters(const std::set<int>& servers) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool MembersAreCommitted() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool IsOut() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool MayChangeMembers() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  std::optional<Members> MembersAfter(Change change, int server) const
-      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool HasCaughtUp(int learner) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  StartResult Propose(const std::optional<Members>& members) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void ContinueChange() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   StartResult Adopt(const Members& members) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  StartResult RefuseChange() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-
-  // --- [2G] The joint phase: membership.cc. ---
-  std::optional<Members> JointMembers(const std::set<int>& voters) const
-      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void EndJointPhase() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void ResumeJointPhase() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  void AppendNoop() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   // --- [2H] Reads without log entries: reads.cc. ---
   std::optional<int64_t> AwaitReadIndex(int64_t term) ABSL_LOCKS_EXCLUDED(mu_);
   void NoteConfirmation(int peer, absl::Time sent) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool IsConfirmedSince(absl::Time moment) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   // LAB_GUIDE end
   // --- The state. ---
@@ -214,6 +228,7 @@ class Raft {
 
   sim::Mutex mu_;
   // Your code here: the state of Figure 2, each field with ABSL_GUARDED_BY(mu_).
+  // [2B] A leader can keep its facts about one follower in one struct, and a vector of these.
 };
 
 }  // namespace raft

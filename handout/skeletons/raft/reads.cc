@@ -26,11 +26,5 @@ void Raft::NoteConfirmation(int peer, absl::Time sent) {
   // Your code here (2H).
 }
 
-// True if a majority has answered requests that left after `moment`.
-bool Raft::IsConfirmedSince(absl::Time moment) const {
-  // Your code here (2H).
-  return false;
-}
-
 // LAB_GUIDE end
 }  // namespace raft

@@ -1,0 +1,49 @@
+# The programs of a lab. Both a tree and a student's folder (tools/install/folder/) get them from here. A tree compiles the
+# framework, and a folder takes it from the package. So each of them defines these two functions:
+#
+#   raftlab_unwatched_code(NAME LAB SOURCE...)        objects of the lab's code that the race detector does not see
+#   raftlab_test_program(NAME LAB HOST OBJECT...)     the lab's tests, with local_host or remote_host, and these objects
+
+# raftlab_add_servers(LAB LIBRARY...): links the target LAB_program with the objects that it needs from these archives or
+# targets. LAB_joined serves the run's own process (races.cmake). LAB_server is loaded by a host, which has the framework.
+function(raftlab_add_servers lab)
+  # A target's file is named, because the target would also bring the framework.
+  list(TRANSFORM ARGN REPLACE "^[^/]+$" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE archives)
+  raftlab_join_servers(${lab} ${lab}_program ${archives})
+  add_library(${lab}_server MODULE $<TARGET_OBJECTS:${lab}_program>)
+  target_link_libraries(${lab}_server PRIVATE -Wl,--start-group ${archives} -Wl,--end-group)
+  set(exports ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/server_exports.txt)
+  target_link_options(${lab}_server PRIVATE "SHELL:-Xlinker \"--version-script=${exports}\"")
+  set_target_properties(${lab}_server PROPERTIES LINKER_LANGUAGE CXX LINK_DEPENDS "${exports}"
+                                                 LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
+  list(FILTER ARGN EXCLUDE REGEX /)
+  add_dependencies(${lab}_server ${lab}_program ${ARGN})
+  add_dependencies(${lab}_joined ${lab}_program ${ARGN})
+endfunction()
+
+# raftlab_add_test_programs(LAB SOURCE...): the sources are those of the lab, with program.cc.
+function(raftlab_add_test_programs lab)
+  # With the servers in the run's own process, for development...
+  raftlab_test_program(${lab}_tests ${lab} local_host ${PROJECT_BINARY_DIR}/${lab}/joined.o)
+  add_dependencies(${lab}_tests ${lab}_joined)
+
+  # ...the same with a counter for each line of the lab, for ./lab test --coverage...
+  raftlab_unwatched_code(${lab}_covered ${lab} ${ARGN})
+  # Early inlining gives the count of a line to the functions that the line calls.
+  target_compile_options(${lab}_covered PRIVATE --coverage -fprofile-filter-files=${lab}/[^/]*$ $<$<CONFIG:Release>:-Og>
+                         $<$<CXX_COMPILER_ID:GNU>:-fno-early-inlining$<SEMICOLON>-Wno-maybe-uninitialized>)
+  raftlab_test_program(${lab}_tests_covered ${lab} local_host $<TARGET_OBJECTS:${lab}_covered>)
+  target_link_options(${lab}_tests_covered PRIVATE --coverage -Wl,-u,__gcov_dump)
+  set_target_properties(${lab}_covered ${lab}_tests_covered PROPERTIES
+                        EXCLUDE_FROM_ALL ON UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
+
+  # ...and with each in a locked-down process, for grading: the judge has no line of a student's code.
+  raftlab_test_program(${lab}_judge ${lab} remote_host)
+endfunction()
+
+# raftlab_put_on_paxos(TARGET SCOPE): for this target, another raft/raft.h comes first.
+function(raftlab_put_on_paxos target scope)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/on_paxos/raft/raft.h CONTENT
+       "#pragma once\n#include \"paxos/paxos_log.h\"\nnamespace raft {\nusing Raft = paxos::PaxosLog;\n}\n")
+  target_compile_options(${target} ${scope} "-iquote${PROJECT_BINARY_DIR}/on_paxos")
+endfunction()

@@ -1,0 +1,125 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Includes and imports follow the project's layers (ARCHITECTURE.md), and the code of the labs uses no banned names."""
+
+import ast
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from handout.cxx import tokens_of  # noqa: E402
+from handout.files import read_text  # noqa: E402
+from handout.labs import ROOT, load_labs  # noqa: E402
+
+# Each folder may use those before it, so no two can need each other. LAB stands for the labs, in the order of their names.
+FOLDERS = """
+    labgob viewer sim sim/world sim/isolation labrpc cmake linearizability linearizability/kv linearizability/transactions
+    tests/harness tests/explain tests/cluster LAB handout/skeletons
+    tests/oracles tests/oracles/diagnosis tests/oracles/situations tests/LAB
+    handout handout/site handout/pages
+    tools/serve/disk tools/serve/net tools/serve/node tools/serve/redis tools/serve tools/serve/labs tools/serve/command
+    tools/wordcount tools/runner/system tools/runner/results tools/runner tools/runner/linearize
+    grading/tables grading/students grading/submissions grading/reports grading/term grading/known_bugs grading
+    tools/practice tools/publish tools/install/folder tools/install/package tools/lint
+    examples selftest bench""".split()
+# The servers of a lab also run outside the judge, with only these folders and earlier labs.
+UNDER_SERVERS = ("labgob", "labrpc", "sim")
+BANNED = {"std::thread": "sim::Go", "std::mutex": "sim::Mutex", "absl::Mutex": "sim::Mutex",
+          "absl::BitGen": "sim::Random", "std::random_device": "sim::Random", "rand(": "sim::Random"}
+
+
+def includes_in(text):
+    """Yields line and path. The C++ tools include each other without "tools/"."""
+    for token in tokens_of(text):
+        if found := re.match(r'# ?include ?["<]([^">]+)', token.text):
+            yield text.count("\n", 0, token.begin) + 1, re.sub(r"^(runner|serve|wordcount)/", r"tools/\g<0>", found[1])
+
+
+def imports_in(text):
+    for node in ast.walk(ast.parse(text)):
+        if isinstance(node, (ast.Import, ast.ImportFrom)):
+            start = "." * node.level + (node.module or "").replace(".", "/") + "/" if isinstance(node, ast.ImportFrom) else ""
+            yield from ((node.lineno, f"{start}{name.name.replace('.', '/')}/") for name in node.names)
+
+
+def banned_in(text):
+    tokens = tokens_of(text)
+    for at, token in enumerate(tokens):
+        for word in {"".join(each.text for each in tokens[at:at + length]) for length in (2, 3, 4)} & BANNED.keys():
+            yield text.count("\n", 0, token.begin) + 1, word
+
+
+class Layers:
+    def __init__(self, labs):
+        self.labs = labs
+        self.folders = [name.replace("LAB", lab) for name in FOLDERS for lab in (labs if "LAB" in name else [""])]
+
+    def folder_of(self, path):
+        return max((folder for folder in self.folders if path.startswith(f"{folder}/")), key=len, default=None)
+
+    def objection(self, file, used):
+        own, other = self.folder_of(file), self.folder_of(used)
+        if used.startswith(("boost/fiber", "boost/context")) and not (own == "sim" and file.endswith(".cc")):
+            return "only sim/*.cc may include Boost.Fiber, because it is slow to compile"
+        if used.startswith("."):
+            return "paths begin at the project's root"
+        if other and self.folders.index(other) > self.folders.index(own):
+            return f"{own}/ may not use {other}/, which comes after it in selftest/tree/layers_test.py"
+        if other and own in self.labs and other not in (*self.labs, *UNDER_SERVERS):
+            return f"a lab may use only {', '.join(UNDER_SERVERS)} and earlier labs"
+        return None
+
+    def complaints(self, file, text):
+        own = self.folder_of(file)
+        if not own:
+            return [f"{file} is in no folder that selftest/tree/layers_test.py knows"]
+        uses = imports_in(text) if file.endswith(".py") else includes_in(text)
+        found = [f"{file}:{line}: {why}" for line, used in uses if (why := self.objection(file, used))]
+        if own in (*self.labs, "labrpc"):
+            found += [f"{file}:{line}: use {BANNED[word]} in place of {word}" for line, word in banned_in(text)]
+        return found
+
+
+class LayersTest(unittest.TestCase):
+    def test_the_project_follows_its_layers(self):
+        layers = Layers([lab.folder for lab in load_labs()])
+        listed = subprocess.run(["git", "ls-files", "-co", "--exclude-standard", "*.h", "*.cc", "*.py", ":!*__init__.py", ":!.vscode"],
+                                cwd=ROOT, stdout=subprocess.PIPE, text=True, check=True).stdout.splitlines()
+        self.assertIn("sim/world/world.h", listed)
+        self.assertEqual([complaint for file in listed if (ROOT / file).exists()
+                          for complaint in layers.complaints(file, read_text(ROOT / file))], [])
+
+    def test_allowed_code_passes(self):
+        for file, text in (
+                ("kvraft/clerk.cc", '#include "raft/raft.h"\n#include "sim/sim.h"\n#include <vector>\n#include "absl/time/time.h"'),
+                ("sim/scheduler.cc", "#include <boost/fiber/all.hpp>\nunsigned int std::random_device::_M_getval() {}"),
+                ("tools/publish/release.py", "import os\nfrom handout.labs import ROOT\nfrom tools.practice import pages"),
+                ("raft/raft.cc", '// std::thread\n/* absl::Mutex */ auto a = "std::mutex \\" rand()", b = R"(std::thread)";\n'
+                                 "int operand(int); std::thread_local_thing no;")):
+            self.assertEqual(Layers(["raft", "kvraft"]).complaints(file, text), [])
+
+    def test_each_mistake_is_named_with_its_place(self):
+        for file, text, complaint in (
+                ("labrpc/network.cc", '#include <map>\n\n  #include "raft/messages.h"', ":3: labrpc/ may not use raft/"),
+                ("sim/clock.h", '#include "sim/world/world.h"', ":1: sim/ may not use sim/world/"),
+                ("raft/raft.cc", '#include "kvraft/clerk.h"', ":1: raft/ may not use kvraft/"),
+                ("raft/raft.cc", '#include "sim/world/world.h"', ":1: a lab may use only labgob, labrpc, sim and earlier labs"),
+                ("tests/harness/main.cc", '#include "runner/pool.h"', ":1: tests/harness/ may not use tools/runner/"),
+                ("labrpc/network.cc", '#include "../raft/messages.h"', ":1: paths begin at the project's root"),
+                ("extras/new.h", "int x;", " is in no folder"),
+                ("sim/fiber.h", "#include <boost/fiber/fiber.hpp>", ":1: only sim/*.cc may"),
+                ("raft/raft.cc", "\nint r = std::rand();", ":2: use sim::Random in place of rand("),
+                ("labrpc/labrpc.cc", "std::mutex mu;", ":1: use sim::Mutex in place of std::mutex"),
+                ("handout/release.py", "from tools.practice.pages import pages_of", ":1: handout/ may not use tools/practice/"),
+                ("handout/tree.py", "def late():\n    import tools.practice", ":2: handout/ may not use tools/practice/"),
+                ("handout/tree.py", "from . import files", ":1: paths begin at the project's root")):
+            [found] = Layers(["raft", "kvraft"]).complaints(file, text)
+            self.assertIn(file + complaint, found)
+
+
+if __name__ == "__main__":
+    unittest.main()

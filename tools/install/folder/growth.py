@@ -1,0 +1,239 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""`raftlab start`, `next` and `upgrade`: they bring the skeleton of a stage into a student's folder.
+
+The record is written last, and a merge may be repeated. So the same command resumes after an interruption.
+"""
+
+import json
+import os
+import shlex
+from pathlib import Path
+from typing import Any
+
+from tools.install.folder.record import RECORD, Record, check_version, installed_version, read_record
+from tools.install.folder.view import COURSE, HERE, own_tests, refresh, view_of
+from handout.course.published import Published, read_published
+from handout.cut import skeleton_of
+from handout.files import Files, read_text, write_files
+from handout.labs import ROOT, Lab, lab_of, labs_until, load_labs, stages_of
+from handout.pieces import digests_of
+from handout.problem import Problem, say
+from handout.update import RECEIPT, Plan, Receipt, merge_skeletons
+
+# The files of files/, by their paths in a student's folder.
+_FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".vscode/settings.json": "settings.json",
+          ".devcontainer.json": "devcontainer.json"}
+
+
+def list_stages(course: Published | None) -> None:
+    for lab in load_labs():
+        manifest = _manifest_of(lab)
+        stages = [stage for stage in manifest["stages"] if course is None or stage["name"] in course.stages]
+        if stages:
+            print(f"Lab {lab.name}: {manifest['title']}")
+            print("".join(f"  {stage['name']}  {stage['title']}\n" for stage in stages), end="")
+    print(f"\nBegin with a stage and a new folder, as in: raftlab start {course.stages[0] if course else '2A'} my-work")
+
+
+def start(stage: str, folder: Path, skeleton: str | None, course: Published | None, earlier: Path | None) -> None:
+    if (folder / RECORD).exists():
+        raise Problem(f"{folder} is a folder of Raftlab already. There, `raftlab next` adds the next stage.")
+    if earlier and course is None:
+        course = course_in(earlier)
+    lab = _lab_of(stage, course)
+    if course and skeleton and skeleton != course.skeleton:
+        raise Problem(f"your course uses the {course.skeleton} skeleton, so leave out --skeleton.")
+    record = Record(installed_version(), stage, skeleton or (course.skeleton if course else "guided"))
+    files = _take_over(earlier, lab, stage, record) if earlier else {}
+    _check_labs_below(lab, stage, record, f"raftlab start {stage} {shlex.quote(str(folder))}", course)
+    is_fresh = lab.folder not in record.labs
+    if is_fresh:
+        files |= skeleton_of(lab, stage, record.skeleton == "bare")
+    _create(folder, files | ({COURSE: course.text} if course else {}))
+    with view_of(folder.resolve()) as view:
+        _add(stage, lab, folder.resolve(), view, record)
+    print(f"{folder} has stage {stage}. Write your code in its folder {lab.folder}/.")
+    if stage != lab.stages[0] and is_fresh:
+        print(f"{stage} needs the stages of lab {lab.name} before it, so you write those first. "
+              "--from copies them from an earlier folder.")
+    print(f"\n  cd {shlex.quote(str(folder))}\n{_first_steps(stage)}")
+
+
+def add_next(folder: Path, stage: str | None, course: Published | None, earlier: Path | None) -> None:
+    with view_of(folder) as view:
+        record = read_record(folder)
+        check_version(record)
+        followed = course or course_in(folder)
+        if course:
+            write_files(folder, {COURSE: course.text})
+            record.skeleton = course.skeleton
+        stage = stage or _stage_after(record.stage, followed)
+        lab = _lab_of(stage, followed)
+        files = _take_over(earlier, lab, stage, record) if earlier else {}
+        _check_labs_below(lab, stage, record, f"raftlab next {stage}", followed)
+        _refuse_to_overwrite(folder, files)
+        write_files(folder, files)
+        changed = _add(stage, lab, folder, view, record)
+    print(f"The current stage is {stage}. " + (f"It has added code to {', '.join(changed)}." if changed else
+                                               "None of your files has changed."))
+    print(f"\n{_first_steps(stage)}")
+
+
+def upgrade(folder: Path) -> None:
+    with view_of(folder) as view:
+        record = read_record(folder)
+        check_version(record, may_be_older=True)
+        old, record.version = record.version, installed_version()
+        changed = _merge(record.labs, folder, view, record)
+        record.write(folder)
+        refresh(view, folder, record)
+    print(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
+          + (f"New code is in {', '.join(changed)}." if changed else "None of your files has changed."))
+
+
+def course_in(folder: Path) -> Published | None:
+    return read_published(folder) if (folder / COURSE).exists() else None
+
+
+def _lab_of(stage: str, course: Published | None) -> Lab:
+    labs = load_labs()
+    if course and stage not in course.stages:
+        raise Problem(f"your course has not released a stage {stage}; its stages are {' '.join(course.stages)}. "
+                      f"Give a newer {COURSE} with --course.")
+    if course and stage not in stages_of(labs):
+        raise Problem(f"{stage} is a stage of your course's own, or of another version. Ask for its handout.")
+    return lab_of(stage, labs)
+
+
+def _stage_after(stage: str, course: Published | None) -> str:
+    stages = course.stages if course else stages_of(load_labs())
+    if stage not in stages:
+        raise Problem(f"your course has no stage {stage}. Name the next one, as in `raftlab next {stages[0]}`.")
+    if stage == stages[-1]:
+        raise Problem(f"{stage} is the last stage" + (f" in your {COURSE}. When your course releases more, type "
+                                                      "`raftlab next --course NEW_FILE`." if course else "."))
+    return stages[stages.index(stage) + 1]
+
+
+def _labs_below(lab: Lab, stage: str) -> list[Lab]:
+    """Returns the labs whose solutions the stage needs."""
+    needed = set(lab.builds_on) - set(_manifest_of(lab).get("given_only", []))
+    return [below for below, _ in labs_until(stage, load_labs()) if below.folder in needed]
+
+
+def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course: Published | None) -> None:
+    stages = _manifest_of(lab)["stages"][:lab.stages.index(stage) + 1]
+    for below in _labs_below(lab, stage):
+        needs = [name for name in below.stages if any(name in each.get("needs", []) for each in stages)]
+        needed, title = (needs or below.stages[:1])[-1], _manifest_of(below)["title"]
+        if below.folder not in record.labs:
+            raise Problem(
+                f"{stage} runs on the {title} of lab {below.name}, and you have named none. Choose one way:\n"
+                f"  you have written one:      {command} --from YOUR_FOLDER\n"
+                f"  your course has given one: unpack it, then {command} --from ITS_FOLDER\n"
+                f"  write one first:           raftlab {command.split()[1]} {below.stages[0]}, and then `raftlab next`"
+                + ("" if course else f"\n  take ours:                 with the package raftlab-staff, {command} "
+                                     '--from "$(raftlab source)"'))
+        if below.stages.index(record.labs[below.folder]) < below.stages.index(needed):
+            say(f"{stage} needs a {title} that passes {needed}, and your {below.folder}/ has only "
+                f"{record.labs[below.folder]}. `raftlab next {needed}` adds the rest.")
+
+
+def _take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
+    """Returns the files of the needed labs in another folder, and notes their stages in the record."""
+    if not earlier.is_dir():
+        raise Problem(f"--from {earlier} is not a folder. If it is an archive, unpack it first.")
+    is_checkout = (earlier / "handout/skeletons").is_dir()  # its solution of the lab itself would spoil the task
+    wanted = [each for each in [*_labs_below(lab, stage), lab]
+              if each.folder not in record.labs and not (is_checkout and each == lab)]
+    files: Files = {}
+    for each in wanted:
+        place = earlier / each.folder
+        if earlier.resolve().name == each.folder and not place.is_dir():
+            place = earlier
+        found = {f"{each.folder}/{path.name}": read_text(path) for path in sorted(place.glob("[!.]*"))
+                 if path.is_file() and each.is_solution(f"{each.folder}/{path.name}")}
+        if found:
+            _note_received(earlier, each, found, record)
+            tests = own_tests(earlier, each) if (earlier / RECORD).exists() else []
+            files |= found | {str(path.relative_to(earlier)): read_text(path) for path in tests}
+    if not files:
+        say(f"--from {earlier} has no code that {stage} needs, so nothing was copied.")
+    return files
+
+
+def _note_received(earlier: Path, lab: Lab, files: Files, record: Record) -> None:
+    """Code without a record counts as a solution of the last stage that has brought one of its files."""
+    stage = max((lab.edited[path] for path in files if path in lab.edited), key=lab.stages.index, default=lab.stages[0])
+    receipt = Receipt(digests=digests_of(skeleton_of(lab, stage, bare=True)))
+    if (earlier / RECORD).exists() and lab.folder in (other := read_record(earlier)).labs:
+        check_version(other, may_be_older=True)
+        stage, receipt = other.labs[lab.folder], Receipt(kinds=other.kinds, digests=other.digests)
+    elif (earlier / RECEIPT).exists():
+        receipt = Receipt.read(earlier)
+        stage = receipt.stage if receipt.stage in lab.stages else lab.stages[-1]
+    record.labs[lab.folder] = stage
+    record.digests |= receipt.digests
+    if lab.folder in receipt.kinds:
+        record.kinds[lab.folder] = receipt.kinds[lab.folder]
+
+
+def _create(folder: Path, files: Files) -> None:
+    """The folder may be a fresh git repository, or the remains of an interrupted start."""
+    if folder.exists() and not folder.is_dir():
+        raise Problem(f"{folder} is a file; name a new folder.")
+    expected = {path.split("/")[0] for path in [*files, *_FILES]} | {"LICENSE", COURSE}
+    others = [path.name for path in sorted(folder.glob("[!.]*")) if path.name not in expected and not path.is_symlink()]
+    if others:
+        raise Problem(f"{folder} has other files already, such as {others[0]}; name a new folder.")
+    _refuse_to_overwrite(folder, files)
+    texts = {path: read_text(HERE / "files" / name).replace("@VERSION@", installed_version())
+             for path, name in _FILES.items()}
+    ignored = read_text(folder / ".gitignore") if (folder / ".gitignore").exists() else ""
+    files = files | {path: text for path, text in texts.items() if not (folder / path).exists()}
+    if ignored and texts[".gitignore"] not in ignored:
+        files[".gitignore"] = f"{ignored}\n{texts['.gitignore']}"
+    write_files(folder, files)
+    os.chmod(folder / "lab", 0o755)
+
+
+def _refuse_to_overwrite(folder: Path, files: Files) -> None:
+    for path, text in files.items():
+        if (folder / path).exists() and read_text(folder / path) != text and path != COURSE:
+            raise Problem(f"{folder / path} exists already, and Raftlab does not overwrite it. "
+                          "Name a new folder; --from copies your work there.")
+
+
+def _add(stage: str, lab: Lab, folder: Path, view: Path, record: Record) -> list[str]:
+    """Makes the stage the current one. Returns the paths of the changed files."""
+    last = max(stage, record.labs.get(lab.folder, stage), key=lab.stages.index)
+    changed = _merge({lab.folder: last}, folder, view, record)
+    record.stage, record.labs[lab.folder] = stage, last
+    record.write(folder)
+    refresh(view, folder, record)
+    return changed
+
+
+def _merge(stages: dict[str, str], folder: Path, view: Path, record: Record) -> list[str]:
+    """`stages` has the wanted stage of each lab."""
+    labs = [lab_of(stage, load_labs()) for stage in stages.values()]
+
+    def skeletons(bare: bool) -> Files:
+        return {path: text for lab in labs for path, text in skeleton_of(lab, stages[lab.folder], bare).items()}
+
+    plan = Plan(list(stages.values()), record.skeleton, {lab.folder: lab.given for lab in labs},
+                skeletons(record.skeleton == "bare"), skeletons(True), edited=[], digests={}, sums={})
+    refresh(view, folder, record)
+    receipt = Receipt(kinds=record.kinds, digests=record.digests)
+    changed = merge_skeletons(folder, view, plan, receipt)
+    record.kinds, record.digests = receipt.kinds, receipt.digests
+    return changed
+
+
+def _first_steps(stage: str) -> str:
+    return f"  less given/handout/pages/{stage}.md   # the task\n  raftlab test"
+
+
+def _manifest_of(lab: Lab) -> dict[str, Any]:
+    manifest: dict[str, Any] = json.loads(read_text(ROOT / lab.folder / "lab.json"))
+    return manifest

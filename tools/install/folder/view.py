@@ -1,0 +1,190 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The view of a student's folder: a tree of links in the user's cache, with the shape of a handout.
+
+It joins the installed files and the student's files. So ./lab and its tool work there as in any handout, and the
+student's folder stays small. A view can be deleted at any time.
+"""
+
+import contextlib
+import fcntl
+import hashlib
+import json
+import os
+import re
+import shutil
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from tools.install.folder.record import Record
+from handout.files import CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, read_text, text_of, write_files
+from handout.labs import ROOT, Lab, lab_of, load_labs
+from handout.problem import Problem, say
+
+HERE = ROOT / "tools/install/folder"
+COURSE = "course.json"
+_OWNER = ".folder"  # a link from the view to the student's folder
+_STAMP = ".installation"
+
+# By path in the view: the target of a link, or the text of a file.
+Entries = dict[str, Path | str]
+
+
+@contextlib.contextmanager
+def view_of(folder: Path) -> Iterator[Path]:
+    """Returns the view's place. Other commands in this folder wait meanwhile."""
+    view = _make_place(folder)
+    with open(view / ".lock", "wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield view
+
+
+def refresh(view: Path, folder: Path, record: Record) -> None:
+    """Changes only the entries that differ, so that nothing is built again without need."""
+    labs = load_labs()
+    lab_of(record.stage, labs)
+    _forget_other_installation(view)
+    entries = _framework(folder, record, labs) | {"folder.cmake": _sources_for_cmake(view, folder, record, labs)}
+    for lab in labs:
+        entries |= _entries_of(lab, folder, record)
+    entries["build/compile_commands.json"] = _commands_for_editors(folder, record, labs)
+    for old in [view / COURSE, *(path for lab in labs for path in (view / lab.folder).glob("*"))]:
+        if str(old.relative_to(view)) not in entries:
+            old.unlink(missing_ok=True)
+    for path, entry in entries.items():
+        if isinstance(entry, Path):
+            _link(view / path, entry)
+        elif not (view / path).is_file() or read_text(view / path) != entry:
+            (view / path).unlink(missing_ok=True)  # a link must not pass the text on to the installed file
+            write_files(view, {path: entry})
+    for name, target in (("given", view), ("build", view / "build")):
+        with contextlib.suppress(OSError):  # some disks have no links, and only people and editors need these two
+            _link(folder / name, target)
+
+
+def own_tests(folder: Path, lab: Lab) -> list[Path]:
+    return [path for place in (folder / "tests" / lab.folder, folder / lab.folder)
+            for path in _files_in(place) if _is_test(path)]
+
+
+def warn_of_unused_files(folder: Path, record: Record) -> None:
+    labs = load_labs()
+    for lab in labs:
+        for path in _files_in(folder / lab.folder):
+            if path.name in lab.given and not _is_given_text(path, lab):
+                say(f"{lab.folder}/{path.name} has no effect: it is a given file, and Raftlab uses its own version.")
+    for path in filter(_is_test, _files_in(folder / "tests") + _files_in(folder)):
+        say(f"{path.relative_to(folder)} has no effect: move it into tests/{lab_of(record.stage, labs).folder}/.")
+
+
+def _is_given_text(path: Path, lab: Lab) -> bool:
+    """A copy from a handout may be that of any stage."""
+    originals = [ROOT / lab.folder / path.name, *(HERE / f"programs/{stage}.cc" for stage in lab.stages)]
+    return read_text(path).split() in [read_text(original).split() for original in originals]
+
+
+def _make_place(folder: Path) -> Path:
+    name = hashlib.sha256(bytes(folder)).hexdigest()[:12]
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
+    for views in (cache / "raftlab/folders", folder / ".cache"):
+        with contextlib.suppress(OSError):
+            if not (views / name).is_dir():
+                _remove_orphans(views)
+                (views / name / "build").mkdir(parents=True, exist_ok=True)
+            _link(views / name / _OWNER, folder)
+            if os.access(views / name, os.W_OK):
+                return (views / name).resolve()
+    raise Problem(f"cannot write to {cache}, nor to {folder}. Set XDG_CACHE_HOME to a folder of yours.")
+
+
+def _remove_orphans(views: Path) -> None:
+    """Removes the views of folders that were moved or deleted."""
+    for view in views.glob("*"):
+        if (view / _OWNER).is_symlink() and not (view / _OWNER).exists():
+            shutil.rmtree(view, ignore_errors=True)
+
+
+def _forget_other_installation(view: Path) -> None:
+    """The files of a new package may be older than the build, so ninja would not notice them."""
+    compiler = shutil.which("c++")
+    stamp = f"{ROOT} {(ROOT / 'VERSION').stat().st_ctime_ns} {compiler and os.stat(compiler).st_mtime_ns}\n"
+    if not (view / _STAMP).is_file() or read_text(view / _STAMP) != stamp:
+        shutil.rmtree(view / "build", ignore_errors=True)
+        for link in view.iterdir():
+            if link.is_symlink() and not link.exists():
+                link.unlink()
+        write_files(view, {_STAMP: stamp})
+
+
+def _framework(folder: Path, record: Record, labs: list[Lab]) -> Entries:
+    apart = {"handout", "lab", "VERSION", *(lab.folder for lab in labs)}
+    entries: Entries = {path.name: path for path in ROOT.glob("[!.]*") if path.name not in apart}
+    entries |= {"CMakeLists.txt": HERE / "CMakeLists.txt", "build/raftlab": ROOT / "lab",
+                "handout/practice": ROOT / "handout/practice",
+                "handout/pages": ROOT / "handout" / ("bare_pages" if record.skeleton == "bare" else "pages"),
+                MANIFEST: ""}  # tells the tool that this is a students' tree
+    return entries | ({COURSE: folder / COURSE} if (folder / COURSE).exists() else {})
+
+
+def _entries_of(lab: Lab, folder: Path, record: Record) -> Entries:
+    """A lab that the student has not begun has no stages. Other labs may still need its given files."""
+    manifest = json.loads(read_text(ROOT / lab.folder / "lab.json"))
+    last = record.labs.get(lab.folder)
+    stage = last if last in lab.stages else lab.stages[0]
+    manifest["stages"] = manifest["stages"][:lab.stages.index(stage) + 1] if last == stage else []
+    manifest["builds_on"] = lab.builds_on_in(stage)
+    own = list((folder / lab.folder).glob("[!.]*")) if last else []
+    entries: Entries = {f"{lab.folder}/{path.name}": path for path in own + list((ROOT / lab.folder).glob("*"))}
+    return entries | {f"{lab.folder}/lab.json": json.dumps(manifest, indent=2) + "\n",
+                      f"{lab.folder}/program.cc": read_text(HERE / f"programs/{stage}.cc")}
+
+
+def _sources_in(place: Path, lab: Lab) -> list[Path]:
+    """The skeleton's names come first, so the linker prefers raft.cc to a copy of it."""
+    sources = [path for path in _files_in(place / lab.folder)
+               if path.suffix in SOURCE_SUFFIXES and path.name not in lab.given and not _is_test(path)]
+    return sorted(sources, key=lambda path: f"{lab.folder}/{path.name}" not in lab.edited)
+
+
+def _sources_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]) -> str:
+    """CMakeLists.txt explains the variables."""
+    if re.search(r'[][;"\\$#|:\n]', str(folder)):  # CMake or ninja cannot take these characters in a path
+        folder = view / _OWNER
+    published = sorted(folder.glob("solution-2[D-Z]"))[-1:]
+    values: dict[str, Sequence[str | Path]] = {
+        "share": [ROOT], "folder": [folder], "labs": [lab.folder for lab in labs if lab.folder in record.labs],
+        "published": published}
+    for lab in labs:
+        values[f"{lab.folder}_sources"] = _sources_in(folder, lab) if lab.folder in record.labs else []
+        values[f"{lab.folder}_published"] = [path for place in published for path in _sources_in(place, lab)]
+        values[f"{lab.folder}_own_tests"] = own_tests(folder, lab)
+    return "".join(f"set({name}{''.join(f' [=[{word}]=]' for word in words)})\n" for name, words in values.items())
+
+
+def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
+    """Editors get the list before any build, and without the options that only g++ knows."""
+    return json.dumps([
+        {"directory": str(folder), "file": str(path),
+         "arguments": [shutil.which("c++") or "c++", "-std=c++20", f"-I{ROOT}", f"-I{folder}",
+                       f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
+                       "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
+        for lab in labs if lab.folder in record.labs
+        for path in _sources_in(folder, lab) + own_tests(folder, lab)], indent=1) + "\n"
+
+
+def _files_in(place: Path) -> list[Path]:
+    return sorted(path for path in place.glob("[!.]*") if path.suffix in CXX_SUFFIXES and path.is_file())
+
+
+def _is_test(path: Path) -> bool:
+    return path.suffix in SOURCE_SUFFIXES and "LAB_TEST(" in text_of(path.read_bytes())
+
+
+def _link(path: Path, target: Path) -> None:
+    """Replaces only a link: a real file with this name is the user's."""
+    if path.is_symlink():
+        if path.readlink() == target:
+            return
+        path.unlink()
+    if not path.exists():
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.symlink_to(target)

@@ -1,0 +1,129 @@
+# The installed Raftlab, and its Debian packages (docs/install.md). cmake/library.cmake has the first of three components:
+#
+#   raftlab   the libraries and their headers
+#   student   the command, the compiled public tests, and the students' tree; with raftlab, it is the package raftlab
+#   staff     the programs that grade, and the whole source; it is the package raftlab-staff
+if(NOT LAB_SOLUTION OR LAB_SANITIZE OR LAB_ON_PAXOS OR LAB_ON_PUBLISHED_RAFT OR NOT CMAKE_BUILD_TYPE STREQUAL Release)
+  add_custom_target(raftlab_package COMMAND echo "lab: only a release build can be installed." COMMAND false)
+  return()
+endif()
+
+set(programs lib/raftlab/programs)
+add_custom_target(raftlab_student_package DEPENDS raftlab_libraries students_precompiled)
+add_custom_target(raftlab_package DEPENDS raftlab_student_package)
+
+# install_programs(COMPONENT TARGET...): each keeps its path in the build folder, and loses its debug information.
+function(install_programs component)
+  set(top ${programs})
+  set(group raftlab_student_package)
+  if(component STREQUAL staff)
+    set(top lib/raftlab-staff/programs)
+    set(group raftlab_package)
+  endif()
+  add_dependencies(${group} ${ARGN})
+  foreach(target ${ARGN})
+    set(place "${top}/$<PATH:RELATIVE_PATH,$<TARGET_FILE_DIR:${target}>,${PROJECT_BINARY_DIR}>")
+    set(mode PROGRAMS)
+    if(target MATCHES "_server$")
+      set(mode FILES)
+    endif()
+    install(${mode} $<TARGET_FILE:${target}> DESTINATION ${place} COMPONENT ${component})
+    install(CODE "execute_process(COMMAND \"${CMAKE_STRIP}\" --strip-unneeded --remove-section=.comment
+      \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${place}/$<TARGET_FILE_NAME:${target}>\" COMMAND_ERROR_IS_FATAL ANY)"
+      COMPONENT ${component})
+  endforeach()
+endfunction()
+
+# install_archive(TARGET [OBJECTS...]): with objects, the target is a new archive of them.
+function(install_archive target)
+  if(ARGN)
+    add_library(${target} STATIC ${ARGN})
+    set_target_properties(${target} PROPERTIES LINKER_LANGUAGE CXX)
+  endif()
+  add_dependencies(raftlab_student_package ${target})
+  install(FILES $<TARGET_FILE:${target}> DESTINATION ${programs}/archives COMPONENT student)
+endfunction()
+
+# needs_solution(RESULT LAB FILE): does the given file include a header of a solution, also through other headers?
+function(needs_solution result lab file)
+  set(${result} TRUE PARENT_SCOPE)
+  set(todo ${lab}/${file})
+  while(todo)
+    list(POP_FRONT todo path)
+    list(APPEND seen ${path})
+    cmake_path(GET path PARENT_PATH folder)
+    cmake_path(GET path FILENAME name)
+    if(NOT folder OR (folder IN_LIST raftlab_labs AND NOT name IN_LIST ${folder}_given))
+      return()
+    elseif(folder IN_LIST raftlab_labs)
+      file(STRINGS ${PROJECT_SOURCE_DIR}/${path} includes REGEX "^ *# *include \"")
+      list(TRANSFORM includes REPLACE "^[^\"]*\"([^\"]*)\".*" "\\1")
+      list(APPEND todo ${includes})
+      list(REMOVE_ITEM todo ${seen})
+    endif()
+  endwhile()
+  set(${result} FALSE PARENT_SCOPE)
+endfunction()
+
+# ---- The commands. ----
+
+install_programs(staff raftlab_staff raftlab_reference)
+foreach(target raftlab linearize_command raftlab_serve raftlab_wordcount node_host)
+  if(TARGET ${target})  # a tree may lack some labs
+    install_programs(student ${target})
+  endif()
+endforeach()
+install(FILES ${PROJECT_BINARY_DIR}/grading/precompiled.h.gch DESTINATION ${programs}/cmake COMPONENT student)
+
+# ---- The labs. ----
+
+install_archive(local_host_archive $<TARGET_OBJECTS:local_host> ${raftlab_explain})
+install_archive(remote_host_archive $<TARGET_OBJECTS:remote_host>)
+install_archive(sim_isolation)
+install_archive(test_oracles)
+set(facts "set(compiler \"${CMAKE_CXX_COMPILER}\")\nset(options ${raftlab_unwatched_options})\nset(all_labs ${raftlab_labs})\n")
+foreach(lab ${raftlab_labs})
+  install_programs(staff ${lab}_tests ${lab}_judge ${lab}_server)
+  install_archive(${lab}_public_tests "$<FILTER:$<TARGET_OBJECTS:${lab}_test_objects>,EXCLUDE,_hidden_test[.]cc[.]o$>")
+  get_target_property(type ${lab}_test_support TYPE)
+  if(type STREQUAL STATIC_LIBRARY)
+    install_archive(${lab}_test_support)
+  endif()
+  # A given source is ready if its object is the same for every student.
+  set(given ${${lab}_given})
+  list(FILTER given INCLUDE REGEX "[.](cc|cpp)$")
+  list(REMOVE_ITEM given program.cc)
+  set(ready)
+  foreach(file ${given})
+    needs_solution(is_students ${lab} ${file})
+    if(NOT is_students)
+      list(APPEND ready ${file})
+    endif()
+  endforeach()
+  if(ready)
+    list(JOIN ready "|" names)
+    install_archive(${lab}_ready "$<FILTER:$<TARGET_OBJECTS:${lab}>,INCLUDE,/(${names})[.]o$>")
+    add_dependencies(${lab}_ready ${lab})
+  endif()
+  string(APPEND facts "set(${lab}_builds_on ${${lab}_builds_on})\nset(${lab}_given ${given})\nset(${lab}_ready ${ready})\n")
+endforeach()
+file(CONFIGURE OUTPUT package.cmake @ONLY CONTENT "@facts@")
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/package.cmake DESTINATION ${programs} COMPONENT student)
+
+# ---- The files from the source tree. The students' component is refused if it gives a secret away. ----
+
+# The exercises keep their cache beside the build folder. Outside of build/, that place is not ours.
+set(build ${PROJECT_BINARY_DIR})
+cmake_path(GET build PARENT_PATH parent)
+if(NOT parent STREQUAL ${PROJECT_SOURCE_DIR}/build)
+  set(build ${CMAKE_CURRENT_BINARY_DIR}/release)
+  file(CREATE_LINK .. ${build} SYMBOLIC)
+endif()
+foreach(component student staff)
+  install(CODE "execute_process(COMMAND \"${CMAKE_COMMAND}\" -E env \"PYTHONPATH=${PROJECT_SOURCE_DIR}\"
+    \"RAFTLAB_ROOT=${PROJECT_SOURCE_DIR}\" \"RAFTLAB_BUILD=${build}\" python3 -BPm tools.install.package
+    ${component} ${PROJECT_VERSION} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\" COMMAND_ERROR_IS_FATAL ANY)"
+    COMPONENT ${component})
+endforeach()
+
+include(debian.cmake)

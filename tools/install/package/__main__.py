@@ -1,0 +1,105 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The last step of `cmake --install` for a component. Its arguments are student or staff, the version, and the prefix."""
+
+import email.utils
+import gzip
+import hashlib
+import io
+import os
+import shutil
+import sys
+import tarfile
+from pathlib import Path
+
+from handout.files import Files, bytes_of
+from handout.labs import ROOT, stages_of
+from handout.problem import FAILED, Problem, Progress, exit_on_problem
+from tools.install.package.secrets import secrets_in_binaries, secrets_in_texts
+from tools.install.package.sources import Sources, shared_files, students_tree
+from tools.practice.pages import pages_of
+from tools.practice.programs import build_of
+
+
+def install_student(sources: Sources, version: str, prefix: Path) -> None:
+    share, programs = prefix / "share/raftlab", prefix / "lib/raftlab/programs"
+    if share.exists() and not (share / "VERSION").exists():
+        raise Problem(f"{share} exists, and is not an installed Raftlab; name another prefix.")
+    guided, bare = students_tree(sources, "guided"), students_tree(sources, "bare")
+    exercises = _exercises_of(sources)
+    problems = [*secrets_in_texts(sources, guided | exercises), *secrets_in_binaries(sources, guided, programs.parent)]
+    if problems:
+        shutil.rmtree(programs)
+        raise Problem(*problems, "the students' part was not installed: repair the problems above.")
+    shutil.rmtree(share, ignore_errors=True)
+    for path, text in ({"VERSION": version + "\n"} | shared_files(sources, guided, bare) | exercises).items():
+        _write(share / path, bytes_of(text), is_program=path in sources.programs)
+    _link(prefix / "bin/raftlab", share / "lab")
+    manual = Path(__file__).with_name("raftlab.1").read_bytes()
+    _write(prefix / "share/man/man1/raftlab.1.gz", gzip.compress(manual, mtime=0))
+    _write_documents("raftlab", sources, version, prefix)
+
+
+def install_staff(sources: Sources, version: str, prefix: Path) -> None:
+    """unpack.sh uses these files."""
+    staff = prefix / "lib/raftlab-staff"
+    archive = _archive_of(sources)
+    names = "\n".join(sorted(str(path.relative_to(staff)) for path in staff.glob("programs/*/*") if not path.is_symlink()))
+    shutil.rmtree(staff / "practice", ignore_errors=True)
+    if _exercises_of(sources):  # with their cache, a release needs no known bug
+        for stage in stages_of(sources.labs):
+            _write(staff / f"practice/{stage}.json", (build_of(ROOT).parent / f"practice/{stage}.json").read_bytes())
+    _write(staff / "source.tar.gz", archive)
+    _write(staff / "commit", bytes_of(sources.commit_text))
+    _write(staff / "digest", f"{hashlib.sha256(archive + names.encode()).hexdigest()}\n".encode())
+    _write(staff / "unpack.sh", Path(__file__).with_name("unpack.sh").read_bytes())
+    _link(staff / "programs/grading/precompiled.h.gch", prefix / "lib/raftlab/programs/cmake/precompiled.h.gch")
+    _write_documents("raftlab-staff", sources, version, prefix)
+
+
+def _exercises_of(sources: Sources) -> Files:
+    return {f"handout/practice/{stage}.html": page for stage, page in pages_of(ROOT, stages_of(sources.labs)).items()}
+
+
+def _archive_of(sources: Sources) -> bytes:
+    def neutral(entry: tarfile.TarInfo) -> tarfile.TarInfo:
+        entry.uid, entry.gid, entry.uname, entry.gname, entry.mtime = 0, 0, "", "", sources.time
+        entry.mode = 0o755 if entry.name in sources.programs else 0o644
+        return entry
+
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w", format=tarfile.GNU_FORMAT) as archive:
+        for path in sources.paths:
+            archive.add(sources.root / path, path, recursive=False, filter=neutral)
+    return gzip.compress(packed.getvalue(), compresslevel=6, mtime=0)
+
+
+def _write_documents(package: str, sources: Sources, version: str, prefix: Path) -> None:
+    """Debian's policy demands both files."""
+    date = email.utils.formatdate(sources.time).replace("-0000", "+0000")
+    changes = (f"{package} ({version}) unstable; urgency=medium\n\n  * Raftlab {version}.\n\n"
+               f" -- Raftlab maintainers <maintainers@raftlab.invalid>  {date}\n")
+    _write(prefix / f"share/doc/{package}/changelog.gz", gzip.compress(changes.encode(), mtime=0))
+    _write(prefix / f"share/doc/{package}/copyright", (ROOT / "LICENSE").read_bytes())
+
+
+def _write(path: Path, data: bytes, is_program: bool = False) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_bytes(data)
+    path.chmod(0o755 if is_program else 0o644)
+
+
+def _link(path: Path, target: Path) -> None:
+    """The link is relative, so that the prefix can be moved."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.unlink(missing_ok=True)
+    path.symlink_to(os.path.relpath(target.parent.resolve() / target.name, path.parent.resolve()))
+
+
+def main(component: str, version: str, prefix: str) -> None:
+    os.umask(0o022)
+    with exit_on_problem(FAILED), Progress(f"installing and checking the files of the part '{component}'"):
+        {"student": install_student, "staff": install_staff}[component](Sources(ROOT), version, Path(prefix))
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,85 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The source tree as it is on the disk, and the part of it that students receive."""
+
+import os
+import re
+import subprocess
+from pathlib import Path
+
+from handout.commit import LONG_AGO, Commit
+from handout.cut import given_of
+from handout.files import MANIFEST, Files
+from handout.labs import Lab, labs_until, load_labs
+from handout.marks import without_marked
+from handout.tree import Edition, tree_of
+from handout.update import RECEIPT
+
+_FOLDER = "tools/install/folder"
+# That package imports the modules of handout/ that cut and merge skeletons, or read a course.
+_MODULES = (r"handout/(__init__|cut|cxx|files|labs|marks|merge|pieces|problem|stages|update|course/(__init__|published))\.py"
+            r"|tools/(install/)?__init__\.py")
+# The build of a handout, and the sources of programs that the package has compiled.
+_NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.gitignore|"
+               r"cmake/(?!subfolders\.|compile_or_skip\.|lab_targets\.).*\.(cmake|in|sh|yml)"
+               r"|tools/runner/.*\.(cc|h)|tools/serve/disk/.*|viewer/.*\.(js|css|html)")
+
+
+class Sources(Commit):
+    """Unlike a release, an installation takes the files that were built: also changed ones, and without git."""
+
+    def __init__(self, root: Path) -> None:
+        self.root, self.name, self.time = root, "none", LONG_AGO
+        self.course, self._own = None, {}
+        try:
+            self._git("ls-files", "--error-unmatch", "lab")
+            paths = self._git("ls-files", "-z").split("\0")[:-1]
+            self.commit_text = self._git("cat-file", "commit", "HEAD")
+            self.time = int(self._git("log", "-1", "--no-show-signature", "--format=%ct"))
+        except (OSError, subprocess.CalledProcessError):
+            paths, self.commit_text = _walk(root), ""
+        self.paths = sorted(path for path in paths if os.path.lexists(root / path))
+        self.programs = {path for path in self.paths if (root / path).is_file() and (root / path).stat().st_mode & 0o100}
+        self.programs.add("lab")
+        self.labs = load_labs(root, set(self.paths))
+
+
+def students_tree(sources: Sources, kind: str) -> Files:
+    """Joins the handouts of the last stages, without their skeletons. The largest comes first: its pages have most links."""
+    tree: Files = {}
+    covered: list[Lab] = []
+    for lab in sorted(reversed(sources.labs), key=lambda lab: lab.is_alone):
+        if lab not in covered:
+            covered += [each for each, _ in labs_until(lab.stages[-1], sources.labs)]
+            tree = tree_of(sources, Edition(lab.stages[-1], kind)) | tree
+    return {path: text for path, text in tree.items()
+            if path not in (MANIFEST, RECEIPT) and not any(lab.is_solution(path) for lab in sources.labs)}
+
+
+def shared_files(sources: Sources, guided: Files, bare: Files) -> Files:
+    """Returns the files of share/raftlab/."""
+    files = {path: text for path, text in guided.items() if not re.fullmatch(_NOT_NEEDED, path)}
+    files |= {path.replace("/pages/", "/bare_pages/", 1): text
+              for path, text in bare.items() if path.startswith("handout/pages/")}
+    files |= {f"handout/skeletons/{path}": without_marked("LAB_STAFF", path, text)
+              for lab in sources.labs for path, text in lab.skeleton().items()}
+    # The program of a stage boots only the servers that the student has by then.
+    files |= {f"{_FOLDER}/programs/{stage}.cc": without_marked("LAB_STAFF", path, given_of(lab, stage)[path])
+              for lab in sources.labs for stage in lab.stages for path in [f"{lab.folder}/program.cc"]}
+    files |= sources.read([path for path in sources.paths if re.fullmatch(f"{_FOLDER}/.*|{_MODULES}", path)])
+    staff_help = sources.read(["grading/staff_help.txt"])["grading/staff_help.txt"]
+    staff_help = re.sub(r"^  \./lab (package|selftest|soak|lint) .*\n( {20}.*\n)*", "", staff_help, flags=re.MULTILINE)
+    source_help = f"{'  ./lab source':33}print the folder with Raftlab's source and the reference solutions\n"
+    return files | {f"{_FOLDER}/staff_help.txt": staff_help + source_help}
+
+
+def _walk(root: Path) -> list[str]:
+    """Leaves out builds and grades."""
+    paths = []
+    for place, folders, names in os.walk(root):
+        if Path(place) == root:
+            folders[:] = [name for name in folders if name not in (".git", "build")]
+        elif {"CMakeCache.txt", "course.key"} & set(names) or Path(place).name == "__pycache__":
+            folders.clear()
+            continue
+        paths += [str(Path(place, name).relative_to(root)) for name in names if name != "course.key"]
+    return paths

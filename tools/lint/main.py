@@ -1,0 +1,124 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Runs the linters on all source files that are not in tools/lint/exempt.txt. See docs/checks.md."""
+
+import argparse
+import itertools
+import os
+import re
+import shutil
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from batches import batches_of, find_suspects
+from clean_results import CleanResults
+from handout.problem import Progress
+from linters import Job, all_jobs
+from sources import Tree, read_tree
+
+# The exit codes of ./lab.
+PASSED, FAILED, USAGE, FAULT = range(4)
+
+
+@dataclass(frozen=True)
+class Outcome:
+    job: Job
+    findings: str = ""
+    was_known: bool = False
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="./lab lint")
+    parser.add_argument("paths", nargs="*", type=Path, metavar="PATH")
+    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)))
+    arguments = parser.parse_args()
+    if arguments.jobs < 1:
+        parser.error("--jobs needs a number from 1 on")
+    return arguments
+
+
+def select_jobs(tree: Tree, build: Path, paths: list[Path]) -> list[Job]:
+    """Raises ValueError for a path without a source file."""
+    wanted = [Path(os.path.relpath(path.resolve(), tree.root)) for path in paths]
+    for typed, path in zip(paths, wanted):
+        if not any(file.is_relative_to(path) for file in tree.languages):
+            raise ValueError(f"{typed} has no C++, shell, Python or JavaScript of this project")
+    jobs = all_jobs(replace(tree, exempt=tree.exempt.difference(wanted)), build)
+    return [job for job in jobs if not wanted or
+            any(file.is_relative_to(path) for file in job.files for path in wanted)]
+
+
+def without_missing_programs(jobs: list[Job]) -> list[Job]:
+    missing = {job.program for job in jobs if not shutil.which(job.program)}
+    for program in sorted(missing):
+        print(f"{program}: skipped, because it is not installed")
+    return [job for job in jobs if job.program not in missing]
+
+
+def findings_of(job: Job, root: Path) -> str:
+    run = subprocess.run(job.command, cwd=root, env=os.environ | job.environment, text=True,
+                         errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    if run.returncode == 0:
+        return ""
+    # clang-tidy also counts the findings in libraries, which it does not show.
+    findings = re.sub(r"(?m)^\d+ warnings? generated\.\n", "", run.stdout).strip()
+    return findings or f"{job.files[0]}: exit code {run.returncode}"
+
+
+def run_batch(batch: list[Job], root: Path, clean: CleanResults) -> list[Outcome]:
+    marks = [clean.mark_of(job) for job in batch]
+    unknown = [job for job, mark in zip(batch, marks) if not mark.exists()]
+    suspects = find_suspects(unknown, root)
+    outcomes = []
+    for job, mark in zip(batch, marks):
+        findings = findings_of(job, root) if job in suspects else ""
+        if not findings and mark == clean.mark_of(job):  # otherwise a file was edited meanwhile
+            mark.touch()
+        outcomes.append(Outcome(job, findings, was_known=job not in unknown))
+    return outcomes
+
+
+def print_summary(outcomes: list[Outcome]) -> None:
+    for program in sorted({outcome.job.program for outcome in outcomes}):
+        own = [outcome for outcome in outcomes if outcome.job.program == program]
+        files = {file for outcome in own for file in outcome.job.files}
+        checked = {file for outcome in own if not outcome.was_known for file in outcome.job.files}
+        result = "FAILED" if any(outcome.findings for outcome in own) else "passed"
+        print(f"{program}: {result} (files: {len(files)}, unchanged: {len(files - checked)})")
+
+
+def main() -> int:
+    arguments = parse_arguments()
+    root, build = (Path(os.environ[name]).resolve() for name in ("RAFTLAB_ROOT", "RAFTLAB_BUILD"))
+    try:
+        jobs = select_jobs(read_tree(root), build, arguments.paths)
+    except subprocess.CalledProcessError:
+        print(f"lab: lint needs a git repository, and {root} is none.", file=sys.stderr)
+        return FAULT
+    except ValueError as error:
+        print(f"lab: {error}.", file=sys.stderr)
+        return USAGE
+    if not jobs:
+        print("All of these files are exempt. To check such a file, name it.")
+    clean = CleanResults(root, build / "lint/clean")
+    jobs = without_missing_programs(jobs)
+    outcomes = []
+    with ThreadPoolExecutor(arguments.jobs) as pool, Progress("linting", len(jobs)) as progress:
+        batches = pool.map(lambda batch: run_batch(batch, root, clean), batches_of(jobs))
+        for outcome in itertools.chain.from_iterable(batches):
+            outcomes.append(outcome)
+            progress.done += 1
+            if outcome.findings:
+                print(f"==== {outcome.job.program} ====\n{outcome.findings}\n", flush=True)
+    print_summary(outcomes)
+    return FAILED if any(outcome.findings for outcome in outcomes) else PASSED
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Writes the manual and the lab pages as a static website. docs/site.md explains it."""
+
+import argparse
+import os
+import sys
+import tempfile
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path[0] = str(Path(__file__).resolve().parents[2])
+
+from handout.labs import ROOT  # noqa: E402
+from handout.problem import FAILED, USAGE, Problem, Progress, exit_on_problem, say  # noqa: E402
+from handout.site.exercises import add_exercises  # noqa: E402
+from handout.site.folder import check_folder, replace_site  # noqa: E402
+from handout.site.generator import generate  # noqa: E402
+from handout.site.leaks import secrets_in  # noqa: E402
+from handout.site.pages import Site, site_of_course, site_of_project, site_of_stage  # noqa: E402
+from handout.site.pictures import add_pictures  # noqa: E402
+from tools.practice.pages import pages_of  # noqa: E402
+
+PARSED = 100  # an exit code
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="./lab site", allow_abbrev=False)
+    parser.add_argument("--out", type=Path, default=Path("site"), metavar="DIR")
+    readers = parser.add_mutually_exclusive_group()
+    readers.add_argument("--course", type=Path, metavar="DIR")
+    readers.add_argument("--stage", type=str.upper)
+    parser.add_argument("--skeleton", choices=["guided", "bare"])
+    parser.add_argument("--no-runs", action="store_true")
+    options = parser.parse_args()
+    if options.skeleton and not options.stage:
+        parser.error("--skeleton needs --stage; a course names its skeleton in course.toml")
+    return options
+
+
+def choose_site(options: argparse.Namespace) -> Site:
+    if options.course:
+        return site_of_course(options.course)
+    if options.stage is not None:
+        return site_of_stage(options.stage, options.skeleton or "guided")
+    return site_of_project()
+
+
+def write_site(site: Site, out: Path, has_runs: bool) -> None:
+    if has_runs:
+        add_pictures(site, Path(os.environ.get("RAFTLAB_BUILD", ROOT / "build/release")))
+        add_exercises(site, pages_of(ROOT, site.stages))
+    site.remove_markers_and_dead_links()
+    if site.is_for_students and (secrets := list(secrets_in(site))):
+        raise Problem(*secrets, "no site was written: repair the problems above.")
+    with tempfile.TemporaryDirectory() as work, Progress("writing the pages with MkDocs"):
+        replace_site(out, generate(site, Path(work)))
+    pages = sum(path.endswith(".md") for path in site.files)
+    say(f"wrote {pages} pages for {'students' if site.is_for_students else 'the staff'}: open {out / 'index.html'}")
+
+
+def main() -> None:
+    options = parse_arguments()
+    with exit_on_problem(USAGE):
+        check_folder(options.out)
+        site = choose_site(options)
+    if os.environ.get("RAFTLAB_PARSE_ONLY"):  # see tools/runner/parsed_command.h
+        print("--no-runs true" if options.no_runs else "")
+        sys.exit(PARSED)
+    with exit_on_problem(FAILED):
+        write_site(site, options.out, not options.no_runs)
+
+
+if __name__ == "__main__":
+    main()

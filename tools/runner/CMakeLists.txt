@@ -1,0 +1,45 @@
+# The tool behind ./lab, as students have it. Staff have one with more subcommands (grading/).
+find_package(CLI11 REQUIRED GLOBAL)
+find_package(pugixml REQUIRED GLOBAL)
+
+# CLI11 is slow to compile. So its users are in no library: each program compiles them in one unit with its main().
+add_library(command_line INTERFACE)
+target_sources(command_line INTERFACE command_line.cc parsed_command.cc tool.cc)
+target_link_libraries(command_line INTERFACE campaign CLI11::CLI11)
+
+# The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
+file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
+list(REMOVE_ITEM commands parsed_command.cc)
+list(APPEND commands isolation.cc linking.cc sdk.cc submit_trial.cc system/run_limited.cc system/sandbox.cc)
+file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
+list(REMOVE_ITEM sources ${commands} command_line.cc parsed_command.cc tool.cc subcommands.cc main.cc)
+raftlab_library(campaign SOURCES ${sources}
+  DEPS labgob_json absl::strings absl::str_format absl::status absl::statusor absl::time pugixml::pugixml ${CMAKE_DL_LIBS})
+target_include_directories(campaign PUBLIC ..)
+target_compile_definitions(campaign PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
+                           RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}" RAFTLAB_VERSION="${PROJECT_VERSION}")
+raftlab_library(runner SOURCES ${commands} DEPS campaign)
+# Each version of g++ needs its own gcov.
+string(REGEX MATCH "^[0-9]+" major "${CMAKE_CXX_COMPILER_VERSION}")
+find_program(RAFTLAB_GCOV NAMES gcov-${major} gcov)
+target_compile_definitions(runner PRIVATE RAFTLAB_GCOV="${RAFTLAB_GCOV}")
+# The grader and ./lab submit compile students' files as their own release build does. They use the compiler that the
+# server's program is built with, so that both speak the same C++.
+separate_arguments(options UNIX_COMMAND "-std=c++${CMAKE_CXX_STANDARD} ${CMAKE_CXX_FLAGS_RELEASE}")
+list(APPEND options ${raftlab_code_options} ${raftlab_code_definitions})
+set(raftlab_unwatched_options ${options} PARENT_SCOPE)
+list(APPEND options ${raftlab_race_options})
+set(raftlab_students_options ${options} PARENT_SCOPE)
+list(JOIN options " " options)
+target_compile_definitions(runner PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMPILER}"
+                                          RAFTLAB_COMPILER_OPTIONS="${options}")
+# The tool waits for others most of the time: its own speed is worth less than that of its compilation.
+target_compile_options(campaign PUBLIC ${raftlab_quick_to_compile} $<$<CONFIG:Release>:-g0>)
+
+raftlab_program(raftlab "main.cc;subcommands.cc" runner command_line)
+
+# ./lab linearize; apart, since lab 2 does without it.
+file(GLOB sources CONFIGURE_DEPENDS linearize/*.cc)
+list(FILTER sources EXCLUDE REGEX "_command[.]cc$")
+raftlab_library(linearize SOURCES ${sources} DEPS campaign linearizability viewer)
+raftlab_program(linearize_command "linearize/linearize_command.cc;command_line.cc" linearize CLI11::CLI11)
