@@ -98,8 +98,8 @@ class Lab5(LabTest):
         await_true(f"{length} are in the queue", lambda: len(re.findall(rb"n\d{10}", self.cluster.ask(2, "LS", "/lock"))) == length)
 
     def test_bad_paths_and_the_nodes_of_the_lock_are_refused(self):
-        self.assert_refused(["CREATE", "", 1], ["CREATE", "a", 1], ["TICKET", "/a/", 1], ["SET", "/..", 1], ["DELETE", "/"], ["WATCH", ""],
-                            ["CREATE", "/lock", 1], ["TICKET", "/lock/a", 1], ["GET", "/none"], ["WATCH", "/none"])
+        self.assert_refused(["CREATE", "", 1], ["CREATE", "a", 1], ["TICKET", "/a/", 1], ["SET", "/..", 1], ["DELETE", "/"], ["AWAIT", ""],
+                            ["CREATE", "/lock", 1], ["TICKET", "/lock/a", 1], ["GET", "/none"], ["AWAIT", "/none"])
         path = b"/\0\r\n\xff"
         self.assertEqual([self.cluster.ask(0, "CREATE", path, ""), self.cluster.ask(0, "DELETE", path)], [text(path), OK])
 
@@ -131,10 +131,11 @@ class Lab5(LabTest):
 
     def test_watchers_have_a_limit_and_leave_no_clerk(self):
         self.assertEqual(self.cluster.ask(1, "CREATE", "/watched", 1), text("/watched"))
+        self.assertIn(b"AWAIT waits until", self.cluster.ask(1, "WATCH", "/watched"))
         before = self.cluster.clerks(1)
         watchers = [self.connect(1) for _ in range(65)]
         for watcher in watchers:
-            watcher.send("WATCH", "/watched")
+            watcher.send("AWAIT", "/watched")
         refused = await_true("one is refused", lambda: select.select([watcher.socket for watcher in watchers], [], [], 0)[0])
         self.assertIn(b"at most 64 clients", refused[0].recv(100))
         self.assertEqual(self.cluster.ask(1, "GET", "/watched")[:1], b"$")

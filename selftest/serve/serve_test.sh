@@ -96,9 +96,9 @@ read -rt 60 reply <&"$holder"
 [[ $reply == +OK? ]] || fail "nobody has the lock, but n$leader did not get it"
 client "$next" lock >"$work/locked" &
 waiting=$!
-client "$leader" watch /a >"$work/watched" &
+client "$leader" await /a >"$work/watched" &
 until [[ -s $work/watched ]]; do client "$third" set /a 2 >/dev/null; done
-[[ $(<"$work/watched") == "a new text" ]] || fail "WATCH says: $(<"$work/watched")"
+[[ $(<"$work/watched") == "a new text" ]] || fail "AWAIT says: $(<"$work/watched")"
 [[ $(client "$third" holder) == "the client of n$leader" ]] || fail "n$leader does not hold the lock"
 kill -9 "$process"
 wait "$waiting"

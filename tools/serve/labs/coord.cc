@@ -244,8 +244,13 @@ void AddCoordCommands(Server* server, Commands* commands) {
   const auto watchers = std::make_shared<ClerkPool>(server, ClerkConfig(*server, kTimeoutMillis));
   const auto locks = std::make_shared<Locks>(server);
   AddTreeCommands(pool, commands);
-  commands->Add({"WATCH path", "waits until the node changes",
+  commands->Add({"AWAIT path", "waits until the node changes",
                  [watchers](const RequestPtr& request) { Watch(watchers.get(), request); }});
+  // Redis clients send this before a transaction, and expect an answer at once.
+  commands->Add({"WATCH path [path...]", "is refused; see AWAIT", [](const RequestPtr& request) {
+                   request->Reply(ErrorReply(
+                       "transactions cannot watch here; AWAIT waits until a node changes"));
+                 }});
   commands->Add({"LOCK", "waits until this connection has the lock",
                  [locks](const RequestPtr& request) { locks->Lock(request); }});
   commands->Add(
