@@ -2,6 +2,7 @@
 """The moments and sheets of an interview, on the reference in the run's own process. class_test.py uses the sandbox."""
 
 import dataclasses
+import re
 import tempfile
 import unittest
 from pathlib import Path
@@ -76,6 +77,19 @@ class Interviews(Claims):
         self.assertIn("secret: &lt;b&gt;", answers)
         self.assertRegex(answers, r"handles it: <code>raft/\w+\.cc:\d+</code> <code class=line>\w+Reply Raft::")
         self.assertNotRegex(sheet + answers, "<img|<script|\u202e")
+
+    def test_every_second_moment_shows_the_students_handler(self):
+        moments = moments_of(RAFT, "2A", REFERENCE, "ada")
+        home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        write_files(home / "files/2A", {path: text.replace("MutexLock lock(", "MutexLock /* <mine> */ lock(")
+                                        for path, text in RAFT.reference().items()})
+        sheet = Sheets(RAFT, "2A").page([Interview(Student("ada", "Ada"), home, moments, "")], with_answers=False)
+        listings = re.findall(r"(?s)<pre>(.*?)</pre>", sheet)
+        self.assertEqual(len(listings), 2)
+        for listing, moment in zip(listings, moments[1::2]):
+            self.assertIn(moment.message.method.replace(".", "::"), listing.split("\n")[1])
+            self.assertIn("&lt;mine&gt;", listing)
+            self.assertRegex(listing, r"\d  }$")
 
     def test_functions_of_a_repair_have_no_comments(self):
         self.assertEqual(without_inner_comments('// Stays.\nint F() {\n  // Rule 1.\n\n  G("// no");  // why\n  return 1;\n}\n'),

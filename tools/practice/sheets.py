@@ -4,6 +4,7 @@
 import html
 import re
 import shlex
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -17,7 +18,7 @@ from tools.practice.material import clear_rules, notes_of, sentence_of
 from tools.practice.moments import Moment
 from tools.practice.students import Student
 
-_SHOWN_ENTRIES, _LONGEST_VALUE, _MOST_PLACES = 12, 330, 3
+_SHOWN_ENTRIES, _LONGEST_VALUE, _MOST_PLACES, _MOST_LINES = 12, 330, 3, 40
 _WITHOUT_SAVE = {"its new term": "return to the old term, and obey a deposed leader",
                  "its vote": "forget the vote, and vote for a second candidate in the same term",
                  "the new entries": "lose entries that the leader has counted for a commit"}
@@ -47,12 +48,15 @@ class Sheets:
     def _sheet(self, interview: Interview, title: str, with_answers: bool) -> str:
         intro = ("The answers are what the student's code did in the replay. This sheet judges nobody." if with_answers else
                  "Each moment is from a run of your own code. The state is what the server's messages have shown.")
-        code = _sources_in(interview.home / "files" / self._stage, self._lab) if with_answers else {}
+        code = _sources_in(interview.home / "files" / self._stage, self._lab)
         parts = [f"<h1>{title}</h1><p class=name><bdi>{_text(interview.student.name)}</bdi></p>"]
         parts += [f"<p>{text}</p>" for text in (intro if interview.moments else "", _text(interview.remark)) if text]
         for number, moment in enumerate(interview.moments, 1):
             asked = "".join(f"<li><b>{_text(question)}</b> {answer if with_answers else '<div class=room></div>'}"
                             for question, answer in self._questions(moment))
+            if number % 2 == 0 and (listing := _handler_of(moment, code)):  # the other moments are answered from memory
+                asked += f"<li><b>This is your code. Mark the lines that run for this request.</b>{listing}"
+                asked += f"The marked lines must give the answer {_value(moment.message.reply)}." if with_answers else ""
             evidence = self._evidence(moment, code, interview.home) if with_answers else ""
             parts.append(f"<section><h2>Moment {number}</h2>{self._scene(moment)}<ol type=a>{asked}</ol>{evidence}</section>")
         return "<article>" + "\n".join(parts) + "</article>\n"
@@ -120,20 +124,33 @@ def _sources_in(folder: Path, lab: Lab) -> dict[str, str]:
             for path in sorted((folder / lab.folder).glob("*")) if path.suffix in CXX_SUFFIXES and path.is_file()}
 
 
+def _handlers(moment: Moment, code: dict[str, str]) -> list[tuple[str, int, int]]:
+    """Returns the path, the first line and the last line of each function with the name of the RPC."""
+    found = []
+    for path, text in code.items():
+        with suppress(IndexError, ValueError, StopIteration, RecursionError):  # the outline does not understand all of C++
+            found += [(path, text.count("\n", 0, it.begin) + 1, text.count("\n", 0, it.end - 1) + 1) for it in declarations_of(text)
+                      if it.name == moment.message.method.replace(".", "::") and it.body]
+    return found
+
+
+def _handler_of(moment: Moment, code: dict[str, str]) -> str:
+    """Returns the student's lines as HTML, or nothing."""
+    for path, first, last in _handlers(moment, code)[:1]:
+        lines = [f"{number:4}  {_text(line.expandtabs(2).rstrip()[:110])}"
+                 for number, line in enumerate(code[path].split("\n"), 1) if first <= number <= last]
+        rest = [f"      ... and {len(lines) - _MOST_LINES} more lines"] if len(lines) > _MOST_LINES else []
+        return "<pre>" + "\n".join([_text(path), *lines[:_MOST_LINES], *rest]) + "</pre>"
+    return ""
+
+
 def _places(moment: Moment, code: dict[str, str]) -> list[tuple[str, str, int, str]]:
     """The replay knows the line of the call. The handler and the lines that set its answer are found by their names."""
-    handler = moment.message.method.replace(".", "::")
     decisive = re.findall(r"(\w+): (?:true|false)", moment.message.reply)[:1]
-    handlers, setters = [], []
-    for path, text in code.items():
-        lines = text.split("\n")
-        try:
-            handlers += [("handles it:", path, text.count("\n", 0, found.begin) + 1) for found in declarations_of(text)
-                         if found.name == handler and found.body]
-        except (IndexError, ValueError, StopIteration, RecursionError):
-            pass  # the outline does not understand all of C++
-        setters += [("may set the answer:", path, number) for number, line in enumerate(lines, 1) for name in decisive
-                    if re.search(rf"(?:\.|->){name} *= *(?!=| |{str(not moment.is_yes).lower()}\b)", line.split("//")[0])]
+    handlers = [("handles it:", path, first) for path, first, _ in _handlers(moment, code)]
+    setters = [("may set the answer:", path, number)
+               for path, text in code.items() for number, line in enumerate(text.split("\n"), 1) for name in decisive
+               if re.search(rf"(?:\.|->){name} *= *(?!=| |{str(not moment.is_yes).lower()}\b)", line.split("//")[0])]
     path, _, number = moment.message.place.rpartition(":")
     call = [("sent the request:", path, int(number))] if path in code and number.isdecimal() else []
     return [(words, path, number, "".join(code[path].split("\n")[number - 1:number]))
