@@ -307,19 +307,20 @@ const takeTexts = (texts) => { run.texts = JSON.parse(texts); };
 
 // The address may name a state of the page: #t=1.5&theme=dark&scale=clock
 async function begin() {
-  const asked = new URLSearchParams(location.hash.slice(1)), [rows, texts] = $("data").textContent.split(" ");
-  takeRun(await unpack(rows));
+  const asked = new URLSearchParams(location.hash.slice(1));
+  const [rows, texts] = await Promise.all($("data").textContent.split(" ").map(unpack));
+  takeRun(rows);
+  takeTexts(texts);
   ui.theme = asked.get("theme") ?? (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
   const scale = asked.get("scale") ?? (run.fail >= 0 ? "fold" : "");
   if (scale) choose({ [scale]: true });
   dress(); showHead(); showHelp(); makeRoom();
   ui.places = measure(ui);
-  if (asked.has("figure")) { takeTexts(await unpack(texts)); return showFigure(asked); }
+  if (asked.has("figure")) return showFigure(asked);
   showFailure();
   if (asked.has("t")) goTo(Math.max(0, run.lines.findIndex((line) => line.time >= +asked.get("t"))));
   addEventListener("resize", makeRoom);
   new ResizeObserver(() => { clampView(); drawAll(); }).observe(lanes);
-  takeTexts(await unpack(texts));
   refresh();
   if (run.about.is_live) follow();
 }

@@ -2,6 +2,7 @@
 """Lets each figure open the live picture of its run."""
 
 import gzip
+import html
 import json
 import posixpath
 import re
@@ -9,6 +10,7 @@ import subprocess
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
+from urllib.parse import quote
 
 from handout.labs import load_labs, stages_of
 from handout.manual.runs import COMMAND, MARKED, STORIES, build_bugs, data_of, program_of, public_tests, stage_of, with_data
@@ -16,6 +18,7 @@ from handout.problem import Problem, Progress, counted, say
 from handout.site.pages import Site
 
 _IMAGE = re.compile(r"!\[[^\]]*\]\([^)\s]*?figures/([^)\s/]+)\.svg\)")
+_ABOUT = '<div id="about">'  # in viewer/page.html
 _NOT_SHOWN = "not shown for our solution"
 
 
@@ -26,6 +29,7 @@ class Run:
     bug: str = ""
     is_story: bool = False  # of ./lab explain
     begin: str = ""  # the virtual time at which the figure begins
+    page: str = ""  # the first page with the figure
 
 
 def add_pictures(site: Site, build: Path) -> None:
@@ -43,7 +47,9 @@ def add_pictures(site: Site, build: Path) -> None:
     empty_page = _picture_of(program_of(build, labs, any_test), Run(any_test, "1"))
     for name, run in counted("drawing the runs of the figures", runs.items()):
         data = _story_of(name) if run.is_story else data_of(_picture_of(program_of(build, labs, run.test, bugs.get(run.bug, "")), run))
-        site.files[f"runs/{name}.html"] = with_data(empty_page, without_design(data) if site.is_for_students else data)
+        back = f'<a href="../{html.escape(quote(run.page.removesuffix(".md")))}.html" style="color: inherit">&larr; back to the page</a> '
+        site.files[f"runs/{name}.html"] = with_data(empty_page.replace(_ABOUT, _ABOUT + back),
+                                                    without_design(data) if site.is_for_students else data)
     for page in [path for path in site.files if path.endswith(".md")]:
         site.files[page] = _with_links(page, site.files[page], runs)
 
@@ -63,12 +69,14 @@ def without_design(data: str) -> str:
 
 
 def _runs_in(site: Site) -> dict[str, Run]:
-    runs = {}
-    for kind, bug, _, text in (part for path, page in site.files.items() if path.endswith(".md") for part in MARKED.findall(page)):
-        image, command = _IMAGE.search(text), COMMAND.search(text)
-        if kind in ("figure", "moments") and image and command:
-            verb, test, seed, options = command.groups()
-            runs[image[1]] = Run(test, seed, bug, verb == "explain", "".join(re.findall(r"--from ([\d.]+)", options)))
+    runs: dict[str, Run] = {}
+    for page in [path for path in site.files if path.endswith(".md")]:
+        for kind, bug, _, text in MARKED.findall(site.files[page]):
+            image, command = _IMAGE.search(text), COMMAND.search(text)
+            if kind in ("figure", "moments") and image and command:
+                verb, test, seed, options = command.groups()
+                begin = "".join(re.findall(r"--from ([\d.]+)", options))
+                runs.setdefault(image[1], Run(test, seed, bug, verb == "explain", begin, page))
     return runs
 
 

@@ -120,6 +120,7 @@ class Students(Case):
         runs = {path: unpacked(text) for path, text in files.items() if path.startswith("runs/")}
         self.assertEqual({re.search(r'"test": ?"\w+?(..)\.', text)[1] for text in runs.values()}, {"2A"})
         self.assertIn('href="../../runs/2A-terms.html"', files["handout/pages/2A.html"])
+        self.assertIn('href="../handout/pages/2A.html"', files["runs/2A-terms.html"])
         self.assertNotRegex("".join(runs.values()), r"\w\.cc:\d|voted_for|applier")
 
         # As a reader sees it: without the tags that colour code.
