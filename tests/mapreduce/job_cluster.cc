@@ -126,7 +126,8 @@ void JobCluster::RunFor(absl::Duration duration) {
 }
 
 void JobCluster::CheckParallelWork() {
-  sim::Log(sim::Topic::kTest, "one more job, without any fault");
+  sim::Log(sim::Topic::kTest,
+           "one more job; its only fault is the crash of a worker in a reduce task");
   HealAll();
   network().SetLongDelays(false);
   // The job looks like those with faults. Four maps in a row leave a worker idle for too long.
@@ -138,8 +139,17 @@ void JobCluster::CheckParallelWork() {
   }
   Begin(workload);
   job_->has_good_network = true;
-  const sim::Nanos left = world().options().limit - world().now();
-  RunFor(std::min(absl::Seconds(10), absl::Nanoseconds(left) - absl::Seconds(1)));
+  bool has_crashed = false;
+  OnStep([&](const JobStep& step) {
+    const bool begins_reduce =
+        step.kind == JobStep::kBegin && step.attempt->task.kind == Task::kReduce;
+    if (begins_reduce && !std::exchange(has_crashed, true)) Crash(step.machine);
+  });
+  // A slow solution may have used up the run's time.
+  Await([&] {
+    return absl::Nanoseconds(world().options().limit - world().now()) < absl::Seconds(1);
+  });
+  OnStep({});
 }
 
 void JobCluster::Tick() {

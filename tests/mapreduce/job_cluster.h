@@ -50,7 +50,8 @@ class JobCluster : public BasicCluster {
   // Waits for this time, or until the job is over. The job need not make progress.
   void RunFor(absl::Duration duration);
   // Heals all faults, and runs one more job that needs several workers at once. Without this, a solution
-  // of MB could give the whole job to one worker. REQUIRES: at least two workers.
+  // of MB could give the whole job to one worker. Then one worker crashes and stays off, so the others
+  // must finish its work. REQUIRES: at least two workers.
   void CheckParallelWork();
   // The time limit of Await begins again. A crash, a boot, a pause and a cut do this by themselves.
   void CountAsFault() { last_fault_ = world().now(); }
