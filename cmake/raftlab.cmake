@@ -49,6 +49,8 @@ add_library(raftlab_flags INTERFACE)
 # raftlab_code_options and raftlab_code_definitions change the compiled code, so grading uses them too.
 # One object serves a program and a shared object alike; inside of either, a call is still a plain call.
 set(raftlab_code_options -fPIC -fno-semantic-interposition)
+# A seed must give the same run on Arm. There, char has no sign by default, and a * b + c is rounded only once.
+list(APPEND raftlab_code_options -fsigned-char -ffp-contract=off)
 # A function that ends without its return value stops the run there (sim/world/signals.cc). Otherwise any code may follow.
 if(NOT LAB_SANITIZE MATCHES undefined)
   list(APPEND raftlab_code_options -fsanitize=return -fsanitize-undefined-trap-on-error)

@@ -22,7 +22,10 @@ foreach(kind misbehaving throws_early exits_early empty)
   string(TOUPPER ${kind} upper)
   target_compile_definitions(node_${kind} PRIVATE NODE_${upper})
 endforeach()
-raftlab_unit_test(remote_host_test SOURCES remote_host_test.cc LONG RemoteNodes.TheJudgeOutlives* DEPS sim_isolation)
+raftlab_unit_test(remote_host_test SOURCES remote_host_test.cc ALONE processor_test.cc LONG RemoteNodes.TheJudgeOutlives*
+                  DEPS sim_isolation)
+# A compiler fuses only with -O2.
+set_source_files_properties(processor_test.cc PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
 add_dependencies(remote_host_test node_host node_misbehaving node_throws_early node_exits_early node_empty)
 target_compile_definitions(remote_host_test PRIVATE NODE_HOST="$<TARGET_FILE:node_host>"
                                                     NODES="$<TARGET_FILE_DIR:node_misbehaving>")

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
-#   selftest/tree/arm_test.sh RAFT_TESTS
+#   selftest/tree/arm_test.sh BUILD
 #
-# Builds lab 2 of the checked-out commit for 64-bit Arm, on a bare Debian 13, and runs it in an emulated machine. The
+# Builds labs 1 and 2 of the checked-out commit for 64-bit Arm, on a bare Debian 13, and runs it in an emulated machine. The
 # machine has its own kernel, so seccomp and signals are real. In one process and isolated, every run must have the same
-# hash as with RAFT_TESTS on this machine.
+# hash as with the programs of BUILD on this machine.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 
@@ -19,7 +19,7 @@ build_for_arm() {
     nlohmann-json3-dev "${libraries[@]}" busybox-static:arm64 libbinutils:arm64 qemu-system-arm cpio
   PKG_CONFIG=aarch64-linux-gnu-pkgconf cmake --preset release -DCMAKE_SYSTEM_NAME=Linux \
     -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++
-  cmake --build build/release --target raft_tests raft_judge raft_server node_host remote_host_test
+  cmake --build build/release --target {kvserver,raft}_{tests,judge,server} node_host remote_host_test
 }
 
 # Writes the kernel and the files of the machine to /tmp.
@@ -34,8 +34,11 @@ make_machine() {
 #!/usr/bin/busybox sh
 /usr/bin/busybox --install -s /usr/bin
 mount -t proc proc /proc && mount -t devtmpfs dev /dev && cd /raftlab/build/release
-tests/raft_tests --worker </jobs
-tests/raft_judge --worker --node-host "$PWD/tests/node_host" "$PWD/raft/libraft_server.so" </jobs
+for lab in kvserver raft; do
+  sed -n "s/^$lab //p" /jobs >/tmp/jobs
+  tests/${lab}_tests --worker </tmp/jobs
+  tests/${lab}_judge --worker --node-host "$PWD/tests/node_host" "$PWD/$lab/lib${lab}_server.so" </tmp/jobs
+done
 # One test sends 2 GiB, and the emulator is too slow for that.
 selftest/sim/remote_host_test --gtest_color=no --gtest_filter=-*.TheJudgeOutlivesWhatItIsSent
 poweroff -f
@@ -48,7 +51,7 @@ END
   } | cpio --quiet -o -H newc >files
 }
 
-if [[ ${1:?the program raft_tests} == --inside ]]; then
+if [[ ${1:?the build} == --inside ]]; then
   cat >/jobs
   { build_for_arm; make_machine; } >&2
   exec qemu-system-aarch64 -machine virt -cpu cortex-a72 -m 4G -nographic -nic none -no-reboot \
@@ -56,8 +59,12 @@ if [[ ${1:?the program raft_tests} == --inside ]]; then
 fi
 
 work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT
-"$1" --list | jq -c '{id: 0, test: .name, seed: 1, strategy: "mix", log: false}' >"$work/jobs"
-"$1" --worker <"$work/jobs" >"$work/here"
+for lab in kvserver raft; do
+  "$1/tests/${lab}_tests" --list |
+    jq -c '{id: 0, test: .name, seed: 1, strategy: "mix", log: false, finds_races: (.stage == "2A")}' >"$work/its"
+  "$1/tests/${lab}_tests" --worker <"$work/its" >>"$work/here"
+  sed "s/^/$lab /" "$work/its" >>"$work/jobs"
+done
 "$root/.ci/on-debian" 13 selftest/tree/arm_test.sh --inside <"$work/jobs" >"$work/arm"
 grep -av '^{' "$work/arm"
 

@@ -1,0 +1,66 @@
+# The Debian packages and the students' image, for both processors (docs/install.md). Nothing is published: the package
+# raftlab-staff has the solutions.
+name: release
+
+on:
+  push:
+    tags: ['v*']
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  packages:
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: [12, 13]
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    container:
+      image: debian:${{ matrix.debian }}
+      options: --privileged --init  # for the sandbox, and for runs without address randomisation
+    steps:
+      - name: Install git
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends git ca-certificates
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: ./lab package
+      - name: Use the packages
+        run: |
+          apt-get install -y --no-install-recommends ./build/packages/*.deb
+          selftest/package/main_job.sh
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages-debian-${{ matrix.debian }}-${{ runner.arch }}
+          path: build/packages/*.deb
+          if-no-files-found: error
+
+  image:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Build and try the image
+        run: |
+          image="raftlab:$(./lab --version | cut -d' ' -f2)"
+          docker build -t "$image" -f .devcontainer/student/Dockerfile .
+          docker run --rm --security-opt seccomp=unconfined "$image" sh -c 'raftlab start 2A my-raft && cd my-raft && raftlab list'
+          docker save "$image" | gzip >"raftlab-image-$RUNNER_ARCH.tar.gz"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: image-${{ runner.arch }}
+          path: raftlab-image-*.tar.gz
+          if-no-files-found: error
