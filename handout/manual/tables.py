@@ -6,7 +6,8 @@ from functools import cache
 from pathlib import Path
 
 from handout.cut import lines_to_write
-from handout.labs import ROOT, lab_of, load_labs
+from handout.files import read_text
+from handout.labs import ROOT, Lab, lab_of, load_labs
 from handout.manual.commands import commands_text
 from handout.manual.contents import CONTENTS
 from handout.manual.runs import MARKED, public_tests
@@ -45,15 +46,20 @@ class Tables:
 
     def _table(self, found: re.Match[str]) -> str:
         makers = {"commands": lambda: commands_text(ROOT), "labs": self._lab_rows, "pages": _page_rows,
-                  "stages": self._stage_rows, "rules": self._rule_names, "bugs": _number_of_bugs}
+                  "stages": self._stage_rows, "rules": self._rule_names, "bugs": _number_of_bugs, "report": _short_report}
         if found[2] not in makers:
             raise Problem(f"no table is called {found[2]}; there are {', '.join(makers)}.")
         return found[1] + makers[found[2]]() + found[3]
 
     def _lab_rows(self) -> str:
-        return _table("lab | stages", [
-            f"{lab.name}. {lab.title()} | " + ", ".join(f"[{stage}](handout/pages/{stage}.md) {_in_sentence(lab.title(stage))}"
-                                                      for stage in lab.stages) for lab in self._labs])
+        plan = read_text(ROOT / "docs/planning.md").partition("## The core")[2].partition("\n## ")[0]
+
+        def links(lab: Lab, of_core: bool) -> str:
+            return ", ".join(f"[{stage}](handout/pages/{stage}.md) {_in_sentence(lab.title(stage))}"
+                             for stage in lab.stages if (f"| [{stage}]" in plan) == of_core)
+
+        return _table("lab | core | electives",
+                      [f"{lab.name}. {lab.title()} | {links(lab, True)} | {links(lab, False)}" for lab in self._labs])
 
     def _stage_rows(self) -> str:
         return _table("stage | subject | lines | tests | builds on", [
@@ -84,3 +90,11 @@ def _page_rows() -> str:
 
 def _number_of_bugs() -> str:
     return f"over {(len(list(ROOT.glob('tests/*/known_bugs/*.bug'))) - 1) // 100 * 100:,}"
+
+
+def _short_report() -> str:
+    """Takes these lines from the report of page 2A: the event, the rule, one source line for each act, and the replay."""
+    report = next(text for _, bug, _, text in MARKED.findall(read_text(ROOT / "handout/pages/2A.md")) if bug.startswith("E02_"))
+    parts = re.findall(r"^(?:```.*|safety: .*\n.*|  rule .*\n.*|  your code .*| +[\d.]+s n\d (?:calls|answers) .*\n.*|  replay: .*)\n",
+                       report, re.MULTILINE)
+    return "\n" + "".join(parts)

@@ -74,10 +74,10 @@ class PagesTest(unittest.TestCase):
                    for word in ["--help", *re.findall(r"(?<= )--[\w-]+", rest)] if word not in options.get(name, ())]
         self.assertEqual(unknown, [])
 
-    def test_readme_is_short_and_begins_with_a_picture(self):
+    def test_readme_is_short_and_begins_with_a_report_and_its_picture(self):
         lines = MANUAL["README.md"].splitlines()
         self.assertLessEqual(len(lines), 100)
-        self.assertRegex("\n".join(lines[:20]), r"(?s)!\[.*figures/failing-.*\./lab selftest")
+        self.assertRegex("\n".join(lines[:30]), r"(?s)voted twice.*raft/\w+\.cc:.*replay: .*!\[.*figures/failing-.*\./lab selftest")
 
     def test_readme_has_no_figure_of_its_own(self):
         section = re.search(r"(?s)## Figures\n(.*?)\n## ", MANUAL["README.md"])[1]

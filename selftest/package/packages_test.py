@@ -93,6 +93,18 @@ class PackagesTest(InstalledCase):
                 new = self.start(lab.stages[0], *(["--from", folder] if lab.stages[0] in lab.needs else []))
                 self.raftlab(new, "test", self.first_test(new), "--seeds", "1", code=1, says="replay")
 
+    def test_the_commands_of_all_lab_pages(self):
+        """With one seed. Commands with another preset would build everything again."""
+        for lab in load_labs():
+            needs_raft = "raft" in lab.builds_on
+            folder = self.start(lab.stages[-1], *(["--from", self.solved("2H")] if needs_raft else []))
+            self.solve(folder, lab.stages[-1])
+            pages = "".join((folder / f"given/handout/pages/{stage}.md").read_text() for stage in lab.stages)
+            lines = [line.split("  #")[0].strip() for block in re.findall(r"(?s)```sh\n(.*?)```", pages) for line in block.splitlines()]
+            script = [re.sub(r"(^\./lab test .*?)( --seeds \d+)?$", r"\1 --seeds 1", line) for line in lines if "LAB_PRESET" not in line]
+            with self.subTest(lab.folder):
+                self.run_in(folder, "bash", "-exc", "\n".join(dict.fromkeys(script)), says="100.0 of")
+
     def test_a_later_stage_brings_its_program_and_needs_a_raft(self):
         folder = self.solved("SB")
         self.raftlab(folder, "submit", says="They build")
