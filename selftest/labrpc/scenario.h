@@ -21,18 +21,18 @@
 
 namespace labrpc {
 
+using sim::Want;
+
+using Judge = std::function<void(sim::World&, Network&)>;
+
 struct Scenario {
   sim::RunOptions options = {};
   int nodes = 2;
   // Runs on a fiber of node 0 after each boot. The other nodes only serve.
   std::function<void()> client = [] {};
   // Runs on the judge's fiber after all nodes have booted. Without a test, ten seconds pass.
-  std::function<void(sim::World&, Network&)> test = {};
+  Judge test = {};
 };
-
-inline void ExpectPass(const sim::RunResult& result) {
-  EXPECT_EQ(sim::VerdictName(result.verdict), "pass") << result.message;
-}
 
 // Every method counts its runs as "handled".
 inline void ServeEcho() {
@@ -87,15 +87,21 @@ inline sim::RunResult RunScenario(const Scenario& scenario) {
   return sim::RunInChild(scenario.options, BodyOf(scenario));
 }
 
+inline sim::RunResult RunAndExpectPass(const Scenario& scenario) {
+  sim::RunResult result = RunScenario(scenario);
+  EXPECT_EQ(sim::VerdictName(result.verdict), "pass") << result.message;
+  return result;
+}
+
+// The usual scenario, with two nodes.
+inline sim::RunResult RunAndExpectPass(const std::function<void()>& client, const Judge& test) {
+  return RunAndExpectPass({.client = client, .test = test});
+}
+
 // Cuts the power of a node.
 inline void CrashNode(sim::World& world, Network& network, NodeId node) {
   world.Crash(node);
   network.NodeCrashed(node);
-}
-
-// Fails the run if the condition is false.
-inline void Want(bool condition, const std::string& sentence) {
-  if (!condition) sim::Fail(sim::Verdict::kSafety, sentence);
 }
 
 inline std::optional<int64_t> Twice(int server, int64_t number) {

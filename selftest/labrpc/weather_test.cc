@@ -38,40 +38,34 @@ void CallAtOnce(int calls) {
 }
 
 TEST(Weather, AGoodNetworkTakesAFractionOfAMillisecondEachWay) {
-  const RunResult result = RunScenario({.client = [] { CallAtOnce(1); }});
-  ExpectPass(result);
+  const RunResult result = RunAndExpectPass({.client = [] { CallAtOnce(1); }});
   EXPECT_GE(result.stats.at("reply min"), 100);
   EXPECT_LE(result.stats.at("reply max"), 1'100);
 }
 
 TEST(Weather, ConcurrentRequestsOvertakeEachOther) {
-  const RunResult result = RunScenario({.client =
-                                            [] {
-                                              for (int64_t i = 0; i < 20; ++i)
-                                                sim::Go("caller", [i] { Twice(1, i); });
-                                            },
-                                        .test =
-                                            [](World&, Network& network) {
-                                              uint64_t newest = 0;
-                                              network.SetObserver([&newest](const Call& call) {
-                                                if (call.state != Call::State::kHandling) return;
-                                                if (call.id < newest) sim::Count("overtaken");
-                                                newest = std::max(newest, call.id);
-                                              });
-                                              SleepMillis(100);
-                                            }});
-  ExpectPass(result);
+  const RunResult result = RunAndExpectPass(
+      [] {
+        for (int64_t i = 0; i < 20; ++i) sim::Go("caller", [i] { Twice(1, i); });
+      },
+      [](World&, Network& network) {
+        uint64_t newest = 0;
+        network.SetObserver([&newest](const Call& call) {
+          if (call.state != Call::State::kHandling) return;
+          if (call.id < newest) sim::Count("overtaken");
+          newest = std::max(newest, call.id);
+        });
+        SleepMillis(100);
+      });
   EXPECT_GT(result.stats.at("overtaken"), 0);
 }
 
 TEST(Weather, AnUnreliableNetworkLosesAFifthOfTheCalls) {
-  RunResult result = RunScenario({.client = [] { CallAtOnce(4000); },
-                                  .test =
+  RunResult result = RunAndExpectPass([] { CallAtOnce(4000); },
                                       [](World&, Network& network) {
                                         network.SetReliable(false);
                                         SleepMillis(5000);
-                                      }});
-  ExpectPass(result);
+                                      });
   const auto share = [&](const char* figure) {
     return static_cast<double>(result.stats[figure]) / 4000;
   };
@@ -87,18 +81,16 @@ TEST(Weather, AnUnreliableNetworkLosesAFifthOfTheCalls) {
 
 // Makes calls that cannot arrive, with or without long delays.
 RunResult CallNobody(bool long_delays) {
-  return RunScenario({.client = [] { CallAtOnce(500); },
-                      .test =
+  return RunAndExpectPass([] { CallAtOnce(500); },
                           [=](World&, Network& network) {
                             network.SetLongDelays(long_delays);
                             network.SetLink(0, 1, false);
                             SleepMillis(8000);
-                          }});
+                          });
 }
 
 TEST(Weather, ACallToNobodyFailsWithinATenthOfASecond) {
   const RunResult result = CallNobody(false);
-  ExpectPass(result);
   EXPECT_EQ(result.stats.at("losses"), 500);
   EXPECT_LT(result.stats.at("loss min"), 5'000);
   EXPECT_GT(result.stats.at("loss max"), 90'000);
@@ -107,7 +99,6 @@ TEST(Weather, ACallToNobodyFailsWithinATenthOfASecond) {
 
 TEST(Weather, WithLongDelaysItTakesUpToSevenSeconds) {
   const RunResult result = CallNobody(true);
-  ExpectPass(result);
   EXPECT_EQ(result.stats.at("losses"), 500);
   EXPECT_LT(result.stats.at("loss min"), 200'000);
   EXPECT_GT(result.stats.at("loss max"), 6'700'000);
@@ -115,17 +106,15 @@ TEST(Weather, WithLongDelaysItTakesUpToSevenSeconds) {
 }
 
 TEST(Weather, ACallToAServerThatIsOffFailsTheSameWay) {
-  const RunResult result = RunScenario({.client =
-                                            [] {
-                                              SleepMillis(10);
-                                              CallAtOnce(100);
-                                            },
-                                        .test =
-                                            [](World& world, Network& network) {
-                                              CrashNode(world, network, 1);
-                                              SleepMillis(1000);
-                                            }});
-  ExpectPass(result);
+  const RunResult result = RunAndExpectPass(
+      [] {
+        SleepMillis(10);
+        CallAtOnce(100);
+      },
+      [](World& world, Network& network) {
+        CrashNode(world, network, 1);
+        SleepMillis(1000);
+      });
   EXPECT_EQ(result.stats.at("losses"), 100);
   EXPECT_LT(result.stats.at("loss max"), 110'000);
 }
@@ -133,8 +122,7 @@ TEST(Weather, ACallToAServerThatIsOffFailsTheSameWay) {
 // ---- Cuts. ----
 
 TEST(Cut, OfTheWayThereNothingArrives) {
-  const RunResult result = RunScenario({.client = [] { CallAtOnce(10); },
-                                        .test =
+  const RunResult result = RunAndExpectPass([] { CallAtOnce(10); },
                                             [](World&, Network& network) {
                                               network.SetLink(0, 1, false);
                                               Want(!network.LinkUp(0, 1) && network.LinkUp(1, 0),
@@ -142,94 +130,80 @@ TEST(Cut, OfTheWayThereNothingArrives) {
                                               SleepMillis(1000);
                                               Want(network.rpcs() == 10 && network.received(1) == 0,
                                                    "dropped calls are made, not received");
-                                            }});
-  ExpectPass(result);
+                                            });
   EXPECT_EQ(result.stats.at("losses"), 10);
   EXPECT_EQ(result.stats.count("handled"), 0u);
 }
 
 TEST(Cut, OfTheWayBackTheHandlerRunsAndTheReplyIsLost) {
-  const RunResult result = RunScenario({.client = [] { CallAtOnce(10); },
-                                        .test =
+  const RunResult result = RunAndExpectPass([] { CallAtOnce(10); },
                                             [](World&, Network& network) {
                                               network.SetLink(1, 0, false);
                                               SleepMillis(1000);
-                                            }});
-  ExpectPass(result);
+                                            });
   EXPECT_EQ(result.stats.at("handled"), 10);
   EXPECT_EQ(result.stats.at("losses"), 10);
   EXPECT_LT(result.stats.at("loss max"), 110'000);
 }
 
 TEST(Cut, WhileTheHandlerRunsTheCallerLearnsWithinATenthOfASecond) {
-  const RunResult result =
-      RunScenario({.client =
-                       [] {
-                         Want(!ClientEnd(1).Call<int64_t>("Echo.Slow", int64_t{1000}).has_value(),
-                              "a reply over a cut");
-                         sim::Report("returned at", absl::ToUnixMillis(sim::Now()) % 100'000);
-                       },
-                   .test =
-                       [](World&, Network& network) {
-                         SleepMillis(450);
-                         sim::Report("cut at", absl::ToUnixMillis(sim::Now()) % 100'000);
-                         network.SetLink(0, 1, false);
-                         SleepMillis(2000);
-                       }});
-  ExpectPass(result);
+  const RunResult result = RunAndExpectPass(
+      [] {
+        Want(!ClientEnd(1).Call<int64_t>("Echo.Slow", int64_t{1000}).has_value(),
+             "a reply over a cut");
+        sim::Report("returned at", absl::ToUnixMillis(sim::Now()) % 100'000);
+      },
+      [](World&, Network& network) {
+        SleepMillis(450);
+        sim::Report("cut at", absl::ToUnixMillis(sim::Now()) % 100'000);
+        network.SetLink(0, 1, false);
+        SleepMillis(2000);
+      });
   EXPECT_LE(result.stats.at("returned at") - result.stats.at("cut at"), 100);
   EXPECT_EQ(result.stats.at("handled to the end"), 1) << "what the handler does, stands";
 }
 
 TEST(Cut, ThatIsMendedBeforeTheNetworkLooksIsNotSeen) {
-  const RunResult result = RunScenario(
-      {.client =
-           [] {
-             sim::Report("reply",
-                         ClientEnd(1).Call<int64_t>("Echo.Slow", int64_t{1000}).value_or(-1));
-           },
-       .test =
-           [](World&, Network& network) {
-             SleepMillis(420);
-             network.SetLink(0, 1, false);
-             SleepMillis(20);
-             network.SetLink(0, 1, true);
-             SleepMillis(2000);
-           }});
-  ExpectPass(result);
+  const RunResult result = RunAndExpectPass(
+      [] {
+        sim::Report("reply", ClientEnd(1).Call<int64_t>("Echo.Slow", int64_t{1000}).value_or(-1));
+      },
+      [](World&, Network& network) {
+        SleepMillis(420);
+        network.SetLink(0, 1, false);
+        SleepMillis(20);
+        network.SetLink(0, 1, true);
+        SleepMillis(2000);
+      });
   EXPECT_EQ(result.stats.at("reply"), 1000);
 }
 
 // ---- Reordering. ----
 
 TEST(Reordering, MakesTwoOfThreeRepliesLate) {
-  const RunResult result =
-      RunScenario({.client =
-                       [] {
-                         for (int64_t i = 0; i < 900; ++i) {
-                           sim::Go("caller", [i] {
-                             const absl::Time before = sim::Now();
-                             Want(Twice(1, i) == 2 * i, "a wrong reply");
-                             const absl::Duration took = sim::Now() - before;
-                             Want(took < absl::Milliseconds(2210), "later than 2.2 s");
-                             sim::Count(took > absl::Milliseconds(200) ? "late" : "in time");
-                           });
-                         }
-                       },
-                   .test =
-                       [](World&, Network& network) {
-                         network.SetLongReordering(true);
-                         SleepMillis(5000);
-                       }});
-  ExpectPass(result);
+  const RunResult result = RunAndExpectPass(
+      [] {
+        for (int64_t i = 0; i < 900; ++i) {
+          sim::Go("caller", [i] {
+            const absl::Time before = sim::Now();
+            Want(Twice(1, i) == 2 * i, "a wrong reply");
+            const absl::Duration took = sim::Now() - before;
+            Want(took < absl::Milliseconds(2210), "later than 2.2 s");
+            sim::Count(took > absl::Milliseconds(200) ? "late" : "in time");
+          });
+        }
+      },
+      [](World&, Network& network) {
+        network.SetLongReordering(true);
+        SleepMillis(5000);
+      });
   EXPECT_NEAR(static_cast<double>(result.stats.at("late")), 600, 60);
   EXPECT_NEAR(static_cast<double>(result.stats.at("in time")), 300, 60);
 }
 
 TEST(Reordering, ALateReplyCrossesACutThatCameAfterIt) {
   const RunResult result =
-      RunScenario({.client = [] { CallAtOnce(30); },
-                   .test =
+      RunAndExpectPass([] { CallAtOnce(30); },
                        [](World& world, Network& network) {
                          network.SetLongReordering(true);
                          SleepMillis(100);
@@ -237,8 +211,7 @@ TEST(Reordering, ALateReplyCrossesACutThatCameAfterIt) {
                          network.SetLink(1, 0, false);
                          sim::Report("before the cut", world.stats()["replies"]);
                          SleepMillis(5000);
-                       }});
-  ExpectPass(result);
+                       });
   EXPECT_LT(result.stats.at("before the cut"), 30);
   EXPECT_EQ(result.stats.at("replies"), 30);
 }
@@ -247,18 +220,16 @@ TEST(Reordering, ALateReplyCrossesACutThatCameAfterIt) {
 
 TEST(Duplication, RunsTheHandlerTwiceAndRepliesOnce) {
   const auto run = [](uint64_t per_thousand) {
-    return RunScenario({.client = [] { CallAtOnce(20); },
-                        .test =
+    return RunAndExpectPass([] { CallAtOnce(20); },
                             [=](World&, Network& network) {
                               network.SetDuplication(per_thousand);
                               SleepMillis(3000);
                               sim::Report("received", network.received(1));
                               sim::Report("rpcs", network.rpcs());
                               sim::Report("bytes", network.bytes());
-                            }});
+                            });
   };
   const RunResult twice = run(1000);
-  ExpectPass(twice);
   EXPECT_EQ(twice.stats.at("handled"), 40);
   EXPECT_EQ(twice.stats.at("received"), 40);
   EXPECT_EQ(twice.stats.at("replies"), 20);
@@ -292,9 +263,8 @@ TEST(Determinism, TheSameSeedGivesTheSameHash) {
   };
   std::set<uint64_t> hashes;
   for (uint64_t seed = 1; seed <= 5; ++seed) {
-    const RunResult first = RunScenario(scenario(seed));
-    ExpectPass(first);
-    EXPECT_EQ(RunScenario(scenario(seed)).hash, first.hash);
+    const RunResult first = RunAndExpectPass(scenario(seed));
+    EXPECT_EQ(RunAndExpectPass(scenario(seed)).hash, first.hash);
     hashes.insert(first.hash);
   }
   EXPECT_EQ(hashes.size(), 5u);

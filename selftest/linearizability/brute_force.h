@@ -6,9 +6,13 @@
 #ifndef RAFTLAB_SELFTEST_LINEARIZABILITY_BRUTE_FORCE_H_
 #define RAFTLAB_SELFTEST_LINEARIZABILITY_BRUTE_FORCE_H_
 
+#include <algorithm>
 #include <cstdint>
+#include <limits>
+#include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "linearizability/model.h"
 
 namespace linearizability {
@@ -78,6 +82,27 @@ History<M> BeforeReturnsAt(History<M> history, int64_t end_ns) {
     if (op.return_ns && *op.return_ns >= end_ns) op.return_ns.reset();
   }
   return history;
+}
+
+// A witness must be illegal even if the other operations may happen at any time.
+template <Model M>
+bool IsWitness(const M& model, History<M> history, const std::vector<size_t>& witness) {
+  for (size_t i = 0; i < history.size(); ++i) {
+    if (std::find(witness.begin(), witness.end(), i) != witness.end()) continue;
+    history[i].call_ns = std::numeric_limits<int64_t>::min();
+    history[i].return_ns.reset();
+  }
+  return !IsLinearizable(model, history);
+}
+
+template <Model M>
+std::string AsText(const M& model, const History<M>& history) {
+  std::string text;
+  for (const auto& op : history) {
+    absl::StrAppend(&text, Describe(model, op), " [", op.call_ns, ", ",
+                    op.return_ns ? absl::StrCat(*op.return_ns) : "open", "]\n");
+  }
+  return text;
 }
 
 }  // namespace linearizability

@@ -3,6 +3,7 @@
 // Compares the fast path with the definition on tiny histories, and with the general
 // search on larger histories.
 
+#include <numeric>
 #include <string>
 
 #include <gtest/gtest.h>
@@ -18,6 +19,20 @@
 namespace linearizability {
 namespace {
 
+// Checks the verdict of the fast path, and its order or its witness.
+KeyVerdict CompareFastPathWithDefinition(const KvHistory& history) {
+  std::vector<size_t> all(history.size());
+  std::iota(all.begin(), all.end(), 0);
+  KeyVerdict verdict = CheckKeyFast(history, all, /*wants_order=*/true);
+  const bool expected = IsLinearizable(KvModel(), history);
+  EXPECT_EQ(verdict.verdict, expected ? Verdict::kLegal : Verdict::kIllegal)
+      << AsText(history) << verdict.explanation;
+  EXPECT_TRUE(expected ? IsLegalOrder(KvModel(), history, verdict.order)
+                       : IsWitness(KvModel(), history, verdict.witness))
+      << AsText(history) << verdict.explanation;
+  return verdict;
+}
+
 TEST(KvRandom, TheFastPathAgreesWithTheDefinition) {
   Random random(11);
   int illegal = 0;
@@ -31,17 +46,11 @@ TEST(KvRandom, TheFastPathAgreesWithTheDefinition) {
                 .operations = 7,
                 .open_percent = static_cast<int>(Draw(random, 30))};
     const KvHistory history = RandomKvHistory(kv, random);
-    const bool expected = IsLinearizable(KvModel(), history);
-    const KeyVerdict verdict = CheckKeyFast(history, All(history), /*wants_order=*/true);
-    ASSERT_EQ(verdict.verdict, expected ? Verdict::kLegal : Verdict::kIllegal)
-        << AsText(history) << verdict.explanation;
-    if (expected) {
-      ASSERT_TRUE(IsLegalOrder(KvModel(), history, verdict.order)) << AsText(history);
-      continue;
-    }
+    const KeyVerdict verdict = CompareFastPathWithDefinition(history);
+    if (HasFailure()) return;
+    if (verdict.verdict == Verdict::kLegal) continue;
     ++illegal;
     ASSERT_LE(verdict.witness.size(), 6u) << AsText(history) << verdict.explanation;
-    ASSERT_TRUE(IsWitness(history, verdict.witness)) << AsText(history) << verdict.explanation;
   }
   EXPECT_GT(illegal, kRuns / 10);
   EXPECT_LT(illegal, kRuns * 9 / 10);
@@ -63,16 +72,8 @@ TEST(KvRandom, TheFastPathAgreesWithTheDefinitionOnAnyValues) {
       }
       if (Draw(random, 20) == 0 && !op.output.value.empty()) op.output.value.pop_back();
     }
-    const bool expected = IsLinearizable(KvModel(), history);
-    const KeyVerdict verdict = CheckKeyFast(history, All(history), /*wants_order=*/true);
-    ASSERT_EQ(verdict.verdict, expected ? Verdict::kLegal : Verdict::kIllegal)
-        << AsText(history) << verdict.explanation;
-    if (expected) ++legal;
-    if (expected) {
-      ASSERT_TRUE(IsLegalOrder(KvModel(), history, verdict.order)) << AsText(history);
-    } else {
-      ASSERT_TRUE(IsWitness(history, verdict.witness)) << AsText(history) << verdict.explanation;
-    }
+    if (CompareFastPathWithDefinition(history).verdict == Verdict::kLegal) ++legal;
+    if (HasFailure()) return;
   }
   EXPECT_GT(legal, 1000);
 }

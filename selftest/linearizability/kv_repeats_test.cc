@@ -96,7 +96,8 @@ Counts CheckAgainstTheDefinition(int runs, int seed, const std::vector<std::stri
     if (expected) {
       EXPECT_TRUE(IsLegalOrder(KvModel(), history, report.order)) << AsText(history);
     } else {
-      EXPECT_TRUE(IsWitness(history, report.witness)) << AsText(history) << report.explanation;
+      EXPECT_TRUE(IsWitness(KvModel(), history, report.witness))
+          << AsText(history) << report.explanation;
       EXPECT_TRUE(report.culprit.has_value());
       const int64_t end_ns = *history[*report.culprit].return_ns;
       EXPECT_FALSE(IsLinearizable(KvModel(), BeforeReturnsAt<KvModel>(history, end_ns + 1)));

@@ -19,16 +19,6 @@ namespace {
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-template <typename M>
-std::string AsText(const M& model, const History<M>& history) {
-  std::string text;
-  for (const auto& op : history) {
-    absl::StrAppend(&text, Describe(model, op), " [", op.call_ns, ", ",
-                    op.return_ns ? absl::StrCat(*op.return_ns) : "open", "]\n");
-  }
-  return text;
-}
-
 // Does the order use each operation once, respect real time, and explain every answer?
 template <typename M>
 bool IsLegalOrder(const M& model, const History<M>& history, const std::vector<size_t>& order,
@@ -56,17 +46,6 @@ bool IsLegalOrder(const M& model, const History<M>& history, const std::vector<s
     }
   }
   return true;
-}
-
-// A witness must be illegal even if the other operations may happen at any time.
-template <typename M>
-bool IsWitness(const M& model, History<M> history, const std::vector<size_t>& witness) {
-  for (size_t i = 0; i < history.size(); ++i) {
-    if (std::find(witness.begin(), witness.end(), i) != witness.end()) continue;
-    history[i].call_ns = std::numeric_limits<int64_t>::min();
-    history[i].return_ns.reset();
-  }
-  return !IsLinearizable(model, history);
 }
 
 template <typename M>

@@ -215,11 +215,8 @@ TEST(Transactions, AgreesWithAllOrders) {
       report = CheckTransactions(history, {.wants_order = true});
     }
     illegal += is_legal ? 0 : 1;
-    std::string text = absl::StrCat("history ", i, ":\n");
-    for (const TransactionOperation& op : history) {
-      absl::StrAppend(&text, op.call_ns, "-", op.return_ns.value_or(-1), " ",
-                      Describe(TransactionModel(), op), "\n");
-    }
+    const std::string text =
+        absl::StrCat("history ", i, ":\n", AsText(TransactionModel(), history));
     ASSERT_EQ(report.verdict, is_legal ? Verdict::kLegal : Verdict::kIllegal)
         << text << report.explanation;
     if (is_legal) {

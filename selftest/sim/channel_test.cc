@@ -25,20 +25,8 @@ constexpr uint64_t kChannelSeeds = 20;
 // figures of the last run.
 std::map<std::string, int64_t> FiguresOf(std::function<void(Channel<int>*)> program,
                                          size_t capacity = 0) {
-  RunResult result;
-  for (uint64_t seed = 1; seed <= kChannelSeeds; ++seed) {
-    result = RunScenario({
-        .options = {.seed = seed},
-        .program = [&](const BootImage&) { program(new Channel<int>(capacity)); },
-    });
-    EXPECT_EQ(VerdictName(result.verdict), "pass") << "seed " << seed << ": " << result.message;
-    if (result.verdict != Verdict::kPass) break;
-  }
-  return result.stats;
-}
-
-void Want(bool condition, const std::string& sentence) {
-  if (!condition) Fail(Verdict::kSafety, sentence);
+  const auto boot = [&](const BootImage&) { program(new Channel<int>(capacity)); };
+  return RunSeedsAndExpectPass(kChannelSeeds, {.program = boot}).back().stats;
 }
 
 TEST(Channel, ValuesArriveInOrder) {
@@ -181,18 +169,17 @@ TEST(Channel, TryReceiveNeverWaits) {
 }
 
 TEST(Channel, CarriesWhatCannotBeCopied) {
-  const RunResult result = RunScenario({.program = [](const BootImage&) {
+  const RunResult result = RunAndExpectPass({.program = [](const BootImage&) {
     Channel<std::unique_ptr<int>> channel(1);
     channel.Send(std::make_unique<int>(5));
     Report("value", **channel.Receive());
   }});
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.at("value"), 5);
 }
 
 // A sender that waits for the handler of a later request is slow, but not stuck.
 TEST(Channel, AWaitThatARequestEndsIsNoDeadlock) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage&) {
             auto* channel = new Channel<int>;
@@ -212,7 +199,6 @@ TEST(Channel, AWaitThatARequestEndsIsNoDeadlock) {
             sim::SleepFor(absl::Milliseconds(100));
           },
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.at("received"), 7);
   EXPECT_EQ(result.stats.at("sent"), 1);
 }

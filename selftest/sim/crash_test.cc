@@ -26,7 +26,7 @@ void Send(std::string bytes) {
 }
 
 TEST(Crash, NothingOfTheNodeRunsAgain) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage& image) {
             struct Loud {
@@ -66,7 +66,6 @@ TEST(Crash, NothingOfTheNodeRunsAgain) {
             Report("incarnation", world.incarnation(0));
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.count("destructors"), 0u);
   EXPECT_EQ(result.stats.count("after the crash"), 0u);
   EXPECT_EQ(result.stats.at("first runs"), 1);
@@ -74,7 +73,7 @@ TEST(Crash, NothingOfTheNodeRunsAgain) {
 }
 
 TEST(Crash, TheDiskSurvives) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage& image) {
             Report(absl::StrCat("state ", image.state, " snapshot ", image.snapshot), 1);
@@ -92,7 +91,6 @@ TEST(Crash, TheDiskSurvives) {
             }
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.count("state  snapshot "), 1u);
   EXPECT_EQ(result.stats.count("state s snapshot snap"), 1u);
   EXPECT_EQ(result.stats.count("state ss snapshot snap"), 1u);
@@ -101,7 +99,7 @@ TEST(Crash, TheDiskSurvives) {
 TEST(Crash, WhatArrivesWhileANodeBootsCompetesWithItsFirstFibers) {
   std::set<std::string> outputs;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
-    const RunResult result = RunScenario({
+    const RunResult result = RunAndExpectPass({
         .options = {.seed = seed},
         .program =
             [](const BootImage&) {
@@ -116,14 +114,13 @@ TEST(Crash, WhatArrivesWhileANodeBootsCompetesWithItsFirstFibers) {
               sim::SleepFor(absl::Milliseconds(10));
             },
     });
-    ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
     outputs.insert(result.output);
   }
   EXPECT_EQ(outputs, (std::set<std::string>{"fiber message ", "message fiber "}));
 }
 
 TEST(Crash, WhatWasDeliveredBeforeIsNotForTheNextLife) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage&) {
             Machine::Current()->set_input_handler([](Input input) { Count(input.bytes); });
@@ -139,7 +136,6 @@ TEST(Crash, WhatWasDeliveredBeforeIsNotForTheNextLife) {
             sim::SleepFor(absl::Milliseconds(10));
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.count("before"), 0u);
   EXPECT_EQ(result.stats.count("old"), 0u);
   EXPECT_EQ(result.stats.at("new"), 1);
@@ -166,7 +162,7 @@ TEST(Crash, OldTimersDoNotWakeTheNextLife) {
 }
 
 TEST(Crash, ManyLivesOfManyFibers) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .nodes = 3,
       .program =
           [](const BootImage&) {
@@ -198,7 +194,6 @@ TEST(Crash, ManyLivesOfManyFibers) {
             }
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_GT(result.stats.at("turns"), 1000);
 }
 
@@ -245,7 +240,7 @@ RunResult CrashAtOutput(Output::Kind kind, int k) {
               if (world.up(0)) Fail(Verdict::kSafety, "`then` comes before the crash");
             });
             sim::SleepFor(absl::Milliseconds(100));
-            if (!crashed) Fail(Verdict::kSafety, "the node did not crash");
+            Want(crashed, "the node did not crash");
             Report(absl::StrCat("disk ", world.disk(0).state), 1);
           },
       .on_output =
@@ -278,7 +273,7 @@ TEST_P(CrashAfter, TheKthPersistIsTheLastThatReachesTheDisk) {
 INSTANTIATE_TEST_SUITE_P(EveryK, CrashAfter, ::testing::Range(1, kOutputs + 1));
 
 TEST(CrashAfter, TheNodeMayBootAgainAtOnce) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program = TalkativeProgram,
       .test =
           [](World& world) {
@@ -289,7 +284,6 @@ TEST(CrashAfter, TheNodeMayBootAgainAtOnce) {
           },
       .on_output = [](NodeId, Output& output) { Report(output.bytes, 1); },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.at("incarnation"), 2);
   EXPECT_EQ(result.stats.count("s3"), 1u);
   EXPECT_EQ(result.stats.count("p4"), 0u);
@@ -297,7 +291,7 @@ TEST(CrashAfter, TheNodeMayBootAgainAtOnce) {
 
 // The first life is busy for some virtual time after its last output.
 TEST(CrashAfter, TheNextLifeIsNotBusyWithTheWorkOfTheLast) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage& image) {
             Report(absl::StrCat("begin of life ", image.life), Machine::Current()->clock());
@@ -311,18 +305,13 @@ TEST(CrashAfter, TheNextLifeIsNotBusyWithTheWorkOfTheLast) {
             sim::SleepFor(absl::Milliseconds(100));
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.at("begin of life 1"), result.stats.at("begin of life 2"));
 }
 
 TEST(CrashAfter, WhoeverSeesAnOutputMayCrashAndBootTheNodeToo) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program = TalkativeProgram,
-      .test =
-          [](World& world) {
-            world.Boot(0, 1, "");
-            sim::SleepFor(absl::Milliseconds(100));
-          },
+      .duration = absl::Milliseconds(100),
       .on_output =
           [](NodeId node, Output& output) {
             Report(output.bytes, 1);
@@ -331,7 +320,6 @@ TEST(CrashAfter, WhoeverSeesAnOutputMayCrashAndBootTheNodeToo) {
             World::Current().Boot(node, 1, "");
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.count("s3"), 1u);
   EXPECT_EQ(result.stats.count("p4"), 0u)
       << "the dead node's next output was taken for the new one's";

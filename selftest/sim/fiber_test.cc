@@ -39,17 +39,10 @@ using ::testing::HasSubstr;
 
 // Runs `program` on one node and returns its printed text.
 std::string OutputOf(std::function<void()> program, uint64_t seed = 1) {
-  const RunResult result = RunScenario({
-      .options = {.seed = seed, .strategy = StrategyKind::kFifo},
-      .program = [program](const BootImage&) { program(); },
-      .test =
-          [](World& world) {
-            BootAll(world);
-            sim::SleepFor(absl::Seconds(100));
-          },
-  });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
-  return result.output;
+  const Scenario scenario = {.options = {.seed = seed, .strategy = StrategyKind::kFifo},
+                             .program = [program](const BootImage&) { program(); },
+                             .duration = absl::Seconds(100)};
+  return RunAndExpectPass(scenario).output;
 }
 
 extern "C" uint32_t arc4random() noexcept;  // missing in older C libraries
@@ -158,24 +151,19 @@ TEST(Fiber, WhatItCapturedMayWaitInItsDestructor) {
     }
     Shared* shared;
   };
-  for (uint64_t seed = 1; seed <= 10; ++seed) {
-    const RunResult result = RunScenario({
-        .options = {.seed = seed},
-        .program =
-            [](const BootImage&) {
-              auto* shared = new Shared;
-              for (int i = 0; i < 10; ++i) {
-                Go("owner", [locker = std::make_shared<Locker>(shared)] { Yield(); });
-                Go("other", [shared] {
-                  MutexLock lock(&shared->mu);
-                  Count("others");
-                });
-              }
-              sim::SleepFor(absl::Milliseconds(100));
-              Report("destroyed", shared->destroyed);
-            },
-    });
-    ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
+  const auto program = [](const BootImage&) {
+    auto* shared = new Shared;
+    for (int i = 0; i < 10; ++i) {
+      Go("owner", [locker = std::make_shared<Locker>(shared)] { Yield(); });
+      Go("other", [shared] {
+        MutexLock lock(&shared->mu);
+        Count("others");
+      });
+    }
+    sim::SleepFor(absl::Milliseconds(100));
+    Report("destroyed", shared->destroyed);
+  };
+  for (const RunResult& result : RunSeedsAndExpectPass(10, {.program = program})) {
     EXPECT_EQ(result.stats.at("destroyed"), 10);
     EXPECT_EQ(result.stats.at("others"), 10);
   }
@@ -294,14 +282,13 @@ TEST(Chance, EverySourceComesFromTheSeed) {
 }
 
 TEST(Chance, EachNodeHasItsOwn) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .nodes = 3,
       .program =
           [](const BootImage& image) {
             Report(absl::StrCat("n", image.node), Random::Int(0, 1'000'000'000));
           },
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_NE(result.stats.at("n0"), result.stats.at("n1"));
   EXPECT_NE(result.stats.at("n1"), result.stats.at("n2"));
 }

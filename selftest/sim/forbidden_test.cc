@@ -167,7 +167,7 @@ TEST(SharedMemory, LockingAMutexThatAnotherNodeHoldsIsNamed) {
 }
 
 TEST(SharedMemory, ANodeThatWakesADeadOnesFiberDoesNothing) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .nodes = 2,
       .program =
           [](const BootImage& image) {
@@ -188,7 +188,6 @@ TEST(SharedMemory, ANodeThatWakesADeadOnesFiberDoesNothing) {
             sim::SleepFor(absl::Milliseconds(100));
           },
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.count("ran after its crash"), 0u);
 }
 

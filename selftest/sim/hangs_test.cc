@@ -163,7 +163,7 @@ TEST(Loops, AFiberThatLooksEveryMillisecondIsFine) {
 }
 
 TEST(Loops, OneThatMakesFibersMovesTime) {
-  const RunResult result = RunScenario({
+  RunAndExpectPass({
       .program =
           [](const BootImage&) {
             for (;;) {
@@ -171,13 +171,8 @@ TEST(Loops, OneThatMakesFibersMovesTime) {
               Yield();
             }
           },
-      .test =
-          [](World& world) {
-            BootAll(world);
-            sim::SleepFor(absl::Milliseconds(100));
-          },
+      .duration = absl::Milliseconds(100),
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
 }
 
 // The CPU limit is the last resort against a run that switches fibers all the time.
@@ -200,11 +195,7 @@ TEST(Loops, TooMuchCpuTimeIsAHang) {
               });
             }
           },
-      .test =
-          [](World& world) {
-            BootAll(world);
-            sim::SleepFor(absl::Hours(1));
-          },
+      .duration = absl::Hours(1),
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
   EXPECT_THAT(result.message, HasSubstr("real CPU time"));

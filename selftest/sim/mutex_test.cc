@@ -27,36 +27,34 @@ struct Shared {
   int inside = 0;
 };
 
-RunResult RunProgram(std::function<void(Shared*)> program, uint64_t seed = 1) {
-  return RunScenario({
-      .options = {.seed = seed},
-      .program = [program](const BootImage&) { program(new Shared); },
-  });
+RunResult RunProgram(std::function<void(Shared*)> program) {
+  return RunScenario({.program = [program](const BootImage&) { program(new Shared); }});
 }
 
-// Most tests run with this many seeds, to see several schedules.
-constexpr uint64_t kMutexSeeds = 20;
+// Expects that the program passes in several schedules, and always reports this figure.
+void ExpectInEachSchedule(const std::string& figure, int64_t value, void (*program)(Shared*),
+                          StrategyKind strategy = StrategyKind::kRandom) {
+  const auto boot = [program](const BootImage&) { program(new Shared); };
+  const Scenario scenario = {.options = {.strategy = strategy}, .program = boot};
+  for (const RunResult& result : RunSeedsAndExpectPass(20, scenario)) {
+    EXPECT_THAT(result.stats, testing::Contains(testing::Pair(figure, value)));
+  }
+}
 
 TEST(Mutex, OneFiberIsInsideAtATime) {
-  for (uint64_t seed = 1; seed <= kMutexSeeds; ++seed) {
-    const RunResult result = RunProgram(
-        [](Shared* shared) {
-          for (int fiber = 0; fiber < 5; ++fiber) {
-            Go("worker", [shared] {
-              for (int i = 0; i < 20; ++i) {
-                MutexLock lock(&shared->mu);
-                if (++shared->inside != 1) Fail(Verdict::kSafety, "two fibers hold one mutex");
-                sim::SleepFor(absl::Microseconds(10));
-                --shared->inside;
-                Report("turns", ++shared->value);
-              }
-            });
-          }
-        },
-        seed);
-    ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
-    ASSERT_EQ(result.stats.at("turns"), 100);
-  }
+  ExpectInEachSchedule("turns", 100, [](Shared* shared) {
+    for (int fiber = 0; fiber < 5; ++fiber) {
+      Go("worker", [shared] {
+        for (int i = 0; i < 20; ++i) {
+          MutexLock lock(&shared->mu);
+          if (++shared->inside != 1) Fail(Verdict::kSafety, "two fibers hold one mutex");
+          sim::SleepFor(absl::Microseconds(10));
+          --shared->inside;
+          Report("turns", ++shared->value);
+        }
+      });
+    }
+  });
 }
 
 TEST(Mutex, WorksWithTheStandardLocks) {
@@ -84,46 +82,31 @@ TEST(Mutex, WorksWithTheStandardLocks) {
 
 TEST(Mutex, AWaitOfACondVarBeginsBeforeAnybodyElseRuns) {
   // The waker signals once, without the mutex. A signal between unlock and wait would be lost.
-  for (const StrategyKind strategy : {StrategyKind::kRandom, StrategyKind::kPct}) {
-    for (uint64_t seed = 1; seed <= kMutexSeeds; ++seed) {
-      const RunResult result = RunScenario({
-          .options = {.seed = seed, .strategy = strategy},
-          .program =
-              [](const BootImage&) {
-                auto* shared = new Shared;
-                Go("waiter", [shared] {
-                  MutexLock lock(&shared->mu);
-                  Go("waker", [shared] {
-                    { MutexLock lock(&shared->mu); }
-                    shared->changed.WakeAll();
-                  });
-                  shared->changed.Wait(&shared->mu);
-                  Report("woken", 1);
-                });
-              },
+  const auto program = [](Shared* shared) {
+    Go("waiter", [shared] {
+      MutexLock lock(&shared->mu);
+      Go("waker", [shared] {
+        { MutexLock lock(&shared->mu); }
+        shared->changed.WakeAll();
       });
-      ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
-      ASSERT_EQ(result.stats.count("woken"), 1u) << "seed " << seed;
-    }
-  }
+      shared->changed.Wait(&shared->mu);
+      Report("woken", 1);
+    });
+  };
+  ExpectInEachSchedule("woken", 1, program, StrategyKind::kRandom);
+  ExpectInEachSchedule("woken", 1, program, StrategyKind::kPct);
 }
 
 TEST(Mutex, NobodyIsForgotten) {
-  for (uint64_t seed = 1; seed <= kMutexSeeds; ++seed) {
-    const RunResult result = RunProgram(
-        [](Shared* shared) {
-          for (int fiber = 0; fiber < 50; ++fiber) {
-            Go("worker", [shared] {
-              MutexLock lock(&shared->mu);
-              sim::SleepFor(absl::Milliseconds(1));
-              Report("turns", ++shared->value);
-            });
-          }
-        },
-        seed);
-    ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
-    ASSERT_EQ(result.stats.at("turns"), 50);
-  }
+  ExpectInEachSchedule("turns", 50, [](Shared* shared) {
+    for (int fiber = 0; fiber < 50; ++fiber) {
+      Go("worker", [shared] {
+        MutexLock lock(&shared->mu);
+        sim::SleepFor(absl::Milliseconds(1));
+        Report("turns", ++shared->value);
+      });
+    }
+  });
 }
 
 TEST(Mutex, AssertHeldNamesTheHolder) {
@@ -183,28 +166,22 @@ TEST(CondVar, DestroyedWhileSomebodyWaitsIsNamed) {
 }
 
 TEST(CondVar, AWokenFiberHoldsTheMutexAgain) {
-  for (uint64_t seed = 1; seed <= kMutexSeeds; ++seed) {
-    const RunResult result = RunProgram(
-        [](Shared* shared) {
-          Go("waiter", [shared] {
-            MutexLock lock(&shared->mu);
-            shared->changed.Wait(&shared->mu, [shared] { return shared->value >= 3; });
-            shared->mu.AssertHeld();
-            Report("seen", shared->value);
-          });
-          Go("adder", [shared] {
-            for (int i = 0; i < 3; ++i) {
-              sim::SleepFor(absl::Milliseconds(1));
-              MutexLock lock(&shared->mu);
-              ++shared->value;
-              shared->changed.WakeAll();
-            }
-          });
-        },
-        seed);
-    ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
-    ASSERT_EQ(result.stats.at("seen"), 3);
-  }
+  ExpectInEachSchedule("seen", 3, [](Shared* shared) {
+    Go("waiter", [shared] {
+      MutexLock lock(&shared->mu);
+      shared->changed.Wait(&shared->mu, [shared] { return shared->value >= 3; });
+      shared->mu.AssertHeld();
+      Report("seen", shared->value);
+    });
+    Go("adder", [shared] {
+      for (int i = 0; i < 3; ++i) {
+        sim::SleepFor(absl::Milliseconds(1));
+        MutexLock lock(&shared->mu);
+        ++shared->value;
+        shared->changed.WakeAll();
+      }
+    });
+  });
 }
 
 TEST(CondVar, WakeOneWakesOneAndWakeAllTheRest) {
@@ -257,25 +234,19 @@ TEST(CondVar, WaitForSaysWhetherTimeRanOut) {
 }
 
 TEST(CondVar, AFiberThatTimedOutTakesNobodysWakeUp) {
-  for (uint64_t seed = 1; seed <= kMutexSeeds; ++seed) {
-    const RunResult result = RunProgram(
-        [](Shared* shared) {
-          Go("impatient", [shared] {
-            MutexLock lock(&shared->mu);
-            shared->changed.WaitFor(&shared->mu, absl::Milliseconds(5));
-          });
-          Go("patient", [shared] {
-            MutexLock lock(&shared->mu);
-            shared->changed.Wait(&shared->mu);
-            Report("woken", 1);
-          });
-          sim::SleepFor(absl::Milliseconds(20));
-          shared->changed.WakeOne();
-        },
-        seed);
-    ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
-    ASSERT_EQ(result.stats.count("woken"), 1u) << "seed " << seed;
-  }
+  ExpectInEachSchedule("woken", 1, [](Shared* shared) {
+    Go("impatient", [shared] {
+      MutexLock lock(&shared->mu);
+      shared->changed.WaitFor(&shared->mu, absl::Milliseconds(5));
+    });
+    Go("patient", [shared] {
+      MutexLock lock(&shared->mu);
+      shared->changed.Wait(&shared->mu);
+      Report("woken", 1);
+    });
+    sim::SleepFor(absl::Milliseconds(20));
+    shared->changed.WakeOne();
+  });
 }
 
 TEST(MutexDeathTest, OnlyFibersLock) {

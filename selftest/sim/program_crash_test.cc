@@ -3,6 +3,7 @@
 // Mistakes that crash a server. Each gets a message that leads to the mistake.
 
 #include <csignal>
+#include <functional>
 #include <optional>
 #include <stdexcept>
 #include <stdlib.h>
@@ -24,24 +25,27 @@ using ::testing::HasSubstr;
 
 // ---- Crashes. ----
 
+// Expects that the mistake is a crash, with these words in its message.
+RunResult ExpectCrash(const std::string& words, const std::function<void()>& mistake) {
+  RunResult result = RunStudent(mistake);
+  EXPECT_EQ(VerdictName(result.verdict), "crash");
+  EXPECT_THAT(result.message, HasSubstr(words));
+  return result;
+}
+
 TEST(Crashes, ANullPointer) {
-  const RunResult result = RunStudent([] {
+  const RunResult result = ExpectCrash("\"student\" on node 0 used a null pointer.", [] {
     volatile int* volatile pointer = nullptr;
     *pointer = 1;
   });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("\"student\" on node 0 used a null pointer."));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("program_crash_test.cc:"));
 }
 
 TEST(Crashes, AWildPointer) {
-  const RunResult result = RunStudent([] {
+  ExpectCrash("used memory that it does not have, at address 0x123456789000", [] {
     int* volatile pointer = reinterpret_cast<int*>(0x123456789000);
     *pointer = 1;
   });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message,
-              HasSubstr("used memory that it does not have, at address 0x123456789000"));
 }
 
 TEST(Crashes, AnIndexOutOfRange) {
@@ -57,13 +61,11 @@ TEST(Crashes, AnIndexOutOfRange) {
 }
 
 TEST(Crashes, AnEmptyOptional) {
-  const RunResult result = RunStudent([] {
+  const RunResult result = ExpectCrash("the value of an empty std::optional", [] {
     std::optional<int> reply;
     if (Random::Int(0, 0) > 0) reply = 1;
     Report("reply", *reply);
   });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("the value of an empty std::optional"));
   EXPECT_FALSE(result.may_be_memory_error);
 }
 
@@ -76,26 +78,20 @@ template <int kFrameBytes>
 }
 
 TEST(Crashes, AStackOverflow) {
-  const RunResult result = RunStudent([] { Recurse<64>(0); });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("overflowed its stack of 256 KiB"));
+  const RunResult result = ExpectCrash("overflowed its stack of 256 KiB", [] { Recurse<64>(0); });
   EXPECT_THAT(BacktraceOf(result), HasSubstr("Recurse"));
 }
 
 // A stack frame may be larger than a page, but must not jump over the guard.
 TEST(Crashes, AStackOverflowOfLargeFrames) {
-  const RunResult result = RunStudent([] { Recurse<20'000>(0); });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("overflowed its stack of 256 KiB"));
+  ExpectCrash("overflowed its stack of 256 KiB", [] { Recurse<20'000>(0); });
 }
 
 TEST(Crashes, ADivisionByZero) {
-  const RunResult result = RunStudent([] {
+  ExpectCrash("divided an integer by zero", [] {
     volatile int zero = 0;
     Report("quotient", 100 / zero);
   });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("divided an integer by zero"));
 }
 
 #pragma GCC diagnostic push
@@ -106,25 +102,20 @@ TEST(Crashes, ADivisionByZero) {
 #pragma GCC diagnostic pop
 
 TEST(Crashes, AFunctionThatEndsWithoutItsValue) {
-  const RunResult result = RunStudent([] { Report("won", IsMajority(Random::Int(0, 1))); });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("end without a return statement?"));
+  const RunResult result = ExpectCrash("end without a return statement?",
+                                       [] { Report("won", IsMajority(Random::Int(0, 1))); });
   EXPECT_THAT(BacktraceOf(result), HasSubstr("IsMajority"));
 }
 
 TEST(Crashes, Abort) {
-  const RunResult result = RunStudent([] { abort(); });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("called abort()"));
+  ExpectCrash("called abort()", [] { abort(); });
 }
 
 TEST(Crashes, ADeathWithoutAReportMayBeAMemoryError) {
-  const RunResult result = RunStudent([] {
+  const RunResult result = ExpectCrash("an object that is gone", [] {
     std::signal(SIGSEGV, SIG_DFL);
     std::raise(SIGSEGV);
   });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("an object that is gone"));
   EXPECT_TRUE(result.may_be_memory_error);
 }
 
@@ -146,9 +137,7 @@ TEST(Crashes, AnExceptionThatLeavesAFiber) {
 }
 
 TEST(Crashes, AnExceptionOfNoStandardType) {
-  const RunResult result = RunStudent([] { throw 42; });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("an exception of type int left a fiber"));
+  ExpectCrash("an exception of type int left a fiber", [] { throw 42; });
 }
 
 TEST(Crashes, AnExceptionThatIsCaughtIsFine) {
@@ -171,14 +160,12 @@ TEST(Crashes, AnExceptionThatIsCaughtIsFine) {
 
 #if defined(__SANITIZE_ADDRESS__)
 TEST(Memory, AFindOfTheSanitizerIsACrashWithItsLine) {
-  const RunResult result = RunStudent([] {
+  const RunResult result = ExpectCrash("heap-use-after-free", [] {
     std::vector<int64_t> terms(4, 3);
     const volatile int64_t* entry = &terms[2];
     terms.resize(12);
     Report("term", *entry);
   });
-  EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("heap-use-after-free"));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("program_crash_test.cc:"));
 }
 #else

@@ -15,6 +15,9 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
+
+#include <gtest/gtest.h>
 
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
@@ -29,8 +32,9 @@ struct Scenario {
   RunOptions options = {};
   int nodes = 1;
   Machine::Program program = [](const BootImage&) {};  // runs on every node
-  // The judge's fiber. By default, it boots all nodes and lets them run for a second.
+  // The judge's fiber. By default, it boots all nodes and lets them run for `duration`.
   std::function<void(World&)> test = {};
+  absl::Duration duration = absl::Seconds(1);
   World::OutputHandler on_output = {};
 };
 
@@ -49,7 +53,7 @@ inline RunBody BodyOf(const Scenario& scenario) {
     world.Run([&world, &scenario] {
       if (scenario.test) return scenario.test(world);
       BootAll(world);
-      sim::SleepFor(absl::Seconds(1));
+      sim::SleepFor(scenario.duration);
     });
   };
 }
@@ -58,12 +62,33 @@ inline RunResult RunScenario(const Scenario& scenario) {
   return RunInChild(scenario.options, BodyOf(scenario));
 }
 
+inline RunResult RunAndExpectPass(const Scenario& scenario) {
+  RunResult result = RunScenario(scenario);
+  EXPECT_EQ(VerdictName(result.verdict), "pass")
+      << "seed " << scenario.options.seed << ": " << result.message;
+  return result;
+}
+
+// Runs the seeds 1 to `seeds`, to see several schedules.
+inline std::vector<RunResult> RunSeedsAndExpectPass(uint64_t seeds, Scenario scenario) {
+  std::vector<RunResult> results;
+  for (scenario.options.seed = 1; scenario.options.seed <= seeds; ++scenario.options.seed) {
+    results.push_back(RunAndExpectPass(scenario));
+  }
+  return results;
+}
+
 // Runs `mistake` on a fiber of node 0, which is called "student".
 inline RunResult RunStudent(const std::function<void()>& mistake) {
   return RunScenario({.program = [mistake](const BootImage&) { Go("student", mistake); }});
 }
 inline std::string BacktraceOf(const RunResult& result) {
   return absl::StrJoin(result.backtrace, "\n");
+}
+
+// Fails the run if the condition is false.
+inline void Want(bool condition, const std::string& sentence) {
+  if (!condition) Fail(Verdict::kSafety, sentence);
 }
 
 // Shortcuts for programs without a service.

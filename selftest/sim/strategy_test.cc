@@ -32,12 +32,9 @@ constexpr uint64_t kStrategySeeds = 40;
 std::set<std::string> OutputsOf(StrategyKind strategy, std::function<void()> program,
                                 uint64_t seeds = kStrategySeeds) {
   std::set<std::string> outputs;
-  for (uint64_t seed = 1; seed <= seeds; ++seed) {
-    const RunResult result = RunScenario({
-        .options = {.seed = seed, .strategy = strategy},
-        .program = [&](const BootImage&) { program(); },
-    });
-    EXPECT_EQ(VerdictName(result.verdict), "pass") << "seed " << seed << ": " << result.message;
+  const Scenario scenario = {.options = {.strategy = strategy},
+                             .program = [&](const BootImage&) { program(); }};
+  for (const RunResult& result : RunSeedsAndExpectPass(seeds, scenario)) {
     outputs.insert(result.output);
   }
   return outputs;
@@ -48,11 +45,8 @@ void TwoFibers() {
   Go("b", [] { Print("b"); });
 }
 
-TEST(Strategy, RandomSeesBothOrdersOfTwoFibers) {
+TEST(Strategy, RandomAndPctSeeBothOrdersOfTwoFibers) {
   EXPECT_THAT(OutputsOf(StrategyKind::kRandom, TwoFibers), UnorderedElementsAre("ab", "ba"));
-}
-
-TEST(Strategy, PctSeesBothOrdersOfTwoFibers) {
   EXPECT_THAT(OutputsOf(StrategyKind::kPct, TwoFibers), UnorderedElementsAre("ab", "ba"));
 }
 
@@ -84,12 +78,9 @@ void GapBetweenTwoCriticalSections() {
   }
 }
 
-TEST(Strategy, RandomFindsAGapBetweenTwoCriticalSections) {
+TEST(Strategy, RandomAndPctFindAGapBetweenTwoCriticalSections) {
   EXPECT_THAT(OutputsOf(StrategyKind::kRandom, GapBetweenTwoCriticalSections),
               UnorderedElementsAre("all counted", "lost"));
-}
-
-TEST(Strategy, PctFindsAGapBetweenTwoCriticalSections) {
   EXPECT_THAT(OutputsOf(StrategyKind::kPct, GapBetweenTwoCriticalSections),
               UnorderedElementsAre("all counted", "lost"));
 }
@@ -117,12 +108,9 @@ void GapBehindACriticalSection() {
   }
 }
 
-TEST(Strategy, RandomFindsAGapBehindACriticalSection) {
+TEST(Strategy, RandomAndPctFindAGapBehindACriticalSection) {
   EXPECT_THAT(OutputsOf(StrategyKind::kRandom, GapBehindACriticalSection),
               UnorderedElementsAre("in order", "mixed up"));
-}
-
-TEST(Strategy, PctFindsAGapBehindACriticalSection) {
   EXPECT_THAT(OutputsOf(StrategyKind::kPct, GapBehindACriticalSection),
               UnorderedElementsAre("in order", "mixed up"));
 }
@@ -223,26 +211,21 @@ TEST_P(EveryStrategy, ALoopThatLocksDoesNotStarveOthers) {
 }
 
 TEST_P(EveryStrategy, TheSameSeedGivesTheSameSchedule) {
+  const auto program = [](const BootImage&) {
+    auto* mutex = new Mutex;
+    for (int i = 0; i < 10; ++i) {
+      Go("worker", [mutex, i] {
+        for (int step = 0; step < 5; ++step) {
+          MutexLock lock(mutex);
+          Print(absl::StrCat(i));
+        }
+      });
+    }
+  };
   for (uint64_t seed = 1; seed <= 5; ++seed) {
-    const auto run = [&] {
-      return RunScenario({
-                             .options = {.seed = seed, .strategy = GetParam()},
-                             .program =
-                                 [](const BootImage&) {
-                                   auto* mutex = new Mutex;
-                                   for (int i = 0; i < 10; ++i) {
-                                     Go("worker", [mutex, i] {
-                                       for (int step = 0; step < 5; ++step) {
-                                         MutexLock lock(mutex);
-                                         Print(absl::StrCat(i));
-                                       }
-                                     });
-                                   }
-                                 },
-                         })
-          .output;
-    };
-    EXPECT_EQ(run(), run());
+    const Scenario scenario = {.options = {.seed = seed, .strategy = GetParam()},
+                               .program = program};
+    EXPECT_EQ(RunScenario(scenario).output, RunScenario(scenario).output);
   }
 }
 

@@ -95,7 +95,7 @@ TEST(TapeOfARun, WhatIsNoTapeGetsASentence) {
 
 // The tape of a long run may be larger than the limit for printed text.
 TEST(TapeOfARun, MayBeLong) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .options = {.record_tape = true},
       .test =
           [](World& world) {
@@ -103,7 +103,6 @@ TEST(TapeOfARun, MayBeLong) {
             for (int i = 0; i < 1'000'000; ++i) chance.Choose(1'000'000, "long-name-of-a-site");
           },
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_GT(result.tape.size(), static_cast<size_t>(kOutputLimitBytes));
 }
 

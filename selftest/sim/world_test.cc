@@ -32,7 +32,7 @@ void EchoProgram(const BootImage&) {
 }
 
 TEST(World, BootTellsTheNodeWhoItIs) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .nodes = 2,
       .program =
           [](const BootImage& image) {
@@ -51,7 +51,6 @@ TEST(World, BootTellsTheNodeWhoItIs) {
             sim::SleepFor(absl::Milliseconds(1));
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.at("n1 servers"), 2);
   EXPECT_EQ(result.stats.count("n0 config apple"), 1u);
   EXPECT_EQ(result.stats.count("n0 state 0"), 1u);
@@ -60,7 +59,7 @@ TEST(World, BootTellsTheNodeWhoItIs) {
 }
 
 TEST(World, ATestMaySleepUntilAPastTime) {
-  const RunResult result = RunScenario({
+  RunAndExpectPass({
       .program = EchoProgram,
       .test =
           [](World&) {
@@ -70,11 +69,10 @@ TEST(World, ATestMaySleepUntilAPastTime) {
             sim::SleepUntil(begin);
           },
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
 }
 
 TEST(World, InputsComeToTheProgramAndOutputsToTheJudge) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program = EchoProgram,
       .test =
           [](World& world) {
@@ -87,14 +85,13 @@ TEST(World, InputsComeToTheProgramAndOutputsToTheJudge) {
       .on_output = [](NodeId node,
                       Output& output) { Report(absl::StrCat("n", node, " ", output.bytes), 1); },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   for (const char* reply : {"n0 1", "n0 2", "n0 3"})
     EXPECT_EQ(result.stats.count(reply), 1u) << reply;
 }
 
 // A slow constructor must not lose inputs that arrive meanwhile: their senders would wait for ever.
 TEST(World, InputsWaitUntilTheProgramHasReturned) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage& image) {
             EchoProgram(image);
@@ -113,7 +110,6 @@ TEST(World, InputsWaitUntilTheProgramHasReturned) {
             Report(output.bytes, World::Current().stats()["returned"]);
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.at("hello"), 1);
 }
 
@@ -140,7 +136,7 @@ TEST(World, ActionsHappenAtTheirTimeAndInTheirOrder) {
 }
 
 TEST(World, APausedNodeStandsStillAndMissesNothing) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage& image) {
             EchoProgram(image);
@@ -169,7 +165,6 @@ TEST(World, APausedNodeStandsStillAndMissesNothing) {
           },
       .on_output = [](NodeId, Output& output) { Report(output.bytes, 1); },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_EQ(result.stats.at("ticks while paused"), 0);
   EXPECT_EQ(result.stats.at("replies while paused"), 0);
   EXPECT_EQ(result.stats.at("replies when resumed"), 1);
@@ -178,7 +173,7 @@ TEST(World, APausedNodeStandsStillAndMissesNothing) {
 }
 
 TEST(World, NodesDoNotWaitForEachOthersWork) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .nodes = 2,
       .program =
           [](const BootImage& image) {
@@ -191,12 +186,11 @@ TEST(World, NodesDoNotWaitForEachOthersWork) {
             }
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_NEAR(static_cast<double>(result.stats.at("ticks")), 99, 1);
 }
 
 TEST(World, ATestThatSpinsDoesNotStopTheNodes) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage&) {
             sim::SleepFor(absl::Milliseconds(100));
@@ -209,13 +203,12 @@ TEST(World, ATestThatSpinsDoesNotStopTheNodes) {
             Report("at", (world.now() + 500'000) / 1'000'000);
           },
   });
-  ASSERT_EQ(VerdictName(result.verdict), "pass") << result.message;
   // The test's fiber checks again within its longest step.
   EXPECT_NEAR(static_cast<double>(result.stats.at("at")), 105, 6);
 }
 
 TEST(World, WarningsAreKeptOnce) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage&) {
             for (int i = 0; i < 3; ++i) {
@@ -223,24 +216,18 @@ TEST(World, WarningsAreKeptOnce) {
             }
           },
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass");
   EXPECT_THAT(result.warnings, ::testing::ElementsAre("mind the gap"));
 }
 
 TEST(World, TheRunEndsWithItsTest) {
-  const RunResult result = RunScenario({
+  const RunResult result = RunAndExpectPass({
       .program =
           [](const BootImage&) {
             sim::SleepFor(absl::Milliseconds(20));
             Report("never", 1);
           },
-      .test =
-          [](World& world) {
-            world.Boot(0, 1, "");
-            sim::SleepFor(absl::Milliseconds(10));
-          },
+      .duration = absl::Milliseconds(10),
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass");
   EXPECT_EQ(result.stats.count("never"), 0u);
   EXPECT_GE(result.virtual_time, 10'000'000);
   EXPECT_LT(result.virtual_time, 11'000'000);
