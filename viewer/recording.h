@@ -78,11 +78,12 @@ enum class Change {
   kReturned,
   kAdopted,
   kRole,  // of a protocol that uses the library
+  kRace,
   kNone,
 };
 inline constexpr const char* kChangeNames[] = {
     "leads",    "stands", "vote",  "term",      "took",     "dropped", "applied", "commit",
-    "snapshot", "power",  "pause", "operation", "returned", "adopted", "role"};
+    "snapshot", "power",  "pause", "operation", "returned", "adopted", "role",    "race"};
 
 class Recording {
  public:

@@ -4,7 +4,7 @@
 
 const ROOM = {  // in pixels, by what a line changed
   leads: 26, stands: 26, term: 12, vote: 14, took: 22, dropped: 22, commit: 8, applied: 18, snapshot: 22, power: 26, pause: 22, operation: 14, returned: 56, adopted: 20,
-  role: 26,
+  role: 26, race: 26,
 };
 const MARK_ROOM = 30, FAIL_ROOM = 46, MESSAGE_ROOM = 9, ROUTINE_ROOM = 6;
 const QUIET = 0.0015;  // seconds without an event that counts

@@ -14,7 +14,7 @@ constexpr size_t kLongestChain = 12;
 constexpr size_t kLongestStory = 29;     // and the end of the run
 constexpr size_t kShortestStory = 9;     // a shorter one gets the events just before the failure
 constexpr size_t kMostRequests = 4;      // of an operation
-constexpr size_t kMostRoles = 6;         // the last changes of a role
+constexpr size_t kMostRoles = 6;         // the last changes of a role, and data races
 constexpr size_t kMostCauses = 3;        // of each kind
 constexpr int64_t kLate = 100'000'000;   // a message that travels longer is told twice
 constexpr size_t kLongestSummary = 300;  // of a run that passed
@@ -42,7 +42,7 @@ class Teller {
       AddOperation(operation);
     }
     AddReigns(fail);
-    AddRoles(fail);
+    AddRolesAndRaces(fail);
     if (marks_.empty() && !accuses) AddLastSteps(fail);
     AddCauses(fail);
     const size_t shortest = recording_.steps().empty() ? kLongestStory : kShortestStory;
@@ -83,6 +83,7 @@ class Teller {
       const Recording::Line& line = recording_.line(i);
       const bool tells = line.Has(Change::kLeads) || line.Has(Change::kPower) ||
                          line.Has(Change::kOperation) || line.Has(Change::kRole) ||
+                         line.Has(Change::kRace) ||
                          (line.Has(Change::kStands) && line.message != 0);
       if (tells || (!line.text.empty() && recording_.IsHot(i))) lines.insert(i);
     }
@@ -124,10 +125,11 @@ class Teller {
     return last == inputs.rend() ? Recording::kNoLine : *last;
   }
 
-  void AddRoles(int64_t fail) {
+  void AddRolesAndRaces(int64_t fail) {
     size_t left = kMostRoles;
     for (int64_t i = fail - 1; i >= 0 && left > 0; --i) {
-      if (!recording_.line(i).Has(Change::kRole)) continue;
+      const Recording::Line& line = recording_.line(i);
+      if (!line.Has(Change::kRole) && !line.Has(Change::kRace)) continue;
       chain_.insert(i);
       --left;
     }

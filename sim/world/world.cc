@@ -258,7 +258,7 @@ void World::RecordRace(NodeId id, Output& output) {
     viewer::AddTable(*recording(), kRacePins);
     viewer::Facts(*recording(), id)
         .Set(kRacePins, output.bytes, {.label = "data race", .is_firm = true});
-    recording()->Changed(id, viewer::Change::kRole, "has a data race");  // so the story tells it
+    recording()->Changed(id, viewer::Change::kRace, "has a data race");
   }
   races_.push_back(
       {.key = std::move(output.bytes),
