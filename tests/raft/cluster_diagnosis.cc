@@ -56,9 +56,11 @@ Standing AsLastShown(Standing standing, const diagnosis::Digest& digest, sim::No
     standing.role = "candidate";
     standing.vote = node;
   }
-  // The oracles know only the first leader of a term.
+  // The oracles know only the first leader of a term, and only if its first message breaks no rule.
+  const std::string_view role = standing.role;
+  const bool has_called = life.office.last_call != diagnosis::kNotYet;
   if (standing.term > 0 && life.office.term == standing.term &&
-      standing.role == std::string_view("follower")) {
+      (role == "follower" || (role == "candidate" && has_called))) {
     standing.role = "leader";
   }
   return standing;
