@@ -28,8 +28,7 @@ std::function<bool()> IsAccepted(const Director& director, int64_t slot) {
 
 bool Leads(Cluster& cluster, int server) {
   SleepMillis(9);
-  const auto state = cluster.GetState(server);
-  return state.has_value() && state->is_leader;
+  return cluster.Leads(server);
 }
 
 void GiveHeadStart(Cluster& cluster, Director& director, const std::vector<int>& voters) {
@@ -43,11 +42,6 @@ void LetOnlyCall(Director& director, int server) {
   director.SetRule([server](const labrpc::Call& call) {
     return call.from == server ? Fate::kDeliver : Fate::kLose;
   });
-}
-
-void AgreeAgain(Cluster& cluster, Director& director) {
-  director.Heal();
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
 }
 
 void MayRestartAndAgree(Cluster& cluster) {

@@ -30,8 +30,6 @@ bool Leads(Cluster& cluster, int server);
 void GiveHeadStart(Cluster& cluster, Director& director, const std::vector<int>& voters);
 // Loses the calls of all other servers from now on.
 void LetOnlyCall(Director& director, int server);
-// Removes the rule, and waits until all servers have applied a new command.
-void AgreeAgain(Cluster& cluster, Director& director);
 // Ends a test. On half of the seeds, all servers lose their power, and must agree again.
 // REQUIRES: no rule of a Director loses messages.
 void MayRestartAndAgree(Cluster& cluster);

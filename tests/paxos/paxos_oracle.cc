@@ -3,10 +3,8 @@
 #include "tests/paxos/paxos_oracle.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
 #include "tests/paxos/rules.h"

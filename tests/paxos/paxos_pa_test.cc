@@ -3,7 +3,6 @@
 // Lab PA: the servers choose one value for each slot. In each run, the oracle (paxos_oracle.h) also
 // checks every message and every decision.
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>

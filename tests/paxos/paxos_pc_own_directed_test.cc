@@ -3,7 +3,6 @@
 // Lab PC: schedules in which a server's own log, disk or snapshot decides.
 
 #include <algorithm>
-#include <cstdint>
 #include <optional>
 #include <vector>
 

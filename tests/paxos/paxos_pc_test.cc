@@ -3,9 +3,7 @@
 // Lab PC: the leader of Multi-Paxos. See section 3 of "Paxos Made Simple".
 
 #include <cstdint>
-#include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"

@@ -2,8 +2,6 @@
 
 #include "tests/raft/administrator.h"
 
-#include <algorithm>
-
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "tests/cluster/calls.h"

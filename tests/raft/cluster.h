@@ -47,9 +47,6 @@ struct Scene;
 }  // namespace diagnosis
 class SituationWatch;
 
-// The time that tests allow for an election (MIT's RaftElectionTimeout).
-inline constexpr absl::Duration kElectionTimeout = absl::Seconds(1);
-
 class Cluster : public BasicCluster {
  public:
   struct Options {
@@ -121,6 +118,8 @@ class Cluster : public BasicCluster {
   // and has made no call since, as a new leader would.
   std::optional<raft::StartReply> Offer(int server, const std::string& command);
   std::optional<raft::GetStateReply> GetState(int server);
+  // True if GetState() says so.
+  bool Leads(int server) { return GetState(server).value_or(raft::GetStateReply{}).is_leader; }
   // Asks a server to hand its leadership over. True if it says that it has begun to.
   bool Transfer(int server, int successor);
   // Asks a server to change the members. The index of the reply is 0 if it has not begun.

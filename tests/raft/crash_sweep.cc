@@ -46,6 +46,19 @@ void CrashSweep::Run(const std::vector<Part>& parts) {
   RunOnce(*unfinished, unfinished->most + 1 + static_cast<int>(chance.Choose(range, "later-k")));
 }
 
+void CrashSweep::RunOnTwo(const char* about_n0, const char* about_n1, Part part) {
+  std::vector<Part> parts;
+  for (const int victim : {0, 1}) {
+    for (const auto point : {Cluster::CrashPoint::kMessage, Cluster::CrashPoint::kSave}) {
+      part.about = victim == 0 ? about_n0 : about_n1;
+      part.victim = victim;
+      part.point = point;
+      parts.push_back(part);
+    }
+  }
+  Run(parts);
+}
+
 bool CrashSweep::RunOnce(const Part& part, int k) {
   return sweep_.PlayWith(ScenarioOf(part), CrashOf(part, k));
 }
@@ -75,10 +88,7 @@ void CrashSweep::Elect(const std::vector<int>& voters) {
   const int64_t calls = cluster_.network().rpcs();
   Await(absl::Seconds(3), [&] { return cluster_.network().rpcs() > calls; });
   for (const int voter : voters) cluster_.Resume(voter);
-  Await(absl::Seconds(1), [this] {
-    const auto state = cluster_.GetState(0);
-    return state.has_value() && state->is_leader;
-  });
+  Await(absl::Seconds(1), [this] { return cluster_.Leads(0); });
 }
 
 void CrashSweep::Commit(int commands) {

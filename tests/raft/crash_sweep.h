@@ -39,6 +39,8 @@ class CrashSweep {
   };
   // Sweeps over half of the parts, chosen by seed, while the run has virtual time left.
   void Run(const std::vector<Part>& parts);
+  // The same with four copies of `part`: for the messages and the saves of n0 and of n1.
+  void RunOnTwo(const char* about_n0, const char* about_n1, Part part);
 
   // --- Steps of a scenario. ---
 
@@ -49,6 +51,10 @@ class CrashSweep {
   void Commit(int commands);
   // Waits until `done` holds, but not longer than `limit`.
   void Await(absl::Duration limit, const std::function<bool()>& done);
+  // Waits for the whole time.
+  void Wait(absl::Duration time) {
+    Await(time, [] { return false; });
+  }
   // Disconnects n2. The recovery of the victim connects it again.
   void CutOff2() { cluster_.Disconnect(2); }
 

@@ -6,7 +6,6 @@
 #include <span>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/sim.h"
 
@@ -149,6 +148,18 @@ bool Director::TryAwait(const std::function<bool()>& happened, absl::Duration li
     SleepMillis(1);
   }
   return true;
+}
+
+bool Director::TryAwaitApplied(int64_t index, int servers, absl::Duration limit) {
+  return TryAwait([&] { return cluster_.CountApplied(index) >= servers; }, limit,
+                  servers == cluster_.size() ? "all servers applied the entries of the leader"
+                                             : "a majority applied the entries of its leader");
+}
+
+bool Director::TryAwaitAcknowledged(int follower, int leader, const Taken& entry,
+                                    absl::Duration limit) {
+  return TryAwait([&] { return HasAcknowledged(follower, leader, entry.term, entry.index); }, limit,
+                  "a follower acknowledged the entries of its leader");
 }
 
 void Director::AwaitNews() {
@@ -305,6 +316,11 @@ std::optional<Director::Taken> Director::Give(int leader) {
     return std::nullopt;
   }
   return Taken{.command = command, .index = started->index, .term = started->term};
+}
+
+void AgreeAgain(Cluster& cluster, Director& director) {
+  director.Heal();
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
 }
 
 }  // namespace tests

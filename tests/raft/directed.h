@@ -90,6 +90,8 @@ class Director {
   // Returns false after `limit`, or when the run gets too long. Then it notes `what` for Retry().
   bool TryAwait(const std::function<bool()>& happened, absl::Duration limit = absl::Seconds(30),
                 std::string_view what = "");
+  // The same until `servers` servers have applied `index`. One is enough to show a commit.
+  bool TryAwaitApplied(int64_t index, int servers, absl::Duration limit);
   // The pause between two questions about a server's role or term. These change together with
   // messages, so the pause is longer while no message is sent.
   void AwaitNews();
@@ -132,6 +134,8 @@ class Director {
     int64_t term = 0;
   };
   std::optional<Taken> Give(int leader);
+  // TryAwait() for HasAcknowledged().
+  bool TryAwaitAcknowledged(int follower, int leader, const Taken& entry, absl::Duration limit);
 
   // --- Situations. Each function sets its own rule, which stays until the next rule. ---
 
@@ -229,7 +233,6 @@ class Director {
   void GiveHeadStart(int candidate, const std::vector<int>& voters);
   // A condition that stores the first matching held message in `held`.
   std::function<bool()> IsHeld(const Filter& filter, std::optional<labrpc::Call>& held) const;
-  bool Leads(int server);
   // True if `server` has sent a request from sent()[from] on, other than a RequestVote up to `term`.
   bool HasNewRequest(size_t from, int server, int64_t term) const;
   // Checks that each follower and candidate stands for election while it gets no message.
@@ -254,6 +257,9 @@ class Director {
   std::set<std::tuple<int, int, int64_t>> lost_ballots_;  // candidate, voter, term
   std::vector<uint64_t> signs_of_life_;                   // held replies
 };
+
+// Removes the rule, and waits until all servers have applied a new command.
+void AgreeAgain(Cluster& cluster, Director& director);
 
 }  // namespace tests
 

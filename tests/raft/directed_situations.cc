@@ -424,16 +424,11 @@ void Director::LetStandTogether(int one, int other) {
   };
 }
 
-bool Director::Leads(int server) {
-  const auto state = cluster_.GetState(server);
-  return state.has_value() && state->is_leader;
-}
-
 std::map<int64_t, Call> Director::LetStandEarly(int candidate, int leader, size_t terms) {
   constexpr size_t kTermsForElection = 3;  // a leader that has stepped down needs a term in between
   if (!has_pre_votes()) return {};
   const int voter = 3 - candidate - leader;
-  if (Leads(candidate)) Depose(candidate, leader);
+  if (cluster_.Leads(candidate)) Depose(candidate, leader);
   std::map<int64_t, Call> requests;
   LimitPreVotes([=](const Call& call) { return call.from == candidate; });
   SetRule([&](const Call& call) {
@@ -442,7 +437,8 @@ std::map<int64_t, Call> Director::LetStandEarly(int candidate, int leader, size_
   });
   const std::string what = absl::StrFormat("n%d got pre-votes and stood for election", candidate);
   Await([&] { return requests.size() >= terms; }, what);
-  if (!Leads(leader)) Await([&] { return requests.size() >= terms + kTermsForElection; }, what);
+  if (!cluster_.Leads(leader))
+    Await([&] { return requests.size() >= terms + kTermsForElection; }, what);
   early_request_ = requests.rbegin()->second;
   LimitPreVotes([=](const Call& call) { return IsBetween(call, leader, voter); });
   Elect(leader, {voter});

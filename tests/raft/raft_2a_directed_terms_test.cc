@@ -3,7 +3,6 @@
 // Lab 2A: messages from old terms. Sections 5.1 and 5.2.
 
 #include <algorithm>
-#include <string>
 #include <vector>
 
 #include "absl/strings/str_format.h"

@@ -3,9 +3,7 @@
 // Lab 2A: messages that reset an election timer, and messages that do not. Section 5.2; Figure 2,
 // Rules for Followers and Rules for Candidates, rule 3.
 
-#include <algorithm>
 #include <map>
-#include <optional>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"

@@ -3,7 +3,6 @@
 // Lab 2A: elections in which the test controls every message. Section 5.2.
 
 #include <cstdint>
-#include <string>
 #include <vector>
 
 #include "absl/strings/str_format.h"

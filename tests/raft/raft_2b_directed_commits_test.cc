@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
-#include <string>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
@@ -43,9 +42,7 @@ bool OldEntriesAloneCommitNothing(Cluster& cluster, Director& director) {
   for (int i = 1; i < kOldEntries; ++i) last = director.Give(s1);
   if (!last.has_value() || last->term != first->term)
     return director.TryAgain("the leader kept its term");
-  const auto on_s2 = [&] { return director.HasAcknowledged(s2, s1, last->term, last->index); };
-  if (!director.TryAwait(on_s2, absl::Seconds(3)))
-    return director.TryAgain("a follower acknowledged the entries of its leader");
+  if (!director.TryAwaitAcknowledged(s2, s1, *last, absl::Seconds(3))) return false;
 
   director.Depose(s1, director.has_pre_votes() ? s2 : s3);
   const auto end_of_s3 = std::make_shared<int64_t>(first->index);  // at most
@@ -66,8 +63,7 @@ bool OldEntriesAloneCommitNothing(Cluster& cluster, Director& director) {
   if (director.LastSent(has_new_entry) == nullptr) {
     cluster.CheckNothingAppliedFrom(first->index, kOldEntryIsNotSafe, raft_rules::kCommitOwnTerm);
   }
-  director.Heal();
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+  AgreeAgain(cluster, director);
   return true;
 }
 
@@ -79,16 +75,11 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     const int s1 = cluster.AwaitOneLeader();
     const int s2 = cluster.After(s1), s3 = cluster.After(s1, 2), s4 = cluster.After(s1, 3),
               s5 = cluster.After(s1, 4);
-    const auto has = [&](int server, int64_t term, int64_t index) {
-      return director.HasAcknowledged(server, s1, term, index);
-    };
     // (a) S1 leads and replicates an entry to S2 only.
     director.Follow(s1, {s2});
     const auto entry = director.Give(s1);
     if (!entry.has_value()) return false;
-    const auto on_s2 = [&] { return has(s2, entry->term, entry->index); };
-    if (!director.TryAwait(on_s2, absl::Seconds(3)))
-      return director.TryAgain("a follower acknowledged the entries of its leader");
+    if (!director.TryAwaitAcknowledged(s2, s1, *entry, absl::Seconds(3))) return false;
     // (b) S5 is elected with the votes of S3 and S4, and accepts another entry at the same index.
     director.Elect(s5, {s3, s4});
     director.LoseAll();
@@ -102,7 +93,8 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     director.Depose(s1, director.has_pre_votes() ? s2 : s3);  // pre-votes need a good log
     const int64_t term = director.Elect(s1, {s2, s3});
     const auto on_majority = [&] {
-      return has(s2, term, entry->index) && has(s3, term, entry->index);
+      return director.HasAcknowledged(s2, s1, term, entry->index) &&
+             director.HasAcknowledged(s3, s1, term, entry->index);
     };
     if (!director.TryAwait(on_majority, absl::Seconds(5)))
       return director.TryAgain("a new leader sent a follower the entries that it lacked");
@@ -186,20 +178,14 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   const auto replaced = director.Give(other);
   if (!replaced.has_value()) return false;
   director.Follow(other, {leader, follower, third, fourth});
-  const auto everywhere = [&] { return cluster.CountApplied(replaced->index) == 5; };
-  if (!director.TryAwait(everywhere, absl::Seconds(5)))
-    return director.TryAgain("all servers applied the entries of the leader");
+  if (!director.TryAwaitApplied(replaced->index, 5, absl::Seconds(5))) return false;
 
   director.Elect(leader, {third, fourth});
   director.Follow(leader, {third});
   const auto entry = director.Give(leader);
   if (!entry.has_value() || entry->index > last->index)
     return director.TryAgain("the new entry got the index of an overwritten entry");
-  const auto on_two = [&] {
-    return director.HasAcknowledged(third, leader, entry->term, entry->index);
-  };
-  if (!director.TryAwait(on_two, absl::Seconds(5)))
-    return director.TryAgain("a follower acknowledged the entries of its leader");
+  if (!director.TryAwaitAcknowledged(third, leader, *entry, absl::Seconds(5))) return false;
   if (late.has_value()) director.Deliver(*late);
   SleepMillis(500);
   cluster.CheckNothingAppliedFrom(

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -65,11 +64,7 @@ LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the l
     director.Give(before);
     const auto last = director.Give(before);
     if (!first.has_value() || !last.has_value()) return false;
-    const auto acknowledged = [&] {
-      return director.HasAcknowledged(leader, before, last->term, last->index);
-    };
-    if (!director.TryAwait(acknowledged, absl::Seconds(3)))
-      return director.TryAgain("a follower acknowledged the entries of its leader");
+    if (!director.TryAwaitAcknowledged(leader, before, *last, absl::Seconds(3))) return false;
 
     const size_t from = director.sent().size();
     director.Elect(leader, {follower});
@@ -142,9 +137,7 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
     const auto last = director.Give(leader);
     if (!last.has_value() || last->term != term)
       return director.TryAgain("the leader kept its term");
-    const auto committed = [&] { return cluster.CountApplied(last->index) > 0; };
-    if (!director.TryAwait(committed, absl::Seconds(10)))
-      return director.TryAgain("a majority applied the entries of its leader");
+    if (!director.TryAwaitApplied(last->index, 1, absl::Seconds(10))) return false;
     if (ReadAppendRequest(late).last_index() >= last->index)
       return director.TryAgain("the held request ended before the last entry");
 
@@ -181,8 +174,7 @@ LAB_TEST(Raft2B, ConflictRemovesTheRest, 3, "A conflict removes later entries") 
     const auto overwritten = director.OverwriteTail();
     if (!overwritten.has_value()) return false;
     director.CheckOverwritten(*overwritten, "");
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    AgreeAgain(cluster, director);
     return true;
   });
 }
@@ -273,9 +265,7 @@ LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked en
     director.Give(leader);
     const auto last = director.Give(leader);
     if (!last.has_value()) return false;
-    const auto committed = [&] { return cluster.CountApplied(last->index) > 0; };
-    if (!director.TryAwait(committed, absl::Seconds(3)))
-      return director.TryAgain("a majority applied the entries of its leader");
+    if (!director.TryAwaitApplied(last->index, 1, absl::Seconds(3))) return false;
     director.Follow(leader, {other, follower}, no_entries);
     SleepMillis(1000);
     // The first heartbeat of a new term compares the last entry, which the follower lacks.
@@ -292,8 +282,7 @@ LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked en
               "the AppendEntries has checked (Figure 2, AppendEntries, rule 5)",
               follower, last->index));
     }
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    AgreeAgain(cluster, director);
     return true;
   });
 }
@@ -334,11 +323,7 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
     }
     const auto last = director.Give(before);
     if (!last.has_value()) return false;
-    const auto has_them = [&] {
-      return director.HasAcknowledged(leader, before, last->term, last->index);
-    };
-    if (!director.TryAwait(has_them, absl::Seconds(5)))
-      return director.TryAgain("a follower acknowledged the entries of its leader");
+    if (!director.TryAwaitAcknowledged(leader, before, *last, absl::Seconds(5))) return false;
     // A server with a short log gets no pre-votes.
     director.Depose(before, director.has_pre_votes() ? leader : follower);
     const int64_t term = director.Elect(leader, {before});

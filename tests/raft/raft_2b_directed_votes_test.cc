@@ -54,10 +54,7 @@ std::optional<Committed> CommitWithOne(Cluster& cluster, Director& director, boo
   const auto entry = director.Give(leader);
   if (!entry.has_value()) return std::nullopt;
   *index = entry->index;
-  const auto committed = [&] { return cluster.CountApplied(entry->index) > 0; };
-  if (!director.TryAwait(committed, absl::Seconds(3),
-                         "a majority applied the entries of its leader"))
-    return std::nullopt;
+  if (!director.TryAwaitApplied(entry->index, 1, absl::Seconds(3))) return std::nullopt;
   return Committed{leader, keeper, other, *entry};
 }
 
@@ -78,9 +75,7 @@ LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "A longer log of an older term gets no
     director.Elect(leader, {voter});
     const auto entry = director.Give(leader);
     if (!entry.has_value()) return false;
-    const auto committed = [&] { return cluster.CountApplied(entry->index) > 0; };
-    if (!director.TryAwait(committed, absl::Seconds(3)))
-      return director.TryAgain("a majority applied the entries of its leader");
+    if (!director.TryAwaitApplied(entry->index, 1, absl::Seconds(3))) return false;
     CheckRefused(cluster, director.AwaitBallot(longest, voter), voter, longest, *entry,
                  "Compare the terms of the last entries first, and the lengths only if the terms "
                  "are equal: the log with the later term is more up-to-date, however short it is");
@@ -185,11 +180,7 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
     director.Follow(leader, {follower});
     const auto entry = director.Give(leader);
     if (!entry.has_value()) return false;
-    const auto has_it = [&] {
-      return director.HasAcknowledged(follower, leader, entry->term, entry->index);
-    };
-    if (!director.TryAwait(has_it, absl::Seconds(3)))
-      return director.TryAgain("a follower acknowledged the entries of its leader");
+    if (!director.TryAwaitAcknowledged(follower, leader, *entry, absl::Seconds(3))) return false;
 
     // The server that lacks the entry stands for election again and again. Its requests are held.
     cluster.Pause(follower);

@@ -24,8 +24,7 @@ void LeaveOnly(Cluster& cluster, int server, int only) {
 std::optional<int> AwaitLeaderAmong(Cluster& cluster, const std::vector<int>& servers) {
   for (int look = 0; look < 100; ++look) {
     for (const int server : servers) {
-      const auto state = cluster.GetState(server);
-      if (state.has_value() && state->is_leader) return server;
+      if (cluster.Leads(server)) return server;
     }
     SleepMillis(20);
   }

@@ -18,7 +18,7 @@ void ElectAndCommit(CrashSweep& sweep) {
   sweep.Elect();
   sweep.CutOff2();
   sweep.Commit(3);
-  sweep.Await(absl::Milliseconds(250), [] { return false; });  // time for some heartbeats
+  sweep.Wait(absl::Milliseconds(250));  // time for some heartbeats
 }
 
 LAB_TEST(Raft2C, CrashSweepLeader, 7, "A leader crashes after each of its messages and saves") {
@@ -57,7 +57,7 @@ LAB_TEST(Raft2C, CrashSweepNewTerm, 6, "Servers crash in the middle of a new ter
   };
   const auto scenario = [&] {
     cluster.Connect(2);
-    sweep.Await(absl::Milliseconds(1000), [] { return false; });
+    sweep.Wait(absl::Milliseconds(1000));
   };
   // n2 knows of no term yet. After the crash it may ask for votes in a term in which n1 has voted.
   // The logs are empty, because n1 would otherwise refuse n2 for its log.
@@ -70,7 +70,7 @@ LAB_TEST(Raft2C, CrashSweepNewTerm, 6, "Servers crash in the middle of a new ter
     cluster.Pause(1);
     cluster.RestartAndConnect(0);
     sweep.Elect({1});
-    sweep.Await(absl::Milliseconds(100), [] { return false; });
+    sweep.Wait(absl::Milliseconds(100));
   };
   sweep.Run({
       {.about = "voter's saves",

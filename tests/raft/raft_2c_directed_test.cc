@@ -20,8 +20,7 @@ LAB_TEST(Raft2C, RemovedEntriesStayRemoved, 4, "Removed entries stay removed ove
     director.CheckOverwritten(*overwritten,
                               "; then it restarted. The log is persistent state: save it before "
                               "the reply leaves, also when it gets shorter");
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    AgreeAgain(cluster, director);
     return true;
   });
   director.MaybeRestartAll();

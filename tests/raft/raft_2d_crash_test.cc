@@ -19,23 +19,14 @@ LAB_TEST(Raft2D, CrashSweepSnapshot, 7, "Servers crash around a snapshot") {
     sweep.Elect();
     sweep.CutOff2();
     sweep.Commit(7);
-    sweep.Await(absl::Milliseconds(150), [] { return false; });  // until n1 has applied them too
+    sweep.Wait(absl::Milliseconds(150));  // until n1 has applied them too
   };
   const auto scenario = [&] {
     sweep.Commit(4);  // the ninth entry causes a snapshot
-    sweep.Await(absl::Milliseconds(150), [] { return false; });
+    sweep.Wait(absl::Milliseconds(150));
   };
-  std::vector<CrashSweep::Part> parts;
-  for (const int victim : {0, 1}) {
-    for (const Cluster::CrashPoint point : {kMessage, kSave}) {
-      parts.push_back({.about = victim == 0 ? "leader's Snapshot()" : "follower's Snapshot()",
-                       .victim = victim,
-                       .point = point,
-                       .before = before,
-                       .scenario = scenario});
-    }
-  }
-  sweep.Run(parts);
+  sweep.RunOnTwo("leader's Snapshot()", "follower's Snapshot()",
+                 {.before = before, .scenario = scenario});
 }
 
 LAB_TEST(Raft2D, CrashSweepInstall, 7, "Servers crash around the installation of a snapshot") {
@@ -46,7 +37,7 @@ LAB_TEST(Raft2D, CrashSweepInstall, 7, "Servers crash around the installation of
     sweep.Elect();
     sweep.CutOff2();
     sweep.Commit(13);
-    sweep.Await(absl::Milliseconds(150), [] { return false; });
+    sweep.Wait(absl::Milliseconds(150));
     last = cluster.last_committed();
   };
   const auto scenario = [&] {

@@ -3,6 +3,7 @@
 // Lab 2D: a leader and a follower with different snapshots. Section 7, Figure 13.
 
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -19,13 +20,12 @@ using labrpc::Call;
 
 // Commits entries up to `index` on at least two servers, which also make their snapshots. Returns
 // false if the leader has lost its term.
-bool CommitUpTo(Cluster& cluster, Director& director, int leader, int64_t index) {
+bool CommitUpTo(Director& director, int leader, int64_t index) {
   while (true) {
     const auto taken = director.Give(leader);
     if (!taken.has_value()) return false;
     if (taken->index < index) continue;
-    return director.TryAwait([&] { return cluster.CountApplied(taken->index) >= 2; },
-                             absl::Seconds(3), "a majority applied the entries of its leader");
+    return director.TryAwaitApplied(taken->index, 2, absl::Seconds(3));
   }
 }
 
@@ -38,8 +38,7 @@ void CheckCatchesUp(Cluster& cluster, Director& director) {
 
 // Commits entries up to `index` without the follower, and returns the leader's held snapshot for
 // it. Heartbeats travel, because some leaders send nothing else to a silent follower.
-std::optional<Call> HoldSnapshot(Cluster& cluster, Director& director, int leader, int follower,
-                                 int64_t index) {
+std::optional<Call> HoldSnapshot(Director& director, int leader, int follower, int64_t index) {
   const size_t from = director.sent().size();
   director.Follow(leader, {3 - leader - follower}, [=](const Call& call) -> std::optional<Fate> {
     if (!IsBetween(call, leader, follower)) return std::nullopt;
@@ -48,7 +47,7 @@ std::optional<Call> HoldSnapshot(Cluster& cluster, Director& director, int leade
         call.method == kAppendEntries && ReadAppendRequest(call).entries.empty();
     return is_heartbeat ? Fate::kDeliver : Fate::kLose;
   });
-  if (!CommitUpTo(cluster, director, leader, index)) return std::nullopt;
+  if (!CommitUpTo(director, leader, index)) return std::nullopt;
   std::optional<Call> snapshot;
   const auto is_sent = [&] {
     for (const Call& call : std::span(director.sent()).subspan(from)) {
@@ -67,7 +66,7 @@ std::optional<Call> HoldSnapshot(Cluster& cluster, Director& director, int leade
 std::optional<Call> HoldOldSnapshot(Cluster& cluster, Director& director, int leader,
                                     int follower) {
   const int third = 3 - leader - follower;
-  const auto snapshot = HoldSnapshot(cluster, director, leader, follower, 12);
+  const auto snapshot = HoldSnapshot(director, leader, follower, 12);
   if (!snapshot.has_value()) return std::nullopt;
   cluster.Pause(leader);
   director.LimitPreVotes([=](const Call& call) { return IsBetween(call, third, follower); });
@@ -99,9 +98,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     if (director.Elect(leader, {cluster.After(leader, 2)}) < ReadReplyTerm(late))
       return director.TryAgain("the old leader was elected in a newer term");
     director.Deliver(late);
-    const auto state = cluster.GetState(leader);
-    if (!state.has_value() || !state->is_leader)
-      return director.TryAgain("the leader kept its term");
+    if (!cluster.Leads(leader)) return director.TryAgain("the leader kept its term");
     CheckCatchesUp(cluster, director);
     return true;
   });
@@ -117,7 +114,7 @@ LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a rep
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     if (++tries <= 2) {
-      return director.LetOvertake(follower, leader) && CommitUpTo(cluster, director, leader, 12) &&
+      return director.LetOvertake(follower, leader) && CommitUpTo(director, leader, 12) &&
              director.CheckRefusalDeposes(leader, follower, kInstallSnapshot);
     }
     // The leader sends no snapshot to a silent follower, so an earlier one is refused.
@@ -174,7 +171,7 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader), third = cluster.After(leader, 2);
     director.Follow(leader, {third});
-    if (!CommitUpTo(cluster, director, leader, 12)) return false;
+    if (!CommitUpTo(director, leader, 12)) return false;
     std::vector<sim::Nanos> accepted;  // when the follower answered a snapshot of `term`
     const int64_t term = cluster.GetState(leader)->term;
     director.Follow(leader, {third, follower}, [&](const Call& call) -> std::optional<Fate> {
@@ -241,7 +238,7 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     const int64_t first_term = cluster.GetState(leader)->term;
     director.HoldBack(voter);
     director.Follow(leader, {third});
-    if (!CommitUpTo(cluster, director, leader, 12)) return false;
+    if (!CommitUpTo(director, leader, 12)) return false;
     director.Depose(leader, third);
     director.ShareTerms(leader, third);
     const std::vector<Call> requests =
@@ -277,9 +274,9 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
       const int leader = cluster.StartOverWithLeader();
       const int follower = cluster.After(leader);
       // Two snapshots for the follower are held: one through index 9 and one through index 19.
-      const auto older = HoldSnapshot(cluster, director, leader, follower, 12);
+      const auto older = HoldSnapshot(director, leader, follower, 12);
       if (!older.has_value()) return false;
-      const auto newer = HoldSnapshot(cluster, director, leader, follower, 22);
+      const auto newer = HoldSnapshot(director, leader, follower, 22);
       if (!newer.has_value()) return false;
       cluster.Pause(follower);
       for (const Call& snapshot : {*older, *newer}) director.Deliver(snapshot);
@@ -299,10 +296,10 @@ void OvertakeBusyService(Cluster& cluster, Director& director) {
   const int leader = cluster.AwaitOneLeader();
   const int follower = cluster.After(leader);
   cluster.StallAtSnapshot(follower);
-  if (CommitUpTo(cluster, director, leader, 11) &&
+  if (CommitUpTo(director, leader, 11) &&
       director.TryAwait([&] { return cluster.has_stalled(); }, absl::Seconds(1))) {
     cluster.Disconnect(follower);
-    CommitUpTo(cluster, director, leader, 22);
+    CommitUpTo(director, leader, 22);
     cluster.Connect(follower);
     SleepMillis(1000);
   }
@@ -332,7 +329,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
             [=](const Call& call) { return installs(call) ? Fate::kLose : Fate::kDeliver; });
       }
       cluster.PauseAtSnapshot(follower);
-      if (!CommitUpTo(cluster, director, leader, 10)) return false;
+      if (!CommitUpTo(director, leader, 10)) return false;
       if (!director.TryAwait([&] { return cluster.paused(follower); }, absl::Seconds(1))) {
         cluster.PauseAtSnapshot(-1);
         // If a leader insists on its own snapshot, then two snapshots never meet at its follower.
@@ -345,7 +342,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
       director.Follow(leader, {third}, [=](const Call& call) {
         return installs(call) ? std::optional(Fate::kHold) : std::nullopt;
       });
-      if (!CommitUpTo(cluster, director, leader, 22)) return false;
+      if (!CommitUpTo(director, leader, 22)) return false;
       if (!director.TryAwait([&] { return director.FindHeld(installs).has_value(); },
                              absl::Seconds(3))) {
         return director.TryAgain(
@@ -374,7 +371,7 @@ LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it
       const int follower = cluster.After(leader);
       const int third = cluster.After(leader, 2);
       director.Follow(leader, {third});
-      if (!CommitUpTo(cluster, director, leader, 18)) return false;
+      if (!CommitUpTo(director, leader, 18)) return false;
       cluster.PauseAtSnapshot(leader);
       director.Give(leader);
       if (!director.TryAwait([&] { return cluster.paused(leader); }, absl::Seconds(1))) {
@@ -414,10 +411,8 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
       if (answer && ReadAppendRequest(call).last_index() >= first_unanswered) return Fate::kLose;
       return std::nullopt;
     });
-    if (!CommitUpTo(cluster, director, kLeader, 25)) return false;
-    if (!director.TryAwait([&] { return cluster.CountApplied(wanted) == 3; }, absl::Seconds(3))) {
-      return director.TryAgain("all servers applied the entries of the leader");
-    }
+    if (!CommitUpTo(director, kLeader, 25)) return false;
+    if (!director.TryAwaitApplied(wanted, 3, absl::Seconds(3))) return false;
     SleepMillis(250);  // the leader sends the old entries once more
     CheckCatchesUp(cluster, director);
     return true;

@@ -158,8 +158,7 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
   CheckKeeps(cluster, director, follower, through,
              "an older snapshot came. It must keep the log entries after the snapshot's last "
              "entry (Figure 13, rule 6): it has acknowledged them");
-  director.Heal();
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  AgreeAgain(cluster, director);
   return true;
 }
 
@@ -276,8 +275,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
                           follower, snapshot.last_included_term, snapshot.last_included_index,
                           leader, request.last_log_term, request.last_log_index));
     }
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    AgreeAgain(cluster, director);
     return true;
   });
   director.MaybeRestartAll();
@@ -327,8 +325,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
     CheckKeeps(cluster, director, follower, kBeyondTwoSnapshots,
                "an old AppendEntries and an old InstallSnapshot came. Applied entries are "
                "committed: neither message may replace them (section 7)");
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    AgreeAgain(cluster, director);
     return true;
   });
   director.MaybeRestartAll();
@@ -354,9 +351,7 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
     const auto last = director.Give(leader);
     if (!last.has_value() || last->index != 9)
       return director.TryAgain("the last command got index 9");
-    if (!director.TryAwait([&] { return cluster.CountApplied(9) >= 2; }, absl::Seconds(2))) {
-      return director.TryAgain("a majority applied the entries of its leader");
-    }
+    if (!director.TryAwaitApplied(9, 2, absl::Seconds(2))) return false;
     SleepMillis(5);  // the services make their snapshots
     const Director::Ballot ballot = director.AwaitBallot(behind, voter);
     if (ballot.reply.vote_granted && ballot.request.last_log_index < 9) {
@@ -368,8 +363,7 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
               "compare the snapshot's last index and term (section 5.4.1, Figure 13)",
               voter, behind, ballot.request.last_log_term, ballot.request.last_log_index));
     }
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    AgreeAgain(cluster, director);
     return true;
   });
   director.MaybeRestartAll();

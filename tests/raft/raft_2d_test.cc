@@ -2,8 +2,6 @@
 //
 // Lab 2D: log compaction. Section 7. The service makes a snapshot at every tenth index.
 
-#include <string>
-
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"

@@ -208,8 +208,7 @@ LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a
                                "(section 6 of the paper, last paragraph)",
                                candidate));
     cluster.Resume(candidate);
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    AgreeAgain(cluster, director);
     return true;
   });
   director.MaybeRestartAll();
@@ -259,8 +258,7 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
     director.Deliver(to_2);
     SleepMillis(4000);  // until n0 has stepped down
     director.Deliver(to_0);
-    director.Heal();
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    AgreeAgain(cluster, director);
     return true;
   });
   director.MaybeRestartAll();
@@ -344,8 +342,7 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no 
   }
   director.Heal();
   DelayTimeoutNow(cluster, director);
-  director.Heal();
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  AgreeAgain(cluster, director);
   director.MaybeRestartAll();
 }
 

@@ -2,8 +2,6 @@
 //
 // Lab 2E: a leader hands its leadership to another server. Section 3.10 of Ongaro's dissertation.
 
-#include <vector>
-
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
@@ -15,8 +13,6 @@
 
 namespace tests {
 namespace {
-
-using enum Cluster::CrashPoint;
 
 int RandomOther(Cluster& cluster, int server) {
   const auto others = static_cast<uint64_t>(cluster.size() - 1);
@@ -106,8 +102,7 @@ LAB_TEST(Raft2E, TransferToLaggard, 5, "The successor lacks hundreds of entries"
   for (int tries = 0; tries < raft_rules::kTransferToLaggard.time() / absl::Seconds(1); ++tries) {
     cluster.Transfer(reign.leader, successor);
     SleepMillis(1000);
-    const auto state = cluster.GetState(successor);
-    if (state.has_value() && state->is_leader) return;
+    if (cluster.Leads(successor)) return;
   }
   cluster.Fail(
       raft_rules::kTransferToLaggard,
@@ -164,24 +159,11 @@ LAB_TEST(Raft2E, CrashSweepTransfer, 6, "Servers crash in the middle of a transf
   };
   const auto scenario = [&] {
     cluster.Transfer(0, 1);
-    sweep.Await(absl::Seconds(1), [&] {
-      const auto state = cluster.GetState(1);
-      return state.has_value() && state->is_leader;
-    });
+    sweep.Await(absl::Seconds(1), [&] { return cluster.Leads(1); });
     sweep.Commit(1);
   };
-  std::vector<CrashSweep::Part> parts;
-  for (const int victim : {0, 1}) {
-    for (const Cluster::CrashPoint point : {kMessage, kSave}) {
-      parts.push_back({.about = victim == 0 ? "leader that hands over" : "successor",
-                       .victim = victim,
-                       .point = point,
-                       .before = before,
-                       .scenario = scenario,
-                       .most = 12});
-    }
-  }
-  sweep.Run(parts);
+  sweep.RunOnTwo("leader that hands over", "successor",
+                 {.before = before, .scenario = scenario, .most = 12});
 }
 
 LAB_TEST(Raft2E, Windows, 3, "An input arrives between two critical sections") {

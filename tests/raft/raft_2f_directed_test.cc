@@ -3,10 +3,8 @@
 // Lab 2F: changes that meet an election, a conflict, or another change. Chapter 4 of Ongaro's
 // dissertation.
 
-#include <cstdint>
 #include <optional>
 #include <set>
-#include <string>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -53,10 +51,7 @@ LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same members") {
     if (call.to == fourth && call.method == kAppendEntries) return Fate::kLose;
     return std::nullopt;
   });
-  const auto leads = [&] {
-    const auto state = cluster.GetState(second);
-    return state.has_value() && state->is_leader;
-  };
+  const auto leads = [&] { return cluster.Leads(second); };
   director.Await(leads, absl::StrFormat("n%d was elected", second));
   // To append an entry is not enough.
   if (cluster.chance().Chance(1, 2, "command")) cluster.Start(second, cluster.NewCommand());

@@ -2,7 +2,6 @@
 //
 // Lab 2F: servers join and leave a running cluster. Chapter 4 of Ongaro's dissertation.
 
-#include <optional>
 #include <set>
 #include <vector>
 
@@ -114,8 +113,7 @@ LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
   for (int look = 0; look < raft_rules::kRemovedLeader.time() / absl::Milliseconds(100); ++look) {
     SleepMillis(100);
     for (const int voter : administrator.voters()) {
-      const auto state = cluster.GetState(voter);
-      if (!state.has_value() || !state->is_leader) continue;
+      if (!cluster.Leads(voter)) continue;
       cluster.Crash(old);
       return administrator.AwaitAgreement(2);
     }

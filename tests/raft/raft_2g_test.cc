@@ -3,7 +3,6 @@
 // Lab 2G: all voters are replaced at once, through a joint phase. Section 6 of the paper, and
 // section 4.3 of Ongaro's dissertation.
 
-#include <optional>
 #include <set>
 
 #include "absl/strings/str_format.h"
@@ -144,18 +143,8 @@ LAB_TEST(Raft2G, CrashSweep, 7, "Servers crash at each moment of a joint phase")
     sweep.Await(absl::Seconds(1),
                 [&] { return is_done() && cluster.CommittedMembers().old_voters.empty(); });
   };
-  std::vector<CrashSweep::Part> parts;
-  for (const int victim : {0, 1}) {
-    for (const auto point : {Cluster::CrashPoint::kMessage, Cluster::CrashPoint::kSave}) {
-      parts.push_back({.about = victim == 0 ? "the leader of a joint phase" : "a follower",
-                       .victim = victim,
-                       .point = point,
-                       .before = before,
-                       .scenario = scenario,
-                       .most = 12});
-    }
-  }
-  sweep.Run(parts);
+  sweep.RunOnTwo("the leader of a joint phase", "a follower",
+                 {.before = before, .scenario = scenario, .most = 12});
 }
 
 LAB_TEST(Raft2G, Swarm, 8, "Random voters replace the others under changing faults") {

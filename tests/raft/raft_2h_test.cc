@@ -3,8 +3,6 @@
 // Lab 2H: reads without log entries. Section 6.4 of Ongaro's dissertation. The class Reads checks
 // every answer, so most tests only make a wrong answer likely.
 
-#include <vector>
-
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"

@@ -128,8 +128,7 @@ sim::Diagnosis Reads::FindBlockedRead(const Read* last) const {
 bool Reads::AwaitAnswer(const Read& read, absl::Time deadline) {
   for (; sim::Now() < deadline; SleepMillis(2)) {
     if (read.index == 0 || cluster_.HasApplied(read.server, read.index.value_or(0))) return true;
-    const auto state = cluster_.GetState(read.server);
-    if (!state.has_value() || !state->is_leader) break;
+    if (!cluster_.Leads(read.server)) break;
   }
   return false;
 }

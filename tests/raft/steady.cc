@@ -2,7 +2,6 @@
 
 #include "tests/raft/steady.h"
 
-#include <optional>
 #include <set>
 #include <string>
 
@@ -94,8 +93,7 @@ void AwaitElected(Cluster& cluster, std::string_view why) {
   for (int look = 0; look < raft_rules::kHardElection.time() / absl::Milliseconds(100); ++look) {
     for (int server = 0; server < cluster.size(); ++server) {
       if (!cluster.connected(server)) continue;
-      const auto state = cluster.GetState(server);
-      if (state.has_value() && state->is_leader) return;
+      if (cluster.Leads(server)) return;
     }
     SleepMillis(100);
   }
