@@ -31,11 +31,11 @@ class Machines {
     int first = 0;
     int count = 0;
     // Called for every output. If the output is a message, the network has already taken it.
-    std::function<void(sim::NodeId, sim::Output&)> output;
+    std::function<void(sim::NodeId, sim::Output&)> output = [](sim::NodeId, sim::Output&) {};
     // Called after the output of a message to any owned machine.
-    std::function<void(sim::NodeId)> sent;
+    std::function<void(sim::NodeId)> sent = [](sim::NodeId) {};
     // Called when a message between two of these machines leaves or arrives.
-    labrpc::Network::Observer message;
+    labrpc::Network::Observer message = [](const labrpc::Call&) {};
   };
   void Add(Owner owner) { owners_.push_back(std::move(owner)); }
   // Sets an additional observer that sees every message.

@@ -50,11 +50,7 @@ KvService::KvService(sim::World& world, const Options& options)
       situations_(options.clients),
       answers_(Index(options.clients)),
       last_puts_(Index(options.clients)) {
-  machines_.Add({.first = kServer,
-                 .count = 1,
-                 .output = [](sim::NodeId, sim::Output&) {},
-                 .sent = [](sim::NodeId) {},
-                 .message = [](const labrpc::Call&) {}});
+  machines_.Add({.first = kServer, .count = 1});
   machines_.SetWatch([this](const labrpc::Call& call) {
     const int client = call.from - NodeOf(0);
     if (client < 0) return;
