@@ -21,11 +21,6 @@ constexpr absl::Duration kShortTimeout = coord_rules::kSessionLives.time();
 // It leaves time for an election and a slow retry.
 constexpr absl::Duration kLongTimeout = absl::Seconds(5);
 
-bool Leads(Cluster& servers, int server) {
-  const auto state = servers.GetState(server);
-  return state.has_value() && state->is_leader;
-}
-
 LAB_TEST(Coord5B, CutOffServer, 4, "A clerk leaves a server that is cut off from the others") {
   CoordCluster cluster(world, {.servers = 3, .session_timeout = kLongTimeout});
   Cluster& servers = cluster.servers();
@@ -52,7 +47,7 @@ void LetLead(Cluster& servers, int server) {
   for (int other = 0; other < servers.size(); ++other) {
     if (servers.up(other)) servers.Connect(other);
   }
-  for (int look = 0; look < 100 && !Leads(servers, server); ++look) SleepMillis(50);
+  for (int look = 0; look < 100 && !servers.Leads(server); ++look) SleepMillis(50);
   network.Hold({});
   for (const labrpc::Call& call : network.Held()) network.Lose(call.id);
 }
@@ -74,8 +69,8 @@ LAB_TEST(Coord5B, LeadsAgain, 4, "A server that leads again has no old news") {
   SleepMillis(300);
   servers.Crash(second);
   for (int server = 0; server < 3; ++server) servers.Disconnect(server);
-  const bool is_in_time = sim::Now() < heard + kLongTimeout && !Leads(servers, 0) &&
-                          !Leads(servers, 1) && !Leads(servers, 2);
+  const bool is_in_time = sim::Now() < heard + kLongTimeout && !servers.Leads(0) &&
+                          !servers.Leads(1) && !servers.Leads(2);
   if (!is_in_time) return cluster.MayEnd(0);  // a leader may have ended the session rightly
   const int third = 3 - first - second;
   servers.Pause(third);  // its term stays low

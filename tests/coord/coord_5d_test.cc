@@ -4,7 +4,6 @@
 // (lock_clients.h).
 
 #include <functional>
-#include <string>
 #include <vector>
 
 #include "absl/strings/str_format.h"

@@ -3,8 +3,6 @@
 // The part of CoordCluster that gives operations to a clerk, and checks each reply at once.
 
 #include <algorithm>
-#include <functional>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>

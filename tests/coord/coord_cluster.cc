@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <numeric>
-#include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -58,11 +57,7 @@ CoordCluster::CoordCluster(sim::World& world, const Options& options)
     CheckPause(call);
     if (IsOfService(call)) journal_.Observe(call);
   });
-  machines_.Add({.first = options.servers,
-                 .count = options.observers,
-                 .output = [](sim::NodeId, sim::Output&) {},
-                 .sent = [](sim::NodeId) {},
-                 .message = [](const labrpc::Call&) {}});
+  machines_.Add({.first = options.servers, .count = options.observers});
   if (!options.only_locks) {
     world.SetLastRows([this](viewer::Recording& recording) {
       RecordOrder(calls_, ended_, recording);

@@ -2,8 +2,6 @@
 //
 // The part of CoordCluster that ends a run: it collects the facts, and asks for a diagnosis.
 
-#include <algorithm>
-#include <functional>
 #include <optional>
 #include <string>
 #include <utility>

@@ -2,7 +2,6 @@
 
 #include "tests/coord/homes.h"
 
-#include <iterator>
 #include <string>
 
 #include "absl/strings/str_format.h"

@@ -30,9 +30,6 @@ struct Step {
   const Operation* operation;
   const Answer* answer;
 
-  TreePlace place() const {
-    return {index, static_cast<size_t>(operation - call->operations.data())};
-  }
   int64_t zxid() const { return answer->zxid; }
   bool changes() const {
     return !operation->is_read() && operation->kind != Operation::Kind::kSync &&
@@ -53,10 +50,7 @@ TreeReport Illegal(const sim::Rule& rule, const std::vector<Step>& steps, std::s
                      .explanation = std::move(explanation),
                      .culprit = steps.back().index},
                     &rule};
-  for (const Step& step : steps) {
-    report.witness.push_back(step.index);
-    report.places.push_back(step.place());
-  }
+  for (const Step& step : steps) report.witness.push_back(step.index);
   std::ranges::sort(report.witness);
   return report;
 }
@@ -184,9 +178,7 @@ class Replay {
     const int64_t known = tree_.zxid;
     std::optional<TreeReport> report = Compare(step);
     if (!report.has_value()) return std::nullopt;
-    if (last_ != nullptr) report->last_change = last_->place();
     report->has_unknown_change = step.zxid() > known + (step.changes() ? 1 : 0);
-    report->is_at_end_of_session = is_after_end_ || (!ends_.empty() && report->has_unknown_change);
     return report;
   }
 
@@ -201,7 +193,6 @@ class Replay {
     }
     tree_.EndSession(SessionOf(client));
     ends_.erase(ends_.begin());
-    is_after_end_ = true;
   }
 
   std::optional<TreeReport> Compare(const Step& step) {
@@ -245,7 +236,6 @@ class Replay {
     changes_.push_back({step.zxid(), path, KindOf(step.operation->kind), step.call->call_ns});
     last_ = last_changes_[path] = &step;
     if (step.operation->kind != Operation::Kind::kSet) last_changes_[coord::ParentOf(path)] = &step;
-    is_after_end_ = false;
   }
 
   coord::Tree tree_;
@@ -254,7 +244,6 @@ class Replay {
   std::vector<TreeChange> changes_;
   std::map<std::string, const Step*> last_changes_;  // of a node or its children, by path
   const Step* last_ = nullptr;                       // of all changes
-  bool is_after_end_ = false;
 };
 
 }  // namespace

@@ -43,13 +43,7 @@ struct TreePlace {
 
 struct TreeReport : linearizability::Report {
   const sim::Rule* rule = nullptr;  // the broken rule, if the calls are illegal
-  std::vector<TreePlace> places =
-      {};  // the answers that contradict each other; the culprit is last
-  std::optional<coord::Event> event = {};  // a false event, instead of places
-  // If an answer does not fit the tree:
-  std::optional<TreePlace> last_change = {};  // the last one that has fitted
-  bool has_unknown_change = false;            // the answer's zxid is too large
-  bool is_at_end_of_session = false;          // the change before or after it ends a session
+  bool has_unknown_change = false;  // an answer does not fit the tree, and its zxid is too large
 };
 
 // The calls are in the order of their times. Open ones are left out, so none may have changed anything.

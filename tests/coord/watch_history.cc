@@ -26,7 +26,7 @@ using EventKind = Event::Kind;
 
 struct Watch {
   const Operation* read;
-  TreePlace place;
+  size_t call;
   int64_t zxid;
   bool waits_for_node;
   bool may_have_ended = false;  // an event has fitted this watch and another one
@@ -68,7 +68,7 @@ std::vector<Watch> WatchesOf(const TreeCall& call, size_t index) {
     const bool waits_for_node =
         read.kind == Operation::Kind::kExists && answer.code == Code::kNoNode;
     if (!read.watch || (answer.code != Code::kOk && !waits_for_node)) continue;
-    watches.push_back({&read, {index, i}, answer.zxid, waits_for_node});
+    watches.push_back({&read, index, answer.zxid, waits_for_node});
   }
   return watches;
 }
@@ -93,8 +93,7 @@ bool EndWatches(const Event& event, const TreeCall& call, const std::vector<Tree
     // A later read of the same list may have come after the change. Then its watch may go on.
     for (Watch& other : older) other.may_have_ended |= is_concerned(other);
     std::erase_if(older, [&](const Watch& other) {
-      return is_concerned(other) &&
-             (other.place.call != ended.place.call || other.zxid <= ended.zxid);
+      return is_concerned(other) && (other.call != ended.call || other.zxid <= ended.zxid);
     });
     return true;
   }
@@ -114,11 +113,9 @@ TreeReport WrongEvent(const sim::Rule& rule, std::vector<size_t> calls, std::str
 
 TreeReport EventWithoutWatch(const std::vector<TreeCall>& calls, size_t index, const Event& event,
                              std::string_view why) {
-  TreeReport report = WrongEvent(
+  return WrongEvent(
       coord_rules::kEventHasWatch, {index},
       absl::StrFormat("client %d heard %s, but %s", calls[index].client, EventName(event), why));
-  report.event = event;
-  return report;
 }
 
 // True if the write may cause the event, now or at the end of its session.
@@ -174,8 +171,8 @@ std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
       for (const Watch& open_watch : watches) {
         const TreeChange* missed = Missed(open_watch, changes, answer.zxid);
         if (missed == nullptr || open_watch.may_have_ended) continue;
-        TreeReport report = WrongEvent(
-            coord_rules::kEventFirst, {open_watch.place.call, index},
+        return WrongEvent(
+            coord_rules::kEventFirst, {open_watch.call, index},
             absl::StrFormat("client %d's %s has zxid %d, so it shows that \"%s\" has changed (zxid "
                             "%d). But the client has not heard %s yet, for which its %s had set a "
                             "watch",
@@ -184,8 +181,6 @@ std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
                             EventName({EventOf(open_watch, *missed).value_or(missed->kind),
                                        open_watch.read->path}),
                             CallText(*open_watch.read)));
-        report.places = {open_watch.place, {index, i}};
-        return report;
       }
     }
     watches.insert(watches.end(), new_watches.begin(), new_watches.end());

@@ -9,7 +9,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "sim/border.h"
 #include "tests/coord/rules.h"
