@@ -214,7 +214,6 @@ void KvClients::FailForLateness(const sim::Rule& rule, size_t operation, std::st
   std::string message = absl::StrFormat(
       "client %d's %s has not returned after %s; it should, because %s", late.client,
       linearizability::KvModel().Call(late.input), absl::FormatDuration(waited), because);
-  if (*words_.if_late != '\0') absl::StrAppend(&message, ". ", words_.if_late);
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   const sim::KnownFailure known(failure);
   failure.diagnosis = DiagnoseLateness(WorkOf(operation), late.input.key);

@@ -35,10 +35,9 @@ class KvClients {
  public:
   // Words for failure messages.
   struct Words {
-    const char* clerk;         // the student's file
-    const char* server;        // the student's file
-    const char* program;       // the given file
-    const char* if_late = "";  // hints if an operation does not return
+    const char* clerk;    // the student's file
+    const char* server;   // the student's file
+    const char* program;  // the given file
   };
   KvClients(const KvClients&) = delete;
   KvClients& operator=(const KvClients&) = delete;

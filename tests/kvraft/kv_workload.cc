@@ -129,8 +129,7 @@ KvMix MixOf(sim::World& world, const KvWorkload& workload) {
 
 void AimAtLeader(Cluster& servers, Weather& weather) {
   for (int server = 0; server < servers.size(); ++server) {
-    const auto state = servers.GetState(server);
-    if (state.has_value() && state->is_leader) weather.Aim(server);
+    if (servers.Leads(server)) weather.Aim(server);
   }
 }
 

@@ -5,7 +5,6 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
@@ -34,9 +33,8 @@ class PendingJoin {
  public:
   PendingJoin(ShardCluster& cluster, int control, Gid gid) : gid_(gid) {
     sim::Go("control", [this, &cluster, control] {
-      shardkv::ControlArgs args;
-      args.kind = shardkv::ControlKind::kJoin;
-      args.groups = {{gid_, {static_cast<int>(gid_)}}};
+      const shardkv::ControlArgs args{.kind = shardkv::ControlKind::kJoin,
+                                      .groups = {{gid_, {static_cast<int>(gid_)}}}};
       done_ = cluster.Control(control, args).has_value();
     });
   }

@@ -4,7 +4,6 @@
 // served, and shards that have moved take no space.
 
 #include <algorithm>
-#include <memory>
 #include <string>
 #include <vector>
 

@@ -3,7 +3,6 @@
 // Lab 4B: the demands of lab 3 on requests and values hold for groups, too, and across moves.
 
 #include <string>
-#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "tests/harness/registry.h"

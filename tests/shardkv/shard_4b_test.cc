@@ -9,7 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "shardkv/config.h"
 #include "tests/harness/registry.h"
@@ -281,6 +280,17 @@ LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
   keys.Check();
 }
 
+// Reads and writes each key that the group has in this configuration.
+void UseKeysOf(ShardCluster& cluster, const Config& config, int group) {
+  for (int key = 0; key < kKeys; ++key) {
+    if (config.shards[shardkv::ShardOf(KeyOf(key), 10)] != ShardCluster::GidOf(group)) continue;
+    cluster.Get(kMain, KeyOf(key));
+    const std::string text = cluster.NewText();
+    cluster.Put(kMain, KeyOf(key), text);
+    cluster.CheckValue(kMain, KeyOf(key), text);
+  }
+}
+
 LAB_TEST(Shard4B, Challenge2Unaffected, 4, "Shards that do not move are served all the time") {
   ShardCluster cluster(world, {.reliable = false, .max_raft_state = 100});
   cluster.Join({0});
@@ -291,13 +301,7 @@ LAB_TEST(Shard4B, Challenge2Unaffected, 4, "Shards that do not move are served a
   cluster.CrashGroup(0);
   cluster.Leave({0});
   SleepMillis(1000);
-  for (int key = 0; key < kKeys; ++key) {
-    if (config.shards[shardkv::ShardOf(KeyOf(key), 10)] != ShardCluster::GidOf(1)) continue;
-    cluster.Get(kMain, KeyOf(key));
-    const std::string text = cluster.NewText();
-    cluster.Put(kMain, KeyOf(key), text);
-    cluster.CheckValue(kMain, KeyOf(key), text);
-  }
+  UseKeysOf(cluster, config, 1);
 }
 
 LAB_TEST(Shard4B, Challenge2Partial, 4, "A shard that has arrived is served at once") {
@@ -311,13 +315,7 @@ LAB_TEST(Shard4B, Challenge2Partial, 4, "A shard that has arrived is served at o
   cluster.CrashGroup(down);
   cluster.Leave({0, 2});
   SleepMillis(1000);
-  for (int key = 0; key < kKeys; ++key) {
-    if (config.shards[shardkv::ShardOf(KeyOf(key), 10)] != ShardCluster::GidOf(2 - down)) continue;
-    cluster.Get(kMain, KeyOf(key));
-    const std::string text = cluster.NewText();
-    cluster.Put(kMain, KeyOf(key), text);
-    cluster.CheckValue(kMain, KeyOf(key), text);
-  }
+  UseKeysOf(cluster, config, 2 - down);
 }
 
 LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") {

@@ -26,8 +26,7 @@ constexpr absl::Duration kLongestControl = shardkv_rules::kControlProgress.time(
 
 constexpr KvClients::Words kWords = {.clerk = "shardkv/shard_clerk.cc",
                                      .server = "shardkv/shard_server.cc",
-                                     .program = "shardkv/program.cc",
-                                     .if_late = ""};
+                                     .program = "shardkv/program.cc"};
 
 const char* NameOf(ControlKind kind) {
   switch (kind) {
@@ -53,14 +52,6 @@ std::string NameOf(const ControlArgs& args) {
   for (const auto& [gid, servers] : args.groups) absl::StrAppend(&name, " ", gid);
   for (const Gid gid : args.gids) absl::StrAppend(&name, " ", gid);
   return name;
-}
-
-ControlArgs MoveArgs(int64_t shard, Gid gid) {
-  ControlArgs args;
-  args.kind = ControlKind::kMove;
-  args.shard = shard;
-  args.gid = gid;
-  return args;
 }
 
 }  // namespace
@@ -309,32 +300,23 @@ void ShardCluster::Leave(const std::vector<int>& groups, int control) {
 }
 
 void ShardCluster::JoinGids(const shardkv::Groups& groups, int control) {
-  ControlArgs args;
-  args.kind = ControlKind::kJoin;
-  args.groups = groups;
-  ControlNow(control, args);
+  ControlNow(control, {.kind = ControlKind::kJoin, .groups = groups});
 }
 
 void ShardCluster::LeaveGids(const std::vector<Gid>& gids, int control) {
-  ControlArgs args;
-  args.kind = ControlKind::kLeave;
-  args.gids = gids;
-  ControlNow(control, args);
+  ControlNow(control, {.kind = ControlKind::kLeave, .gids = gids});
 }
 
 void ShardCluster::Move(int64_t shard, Gid gid, int control) {
-  ControlNow(control, MoveArgs(shard, gid));
+  ControlNow(control, {.kind = ControlKind::kMove, .shard = shard, .gid = gid});
 }
 
 std::optional<Config> ShardCluster::TryMove(int64_t shard, Gid gid, int control) {
-  return Control(control, MoveArgs(shard, gid));
+  return Control(control, {.kind = ControlKind::kMove, .shard = shard, .gid = gid});
 }
 
 Config ShardCluster::Query(int64_t number, int control) {
-  ControlArgs args;
-  args.kind = ControlKind::kQuery;
-  args.number = number;
-  return ControlNow(control, args);
+  return ControlNow(control, {.kind = ControlKind::kQuery, .number = number});
 }
 
 // ---- Events for the oracles. ----
@@ -452,9 +434,7 @@ void ShardCluster::Audit() {
   controller_->HealAll();
   BootControl(AuditorNode());
   const auto query = [this](int64_t number) {
-    ControlArgs args;
-    args.number = number;
-    return AskClerkNow(AuditorNode(), args);
+    return AskClerkNow(AuditorNode(), {.kind = ControlKind::kQuery, .number = number});
   };
   const Config newest = query(-1);
   CheckNumber(newest);

@@ -3,8 +3,6 @@
 // Faults of the machines of a ShardCluster, and checks of their disks.
 
 #include <algorithm>
-#include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"

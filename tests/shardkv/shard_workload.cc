@@ -167,8 +167,7 @@ ControllerTrouble::ControllerTrouble(ShardCluster& cluster)
         const auto count = static_cast<uint64_t>(servers.size());
         int victim = static_cast<int>(cluster.chance().Choose(count, "victim"));
         for (int server = 0; server < servers.size(); ++server) {
-          const auto state = servers.GetState(server);
-          if (state.has_value() && state->is_leader) victim = server;
+          if (servers.Leads(server)) victim = server;
         }
         cluster.chance().Chance(1, 2, "crash") ? servers.Crash(victim) : servers.Disconnect(victim);
         SleepUpTo(cluster, 1500);

@@ -15,6 +15,7 @@
 #include "linearizability/transactions/transaction_check.h"
 #include "sim/rules.h"
 #include "sim/world/overtime.h"
+#include "tests/cluster/history_picture.h"
 #include "tests/kvraft/rules.h"
 #include "tests/shardkv/rules.h"
 
@@ -39,20 +40,15 @@ constexpr uint64_t kMostStepsForPicture = 100'000;
 static_assert(static_cast<int>(Step::Kind::kCheck) ==
               static_cast<int>(TransactionStep::Kind::kCheck));
 
-void RecordOrder(const TransactionHistory& history, viewer::Recording& recording) {
-  const linearizability::Report report = linearizability::CheckTransactions(
-      history, {.max_explain_steps = kMostStepsForPicture, .wants_order = true});
-  recording.Add("order", report.order);
-  if (report.verdict != linearizability::Verdict::kIllegal) return;
-  recording.Accuse(report.culprit ? static_cast<int64_t>(*report.culprit) : -1, report.witness);
-}
-
 }  // namespace
 
 Transactions::Transactions(ShardCluster& cluster)
     : cluster_(cluster), world_(cluster.controller().world()) {
-  world_.SetLastRows(
-      [history = history_](viewer::Recording& recording) { RecordOrder(*history, recording); });
+  world_.SetLastRows([history = history_](viewer::Recording& recording) {
+    const linearizability::Report report = linearizability::CheckTransactions(
+        *history, {.max_explain_steps = kMostStepsForPicture, .wants_order = true});
+    RecordOrder(report, recording);
+  });
 }
 
 // ---- One transaction. ----

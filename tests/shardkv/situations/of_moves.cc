@@ -4,7 +4,6 @@
 #include <map>
 #include <set>
 #include <string_view>
-#include <utility>
 
 #include "absl/strings/match.h"
 #include "tests/shardkv/situations.h"

@@ -2,8 +2,6 @@
 
 #include "tests/shardkv/situations/shard_watch.h"
 
-#include <algorithm>
-
 #include "tests/shardkv/situations.h"
 
 namespace tests {
