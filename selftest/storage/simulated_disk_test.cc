@@ -4,7 +4,6 @@
 
 #include "tests/storage/simulated_disk.h"
 
-#include <map>
 #include <set>
 #include <string>
 

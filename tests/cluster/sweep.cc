@@ -2,7 +2,6 @@
 
 #include "tests/cluster/sweep.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <utility>

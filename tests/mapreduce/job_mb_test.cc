@@ -4,7 +4,6 @@
 // each test, and each final file at every moment.
 
 #include <functional>
-#include <optional>
 #include <utility>
 
 #include "absl/strings/str_format.h"

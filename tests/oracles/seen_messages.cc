@@ -2,7 +2,6 @@
 
 #include "tests/oracles/seen_messages.h"
 
-#include <algorithm>
 #include <functional>
 #include <utility>
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
-#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "storage/folder.h"

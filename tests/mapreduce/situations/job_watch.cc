@@ -3,7 +3,6 @@
 #include "tests/mapreduce/situations/job_watch.h"
 
 #include <algorithm>
-#include <set>
 #include <string>
 #include <utility>
 

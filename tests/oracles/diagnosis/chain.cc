@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <initializer_list>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "tests/oracles/diagnosis/scene.h"

@@ -6,7 +6,6 @@
 #include <initializer_list>
 #include <string_view>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/oracles/rules.h"
