@@ -1,16 +1,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
-# For tests that load pages in a headless browser. $work is a folder for their files. $failures is the number of calls of
-# fail. $chromium is empty if there is no browser.
+# For tests that load pages in a headless browser. $chromium is empty if there is no browser.
 
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-failures=0
-
-fail() {
-  echo "FAILED: $1"
-  failures=$((failures + 1))
-}
+# shellcheck source=selftest/checks.sh
+. "$(dirname "${BASH_SOURCE[0]}")/checks.sh"
 
 for chromium in chromium chromium-browser google-chrome ''; do
   command -v "$chromium" >/dev/null && break

@@ -55,5 +55,4 @@ tells 'how it came to this:'
 tells "client [0-9]+'s KvServer.PutAppend to n[0-9]: reply lost"
 tells 'client [0-9]+ is done: Get'
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

@@ -4,31 +4,21 @@
 # Tests `raftlab export` from outside, with a made-up class. Arguments: the tool, made_up_class.
 set -uo pipefail
 tool=$1 made_up_class=$2
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
 class=$work/class
-failures=0
-
-fail() {
-  echo "FAILED: $1"
-  head -c 2000 "$work/output" | sed 's/^/    | /'
-  failures=$((failures + 1))
-}
 
 # expect EXIT_CODE TEXT ARGUMENT...: the tool exits with this code, and its output contains the text.
 expect() {
-  local code=$1 text=$2 got=0
-  shift 2
-  timeout 60 "$tool" export "$@" >"$work/output" 2>&1 </dev/null || got=$?
-  [[ $got == "$code" ]] || fail "export $*: exit code $got, wanted $code"
-  [[ -z $text ]] || grep -qF -- "$text" "$work/output" || fail "export $*: wanted the text: $text"
+  exits "$1" timeout 60 "$tool" export "${@:3}" </dev/null
+  [[ -z $2 ]] || says "$2"
 }
 
 "$made_up_class" "$class" && "$tool" export all "$class" || exit 1
 for format in csv canvas moodle html junit; do expect 0 'partial' "$format" "$class"; done
 for pair in csv:grades.csv canvas:canvas.csv moodle:moodle.csv html:grades.html junit:junit.xml json:grades.json; do
-  "$tool" export "${pair%:*}" "$class" >"$work/output" 2>/dev/null
-  cmp -s "$work/output" "$class/${pair#*:}" || fail "$pair differs from what grading wrote"
+  "$tool" export "${pair%:*}" "$class" >"$work/said" 2>/dev/null
+  cmp -s "$work/said" "$class/${pair#*:}" || fail "$pair differs from what grading wrote"
 done
 expect 0 '"score": 117.5' gradescope "$class" --submission partial
 expect 0 '"visibility": "after_published"' gradescope "$class" --submission with-hidden-tests \
@@ -40,7 +30,7 @@ expect 0 'Grade of partial' html "$class" --submission partial
 "$tool" export autolab "$class" --submission partial | tail -n 1 | grep -q '^{"scores":{"2A":70.0' ||
   fail "the last line of autolab"
 expect 0 '' junit "$class" --submission partial --out "$work/one.xml"
-[[ $(wc -c <"$work/output") == 0 && $(grep -c '<testsuite ' "$work/one.xml") == 1 ]] || fail "--out"
+[[ $(wc -c <"$work/said") == 0 && $(grep -c '<testsuite ' "$work/one.xml") == 1 ]] || fail "--out"
 if command -v xmllint >/dev/null; then
   xmllint --noout "$class/junit.xml" "$work/one.xml" || fail "no XML"
 fi
@@ -60,7 +50,7 @@ expect 2 'no student has an address' mail "$class"
 expect 2 '--from "me": write it as in' mail "$class" --from me --domain example.edu
 expect 0 'To: partial@example.edu' mail "$class" --domain example.edu
 expect 0 '10 students have no address' mail "$class" --roster "$work/roster.csv" --from 'Zoë, TA <z@example.edu>' --out "$work/mails"
-python3 - "$work/mails" >"$work/output" <<'PYTHON' || fail "the mailbox"
+python3 - "$work/mails" >"$work/said" <<'PYTHON' || fail "the mailbox"
 import email.header, email.utils, mailbox, sys
 messages = list(mailbox.mbox(sys.argv[1]))
 assert len(messages) == 1, len(messages)
@@ -101,5 +91,4 @@ expect 2 'is not a grade: it is not JSON, or only part of it; restore it, or rem
 rm "$class/submissions/partial/grade.json"
 expect 0 'Grade of partial' html "$class" --submission partial
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

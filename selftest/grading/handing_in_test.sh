@@ -8,23 +8,11 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 tool=$1
 export TZ=UTC LC_ALL=C
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. selftest/checks.sh
 grades=$work/grades tree=$work/tree
-failures=0
 
 # expect CODE ARGUMENT...: runs the tool.
-expect() {
-  "$tool" "${@:2}" >"$work/said" 2>&1
-  is "the exit code of ${*:2}" $? "$1"
-}
-fail() {
-  echo "FAILED: $1"
-  tail -n 30 "$work/said" | cut -c 1-300 | sed 's/^/    | /'
-  failures=$((failures + 1))
-}
-says() { grep -qE -- "$1" "$work/said" || fail "wanted: $1"; }
-is() { [[ $2 == "$3" ]] || fail "$1 is $2, wanted $3"; }
+expect() { exits "$1" "$tool" "${@:2}"; }
 # The status and the points of 1A and 1C.
 row() { grep "^$1," "$grades/grades.csv" | cut -d, -f 2-4; }
 
@@ -35,12 +23,12 @@ mkdir "$tree" && cp -r cmake kvserver labgob labrpc sim "$tree"
 submit() { RAFTLAB_ROOT=$tree expect "$1" submit 1A --no-tests --out "$work/handin.zip"; }
 
 echo '// changed' >>"$tree/sim/sim.h"
-submit 2 && says 'you have changed sim/sim.h'
+submit 2 && matches 'you have changed sim/sim.h'
 cp sim/sim.h "$tree/sim"
 sed -i '1i #include "kvserver/own.h"' "$tree/kvserver/server.h"
-submit 2 && says 'do not build in a fresh copy' && says 'own.h: No such file'
+submit 2 && matches 'do not build in a fresh copy' && matches 'own.h: No such file'
 cp kvserver/server.h "$tree/kvserver" && : >"$tree/kvserver/lock.cc"
-submit 2 && says 'no file defines kvserver::Lock::'
+submit 2 && matches 'no file defines kvserver::Lock::'
 [[ ! -e $work/handin.zip ]] || fail "files that do not build were packed"
 cp kvserver/lock.cc "$tree/kvserver"
 submit 0
@@ -66,9 +54,9 @@ is 'the packed solution' "$(row Jürgen_Brück_1)" graded,100,100
 is 'no lock' "$(row 大文_陈_2)" 'needs a look,100,0'
 is 'a broken lock' "$(row Cy_Moss_3)" 'needs a look,100,0'
 is 'the skeleton' "$(row Di_Nettle_4)" 'needs a look,0,0'
-says 'Cy_Moss_3 needs a look: .*lock.cc:[0-9]+:1: error'
-says 'Di_Nettle_4 needs a look: The files equal the skeleton'
-says 'the time is missing for 4 submissions'
+matches 'Cy_Moss_3 needs a look: .*lock.cc:[0-9]+:1: error'
+matches 'Di_Nettle_4 needs a look: The files equal the skeleton'
+matches 'the time is missing for 4 submissions'
 is 'the balance' "$(sed -nE 's/^  [a-z ]+ ([0-9]+)$/\1/p' "$work/said" | xargs)" '5 4 1 0 3'
 is 'the files that were taken' "$(cd "$grades/submissions/Jürgen_Brück_1/files/1A" && find kvserver -type f | sort)" \
   "$(cmake -E tar tf "$work/handin.zip" | sort)"
@@ -84,8 +72,8 @@ Teilnehmer/in2,"大文 陈",chen@example.edu,,"20,00","Donnerstag, 1. Oktober 20
 Teilnehmer/in5,"Eli Orr",eli@example.edu,,"20,00",-
 END
 grade "$work/worksheet.csv"
-says '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late$'
-says '^  Jürgen_Brück_1 1A: from 100 to 80 \(2 days late'
+matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late$'
+matches '^  Jürgen_Brück_1 1A: from 100 to 80 \(2 days late'
 grep -q '>2 days late</small>' "$grades/grades.html" || fail "the class's page does not show the lateness"
 expect 0 export worksheet "$grades" --stage 1A --roster "$work/worksheet.csv" --out "$work/filled.csv"
 is 'the filled grades' "$(tail -n +2 "$work/filled.csv" | cut -d, -f 4 | paste -sd ' ')" '16 20 '
@@ -93,7 +81,7 @@ is 'the filled grades' "$(tail -n +2 "$work/filled.csv" | cut -d, -f 4 | paste -
 # The same files, saved again, keep their first time.
 sed -i 's/3. Oktober/4. Oktober/' "$work/worksheet.csv"
 grade "$work/worksheet.csv"
-says '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  \(as before\)'
+matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  \(as before\)'
 
 # ---- A later commit does not make a stage late, and its time never counts against the platform. ----
 
@@ -118,7 +106,7 @@ is 'the later files' "$(row zoe)" graded,100,
 # ---- An export warns of a grading that is not finished. ----
 
 expect 0 grade "$work/week1" --stages 1A --seeds 1..1 --out "$grades" --plan
-expect 0 export csv "$grades" && says 'is not finished'
+expect 0 export csv "$grades" && matches 'is not finished'
 
 # ---- The grader withdraws a submission. ----
 
@@ -127,5 +115,4 @@ expect 0 export all "$grades"
 is 'a withdrawn submission' "$(row cy)" 'nothing handed in,,'
 [[ ! -e $grades/submissions/Cy_Moss_3 ]] || fail "the report of a withdrawn submission stays"
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

@@ -93,5 +93,4 @@ if [[ ${2-} == --large ]]; then
   has large '300 of 300 students'
 fi
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

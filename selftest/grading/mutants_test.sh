@@ -7,17 +7,10 @@
 # built, and an interrupted run. Uses the tool's own build.
 set -uo pipefail
 tool=$1 root=$2
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
 zoo=$work/zoo
 mkdir -p "$zoo"/{raft,kvraft,shardkv}/{known_bugs,variants}
-failures=0
-
-fail() {
-  echo "FAILED: $1"
-  sed 's/^/    | /' "$work/output"
-  failures=$((failures + 1))
-}
 
 # header NAME HARD: prints the header of a known bug.
 header() {
@@ -39,12 +32,8 @@ control() {
 
 # expect EXIT_CODE TEXT ARGUMENT...: expects this exit code and text from ./lab mutants.
 expect() {
-  local code=$1 text=$2 got=0
-  shift 2
-  timeout 600 "$tool" mutants --zoo "$zoo" --out "$work/out" --jobs 1 "$@" >"$work/output" 2>&1 </dev/null ||
-    got=$?
-  [[ $got == "$code" ]] || fail "mutants $*: exit code $got, wanted $code"
-  grep -qE -- "$text" "$work/output" || fail "mutants $*: wanted the text: $text"
+  exits "$1" timeout 600 "$tool" mutants --zoo "$zoo" --out "$work/out" --jobs 1 "${@:3}" </dev/null
+  matches "$2"
 }
 
 # seeds JSON: prints the results without times: each mutant's fate, and its tests with their seeds and verdicts.
@@ -69,10 +58,10 @@ expect 1 'M1_no_votes: misnamed' M1 --write-witnesses
 grep -qx 'Reported as: raft.one-vote' "$zoo/raft/known_bugs/M1_no_votes.bug" || fail "a listed id was replaced"
 mutant M1_no_votes 1 "${count_vote[@]}" '+ (void)peer;'
 expect 1 'M2_other_header +2A  3  open' M2 --seeds 1
-grep -q 'run it with --seeds 100' "$work/output" || fail "an open bug has no advice"
+grep -q 'run it with --seeds 100' "$work/said" || fail "an open bug has no advice"
 expect 1 'M3_survivor: survived' M3 --quick
 expect 1 'it does not compile' M4 --quick
-grep -q 'error: #error no' "$work/output" || fail "the compiler is not heard"
+grep -q 'error: #error no' "$work/said" || fail "the compiler is not heard"
 expect 1 'it does not apply' M5 --quick
 expect 0 'variant-same +-  passed' 'control-same' --quick
 expect 1 'variant-deaf +-  failed' 'control-deaf' --quick
@@ -83,9 +72,9 @@ expect 0 '1 variant: 1 passed' --tests Raft2B.BasicAgree,Raft2C.Persist1 --seeds
 mutant M6_crash 1 "${count_vote[@]}" + + '+ *static_cast<volatile int*>(nullptr) = peer;'
 IFS=: read -r file line _ < <(cd "$root" && grep -n '^  votes_.insert(peer);' raft/*.cc)
 expect 0 "$file:$((line + 2)) [+] .*volatile int" M6 --tests Raft2A.InitialElection --seeds 1
-grep -qE "$file:$((line + 2)) .*Raft::" "$work/output" || fail "the backtrace lacks the changed line"
-grep -q 'kills nothing' "$work/output" && fail "a single bug has the table of tests"
-read -ra replay < <(sed -n 's/^ *replay: //p' "$work/output")
+grep -qE "$file:$((line + 2)) .*Raft::" "$work/said" || fail "the backtrace lacks the changed line"
+grep -q 'kills nothing' "$work/said" && fail "a single bug has the table of tests"
+read -ra replay < <(sed -n 's/^ *replay: //p' "$work/said")
 grep -q '^crash: ' <<<"$("${replay[@]}" 2>&1)" || fail "the report's command does not replay the bug"
 
 # Witnesses: found, recorded, used, and replaced.
@@ -109,28 +98,28 @@ expect 1 'M3_survivor: survived' M3 --write-witnesses
 
 # Only built.
 expect 0 '/M1_no_votes[.][0-9a-f]+/libraft_server.so$' M1 --build-only
-[[ -f $(<"$work/output") ]] || fail "there is no such shared object"
+[[ -f $(<"$work/said") ]] || fail "there is no such shared object"
 expect 2 'M4_no_compile does not compile' M4 --build-only
 
 # All mutants together, and the reports.
 expect 1 '5 known bugs: 1 killed, 2 survived, 2 broken' --quick --sample monday
-grep -q 'again: ./lab mutants --quick --sample monday' "$work/output" || fail "how is it repeated?"
+grep -q 'again: ./lab mutants --quick --sample monday' "$work/said" || fail "how is it repeated?"
 for file in mutants.html mutants.json results/M1_no_votes.json; do
   [[ -s $work/out/$file ]] || fail "no $file"
 done
 
 # An interrupted run that continues has the same result as an uninterrupted run.
-: >"$work/output"  # so that the loop does not find the last command's output
-"$tool" mutants --zoo "$zoo" --out "$work/out" --jobs 1 M1 same --seeds 5 >"$work/output" 2>&1 &
+: >"$work/said"  # so that the loop does not find the last command's output
+"$tool" mutants --zoo "$zoo" --out "$work/out" --jobs 1 M1 same --seeds 5 >"$work/said" 2>&1 &
 pid=$!
 for ((i = 0; i < 600; ++i)); do
-  grep -q '^M1' "$work/output" && break
+  grep -q '^M1' "$work/said" && break
   sleep 0.1
 done
 kill -INT $pid
 wait $pid
 [[ $? == 130 ]] || fail "the exit code after Ctrl-C is not 130"
-grep -q 'go on from here' "$work/output" || fail "nothing about the interruption"
+grep -q 'go on from here' "$work/said" || fail "nothing about the interruption"
 expect 0 '1 variant: 1 passed' M1 same --seeds 5
 cp "$work/out/mutants.json" "$work/in_parts.json"
 rm -r "$work/out/results"
@@ -178,19 +167,19 @@ printf '%s\n' '#pragma once' '#include "tests/harness/freedom.h"' 'constexpr tes
   >"$zoo/raft/variants/seeded/freedoms.h"
 echo '#include "raft/freedoms.h"' >>"$zoo/raft/variants/seeded/raft.h"
 expect 1 '12 variants: [0-9]+ passed, [0-9]+ failed' --draws 12 --tests Raft2A.InitialElection
-draw=$(sed -n 's/^variant-seeded-\([0-9]*\) .* failed .*/\1/p' "$work/output" | tail -1)
+draw=$(sed -n 's/^variant-seeded-\([0-9]*\) .* failed .*/\1/p' "$work/said" | tail -1)
 expect 1 "InitialElection, seed $draw," seeded --draws "$draw..$draw" --tests Raft2A.InitialElection
-read -ra replay < <(sed -n 's/^ *replay: //p' "$work/output")
+read -ra replay < <(sed -n 's/^ *replay: //p' "$work/said")
 grep -q '^liveness: ' <<<"$(env "${replay[@]}" 2>&1)" || fail "the report's command does not replay the draw"
 expect 2 'needs a seeded solution' same --draws 3
 expect 2 'give a number up to' --draws many
 
 # Generated edits. A test of 1A cannot find a mistake in the lock.
-"$tool" mutants --generate 8 --sample monday kvserver --tests 1A --seeds 1 --out "$work/drawn" >"$work/output" 2>&1
+"$tool" mutants --generate 8 --sample monday kvserver --tests 1A --seeds 1 --out "$work/drawn" >"$work/said" 2>&1
 [[ $? == 1 ]] || fail "a survivor does not give exit code 1"
-grep -q 'Drew 8 of' "$work/output" || fail "not eight edits were drawn"
-grep -qE '^[0-9] known bugs: [1-9] killed, [1-9] survived' "$work/output" || fail "not both kinds of generated edits"
-grep -qE '^ +kvserver/lock.cc:[0-9]+ - ' "$work/output" || fail "a survivor has no diff"
+grep -q 'Drew 8 of' "$work/said" || fail "not eight edits were drawn"
+grep -qE '^[0-9] known bugs: [1-9] killed, [1-9] survived' "$work/said" || fail "not both kinds of generated edits"
+grep -qE '^ +kvserver/lock.cc:[0-9]+ - ' "$work/said" || fail "a survivor has no diff"
 
 # Wrong arguments.
 expect 2 'no known bug or variant is called M9' M9
@@ -200,5 +189,4 @@ expect 2 'none of these tests' M1 --tests 2B
 expect 2 'it is how many, from seed 1 on' --seeds 3..5
 expect 2 'give both' --sample monday
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

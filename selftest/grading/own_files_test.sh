@@ -7,23 +7,11 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 tool=$1
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. selftest/checks.sh
 grades=$work/grades tree=$work/tree lab=$work/tree/kvserver
-failures=0
 
-fail() {
-  echo "FAILED: $1"
-  tail -n 30 "$work/said" | cut -c 1-300 | sed 's/^/    | /'
-  failures=$((failures + 1))
-}
-is() { [[ $2 == "$3" ]] || fail "$1 is $2, wanted $3"; }
-says() { grep -qE -- "$1" "$work/said" || fail "wanted: $1"; }
 # expect CODE ARGUMENT...: runs the tool.
-expect() {
-  "$tool" "${@:2}" >"$work/said" 2>&1
-  is "the exit code of ${*:2}" $? "$1"
-}
+expect() { exits "$1" "$tool" "${@:2}"; }
 submit() { RAFTLAB_ROOT=$tree expect "$1" submit 1A --out "$work/handin.zip"; }
 grade() { expect 0 grade "$work/canvas" --stages 1A --seeds 1..1 --out "$grades"; }
 row() { grep "^$1," "$grades/grades.csv" | cut -d, -f 2-3; }
@@ -37,11 +25,11 @@ echo 'int main() { not ready }' >"$lab/main.cc"
 # ---- ./lab submit. ----
 
 touch "$lab/part"{1..64}.h
-submit 2 && says 'kvserver/ has 7. C\+\+ files that are not given, and the limit is 64'
+submit 2 && matches 'kvserver/ has 7. C\+\+ files that are not given, and the limit is 64'
 rm "$lab"/part*.h && touch "$lab/Program.h"
-submit 2 && says 'kvserver/Program.h differs from a given file only by letter case'
+submit 2 && matches 'kvserver/Program.h differs from a given file only by letter case'
 rm "$lab/Program.h" && mkdir "$lab/old" && touch "$lab/old/server.cc"
-submit 0 && says 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && says 'earn 100.0 points in the grader.s way, as in'
+submit 0 && matches 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && matches 'earn 100.0 points in the grader.s way, as in'
 is 'the added files in the zip' "$(cmake -E tar tf "$work/handin.zip" | grep -E 'pp$|main' | paste -sd,)" \
   'kvserver/my store.cpp,kvserver/own.hpp'
 
@@ -53,7 +41,7 @@ for name in clerk.h clerk.cc server.h messages.h 'my store.cpp' own.hpp; do
 done
 grade
 is 'the grade' "$(row ada_7)" graded,100
-expect 0 replay Kv1A.Versions --seed 1 --submission "$grades/submissions/ada_7" && says '^compiling the submission'
+expect 0 replay Kv1A.Versions --seed 1 --submission "$grades/submissions/ada_7" && matches '^compiling the submission'
 expect 0 export jplag "$grades" --stage 1A --out "$work/jplag"
 [[ -f $work/jplag/submissions/ada_7/kvserver/my_store-1.cpp ]] || fail "the export lacks an added file"
 cmp -s "$work/jplag/skeleton/kvserver/server.cc" handout/skeletons/kvserver/server.cc || fail "the base code is no skeleton"
@@ -61,7 +49,6 @@ cmp -s "$work/jplag/skeleton/kvserver/server.cc" handout/skeletons/kvserver/serv
 # A file without any effect does not make it another submission.
 cp "$lab/main.cc" "$work/canvas/ada_7_902_main.cc"
 grade
-says '^ada_7  1A 100.0  \(as before\)'
+matches '^ada_7  1A 100.0  \(as before\)'
 
-((failures > 0)) || echo "all passed"
-exit $((failures > 0))
+finish

@@ -9,20 +9,11 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 tool=$1
 export TZ=UTC
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. selftest/checks.sh
 grades=$work/grades class=$work/cs-lab-1_submissions_2026_10_06_T_08_00_00
-failures=0
 
-fail() {
-  echo "FAILED: $1"
-  tail -n 30 "$work/said" | cut -c 1-300 | sed 's/^/    | /'
-  failures=$((failures + 1))
-}
-run() { "$tool" "$@" >"$work/said" 2>&1 || fail "$* ended with $?"; }
+run() { exits 0 "$tool" "$@"; }
 grade() { run grade "$class" --seeds 1 --out "$grades" "$@"; }
-says() { grep -qF -- "$1" "$work/said" || fail "wanted: $1"; }
-is() { [[ $2 == "$3" ]] || fail "$1 is $2, wanted $3"; }
 
 ada=$class/cs-lab-1-ada
 commit() {
@@ -68,5 +59,4 @@ exec {lock}<&-
 wait $! || fail "the second command ended with $?"
 ! grep -rq 'No space left' "$grades/received" || fail "the failed build stays"
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

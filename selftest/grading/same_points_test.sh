@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Part of Raftlab, under the MIT License (see LICENSE).
-# shellcheck disable=SC2317  # says() calls the functions
+# shellcheck disable=SC2317  # prints() calls the functions
 #
 #   same_points_test.sh TOOL
 #
@@ -8,18 +8,13 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 tool=$1
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. selftest/checks.sh
 tree=$work/tree lab=$work/tree/kvserver
-failures=0
 
-# says PATTERN COMMAND...
-says() {
+# prints PATTERN COMMAND...
+prints() {
   "${@:2}" >"$work/said" 2>&1
-  grep -qE -- "$1" "$work/said" && return
-  echo "FAILED: ${*:2} does not say: $1"
-  tail -n 30 "$work/said" | cut -c 1-300 | sed 's/^/    | /'
-  failures=$((failures + 1))
+  matches "$1"
 }
 in_tree() { LAB_NO_INSTALL=1 "$tree/lab" "$@"; }
 submit() { in_tree submit 1C --out "$work/handin.zip"; }
@@ -29,7 +24,7 @@ grade() {
   grep -h 'It does not build' "$work"/grades/submissions/*/grade.json
 }
 
-says . "$tool" release 1C --no-verify --out "$work/handout.tar.gz"
+prints . "$tool" release 1C --no-verify --out "$work/handout.tar.gz"
 mkdir "$tree" && tar xf "$work/handout.tar.gz" -C "$tree" && cp kvserver/{clerk,server,lock}.{h,cc} "$lab"
 
 # The name of a lock's owner comes from a global generator in a subfolder.
@@ -43,20 +38,19 @@ unsigned NewName() { return g_generator(); }
 END
 echo 'not ready' | tee "$lab/old/lock.cc" >"$lab/old/experiment.cc"
 sed -i '1i #include <names.h>' "$lab/lock.cc" && sed -i 's/sim::Random()()/NewName()/' "$lab/lock.cc"
-says '1C: 100.0 of' in_tree test 1C --seeds 2
+prints '1C: 100.0 of' in_tree test 1C --seeds 2
 hash_of_replay() { in_tree replay Lock1C.ManyClients --seed 1 2>/dev/null | tail -n 1; }
-says "^pass: .*$(hash_of_replay | sed 's/.*hash //')" hash_of_replay
-says 'earn 100.0 points in the grader.s way, as in' submit
-says '1C 100.0' grade "$work/handin.zip"
-says '1C 100.0' grade "$tree"
+prints "^pass: .*$(hash_of_replay | sed 's/.*hash //')" hash_of_replay
+prints 'earn 100.0 points in the grader.s way, as in' submit
+prints '1C 100.0' grade "$work/handin.zip"
+prints '1C 100.0' grade "$tree"
 
 # A global counter gives all clients the same name at the grader.
 echo 'unsigned NewName() { static unsigned next = 0; return ++next; }' >"$lab/util/dice.cc"
-says 'WARNING: .* and 100.0 in ' submit
+prints 'WARNING: .* and 100.0 in ' submit
 
 echo 'absl::Time sim::Now() { return absl::Now(); }' >>"$lab/lock.cc" && sed -i '1i #include "absl/time/clock.h"' "$lab/lock.cc"
-says 'both Raftlab and kvserver/lock.cc define sim::Now' submit
-says 'defines sim::Now\(\), as Raftlab does' grade "$tree"
+prints 'both Raftlab and kvserver/lock.cc define sim::Now' submit
+prints 'defines sim::Now\(\), as Raftlab does' grade "$tree"
 
-((failures > 0)) || echo "all passed"
-exit $((failures > 0))
+finish

@@ -8,21 +8,12 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 tool=$1
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. selftest/checks.sh
 grades=$work/grades
-failures=0
 
-fail() {
-  echo "FAILED: $1"
-  tail -n 20 "$work/said" | cut -c 1-300 | sed 's/^/    | /'
-  failures=$((failures + 1))
-}
-grade() { "$tool" grade "$@" --seeds 1..2 --out "$grades" >"$work/said" 2>&1 || fail "grade $* ended with $?"; }
-says() { grep -qF -- "$1" "$work/said" || fail "wanted: $1"; }
+grade() { exits 0 "$tool" grade "$@" --seeds 1..2 --out "$grades"; }
 # The columns from `status` to `total` of a submission in the class's table.
 row() { grep "^$1," "$grades/grades.csv" | cut -d, -f 2-6; }
-is() { [[ $2 == "$3" ]] || fail "$1 is $2, wanted $3"; }
 
 # ada hands in a repository, and bob a folder.
 for name in ada bob; do
@@ -48,7 +39,7 @@ grep -q '"judge"' "$grades/submissions/ada/grade.json" || fail "the grade does n
 
 # A dispute: the submission runs as it was graded, whatever the student has done to it since.
 echo 'no C++' >>"$work/class/bob/kvserver/server.cc"
-"$tool" replay Kv1A.Versions --seed 1 --submission "$grades/submissions/bob" >"$work/said" 2>&1 || fail "the replay ended with $?"
+exits 0 "$tool" replay Kv1A.Versions --seed 1 --submission "$grades/submissions/bob"
 says 'pass: Kv1A.Versions, seed 1'
 "$tool" replay Kv1A.Versions --seed 1 --submission "$work/class/bob" >"$work/said" 2>&1
 is 'the exit code' $? 2
@@ -61,7 +52,7 @@ cp kvserver/server.cc "$work/class/bob/kvserver"
 # Late days and changes by hand need no test.
 printf 'what,submission,value\n1A,,2026-10-01 23:59\npercent a day,,10\n' >"$grades/deadlines.csv"
 printf 'submission,stage,points,comment\nbob,1A,-30,no report\nbod,1A,5,misspelled\n' >"$grades/adjustments.csv"
-TZ=UTC "$tool" export all "$grades" >"$work/said" 2>&1 || fail "export all ended with $?"
+TZ=UTC exits 0 "$tool" export all "$grades"
 is ada "$(row ada | cut -d, -f 2,3)" 90,100
 is bob "$(row bob | cut -d, -f 2,3)" 70,
 grep -q '1 day late: 10% of the points' "$grades/submissions/ada/report.html" || fail "ada's report does not say that she was late"
@@ -75,13 +66,13 @@ says 'the time is missing for 1 submission: bob'
 # The platform's gradebook names the students, and what the assignments are worth.
 printf 'Student,ID,SIS Login ID,Section,Lab 1A (77)\nPoints Possible,,,,20\n%s\n%s\n' '"Lovelace, Ada",1,ada,A,' Zoe,3,zoe,B, \
   >"$grades/roster.csv"
-TZ=UTC "$tool" export all "$grades" >"$work/said" 2>&1 || fail "export all ended with $?"
+TZ=UTC exits 0 "$tool" export all "$grades"
 grep -qF '"Lovelace, Ada",1,,ada,A,18,' "$grades/canvas.csv" || fail "ada does not get 18 of 20 points"
 is zoe "$(row zoe)" 'nothing handed in,,,,'
 grep -qF 'Lovelace, Ada (A)' "$grades/grades.html" || fail "the table does not name ada"
 
 # Others may read the reports without the names, and look for copied code.
-"$tool" export all "$grades" --anonymous --out "$work/pages" >"$work/said" 2>&1 || fail "export --anonymous ended with $?"
+exits 0 "$tool" export all "$grades" --anonymous --out "$work/pages"
 code=$(sed -n 's/,ada\r$//p' "$grades/names.csv")
 is "ada's points" "$(grep "^$code," "$work/pages/grades.csv" | cut -d, -f 3)" 90
 ! grep -rlwE 'ada|Lovelace|bob|zoe' "$work/pages" || fail "these pages have names"
@@ -90,22 +81,22 @@ is "ada's code" "$(sed -n 's/,ada\r$//p' "$grades/names.csv")" "$code"
 "$tool" export jplag "$grades" --out "$work/jplag" >"$work/said" 2>&1
 is 'the exit code' $? 2
 says 'name it with --stage'
-"$tool" export jplag "$grades" --stage 1A --out "$work/jplag" >"$work/said" 2>&1 || fail "export jplag ended with $?"
+exits 0 "$tool" export jplag "$grades" --stage 1A --out "$work/jplag"
 cmp kvserver/server.cc "$work/jplag/submissions/bob/kvserver/server.cc" || fail "bob's file is another one"
 cmp -s {handout/skeletons,"$work/jplag/skeleton"}/kvserver/server.cc || fail "the skeleton has the solution"
-"$tool" export dolos "$grades" --stage 1A --out "$work/dolos" >"$work/said" 2>&1 || fail "export dolos ended with $?"
+exits 0 "$tool" export dolos "$grades" --stage 1A --out "$work/dolos"
 is 'the files for Dolos' "$(cut -d, -f 1 "$work/dolos/info.csv" | xargs)" 'filename skeleton.cc submissions/ada.cc submissions/bob.cc'
 
 # On several machines: the parts together give what one machine gives.
 parts=$work/parts
-"$tool" grade "$work/class" --stages 1A --seeds 2 --out "$parts" --plan >"$work/said" 2>&1 || fail "the plan ended with $?"
+exits 0 "$tool" grade "$work/class" --stages 1A --seeds 2 --out "$parts" --plan
 says '2 parts.'
-"$tool" grade --part 2 --out "$parts" >"$work/said" 2>&1 || fail "part 2 ended with $?"
+exits 0 "$tool" grade --part 2 --out "$parts"
 "$tool" grade --merge --out "$parts" >"$work/said" 2>&1
 is 'the exit code' $? 3
 says '1 part is not graded yet: 1.'
-"$tool" grade --part 1 --out "$parts" >"$work/said" 2>&1 || fail "part 1 ended with $?"
-"$tool" grade --merge --out "$parts" >"$work/said" 2>&1 || fail "the merge ended with $?"
+exits 0 "$tool" grade --part 1 --out "$parts"
+exits 0 "$tool" grade --merge --out "$parts"
 "$tool" grade "$work/class" --stages 1A --seeds 2 --key "$parts/course.key" --out "$work/one" >"$work/said" 2>&1
 for file in grades.csv canvas.csv moodle.csv; do cmp "$work/one/$file" "$parts/$file" || fail "$file differs"; done
 
@@ -114,5 +105,4 @@ printf 'submission,stage,points,comment\nbob,1Z,-30,no report\n' >"$grades/adjus
 is 'the exit code' $? 2
 says 'no stage is called 1Z; the nearest is 1A.'
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

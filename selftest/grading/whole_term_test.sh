@@ -9,10 +9,8 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 tool=$1 students=${2-300}
 export TZ=UTC RAFTLAB_ROOT=$PWD
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. selftest/checks.sh
 grades=$work/grades
-failures=0
 
 # ---- The kinds of students. ----
 
@@ -68,8 +66,7 @@ mkdir "$grades"
 
 # ---- Checks. ----
 
-fail() { echo "FAILED: $1"; failures=$((failures + 1)); }
-run() { "$tool" "$@" >"$work/said" 2>&1 || { fail "$1 $2 ended with $?"; tail -n 5 "$work/said" | cut -c 1-200; }; }
+run() { exits 0 "$tool" "$@"; }
 
 # quick COMMAND...: the command runs no test. On two cores it may take 10 seconds, which is 20 seconds of CPU time.
 quick() {
@@ -150,7 +147,6 @@ cmp "$work/wanted" <(tail -n +3 "$grades/canvas.csv" | tr -d '\r' | sort) || fai
 
 # export FORMAT: the format of student001, who has 80 and 100 points.
 export_one() { run export "$1" "$grades" --submission "$(name 1)_4001" --out "$work/$1"; }
-is() { [[ $2 == "$3" ]] || fail "$1: $2, wanted $3"; }
 export_one gradescope && is gradescope "$(jq .score "$work/gradescope")" 180
 export_one autolab && is autolab "$(tail -n 1 "$work/autolab" | jq -c .scores)" '{"1A":80,"1B":100}'
 export_one prairielearn && is prairielearn "$(jq .score "$work/prairielearn")" 0.98
@@ -159,5 +155,4 @@ is moodle "$(grep -c "^$(name 1),,16,.*" "$work/moodle")" 1
 quick export mail "$grades" --domain example.edu --out "$work/mail"
 quick export all "$grades" --anonymous --out "$work/pages"
 
-((failures == 0)) && echo "all passed"
-exit $((failures > 0))
+finish

@@ -5,7 +5,8 @@
 #
 # When does ./lab use conda-forge, and how? Stubs replace apt and conda's programs, so nothing is installed.
 set -uo pipefail
-work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
 bin=$work/bin root="$work/my tree"
 mkdir "$bin" "$root" && (cd "${1:?the folder of the repository}" && cp --parents lab environment.yml cmake/conda.sh "$root/")
 for program in bash cat cut dirname dpkg env flock grep id mkdir readlink realpath rm sed sha256sum sort touch uname; do
@@ -13,7 +14,6 @@ for program in bash cat cut dirname dpkg env flock grep id mkdir readlink realpa
 done
 unset LAB_PRESET LAB_NO_INSTALL LAB_CONDA MAMBA_EXE CONDA_EXE
 export WORK=$work LAB_CONDA_DIR=$work/environments
-failures=0
 
 stub() { printf '#!/bin/bash\n%s\n' "$2" >"$1" && chmod +x "$1"; }
 # shellcheck disable=SC2016  # for the stub's shell
@@ -34,9 +34,8 @@ expect() {
   local code=$? calls
   calls=$(wc -l <"$work/calls")
   ((code == $1 && calls == $2)) && [[ $(cat "$work/said" "$work/calls") == *"$3"* ]] && return
-  echo "line ${BASH_LINENO[0]}: exit code $code after $calls calls; wanted $1 after $2, and \"$3\". It said:"
-  cat "$work/said" "$work/calls"
-  failures=$((failures + 1))
+  cat "$work/calls" >>"$work/said"
+  fail "line ${BASH_LINENO[0]}: exit code $code after $calls calls; wanted $1 after $2, and \"$3\""
 }
 
 # A system without apt.
@@ -60,7 +59,8 @@ mkdir "$root/build/release" && touch "$root"/build/release/{CMakeCache.txt,build
 echo '  - jq' >>"$root/environment.yml" && sed -i 's/$/\r/' "$root/environment.yml"
 LAB_NO_INSTALL=1 expect 3 0 'LAB_NO_INSTALL is set'
 expect 0 1 ' jq'
-! grep -q $'\r' "$work/calls" && [[ ! -e $root/build/release/build.ninja ]] || failures=$((failures + 1))
+! grep -q $'\r' "$work/calls" || fail "a call has a carriage return"
+[[ ! -e $root/build/release/build.ninja ]] || fail "the old build.ninja stays"
 
 start_anew
 LAB_CONDA_DIR="$work/a b" expect 3 0 'a path without spaces'
@@ -76,4 +76,4 @@ expect 0 1 'this system is too old'
 start_anew && rm "$bin"/{conda,mamba,micromamba} && conda_stub "$work/conda"
 CONDA_EXE=$work/conda expect 0 1 'conda create'
 
-((failures == 0)) && echo "./lab uses conda-forge as it should"
+finish

@@ -6,20 +6,16 @@
 # Runs `./lab lint` of the repository ROOT in a small project. A mistake in a new file of each language must fail it.
 set -uo pipefail
 root=$(realpath "${1:?the folder of the repository}")
-work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/project/code" && cd "$work/project" || exit 2
 export LAB_NO_INSTALL=1
 unset LAB_PRESET
-failures=0
 
 # expect EXIT_CODE PATTERN [ARGUMENT...]: expects this exit code and text from ./lab lint.
 expect() {
-  local code=0
-  ./lab lint "${@:3}" >"$work/said" 2>&1 || code=$?
-  [[ $code == "$1" ]] && grep -qE -- "$2" "$work/said" && return
-  echo "FAILED: wanted exit code $1 and the text \"$2\". It ended with $code and said:"
-  cat "$work/said"
-  failures=$((failures + 1))
+  exits "$1" ./lab lint "${@:3}"
+  matches "$2"
 }
 
 # plant FILE PATTERN LINE...: expects this finding in a new file with these lines, and removes the file.
@@ -98,6 +94,6 @@ expect 1 'code/used.h.*redundant-expression'
 mkdir "$work/bin" && ln -s "$(command -v git)" "$work/bin/"
 python=$(python3 -c 'import sys; print(sys.executable)')
 PATH=$work/bin PYTHONPATH=. RAFTLAB_ROOT=. RAFTLAB_BUILD=build/release "$python" -B tools/lint/main.py |
-  grep -F 'clang-tidy: skipped, because it is not installed' || { echo "FAILED: no word of the skip" && failures=1; }
+  grep -F 'clang-tidy: skipped, because it is not installed' || fail "no word of the skip"
 
-((failures == 0)) && echo "lint finds each planted mistake"
+finish

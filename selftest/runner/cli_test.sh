@@ -5,27 +5,17 @@
 # and testdata/ has their lab. Arguments: the tool, the program of grade --reference, fake_tests, testdata.
 set -uo pipefail
 tool=$1 reference=$2 fake=$3 testdata=$4 lab=$(dirname "$0")/../../lab
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/build/tests" "$work/root"/{raft,tests/raft} "$work/state"
 ln -s "$fake" "$work/build/tests/raft_tests"
 cp "$testdata/lab.json" "$work/root/raft/" && cp "$testdata/costs.csv" "$work/root/tests/raft/"
 export RAFTLAB_ROOT=$work/root RAFTLAB_BUILD=$work/build FAKE_STATE=$work/state
-failures=0
-
-fail() {
-  echo "FAILED: $1"
-  sed 's/^/    | /' "$work/output"
-  failures=$((failures + 1))
-}
 
 # expect EXIT_CODE TEXT ARGUMENT...: the tool exits with this code, and its output contains the text.
 expect() {
-  local code=$1 text=$2 got=0
-  shift 2
-  timeout 60 "$tool" "$@" >"$work/output" 2>&1 </dev/null || got=$?
-  [[ $got == "$code" ]] || fail "raftlab $*: exit code $got, wanted $code"
-  grep -qF -- "$text" "$work/output" || fail "raftlab $*: wanted the text: $text"
+  exits "$1" timeout 60 "$tool" "${@:3}" </dev/null
+  says "$2"
 }
 
 # with NAME=VALUE...: replaces the settings of fake_tests until the next call.
@@ -56,7 +46,7 @@ expect 0 'It counts neither for nor against you' test Count
 expect 1 'open (Raft2B.Count)' test Count --seeds 2..2
 with FAKE_RULES='Raft2B.Backup:1:contract' # with invalid UTF-8 and an escape in its report
 expect 1 'contract' test Backup --junit "$work/junit.xml" --json "$work/results.json"
-grep -q $'\x1b' "$work/output" && fail "an escape reached the terminal"
+grep -q $'\x1b' "$work/said" && fail "an escape reached the terminal"
 grep -q 'schema": "raftlab-results-2' "$work/results.json" || fail "no JSON"
 grep -q '<failure type="contract"' "$work/junit.xml" || fail "no JUnit"
 
@@ -102,7 +92,7 @@ expect 2 '--jobs 0: the number of jobs is at least 1.' test 2A --jobs 0
 expect 2 'give one of the two options' test 2A --seed 1 --seeds 2
 expect 2 'No such file or directory' test 2A --json "$work/no/such/file"
 expect 2 'it is a folder' test 2A --junit "$work"
-grep -q verdict "$work/output" && fail "it ran before it looked at the file"
+grep -q verdict "$work/said" && fail "it ran before it looked at the file"
 
 # `replay` becomes the test program.
 expect 0 '--replay Raft2B.Backup --seed 17 --strategy mix' replay backup --seed 17
@@ -121,7 +111,7 @@ expect 2 '--from x: a time is in virtual seconds' replay Raft2B.Backup --seed 17
 expect 2 '--until 1 is before --from 2' replay Raft2B.Backup --seed 17 --from 2 --until 1
 (
   mkdir "$work/bin"
-  for program in timeout grep sed bash; do ln -s "$(command -v $program)" "$work/bin/"; done
+  for program in timeout grep sed tail cut bash; do ln -s "$(command -v $program)" "$work/bin/"; done
   PATH=$work/bin
   expect 3 'gdb is not installed' replay Raft2B.Backup --seed 17 --gdb
   printf '#!/bin/bash\nprintf "[%%s]" "$@"\n' >"$work/bin/gdb"
@@ -145,18 +135,18 @@ with
 tool=$reference expect 0 '3 tests, 6 runs: 3 passed' grade --reference --stages 2A --seeds 2
 # in_terminal ARGUMENT...: runs grade --reference with a terminal as its output.
 in_terminal() {
-  python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$reference" grade --reference "$@" >"$work/output" </dev/null
+  python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$reference" grade --reference "$@" >"$work/said" </dev/null
 }
 in_terminal --out "$work/grades"
-grep -qE '^2A +3 of 3 +100.0 of 100.0 ' "$work/output" || fail "a terminal gets no row for the stage"
-grep -q 'Try next' "$work/output" || fail "a terminal gets no next steps"
-grep -q Raft2A.ReElection "$work/output" && fail "a terminal gets a row for a passed test"
+grep -qE '^2A +3 of 3 +100.0 of 100.0 ' "$work/said" || fail "a terminal gets no row for the stage"
+grep -q 'Try next' "$work/said" || fail "a terminal gets no next steps"
+grep -q Raft2A.ReElection "$work/said" && fail "a terminal gets a row for a passed test"
 grep -q Raft2A.ReElection "$work/grades/scores.txt" || fail "the file lacks the rows of the tests"
 in_terminal --all-rows
-[[ $(grep -c ^Raft2A.ReElection "$work/output") == 2 ]] || fail "--all-rows gives not both tables"
+[[ $(grep -c ^Raft2A.ReElection "$work/said") == 2 ]] || fail "--all-rows gives not both tables"
 FAKE_RULES='Raft2A.ReElection:3:safety' in_terminal
-grep -qE '^2A +2 of 3 ' "$work/output" || fail "the short sheet hides a failed test"
-grep -q 'replay Raft2A.ReElection --seed 3' "$work/output" || fail "the short sheet has no failure report"
+grep -qE '^2A +2 of 3 ' "$work/said" || fail "the short sheet hides a failed test"
+grep -q 'replay Raft2A.ReElection --seed 3' "$work/said" || fail "the short sheet has no failure report"
 tool=$reference expect 2 'there is no stage 2E; the nearest is 2A.' grade --reference --stages 2E
 tool=$reference expect 2 'does not go with --raft' grade --reference --raft reference
 expect 2 'the folder for the grades is missing' grade submissions/
@@ -170,14 +160,13 @@ cp "$testdata/lab.json" "$work/root/raft/"
 
 # After Ctrl-C the tool prints the known results and writes the files.
 with FAKE_SLEEP=50
-"$tool" test 2A --seeds 1000 --json "$work/part.json" >"$work/output" 2>&1 &
+"$tool" test 2A --seeds 1000 --json "$work/part.json" >"$work/said" 2>&1 &
 pid=$!
 sleep 1
 kill -INT $pid
 wait $pid
 [[ $? == 130 ]] || fail "the exit code after Ctrl-C is not 130"
-grep -q '^Interrupted: .* runs not done' "$work/output" || fail "nothing about the interruption"
+grep -q '^Interrupted: .* runs not done' "$work/said" || fail "nothing about the interruption"
 grep -q '"interrupted_by": 2' "$work/part.json" || fail "no JSON after the interruption"
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

@@ -114,5 +114,4 @@ safe long 'illegal: ' 3
 has long 'data-found="2001 of 8 machines"'
 has long 'data-cursor="true"'
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

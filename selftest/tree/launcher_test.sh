@@ -8,14 +8,15 @@
 # command lines.
 set -uo pipefail
 launcher=$(realpath "${1:?the folder of the repository}")/lab
-work=$(mktemp -d) && trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$work"' EXIT
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
+trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$work"' EXIT
 trap 'exit 143' TERM
 bin=$work/bin root=$work/root
 export WORK=$work
 # Copies, because another user may have no access to the build.
 mkdir "$work/tools" && cp "${2:?a build}"/{runner/raftlab,grading/raftlab_{staff,reference}} "$work/tools/" || exit 2
 unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALLEL_LEVEL
-failures=0
 
 # ---- The simulated system. ----
 
@@ -77,12 +78,11 @@ system() {
 }
 lab() { (cd "$root" && PATH=$bin ./lab "$@") >"$work/said" 2>&1; }
 
-fail() { failures=$((failures + 1)); echo "$1. It said:"; cat "$work/said"; }
 expect() { # CODE WORDS...: of the last command
   local code=$1 got=$2 words
   shift 2
   ((code == got)) || fail "exit code $got instead of $code"
-  for words in "$@"; do grep -qF -- "$words" "$work/said" || fail "no word of \"$words\""; done
+  for words in "$@"; do says "$words"; done
 }
 
 # ---- Packages. ----
@@ -215,5 +215,4 @@ lab test 2A
 expect 0 $?
 ! grep -q 'memory error' "$work/said" || fail "an old run was looked at again"
 
-((failures == 0)) && echo "the launcher does as it should"
-exit $((failures > 0))
+finish

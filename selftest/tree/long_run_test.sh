@@ -7,10 +7,10 @@
 # order, what it reports, and how it resumes.
 set -uo pipefail
 root=$(realpath "${1:?the folder of the repository}")
-work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/project/selftest" && cd "$work/project" || exit 2
 cp "$root"/selftest/{selftest,step,needs}.sh selftest/
-failures=0
 
 {
   echo 'cmake_minimum_required(VERSION 3.25)'
@@ -28,37 +28,32 @@ END
 } >CMakeLists.txt
 git init -q && cmake -G Ninja -B "$work/build" >"$work/said" || exit 2
 
-fail() { echo "FAILED: $1. It said:"; cat "$work/said"; failures=$((failures + 1)); }
-
 # expect EXIT_CODE CHECKS ARGUMENT...: expects this exit code, and that exactly these checks run in this order.
 expect() {
-  local code=0
   : >"$work/ran"
-  RAFTLAB_BUILD=$work/build selftest/selftest.sh "${@:3}" --jobs 1 >"$work/said" 2>&1 || code=$?
-  [[ $code == "$1" ]] || fail "${*:3}: exit code $code, wanted $1"
-  [[ $(xargs <"$work/ran") == "$2" ]] || fail "${*:3}: ran $(xargs <"$work/ran"), wanted $2"
+  RAFTLAB_BUILD=$work/build exits "$1" selftest/selftest.sh "${@:3}" --jobs 1
+  is "the list of checks of ${*:3}" "$(xargs <"$work/ran")" "$2"
 }
-says() { grep -qE -- "$1" "$work/said" || fail "no word of \"$1\""; }
 
 expect 0 daily selftest
-says '^daily +passed +[0-9]+ +[0-9]+$'
+matches '^daily +passed +[0-9]+ +[0-9]+$'
 expect 0 daily selftest  # an everyday check always runs again
 expect 0 endless soak
 expect 1 'first second fragile daily' selftest --long
-says '^fragile +failed +[0-9]+ +[0-9]+$'
-says '3 passed, 1 failed, 0 unfinished, 1 skipped'
-says 'repaired: No such file'
+matches '^fragile +failed +[0-9]+ +[0-9]+$'
+matches '3 passed, 1 failed, 0 unfinished, 1 skipped'
+matches 'repaired: No such file'
 grep -q 'no-such-program is not installed' "$work/build/long_run/exotic.log" || fail "the skip has no reason"
 
 touch "$work/repaired"
 expect 0 fragile selftest --long
 expect 0 daily selftest
-says 'The last long run: .* 4 passed, 0 failed'
+matches 'The last long run: .* 4 passed, 0 failed'
 
 # No result is valid for another tree.
 touch new_file
 expect 0 second selftest --long second
 expect 2 '' selftest --long endless
-says 'no long check is called endless'
+matches 'no long check is called endless'
 
-((failures == 0)) && echo "the long run does as it should"
+finish

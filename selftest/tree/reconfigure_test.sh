@@ -7,7 +7,8 @@
 # tests/CMakeLists.txt, and compiles nothing.
 set -uo pipefail
 root=$(realpath "${1:?the folder of the repository}")
-work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/a project"/{cmake,toy,tests/toy} && cd "$work/a project" || exit 2
 cp "$root/cmake/find_included.cmake" cmake/ && touch toy/lab.json
 echo '#include "tests/harness/registry.h"' | tee tests/toy/one_test.cc >tests/toy/two_test.cc
@@ -19,13 +20,11 @@ printf '%s\n' 'cmake_minimum_required(VERSION 3.25)' 'project(small NONE)' 'add_
   echo 'message("toy links ${toy_includes}.")'
 } >tests/CMakeLists.txt
 cmake -G Ninja -B build >"$work/said" 2>&1 || { cat "$work/said"; exit 2; }
-failures=0
 
 # expect TEXT: after a build, CMake has said this about the lab. If CMake has not run, the text is empty.
 expect() {
   ninja -C build >"$work/said" 2>&1 && [[ $(grep '^toy links' "$work/said") == "$1" ]] && sleep 0.1 && return
-  echo "FAILED in line ${BASH_LINENO[0]}: wanted \"$1\". The build said:" && cat "$work/said"
-  failures=$((failures + 1))
+  fail "line ${BASH_LINENO[0]}: wanted \"$1\""
 }
 
 expect ''
@@ -35,4 +34,4 @@ rm tests/toy/one_test.cc && expect 'toy links test_harness.'
 touch tests/toy/new_test.cc && expect 'toy links test_harness.'
 echo '#include "tests/raft/cluster.h"' >>tests/toy/new_test.cc && expect 'toy links raft_test_support;test_harness.'
 expect ''
-exit $((failures > 0))
+finish

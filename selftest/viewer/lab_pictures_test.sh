@@ -93,5 +93,4 @@ ask sectors "const cut = run.lines.findIndex((it) => it.topic === 'CRSH'), [tabl
 said sectors before '.*synced; written, and not synced.*'
 said sectors after '.*survived the power cut; its last write is lost; not synced, but.*'
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish

@@ -94,5 +94,4 @@ for page in "$work"/*.html; do
   (($(stat -c %s "$page") < 5000000)) || fail "$page is larger than 5 MB"
 done
 
-[[ $failures == 0 ]] && echo "all passed"
-exit $((failures > 0))
+finish
