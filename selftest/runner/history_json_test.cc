@@ -21,7 +21,7 @@ constexpr char kLegal[] =
     "\"/w==\"}}\n"
     "{\"client\":4,\"call\":500,\"return\":null,\"op\":\"get\",\"key\":\"x\"}\n";
 
-TEST(HistoryJson, KeyValueReadsAndWritesTheSame) {
+TEST(HistoryJson, KeyValue) {
   const auto history = ParseHistory<lin::KvModel>(kLegal);
   ASSERT_TRUE(history.ok()) << history.status();
   ASSERT_EQ(history->history.size(), 4u);
@@ -30,7 +30,8 @@ TEST(HistoryJson, KeyValueReadsAndWritesTheSame) {
   EXPECT_EQ(history->history[1].output.value, "1 7;");
   EXPECT_TRUE(history->history[2].is_open());
   EXPECT_EQ(history->history[2].input.value, "\xff");
-  EXPECT_EQ(FormatHistory<lin::KvModel>(history->history), kLegal);
+  EXPECT_EQ(history->history[3],
+            (lin::KvOperation{4, {lin::KvInput::Kind::kGet, "x"}, {}, 500, {}}));
   // The first line may be missing. Blank lines and other line ends are allowed.
   const std::string text = kLegal;
   const auto other = ParseHistory<lin::KvModel>("\r\n" + text.substr(text.find('\n') + 1));
@@ -40,40 +41,60 @@ TEST(HistoryJson, KeyValueReadsAndWritesTheSame) {
 }
 
 template <typename M>
-void ExpectSame(const lin::History<M>& history) {
-  const auto read = ParseHistory<M>(FormatHistory<M>(history));
-  ASSERT_TRUE(read.ok()) << read.status() << FormatHistory<M>(history);
+void ExpectRead(const std::string& text, const lin::History<M>& history) {
+  const auto read = ParseHistory<M>(text);
+  ASSERT_TRUE(read.ok()) << read.status() << text;
   EXPECT_EQ(read->history, history);
 }
 
-TEST(HistoryJson, AllModelsReadAndWriteTheSame) {
+TEST(HistoryJson, AllModels) {
   using Versioned = lin::VersionedKvInput;
   using Outcome = lin::VersionedKvOutput::Outcome;
-  ExpectSame<lin::VersionedKvModel>(
+  ExpectRead<lin::VersionedKvModel>(
+      R"({"client":1,"call":5,"return":6,"op":"put","key":"x","value":"v","version":3,"outcome":"maybe"}
+{"client":1,"call":7,"return":8,"op":"get","key":"x","outcome":"ok","output":"v","version":4}
+{"client":2,"call":7,"return":8,"op":"get","key":"x","outcome":"no_key"}
+{"client":2,"call":9,"return":null,"op":"put","key":"x","value":"","version":0})",
       {{1, {Versioned::Kind::kPut, "x", "v", 3}, {Outcome::kMaybe}, 5, 6},
        {1, {Versioned::Kind::kGet, "x"}, {Outcome::kOk, "v", 4}, 7, 8},
        {2, {Versioned::Kind::kGet, "x"}, {Outcome::kNoKey}, 7, 8},
        {2, {Versioned::Kind::kPut, "x", "", 0}, {}, 9, {}}});
   using Register = lin::RegisterInput;
-  ExpectSame<lin::RegisterModel>({{1, {Register::Kind::kRead}, {-7}, 5, 6},
+  ExpectRead<lin::RegisterModel>(R"({"client":1,"call":5,"return":6,"op":"read","output":-7}
+{"client":1,"call":5,"return":6,"op":"write","value":8}
+{"client":1,"call":5,"return":6,"op":"cas","expected":8,"value":9,"ok":false})",
+                                 {{1, {Register::Kind::kRead}, {-7}, 5, 6},
                                   {1, {Register::Kind::kWrite, 8}, {}, 5, 6},
                                   {1, {Register::Kind::kCas, 9, 8}, {0, false}, 5, 6}});
   using Counter = lin::CounterInput;
-  ExpectSame<lin::CounterModel>({{1, {Counter::Kind::kRead}, {7}, 5, 6},
+  ExpectRead<lin::CounterModel>(R"({"client":1,"call":5,"return":6,"op":"read","output":7}
+{"client":1,"call":5,"return":6,"op":"add","delta":2,"output":null}
+{"client":1,"call":5,"return":6,"op":"add","delta":2,"output":3})",
+                                {{1, {Counter::Kind::kRead}, {7}, 5, 6},
                                  {1, {Counter::Kind::kAdd, 2}, {}, 5, 6},
                                  {1, {Counter::Kind::kAdd, 2}, {3}, 5, 6}});
   using Queue = lin::QueueInput;
-  ExpectSame<lin::QueueModel>({{1, {Queue::Kind::kEnqueue, 4}, {}, 5, 6},
+  ExpectRead<lin::QueueModel>(R"({"client":1,"call":5,"return":6,"op":"enqueue","value":4}
+{"client":1,"call":5,"return":6,"op":"dequeue","output":4}
+{"client":1,"call":5,"return":6,"op":"dequeue","output":null})",
+                              {{1, {Queue::Kind::kEnqueue, 4}, {}, 5, 6},
                                {1, {Queue::Kind::kDequeue}, {4}, 5, 6},
                                {1, {Queue::Kind::kDequeue}, {}, 5, 6}});
   using Lock = lin::LockInput;
-  ExpectSame<lin::LockModel>({{1, {Lock::Kind::kAcquire, 4}, {}, 5, 6},
+  ExpectRead<lin::LockModel>(R"({"client":1,"call":5,"return":6,"op":"acquire","owner":4}
+{"client":1,"call":5,"return":6,"op":"try_acquire","owner":4,"ok":false}
+{"client":1,"call":5,"return":null,"op":"release","owner":4})",
+                             {{1, {Lock::Kind::kAcquire, 4}, {}, 5, 6},
                               {1, {Lock::Kind::kTryAcquire, 4}, {false}, 5, 6},
                               {1, {Lock::Kind::kRelease, 4}, {true}, 5, {}}});
   using Step = lin::TransactionStep;
   const std::vector<Step> steps = {
       {Step::Kind::kCheck, "x", "\xff"}, {Step::Kind::kGet, "y"}, {Step::Kind::kPut, "x", "1"}};
-  ExpectSame<lin::TransactionModel>(
+  const std::string head =
+      R"({"client":1,"call":5,"steps":[["check","x",{"base64":"/w=="}],["get","y"],["put","x","1"]],)";
+  ExpectRead<lin::TransactionModel>(
+      head + R"("return":6,"refused_by":null,"seen":["7"]})" + "\n" + head +
+          R"("return":6,"refused_by":0,"seen":[""]})" + "\n" + head + R"("return":null})",
       {{1, {steps}, {{}, {"7"}}, 5, 6}, {1, {steps}, {0, {""}}, 5, 6}, {1, {steps}, {}, 5, {}}});
 }
 
@@ -105,7 +126,8 @@ TEST(HistoryJson, WhatIsWrongIsNamed) {
 
 TEST(HistoryJson, Bands) {
   const std::vector<Band> bands = {{"partition of n1", 240, 310}, {"crash", 5, {}}};
-  const auto read = ParseHistory<lin::KvModel>(FormatHistory<lin::KvModel>({}, bands));
+  const auto read = ParseHistory<lin::KvModel>(R"({"band":"partition of n1","begin":240,"end":310}
+{"band":"crash","begin":5,"end":null})");
   ASSERT_TRUE(read.ok()) << read.status();
   EXPECT_EQ(read->bands, bands);
   EXPECT_EQ(WhyNot(R"({"band":"crash","begin":3,"end":2})"), "line 1: \"end\" is before \"begin\"");

@@ -1,10 +1,13 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The fields of one line of a history, for the readers and the writer. Each model lists its fields
+// The fields of one line of a history, for both readers. Each model lists its fields
 // once, in the order of the table in history_json.h.
 
 #ifndef RAFTLAB_RUNNER_LINEARIZE_HISTORY_FIELDS_H_
 #define RAFTLAB_RUNNER_LINEARIZE_HISTORY_FIELDS_H_
+
+#include <algorithm>
+#include <string>
 
 #include "linearizability/kv_model.h"
 #include "linearizability/simple_models.h"
@@ -59,9 +62,24 @@ template <>
 inline constexpr std::initializer_list<const char*>
     kNamesOf<linearizability::TransactionStep::Kind> = {"get", "put", "append", "check"};
 
+// The base of a reader. It remembers the first error in its line.
+class FieldReader {
+ protected:
+  template <typename Enum>
+  void TakeName(const char* key, const std::string& name, Enum& value) {
+    const auto found = std::ranges::find(kNamesOf<Enum>, name);
+    if (found == kNamesOf<Enum>.end()) return Wrong(key, "is nothing that this model knows");
+    value = static_cast<Enum>(found - kNamesOf<Enum>.begin());
+  }
+  void Wrong(const std::string& key, const char* what) {
+    if (wrong_.empty()) wrong_ = "\"" + key + "\" " + what;
+  }
+
+  std::string wrong_;
+};
+
 // An archive has Name (for an enumerator), Field (for a required value) and Optional (for a value
-// that may be null or missing). They return nothing, and a reader remembers the first error. An
-// open operation has only inputs.
+// that may be null or missing). An open operation has only inputs.
 
 template <typename Archive, typename Op>
 void FieldsOfKv(Archive& archive, Op& op) {

@@ -8,6 +8,7 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -50,6 +51,20 @@ bool WithModel(std::string_view name, Function take) {
 // InvalidArgument: `line 3: "call" is missing`.
 inline absl::Status WrongLine(int line, const std::string& what) {
   return absl::InvalidArgumentError(absl::StrCat("line ", line, ": ", what));
+}
+
+// Reads the operation of a line with a reader of history_fields.h, and adds it to the file.
+template <typename Reader, typename M>
+absl::Status TakeOperation(int line, Reader reader, HistoryFile<M>* file) {
+  linearizability::OperationOf<M> op;
+  FieldsOf<M>(reader, op);
+  if (const std::string wrong = reader.Complaint(); !wrong.empty()) return WrongLine(line, wrong);
+  if (op.return_ns && *op.return_ns < op.call_ns) {
+    return WrongLine(line, R"("return" is before "call")");
+  }
+  file->history.push_back(std::move(op));
+  file->lines.push_back(line);
+  return absl::OkStatus();
 }
 
 }  // namespace grading

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 #include <set>
-#include <type_traits>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -14,9 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "labgob/json.h"
 #include "runner/linearize/history_fields.h"
-#include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {
@@ -28,46 +25,7 @@ using Kind = lin::TransactionStep::Kind;
 
 constexpr char kSchema[] = "raftlab-history-1";
 
-class LineWriter {
- public:
-  using Json = nlohmann::ordered_json;
-
-  template <typename Enum>
-  void Name(const char* key, Enum value) {
-    json_[key] = *(kNamesOf<Enum>.begin() + static_cast<int>(value));
-  }
-  template <typename T>
-  void Field(const char* key, const T& value) {
-    json_[key] = value;
-  }
-  void Field(const char* key, const std::string& bytes) { json_[key] = TextOf(bytes); }
-  void Field(const char* key, const std::vector<std::string>& texts) {
-    Json& list = json_[key] = Json::array();
-    for (const std::string& text : texts) list.push_back(TextOf(text));
-  }
-  void Field(const char* key, const std::vector<lin::TransactionStep>& steps) {
-    Json& list = json_[key] = Json::array();
-    for (const lin::TransactionStep& step : steps) {
-      const char* name = *(kNamesOf<Kind>.begin() + static_cast<int>(step.kind));
-      list.push_back({name, TextOf(step.key)});
-      if (step.kind != Kind::kGet) list.back().push_back(TextOf(step.value));
-    }
-  }
-  template <typename T>
-  void Optional(const char* key, const std::optional<T>& value) {
-    json_[key] = value ? Json(*value) : Json(nullptr);
-  }
-  std::string Line() const { return json_.dump() + "\n"; }
-
- private:
-  static Json TextOf(const std::string& bytes) {
-    return labgob::IsUtf8(bytes) ? Json(bytes) : Json{{"base64", absl::Base64Escape(bytes)}};
-  }
-
-  Json json_ = Json::object();
-};
-
-class LineReader {
+class LineReader : public FieldReader {
  public:
   explicit LineReader(const ParsedJson& json) : json_(json) {}
 
@@ -76,16 +34,6 @@ class LineReader {
     std::string name;
     Field(key, name);
     TakeName(key, name, value);
-  }
-  template <typename Enum>
-  void TakeName(const char* key, const std::string& name, Enum& value) {
-    int number = 0;
-    for (const char* known : kNamesOf<Enum>) {
-      if (name == known) value = static_cast<Enum>(number);
-      if (name == known) return;
-      ++number;
-    }
-    Wrong(key, "is nothing that this model knows");
   }
   template <typename T>
   void Field(const char* key, T& value) {
@@ -149,13 +97,9 @@ class LineReader {
     if (!fits) return Wrong(key, "is no whole number that fits");
     value = json.get<Number>();
   }
-  void Wrong(std::string_view key, const char* what) {
-    if (wrong_.empty()) wrong_ = absl::StrCat("\"", std::string(key), "\" ", what);
-  }
 
   const ParsedJson& json_;
   std::set<std::string> used_;
-  std::string wrong_;
 };
 
 // The name of the model in the first line, or nothing if the line names no model.
@@ -182,17 +126,12 @@ absl::Status ForEachObject(std::string_view text, Function take) {
   return absl::OkStatus();
 }
 
-template <typename Archive, typename Band>
-void FieldsOfBand(Archive& archive, Band& band) {
-  archive.Field("band", band.name);
-  archive.Field("begin", band.begin_ns);
-  archive.Optional("end", band.end_ns);
-}
-
 absl::Status TakeBand(int line, const ParsedJson& json, std::vector<Band>* bands) {
   Band band;
   LineReader reader(json);
-  FieldsOfBand(reader, band);
+  reader.Field("band", band.name);
+  reader.Field("begin", band.begin_ns);
+  reader.Optional("end", band.end_ns);
   if (const std::string wrong = reader.Complaint(); !wrong.empty()) return WrongLine(line, wrong);
   if (band.end_ns && *band.end_ns < band.begin_ns) {
     return WrongLine(line, "\"end\" is before \"begin\"");
@@ -214,36 +153,10 @@ absl::StatusOr<HistoryFile<M>> ParseHistory(std::string_view text) {
                                           kModelName<M>, "\"}"));
     }
     if (json.contains("band")) return TakeBand(line, json, &file.bands);
-    lin::OperationOf<M> op;
-    LineReader reader(json);
-    FieldsOf<M>(reader, op);
-    if (const std::string wrong = reader.Complaint(); !wrong.empty()) return WrongLine(line, wrong);
-    if (op.return_ns && *op.return_ns < op.call_ns) {
-      return WrongLine(line, "\"return\" is before \"call\"");
-    }
-    file.history.push_back(std::move(op));
-    file.lines.push_back(line);
-    return absl::OkStatus();
+    return TakeOperation(line, LineReader(json), &file);
   });
   if (!status.ok()) return status;
   return file;
-}
-
-template <typename M>
-std::string FormatHistory(const lin::History<M>& history, const std::vector<Band>& bands) {
-  std::string text =
-      absl::StrCat("{\"schema\":\"", kSchema, "\",\"model\":\"", kModelName<M>, "\"}\n");
-  for (const lin::OperationOf<M>& op : history) {
-    LineWriter writer;
-    FieldsOf<M>(writer, op);
-    text += writer.Line();
-  }
-  for (const Band& band : bands) {
-    LineWriter writer;
-    FieldsOfBand(writer, band);
-    text += writer.Line();
-  }
-  return text;
 }
 
 std::optional<std::string> ModelOfHistory(std::string_view text) {
@@ -253,10 +166,8 @@ std::optional<std::string> ModelOfHistory(std::string_view text) {
   return json.is_object() ? ModelOf(json) : std::nullopt;
 }
 
-#define RAFTLAB_HISTORY_OF(M)                                                               \
-  template absl::StatusOr<HistoryFile<lin::M>> ParseHistory<lin::M>(std::string_view text); \
-  template std::string FormatHistory<lin::M>(const lin::History<lin::M>& history,           \
-                                             const std::vector<Band>& bands)
+#define RAFTLAB_HISTORY_OF(M) \
+  template absl::StatusOr<HistoryFile<lin::M>> ParseHistory<lin::M>(std::string_view text)
 RAFTLAB_HISTORY_OF(KvModel);
 RAFTLAB_HISTORY_OF(VersionedKvModel);
 RAFTLAB_HISTORY_OF(RegisterModel);

@@ -48,7 +48,7 @@ std::optional<std::vector<Word>> WordsOf(std::string_view line) {
 }
 
 // Reads one word after another, for the fields of history_fields.h.
-class WordReader {
+class WordReader : public FieldReader {
  public:
   explicit WordReader(const std::vector<Word>& words) : words_(words) {}
 
@@ -56,13 +56,7 @@ class WordReader {
   void Name(const char* key, Enum& value) {
     std::string name;
     Field(key, name);
-    int number = 0;
-    for (const char* known : kNamesOf<Enum>) {
-      if (name == known) value = static_cast<Enum>(number);
-      if (name == known) return;
-      ++number;
-    }
-    Wrong(key, "is nothing that this model knows");
+    TakeName(key, name, value);
   }
   template <typename T>
   void Field(const char* key, T& value) {
@@ -98,13 +92,9 @@ class WordReader {
   void Take(const char* key, const std::string& word, Number& value) {
     if (!absl::SimpleAtoi(word, &value)) Wrong(key, "is no whole number that fits");
   }
-  void Wrong(const std::string& key, const char* what) {
-    if (wrong_.empty()) wrong_ = absl::StrCat("\"", key, "\" ", what);
-  }
 
   const std::vector<Word>& words_;
   size_t next_ = 0;
-  std::string wrong_;
 };
 
 // Calls take(number, words) for each line that is neither blank nor a comment, until a call
@@ -152,16 +142,7 @@ absl::StatusOr<HistoryFile<M>> ParsePlainHistory(std::string_view text) {
       return WrongLine(line, absl::StrCat("is not `model ", kModelName<M>, "`"));
     }
     if (words[0].text == "band") return TakeBand(line, words, &file.bands);
-    lin::OperationOf<M> op;
-    WordReader reader(words);
-    FieldsOf<M>(reader, op);
-    if (const std::string wrong = reader.Complaint(); !wrong.empty()) return WrongLine(line, wrong);
-    if (op.return_ns && *op.return_ns < op.call_ns) {
-      return WrongLine(line, "\"return\" is before \"call\"");
-    }
-    file.history.push_back(std::move(op));
-    file.lines.push_back(line);
-    return absl::OkStatus();
+    return TakeOperation(line, WordReader(words), &file);
   });
   if (!status.ok()) return status;
   return file;
