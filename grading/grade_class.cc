@@ -79,7 +79,7 @@ class ClassRun {
         site_(site),
         sandbox_(sandbox),
         runs_each_(static_cast<int>(plan.catalog.tests.size()) * plan.seed_count),
-        bar_(static_cast<int>(submissions.size()) * runs_each_, /*enabled=*/true) {}
+        bar_(static_cast<int>(submissions.size()) * runs_each_) {}
 
   absl::StatusOr<std::set<std::string>> Run() {
     while (next_ < submissions_.size() || !gradings_.empty()) {

@@ -9,8 +9,8 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "grading/reports/export.h"
 #include "grading/submissions/crypto.h"
+#include "runner/system/files.h"
 #include "runner/system/process.h"
 
 namespace grading {

@@ -17,12 +17,12 @@
 #include "grading/known_bugs/kill_matrix_report.h"
 #include "grading/known_bugs/mutant_build.h"
 #include "grading/known_bugs/mutant_run.h"
-#include "grading/reports/export.h"
 #include "grading/submissions/crypto.h"
 #include "runner/campaign.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
+#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
@@ -211,7 +211,7 @@ int RunMutants(const MutantsOptions& options, const Site& site) {
   CatchInterrupts();
   std::vector<ZooEntry> entries;
   int bad = 0;
-  ProgressBar bar(static_cast<int>(zoo.size()), /*enabled=*/true, "solution");
+  ProgressBar bar(static_cast<int>(zoo.size()), "solution");
   status = RunZoo(
       run, zoo,
       [&](const ZooEntry& entry) {

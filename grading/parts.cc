@@ -8,8 +8,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "grading/make_plan.h"
-#include "grading/reports/export.h"
 #include "labgob/json.h"
+#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
 namespace grading {

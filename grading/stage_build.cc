@@ -210,7 +210,7 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
         "--submission ", path, " has ", found->submissions.size(), " submissions: name one."));
   }
   std::fprintf(stderr, "compiling the submission in the sandbox\n");
-  ProgressBar bar(1, /*enabled=*/true);
+  ProgressBar bar(1);
   plan.on_compile = [&](int done, int all) {
     bar.ShowWork(absl::StrCat("compiling, ", done, " of ", all, " files"));
   };

@@ -16,10 +16,10 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "grading/known_bugs/header.h"
-#include "grading/reports/export.h"
 #include "grading/submissions/crypto.h"
 #include "runner/catalog.h"
 #include "runner/names.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {

@@ -13,7 +13,6 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "grading/reports/export.h"
 #include "grading/submissions/crypto.h"
 #include "runner/sdk.h"
 #include "runner/system/files.h"

@@ -17,13 +17,6 @@ size_t BucketOf(double percent) {
   return 1 + static_cast<size_t>(percent / 20);
 }
 
-double MedianOf(std::vector<double> values) {
-  if (values.empty()) return 0;
-  std::ranges::sort(values);
-  const size_t middle = values.size() / 2;
-  return values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
-}
-
 void Add(const TestView& view, TestStats* stats) {
   const Tally& tally = view.score->tally;
   if (tally.passed + tally.failed == 0) return;

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <system_error>
 
 #include "absl/strings/ascii.h"
@@ -16,6 +14,7 @@
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/student_html.h"
 #include "labgob/json.h"
+#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
 namespace grading {
@@ -131,16 +130,6 @@ bool IsSubmissionName(std::string_view name) {
          std::ranges::all_of(name, [](unsigned char c) {
            return c >= 0x80 || absl::ascii_isalnum(c) || c == '.' || c == '_' || c == '-';
          });
-}
-
-absl::StatusOr<std::string> ReadTextFile(const std::string& path) {
-  std::error_code error;
-  if (std::filesystem::is_directory(path, error)) {
-    return absl::NotFoundError(absl::StrCat("cannot read ", path, ": it is a folder"));
-  }
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return absl::NotFoundError(absl::StrCat("cannot read ", path));
-  return std::string(std::istreambuf_iterator<char>(file), {});
 }
 
 }  // namespace grading

@@ -55,8 +55,6 @@ std::string FolderOf(const std::string& out_dir, const std::string& submission);
 // Is this a safe name for a folder? Only letters and digits of any script, '.', '_', '-'; neither "." nor "..".
 bool IsSubmissionName(std::string_view name);
 
-absl::StatusOr<std::string> ReadTextFile(const std::string& path);
-
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_REPORTS_EXPORT_H_

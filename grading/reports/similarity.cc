@@ -13,6 +13,7 @@
 #include "grading/reports/csv_row.h"
 #include "grading/reports/export.h"
 #include "runner/sdk.h"
+#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
 namespace grading {

@@ -185,8 +185,6 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
                                           const std::vector<EditableFile>& editable,
                                           const Sandbox& sandbox, const std::string& destination) {
   Submission submission;
-  submission.name = from.name;
-  submission.source = from.path;
   const absl::StatusOr<Selection> selection =
       Taker(from.git, editable, sandbox, &submission).Take(from);
   if (!selection.ok()) return selection.status();

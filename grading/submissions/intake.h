@@ -29,8 +29,6 @@ struct EditableFile {
 };
 
 struct Submission {
-  std::string name;
-  std::string source;               // the path it was read from
   Arrival git;                      // as in Entries (entries.h), if the files are those of a commit
   std::vector<Finding> findings;    // in the order of their detection
   std::vector<TakenFile> files;     // by path

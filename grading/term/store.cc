@@ -12,6 +12,7 @@
 #include "grading/reports/grade_json.h"
 #include "grading/term/adoption.h"
 #include "labgob/json.h"
+#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
 namespace grading {

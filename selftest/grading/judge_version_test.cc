@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
-#include "grading/reports/export.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {

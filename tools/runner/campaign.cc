@@ -34,7 +34,7 @@ class LiveTable {
         prints_table_(campaign.prints_table),
         prints_reports_(campaign.prints_reports),
         table_(campaign.tests, UseColour()),
-        bar_(static_cast<int>(campaign.tests.size() * seeds_), /*enabled=*/true) {
+        bar_(static_cast<int>(campaign.tests.size() * seeds_)) {
     for (const Test& test : campaign.tests) {
       index_[test.name] = results_.size();
       results_.push_back({.test = test, .runs = {}});

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <fstream>
 #include <iterator>
 #include <set>
 #include <unistd.h>
@@ -17,6 +16,7 @@
 #include "labgob/json.h"
 #include "runner/names.h"
 #include "runner/own_tests.h"
+#include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 
@@ -28,15 +28,6 @@ constexpr absl::Duration kListTimeout = absl::Seconds(30);
 std::string FromEnvironment(const char* name, const char* otherwise) {
   const char* value = std::getenv(name);
   return value != nullptr && *value != '\0' ? value : otherwise;
-}
-
-absl::StatusOr<std::string> ReadFile(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) {
-    return absl::NotFoundError(
-        absl::StrCat("cannot read ", path, "; start the tool as ./lab in Raftlab's own folder."));
-  }
-  return std::string(std::istreambuf_iterator<char>(file), {});
 }
 
 absl::StatusOr<std::vector<Test>> ListTests(const Site& site, const std::string& program) {
@@ -183,7 +174,7 @@ absl::StatusOr<std::vector<UsualCost>> LoadCosts(const Site& site) {
   std::vector<UsualCost> all;
   for (const Lab& lab : *labs) {
     const std::string path = absl::StrCat("tests/", lab.folder, "/costs.csv");
-    const auto csv = ReadFile(absl::StrCat(site.root, "/", path));
+    const auto csv = ReadTextFile(absl::StrCat(site.root, "/", path));
     if (!csv.ok()) continue;  // nobody has measured this lab yet
     const auto costs = ParseCosts(*csv, path);
     if (!costs.ok()) return costs.status();

@@ -4,12 +4,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
+#include "runner/system/files.h"
 
 namespace grading {
 
@@ -44,9 +43,8 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   const std::string path = root + "/course.json";
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) return Course();
-  std::ifstream file(path, std::ios::binary);
-  absl::StatusOr<nlohmann::json> json = labgob::OpenDocument(
-      "raftlab-course-1", std::string(std::istreambuf_iterator<char>(file), {}));
+  absl::StatusOr<nlohmann::json> json =
+      labgob::OpenDocument("raftlab-course-1", ReadTextFile(path).value_or(""));
   if (json.ok()) json->emplace("counting", "");
   if (json.ok()) json->emplace("race_is_rule", false);
   absl::StatusOr<Course> course = json.ok() ? labgob::FromJson<Course>(*json) : json.status();

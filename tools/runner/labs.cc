@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <set>
 
 #include "absl/status/status.h"
@@ -13,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "labgob/json.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {
@@ -22,9 +21,7 @@ namespace fs = std::filesystem;
 constexpr char kManifest[] = "lab.json";
 
 absl::StatusOr<LabManifest> ReadManifest(const fs::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  absl::StatusOr<nlohmann::json> json =
-      labgob::ParseJson(std::string(std::istreambuf_iterator<char>(file), {}));
+  absl::StatusOr<nlohmann::json> json = labgob::ParseJson(ReadTextFile(path).value_or(""));
   if (!json.ok()) return json.status();
   const bool lists_given = json->contains("given");
   for (const char* list : {"given_only", "given"}) {

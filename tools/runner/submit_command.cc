@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <map>
 #include <set>
@@ -45,10 +44,7 @@ absl::StatusOr<LimitedRun> RunIn(const std::string& folder, const Paths& command
   return RunLimited(in_folder, {.wall = absl::Minutes(10), .output_bytes = 4 << 20});
 }
 
-std::string TextOfFile(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), {}};
-}
+std::string TextOfFile(const std::string& path) { return ReadTextFile(path).value_or(""); }
 
 // In a handout, a grader has only those given files that the handout had, and has them unchanged.
 absl::Status KeepOriginals(const std::string& root, Paths* given) {
@@ -184,7 +180,7 @@ absl::StatusOr<Paths> BuildCopy(CopyCompiler* compiler, const Sdk& sdk, const Pa
     const bool is_listed = std::ranges::count(listed, path) > 0;
     if (IsSource(path)) sources.push_back({path, is_listed ? Role::kListed : Role::kAdded});
   }
-  ProgressBar bar(static_cast<int>(sources.size()), /*enabled=*/true, "file");
+  ProgressBar bar(static_cast<int>(sources.size()), "file");
   int done = 0;
   const auto linking = ChooseSources(sources, [&](const std::string& path) {
     bar.Update(done++, std::nullopt, "compiling " + path);

@@ -23,7 +23,7 @@ absl::StatusOr<StageScore> ScoreOf(const Campaign& campaign, const Catalog& cata
   std::vector<TestResult> results;
   results.reserve(campaign.tests.size());
   for (const Test& test : campaign.tests) results.push_back({.test = test});
-  ProgressBar bar(static_cast<int>(results.size()), /*enabled=*/true);
+  ProgressBar bar(static_cast<int>(results.size()));
   int done = 0;
   const auto keep = [&](Run run) {
     bar.Update(++done, std::nullopt, run.test);

@@ -58,7 +58,7 @@ RunList SampleOfRuns(const Results& results) {
 absl::StatusOr<TraitsOfRuns<Way>> RepeatAndCount(const CountedProgram& program,
                                                  const RunList& runs) {
   TraitsOfRuns<Way> ways_of;
-  ProgressBar bar(static_cast<int>(runs.size()), /*enabled=*/true);
+  ProgressBar bar(static_cast<int>(runs.size()));
   int done = 0;
   for (const Run* run : runs) {
     bool is_same = false;

@@ -48,7 +48,7 @@ std::map<Verdict, std::vector<uint64_t>> TestResult::SeedsByFailure() const {
   return seeds;
 }
 
-double TestResult::MedianOf(std::vector<double> values) {
+double MedianOf(std::vector<double> values) {
   if (values.empty()) return 0;
   std::ranges::sort(values);
   const size_t middle = values.size() / 2;

@@ -32,6 +32,9 @@ struct Stage {
 };
 BOOST_DESCRIBE_STRUCT(Stage, (), (name, lab, program, percent, title))
 
+// 0 if there are no values.
+double MedianOf(std::vector<double> values);
+
 // The runs of one test.
 struct TestResult {
   Test test;
@@ -71,9 +74,6 @@ struct TestResult {
   }
 
   bool operator==(const TestResult&) const = default;
-
- private:
-  static double MedianOf(std::vector<double> values);
 };
 BOOST_DESCRIBE_STRUCT(TestResult, (), (test, runs, lost, missing))
 

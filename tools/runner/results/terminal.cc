@@ -57,10 +57,9 @@ std::string Paint(Verdict verdict, std::string_view text, bool colour) {
   return absl::StrCat(code, plain, "\x1b[0m");
 }
 
-ProgressBar::ProgressBar(int runs, bool enabled, std::string unit)
+ProgressBar::ProgressBar(int runs, std::string unit)
     : runs_(runs),
       unit_(std::move(unit)),
-      enabled_(enabled),
       terminal_(isatty(STDERR_FILENO) == 1),
       start_(absl::Now()),
       last_(start_) {}
@@ -83,7 +82,7 @@ void ProgressBar::ShowWork(std::string_view work) {
 
 bool ProgressBar::IsDue() {
   const absl::Time now = absl::Now();
-  if (!enabled_ || now - last_ < (terminal_ ? kRedraw : kPlainLine)) return false;
+  if (now - last_ < (terminal_ ? kRedraw : kPlainLine)) return false;
   last_ = now;
   return true;
 }

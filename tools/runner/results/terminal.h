@@ -33,7 +33,7 @@ std::string Paint(Verdict verdict, std::string_view text, bool colour);
 // Shows progress in the last line of a terminal, or else prints a plain line every four seconds.
 class ProgressBar {
  public:
-  ProgressBar(int runs, bool enabled, std::string unit = "run");
+  explicit ProgressBar(int runs, std::string unit = "run");
   ~ProgressBar() { Clear(); }
 
   // Without `failed`, the line does not count the failures.
@@ -48,7 +48,6 @@ class ProgressBar {
 
   const int runs_;
   const std::string unit_;
-  const bool enabled_;
   const bool terminal_;
   absl::Time start_;
   absl::Time last_;

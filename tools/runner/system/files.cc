@@ -7,6 +7,8 @@
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
+#include <fstream>
+#include <iterator>
 #include <memory>
 #include <sys/stat.h>
 #include <system_error>
@@ -97,6 +99,16 @@ std::optional<std::string> ReadFileBelow(const std::string& root, const std::str
   const Place place = FindPlace(root, path, false);
   if (place.folder->number() < 0) return std::nullopt;
   return ReadRegularFile(place.folder->number(), place.name, most);
+}
+
+absl::StatusOr<std::string> ReadTextFile(const std::string& path) {
+  std::error_code error;
+  if (std::filesystem::is_directory(path, error)) {
+    return absl::NotFoundError(absl::StrCat("cannot read ", path, ": it is a folder"));
+  }
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return absl::NotFoundError(absl::StrCat("cannot read ", path));
+  return std::string(std::istreambuf_iterator<char>(file), {});
 }
 
 absl::Status WriteNewFile(const std::string& root, const std::string& path,

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// File access for paths that somebody else chose.
+// File access, mostly for paths that somebody else chose.
 
 #ifndef RAFTLAB_RUNNER_SYSTEM_FILES_H_
 #define RAFTLAB_RUNNER_SYSTEM_FILES_H_
@@ -23,6 +23,9 @@ std::optional<std::string> ReadRegularFile(int folder, const std::string& name, 
 // The same for a path of several parts below the folder `root`. REQUIRES: as for WriteNewFile().
 std::optional<std::string> ReadFileBelow(const std::string& root, const std::string& path,
                                          int64_t most);
+
+// The content of a trusted file: it follows links, and has no limit. NotFound: "cannot read PATH".
+absl::StatusOr<std::string> ReadTextFile(const std::string& path);
 
 // Creates a new file and its folders below the folder `root`. REQUIRES: `path` is relative and has
 // no "..". Other programs that can write below `root` cannot redirect the file to another place.

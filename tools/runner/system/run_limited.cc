@@ -38,7 +38,6 @@ struct Report {
   int status = 0;  // from waitpid
   bool timed_out = false;
   double cpu_seconds = 0;
-  double wall_seconds = 0;
 };
 
 double Seconds(const timeval& time) {
@@ -89,7 +88,6 @@ Report Supervise(const std::vector<std::string>& command, absl::Duration wall, S
     const pid_t ended = waitpid(-1, &status, WNOHANG);
     if (ended == main) {
       report.status = status;
-      report.wall_seconds = absl::ToDoubleSeconds(absl::Now() - start);
       main = -2;       // no process
       killing = true;  // kill the processes that the command left
     }
@@ -178,7 +176,6 @@ absl::StatusOr<LimitedRun> RunLimited(const std::vector<std::string>& command,
   run.end = EndInWords(status);
   run.limit = LimitInWords(report, status, limits);
   run.cpu_seconds = report.cpu_seconds;
-  run.wall_seconds = report.wall_seconds;
   return run;
 }
 

@@ -20,7 +20,6 @@ struct LimitedRun {
   std::string output;
   bool output_cut = false;
   double cpu_seconds = 0;  // of all its processes
-  double wall_seconds = 0;
 
   bool ok() const { return end.empty() && limit.empty(); }
   const std::string& Why() const { return limit.empty() ? end : limit; }
