@@ -1,13 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/known_bugs/bug_report.h"
-
 #include <filesystem>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "grading/known_bugs/kill_matrix_report.h"
 #include "runner/system/plain_text.h"
 #include "tests/harness/freedom.h"
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -44,6 +45,17 @@ std::string WithoutField(const std::string& text, const std::string& key) {
   std::vector<std::string> header = absl::StrSplit(text.substr(0, end), '\n', absl::SkipEmpty());
   std::erase_if(header, [&](const std::string& line) { return line.starts_with(key + ":"); });
   return absl::StrCat(absl::StrJoin(header, "\n"), "\n", text.substr(end));
+}
+
+std::optional<Witness> ParseWitness(const std::string& text) {
+  const std::vector<std::string> words = absl::StrSplit(text, ' ', absl::SkipEmpty());
+  uint64_t seed = 0;
+  if (words.size() != 2 || !absl::SimpleAtoi(words[1], &seed) || seed == 0) return std::nullopt;
+  return Witness{.test = words[0], .seed = seed};
+}
+
+std::string WithWitness(const std::string& text, const Witness& witness) {
+  return WithField(text, "Witness", absl::StrCat(witness.test, " ", witness.seed));
 }
 
 }  // namespace grading

@@ -1,7 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/known_bugs/kill_matrix_json.h"
-
+#include "grading/known_bugs/kill_matrix_report.h"
 #include "labgob/json.h"
 
 namespace grading {

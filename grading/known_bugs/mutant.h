@@ -17,7 +17,7 @@
 #include <boost/describe.hpp>
 
 #include "absl/status/statusor.h"
-#include "grading/known_bugs/witness.h"
+#include "grading/known_bugs/header.h"
 #include "runner/labs.h"
 
 namespace grading {

@@ -12,7 +12,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "grading/known_bugs/kill_matrix_json.h"
+#include "grading/known_bugs/kill_matrix_report.h"
 #include "grading/known_bugs/mutant_build.h"
 #include "grading/submissions/crypto.h"
 #include "runner/pool.h"

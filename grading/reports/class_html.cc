@@ -1,7 +1,5 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/reports/class_html.h"
-
 #include <algorithm>
 #include <functional>
 #include <map>
@@ -17,6 +15,7 @@
 #include "grading/reports/class_stats.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/html_page.h"
+#include "grading/reports/html_reports.h"
 #include "grading/tables/text.h"
 #include "runner/results/causes.h"
 #include "runner/system/plain_text.h"

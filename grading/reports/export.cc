@@ -8,11 +8,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "grading/reports/class_html.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/gradebook_csv.h"
-#include "grading/reports/student_html.h"
+#include "grading/reports/html_reports.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"

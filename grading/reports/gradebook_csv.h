@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/statusor.h"
 #include "grading/tables/text.h"
 #include "runner/results/grade.h"
 
@@ -26,6 +27,11 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& colu
 // For Moodle's import of grades: Username,Email address, then each stage and its feedback.
 std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& columns,
                       Remarks* remarks);
+
+// Fills in the grading worksheet of a Moodle assignment, for its upload there.
+// `stage` is the subject of the assignment. REQUIRES: the worksheet is the class's roster.
+absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
+                                            const std::string& stage, Remarks* remarks);
 
 // Explains the points of a stage to the student, with one line for each test and each change.
 std::string Feedback(const Grade& whole, const std::string& stage);

@@ -12,7 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "grading/reports/grade_view.h"
-#include "grading/reports/student_html.h"
+#include "grading/reports/html_reports.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {

@@ -1,7 +1,5 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/reports/student_html.h"
-
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -15,6 +13,7 @@
 #include "absl/strings/strip.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/html_page.h"
+#include "grading/reports/html_reports.h"
 #include "grading/reports/student.js.h"
 #include "grading/tables/times.h"
 #include "runner/results/causes.h"

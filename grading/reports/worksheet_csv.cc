@@ -1,7 +1,5 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/reports/worksheet_csv.h"
-
 #include <map>
 #include <optional>
 

@@ -11,10 +11,9 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
-#include "grading/reports/class_html.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/grade_json.h"
-#include "grading/reports/student_html.h"
+#include "grading/reports/html_reports.h"
 #include "selftest/grading/some_class.h"
 
 namespace grading {

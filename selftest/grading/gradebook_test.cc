@@ -15,7 +15,6 @@
 #include "grading/reports/grade_json.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook_csv.h"
-#include "grading/reports/worksheet_csv.h"
 #include "grading/students/roster.h"
 #include "selftest/grading/some_class.h"
 #include "selftest/runner/golden.h"

@@ -6,11 +6,10 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
-#include "grading/reports/class_html.h"
 #include "grading/reports/class_stats.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/html_page.h"
-#include "grading/reports/student_html.h"
+#include "grading/reports/html_reports.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 #include "selftest/grading/some_class.h"

@@ -7,7 +7,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "grading/known_bugs/kill_matrix_json.h"
 #include "grading/known_bugs/kill_matrix_report.h"
 
 namespace grading {

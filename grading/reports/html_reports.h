@@ -1,0 +1,29 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The grades as HTML pages.
+
+#ifndef RAFTLAB_GRADING_REPORTS_HTML_REPORTS_H_
+#define RAFTLAB_GRADING_REPORTS_HTML_REPORTS_H_
+
+#include <string>
+
+#include "runner/results/grade.h"
+
+namespace grading {
+
+// The report for the student of a submission: points by stage and test, the reason and a replay
+// line for each lost point, findings, the build, and the versions used for grading.
+std::string StudentHtml(const Grade& grade);
+
+// The class on one page, for graders and instructors. It has a table of submissions and stages, the
+// spread of the points, the tests that fail most, and all findings. The table sorts and filters.
+// The address keeps both settings, as in grades.html#sort=2B&dir=desc&filter=safety.
+// The page links to each student's report as submissions/NAME/report.html.
+std::string ClassHtml(const ClassGrades& grades);
+
+// How many fail each test. It is for those who write tests.
+std::string TestsHtml(const ClassGrades& grades);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_REPORTS_HTML_REPORTS_H_
