@@ -6,10 +6,7 @@
 #define RAFTLAB_SELFTEST_GRADING_BUILD_FIXTURE_H_
 
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <string>
-#include <unistd.h>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -17,6 +14,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/submissions/student_build.h"
+#include "selftest/runner/folder_fixture.h"
 
 namespace grading {
 
@@ -26,7 +24,7 @@ inline Sdk SdkOfLab(const std::string& folder, bool reference_below) {
   return SdkOf(*labs, LabOf(*labs, folder + "_tests"), reference_below, RAFTLAB_SOURCE_DIR);
 }
 
-class BuildFixture : public ::testing::Test {
+class BuildFixture : public FolderFixture {
  protected:
   void SetUp() override {
     if (!found_.warning.empty()) GTEST_SKIP() << found_.warning;
@@ -36,11 +34,9 @@ class BuildFixture : public ::testing::Test {
     request_.sdk = SdkOfLab("raft", /*reference_below=*/false);
     request_.library = folder_ / "libserver.so";
   }
-  void TearDown() override { std::filesystem::remove_all(folder_); }
 
   void Write(const std::string& path, const std::string& text) {
-    std::filesystem::create_directories((folder_ / path).parent_path());
-    std::ofstream(folder_ / path) << text;
+    FolderFixture::Write(path, text);
     request_.taken.push_back(path);
   }
   // Leaves out the given sources, because they take seconds to compile.
@@ -60,14 +56,9 @@ class BuildFixture : public ::testing::Test {
     for (const Finding& finding : build.findings) texts.push_back(finding.text);
     return texts;
   }
-  std::string Library() {
-    std::ifstream file(request_.library);
-    return std::string(std::istreambuf_iterator<char>(file), {});
-  }
+  std::string Library() { return TextAt(request_.library); }
 
   const FoundSandbox found_ = FindSandbox();
-  const std::filesystem::path folder_ =
-      std::filesystem::temp_directory_path() / absl::StrCat("raftlab-build-test.", getpid());
   StudentBuildRequest request_;
 };
 

@@ -3,9 +3,7 @@
 #include "grading/reports/export.h"
 
 #include <filesystem>
-#include <fstream>
 #include <string>
-#include <unistd.h>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -15,6 +13,7 @@
 #include "grading/reports/grade_json.h"
 #include "grading/reports/html_reports.h"
 #include "selftest/grading/some_class.h"
+#include "selftest/runner/folder_fixture.h"
 
 namespace grading {
 namespace {
@@ -23,24 +22,14 @@ namespace fs = std::filesystem;
 using ::testing::EndsWith;
 using ::testing::HasSubstr;
 
-class ExportTest : public ::testing::Test {
- protected:
-  ExportTest() : folder_(absl::StrCat(::testing::TempDir(), "/export_test.", getpid())) {}
-  ~ExportTest() override { fs::remove_all(folder_); }
-
-  void Overwrite(const std::string& path, const std::string& text) {
-    std::ofstream(folder_ + "/" + path, std::ios::binary) << text;
-  }
-
-  const std::string folder_;
-};
+class ExportTest : public FolderFixture {};
 
 TEST_F(ExportTest, WhatWasWrittenIsRead) {
   const ClassGrades grades = SomeClass();
   ASSERT_EQ(WriteReports(grades, folder_), absl::OkStatus());
   for (const char* name : {"grades.json", "grades.html", "grades.csv", "canvas.csv", "moodle.csv",
                            "junit.xml", "submissions/empty/report.html"}) {
-    EXPECT_TRUE(fs::exists(folder_ + "/" + name)) << name;
+    EXPECT_TRUE(fs::exists(folder_ / name)) << name;
   }
   const auto read = ReadClass(folder_);
   ASSERT_TRUE(read.ok()) << read.status();
@@ -60,22 +49,22 @@ TEST_F(ExportTest, WhatWasWrittenIsRead) {
 
 TEST_F(ExportTest, BadFoldersAreRefused) {
   EXPECT_EQ(std::string(ReadClass(folder_).status().message()),
-            absl::StrCat("cannot read ", folder_,
+            absl::StrCat("cannot read ", folder_.string(),
                          "/grades.json; name the folder that `./lab grade --out` wrote."));
   ASSERT_EQ(WriteReports(SomeClass(), folder_), absl::OkStatus());
   EXPECT_TRUE(absl::IsNotFound(ReadGrade(folder_, "nobody").status()));
   EXPECT_THAT(std::string(ReadGrade(folder_, "../x").status().message()),
               HasSubstr("is no name of a submission"));
-  fs::copy_file(folder_ + "/submissions/partial/grade.json",
-                folder_ + "/submissions/perfect/grade.json", fs::copy_options::overwrite_existing);
+  fs::copy_file(folder_ / "submissions/partial/grade.json",
+                folder_ / "submissions/perfect/grade.json", fs::copy_options::overwrite_existing);
   EXPECT_THAT(std::string(ReadGrade(folder_, "perfect").status().message()),
               EndsWith("is of another submission; restore it, or remove it and grade again."));
-  Overwrite("submissions/partial/grade.json", "{");
+  Write("submissions/partial/grade.json", "{");
   EXPECT_THAT(
       std::string(ReadGrade(folder_, "partial").status().message()),
       EndsWith("/grade.json is not a grade: it is not JSON, or only part of it; restore it, "
                "or remove it and grade again."));
-  Overwrite("grades.json", "[]");
+  Write("grades.json", "[]");
   EXPECT_THAT(std::string(ReadClass(folder_).status().message()),
               EndsWith("is not \"raftlab-class-6\"; restore it, or remove it and grade again."));
 }
@@ -89,7 +78,7 @@ TEST_F(ExportTest, NoNameLeadsOutOfTheFolder) {
   }
   EXPECT_TRUE(IsSubmissionName("a.B-c_9"));
   ASSERT_EQ(WriteReports(SomeClass(), folder_), absl::OkStatus());
-  Overwrite("grades.json", ClassJson(grades));
+  Write("grades.json", ClassJson(grades));
   EXPECT_THAT(std::string(ReadClass(folder_).status().message()),
               HasSubstr("is no name of a submission"));
 }

@@ -10,22 +10,12 @@
 
 #include "runner/results/json_report.h"
 #include "runner/results/junit_report.h"
-#include "selftest/runner/some_results.h"
+#include "selftest/grading/some_class.h"
 
 namespace grading {
 namespace {
 
 using ::testing::HasSubstr;
-
-Stage StageOf2A() {
-  Stage stage;
-  stage.name = "2A";
-  stage.lab = "2";
-  stage.program = "raft_tests";
-  stage.percent = 25;
-  stage.title = "Leader election";
-  return stage;
-}
 
 Results OnePassOneFailure() {
   return MakeResults({MakeResult("Raft2A.X", "2A", {Verdict::kPass}),
@@ -34,7 +24,7 @@ Results OnePassOneFailure() {
 
 TEST(JsonReportTest, KeepsTheSchema) {
   Results results = MakeResults({MakeResult("Raft2A.Y", "2A", {Verdict::kSafety})});
-  EXPECT_EQ(JsonReport(results, {StageOf2A()}, nullptr), R"({
+  EXPECT_EQ(JsonReport(results, {SomeStages()[0]}, nullptr), R"({
  "schema": "raftlab-results-2",
  "command": "test",
  "strategy": "mix",
@@ -123,9 +113,9 @@ TEST(JsonReportTest, KeepsTheSchema) {
 TEST(JsonReportTest, HasPointsWhenGraded) {
   const Results results = OnePassOneFailure();
   const ScoreSheet sheet = MakeScoreSheet(
-      {StageOf2A()}, {MakeTest("Raft2A.X", "2A", 70), MakeTest("Raft2A.Y", "2A", 30)},
+      {SomeStages()[0]}, {MakeTest("Raft2A.X", "2A", 70), MakeTest("Raft2A.Y", "2A", 30)},
       results.tests);
-  const auto json = nlohmann::json::parse(JsonReport(results, {StageOf2A()}, &sheet));
+  const auto json = nlohmann::json::parse(JsonReport(results, {SomeStages()[0]}, &sheet));
   EXPECT_EQ(json["stages"][0]["points"], 70);
   EXPECT_EQ(json["tests"][1]["points"], 0);
   EXPECT_EQ(json["tests"][1]["title"], "Title of Raft2A.Y");

@@ -7,10 +7,7 @@
 
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <string>
-#include <unistd.h>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -18,19 +15,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/submissions/intake.h"
+#include "selftest/runner/folder_fixture.h"
 
 namespace grading {
 
-class IntakeFixture : public ::testing::Test {
+class IntakeFixture : public FolderFixture {
  protected:
-  IntakeFixture() { std::filesystem::create_directories(folder_); }
-  ~IntakeFixture() override { std::filesystem::remove_all(folder_); }
-
-  // Writes a file below the folder.
-  void Write(const std::string& path, const std::string& text) {
-    std::filesystem::create_directories((folder_ / path).parent_path());
-    std::ofstream(folder_ / path) << text;
-  }
   // Runs `script` in the folder.
   void Bash(const std::string& script) {
     const std::string command =
@@ -71,13 +61,8 @@ class IntakeFixture : public ::testing::Test {
     for (const TakenFile& file : submission.files) paths.push_back(file.path);
     return paths;
   }
-  std::string Content(const std::string& path) {
-    std::ifstream file(folder_ / "out/taken" / path);
-    return std::string(std::istreambuf_iterator<char>(file), {});
-  }
+  std::string Content(const std::string& path) { return TextAt("out/taken/" + path); }
 
-  const std::filesystem::path folder_ =
-      std::filesystem::temp_directory_path() / absl::StrCat("raftlab-intake-test.", getpid());
   std::vector<EditableFile> editable_ = {
       {.path = "raft/raft.h", .given = {"program.cc", "persister.h"}},
       {.path = "raft/raft.cc"},

@@ -4,12 +4,11 @@
 
 #include <filesystem>
 #include <fstream>
-#include <unistd.h>
 
 #include <gtest/gtest.h>
 
-#include "absl/strings/str_cat.h"
 #include "runner/system/files.h"
+#include "selftest/runner/folder_fixture.h"
 
 namespace grading {
 namespace {
@@ -20,15 +19,13 @@ namespace fs = std::filesystem;
 [[gnu::section("lab_worth"), gnu::used]] const char kTitle[] = "the title of a test";
 [[gnu::used]] const char kRule[] = "a rule that the judge knows";
 
-class JudgeVersionTest : public ::testing::Test {
+class JudgeVersionTest : public FolderFixture {
  protected:
-  JudgeVersionTest()
-      : site_{.root = "", .build = absl::StrCat(::testing::TempDir(), "/judges.", getpid())} {
+  JudgeVersionTest() {
     fs::create_directories(site_.build + "/tests");
     program_ = *ReadTextFile("/proc/self/exe");
     std::ofstream(site_.NodeHostPath(), std::ios::binary) << program_;
   }
-  ~JudgeVersionTest() override { fs::remove_all(site_.build); }
 
   // The version of this program with another text in a place.
   std::string VersionWith(const std::string& old, const std::string& text) {
@@ -39,7 +36,7 @@ class JudgeVersionTest : public ::testing::Test {
     return version.ok() ? *version : std::string(version.status().message());
   }
 
-  const Site site_;
+  const Site site_ = {.root = "", .build = folder_};
   std::string program_;
 };
 

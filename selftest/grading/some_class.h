@@ -19,17 +19,12 @@ inline constexpr char kHostile[] =
     "\x1b[31mred\x07 \u202Edesrever\u202C \xff\xC3 ]]> &amp; \"quoted\", 'single' \u2028 \\u003c";
 
 inline std::vector<Stage> SomeStages() {
-  Stage a;
-  a.name = "2A";
-  a.lab = "2";
-  a.program = "raft_tests";
-  a.percent = 25;
-  a.title = "Leader election";
-  Stage b = a;
-  b.name = "2B";
-  b.percent = 30;
-  b.title = "The log";
-  return {a, b};
+  return {{.name = "2A",
+           .lab = "2",
+           .program = "raft_tests",
+           .percent = 25,
+           .title = "Leader election"},
+          {.name = "2B", .lab = "2", .program = "raft_tests", .percent = 30, .title = "The log"}};
 }
 
 inline std::vector<Test> SomeTests() {

@@ -4,13 +4,13 @@
 
 #include <filesystem>
 #include <fstream>
-#include <unistd.h>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
 #include "grading/submissions/unpack.h"
+#include "selftest/runner/folder_fixture.h"
 
 namespace grading {
 namespace {
@@ -19,15 +19,10 @@ namespace fs = std::filesystem;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-class SubmissionsTest : public ::testing::Test {
+class SubmissionsTest : public FolderFixture {
  protected:
-  SubmissionsTest() { fs::create_directories(folder_); }
-  ~SubmissionsTest() override { fs::remove_all(folder_); }
+  void Touch(const std::string& path) { Write(path, "x"); }
 
-  void Touch(const std::string& path) {
-    fs::create_directories((folder_ / path).parent_path());
-    std::ofstream(folder_ / path) << "x";
-  }
   // Returns "NAME=PATH" for each submission. PATH is relative to the test's folder.
   std::vector<std::string> Find(const std::vector<std::string>& paths) {
     std::vector<SubmissionPath> all;
@@ -66,8 +61,6 @@ class SubmissionsTest : public ::testing::Test {
 
   const std::vector<std::string> editable_ = {"raft/raft.h", "raft/raft.cc", "raft/messages.h"};
   Remarks remarks_;
-  const fs::path folder_ = fs::canonical(fs::temp_directory_path()) /
-                           absl::StrCat("raftlab-submissions-test.", getpid());
 };
 
 TEST_F(SubmissionsTest, OneIsKnownByItsFiles) {

@@ -8,9 +8,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <string>
-#include <unistd.h>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -22,21 +20,13 @@
 #include "grading/term/stages.h"
 #include "grading/term/term.h"
 #include "selftest/grading/some_class.h"
+#include "selftest/runner/folder_fixture.h"
 
 namespace grading {
 
-class TermFixture : public ::testing::Test {
+class TermFixture : public FolderFixture {
  protected:
-  TermFixture() {
-    setenv("TZ", "UTC", 1);
-    std::filesystem::create_directories(folder_);
-  }
-  ~TermFixture() override { std::filesystem::remove_all(folder_); }
-
-  void Write(const std::string& name, const std::string& text) {
-    std::filesystem::create_directories(std::filesystem::path(folder_ + "/" + name).parent_path());
-    std::ofstream(folder_ + "/" + name, std::ios::binary) << text;
-  }
+  TermFixture() { setenv("TZ", "UTC", 1); }
 
   // Stores a result of format 5, which has no arrivals. 2A earns 0, 40, 60 or 100 points, and 2B earns 0, 30, 70 or 100.
   Grade& HandIn(const std::string& name, const std::string& stage, int points,
@@ -101,8 +91,6 @@ class TermFixture : public ::testing::Test {
     return rows;
   }
 
-  const std::string folder_ = std::filesystem::canonical(::testing::TempDir()).string() +
-                              absl::StrCat("/raftlab-term-test.", getpid());
   Catalog catalog_ = {.stages = SomeStages(), .tests = SomeTests()};
   Store store_;
 };

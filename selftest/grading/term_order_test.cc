@@ -135,7 +135,7 @@ class OrderTest : public TermFixture, public testing::WithParamInterface<Source>
 
   void GradeDownload(int day) {
     Count();  // a command begins so
-    const auto found = FindSubmissions(absl::StrCat(folder_, "/", day), {"raft/raft.cc"});
+    const auto found = FindSubmissions(folder_ / absl::StrCat(day), {"raft/raft.cc"});
     if (!found.ok()) return;  // nobody has handed in yet
     std::map<std::string, std::pair<SubmissionPath, std::vector<Upload>>> repositories;
     for (const SubmissionPath& one : found->submissions) {

@@ -130,7 +130,7 @@ TEST_F(PeopleTest, RulesKnowTheTermsRosterWhenAnotherIsNamed) {
   Write("sheet.csv", "Identifier,Full name,Email address\nParticipant 9,Ada Quill,aq@x.edu\n");
   Write("adjustments.csv", "submission,stage,points\n4001,2A,-10\n");
   HandIn("q_4001", "2A", 100).owners = {"id 4001"};
-  const ClassGrades grades = Class(folder_ + "/sheet.csv");
+  const ClassGrades grades = Class(folder_ / "sheet.csv");
   ASSERT_EQ(grades.grades.size(), 1U);
   EXPECT_EQ(grades.grades[0].student.id, "Participant 9");
   EXPECT_EQ(grades.grades[0].sheet.stages[0].points, 90);

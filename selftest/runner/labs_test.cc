@@ -3,14 +3,13 @@
 #include "runner/labs.h"
 
 #include <filesystem>
-#include <fstream>
 #include <string>
-#include <unistd.h>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_replace.h"
+#include "selftest/runner/folder_fixture.h"
 
 namespace grading {
 namespace {
@@ -24,27 +23,13 @@ constexpr char kManifest[] =
   "stages": [{"name": "7A", "title": "One", "share": 2, "edited": ["a.cc"]},
              {"name": "7B", "title": "Two", "share": 3, "edited": ["b.h"]}]})";
 
-class LabsTest : public testing::Test {
+class LabsTest : public FolderFixture {
  protected:
-  void SetUp() override {
-    std::string path = fs::temp_directory_path() / "raftlab-labs-XXXXXX";
-    ASSERT_NE(mkdtemp(path.data()), nullptr);
-    root_ = path;
-  }
-  void TearDown() override { fs::remove_all(root_); }
-
-  void Write(const std::string& path, const std::string& text = "") {
-    fs::create_directories((root_ / path).parent_path());
-    std::ofstream(root_ / path) << text;
-  }
-
   // The complaint about the manifest after a change.
   std::string Complaint(const std::string& from, const std::string& to) {
     Write("letters/lab.json", absl::StrReplaceAll(kManifest, {{from, to}}));
-    return std::string(LoadLabs(root_.string()).status().message());
+    return std::string(LoadLabs(folder_).status().message());
   }
-
-  fs::path root_;
 };
 
 TEST_F(LabsTest, AFolderWithAManifestIsALab) {
@@ -54,7 +39,7 @@ TEST_F(LabsTest, AFolderWithAManifestIsALab) {
   Write("numbers/lab.json", R"({"lab": "1", "title": "Numbers", "builds_on": [], "optional": [],
     "stages": [{"name": "1A", "title": "All", "share": 1, "edited": []}]})");
   Write("other/a.cc");
-  const auto labs = LoadLabs(root_.string());
+  const auto labs = LoadLabs(folder_);
   ASSERT_TRUE(labs.ok()) << labs.status();
   ASSERT_EQ(labs->size(), 2u);
   EXPECT_EQ((*labs)[0].folder, "numbers");
@@ -69,9 +54,9 @@ TEST_F(LabsTest, AFolderWithAManifestIsALab) {
 
 TEST_F(LabsTest, AHandoutMayLackAListedFile) {
   Write("letters/lab.json", kManifest);
-  EXPECT_FALSE(LoadLabs(root_.string()).ok());
+  EXPECT_FALSE(LoadLabs(folder_).ok());
   Write("MANIFEST.sha256");
-  EXPECT_TRUE(LoadLabs(root_.string()).ok());
+  EXPECT_TRUE(LoadLabs(folder_).ok());
 }
 
 TEST_F(LabsTest, AMistakeIsNamedWithItsPlace) {
@@ -91,9 +76,8 @@ TEST_F(LabsTest, AMistakeIsNamedWithItsPlace) {
   EXPECT_EQ(Complaint("[\"b.h\"],", "[\"d.h\"],"),
             "letters/lab.json: the optional file d.h is edited in no stage.");
   EXPECT_EQ(Complaint("\"lab\"", "lab"), "letters/lab.json: it is not JSON, or only part of it.");
-  fs::remove(root_ / "letters/lab.json");
-  EXPECT_THAT(std::string(LoadLabs(root_.string()).status().message()),
-              StartsWith("no folder in "));
+  fs::remove(folder_ / "letters/lab.json");
+  EXPECT_THAT(std::string(LoadLabs(folder_).status().message()), StartsWith("no folder in "));
 }
 
 }  // namespace

@@ -5,26 +5,22 @@
 #include "runner/pool.h"
 
 #include <cstdlib>
-#include <filesystem>
-#include <unistd.h>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "selftest/runner/folder_fixture.h"
 
 namespace grading {
 namespace {
 
 using ::testing::HasSubstr;
 
-class PoolTest : public ::testing::Test {
+class PoolTest : public FolderFixture {
  protected:
-  void SetUp() override {
-    setenv("FAKE_STATE", state_.c_str(), 1);
-    std::filesystem::create_directories(state_);
-  }
+  void SetUp() override { setenv("FAKE_STATE", folder_.c_str(), 1); }
   void TearDown() override {
     for (const char* name : {"FAKE_RULES", "FAKE_STATE"}) unsetenv(name);
-    std::filesystem::remove_all(state_);
   }
 
   // Runs one test with the seeds 1 to `seeds`. `rules` is the value of FAKE_RULES.
@@ -47,9 +43,6 @@ class PoolTest : public ::testing::Test {
 
   PoolOptions options_ = {.program = FAKE_TESTS, .jobs = 2};
   std::map<uint64_t, grading::Run> runs_;
-
- private:
-  const std::string state_ = testing::TempDir() + "pool_test." + std::to_string(getpid());
 };
 
 TEST_F(PoolTest, RunsWhatIsWantedThen) {
