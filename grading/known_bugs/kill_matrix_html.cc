@@ -1,7 +1,5 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include <map>
-
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"

@@ -9,7 +9,6 @@
 #include <sys/resource.h>
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "grading/known_bugs/kill_matrix_report.h"

@@ -10,7 +10,6 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"

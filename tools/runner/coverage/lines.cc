@@ -11,7 +11,6 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_split.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"

@@ -15,7 +15,6 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "absl/strings/strip.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
