@@ -9,15 +9,14 @@
 #include <sys/resource.h>
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "grading/known_bugs/kill_matrix_json.h"
+#include "grading/known_bugs/kill_matrix_report.h"
 #include "grading/known_bugs/mutant_build.h"
-#include "grading/reports/export.h"
 #include "grading/submissions/crypto.h"
 #include "runner/pool.h"
 #include "runner/results/terminal.h"
+#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "tests/harness/freedom.h"

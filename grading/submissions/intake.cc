@@ -10,7 +10,6 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
@@ -185,8 +184,6 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
                                           const std::vector<EditableFile>& editable,
                                           const Sandbox& sandbox, const std::string& destination) {
   Submission submission;
-  submission.name = from.name;
-  submission.source = from.path;
   const absl::StatusOr<Selection> selection =
       Taker(from.git, editable, sandbox, &submission).Take(from);
   if (!selection.ok()) return selection.status();
