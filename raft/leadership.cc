@@ -79,7 +79,7 @@ bool Raft::TransferLeadership(int successor) {
   if (role_ != Role::kLeader || !Others().contains(successor) || IsHandingOver()) return false;
   if (!CurrentMembership().IsVoter(successor)) return false;  // [2F]
   transfer_ = {.term = persistent_.current_term,
-               .successor = successor,
+               .to = successor,
                .ends = sim::Now() + kLongestElectionTimeout};
   sim::Log(sim::Topic::kRole, "hands over to n%d", successor);
   FinishTransfer();  // otherwise the successor's next reply does it
@@ -93,7 +93,7 @@ bool Raft::IsHandingOver() const {
 // Sends TimeoutNow to the successor if its log has all entries of this leader.
 void Raft::FinishTransfer() {
   if (!IsHandingOver()) return;
-  const int peer = transfer_.successor;
+  const int peer = transfer_.to;
   if (progress_[peer].match_index < persistent_.log.last_index()) return;
   const TimeoutNowArgs args{.term = persistent_.current_term, .leader_id = me_};
   // The successor's requests for votes bring the news, so nobody needs the reply.

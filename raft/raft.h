@@ -214,7 +214,7 @@ class Raft {
   };
   struct Transfer {
     int64_t term = 0;
-    int successor = -1;
+    int to = -1;  // the successor
     absl::Time ends = absl::InfinitePast();
   };
   Contact leader_heard_ ABSL_GUARDED_BY(mu_);     // the last request of a leader

@@ -76,7 +76,7 @@ TEST(UnitsTest, MostOfTheReferencesRaftIsOneUnit) {
   }
   size_t compilations = sources.size();
   for (const Unit& unit : FindUnits(sources, outlines)) compilations -= unit.size() - 1;
-  EXPECT_LE(compilations, 3u);
+  EXPECT_LE(compilations, 4u);  // log.cc and membership.cc have other headers, and stay alone
 }
 
 }  // namespace

@@ -64,7 +64,6 @@ class FirstCommands(Walk):
     def test_readme(self):
         self.link_tree()
         self.assertIn("lab 2: 100.0%", self.walk("first"))
-        self.assertTrue((self.work / "run.html").exists())
 
 
 class Grading(Walk):

@@ -29,7 +29,9 @@ def parse_arguments() -> tuple[Order, Course | None]:
         parser.add_argument(option, type=Path)
     for flag in ("--update", "--solution", "--no-verify", "--without-explain"):
         parser.add_argument(flag, action="store_true")
-    words = parser.parse_args()
+    words, unknown = parser.parse_known_args()
+    if unknown:
+        parser.error(f"release has no option {unknown[0]}")
     if not words.stage:
         raise Problem("name a stage: `./lab release 2A` makes the handout of 2A; `./lab list` shows all stages.")
     kind = "solution" if words.solution else "update" if words.update else "handout"
