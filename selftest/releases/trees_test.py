@@ -64,6 +64,18 @@ class TreesTest(SampleCase):
                 self.expect(0, os.environ["CXX"], "-std=c++20", "-fsyntax-only", "-I", tree, "-include",
                             tree / "raft/raft.cc", tree / "raft/program.cc")
 
+    def test_update_of_a_guided_tree_with_its_tools_at_the_top(self):
+        today, tree = copy_tree(self), self.unpack("tree-3cfb6420")
+        edits = self.work_in(tree)
+        self.expect(0, today / "lab", "release", "2F", "--update", "--no-verify", "--out", "made.tar.gz")
+        self.expect(0, "tar", "-xzf", "made.tar.gz", "-C", tree)
+        self.assertNotIn("Paste this", self.expect(0, "env", "-C", tree / ".update", "python3", "-Bm", "handout.update", tree))
+        self.assertEqual([(tree / folder).exists() for folder in ("runner", "tools/runner")], [False, True])
+        self.assertTrue(all(b"Ada's" in (tree / path).read_bytes() for path in edits))
+        self.assertIn("class Membership", (tree / "raft/raft.h").read_text())
+        self.expect(0, os.environ["CXX"], "-std=c++20", "-fsyntax-only", "-I", tree, "-include", tree / "raft/membership.cc",
+                    tree / "raft/program.cc")
+
 
 if __name__ == "__main__":
     unittest.main()

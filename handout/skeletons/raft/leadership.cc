@@ -20,12 +20,18 @@ void Raft::StartPreVote() {
 }
 
 void Raft::AskForPreVote(int peer, const PreVoteArgs& args) {
-  [[maybe_unused]] const absl::Time asked = sim::Now();
+  const absl::Time asked = sim::Now();
   const auto reply = peers_[peer].Call<PreVoteReply>("Raft.PreVote", args);
   if (!reply.has_value()) return;
   sim::MutexLock lock(&mu_);
+  HandlePreVoteReply(peer, args, *reply, asked);
+}
+
+// The question left at `asked`.
+void Raft::HandlePreVoteReply(int peer, const PreVoteArgs& args, const PreVoteReply& reply,
+                              absl::Time asked) {
   // Your code here (2E). The state may have changed during the call. Has this server heard from a
-  // leader since `asked`, or is it in another term?
+  // leader since it asked, or is it in another term?
 }
 
 // LAB_GUIDE end

@@ -47,12 +47,7 @@ Membership Raft::CurrentMembership() const {
 
 // The members of the last members entry through `index`, or of the snapshot, or the founders.
 Members Raft::MembersAt(int64_t index) const {
-  if (!options_.founders.has_value()) {  // the members never change
-    Members all;
-    for (int server = 0; server < std::ssize(peers_); ++server) all.voters.insert(server);
-    return all;
-  }
-  // Your code here (2F).
+  // Your code here (2F). Without `founders` in the options, all servers are voters for ever.
   return {};
 }
 

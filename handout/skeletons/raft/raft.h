@@ -198,6 +198,8 @@ class Raft {
   bool HasLeader() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void StartPreVote() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void AskForPreVote(int peer, const PreVoteArgs& args) ABSL_LOCKS_EXCLUDED(mu_);
+  void HandlePreVoteReply(int peer, const PreVoteArgs& args, const PreVoteReply& reply,
+                          absl::Time asked) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool ReachesMajority() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void NoteAnswer(int peer) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool IsHandingOver() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
