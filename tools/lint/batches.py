@@ -14,7 +14,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from linters import Job
+from tools.lint.linters import Job
 
 FILTER = "--header-filter="
 

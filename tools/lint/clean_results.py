@@ -6,7 +6,7 @@ import hashlib
 import shutil
 from pathlib import Path
 
-from linters import Job
+from tools.lint.linters import Job
 
 
 @functools.cache

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import compilation
-from sources import Language, Tree, is_test
+from tools.lint import compilation
+from tools.lint.sources import Language, Tree, is_test
 
 SKELETONS = "handout/skeletons"
 VARIANTS = "tests/*/variants"

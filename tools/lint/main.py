@@ -13,11 +13,11 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from batches import batches_of, find_suspects
-from clean_results import CleanResults
 from handout.problem import Progress
-from linters import Job, all_jobs
-from sources import Tree, read_tree
+from tools.lint.batches import batches_of, find_suspects
+from tools.lint.clean_results import CleanResults
+from tools.lint.linters import Job, all_jobs
+from tools.lint.sources import Tree, read_tree
 
 # The exit codes of ./lab.
 PASSED, FAILED, USAGE, FAULT = range(4)
