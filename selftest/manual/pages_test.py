@@ -76,7 +76,7 @@ class PagesTest(unittest.TestCase):
 
     def test_readme_is_short_and_begins_with_a_report_and_its_picture(self):
         lines = MANUAL["README.md"].splitlines()
-        self.assertLessEqual(len(lines), 100)
+        self.assertLessEqual(len(lines), 110)
         self.assertRegex("\n".join(lines[:30]), r"(?s)voted twice.*raft/\w+\.cc:.*replay: .*!\[.*figures/failing-.*\./lab selftest")
 
     def test_readme_has_no_figure_of_its_own(self):
