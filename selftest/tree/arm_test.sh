@@ -4,8 +4,8 @@
 #   selftest/tree/arm_test.sh BUILD
 #
 # Builds labs 1 and 2 of the checked-out commit for 64-bit Arm, on a bare Debian 13, and runs it in an emulated machine. The
-# machine has its own kernel, so seccomp and signals are real. In one process and isolated, every run must have the same
-# hash as with the programs of BUILD on this machine.
+# machine has its own kernel, so seccomp and signals are real. Every run must have the same hash as with the programs of
+# BUILD on this machine. Only lab 1 and 2A also run isolated: in the emulator, longer runs would exceed their real time.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 
@@ -37,7 +37,8 @@ mount -t proc proc /proc && mount -t devtmpfs dev /dev && cd /raftlab/build/rele
 for lab in kvserver raft; do
   sed -n "s/^$lab //p" /jobs >/tmp/jobs
   tests/${lab}_tests --worker </tmp/jobs
-  tests/${lab}_judge --worker --node-host "$PWD/tests/node_host" "$PWD/$lab/lib${lab}_server.so" </tmp/jobs
+  grep -E '(1.|2A)\.' /tmp/jobs |
+    tests/${lab}_judge --worker --node-host "$PWD/tests/node_host" "$PWD/$lab/lib${lab}_server.so"
 done
 # One test sends 2 GiB, and the emulator is too slow for that.
 selftest/sim/remote_host_test --gtest_color=no --gtest_filter=-*.TheJudgeOutlivesWhatItIsSent
@@ -69,6 +70,6 @@ done
 grep -av '^{' "$work/arm"
 
 hashes() { grep -ah '^{' "$@" | jq -r '.run | "\(.test) \(.verdict) \(.hash)"' | sort; }
-diff <(hashes "$work/here" "$work/here") <(hashes "$work/arm")
-echo "$(wc -l <"$work/jobs") runs have the same hash on Arm, in one process and isolated"
+diff <(hashes "$work/here" | sed -E '/(1.|2A)\./p') <(hashes "$work/arm")
+echo "$(wc -l <"$work/jobs") runs have the same hash on Arm"
 grep -aq ' PASSED ' "$work/arm" && ! grep -aq ' FAILED ' "$work/arm"
