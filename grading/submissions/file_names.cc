@@ -95,12 +95,12 @@ bool IsBuildFolder(std::string_view name) {
 // The part of a name that may be a student's: "ada" for "ada_lab2_final", and "" for "old".
 std::string AuthorIn(const Words& words, const std::set<std::string>& labs) {
   static const auto* const common = new std::set<std::string>{
-      "old",      "new",      "final",    "backup",  "handout",  "handin",    "skeleton",
-      "starter",  "mine",     "my",       "version", "try",      "attempt",   "fixed",
-      "update",   "solution", "lab",      "raftlab", "src",      "include",   "tests",
-      "serve",    "runner",   "original", "given",   "template", "code",      "work",
-      "first",    "second",   "latest",   "draft",   "current",  "part",      "stage",
-      "selftest", "macosx",   "submit",   "bench",   "grading",  "submission"};
+      "old",      "new",      "final",    "backup",  "handout",  "handin",     "skeleton",
+      "starter",  "mine",     "my",       "version", "try",      "attempt",    "fixed",
+      "update",   "solution", "lab",      "raftlab", "src",      "include",    "tests",
+      "serve",    "runner",   "original", "given",   "template", "code",       "work",
+      "first",    "second",   "latest",   "draft",   "current",  "part",       "stage",
+      "selftest", "macosx",   "submit",   "bench",   "grading",  "submission", "tools"};
   std::string author;
   bool follows_common = false, follows_number = false;
   for (const std::string& word : words) {

@@ -73,6 +73,25 @@ PlainFiles FindPlainFiles(const Entries& entries, std::vector<Finding>* findings
   return files;
 }
 
+PlainFiles WithoutFramework(PlainFiles files) {
+  constexpr std::string_view kSign = "/sim/sim.h";  // each handout has it
+  std::vector<std::string> folders;
+  for (const auto& [path, same] : files) {
+    if (!("/" + path).ends_with(kSign)) continue;
+    const std::string top = path.substr(0, path.size() + 1 - kSign.size());
+    // Before 0.10.0, the tools were at the top.
+    for (const char* name : {"tests", "tools", "serve", "runner", "wordcount", "sim", "labrpc",
+                             "labgob", "viewer", "linearizability", "cmake"}) {
+      folders.push_back(absl::StrCat(top, name, "/"));
+    }
+  }
+  for (const std::string& folder : folders) {
+    auto file = files.lower_bound(folder);
+    while (file != files.end() && file->first.starts_with(folder)) file = files.erase(file);
+  }
+  return files;
+}
+
 void Examples::Add(const std::string& file) {
   if (++count_ <= 3) examples_.push_back(file);
 }

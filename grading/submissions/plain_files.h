@@ -31,6 +31,10 @@ std::string ShowPath(std::string_view path);
 using PlainFiles = std::map<std::string, std::vector<const Entry*>>;
 PlainFiles FindPlainFiles(const Entries& entries, std::vector<Finding>* findings);
 
+// A repository may have a whole handout. Returns the files without those in the handout's framework,
+// where tests/raft/reads.cc could pass for the student's raft/reads.cc.
+PlainFiles WithoutFramework(PlainFiles files);
+
 // Collects files of one kind for a single finding.
 class Examples {
  public:

@@ -28,7 +28,8 @@ class Selector {
   Selector(const Entries& entries, const std::vector<EditableFile>& editable)
       : entries_(entries),
         editable_(editable),
-        files_(FindPlainFiles(entries, &selection_.findings)),
+        all_files_(FindPlainFiles(entries, &selection_.findings)),
+        files_(WithoutFramework(all_files_)),
         candidates_(FindCandidates(files_, editable)) {}
 
   Selection Select() {
@@ -247,7 +248,7 @@ class Selector {
     skeletons_.Report(Severity::kNote, "skeleton-copy", "was left out: it is the skeleton",
                       "were left out, because they are the skeleton", &selection_.findings);
     Examples left;
-    for (const auto& [path, same] : files_) {
+    for (const auto& [path, same] : all_files_) {
       if (!reported_.contains(path)) left.Add(ShowPath(path));
     }
     left.Report(Severity::kNote, "left-out", "was left out: it is no part of a solution",
@@ -262,7 +263,8 @@ class Selector {
   const Entries& entries_;
   const std::vector<EditableFile>& editable_;
   Selection selection_;
-  const PlainFiles files_;
+  const PlainFiles all_files_;
+  const PlainFiles files_;  // those that may be the student's
   Candidates candidates_;
   std::map<std::string, const Candidate*> taken_;  // by the path in the tree
   std::set<std::string> reported_;  // the files that are taken, or have a finding of their own

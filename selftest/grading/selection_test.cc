@@ -74,6 +74,20 @@ TEST_F(SelectionTest, TheSkeletonIsNoCandidate) {
   }
 }
 
+TEST_F(SelectionTest, TheFrameworkOfAHandoutIsNoCandidate) {
+  editable_.push_back({.path = "raft/reads.cc"});
+  for (const std::string top : {"a/", "b/my-labs/"}) {
+    Write(top + "raft/raft.h", "header");
+    Write(top + "raft/raft.cc", "work");
+    for (const char* path : {"sim/sim.h", "tests/raft/reads.cc", "tests/raft/cluster.cc",
+                             "tools/serve/labs/raft.cc"}) {
+      Write(top + path, path);
+    }
+    EXPECT_THAT(Lines(Take(top.substr(0, 1))), ElementsAre(StartsWith("note left-out: 4 files")));
+    EXPECT_THAT(contents_, ElementsAre("work", "header"));
+  }
+}
+
 TEST_F(SelectionTest, TwoDifferentCandidatesAreNamed) {
   Write("a/raft/raft.h", "header");
   Write("a/raft/raft.cc", "one");
