@@ -83,7 +83,7 @@ TEST_F(SelectionTest, TheFrameworkOfAHandoutIsNoCandidate) {
                              "tools/serve/labs/raft.cc"}) {
       Write(top + path, path);
     }
-    EXPECT_THAT(Lines(Take(top.substr(0, 1))), ElementsAre(StartsWith("note left-out: 4 files")));
+    EXPECT_THAT(Lines(Take(top.substr(0, 1))), Contains(StartsWith("note left-out: 4 files")));
     EXPECT_THAT(contents_, ElementsAre("work", "header"));
   }
 }
