@@ -89,7 +89,8 @@ class Writing(Walk):
         (tree / "build/release").mkdir(parents=True)
         # Other checks work in the remaining folders, and may delete a file meanwhile.
         built = [path for path in (ROOT / "build/release").iterdir()
-                 if path.is_file() or (ROOT / path.name).is_dir() or path.name in ("CMakeFiles", "embedded")]
+                 if path.is_file() or any((ROOT / top / path.name).is_dir() for top in (".", "tools"))
+                 or path.name in ("CMakeFiles", "embedded")]
         subprocess.run(["cp", "-a", "--reflink=auto", *built, tree / "build/release"], check=False)
         write_files(tree, {path: text for kind, path, text in BLOCKS if kind == "file"})
         self.shell = ["bwrap", "--dev-bind", "/", "/", "--bind", tree, ROOT, "--chdir", ROOT, "bash", "-ec"]
