@@ -39,7 +39,7 @@ class OwnLabTest(CourseInRepository):
         self.folder = self.folder.rename(self.work / "moved")
         self.settle("0A = 100")
         self.assertRegex(self.tool("grade", "class", "--seeds", "2", "--out", "grades", "--course", self.folder),
-                         r"0A +25\.0 +\(as before\)")
+                         r"from 75 to 25 \(the tests are worth other points\)")
 
     def test_the_reference_passes_the_hidden_test_of_the_example(self):
         self.copy_example()
