@@ -37,7 +37,10 @@ def read_text(path: Path) -> str:
 
 
 def write_whole(path: Path, data: bytes) -> None:
-    """An interruption leaves the old file or the new one."""
+    """An interruption leaves the old file or the new one. A device or a pipe is written, and never replaced."""
+    if path.exists() and not path.is_file():
+        path.write_bytes(data)
+        return
     path = path.resolve()
     path.parent.mkdir(parents=True, exist_ok=True)
     part = path.with_name(f".{path.name}.part")

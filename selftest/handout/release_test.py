@@ -3,6 +3,7 @@
 """The contents of released archives, and the mistakes that a release finds without a build."""
 
 import json
+import os
 import re
 import shutil
 import tempfile
@@ -86,6 +87,14 @@ class ReleaseTest(RepositoryCase):
         editions = [Edition(stage, kind) for stage in stages_of(today.labs) for kind in ("guided", "bare")]
         self.assertEqual({problem: edition for edition in editions[::-1]
                           for problem in problems_of_pages(tree_of(today, edition))}, {})
+
+    def test_solution_into_a_pipe_leaves_the_pipe(self):
+        pipe = Path(self.enterContext(tempfile.TemporaryDirectory()), "pipe")
+        os.mkfifo(pipe)
+        with open(os.open(pipe, os.O_RDONLY | os.O_NONBLOCK), "rb") as reader:  # the small archive fits into its buffer
+            self.expect(0, REPOSITORY / "lab", "release", "--solution", "1A", "--no-verify", "--out", pipe)
+            self.assertTrue(pipe.is_fifo())
+            self.assertEqual(reader.read(2), b"\x1f\x8b")
 
     def test_the_same_commit_gives_the_same_bytes(self):
         self.release("--no-verify", "--update", "2B")

@@ -31,7 +31,7 @@ def parse_arguments() -> tuple[Order, Course | None]:
         parser.add_argument(flag, action="store_true")
     words, unknown = parser.parse_known_args()
     if unknown:
-        parser.error(f"release has no option {unknown[0]}")
+        parser.error(f"release has no option {unknown[0]}" if unknown[0].startswith("-") else "name only one stage")
     if not words.stage:
         raise Problem("name a stage: `./lab release 2A` makes the handout of 2A; `./lab list` shows all stages.")
     kind = "solution" if words.solution else "update" if words.update else "handout"
