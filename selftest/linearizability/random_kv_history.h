@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Random histories of Get, Put and Append of any size. The written texts
+// Random histories of Get, Put and Append of any size, for tests and benchmarks. The written texts
 // can be told apart. A history is legal, or has the errors of a wrong server.
 
 #ifndef RAFTLAB_SELFTEST_LINEARIZABILITY_RANDOM_KV_HISTORY_H_
