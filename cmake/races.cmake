@@ -22,6 +22,10 @@ endfunction()
 # judge down. So with raftlab_race_options, the joined object keeps its own copies, as a shared object does.
 function(raftlab_join_servers lab program)
   set(joined ${PROJECT_BINARY_DIR}/${lab}/joined.o)
+  set(linker ${CMAKE_LINKER})
+  if(linker MATCHES "lld[-0-9]*$")  # CMake's choice for clang, if it is installed; it has no --force-group-allocation
+    set(linker ld)
+  endif()
   set(own_copies)
   if(raftlab_race_options)
     set(own_copies --force-group-allocation
@@ -29,7 +33,7 @@ function(raftlab_join_servers lab program)
               ${joined} ${CMAKE_NM} ${CMAKE_OBJCOPY})
   endif()
   add_custom_command(OUTPUT ${joined} DEPENDS $<TARGET_OBJECTS:${program}> ${ARGN}
-    COMMAND ${CMAKE_LINKER} -r -o ${joined} $<TARGET_OBJECTS:${program}> --start-group ${ARGN} --end-group ${own_copies}
+    COMMAND ${linker} -r -o ${joined} $<TARGET_OBJECTS:${program}> --start-group ${ARGN} --end-group ${own_copies}
     COMMENT "Joining the servers of ${lab}" COMMAND_EXPAND_LISTS VERBATIM)
   add_custom_target(${lab}_joined DEPENDS ${joined})
   add_dependencies(${lab}_joined ${program})
