@@ -4,8 +4,8 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <ranges>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -224,7 +224,7 @@ std::string Mistakes(const ClassGrades& grades) {
   std::ranges::stable_sort(mistakes, std::greater(),
                            [](const Shared& it) { return it.submissions.size(); });
   std::string text = "<section>\n<h2>What the class gets wrong</h2>\n<ol>\n";
-  for (const Shared& it : mistakes | std::views::take(kMost)) {
+  for (const Shared& it : std::span(mistakes).first(std::min(kMost, mistakes.size()))) {
     const auto [event, rest] = FirstSentence(it.run->message);
     const sim::BrokenRule& broken = it.run->rule;
     const std::string rule =

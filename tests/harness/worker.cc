@@ -9,7 +9,6 @@
 #include <iostream>
 #include <map>
 #include <poll.h>
-#include <ranges>
 #include <signal.h>
 #include <string>
 #include <sys/signalfd.h>
@@ -118,7 +117,8 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
   all.may_be_memory_error = first->may_be_memory_error;
   all.is_excused = true;
   *first = std::move(all);
-  for (const sim::Slip& slip : whole.slips | std::views::drop(1)) {
+  for (size_t i = 1; i < whole.slips.size(); i++) {
+    const sim::Slip& slip = whole.slips[i];
     const ConfirmedRun run = {.result = EndedBy(slip, {}), .stop_at = slip.rule.id};
     first->behind.push_back(RecordOf(started, run));
     first->behind.back().is_excused = true;
