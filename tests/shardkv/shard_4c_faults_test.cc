@@ -80,6 +80,8 @@ void SweepTransactions(sim::World& world, int group) {
     servers.CrashAfter(victim, point, k);
     for (int looks = 0; looks < 30 && servers.up(victim); ++looks) SleepMillis(10);
     servers.CancelCrash();
+    // The leader had fewer than k outputs and did not crash. The sweep begins again.
+    if (servers.up(victim)) k = 0;
     if (chance.Chance(1, 2, "later")) SleepUpTo(service.cluster, 1000);
     if (!servers.up(victim)) servers.RestartAndConnect(victim);
     service.transactions.Run(2, service.Work({1, 0}));
