@@ -19,7 +19,8 @@ inline constexpr Rule kAnswers{"coord.answers", kLinearizability, "5A", "coord/t
     "Each answer is the answer of the given tree, after all changes up to the answer's zxid. A text "
     "has 0 to {0} bytes of any kind.", {20'000}, {},
     "The execution of an operation, and the making of its answer. After a restart or a snapshot, "
-    "also the state that a snapshot holds."};
+    "also the state that a snapshot holds. If the clerk has repeated the call, the check for "
+    "duplicates."};
 inline constexpr Rule kOneZxid{"coord.one-zxid", kLinearizability, "5A", "this lab",
     "Each change has its own zxid, and each write is carried out once.", {}, {},
     "The check for duplicates when a write is executed, and the numbers that the clerk sends."};

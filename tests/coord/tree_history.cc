@@ -175,10 +175,11 @@ class Replay {
   std::optional<TreeReport> Take(const Step& step) {
     while (!ends_.empty() && ends_.begin()->first <= step.zxid()) EndNextSession();
     if (step.answer->code == Code::kSessionEnded) return std::nullopt;
-    const int64_t known = tree_.zxid;
-    std::optional<TreeReport> report = Compare(step);
-    if (!report.has_value()) return std::nullopt;
-    report->has_unknown_change = step.zxid() > known + (step.changes() ? 1 : 0);
+    // An unknown change can make any answer wrong, so the report names it first.
+    const int64_t known = tree_.zxid + (step.changes() ? 1 : 0);
+    if (!step.has_place() || step.zxid() <= known) return Compare(step);
+    TreeReport report = UnknownChange(last_, step, known);
+    report.has_unknown_change = true;
     return report;
   }
 

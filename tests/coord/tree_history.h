@@ -43,7 +43,7 @@ struct TreePlace {
 
 struct TreeReport : linearizability::Report {
   const sim::Rule* rule = nullptr;  // the broken rule, if the calls are illegal
-  bool has_unknown_change = false;  // an answer does not fit the tree, and its zxid is too large
+  bool has_unknown_change = false;  // an answer's zxid is too large
 };
 
 // The calls are in the order of their times. Open ones are left out, so none may have changed anything.
