@@ -174,8 +174,8 @@ std::string ZooCounts(const std::vector<ZooEntry>& zoo) {
   std::string text =
       count(mutants, {}, "known bug") + count(controls, {.control = true}, "variant");
   if (killed > 0) {
-    absl::StrAppendFormat(&text, "The failure names a listed rule for %d of %d (%.0f%%).\n", named,
-                          killed, 100.0 * named / killed);
+    absl::StrAppendFormat(&text, "The failure names a listed rule for %d of %d (%d%%).\n", named,
+                          killed, 100 * named / killed);
   }
   if (!until_killed.empty()) {
     std::ranges::sort(until_killed);
