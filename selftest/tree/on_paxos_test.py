@@ -21,8 +21,12 @@ with tempfile.TemporaryDirectory() as folder:
     code = subprocess.run([ROOT / "lab", "--preset", "paxos", "test", *sys.argv[1:], "--json", results], check=False).returncode
     if code not in (0, 1):
         sys.exit(code)
-    tests = json.loads(results.read_text())["tests"]
+    report = json.loads(results.read_text())
 
-wrong = [test["test"] for test in tests if test["verdict"] != ("skip" if test["test"] in NEED_RAFT else "pass")]
+if report["fault"] or report["interrupted_by"]:
+    sys.exit("The runs have not come to their end.")
+tests = report["tests"]
+wrong = [test["test"] for test in tests
+         if test["failed"] or test["framework_faults"] or test["passed" if test["test"] in NEED_RAFT else "skipped"]]
 if wrong or not tests:
     sys.exit(f"Of {len(tests)} tests, these have another result on Paxos than expected: {', '.join(wrong)}")
