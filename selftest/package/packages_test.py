@@ -177,6 +177,18 @@ class PackagesTest(InstalledCase):
         self.assertIn("// My note.", (folder / "raft/election.cc").read_text())
         self.run_in(folder, "./lab", "test", "2A", "--seeds", "1", says="2A: 100.0 of")
 
+    def test_a_folder_of_an_earlier_release_goes_on(self):
+        folder = self.work / "folder-3cfb6420"
+        folder.mkdir()
+        self.run_in(folder, "tar", "-xJf", ROOT / "selftest/releases/samples/folder-3cfb6420.tar.xz")
+        before = contents_of(folder / "raft")
+        self.run_in(folder, "./lab", "upgrade", says="it was for 0.7.8")
+        self.assertNotIn("0.7.8", (folder / ".devcontainer.json").read_text())
+        self.assertNotIn("Paste this", self.raftlab(folder, "next", says="The current stage is 2F"))
+        for name, text in before.items():
+            self.assertLessEqual(set(text.splitlines()), set((folder / "raft" / name).read_bytes().splitlines()), name)
+        self.run_in(folder, "./lab", "test", "2E", "--seeds", "1", says="2E: 100.0 of")
+
     def test_staff_releases_without_a_checkout(self):
         self.raftlab(self.work, "release", "2A", "--no-verify", "--out", "handout.tar.gz", says="wrote")
         self.raftlab(self.work, "grade", "--reference", "--stages", "1A", says="100")

@@ -20,9 +20,10 @@ from handout.pieces import digests_of
 from handout.problem import Problem, say
 from handout.update import RECEIPT, Plan, Receipt, merge_skeletons
 
+_CONTAINER = ".devcontainer.json"
 # The files of files/, by their paths in a student's folder.
 _FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".vscode/settings.json": "settings.json",
-          ".devcontainer.json": "devcontainer.json"}
+          _CONTAINER: "devcontainer.json"}
 
 
 def list_stages(course: Published | None) -> None:
@@ -85,14 +86,26 @@ def upgrade(folder: Path) -> None:
         check_version(record, may_be_older=True)
         old, record.version = record.version, installed_version()
         changed = _merge(record.labs, folder, view, record)
+        has_new_image = _rename_image(folder, old, record.version)
         record.write(folder)
         refresh(view, folder, record)
     print(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
-          + (f"New code is in {', '.join(changed)}." if changed else "None of your files has changed."))
+          + (f"New code is in {', '.join(changed)}." if changed else "Your code has not changed."))
+    if has_new_image:
+        print(f"{_CONTAINER} now names the image raftlab:{record.version}.")
 
 
 def course_in(folder: Path) -> Published | None:
     return read_published(folder) if (folder / COURSE).exists() else None
+
+
+def _rename_image(folder: Path, old: str, new: str) -> bool:
+    """The old image would refuse the upgraded folder. Returns whether the container's file has changed."""
+    before = read_text(folder / _CONTAINER) if (folder / _CONTAINER).is_file() else ""
+    after = before.replace(f'raftlab:{old}"', f'raftlab:{new}"')
+    if after != before:
+        write_files(folder, {_CONTAINER: after})
+    return after != before
 
 
 def _lab_of(stage: str, course: Published | None) -> Lab:
