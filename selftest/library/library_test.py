@@ -155,12 +155,17 @@ class Probes(Project):
         self.probe("Fails.Window", code=1)
 
 
+def path_in(folder: Path) -> str:
+    """A pattern for a path that begins with the folder, also after an option such as -I. lib/raftlab/ is not in /raftlab."""
+    return rf"(?<![\w./}}-])(-\w+)?{re.escape(str(folder))}/"
+
+
 class Configures(Project):
     def test_the_installed_package_is_complete_and_can_be_moved(self) -> None:
         prefix = self.install_and_move()
         for file in (prefix / "lib/cmake/raftlab").iterdir():
             for folder in (ROOT, BUILD, self.work):
-                self.assertNotIn(f"{folder}/", file.read_text(), file)
+                self.assertNotRegex(file.read_text(), path_in(folder), file)
         headers = prefix / "include/raftlab"
         for header in (headers / "tests/cluster").glob("*.h"):
             self.assertNotIn("raft/", header.read_text(), header)
@@ -169,7 +174,7 @@ class Configures(Project):
                 self.assertTrue((headers / name).is_file(), f"{header} includes {name}, which is not installed")
         self.configure(self.example, f"-DCMAKE_PREFIX_PATH={prefix}")
         rules = (self.work / "build/build.ninja").read_text()
-        self.assertNotIn(f"{ROOT}/", rules)
+        self.assertNotRegex(rules, path_in(ROOT))
         for archive in (prefix / "lib/raftlab").glob("*.a"):
             self.assertTrue(f"/{archive.name}" in rules, f"the example does not link {archive.name}")
 
