@@ -27,6 +27,10 @@ foreach(name ${libraries})
   endif()
 endforeach()
 
+if(RAFTLAB_DIRECT_CALLS)
+  target_compile_definitions(${raftlab_prefix}test_cluster INTERFACE $<BUILD_INTERFACE:RAFTLAB_DIRECT_CALLS=1>)
+endif()
+
 if(NOT PROJECT_IS_TOP_LEVEL)
   # Without optimisation, code on a server's fiber would call the project's watched copies of small templates.
   foreach(name sim labrpc labgob)
@@ -48,13 +52,15 @@ write_basic_package_version_file(${package}/raftlabConfigVersion.cmake COMPATIBI
 # target raftlab_libraries.
 install(TARGETS ${libraries} raftlab_harness EXPORT raftlab ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab)
 install(TARGETS ${libraries} ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab_library EXCLUDE_FROM_ALL)
-set(raftlab_header_folders labgob viewer sim labrpc linearizability tests/harness tests/cluster)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/installed_headers.txt)
+file(STRINGS cmake/installed_headers.txt raftlab_installed_headers REGEX "^[a-z]")
 foreach(component "COMPONENT;raftlab" "COMPONENT;raftlab_library;EXCLUDE_FROM_ALL")
-  foreach(folder ${raftlab_header_folders})
-    install(DIRECTORY ${folder}/ DESTINATION include/raftlab/${folder} ${component} FILES_MATCHING PATTERN *.h)
+  foreach(header ${raftlab_installed_headers})
+    cmake_path(GET header PARENT_PATH folder)
+    install(FILES ${header} DESTINATION include/raftlab/${folder} ${component})
   endforeach()
   # For a project with AddressSanitizer (races.cmake).
-  install(DIRECTORY sim/ DESTINATION include/raftlab/sim ${component} FILES_MATCHING PATTERN *.cc PATTERN isolation EXCLUDE)
+  install(DIRECTORY sim/ DESTINATION lib/raftlab/sources/sim ${component} PATTERN *.txt EXCLUDE PATTERN isolation EXCLUDE)
   install(DIRECTORY ${package}/ DESTINATION lib/cmake/raftlab ${component})
   install(EXPORT raftlab NAMESPACE raftlab:: FILE raftlabTargets.cmake DESTINATION lib/cmake/raftlab ${component})
 endforeach()

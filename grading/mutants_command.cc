@@ -42,7 +42,14 @@ absl::StatusOr<std::vector<Mutant>> SelectZoo(const MutantsOptions& options, con
   auto all = LoadZoo(options.zoo.empty() ? site.root + "/tests" : options.zoo, labs);
   if (!all.ok()) return all.status();
   if (options.no_variants) std::erase_if(*all, [](const Mutant& mutant) { return mutant.control; });
-  return SelectMutants(*all, options.names, options.stage);
+  auto selected = SelectMutants(*all, options.names, options.stage);
+  if (!selected.ok()) return selected;
+  for (const Mutant& bug : *selected) {
+    const auto is_old_name = [&bug](const std::string& word) { return WasCalled(bug, word); };
+    if (std::ranges::any_of(options.names, is_old_name))
+      Print(absl::StrCat(bug.formerly, " of ", bug.folder, "/ is now called ", bug.name, ".\n"));
+  }
+  return selected;
 }
 
 // A known bug needs a test of its stage. For other solutions, any test of their lab will do.

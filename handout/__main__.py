@@ -2,6 +2,8 @@
 """Makes what students receive. docs/handouts.md explains it. Exit codes are those of ./lab."""
 
 import argparse
+import os
+import sys
 from pathlib import Path
 
 from handout.agreement import interface_differences, traces_of_later_stages
@@ -29,6 +31,12 @@ def write_tree(root: Path, stage: str, folder: Path, skeleton: str | None, witho
     commit.write(folder, tree_of(commit, Edition(stage, skeleton or "guided", not without_explain)))
 
 
+def release(stage: str, **options: Path | str | bool | None) -> None:
+    """Continues as the program of `./lab release`, which also adds the exercises."""
+    words = [f"--{name.replace('_', '-')}" + ("" if value is True else f"={value}") for name, value in options.items() if value]
+    os.execve(sys.executable, [sys.executable, "-BPm", "tools.publish.release", stage, *words], os.environ | {"PYTHONPATH": str(ROOT)})
+
+
 def check(stages: list[str]) -> None:
     labs = load_labs()
     problems: list[str] = []
@@ -51,6 +59,8 @@ def make_parser() -> argparse.ArgumentParser:
         ("solution", write_solution, "--as-released stage folder", "write the solution of a stage"),
         ("check", check, "stages...", "compare skeleton and solution, and look for traces of later stages"),
         ("tree", write_tree, "--skeleton --without-explain root stage folder", "write the students' tree, unchecked"),
+        ("release", release,
+         "--course --update --previous --skeleton --solution --no-verify --without-explain stage out", "see ./lab release"),
         ("autograder", lambda **order: make_autograder(ROOT, **order),
          "--course stages seeds minutes visibility key out", "see ./lab gradescope"),
     ]
@@ -58,7 +68,7 @@ def make_parser() -> argparse.ArgumentParser:
         command = commands.add_parser(name, help=about)
         command.set_defaults(action=action)
         for word in words.split():
-            if word in ("root", "folder", "key", "out", "--course"):
+            if word in ("root", "folder", "key", "out", "--previous", "--course"):
                 command.add_argument(word, type=Path)
             elif word == "--skeleton":
                 command.add_argument(word, choices=["guided", "bare"])

@@ -206,8 +206,7 @@ unsigned sleep(unsigned seconds) {
   timespec duration;
   duration.tv_sec = seconds;
   duration.tv_nsec = 0;
-  nanosleep(&duration, nullptr);
-  return 0;
+  return nanosleep(&duration, &duration) == 0 ? 0 : static_cast<unsigned>(duration.tv_sec);
 }
 
 int poll(pollfd* files, nfds_t count, int millis) {

@@ -10,11 +10,13 @@
 
 #include "sim/fiber.h"
 #include "sim/limits.h"
+#include "sim/rules.h"
 
 namespace sim {
 
 // Usable bytes of a fiber's stack. A guard area lies below.
 inline size_t StackBytes() { return static_cast<size_t>(g_limits.stack_kib) << 10; }
+inline constexpr size_t kStackBytes = size_t{run_rules::kNoCrash.count()} << 10;  // by default
 inline constexpr size_t kGuardBytes = size_t{64} << 10;  // more than a large frame
 
 // Fills the pool, so that processes that are forked later find these fibers ready.

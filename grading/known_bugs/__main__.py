@@ -3,13 +3,17 @@
 
 import argparse
 import difflib
+import os
+import shlex
+import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 from grading.known_bugs.edits import Misfit
 from grading.known_bugs.generate import Source, candidates_in, generate, harmless_in, sources_named
-from grading.known_bugs.solutions import Solution, mutants_of, solution_of, write_files
+from grading.known_bugs.solutions import Solution, mutants_of, solution_of, solutions_of, write_files
 from handout.labs import Lab, lab_in, load_labs
 from handout.problem import Problem
 
@@ -24,9 +28,26 @@ def changed_lines(solution: Solution) -> Iterator[str]:
                 yield from (f"  {path}:{at + 1} + {new[at]}\n" for at in range(begin, end))
 
 
-def write(mutant: Path, lab: Lab, folder: Path) -> int:
+def compiles(solution: Solution, lab: Lab) -> bool:
+    changed = [path for path, text in solution.files.items() if text != solution.base.get(path)]
+    has_header = any(path.endswith(".h") for path in changed)
+    compiler = [*shlex.split(os.environ.get("CXX", "c++")), "-std=c++20", "-fsyntax-only", "-DLAB_SOLUTION=1",
+                "-iquote.", f"-I{lab.root}", "-include", "cmake/precompiled.h"]
+    with tempfile.TemporaryDirectory() as work:
+        write_files(solution.files, Path(work))
+        return all(subprocess.run([*compiler, path], cwd=work, capture_output=True).returncode == 0
+                   for path in (solution.files if has_header else changed) if not path.endswith(".h"))
+
+
+def newest_that_compiles(mutant: Path, lab: Lab) -> Solution:
+    """An old edit may fit today's text, and use a name that is gone. If none compiles, returns the newest."""
+    newest, *older = solutions_of(mutant, lab, lab.reference())
+    return next((solution for solution in (newest, *older) if older and compiles(solution, lab)), newest)
+
+
+def write(mutant: Path, lab: Lab, folder: Path, is_unchecked: bool) -> int:
     try:
-        solution = solution_of(mutant, lab, lab.reference())
+        solution = solution_of(mutant, lab, lab.reference()) if is_unchecked else newest_that_compiles(mutant, lab)
     except Misfit as misfit:
         print(str(misfit).rstrip())
         return 1
@@ -68,6 +89,7 @@ def main() -> int:
     writing.add_argument("lab", choices=folders)
     writing.add_argument("mutant", type=Path, metavar="path")
     writing.add_argument("folder", type=Path)
+    writing.add_argument("--unchecked", action="store_true", help="takes the newest text that fits, and asks no compiler")
     drawing = commands.add_parser("generate", help="replaces the generated bugs in a folder")
     drawing.add_argument("count", type=int)
     drawing.add_argument("sample")
@@ -81,7 +103,7 @@ def main() -> int:
         return 0
     if not arguments.mutant.exists():
         parser.error(f"there is no {arguments.mutant}")
-    return write(arguments.mutant, lab_in(arguments.lab), arguments.folder)
+    return write(arguments.mutant, lab_in(arguments.lab), arguments.folder, arguments.unchecked)
 
 
 if __name__ == "__main__":

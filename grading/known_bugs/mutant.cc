@@ -28,8 +28,8 @@ namespace fs = std::filesystem;
 
 constexpr const char* kKinds[] = {"safety",   "durability", "liveness",       "performance",
                                   "contract", "undefined",  "nondeterminism", "generated"};
-constexpr const char* kOptional[] = {"Witness",     "Source",  "Seen in",  "Builds on",
-                                     "Reported as", "Message", "Killed by"};
+constexpr const char* kOptional[] = {"Witness",     "Source",  "Seen in",   "Builds on",
+                                     "Reported as", "Message", "Killed by", "Formerly"};
 constexpr size_t kSampled = 10;
 
 // Reads the header's lines into the fields. Returns a sentence about what is wrong with them.
@@ -56,6 +56,7 @@ std::string TakeHeader(const std::string& text, const Lab& lab, Mutant* mutant) 
   std::string ids;
   std::string seen_in;  // for ./lab practice
   std::string wrong = TakeFields(text, {{"Number", &mutant->number},
+                                        {"Formerly", &mutant->formerly},
                                         {"Title", &mutant->title},
                                         {"Rule", &mutant->rule},
                                         {"Source", &mutant->source},
@@ -142,25 +143,37 @@ std::set<fs::path> PathsIn(const fs::path& folder) {
   return paths;
 }
 
-// A pattern finds no retired variant. If nothing fits, the word may have a bug's earlier number.
+// A pattern finds no retired variant.
+bool IsCalled(const Mutant& mutant, const std::string& word) {
+  const auto fits = [&](const std::string& name) {
+    return mutant.is_retired ? word == name : MatchesGlob(word, name);
+  };
+  return fits(mutant.name) || fits(mutant.id()) || fits(mutant.shown()) || fits(mutant.number);
+}
+
+// If nothing else fits, the words after the number are enough.
 std::vector<const Mutant*> Called(const std::vector<Mutant>& zoo, const std::string& word) {
   const std::string title = word.substr(std::min(word.find('_'), word.size()));
   std::vector<const Mutant*> found;
-  std::vector<const Mutant*> renumbered;
+  std::vector<const Mutant*> by_title;
   for (const Mutant& mutant : zoo) {
-    const auto fits = [&](const std::string& name) {
-      return mutant.is_retired ? word == name : MatchesGlob(word, name);
-    };
-    if (fits(mutant.name) || fits(mutant.id()) || fits(mutant.shown()) || fits(mutant.number)) {
+    if (IsCalled(mutant, word) || WasCalled(mutant, word)) {
       found.push_back(&mutant);
     } else if (!title.empty() && mutant.name == mutant.number + title) {
-      renumbered.push_back(&mutant);
+      by_title.push_back(&mutant);
     }
   }
-  return found.empty() ? renumbered : found;
+  return found.empty() ? by_title : found;
 }
 
 }  // namespace
+
+bool WasCalled(const Mutant& mutant, const std::string& word) {
+  if (mutant.formerly.empty() || IsCalled(mutant, word)) return false;
+  const std::string name =
+      absl::StrCat(mutant.formerly, absl::StripPrefix(mutant.name, mutant.number));
+  return MatchesGlob(word, mutant.formerly) || MatchesGlob(word, name);
+}
 
 int SeedsToKill(const Mutant& mutant) { return mutant.hard == 1 ? 1 : mutant.hard == 2 ? 20 : 100; }
 

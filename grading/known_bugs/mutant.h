@@ -27,7 +27,8 @@ struct Mutant {
   std::string path;    // a file, or a folder with the lab's files
   std::string folder;  // the lab's folder: "raft"
   bool control = false;
-  std::string number;  // in the catalogue of bugs
+  std::string number;    // in the catalogue of bugs
+  std::string formerly;  // optional: its number in earlier releases
   std::string title;
   std::string rule;       // the broken rule of Raft or of the lab
   std::string source;     // optional: where the bug was seen or described
@@ -82,6 +83,9 @@ std::vector<Mutant> DrawsOf(const std::vector<Mutant>& zoo, const std::vector<ui
 
 // For --quick: reduces the mutants of hardness 2 and 3 to a sample that depends on `word`.
 std::vector<Mutant> SampleOf(const std::vector<Mutant>& zoo, const std::string& word);
+
+// True if the word or pattern fits only the number or the name that the bug had earlier.
+bool WasCalled(const Mutant& mutant, const std::string& word);
 
 }  // namespace grading
 

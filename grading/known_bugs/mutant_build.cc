@@ -27,6 +27,11 @@ SandboxLimits CompilerLimits() {
   return {.cpu = absl::Seconds(120), .wall = absl::Seconds(600), .output_bytes = 32 << 10};
 }
 
+// The release whose solution a mutant changes. The second choice is slow.
+enum class BaseOfMutant { kNewestThatFits, kNewestThatCompiles };
+
+constexpr char kDoesNotCompile[] = "does not compile";
+
 class Builder {
  public:
   Builder(const Mutant& mutant, const Lab& lab, const Site& site)
@@ -41,8 +46,8 @@ class Builder {
     fs::remove_all(work_, ignored);
   }
 
-  absl::StatusOr<MutantBuild> Build() {
-    absl::Status status = LayOut();
+  absl::StatusOr<MutantBuild> Build(BaseOfMutant base) {
+    absl::Status status = LayOut(base);
     if (status.ok() && result_.problem.empty()) status = Digest();
     if (!status.ok()) return status;
     if (!result_.problem.empty()) return result_;
@@ -64,14 +69,15 @@ class Builder {
 
  private:
   // Writes the mutant's version of the lab's files.
-  absl::Status LayOut() {
+  absl::Status LayOut(BaseOfMutant base) {
     std::error_code error;
     fs::create_directories(folder_, error);
     fs::remove_all(work_, error);  // left by a killed process
-    absl::Status status =
-        Run({"env", "--chdir=" + site_.root, "python3", "-B", "-m", "grading.known_bugs", "write",
-             lab_.folder, fs::absolute(mutant_.path), work_},
-            "does not apply");
+    std::vector<std::string> command = {"env", "--chdir=" + site_.root, "CXX=" + CompilerPath()};
+    command.insert(command.end(), {"python3", "-Bm", "grading.known_bugs", "write", lab_.folder,
+                                   fs::absolute(mutant_.path), work_});
+    if (base == BaseOfMutant::kNewestThatFits) command.emplace_back("--unchecked");
+    absl::Status status = Run(command, "does not apply");
     if (!status.ok() || !result_.problem.empty()) return status;
     const auto lines = ReadTextFile(work_ / "changed_lines.txt");
     if (!lines.ok()) return lines.status();
@@ -158,7 +164,7 @@ class Builder {
     std::vector<std::string> command = {"env", "--chdir=" + site_.root, CompilerPath(),
                                         "@" + OfLab("compiler_options.txt")};
     command.insert(command.end(), arguments.begin(), arguments.end());
-    return Run(command, "does not compile");
+    return Run(command, kDoesNotCompile);
   }
 
   absl::Status Run(const std::vector<std::string>& command, const std::string& problem) {
@@ -206,7 +212,9 @@ absl::StatusOr<MutantBuild> BuildMutant(const Mutant& mutant, const Lab& lab, co
     return MutantBuild{.problem = "has a mistake in its description",
                        .output = mutant.wrong + "\n"};
   }
-  return Builder(mutant, lab, site).Build();
+  auto build = Builder(mutant, lab, site).Build(BaseOfMutant::kNewestThatFits);
+  if (!build.ok() || build->problem != kDoesNotCompile || mutant.generated()) return build;
+  return Builder(mutant, lab, site).Build(BaseOfMutant::kNewestThatCompiles);
 }
 
 }  // namespace grading

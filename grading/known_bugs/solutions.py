@@ -1,15 +1,15 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The source files of a known bug or a variant. mutant.h describes the zoo, and reads the headers."""
 
-import contextlib
 import re
 import subprocess
 import tarfile
 import tempfile
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from grading.known_bugs.edits import FIRST_LINE, Edit, Misfit, apply_edits, parse_edits
+from grading.known_bugs.edits import FIRST_LINE, Misfit, apply_edits, parse_edits
 from handout.labs import Files, Lab
 
 SUFFIXES = (".bug", ".variant", ".patch")
@@ -21,13 +21,21 @@ class Solution:
     base: Files  # the files before the change
 
 
-def solution_of(path: Path, lab: Lab, reference: Files, through: tuple[Path, ...] = ()) -> Solution:
-    """Raises Misfit. `through` has the files that build on this one."""
+def solution_of(path: Path, lab: Lab, reference: Files) -> Solution:
+    """Returns the newest of solutions_of()."""
+    return next(solutions_of(path, lab, reference))
+
+
+def solutions_of(path: Path, lab: Lab, reference: Files, through: tuple[Path, ...] = ()) -> Iterator[Solution]:
+    """Yields a solution for each release whose text the change fits, newest first. Raises Misfit if there is none.
+
+    `through` has the files that build on this one.
+    """
     if path.is_dir():
-        return Solution(_files_in(path, lab), reference)
+        return iter([Solution(_files_in(path, lab), reference)])
     text = path.read_text(encoding="utf-8-sig", errors="replace")
     if path.suffix == ".patch":
-        return _patched(text, lab, reference)
+        return _fitting(_bases("", lab, reference, through), lambda base: _patched(text, lab, base))
     first_edit = FIRST_LINE.search(text)
     edits = parse_edits(text[first_edit.start():]) if first_edit else []
     builds_on = re.search(r"^Builds on:[ \t]*(\S+)", text, re.MULTILINE)
@@ -35,13 +43,8 @@ def solution_of(path: Path, lab: Lab, reference: Files, through: tuple[Path, ...
         raise Misfit(f"{path.stem} builds on itself.")
     if not builds_on and not edits:
         raise Misfit("it has no edit. An edit begins with a line such as `In: Raft::Start`.")
-    if not builds_on:
-        return _edited(edits, lab, reference)
-    if builds_on[1] == "skeleton":
-        base = lab.skeleton()
-    else:
-        base = solution_of(_find_variant(builds_on[1], path, lab), lab, reference, (*through, path)).files
-    return Solution(apply_edits(base, edits), base)
+    bases = _bases(builds_on[1] if builds_on else "", lab, reference, (*through, path))
+    return _fitting(bases, lambda base: apply_edits(base, edits))
 
 
 def mutants_of(lab: Lab) -> list[Path]:
@@ -52,9 +55,15 @@ def mutants_of(lab: Lab) -> list[Path]:
 
 
 def stored_references(lab: Lab) -> list[Files]:
-    """Returns the references of earlier releases, newest first. The oldest ones have a commit in place of a version."""
-    paths = lab.root.glob(f"tests/{lab.folder}/known_bugs/reference-*.tar.xz")
-    return [_unpack(path) for path in sorted(paths, key=lambda path: (path.name.count("."), path.name), reverse=True)]
+    """Returns the references of earlier releases, newest first."""
+    return list(_stored("reference", lab))
+
+
+def stored_variants(name: str, lab: Lab) -> list[Files]:
+    """Returns the earlier forms of a variant, newest first."""
+    forms = [{path.removeprefix(f"{name}/"): text for path, text in files.items() if path.startswith(f"{name}/")}
+             for files in _stored("variants", lab)]
+    return [files for files in forms if files]
 
 
 def write_files(files: Files, folder: Path) -> None:
@@ -81,33 +90,53 @@ def _find_variant(name: str, bug: Path, lab: Lab) -> Path:
     raise Misfit(f"it builds on the variant `{name}`, which does not exist.")
 
 
-def _edited(edits: list[Edit], lab: Lab, reference: Files) -> Solution:
-    try:
-        return Solution(apply_edits(reference, edits), reference)
-    except Misfit:
-        for base in stored_references(lab):
-            with contextlib.suppress(Misfit):
-                return Solution(apply_edits(base, edits), base)
-        raise
+def _stored(kind: str, lab: Lab) -> Iterator[Files]:
+    def version_of(path: Path) -> list[int]:  # the oldest archives have a commit in its place
+        found = re.search(r"-(\d+)\.(\d+)\.(\d+)", path.name)
+        return list(map(int, found.groups())) if found else []
+    return map(_unpack, sorted(lab.root.glob(f"tests/{lab.folder}/known_bugs/{kind}-*.tar.xz"), key=version_of, reverse=True))
 
 
-def _patched(patch: str, lab: Lab, reference: Files) -> Solution:
+def _bases(builds_on: str, lab: Lab, reference: Files, through: tuple[Path, ...]) -> Iterator[Files]:
+    if not builds_on:
+        yield reference
+        yield from stored_references(lab)
+    elif builds_on == "skeleton":
+        yield lab.skeleton()
+        yield from stored_variants(builds_on, lab)
+    else:
+        variant = _find_variant(builds_on, through[-1], lab)
+        yield from (solution.files for solution in solutions_of(variant, lab, reference, through))
+        if variant.resolve().is_relative_to(lab.root / "tests"):
+            yield from stored_variants(builds_on, lab)
+
+
+def _fitting(bases: Iterable[Files], change: Callable[[Files], Files]) -> Iterator[Solution]:
+    misfits, has_fitted = [], False
+    for base in bases:
+        try:
+            yield Solution(change(base), base)
+            has_fitted = True
+        except Misfit as misfit:
+            misfits.append(misfit)
+    if not has_fitted:
+        raise misfits[0]
+
+
+def _patched(patch: str, lab: Lab, base: Files) -> Files:
     paths = re.findall(r"^\+\+\+ (?:b/)?([^\t\n]*)", patch, re.MULTILINE)
     if not paths:
         raise Misfit("it has no unified diff.")
     for path in paths:
         if Path(path).parent != Path(lab.folder) or Path(path).name in lab.given:
             raise Misfit(f"it changes {path}, which is no part of a solution of {lab.folder}/.")
-    complaints = []
-    for base in [reference, *stored_references(lab)]:
-        with tempfile.TemporaryDirectory() as work:
-            write_files(base, Path(work))
-            run = subprocess.run(["patch", "--strip=1", "--fuzz=0", "--batch", "--forward"], cwd=work,
-                                 input=patch, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-            if run.returncode == 0:
-                return Solution(lab.solution_in(Path(work) / lab.folder), base)
-        complaints.append(run.stdout)
-    raise Misfit(f"the patch fits neither this reference nor that of an earlier release.\n{complaints[0]}")
+    with tempfile.TemporaryDirectory() as work:
+        write_files(base, Path(work))
+        run = subprocess.run(["patch", "--strip=1", "--fuzz=0", "--batch", "--forward"], cwd=work,
+                             input=patch, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        if run.returncode != 0:
+            raise Misfit(f"the patch fits neither this reference nor that of an earlier release.\n{run.stdout}")
+        return lab.solution_in(Path(work) / lab.folder)
 
 
 def _unpack(archive: Path) -> Files:

@@ -178,12 +178,16 @@ class PackagesTest(InstalledCase):
         self.run_in(folder, "./lab", "test", "2A", "--seeds", "1", says="2A: 100.0 of")
 
     def test_a_folder_of_an_earlier_release_goes_on(self):
-        folder = self.work / "folder-3cfb6420"
+        self.go_on_with("folder-3cfb6420", "0.7.8")
+        self.go_on_with("folder-7d3ec6a7", "0.10.0")
+
+    def go_on_with(self, sample, version):
+        folder = self.work / sample
         folder.mkdir()
-        self.run_in(folder, "tar", "-xJf", ROOT / "selftest/releases/samples/folder-3cfb6420.tar.xz")
+        self.run_in(folder, "tar", "-xJf", ROOT / f"selftest/releases/samples/{sample}.tar.xz")
         before = contents_of(folder / "raft")
-        self.run_in(folder, "./lab", "upgrade", says="it was for 0.7.8")
-        self.assertNotIn("0.7.8", (folder / ".devcontainer.json").read_text())
+        self.run_in(folder, "./lab", "upgrade", says=f"it was for {version}")
+        self.assertNotIn(version, (folder / ".devcontainer.json").read_text())
         self.assertNotIn("Paste this", self.raftlab(folder, "next", says="The current stage is 2F"))
         for name, text in before.items():
             self.assertLessEqual(set(text.splitlines()), set((folder / "raft" / name).read_bytes().splitlines()), name)

@@ -18,7 +18,7 @@ import subprocess
 import unittest
 import zipfile
 
-from sample_case import RELEASES, SAMPLES, SampleCase
+from sample_case import SAMPLES, SampleCase, releases_with
 from tree_copy import copy_tree
 
 UNKNOWN = "--no-such-option"
@@ -46,7 +46,7 @@ class OptionsTest(SampleCase):
     def test_every_word_is_known(self):
         tree = copy_tree(self)
         presets = [preset["name"] for preset in json.loads((tree / "CMakePresets.json").read_text())["configurePresets"]]
-        for release in RELEASES:
+        for release in releases_with("command-lines"):
             for kind, variables, words, _ in lines_of(release):
                 with self.subTest(" ".join(words), release=release):
                     self.assertIn(variables.get("LAB_PRESET", "release"), presets)

@@ -5,7 +5,7 @@
 import os
 import unittest
 
-from sample_case import ROOT, SampleCase
+from sample_case import RELEASES, ROOT, SampleCase
 
 
 class GradedTestsTest(SampleCase):
@@ -27,7 +27,7 @@ class GradedTestsTest(SampleCase):
             self.expect_to_compile(list(self.work.glob("headers/*/*.h")))
 
     def test_later_releases(self):
-        for release in ("0218729", "3cfb6420"):
+        for release in RELEASES[1:]:
             tree = self.unpack(f"tests-{release}")
             for lab in sorted(tree.glob("tests/*")):
                 with self.subTest(release=release, lab=lab.name):

@@ -9,7 +9,7 @@ import unittest
 
 from sample_case import ROOT, STAFF_TOOL, SampleCase, files_of
 
-FORMATS = (1, 2, 3, 4, 5)
+FORMATS = (1, 2, 3, 4, 5, 6)
 
 
 def grades_in(folder):
@@ -62,7 +62,9 @@ class GradesTest(SampleCase):
         self.assertEqual(len(documents), 4)
         copies = files_of(folder / "originals")
         for path in documents:
-            self.assertEqual(copies.get(f"{json.loads(before[path])['schema']}/{path}"), before[path], path)
+            schema = json.loads(before[path])["schema"]
+            if schema != json.loads((folder / path).read_text())["schema"]:
+                self.assertEqual(copies.get(f"{schema}/{path}"), before[path], path)
 
     def hand_in(self, name, lab):
         folder = self.work / "class" / name

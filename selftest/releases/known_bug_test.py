@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""A known bug that an instructor wrote as a patch for 0218729 still builds, and the tests find it."""
+"""Known bugs that an instructor wrote for an earlier release still build, and the tests find them."""
 
 import shutil
 import unittest
 
-from sample_case import SAMPLES, STAFF_TOOL, SampleCase
+from sample_case import SAMPLES, STAFF_TOOL, SampleCase, releases_with
 
 
 class KnownBugTest(SampleCase):
@@ -16,6 +16,18 @@ class KnownBugTest(SampleCase):
         said = self.expect(0, STAFF_TOOL, "mutants", "--quick", "--jobs", "1", "--zoo", self.work / "zoo",
                            "--out", self.work / "out", "E04")
         self.assertRegex(said, r"E04_stored .*killed")
+
+    def test_the_edits_are_killed(self):
+        for release in releases_with("known-bugs"):
+            zoo = self.unpack(f"known-bugs-{release}")
+            said = self.expect(0, STAFF_TOOL, "mutants", "--quick", "--sample", "all", "--jobs", "1", "--zoo", zoo, "--out", release)
+            for bug in zoo.glob("*/known_bugs/*.bug"):
+                self.assertRegex(said, rf"{bug.stem} .*killed")
+
+    def test_an_old_number_finds_its_bug(self):
+        said = self.expect(0, STAFF_TOOL, "mutants", "V10", "--quick", "--jobs", "1", "--out", "out")
+        self.assertIn("V10 of kvserver/ is now called F10_doubt_at_once", said)
+        self.assertRegex(said, r"F10_doubt_at_once .*killed")
 
 
 if __name__ == "__main__":

@@ -11,7 +11,14 @@ SAMPLES = Path(__file__).resolve().parent / "samples"
 ROOT = SAMPLES.parents[2]
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 STAFF_TOOL = BUILD / "grading/raftlab_staff"
-RELEASES = ("62a7c7d", "0218729")
+RELEASES = ("62a7c7d", "0218729", "3cfb6420", "7d3ec6a7")
+
+
+def releases_with(sample: str) -> list[str]:
+    """Returns the releases that have this kind of sample. An early release may lack a feature."""
+    releases = [release for release in RELEASES if any(SAMPLES.glob(f"{sample}-{release}.*"))]
+    assert releases, f"no release has the sample {sample}"
+    return releases
 
 
 def files_of(folder: Path) -> dict[str, bytes]:

@@ -7,6 +7,8 @@ import unittest
 
 from sample_case import STAFF_TOOL, SampleCase
 
+SECOND_RELEASE = "1A,1B,1C,2A,2B,2C,2D,2E,2F,2G,2H,3A,3B,4A,4B,4C,4D,5A,5B,5C,5D,PA,PB,PC"
+
 
 class SolutionsTest(SampleCase):
     def expect_all_points(self, release, stages):
@@ -19,7 +21,13 @@ class SolutionsTest(SampleCase):
         self.expect_all_points("62a7c7d", "2A,2B,2C,2D,3A,3B,4A,4B")
 
     def test_0218729(self):
-        self.expect_all_points("0218729", "1A,1B,1C,2A,2B,2C,2D,2E,2F,2G,2H,3A,3B,4A,4B,4C,4D,5A,5B,5C,5D,PA,PB,PC")
+        self.expect_all_points("0218729", SECOND_RELEASE)
+
+    def test_3cfb6420(self):
+        self.expect_all_points("3cfb6420", SECOND_RELEASE + ",MA,MB,SA,SB,SC")
+
+    def test_7d3ec6a7(self):
+        self.expect_all_points("7d3ec6a7", SECOND_RELEASE + ",MA,MB,SA,SB,SC")
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ import unittest
 
 from handout.labs import lab_in
 from handout.update import RECEIPT
-from sample_case import RELEASES, SAMPLES, SampleCase, files_of
+from sample_case import SAMPLES, SampleCase, files_of
 from tree_copy import copy_tree
 
 NEW_LINES = {"62a7c7d": ['+ #include "raft/options.h"', "+   const Options options_;"], "0218729": []}
@@ -39,7 +39,7 @@ class TreesTest(SampleCase):
         (self.work / "fresh").mkdir()
         self.expect(0, "tar", "-xzf", "made.tar.gz", "-C", "fresh")
         fresh = sources_of(self.work / "fresh")
-        for release in RELEASES:
+        for release in NEW_LINES:
             with self.subTest(release):
                 tree = self.unpack(f"tree-{release}")
                 edits = self.work_in(tree)
@@ -63,6 +63,16 @@ class TreesTest(SampleCase):
                 self.assertEqual([path for path in now if labs[1].is_solution(path) and path not in owned], [])
                 self.expect(0, os.environ["CXX"], "-std=c++20", "-fsyntax-only", "-I", tree, "-include",
                             tree / "raft/raft.cc", tree / "raft/program.cc")
+
+    def test_update_of_7d3ec6a7(self):
+        today, tree = copy_tree(self), self.unpack("tree-7d3ec6a7")
+        edits = self.work_in(tree)
+        self.release(today, "--update")
+        self.expect(0, "tar", "-xzf", "made.tar.gz", "-C", tree)
+        self.assertNotIn("Paste this", self.expect(0, "env", "-C", tree / ".update", "python3", "-Bm", "handout.update", tree))
+        self.assertTrue(all(b"Ada's" in (tree / path).read_bytes() for path in edits))
+        self.expect(0, os.environ["CXX"], "-std=c++20", "-fsyntax-only", "-I", tree, "-include", tree / "raft/commit.cc",
+                    tree / "raft/program.cc")
 
     def test_update_of_a_guided_tree_with_its_tools_at_the_top(self):
         today, tree = copy_tree(self), self.unpack("tree-3cfb6420")

@@ -131,11 +131,12 @@ class Lab5(LabTest):
 
     def test_watchers_have_a_limit_and_leave_no_clerk(self):
         self.assertEqual(self.cluster.ask(1, "CREATE", "/watched", 1), text("/watched"))
-        self.assertIn(b"AWAIT waits until", self.cluster.ask(1, "WATCH", "/watched"))
+        for keys in (["watched"], ["/watched", "/other"]):
+            self.assertIn(b"AWAIT waits until", self.cluster.ask(1, "WATCH", *keys))
         before = self.cluster.clerks(1)
         watchers = [self.connect(1) for _ in range(65)]
-        for watcher in watchers:
-            watcher.send("AWAIT", "/watched")
+        for number, watcher in enumerate(watchers):
+            watcher.send("AWAIT" if number % 2 else "WATCH", "/watched")
         refused = await_true("one is refused", lambda: select.select([watcher.socket for watcher in watchers], [], [], 0)[0])
         self.assertIn(b"at most 64 clients", refused[0].recv(100))
         self.assertEqual(self.cluster.ask(1, "GET", "/watched")[:1], b"$")

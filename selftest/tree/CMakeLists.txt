@@ -17,8 +17,7 @@ raftlab_check(container SOAK COMMAND ${PROJECT_SOURCE_DIR}/.ci/in-container ./la
 raftlab_check(handout_container SOAK COMMAND ${PROJECT_SOURCE_DIR}/.ci/in-container --handout 2A ./lab list)
 
 set(headers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.sh ${PROJECT_SOURCE_DIR} ${CMAKE_CXX_COMPILER})
-list(TRANSFORM raftlab_header_folders APPEND /*.h OUTPUT_VARIABLE installed)
-raftlab_check(headers LONG ${headers} ${installed})
+raftlab_check(headers LONG ${headers} ${raftlab_installed_headers})
 raftlab_check(all_headers SOAK ${headers})
 
 # Do all known bugs fit the references, and do they still fit after harmless changes?

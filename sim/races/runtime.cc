@@ -21,13 +21,6 @@ namespace {
   Touch(const_cast<const void*>(at), bytes, is_write, __builtin_return_address(0));
 }
 
-// Each atomic operation orders its callers, whatever its memory order.
-void Order(const volatile void* at) {
-  if (!g_has_history) return;
-  Acquire(const_cast<const void*>(at));
-  Release(const_cast<const void*>(at));
-}
-
 int AfterLock(pthread_rwlock_t* lock, int error) {
   if (error == 0) Acquire(lock);
   return error;
@@ -42,43 +35,6 @@ int AfterLock(pthread_rwlock_t* lock, int error) {
   void __tsan_unaligned_read##n(void* at) { Note(at, n, false); } \
   void __tsan_unaligned_write##n(void* at) { Note(at, n, true); }
 
-// A run has one thread, so plain operations are atomic.
-#define SIM_CHANGE(bits, T, name, result)                        \
-  T __tsan_atomic##bits##_##name(volatile T* at, T value, int) { \
-    Order(at);                                                   \
-    const T old = *at;                                           \
-    *at = static_cast<T>(result);                                \
-    return old;                                                  \
-  }
-
-#define SIM_ATOMICS(bits, T)                                                                     \
-  SIM_CHANGE(bits, T, exchange, value)                                                           \
-  SIM_CHANGE(bits, T, fetch_add, old + value)                                                    \
-  SIM_CHANGE(bits, T, fetch_sub, old - value)                                                    \
-  SIM_CHANGE(bits, T, fetch_and, old& value)                                                     \
-  SIM_CHANGE(bits, T, fetch_or, old | value)                                                     \
-  SIM_CHANGE(bits, T, fetch_xor, old ^ value)                                                    \
-  SIM_CHANGE(bits, T, fetch_nand, ~(old & value))                                                \
-  T __tsan_atomic##bits##_load(const volatile T* at, int) {                                      \
-    if (g_has_history) Acquire(const_cast<const T*>(at));                                        \
-    return *at;                                                                                  \
-  }                                                                                              \
-  void __tsan_atomic##bits##_store(volatile T* at, T value, int) {                               \
-    if (g_has_history) Release(const_cast<const T*>(at));                                        \
-    *at = value;                                                                                 \
-  }                                                                                              \
-  T __tsan_atomic##bits##_compare_exchange_val(volatile T* at, T wanted, T value, int, int) {    \
-    return __tsan_atomic##bits##_exchange(at, *at == wanted ? value : *at, 0);                   \
-  }                                                                                              \
-  int __tsan_atomic##bits##_compare_exchange_strong(volatile T* at, T* old, T value, int, int) { \
-    const T wanted = *old;                                                                       \
-    *old = __tsan_atomic##bits##_compare_exchange_val(at, wanted, value, 0, 0);                  \
-    return *old == wanted ? 1 : 0;                                                               \
-  }                                                                                              \
-  int __tsan_atomic##bits##_compare_exchange_weak(volatile T* at, T* old, T value, int, int) {   \
-    return __tsan_atomic##bits##_compare_exchange_strong(at, old, value, 0, 0);                  \
-  }
-
 extern "C" {
 
 SIM_ACCESSES(1)
@@ -89,19 +45,11 @@ SIM_ACCESSES(16)
 void __tsan_read_range(void* at, size_t bytes) { Note(at, bytes, false); }
 void __tsan_write_range(void* at, size_t bytes) { Note(at, bytes, true); }
 
-SIM_ATOMICS(8, uint8_t)
-SIM_ATOMICS(16, uint16_t)
-SIM_ATOMICS(32, uint32_t)
-SIM_ATOMICS(64, uint64_t)
-SIM_ATOMICS(128, __uint128_t)
-
 void __tsan_init() {}
 void __tsan_func_entry(void*) {}
 void __tsan_func_exit() {}
 void __tsan_vptr_read(void*) {}
 void __tsan_vptr_update(void*, void*) {}
-void __tsan_atomic_thread_fence(int) {}
-void __tsan_atomic_signal_fence(int) {}
 void __tsan_ignore_thread_begin() { Ignore(+1); }
 void __tsan_ignore_thread_end() { Ignore(-1); }
 

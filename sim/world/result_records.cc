@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <fstream>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "sim/world/fiber_lists.h"
 #include "sim/world/impossible_values.h"
 #include "sim/world/situation.h"
 #include "sim/world/symbolize.h"
@@ -24,12 +26,12 @@ BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash))
 BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts))
 BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
-                      (verdict, message, rule, slips, diagnosis, may_be_memory_error, context,
-                       by_real_clock, detail, states, acts, races, frames, last_news, backtrace,
-                       last_lines, warnings, remarks, output, hash, events, virtual_time,
-                       cpu_micros, real_micros, queued_micros, waited_micros, peak_kilobytes, stats,
-                       situations, next_deviations, tape, index, is_contradiction,
-                       is_about_operation, recording, story, seen))
+                      (verdict, message, rule, slips, diagnosis, may_be_memory_error,
+                       is_about_saves, context, by_real_clock, detail, states, fibers, acts, races,
+                       frames, last_news, backtrace, last_lines, warnings, remarks, output, hash,
+                       events, virtual_time, cpu_micros, real_micros, queued_micros, waited_micros,
+                       peak_kilobytes, stats, situations, next_deviations, tape, index,
+                       is_contradiction, is_about_operation, recording, story, seen))
 
 namespace {
 
@@ -42,26 +44,17 @@ int64_t QueuedMicros() {
   return queued / 1000;
 }
 
-// A fiber that has waited for a mutex for a second is a likely cause of any failure.
-void AddLongLockWaits(World& world, std::vector<std::string>* lines) {
-  constexpr Nanos kLongWait = 1'000'000'000;
-  for (NodeId node = 0; node < world.node_count(); ++node) {
-    if (!world.up(node)) continue;
-    for (const std::string& line : world.DescribeFibers(node, kLongWait)) {
-      if (line.find(kWaitsForMutex) != line.npos)
-        lines->push_back(absl::StrCat("n", node, ": ", line));
-    }
-  }
-}
-
 void AddEvidence(World& world, const Failure& failure, RunResult* result) {
   result->detail.insert(result->detail.end(), world.notes().begin(), world.notes().end());
   result->states = world.DescribeStates();
-  if (failure.verdict != Verdict::kDeadlock) AddLongLockWaits(world, &result->detail);
+  if (failure.verdict != Verdict::kDeadlock)
+    std::ranges::move(LongLockWaits(world), std::back_inserter(result->detail));
+  if (failure.verdict == Verdict::kLiveness && failure.detail.empty())
+    result->fibers = FibersToBlame(world, failure.diagnosis);
+  result->is_about_saves = failure.rule != nullptr && failure.rule->subject == Rule::kAboutSaves;
   result->acts = world.acts().Behind(failure);
   // Before a crash, the calls of a log (lab S) matter.
-  const bool with_disk = !failure.backtrace.empty() ||
-                         (failure.rule != nullptr && failure.rule->subject == Rule::kAboutSaves);
+  const bool with_disk = !failure.backtrace.empty() || result->is_about_saves;
   result->last_news = world.trace().LastNews(failure.diagnosis.servers, with_disk);
 }
 

@@ -20,6 +20,10 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
 
 // Also finds the source lines of the backtrace.
 RunResult ReadResult(std::string_view bytes);
+// The same, under its name in release 0.7.
+inline void ReadResultInto(RunResult* result, std::string_view bytes) {
+  *result = ReadResult(bytes);
+}
 
 }  // namespace sim
 

@@ -56,10 +56,12 @@ struct RunResult {
   std::vector<Slip> slips;  // before the end of the run
   Diagnosis diagnosis;
   bool may_be_memory_error = false;  // worth a run with AddressSanitizer
+  bool is_about_saves = false;       // the subject of the rule
   std::string context;               // the beginning of the message that names the cluster
   bool by_real_clock = false;        // as in Failure
   std::vector<std::string> detail;   // further lines
   std::vector<std::string> states;   // a table of the servers at the failure
+  std::vector<std::string> fibers;   // of the diagnosis's first node, if work has not ended
   std::vector<Act> acts;             // whose code the report shows
   std::vector<Race> races;
   std::vector<Frame> frames;            // of the backtrace

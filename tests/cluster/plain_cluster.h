@@ -23,6 +23,11 @@
 #include "tests/cluster/basic_cluster.h"
 #include "tests/cluster/call_journal.h"
 
+// The CMake setting of this name makes PlainCluster::Call mean CallDirectly, as in release 0.7.
+#ifndef RAFTLAB_DIRECT_CALLS
+#define RAFTLAB_DIRECT_CALLS 0
+#endif
+
 namespace tests {
 
 class PlainCluster final : public BasicCluster {
@@ -54,10 +59,21 @@ class PlainCluster final : public BasicCluster {
     return Decoded<Reply>("reply", method, *bytes);
   }
   // The same from client 0.
-  template <class Reply, class Args>
+  template <class Reply, class Args, bool kIsDirect = RAFTLAB_DIRECT_CALLS>
   std::optional<Reply> Call(int server, const std::string& method, const Args& args,
                             absl::Duration timeout) {
+    if (kIsDirect) return CallDirectly<Reply>(server, method, args, timeout);
     return CallFrom<Reply>(0, server, method, args, timeout);
+  }
+  // The same on a line without faults, which also reaches a disconnected server. Returns nullopt if
+  // the server is down, crashes, or does not answer in time.
+  template <class Reply, class Args>
+  std::optional<Reply> CallDirectly(int server, const std::string& method, const Args& args,
+                                    absl::Duration timeout) {
+    const std::optional<std::string> bytes =
+        network().Ask(NodeOf(server), method, labgob::Encode(args), timeout);
+    if (!bytes.has_value()) return std::nullopt;
+    return Decoded<Reply>("reply", method, *bytes);
   }
 
   // Calls `take(int server, const Fact&)` for each sim::Report of this name. It must not wait.

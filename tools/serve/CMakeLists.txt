@@ -18,3 +18,6 @@ set_source_files_properties(command/main.cc PROPERTIES COMPILE_OPTIONS "${raftla
 target_link_libraries(raftlab_serve PRIVATE serve CLI11::CLI11 labrpc labgob sim)
 target_precompile_headers(raftlab_serve REUSE_FROM raftlab_precompiled)
 raftlab_loads_servers(raftlab_serve)
+# Scripts for release 0.7 may build these.
+add_custom_target(serve_redis DEPENDS serve)
+add_custom_target(serve_clerks DEPENDS raftlab_serve)

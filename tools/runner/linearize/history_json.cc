@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "labgob/json.h"
 #include "runner/linearize/history_fields.h"
 
 namespace grading {
@@ -24,6 +25,45 @@ using ParsedJson = nlohmann::json;
 using Kind = lin::TransactionStep::Kind;
 
 constexpr char kSchema[] = "raftlab-history-1";
+
+class LineWriter {
+ public:
+  using Json = nlohmann::ordered_json;
+
+  template <typename Enum>
+  void Name(const char* key, Enum value) {
+    json_[key] = *(kNamesOf<Enum>.begin() + static_cast<int>(value));
+  }
+  template <typename T>
+  void Field(const char* key, const T& value) {
+    json_[key] = value;
+  }
+  void Field(const char* key, const std::string& bytes) { json_[key] = TextOf(bytes); }
+  void Field(const char* key, const std::vector<std::string>& texts) {
+    Json& list = json_[key] = Json::array();
+    for (const std::string& text : texts) list.push_back(TextOf(text));
+  }
+  void Field(const char* key, const std::vector<lin::TransactionStep>& steps) {
+    Json& list = json_[key] = Json::array();
+    for (const lin::TransactionStep& step : steps) {
+      const char* name = *(kNamesOf<Kind>.begin() + static_cast<int>(step.kind));
+      list.push_back({name, TextOf(step.key)});
+      if (step.kind != Kind::kGet) list.back().push_back(TextOf(step.value));
+    }
+  }
+  template <typename T>
+  void Optional(const char* key, const std::optional<T>& value) {
+    json_[key] = value ? Json(*value) : Json(nullptr);
+  }
+  std::string Line() const { return json_.dump() + "\n"; }
+
+ private:
+  static Json TextOf(const std::string& bytes) {
+    return labgob::IsUtf8(bytes) ? Json(bytes) : Json{{"base64", absl::Base64Escape(bytes)}};
+  }
+
+  Json json_ = Json::object();
+};
 
 class LineReader : public FieldReader {
  public:
@@ -126,12 +166,17 @@ absl::Status ForEachObject(std::string_view text, Function take) {
   return absl::OkStatus();
 }
 
+template <typename Archive, typename Band>
+void FieldsOfBand(Archive& archive, Band& band) {
+  archive.Field("band", band.name);
+  archive.Field("begin", band.begin_ns);
+  archive.Optional("end", band.end_ns);
+}
+
 absl::Status TakeBand(int line, const ParsedJson& json, std::vector<Band>* bands) {
   Band band;
   LineReader reader(json);
-  reader.Field("band", band.name);
-  reader.Field("begin", band.begin_ns);
-  reader.Optional("end", band.end_ns);
+  FieldsOfBand(reader, band);
   if (const std::string wrong = reader.Complaint(); !wrong.empty()) return WrongLine(line, wrong);
   if (band.end_ns && *band.end_ns < band.begin_ns) {
     return WrongLine(line, "\"end\" is before \"begin\"");
@@ -159,6 +204,23 @@ absl::StatusOr<HistoryFile<M>> ParseHistory(std::string_view text) {
   return file;
 }
 
+template <typename M>
+std::string FormatHistory(const lin::History<M>& history, const std::vector<Band>& bands) {
+  std::string text =
+      absl::StrCat("{\"schema\":\"", kSchema, "\",\"model\":\"", kModelName<M>, "\"}\n");
+  for (const lin::OperationOf<M>& op : history) {
+    LineWriter writer;
+    FieldsOf<M>(writer, op);
+    text += writer.Line();
+  }
+  for (const Band& band : bands) {
+    LineWriter writer;
+    FieldsOfBand(writer, band);
+    text += writer.Line();
+  }
+  return text;
+}
+
 std::optional<std::string> ModelOfHistory(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
   const ParsedJson json = ParsedJson::parse(text.substr(0, text.find('\n')), nullptr,
@@ -166,8 +228,10 @@ std::optional<std::string> ModelOfHistory(std::string_view text) {
   return json.is_object() ? ModelOf(json) : std::nullopt;
 }
 
-#define RAFTLAB_HISTORY_OF(M) \
-  template absl::StatusOr<HistoryFile<lin::M>> ParseHistory<lin::M>(std::string_view text)
+#define RAFTLAB_HISTORY_OF(M)                                                               \
+  template absl::StatusOr<HistoryFile<lin::M>> ParseHistory<lin::M>(std::string_view text); \
+  template std::string FormatHistory<lin::M>(const lin::History<lin::M>& history,           \
+                                             const std::vector<Band>& bands)
 RAFTLAB_HISTORY_OF(KvModel);
 RAFTLAB_HISTORY_OF(VersionedKvModel);
 RAFTLAB_HISTORY_OF(RegisterModel);

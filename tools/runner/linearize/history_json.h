@@ -58,6 +58,11 @@ namespace grading {
 template <typename M>
 absl::StatusOr<HistoryFile<M>> ParseHistory(std::string_view text);
 
+// Returns the text that ParseHistory reads.
+template <typename M>
+std::string FormatHistory(const linearizability::History<M>& history,
+                          const std::vector<Band>& bands = {});
+
 // The model that the first line names, or nothing.
 std::optional<std::string> ModelOfHistory(std::string_view text);
 

@@ -246,11 +246,14 @@ void AddCoordCommands(Server* server, Commands* commands) {
   AddTreeCommands(pool, commands);
   commands->Add({"AWAIT path", "waits until the node changes",
                  [watchers](const RequestPtr& request) { Watch(watchers.get(), request); }});
-  // Redis clients send this before a transaction, and expect an answer at once.
-  commands->Add({"WATCH path [path...]", "is refused; see AWAIT", [](const RequestPtr& request) {
-                   request->Reply(ErrorReply(
-                       "transactions cannot watch here; AWAIT waits until a node changes"));
-                 }});
+  // Redis clients send WATCH with keys before a transaction, and expect an answer at once.
+  commands->Add(
+      {"WATCH path [path...]", "AWAIT, if it gets one path", [watchers](const RequestPtr& request) {
+         if (request->words.size() == 2 && request->words[1].starts_with('/'))
+           return Watch(watchers.get(), request);
+         request->Reply(
+             ErrorReply("transactions cannot watch here; AWAIT waits until a node changes"));
+       }});
   commands->Add({"LOCK", "waits until this connection has the lock",
                  [locks](const RequestPtr& request) { locks->Lock(request); }});
   commands->Add(

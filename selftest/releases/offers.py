@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Adds all that a tree offers to offered.txt. Run it before each release. It never removes an entry."""
+
+import argparse
+import json
+import os
+import re
+import subprocess
+import sys
+import textwrap
+from collections.abc import Iterator
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from selftest.releases.public_names import names_in, names_through  # noqa: E402
+
+Offers = dict[str, set[str]]  # "command test" has "--seeds", and so on
+LIST = Path(__file__).resolve().with_name("offered.txt")
+_HEAD = "# All that the releases have offered to programs. offers.py adds entries, and none may go (docs/upgrading.md).\n"
+_FLAG = r"--[a-z][\w-]*"
+
+
+def offers_of(root: Path, build: Path, with_included: bool = False) -> Offers:
+    """`build` is a configured build folder of the tree. It needs no compiled program."""
+    offers: Offers = {}
+    for header in _headers(root):
+        offers[f"header {header}"] = set(names_through(root / header, root) if with_included else names_in(root / header))
+    for subject, entries in (*_cmake(root, build), *_commands(root), *_scripts(root), *_served(root), *_known_bugs(root)):
+        offers.setdefault(subject, set()).update(entries)
+    return offers
+
+
+def read_list() -> Offers:
+    blocks = re.findall(r"^(\w.*)\n((?:  .*\n)*)", LIST.read_text(), re.MULTILINE)
+    return {subject: set(entries.split()) for subject, entries in blocks}
+
+
+def gone_from(root: Path, build: Path) -> list[str]:
+    """Returns a line for each entry of the list that the tree lacks."""
+    today, gone = offers_of(root, build, with_included=True), []
+    for subject, entries in read_list().items():
+        gone += [f"{subject}: {entry}" for entry in sorted(entries - today[subject])] if subject in today else [subject]
+    return gone
+
+
+def _found(pattern: str, *files: Path) -> list[str]:
+    return [found for file in files for found in re.findall(pattern, file.read_text(), re.MULTILINE)]
+
+
+def _headers(root: Path) -> list[str]:
+    given = [f"{lab.parent.name}/{name}" for lab in root.glob("*/lab.json") for name in json.loads(lab.read_text()).get("given", [])]
+    return [path for path in (*_found(r"^\w.*", root / "cmake/installed_headers.txt"), *given)
+            if path.endswith(".h") and (root / path).is_file()]
+
+
+def _cmake(root: Path, build: Path) -> Iterator[tuple[str, list[str]]]:
+    folders = [Path(line) for line in _found(r".+", build / "CMakeFiles/TargetDirectories.txt")]
+    yield "CMake targets", [folder.stem for folder in folders if folder.relative_to(build).parts[0] not in ("selftest", "bench")]
+    yield "CMake targets", _found(r"^add_library\((\S+)", *build.glob("CMakeFiles/Export/*/raftlabTargets.cmake"))
+    yield "CMake presets", _found(r'"name": "(\w+)", "inherits"', root / "CMakePresets.json")
+
+
+def _commands(root: Path) -> Iterator[tuple[str, list[str]]]:
+    """selftest/manual/options_test.py compares these help texts with the parsers."""
+    for file in ("tools/runner/options.txt", "grading/staff_options.txt"):
+        for text in re.split(r"^(?:==|\+\+) ", (root / file).read_text(), flags=re.MULTILINE)[1:]:
+            for name in text.splitlines()[0].split():
+                yield f"command {name}", re.findall(rf"^  ({_FLAG})", text, re.MULTILINE)
+    yield "flags of test programs", _found(rf'"({_FLAG})"', *root.glob("tests/harness/*.cc"))
+    yield "commands of a student's folder", _found(rf'(?:add_parser\("|"(?={_FLAG}"))([\w-]+)', root / "tools/install/folder/__main__.py")
+
+
+def _scripts(root: Path) -> Iterator[tuple[str, list[str]]]:
+    scripts = [path for folder in (".ci", "bench", "grading", "handout", "tests") for path in (root / folder).rglob("*")]
+    yield "scripts", [str(path.relative_to(root)) for path in scripts if path.is_file() and os.access(path, os.X_OK)]
+    for module in ("handout", "grading.known_bugs"):
+        for command in re.findall(r"^    (\w+)", _help_of(root, module), re.MULTILINE):
+            yield f"python3 -m {module} {command}", re.findall(rf"^  ({_FLAG})", _help_of(root, module, command), re.MULTILINE)
+    yield "python3 -m", [".".join(path.relative_to(root).parent.parts) for path in root.glob("handout/**/__main__.py")]
+
+
+def _help_of(root: Path, *words: str) -> str:
+    return subprocess.run([sys.executable, "-Bm", *words, "--help"], cwd=root, stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
+def _served(root: Path) -> Iterator[tuple[str, list[str]]]:
+    for source in (root / "tools/serve").rglob("*.cc"):
+        if names := _found(r'\b[aA]dd\w*\(\s*\{?"([A-Z]+(?: [A-Z]+)?)[ "]', source):
+            yield f"serve {source.stem}" if source.parent.name == "labs" else "serve", [name.replace(" ", "-") for name in names]
+
+
+def _known_bugs(root: Path) -> Iterator[tuple[str, list[str]]]:
+    for folder in root.glob("tests/*/known_bugs"):
+        yield f"known bugs of {folder.parent.name}", _found(r"^(?:Number|Formerly): *(\S+)", *folder.glob("*.bug"))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("tree", nargs="?", type=Path, default=LIST.parents[2], help="with a configured build/release")
+    root = parser.parse_args().tree.resolve()
+    if not (root / "build/release/CMakeCache.txt").is_file():
+        parser.error(f"type `cmake --preset release` in {root} first")
+    listed, new, lines = read_list(), offers_of(root, root / "build/release"), []
+    for subject in sorted(listed | new):
+        entries = " ".join(sorted(listed.get(subject, set()) | new.get(subject, set())))
+        lines += [subject, *(f"  {line}" for line in textwrap.wrap(entries, 138, break_on_hyphens=False))]
+    LIST.write_text(_HEAD + "\n".join(lines) + "\n")
+
+
+if __name__ == "__main__":
+    main()

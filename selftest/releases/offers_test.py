@@ -1,0 +1,30 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The tree still has each entry of offered.txt."""
+
+import shutil
+import unittest
+
+from sample_case import BUILD, ROOT, SampleCase
+from selftest.releases.offers import gone_from
+
+
+class OffersTest(SampleCase):
+    def test_nothing_is_gone(self):
+        self.assertEqual(gone_from(ROOT, BUILD), [], "a release has offered these, so they must stay (docs/upgrading.md)")
+
+    def test_each_deletion_is_named(self):
+        tree = shutil.copytree(ROOT, self.work / "tree", ignore=shutil.ignore_patterns(".git", "build", "selftest"))
+        for path in ("labrpc/event_loop.h", "bench/reports.py"):
+            (tree / path).unlink()
+        for path, text in (("tools/runner/options.txt", "  --rows"), ("sim/sim.h", "void Yield();"),
+                           ("sim/failure.h", "[[noreturn]] void Fail(Failure failure);"),
+                           ("cmake/installed_headers.txt", "sim/check.h"), ("tools/serve/labs/coord.cc", "HOLDER")):
+            (tree / path).write_text((tree / path).read_text().replace(text, ""))
+        self.assertEqual(gone_from(tree, BUILD), [
+            "command test: --rows", "header labrpc/event_loop.h", "header sim/check.h", "header sim/failure.h: sim::Fail(1)",
+            "header sim/sim.h: sim::Yield(0)", "scripts: bench/reports.py", "serve coord: HOLDER"])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,23 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The fibers that the report of a failure shows, one in each line.
+
+#ifndef RAFTLAB_SIM_WORLD_FIBER_LISTS_H_
+#define RAFTLAB_SIM_WORLD_FIBER_LISTS_H_
+
+#include <string>
+#include <vector>
+
+#include "sim/failure.h"
+#include "sim/world/world.h"
+
+namespace sim {
+
+// The fibers of all nodes that have waited for a mutex for a second or more: a likely cause.
+std::vector<std::string> LongLockWaits(World& world);
+// The fibers of the diagnosis's first node. Of those that wait at one place, only the oldest.
+std::vector<std::string> FibersToBlame(World& world, const Diagnosis& diagnosis);
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_FIBER_LISTS_H_
