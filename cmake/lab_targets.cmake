@@ -25,7 +25,13 @@ endfunction()
 function(raftlab_add_test_programs lab)
   # With the servers in the run's own process, for development...
   raftlab_test_program(${lab}_tests ${lab} local_host ${PROJECT_BINARY_DIR}/${lab}/joined.o)
-  add_dependencies(${lab}_tests ${lab}_joined)
+  # That program has more libraries than a server gets at the grader. This link fails if the lab needs one of them.
+  add_executable(${lab}_alone ${PROJECT_BINARY_DIR}/${lab}/joined.o)
+  set_source_files_properties(${PROJECT_BINARY_DIR}/${lab}/joined.o PROPERTIES GENERATED ON)
+  set_target_properties(${lab}_alone PROPERTIES LINKER_LANGUAGE CXX RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
+  target_link_libraries(${lab}_alone PRIVATE -s -Wl,--defsym=main=raftlab_program raftlab::labrpc)
+  add_dependencies(${lab}_alone ${lab}_joined)
+  add_dependencies(${lab}_tests ${lab}_alone)
 
   # ...the same with a counter for each line of the lab, for ./lab test --coverage...
   raftlab_unwatched_code(${lab}_covered ${lab} ${ARGN})

@@ -11,6 +11,7 @@ if(NOT TARGET GTest::gtest)
   find_package(GTest REQUIRED)
 endif()
 find_package(Threads REQUIRED)
+find_package(ZLIB REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS fiber context)
 include(GoogleTest)
 include(${CMAKE_CURRENT_LIST_DIR}/subfolders.cmake)
@@ -45,6 +46,15 @@ if(PROJECT_IS_TOP_LEVEL)
   raftlab_link_statically(raftlab_static_libraries)
 endif()
 
+# The libraries that a server may use, wherever it runs. Old versions of Abseil lack some of them.
+set(raftlab_server_libraries ZLIB::ZLIB Threads::Threads)
+foreach(name any bad_any_cast bad_optional_access bad_variant_access btree check cord crc32c flat_hash_map flat_hash_set hash int128 log
+             node_hash_map node_hash_set random_distributions random_random status statusor str_format strings synchronization time)
+  if(TARGET absl::${name})
+    list(APPEND raftlab_server_libraries absl::${name})
+  endif()
+endforeach()
+
 add_library(raftlab_flags INTERFACE)
 # raftlab_code_options and raftlab_code_definitions change the compiled code, so grading uses them too.
 # One object serves a program and a shared object alike; inside of either, a call is still a plain call.
@@ -65,7 +75,7 @@ target_compile_definitions(raftlab_flags INTERFACE LAB_SOLUTION=$<BOOL:${LAB_SOL
 target_include_directories(raftlab_flags INTERFACE ${PROJECT_SOURCE_DIR})
 target_compile_definitions(raftlab_flags INTERFACE ${raftlab_code_definitions})
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND PROJECT_IS_TOP_LEVEL)
-  target_compile_options(raftlab_flags INTERFACE -Wthread-safety -Werror)
+  target_compile_options(raftlab_flags INTERFACE -Wthread-safety -Werror -Wno-error=unused-value)
 endif()
 if(LAB_SANITIZE)
   target_compile_options(raftlab_flags INTERFACE -fsanitize=${LAB_SANITIZE} -fno-sanitize-recover=all)
@@ -131,6 +141,12 @@ function(raftlab_link target)
   endforeach()
 endfunction()
 
+# raftlab_watch(TARGET): the race detector sees the target's code. Its options must come after our other flags.
+function(raftlab_watch target)
+  target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:raftlab_flags,INTERFACE_COMPILE_OPTIONS> ${raftlab_race_options})
+  target_precompile_headers(${target} REUSE_FROM solutions_precompiled)
+endfunction()
+
 # raftlab_library(NAME [QUICK|WATCHED] [SOURCES a.cc...] DEPS targets...): by default from all sources of the current folder.
 # A QUICK library runs faster, and takes longer to compile. The race detector sees the code of a WATCHED library.
 function(raftlab_library name)
@@ -144,8 +160,7 @@ function(raftlab_library name)
   if(ARG_QUICK)  # with -O2, g++ cannot use a header that was precompiled with -O1
     target_compile_options(${name} PRIVATE ${raftlab_quick_to_run})
   elseif(ARG_WATCHED)
-    target_compile_options(${name} PRIVATE ${raftlab_race_options})
-    target_precompile_headers(${name} REUSE_FROM solutions_precompiled)
+    raftlab_watch(${name})
   else()
     target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
   endif()
@@ -330,7 +345,7 @@ function(raftlab_loads_servers program)
   list(JOIN libraries "," libraries)
   set_target_properties(${program} PROPERTIES ENABLE_EXPORTS ON LINK_LIBRARY_OVERRIDE "WHOLE_ARCHIVE,${libraries}")
   # Whole libraries hold the functions, too, that sim/interpose.cc replaces. The first definition counts, and it is sim's.
-  target_link_options(${program} PRIVATE -Wl,-z,muldefs)
+  target_link_options(${program} PRIVATE -Wl,-z,muldefs,--no-as-needed)
 endfunction()
 
 # LAB_STAFF begin

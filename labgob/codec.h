@@ -26,6 +26,7 @@
 
 #include "labgob/encodable.h"
 #include "labgob/type.h"
+#include "labgob/unset.h"
 #include "labgob/wire.h"
 
 namespace labgob {
@@ -322,7 +323,17 @@ struct StructCodec<T, List<Field...>> {
   static void Write(Writer& out, const T& value, int depth) {
     CheckWriteDepth(depth);
     if constexpr (sizeof...(Field) == 0) out.Byte(0);
-    (Codec<TypeOfField<Field>>::Write(out, value.*Field::pointer, depth + 1), ...);
+    (WriteField(out, value.*Field::pointer, Field::name, depth + 1), ...);
+  }
+  template <class Value>
+  [[gnu::always_inline]] static void WriteField(Writer& out, const Value& field, const char* name,
+                                                int depth) {
+    // A number is read only once, because the race detector sees each read.
+    constexpr bool kIsNumber = std::is_scalar_v<Value> && !std::is_same_v<Value, bool>;
+    const std::conditional_t<kIsNumber, Value, const Value&> value = field;
+    if (IsUnset(value)) [[unlikely]]
+      NoteUnsetField(TypeSignature<T>().data(), name);
+    Codec<Value>::Write(out, value, depth);
   }
   static bool Read(Reader& in, T& value, int depth) {
     if (depth >= kMaxDepth) return in.FailDeep();

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "labgob/cache.h"
 #include "labgob/schema.h"
 
 namespace labgob {
@@ -341,13 +342,16 @@ absl::StatusOr<std::unique_ptr<Match>> MakeMatch(std::string_view header, const 
 // kept. Only a hostile sender has descriptors longer than kLongestKept.
 constexpr size_t kKept = 16;
 constexpr size_t kLongestKept = 4096;
+struct Kept {
+  std::array<std::unique_ptr<Match>, kKept> matches;
+  size_t oldest = 0;
+};
 
 }  // namespace
 
 absl::StatusOr<std::string> Convert(std::string_view message, const Type& wanted) {
-  thread_local std::array<std::unique_ptr<Match>, kKept> kept;
-  thread_local size_t oldest = 0;
-  for (const std::unique_ptr<Match>& match : kept) {
+  const Cache<Kept> kept;
+  for (const std::unique_ptr<Match>& match : kept->matches) {
     if (match == nullptr || !match->Fits(message, wanted)) continue;
     Reader in(message.substr(match->header.size()));
     return Converter(*match, in).Run();
@@ -359,7 +363,7 @@ absl::StatusOr<std::string> Convert(std::string_view message, const Type& wanted
   absl::StatusOr<std::unique_ptr<Match>> match = MakeMatch(header, wanted);
   if (!match.ok()) return match.status();
   absl::StatusOr<std::string> converted = Converter(**match, in).Run();
-  if (header.size() <= kLongestKept) kept[oldest++ % kKept] = *std::move(match);
+  if (header.size() <= kLongestKept) kept->matches[kept->oldest++ % kKept] = *std::move(match);
   return converted;
 }
 

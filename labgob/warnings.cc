@@ -10,6 +10,9 @@
 
 #include "labgob/labgob.h"
 
+// Only a program with the race detector has this function (sim/races/misuse.cc).
+extern "C" [[gnu::weak]] void __sim_unset_field(const char* type, const char* field);
+
 namespace labgob {
 namespace {
 
@@ -32,6 +35,10 @@ void SetWarningHandler(std::function<void(std::string_view)> handler) {
 }
 
 int64_t warning_count() { return TheWarnings().count; }
+
+void NoteUnsetField(const char* type, const char* field) {
+  if (&__sim_unset_field != nullptr) __sim_unset_field(type, field);
+}
 
 void WarnReused(std::string_view type_signature, std::string_view path) {
   const std::string name = NameInSignature(type_signature);

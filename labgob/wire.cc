@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <memory>
 
 #include "absl/strings/str_cat.h"
+#include "labgob/cache.h"
 #include "labgob/spare_buffer.h"
 
 // Only a program with the race detector has this function (sim/races/runtime.cc).
@@ -18,11 +20,10 @@ namespace {
 
 // A free buffer for the next large Writer. Buffers larger than `largest_spare` are not kept.
 struct Spare {
-  char* begin = nullptr;
+  std::unique_ptr<char[]> begin;
   size_t capacity = 0;
 };
 size_t largest_spare = size_t{4} << 20;
-thread_local Spare spare;
 
 }  // namespace
 
@@ -32,9 +33,9 @@ void Writer::Grow(size_t n) {
   const size_t used = size();
   size_t capacity = std::max(2 * static_cast<size_t>(end_ - begin_), used + n);
   char* larger;
-  if (spare.capacity >= capacity) {
-    larger = std::exchange(spare.begin, nullptr);
-    capacity = std::exchange(spare.capacity, 0);
+  if (const Cache<Spare> spare; spare->capacity >= capacity) {
+    larger = spare->begin.release();
+    capacity = std::exchange(spare->capacity, 0);
   } else {
     larger = new char[capacity];
   }
@@ -47,13 +48,14 @@ void Writer::Grow(size_t n) {
 
 void Writer::Release() {
   const auto capacity = static_cast<size_t>(end_ - begin_);
-  if (capacity <= spare.capacity || capacity > largest_spare) {
+  const Cache<Spare> spare;
+  if (capacity <= spare->capacity || capacity > largest_spare) {
     delete[] begin_;
     return;
   }
   if (&ForgetAccesses != nullptr) ForgetAccesses(begin_, size());
-  delete[] spare.begin;
-  spare = {.begin = begin_, .capacity = capacity};
+  spare->begin.reset(begin_);
+  spare->capacity = capacity;
 }
 
 bool Reader::Fail(const char* why) {

@@ -8,9 +8,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "sim/entry.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
 #include "sim/rules.h"
+#include "sim/threads/thread.h"
 
 namespace labrpc {
 namespace {
@@ -43,6 +45,7 @@ class Endpoint {
 
   void Serve(const std::string& name, const Service::Handler& handler, const void* added_by) {
     handlers_[name] = {handler, added_by};
+    machine_->set_serves();
     sim::races::Release(machine_);
   }
 
@@ -95,6 +98,7 @@ class Endpoint {
     auto body = [this, &method = it->second, request = std::move(request)] {
       // A handler comes after the boot. The judge's calls come after its earlier calls, as those of one thread do.
       const bool is_of_judge = request.method.starts_with("Judge.");
+      const sim::threads::PooledThread thread;
       sim::races::Acquire(machine_);
       if (is_of_judge) sim::races::Acquire(this);
       absl::StatusOr<std::string> reply = method.handler(request.bytes);
@@ -134,6 +138,7 @@ namespace internal {
 
 std::optional<std::string> CallBytes(int to, std::string_view method, std::string args,
                                      sim::Place place) {
+  const sim::Entry entry;
   const sim::races::Unwatched unwatched;
   return Endpoint::Here().Call(to, method, std::move(args), place);
 }

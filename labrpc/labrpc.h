@@ -39,6 +39,8 @@ std::optional<std::string> CallBytes(int to, std::string_view method, std::strin
 // Ends the run with a contract violation, because the program cannot decode `what`.
 [[noreturn]] void CannotDecode(std::string_view what, std::string_view method,
                                const absl::Status& status);
+// Tells the student if the bytes are of a struct that has nothing to do with `type`.
+void CheckType(std::string_view bytes, const labgob::Type& type);
 
 }  // namespace internal
 
@@ -58,6 +60,7 @@ class ClientEnd {
     const std::optional<std::string> bytes =
         internal::CallBytes(server_, method, labgob::Encode(args), {file, line});
     if (!bytes.has_value()) return std::nullopt;
+    internal::CheckType(*bytes, labgob::TypeOf<Reply>());
     Reply reply{};
     const absl::Status status = labgob::Fill(*bytes, reply);
     if (!status.ok()) internal::CannotDecode("reply", method, status);
@@ -91,6 +94,7 @@ class Service {
   [[gnu::always_inline]] void Handle(std::string_view method, Function function) {
     Add(method,
         [function = std::move(function)](std::string_view bytes) -> absl::StatusOr<std::string> {
+          internal::CheckType(bytes, labgob::TypeOf<Args>());
           Args args{};
           if (absl::Status status = labgob::Fill(bytes, args); !status.ok()) return status;
           return labgob::Encode(function(args));

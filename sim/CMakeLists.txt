@@ -1,8 +1,10 @@
 # The simulated world.
-file(GLOB sources CONFIGURE_DEPENDS *.cc races/*.cc world/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS *.cc races/*.cc threads/*.cc world/*.cc)
 raftlab_library(sim QUICK SOURCES ${sources}
-  DEPS labgob recording absl::strings absl::str_format absl::time absl::status absl::statusor Boost::fiber
-       Boost::context ${CMAKE_DL_LIBS})
+  DEPS labgob recording ${raftlab_server_libraries} Boost::fiber Boost::context ${CMAKE_DL_LIBS})
+set_target_properties(${raftlab_prefix}sim PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+# These define functions under the system's names, or silence a warning.
+set_source_files_properties(threads/posix.cc threads/abseil.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()

@@ -36,7 +36,7 @@ class Channel {
   bool Send(T value, const char* file = __builtin_FILE(), int line = __builtin_LINE()) {
     const races::Section section(this);
     if (closed_) return false;
-    WarnOfHeldLocks("a channel's ", "Send", {file, line});
+    if (values_.size() >= capacity_) WarnOfHeldLocks("a channel's ", "Send", {file, line});
     const uint64_t ticket = sent_++;
     values_.push_back(std::move(value));
     receivers_.WakeOne();

@@ -16,7 +16,7 @@ namespace sim {
 absl::Time WorldEpoch();
 
 // While a world runs in this process, clocks are virtual and sleeps suspend only the calling fiber.
-// Random bytes come from the run's seed, and threads are refused. Outside of fibers and steps,
+// Random bytes come from the run's seed, and threads are fibers. Outside of fibers and steps,
 // the clock shows the last value of `SetWorldTime`.
 void EnterWorld();
 void LeaveWorld();

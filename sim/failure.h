@@ -40,6 +40,7 @@ struct Failure {
   const Rule* rule = nullptr;       // null for a skip, a fault, or a test that names no rule
   Diagnosis diagnosis = {};         // if it is empty, a Diagnoser may add one (world/diagnoser.h)
   bool may_be_memory_error = false;
+  std::vector<Origin> misuse = {};  // of an isolated server (races/misuse.h)
 };
 
 // A failure with the rule and its verdict. REQUIRES: the rule is a constant of a table.

@@ -23,6 +23,7 @@ namespace sim {
 class Machine;
 class Mutex;
 class WaitQueue;
+struct FrameRecord;
 
 // A place in the source, such as the line of a lock or of a wait.
 struct Place {
@@ -34,14 +35,18 @@ struct Place {
 };
 
 enum class WaitKind : uint8_t {
-  kNone,     // running, or ready to run
-  kMutex,    // for a sim::Mutex
-  kCondVar,  // for a sim::CondVar
-  kSend,     // for room in a sim::Channel
-  kReceive,  // for a value from a sim::Channel
-  kSleep,    // for time to pass
-  kCall,     // for a remote call's reply
-  kJudge,    // for the judge, or for the service above
+  kNone,       // running, or ready to run
+  kMutex,      // for a mutex
+  kCondVar,    // for a condition variable
+  kSend,       // for room in a sim::Channel
+  kReceive,    // for a value from a sim::Channel
+  kSleep,      // for time to pass
+  kCall,       // for a remote call's reply
+  kJudge,      // for the judge, or for the service above
+  kJoin,       // for the end of a thread
+  kTimedLock,  // for a standard mutex, with a timeout
+  kSignal,     // for a future, a semaphore, a latch, a barrier or an atomic
+  kFirstUse,   // for another fiber's call_once, or its initialisation of a static variable
 };
 
 // Fiber::Describe has these words for kMutex.
@@ -50,14 +55,19 @@ inline constexpr char kWaitsForMutex[] = "waits for a mutex";
 struct HeldLock {
   const Mutex* mutex = nullptr;
   Place place;
+  bool is_shared = false;
 };
 
 // The return addresses of a fiber, innermost first. Unused places are null.
 using Trail = std::array<const void*, 12>;
 
-// The state of a fiber in the race detector.
+// The state of a fiber in the race detector, and as a standard thread.
 namespace races {
 struct Actor;
+struct StackHistory;
+}  // namespace races
+namespace threads {
+struct Thread;
 }
 
 // One thread of control on one machine. Fibers are recycled. `epoch` changes with each use and with
@@ -81,11 +91,15 @@ struct Fiber {
   int64_t turns = 0;     // locks, unlocks, waits and yields since turns_since
   int64_t timeouts = 0;  // sleeps and waits that a timer has ended since turns_since
   Nanos turns_since = 0;
-  int native_locks = 0;              // number of pthread mutexes that the fiber holds
+  int native_locks = 0;              // locks that it holds inside of the C++ runtime
   const void* started_by = nullptr;  // an address in the student's code
   Trail last_lock = {};              // only in a run with a log
   int windows = 0;                   // number of windows that it has passed
   races::Actor* actor = nullptr;
+  races::StackHistory* history = nullptr;
+  threads::Thread* thread = nullptr;
+  const FrameRecord* entry = nullptr;  // its program's call of the framework, if any (entry.h)
+  void* sanitizer_stack = nullptr;     // AddressSanitizer keeps local variables there
 
   // `"timer" waits for a mutex, at raft/raft.cc:88, for 2.100 s; "main" has held it since ...`.
   // With `now`, the text also tells for how long the fiber has waited.
@@ -122,6 +136,7 @@ class WaitQueue {
   bool WaitUntil(Nanos deadline, WaitKind kind, Place place);
   void WakeOne();
   void WakeAll();
+  bool empty() const { return waiters_.empty(); }
 
  private:
   friend class Machine;

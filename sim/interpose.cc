@@ -2,17 +2,12 @@
 //
 // Closes the program's access to the real world, or redirects it to the virtual one. Each function
 // here has the name of a function in libc or libstdc++, and the linker finds this definition first.
-// Outside of a world, it calls the real function. system_random.cc does the same for random numbers.
-//
-// Not covered: system calls without libc, and an absl::Mutex held across a wait. Such a mutex stops
-// the program, and the watchdog reports it.
+// Outside of a world, it calls the real function. system_random.cc does the same for random numbers,
+// and threads/posix.cc for threads. System calls without libc are not covered.
 
-#include <algorithm>
 #include <cstdlib>
-#include <dlfcn.h>
 #include <errno.h>
 #include <poll.h>
-#include <pthread.h>
 #include <string>
 #include <sys/epoll.h>
 #include <sys/select.h>
@@ -23,10 +18,13 @@
 #include "absl/base/config.h"
 #include "absl/time/clock.h"
 #include "sim/clock.h"
+#include "sim/entry.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
+#include "sim/real.h"
 #include "sim/rules.h"
 #include "sim/system_random.h"
+#include "sim/threads/places.h"
 
 namespace sim {
 namespace {
@@ -37,11 +35,6 @@ constexpr int64_t kBootSeconds = 1'000;  // monotonic clocks begin with some upt
 
 bool g_in_world = false;
 Nanos g_world_time = 0;
-
-template <class Function>
-Function* Real(const char* name) {
-  return reinterpret_cast<Function*>(dlsym(RTLD_NEXT, name));
-}
 
 Nanos VirtualNow() {
   const Machine* machine = Machine::Current();
@@ -68,10 +61,11 @@ timespec VirtualTimespec(clockid_t clock) {
   return result;
 }
 
-void SleepVirtual(absl::Duration duration) {
+[[gnu::always_inline]] inline void SleepVirtual(absl::Duration duration) {
+  const Entry entry;
   Machine* machine = Machine::Current();
   machine->SleepUntil(DeadlineAfter(machine->clock(), duration), WaitKind::kSleep,
-                      {"(a standard sleep)", 0});
+                      threads::PlaceOfCaller());
 }
 
 bool InFiber() { return g_in_world && CurrentFiber() != nullptr; }
@@ -96,19 +90,6 @@ int WaitForFiles(const char* function, bool has_files, absl::Duration timeout) {
   return 0;
 }
 
-// POSIX lets a wait for a condition end early without a reason. So a short sleep stands for it, and the
-// caller looks at its condition again.
-int WaitForCondition(pthread_mutex_t* mutex, clockid_t clock, const timespec& deadline) {
-  const auto left = [&] {
-    return absl::DurationFromTimespec(deadline) -
-           absl::DurationFromTimespec(VirtualTimespec(clock));
-  };
-  pthread_mutex_unlock(mutex);
-  SleepVirtual(std::clamp(left(), absl::ZeroDuration(), absl::Milliseconds(1)));
-  pthread_mutex_lock(mutex);
-  return left() > absl::ZeroDuration() ? 0 : ETIMEDOUT;
-}
-
 // A server must not end the program. The framework leaves the world before it ends a run.
 void RefuseExit(const char* function) {
   if (!g_in_world) return;
@@ -119,9 +100,8 @@ void RefuseExit(const char* function) {
   Fail(std::move(failure));
 }
 
-template <class Function>
-[[noreturn]] void CallExit(const char* name, int status) {
-  Real<Function>(name)(status);
+[[noreturn]] void CallExit(void (*real)(int), int status) {
+  real(status);
   std::abort();  // not reached
 }
 
@@ -138,10 +118,8 @@ void SetWorldTime(Nanos now) { g_world_time = now; }
 extern "C" {
 
 int clock_gettime(clockid_t clock, timespec* out) noexcept {
-  if (!sim::HasVirtualClocks() || sim::IsCpuClock(clock)) {
-    static auto* real = sim::Real<int(clockid_t, timespec*)>("clock_gettime");
-    return real(clock, out);
-  }
+  if (!sim::HasVirtualClocks() || sim::IsCpuClock(clock))
+    return SIM_REAL(clock_gettime)(clock, out);
   *out = sim::VirtualTimespec(clock);
   return 0;
 }
@@ -153,10 +131,7 @@ using SystemZone = struct timezone;
 #endif
 
 int gettimeofday(timeval* out, SystemZone* zone) noexcept {
-  if (!sim::HasVirtualClocks()) {
-    static auto* real = sim::Real<int(timeval*, void*)>("gettimeofday");
-    return real(out, zone);
-  }
+  if (!sim::HasVirtualClocks()) return SIM_REAL(gettimeofday)(out, zone);
   const timespec now = sim::VirtualTimespec(CLOCK_REALTIME);
   out->tv_sec = now.tv_sec;
   out->tv_usec = now.tv_nsec / 1000;
@@ -175,20 +150,13 @@ int timespec_get(timespec* out, int base) noexcept {
 }
 
 int nanosleep(const timespec* duration, timespec* left) {
-  if (!sim::InFiber()) {
-    static auto* real = sim::Real<int(const timespec*, timespec*)>("nanosleep");
-    return real(duration, left);
-  }
+  if (!sim::InFiber()) return SIM_REAL(nanosleep)(duration, left);
   sim::SleepVirtual(absl::DurationFromTimespec(*duration));
   return 0;
 }
 
 int clock_nanosleep(clockid_t clock, int flags, const timespec* duration, timespec* left) {
-  if (!sim::InFiber()) {
-    static auto* real =
-        sim::Real<int(clockid_t, int, const timespec*, timespec*)>("clock_nanosleep");
-    return real(clock, flags, duration, left);
-  }
+  if (!sim::InFiber()) return SIM_REAL(clock_nanosleep)(clock, flags, duration, left);
   absl::Duration wait = absl::DurationFromTimespec(*duration);
   if (flags == TIMER_ABSTIME) wait -= absl::DurationFromTimespec(sim::VirtualTimespec(clock));
   if (wait > absl::ZeroDuration()) sim::SleepVirtual(wait);
@@ -210,20 +178,15 @@ unsigned sleep(unsigned seconds) {
 }
 
 int poll(pollfd* files, nfds_t count, int millis) {
-  if (!sim::IsWaitOfProgram(count > 0)) {
-    static auto* real = sim::Real<int(pollfd*, nfds_t, int)>("poll");
-    return real(files, count, millis);
-  }
+  if (!sim::IsWaitOfProgram(count > 0)) return SIM_REAL(poll)(files, count, millis);
   return sim::WaitForFiles("poll()", count > 0,
                            millis < 0 ? absl::InfiniteDuration() : absl::Milliseconds(millis));
 }
 
 int select(int count, fd_set* reads, fd_set* writes, fd_set* errors, timeval* timeout) {
   const bool has_files = count > 0 && (reads != nullptr || writes != nullptr || errors != nullptr);
-  if (!sim::IsWaitOfProgram(has_files)) {
-    static auto* real = sim::Real<int(int, fd_set*, fd_set*, fd_set*, timeval*)>("select");
-    return real(count, reads, writes, errors, timeout);
-  }
+  if (!sim::IsWaitOfProgram(has_files))
+    return SIM_REAL(select)(count, reads, writes, errors, timeout);
   return sim::WaitForFiles("select()", has_files,
                            timeout == nullptr
                                ? absl::InfiniteDuration()
@@ -235,91 +198,24 @@ int epoll_wait(int poller, epoll_event* events, int most, int millis) {
   return epoll_pwait(poller, events, most, millis, nullptr);
 }
 
-int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
-                           const timespec* deadline) {
-  if (!sim::InFiber()) {
-    // On x86-64, dlsym may find a version from before 2003.
-    void* const versioned = dlvsym(RTLD_NEXT, "pthread_cond_timedwait", "GLIBC_2.3.2");
-    using Wait = int(pthread_cond_t*, pthread_mutex_t*, const timespec*);
-    Wait* const real = versioned != nullptr ? reinterpret_cast<Wait*>(versioned)
-                                            : sim::Real<Wait>("pthread_cond_timedwait");
-    return real(condition, mutex, deadline);
-  }
-  // The condition does not tell its clock. But the two virtual clocks are decades apart.
-  return sim::WaitForCondition(
-      mutex, deadline->tv_sec < sim::kEpochSeconds / 2 ? CLOCK_MONOTONIC : CLOCK_REALTIME,
-      *deadline);
-}
-
-int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
-                           const timespec* deadline) {
-  if (sim::InFiber()) return sim::WaitForCondition(mutex, clock, *deadline);
-  static auto* real = sim::Real<int(pthread_cond_t*, pthread_mutex_t*, clockid_t, const timespec*)>(
-      "pthread_cond_clockwait");
-  return real(condition, mutex, clock, deadline);
-}
-
-int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*body)(void*),
-                   void* argument) noexcept {
-  if (!sim::g_in_world) {
-    static auto* real = sim::Real<int(pthread_t*, const pthread_attr_t*, void* (*)(void*), void*)>(
-        "pthread_create");
-    return real(thread, attributes, body, argument);
-  }
-  sim::Failure failure = sim::FailureOf(sim::run_rules::kInterface);
-  failure.message =
-      "a thread was created (std::thread, std::async or pthread_create): a run has one thread, so "
-      "that it can be replayed. Use sim::Go, which starts a fiber";
-  failure.backtrace = sim::CaptureBacktrace();
-  sim::Fail(std::move(failure));
-}
-
-int pthread_mutex_trylock(pthread_mutex_t* mutex) noexcept {
-  static auto* real = sim::Real<int(pthread_mutex_t*)>("pthread_mutex_trylock");
-  const int error = real(mutex);
-  if (error != 0 || !sim::InFiber()) return error;
-  ++sim::CurrentFiber()->native_locks;
-  sim::races::Acquire(mutex);
-  return error;
-}
-
-int pthread_mutex_lock(pthread_mutex_t* mutex) noexcept {
-  static auto* real = sim::Real<int(pthread_mutex_t*)>("pthread_mutex_lock");
-  if (!sim::InFiber()) return real(mutex);
-  if (pthread_mutex_trylock(mutex) == 0) return 0;
-  sim::Failure failure = sim::FailureOf(sim::run_rules::kNoDeadlock);
-  failure.message =
-      "a std::mutex is locked while it is already held: the run has one thread, so it would wait "
-      "for ever. Use sim::Mutex";
-  failure.backtrace = sim::CaptureBacktrace();
-  sim::Fail(std::move(failure));
-}
-
-int pthread_mutex_unlock(pthread_mutex_t* mutex) noexcept {
-  static auto* real = sim::Real<int(pthread_mutex_t*)>("pthread_mutex_unlock");
-  if (sim::InFiber() && sim::CurrentFiber()->native_locks > 0) --sim::CurrentFiber()->native_locks;
-  if (sim::InFiber()) sim::races::Release(mutex);
-  return real(mutex);
-}
-
 void exit(int status) noexcept {
   sim::RefuseExit("exit()");
-  sim::CallExit<void(int)>("exit", status);
+  sim::CallExit(SIM_REAL(exit), status);
 }
 
 void quick_exit(int status) noexcept {
   sim::RefuseExit("quick_exit()");
-  sim::CallExit<void(int)>("quick_exit", status);
+  sim::CallExit(SIM_REAL(quick_exit), status);
 }
 
 void _exit(int status) {
   sim::RefuseExit("_exit()");
-  sim::CallExit<void(int)>("_exit", status);
+  sim::CallExit(SIM_REAL(_exit), status);
 }
 
 void _Exit(int status) noexcept {
   sim::RefuseExit("_Exit()");
-  sim::CallExit<void(int)>("_Exit", status);
+  sim::CallExit(SIM_REAL(_Exit), status);
 }
 
 // Replaces absl::SleepFor.

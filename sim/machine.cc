@@ -11,15 +11,18 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
+#include "sim/entry.h"
 #include "sim/failure.h"
 #include "sim/memory.h"
 #include "sim/mutex.h"
 #include "sim/origin.h"
 #include "sim/races/detector.h"
+#include "sim/races/lifetimes.h"
 #include "sim/rules.h"
 #include "sim/saves.h"
 #include "sim/scheduler.h"
 #include "sim/system_random.h"
+#include "sim/threads/thread.h"
 
 namespace sim {
 namespace {
@@ -70,6 +73,14 @@ std::string WaitText(WaitKind kind) {
       return "waits for the reply to a remote call";
     case WaitKind::kJudge:
       return "waits for the service above it";
+    case WaitKind::kJoin:
+      return "waits to join a thread";
+    case WaitKind::kTimedLock:
+      return "tries to lock a mutex";
+    case WaitKind::kSignal:
+      return "waits for a future, a semaphore, a latch, a barrier or an atomic";
+    case WaitKind::kFirstUse:
+      return "waits for another fiber's call_once or static initialiser";
   }
   return "waits";
 }
@@ -101,10 +112,16 @@ Machine::Machine(NodeId id, Strategy strategy, Choices random)
 void Machine::Boot(Program program, BootImage image) {
   SIM_CHECK(live_.empty(), "a machine boots only when it is off");
   Machine* const before = std::exchange(g_current, this);
-  booted_ = false;
+  booted_ = serves_ = false;
   ForgetSeedOf(this);
   if (finds_races_) life_ = races::BeginLife();
+  if (finds_races_ && logging_) races::LookClosely();
+  StartScheduler();
+  const auto* const function = program.target<void (*)(const BootImage&)>();
+  process_ = threads::BeginProcess(
+      this, function != nullptr ? reinterpret_cast<void*>(*function) : nullptr);
   Go("main", [this, program = std::move(program), image = std::move(image)] {
+    boot_began_ = clock_;
     program(image);
     booted_ = true;
     races::Release(this);  // for the handlers
@@ -116,6 +133,8 @@ void Machine::Boot(Program program, BootImage image) {
 
 void Machine::PowerOff() {
   for (Fiber* fiber : live_) AbandonFiber(fiber);
+  threads::EndProcess(process_);
+  process_ = nullptr;
   races::EndLife(std::exchange(life_, nullptr));
   live_.clear();
   ready_.clear();
@@ -161,11 +180,25 @@ void Machine::RunFibers() {
 }
 
 void Machine::TakeInputs() {
-  if (!booted_) return;
-  for (Input& input : inbox_) {
-    if (input_handler_) input_handler_(std::move(input));
+  auto due = inbox_.begin();
+  if (!booted_) {
+    if (!BootNeedsReplies()) return;
+    due = std::stable_partition(
+        due, inbox_.end(), [](const Input& input) { return input.kind == Input::Kind::kRequest; });
   }
-  inbox_.clear();
+  for (auto input = due; input != inbox_.end() && input_handler_; ++input)
+    input_handler_(std::move(*input));
+  inbox_.erase(due, inbox_.end());
+}
+
+// A constructor may wait for its own call, or for that of another fiber. A short pause needs no reply.
+bool Machine::BootNeedsReplies() const {
+  constexpr Nanos kShortPause = 100'000'000;
+  if (serves_ || live_.empty()) return false;
+  const WaitKind waits = live_.front()->waits;
+  const bool pauses =
+      waits == WaitKind::kNone || waits == WaitKind::kSleep || waits == WaitKind::kMutex;
+  return !pauses || clock_ - boot_began_ > kShortPause;
 }
 
 std::vector<std::string> Machine::DescribeFibers(Nanos at_least) const {
@@ -216,6 +249,8 @@ void Machine::Go(std::string name, std::function<void()> body, const void* start
   fiber->name = std::move(name);
   fiber->body = std::move(body);
   fiber->machine = this;
+  fiber->entry = nullptr;
+  threads::BeginThread(fiber);
   fiber->priority = strategy_.DrawPriority();
   fiber->queue = nullptr;
   fiber->held.clear();
@@ -264,7 +299,8 @@ void Machine::CountTurn(Place place) {
   Failure failure = FailureOf(run_rules::kNoHang);
   failure.message = absl::StrFormat(
       "\"%s\" on node %d polls without a pause%s: %d looks in %.3f s of virtual time. Let it wait "
-      "for the change, with a sim::CondVar, or sleep. If it already waits there, each wait ends "
+      "for the change, with a condition variable, or sleep. If it already waits there, each wait "
+      "ends "
       "at once. Look for a deadline that has passed and is never renewed, or for a loop that "
       "repeats a call or a message",
       self->name, id_, place.line > 0 ? absl::StrCat(" at ", place.ToString()) : "", kMostTurns,
@@ -279,7 +315,7 @@ void Machine::CountTimeout(Fiber* fiber) {
   if (++fiber->timeouts != kMostTimeouts + 1) return;
   Warn(absl::StrFormat(
       "\"%s\" polls at %s, more than %d times a second, and this makes every run slow. Let it wait "
-      "for the change, with a sim::CondVar",
+      "for the change, with a condition variable",
       fiber->name, fiber->waits_at.ToString(), kMostTimeouts));
 }
 
@@ -297,24 +333,15 @@ void Machine::AtLock(Place place) {
 
 void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
   Fiber* self = CurrentFiber();
-  if (self->native_locks > 0) {
+  if (kind == WaitKind::kCall && serves_ && !booted_ && self == live_.front()) {
     Failure failure = FailureOf(run_rules::kInterface);
     failure.message = absl::StrFormat(
-        "\"%s\" on node %d holds a std::mutex while it waits at %s; every other fiber that locks "
-        "it would stop the whole program. Use sim::Mutex, and release it before a wait",
-        self->name, id_, place.ToString());
-    failure.backtrace = CaptureBacktrace();
-    Fail(std::move(failure));
-  }
-  if (kind == WaitKind::kCall && id_ != kJudge && !booted_ && self == live_.front()) {
-    Failure failure = FailureOf(run_rules::kInterface);
-    failure.message = absl::StrFormat(
-        "node %d calls outside its machine while it boots; replies arrive only after its "
-        "constructors "
-        "have returned, so this call would wait for ever",
+        "node %d calls outside its machine while it boots; a server gets messages only after its "
+        "constructors have returned, so this call would wait for ever",
         id_);
-    failure.diagnosis = {.step = "The constructor below: make its call later, or on a new fiber.",
-                         .servers = {id_}};
+    failure.diagnosis = {
+        .step = "The constructor in the backtrace: make its call later, or on a new fiber.",
+        .servers = {id_}};
     failure.backtrace = CaptureBacktrace();
     Fail(std::move(failure));
   }
@@ -440,6 +467,8 @@ void WaitQueue::Remove(const Fiber* fiber) {
 }
 
 void WaitQueue::Wait(WaitKind kind, Place place, const Mutex* mutex) {
+  const Entry entry;
+  races::CheckObject(this);
   Fiber* self = CurrentFiber();
   SIM_CHECK(self != nullptr, "only a fiber can wait");
   waiters_.push_back({self, self->epoch});
@@ -448,6 +477,7 @@ void WaitQueue::Wait(WaitKind kind, Place place, const Mutex* mutex) {
 }
 
 bool WaitQueue::WaitUntil(Nanos deadline, WaitKind kind, Place place) {
+  const Entry entry;
   Fiber* self = CurrentFiber();
   SIM_CHECK(self != nullptr, "only a fiber can wait");
   self->machine->SetTimer(deadline);

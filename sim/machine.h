@@ -43,6 +43,9 @@ inline constexpr size_t kLongestName = 80;
 namespace races {
 struct Life;
 }
+namespace threads {
+struct Process;
+}
 
 class Machine {
  public:
@@ -61,7 +64,7 @@ class Machine {
 
   // --- Called by the judge's side. ---
 
-  // Starts `program` with the next step. Inputs that arrive before it has returned wait until then.
+  // Starts `program` with the next step. Requests that arrive before it has returned wait until then.
   // REQUIRES: powered off.
   void Boot(Program program, BootImage image);
   // A power cut. No fiber and no destructor runs again, and all timers and outputs are lost.
@@ -86,8 +89,10 @@ class Machine {
   SlowDisk& disk() { return disk_; }
   // The node's own random numbers.
   Choices& random() { return random_; }
-  // Inputs that arrive before the program has returned wait until then.
+  // Requests that arrive before the program has returned wait until then.
   void set_input_handler(InputHandler handler) { input_handler_ = std::move(handler); }
+  // The machine offers a service. So its program must return without a call, or requests would wait.
+  void set_serves() { serves_ = true; }
   // Sends an output with the clock's time. Returns at once.
   void Emit(Output output);
   // Gives the student a warning. A repeated sentence is given once.
@@ -114,6 +119,7 @@ class Machine {
   // Ends the calling fiber, after its body has returned.
   void FinishCurrent();
   Strategy& strategy() { return strategy_; }
+  threads::Process* process() const { return process_; }
   bool has_ready() const { return !ready_.empty(); }
 
  private:
@@ -131,6 +137,7 @@ class Machine {
   // Runs fibers until none is ready, or until the step's time is over.
   void RunFibers();
   void TakeInputs();
+  bool BootNeedsReplies() const;
   Nanos NextTimer();
   // Removes the next fiber to run from the ready list. Returns null if the step is over.
   Fiber* PickNext();
@@ -148,6 +155,7 @@ class Machine {
   bool logging_ = false;
   bool finds_races_ = false;
   races::Life* life_ = nullptr;  // null unless it looks for races
+  threads::Process* process_ = nullptr;
   Windows windows_;
   SlowDisk disk_;
   Nanos clock_ = 0;
@@ -157,6 +165,8 @@ class Machine {
   std::priority_queue<Timer, std::vector<Timer>, std::greater<Timer>> timers_;
   uint64_t timer_order_ = 0;
   bool booted_ = false;  // the program has returned
+  bool serves_ = false;
+  Nanos boot_began_ = 0;
   std::vector<Input> inbox_;
   std::vector<Output> outputs_;
   // Machines may share a heap, so each counts the changes during its own steps, and the blocks that

@@ -10,10 +10,12 @@
 #include "sim/memory.h"
 
 #include "sim/races/detector.h"
+#include "sim/races/lifetimes.h"
 
 #if defined(__SANITIZE_ADDRESS__)  // AddressSanitizer has its own heap and finds more errors
 
 void sim::GuardMemory() {}
+sim::races::SmallBlock sim::races::SmallBlockAt(const void*) { return SmallBlock::kNone; }
 void sim::RunWhenHeapIsFree(void (*action)()) { action(); }
 int64_t sim::LargeBytesInUse() { return 0; }
 int64_t sim::LargeBytesOf(const std::string&) { return 0; }
@@ -147,7 +149,16 @@ void Free(void* block) {
   }
   const size_t size = SizeOf(block);
   std::memset(block, kFreedByte, kSizes[size]);
-  g_free[size] = new (block) FreeBlock{g_free[size]};
+  if (races::IsWatchedFiber()) block = races::NoteFree(block, kSizes[size], /*is_small=*/true);
+  if (block != nullptr) g_free[SizeOf(block)] = new (block) FreeBlock{g_free[SizeOf(block)]};
+}
+
+void FreeLarge(void* block) {
+  if (races::g_looks_closely && races::IsWatchedFiber() && block != nullptr) {
+    const size_t bytes = malloc_usable_size(block);
+    block = races::NoteFree(std::memset(block, kFreedByte, bytes), bytes, /*is_small=*/false);
+  }
+  __libc_free(block);
 }
 
 void ForgetAccesses(void* block) {
@@ -166,6 +177,14 @@ void* Count(int sign, void* block) {
 }
 
 }  // namespace
+
+races::SmallBlock races::SmallBlockAt(const void* address) {
+  if (!IsOurs(address)) return SmallBlock::kNone;
+  const auto in_run = static_cast<uint32_t>(OffsetOf(address) % kRunBytes);
+  const size_t unit =
+      (OffsetOf(address) - in_run % static_cast<uint32_t>(BytesOf(address))) / kUnit;
+  return (g_live[unit / 64] >> (unit % 64) & 1) != 0 ? SmallBlock::kInUse : SmallBlock::kFree;
+}
 
 int64_t LargeBytesInUse() { return g_large_bytes; }
 
@@ -207,9 +226,10 @@ void* calloc(size_t count, size_t bytes) noexcept {
 }
 
 void free(void* block) noexcept {
+  if (sim::races::g_checked != nullptr && block != nullptr) sim::races::CheckAlive(block, "frees");
   const sim::Change change;
   sim::ForgetAccesses(block);
-  sim::IsOurs(block) ? sim::Free(block) : __libc_free(sim::Count(-1, block));
+  sim::IsOurs(block) ? sim::Free(block) : sim::FreeLarge(sim::Count(-1, block));
 }
 
 void* realloc(void* block, size_t bytes) noexcept {

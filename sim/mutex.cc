@@ -8,9 +8,11 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
+#include "sim/entry.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
 #include "sim/origin.h"
+#include "sim/races/lifetimes.h"
 #include "sim/rules.h"
 
 namespace sim {
@@ -29,10 +31,17 @@ Fiber* Self() {
 }  // namespace
 
 void Mutex::Lock(const char* file, int line) {
+  const Entry entry;
+  races::CheckObject(this);
   Fiber* self = Self();
   const Place place{file, line};
   self->machine->AtWindow(Windows::Kind::kLock, place);
   self->machine->AtLock(place);
+  AwaitFree(self, place);
+  Take(self, place);
+}
+
+void Mutex::AwaitFree(Fiber* self, Place place) {
   if (self->machine->logging()) self->last_lock = TrailOf(*self);
   const uint64_t priority = self->priority;
   for (int lost = 0; holder_ != nullptr; ++lost) {
@@ -41,7 +50,6 @@ void Mutex::Lock(const char* file, int line) {
     waiters_.Wait(WaitKind::kMutex, place, this);
   }
   self->priority = priority;
-  Take(self, place);
 }
 
 bool Mutex::TryLock(const char* file, int line) {
@@ -58,10 +66,11 @@ void Mutex::Take(Fiber* self, Place place) {
 }
 
 void Mutex::Unlock() {
+  const Entry entry;
+  races::CheckObject(this);
   const Place place = held_at_;
   Release();
-  // Another fiber may destroy the mutex before this fiber runs again. No switch during an
-  // exception: the C++ runtime keeps one list of exceptions for all fibers.
+  // Another fiber may destroy the mutex before this fiber runs again.
   if (std::uncaught_exceptions() > 0) return;
   Self()->machine->AtWindow(Windows::Kind::kUnlock, place);
   Self()->machine->AtLock(place);
@@ -102,7 +111,7 @@ void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
   Failure failure = FailureOf(run_rules::kNoDeadlock);
   if (mutex == this) {
     failure.message = absl::StrFormat(
-        "deadlock on node %d: \"%s\" locks at %s a mutex that it has held since %s; a sim::Mutex "
+        "deadlock on node %d: \"%s\" locks at %s a mutex that it has held since %s; this mutex "
         "is not recursive",
         self->machine->id(), self->name, place.ToString(), held_at_.ToString());
   } else {
@@ -118,17 +127,29 @@ void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
 }
 
 void CondVar::Wait(Mutex* mutex, const char* file, int line) {
+  const Entry entry;
   mutex->Release();
   waiters_.Wait(WaitKind::kCondVar, {file, line});
   mutex->Lock(file, line);
 }
 
 bool CondVar::WaitFor(Mutex* mutex, absl::Duration timeout, const char* file, int line) {
+  const Entry entry;
   const Nanos deadline = DeadlineAfter(Self()->machine->clock(), timeout);
   mutex->Release();
   const bool woken = waiters_.WaitUntil(deadline, WaitKind::kCondVar, {file, line});
   mutex->Lock(file, line);
   return woken;
+}
+
+void CondVar::WakeOne() {
+  races::CheckObject(this);
+  waiters_.WakeOne();
+}
+
+void CondVar::WakeAll() {
+  races::CheckObject(this);
+  waiters_.WakeAll();
 }
 
 }  // namespace sim

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// sim::Mutex and sim::CondVar are the std::mutex and std::condition_variable of fibers.
+// sim::Mutex and sim::CondVar work like std::mutex and std::condition_variable. You may use both kinds.
 //
 //   class Counter {
 //    public:
@@ -41,6 +41,10 @@
 
 namespace sim {
 
+namespace threads {
+class Lock;
+}
+
 class ABSL_LOCKABLE Mutex {
  public:
   Mutex() = default;
@@ -68,7 +72,9 @@ class ABSL_LOCKABLE Mutex {
 
  private:
   friend class CondVar;
+  friend class threads::Lock;
 
+  void AwaitFree(Fiber* self, Place place);
   void Take(Fiber* self, Place place);
   // Unlocks, but lets no other fiber run. So a CondVar's wait begins before any other fiber runs.
   void Release() ABSL_UNLOCK_FUNCTION() ABSL_NO_THREAD_SAFETY_ANALYSIS;
@@ -82,6 +88,7 @@ class ABSL_LOCKABLE Mutex {
 // Holds a mutex until the end of a block.
 class ABSL_SCOPED_LOCKABLE MutexLock {
  public:
+  [[nodiscard("a lock without a name ends at once; write `sim::MutexLock lock(&mutex);`")]]  //
   explicit MutexLock(Mutex* mutex, const char* file = __builtin_FILE(), int line = __builtin_LINE())
       ABSL_EXCLUSIVE_LOCK_FUNCTION(mutex)
       : mutex_(mutex) {
@@ -118,8 +125,8 @@ class CondVar {
     while (!predicate()) Wait(mutex, file, line);
   }
 
-  void WakeOne() { waiters_.WakeOne(); }
-  void WakeAll() { waiters_.WakeAll(); }
+  void WakeOne();
+  void WakeAll();
 
  private:
   WaitQueue waiters_;

@@ -6,6 +6,8 @@
 #ifndef RAFTLAB_SIM_RACE_HOOKS_H_
 #define RAFTLAB_SIM_RACE_HOOKS_H_
 
+#include "absl/base/config.h"
+
 namespace sim::races {
 
 // The calling fiber's past comes before the future of each fiber that later acquires the object.
@@ -52,18 +54,33 @@ asm(R"(
 .set memmove, __tsan_memmove
 .set memset, __tsan_memset
 .set memcmp, __tsan_memcmp
-.set __cxa_guard_acquire, __tsan_guard_acquire
-.set __cxa_guard_release, __tsan_guard_release
-.set __cxa_guard_abort, __tsan_guard_abort
-.set pthread_once, __tsan_once
-.set pthread_rwlock_rdlock, __tsan_read_lock
-.set pthread_rwlock_wrlock, __tsan_write_lock
-.set pthread_rwlock_tryrdlock, __tsan_try_read_lock
-.set pthread_rwlock_trywrlock, __tsan_try_write_lock
-.set pthread_rwlock_unlock, __tsan_unlock
 .set _ZSt29_Rb_tree_insert_and_rebalancebPSt18_Rb_tree_node_baseS0_RS_, __tsan_tree_insert
 .set _ZSt28_Rb_tree_rebalance_for_erasePSt18_Rb_tree_node_baseRS_, __tsan_tree_erase
 )");
+
+// The same for absl::Mutex (threads/abseil.cc), with its names in old and in new versions. A symbol has
+// the length of Abseil's namespace, so the macro covers all usual lengths.
+#if ABSL_OPTION_USE_INLINE_NAMESPACE
+#define SIM_ABSEIL_VERSION "\\length\\()" ABSL_INTERNAL_TOKEN_STR(ABSL_OPTION_INLINE_NAMESPACE_NAME)
+#else
+#define SIM_ABSEIL_VERSION
+#endif
+#define SIM_RENAME(old_name, length, name)                                    \
+  ".set _ZN4absl" SIM_ABSEIL_VERSION "5Mutex" old_name "Ev, __sim_absl_" name \
+  "\n"                                                                        \
+  ".set _ZN4absl" SIM_ABSEIL_VERSION "5Mutex" length name "Ev, __sim_absl_" name "\n"
+// clang-format off
+asm(".irp length, 7, 8, 12\n"
+    SIM_RENAME("4Lock", "4", "lock")
+    SIM_RENAME("6Unlock", "6", "unlock")
+    SIM_RENAME("7TryLock", "8", "try_lock")
+    SIM_RENAME("10ReaderLock", "11", "lock_shared")
+    SIM_RENAME("12ReaderUnlock", "13", "unlock_shared")
+    SIM_RENAME("13ReaderTryLock", "15", "try_lock_shared")
+    ".endr");
+// clang-format on
+#undef SIM_RENAME
+#undef SIM_ABSEIL_VERSION
 #endif
 
 #endif  // RAFTLAB_SIM_RACE_HOOKS_H_

@@ -36,10 +36,13 @@ inline constexpr Rule kRepeatable{"run.repeatable", kNondeterministic, "all", "R
     "The same seed gives the same run.", {}, {},
     "A variable that was never set, a global variable, or a loop over a hash map."};
 inline constexpr Rule kInterface{"run.interface", kContract, "all", "Raftlab",
-    "A program uses threads, locks, clocks and the network only through sim/ and labrpc/, as "
-    "their headers say. The condition of each SIM_REQUIRE holds. Servers share no memory, and do "
-    "not exit. A run prints at most {0} MiB.", {16}, {},
+    "A program uses the network only through labrpc/. It uses locks, threads and sim/ as their "
+    "headers say. The condition of each SIM_REQUIRE holds. Servers share no memory, and do not "
+    "exit. A run prints at most {0} MiB.", {16}, {},
     "The first of your lines in the backtrace, and the header of the function that it calls."};
+inline constexpr Rule kLoads{"run.loads", kContract, "all", "Raftlab",
+    "The grader can load the program, and initialise its global variables.", {}, {},
+    "The initialisers of global variables, and the libraries that the code calls."};
 inline constexpr Rule kResources{"run.resources", kBudget, "all", "Raftlab",
     "A message has at most {0} MiB. All servers together use at most {1} MiB of memory. A server "
     "causes at most {2} warnings, and has at most {3} fibers.", {4, 768, 1'000, 10'000}, {},

@@ -15,12 +15,18 @@
 #include "sim/check.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
+#include "sim/races/detector.h"
+#include "sim/races/lifetimes.h"
+#include "sim/rules.h"
+#include "sim/threads/thread.h"
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
 
-#include "sim/races/detector.h"
-#include "sim/rules.h"
+// A local variable ends with its function, also with the runtime of g++ 12.
+extern "C" [[gnu::weak]] const char* __asan_default_options() {
+  return "detect_stack_use_after_return=1";
+}
 #endif
 
 namespace sim {
@@ -53,6 +59,7 @@ class Algorithm final : public boost::fibers::algo::algorithm {
 
 struct Scheduler {
   Scheduler() {
+    threads::Storage::ShareChangesOf([]() -> const void* { return context::active(); });
     algorithm = new Algorithm;
     context::active()->get_scheduler()->set_algo(algorithm);
     main = context::active();
@@ -121,12 +128,40 @@ char* AllocateStack() {
   return guard + kGuardBytes;
 }
 
+// AddressSanitizer must know the stack that is in use. Null stands for the stack of the real thread.
+#if defined(__SANITIZE_ADDRESS__)
+struct {
+  const void* bottom = nullptr;
+  size_t bytes = 0;
+  void* sanitizer_stack = nullptr;
+} g_real_stack;
+
+[[gnu::no_sanitize_address]] void LeaveStack(Fiber* from, const Fiber* to) {
+  __sanitizer_start_switch_fiber(
+      from != nullptr ? &from->sanitizer_stack : &g_real_stack.sanitizer_stack,
+      to != nullptr ? to->stack : g_real_stack.bottom,
+      to != nullptr ? StackBytes() : g_real_stack.bytes);
+}
+
+[[gnu::no_sanitize_address]] void EnterStack(const Fiber* fiber) {
+  const bool is_first = g_real_stack.bottom == nullptr;
+  __sanitizer_finish_switch_fiber(
+      fiber != nullptr ? fiber->sanitizer_stack : g_real_stack.sanitizer_stack,
+      is_first ? &g_real_stack.bottom : nullptr, is_first ? &g_real_stack.bytes : nullptr);
+}
+#else
+void LeaveStack(Fiber* /*from*/, const Fiber* /*to*/) {}
+void EnterStack(const Fiber* /*fiber*/) {}
+#endif
+
 // Runs one body after another, because a new context costs more than most bodies do.
 void RunBodies(Fiber* fiber) {
+  EnterStack(fiber);
   for (;;) {
     fiber->machine->AtWindow(Windows::Kind::kStart, {});
     fiber->body();
     fiber->body = nullptr;  // on this fiber, because captured values may wait in a destructor
+    fiber->thread->storage->RunDestructors();
     fiber->machine->FinishCurrent();
   }
 }
@@ -150,11 +185,16 @@ uint64_t SwitchCount() { return g_scheduler != nullptr ? g_scheduler->switches :
 
 void CountAsSwitch() { ++TheScheduler().switches; }
 
+void StartScheduler() { TheScheduler(); }
+
 Fiber* TakeFiber() {
   Scheduler& scheduler = TheScheduler();
-  if (!scheduler.idle.empty()) {
-    Fiber* fiber = scheduler.idle.back();
-    scheduler.idle.pop_back();
+  // In a close look, a stack rests before its next use. So an old pointer meets no new variable.
+  const size_t resting = races::g_looks_closely ? 256 : 0;
+  if (scheduler.idle.size() > resting) {
+    const auto taken = scheduler.idle.end() - 1 - static_cast<ptrdiff_t>(resting);
+    Fiber* fiber = *taken;
+    scheduler.idle.erase(taken);
     return fiber;
   }
   Fiber* fiber;
@@ -197,11 +237,15 @@ void SwitchTo(Fiber* next) {
   Scheduler& scheduler = TheScheduler();
   if (next == scheduler.current) return;
   ++scheduler.switches;
-  scheduler.current = next;
+  Fiber* const self = std::exchange(scheduler.current, next);
+  if (races::g_has_history && self != nullptr) races::NoteWait(self, __builtin_frame_address(0));
+  threads::SwitchStorage(self, next);
   races::Enter(next);
   scheduler.algorithm->next =
       next != nullptr ? static_cast<context*>(next->context) : scheduler.main;
+  LeaveStack(self, next);
   context::active()->suspend();
+  EnterStack(self);
 }
 
 }  // namespace sim

@@ -19,6 +19,8 @@ inline size_t StackBytes() { return static_cast<size_t>(g_limits.stack_kib) << 1
 inline constexpr size_t kStackBytes = size_t{run_rules::kNoCrash.count()} << 10;  // by default
 inline constexpr size_t kGuardBytes = size_t{64} << 10;  // more than a large frame
 
+// Only the first call has an effect.
+void StartScheduler();
 // Fills the pool, so that processes that are forked later find these fibers ready.
 // REQUIRES: this process ends with _exit, because Boost.Fiber would wait for the fibers.
 void PrepareFibers(int count);

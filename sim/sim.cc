@@ -6,6 +6,7 @@
 
 #include "sim/check.h"
 #include "sim/clock.h"
+#include "sim/entry.h"
 #include "sim/machine.h"
 
 namespace sim {
@@ -24,19 +25,25 @@ constexpr std::array<std::string_view, 21> kTopicNames = {
 }  // namespace
 
 void Go(std::string name, std::function<void()> body) {
+  const Entry entry;
   Here().Go(std::move(name), std::move(body), __builtin_return_address(0));
 }
 
-void Yield() { Here().Yield(); }
+void Yield() {
+  const Entry entry;
+  Here().Yield();
+}
 
 absl::Time Now() { return WorldEpoch() + absl::Nanoseconds(Here().clock()); }
 
 void SleepFor(absl::Duration duration, const char* file, int line) {
+  const Entry entry;
   Machine& machine = Here();
   machine.SleepUntil(DeadlineAfter(machine.clock(), duration), WaitKind::kSleep, {file, line});
 }
 
 void SleepUntil(absl::Time when, const char* file, int line) {
+  const Entry entry;
   Here().SleepUntil(absl::ToInt64Nanoseconds(when - WorldEpoch()), WaitKind::kSleep, {file, line});
 }
 

@@ -9,8 +9,7 @@
 // gives the same run.
 //
 // Standard clocks and sleeps (std::chrono, absl::Now, std::this_thread::sleep_for) use virtual
-// time too. std::thread is refused. std::mutex works only if the fiber never waits while it holds
-// the mutex.
+// time too. A std::thread is a fiber, and the standard locks work like those of sim/mutex.h.
 
 #ifndef RAFTLAB_SIM_SIM_H_
 #define RAFTLAB_SIM_SIM_H_

@@ -42,7 +42,6 @@ bool Windows::Take(const Input& input) {
 void Windows::Pass(Kind kind, Place place) {
   const races::Unwatched unwatched;
   Fiber* const self = CurrentFiber();
-  if (self->native_locks > 0) return;  // it could not stop
   const std::string name = NameOfWindow(kind, place, *self);
   ++self->windows;
   const uint64_t count = ++passed_[name];

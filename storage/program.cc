@@ -38,10 +38,8 @@ Receipt AskJudge(const Operation& operation) {
   const sim::races::Unwatched unwatched;  // the race detector reads the list of locks
   sim::Fiber* const self = sim::CurrentFiber();
   std::vector<sim::HeldLock> held = std::exchange(self->held, {});
-  const int native_locks = std::exchange(self->native_locks, 0);
   const auto receipt = labrpc::ClientEnd(sim::kJudge).Call<Receipt>(kOperate, operation);
   self->held = std::move(held);
-  self->native_locks = native_locks;
   return receipt.value_or(Receipt());
 }
 

@@ -115,7 +115,7 @@ class Builder {
   absl::Status Compile() {
     const bool header_changed = !std::ranges::all_of(changed_, IsSource);
     std::vector<std::string> link = {
-        "-shared", "-fno-sanitize=thread",
+        "-shared", "-fno-sanitize=thread,bool,return",
         absl::StrCat("-Wl,--version-script=", site_.root, "/cmake/server_exports.txt"), "-o",
         work_ / name_};
     std::set<std::string> sources;

@@ -14,6 +14,7 @@
 #include "grading/tables/text.h"
 #include "runner/results/report_text.h"
 #include "runner/system/plain_text.h"
+#include "sim/rules.h"
 
 namespace grading {
 namespace {
@@ -132,10 +133,13 @@ std::vector<std::string> ReasonsToLook(const Grade& grade) {
     return reasons;
   }
   std::vector<std::string> open, faulty;
+  const Run* unloaded = nullptr;
   for (const StageScore& stage : grade.sheet.stages) {
     if (is_settled(stage.stage.name)) continue;
     for (const TestScore& test : stage.tests) {
       const TestResult* result = ResultOf(grade, test.test);
+      const Run* const loss = result != nullptr ? result->FirstLoss() : nullptr;
+      if (loss != nullptr && loss->rule.id == sim::run_rules::kLoads.id) unloaded = loss;
       if (!test.graded) {
         open.push_back(test.test);
       } else if (result != nullptr && result->Count(Verdict::kFrameworkFault) > 0) {
@@ -143,6 +147,9 @@ std::vector<std::string> ReasonsToLook(const Grade& grade) {
       }
     }
   }
+  if (unloaded != nullptr)
+    reasons.push_back("A server could not be loaded: " +
+                      unloaded->message.substr(0, kLongestReason));
   if (!open.empty()) reasons.push_back("The points of " + SomeOf(open, 3) + " are open.");
   if (!faulty.empty()) reasons.push_back("The framework failed in " + SomeOf(faulty, 3) + ".");
   return reasons;

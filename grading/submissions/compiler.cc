@@ -126,6 +126,9 @@ absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<std::strin
   if (first_wins) arguments.emplace_back("-Wl,-z,muldefs");
   absl::StatusOr<Compilation> result = Run(std::move(arguments));
   if (!result.ok() || !result->ok()) return result;
+  absl::StatusOr<LimitedRun> listing = RunTool({"nm", "-D", "--format=posix", InObjects(kLibrary)});
+  if (!listing.ok()) return listing.status();
+  if (listing->ok() && !listing->output_cut) result->symbols = std::move(listing->output);
   const auto bytes = ReadFileBelow(objects_, kLibrary, limits_.file_bytes);
   if (!bytes.has_value()) return absl::InternalError("cannot read the linker's output.");
   const fs::path path = library;

@@ -224,6 +224,11 @@ class Builder {
         compiler_.Link(objects, fills_gaps, request_.library);
     if (!linked.ok()) return linked.status();
     Quote(*linked);
+    if (const auto symbol = FindUnloadableSymbol(linked->symbols, request_.node_host)) {
+      Fail(absl::StrCat("code needs ", PlainText(compiler_.Demangle(*symbol)),
+                        ", which is in no library of a server"));
+      return absl::OkStatus();
+    }
     result_.outcome.ok = linked->ok();
     if (!linked->ok()) Fail("compiler of the shared object " + linked->failure);
     if (linked->ok()) ReportLeftOut(linking, read);

@@ -19,12 +19,11 @@ using Names = std::set<std::string>;
 
 // Functions and variables of the C library that no Raft uses, not even through the C++ library.
 constexpr char kSystem[] =
-    "syscall fork vfork clone execve execv execvp execl execlp system popen kill raise socket "
+    "fork vfork clone execve execv execvp execl execlp system popen kill raise socket "
     "connect mmap mmap64 munmap mprotect exit _exit _Exit quick_exit ptrace dlopen dlsym "
     "dl_iterate_phdr environ __environ getenv secure_getenv setenv open open64 openat fopen "
     "fopen64 read write pread pwrite readlink opendir sigaction signal prctl dup2 sendmsg recvmsg "
-    "send recv process_vm_readv process_vm_writev memfd_create longjmp __longjmp_chk "
-    "pthread_create";
+    "send recv process_vm_readv process_vm_writev memfd_create longjmp __longjmp_chk";
 constexpr char kInstructions[] = "asm __asm __asm__ __rdtsc __rdtscp __builtin_ia32_rdtsc";
 
 // The object defines this name, though it belongs to C, to operator new or delete, or to Raftlab.

@@ -148,16 +148,15 @@ TEST(Lock, ReleasedBeforeTheCallGivesNone) {
   EXPECT_THAT(result.warnings, IsEmpty());
 }
 
-TEST(Lock, AStdMutexHeldAcrossACallIsAContractViolation) {
+TEST(Lock, AStdMutexHeldAcrossACallGetsAWarning) {
   const RunResult result = RunClient([] {
     static std::mutex mutex;
     std::lock_guard<std::mutex> lock(mutex);
     Twice(1, 1);
   });
-  EXPECT_EQ(sim::VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message,
-              AllOf(HasSubstr("\"client\" on node 0 holds a std::mutex while it waits"),
-                    HasSubstr("Use sim::Mutex")));
+  EXPECT_THAT(
+      result.warnings,
+      testing::ElementsAre(HasSubstr("the mutex locked at selftest/labrpc/labrpc_test.cc:")));
 }
 
 // Each server holds its own lock and calls the other one. The other one's handler needs that lock.

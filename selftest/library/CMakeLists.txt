@@ -15,8 +15,7 @@ raftlab_program(primary_backup_tests "${example}/primary_backup.cc;${example}/pr
 # Small servers and tests, of which many fail on purpose.
 add_executable(probes probes.cc)
 target_link_libraries(probes PRIVATE raftlab::harness)
-target_compile_options(probes PRIVATE ${raftlab_race_options})
-target_precompile_headers(probes REUSE_FROM solutions_precompiled)
+raftlab_watch(probes)
 
 set(test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py ${PROJECT_BINARY_DIR})
 raftlab_check(library NEEDS python3 COMMAND ${test} InTree SplitBrain Probes Configures)

@@ -113,8 +113,8 @@ class Probes(Project):
         return " ".join(self.type(self.PROGRAM, f"--gtest_filter={test}", *flags, code=code).split())
 
     def test_correct_code_passes_without_a_warning(self) -> None:
-        output = self.probe("Passes.*", "--seeds", "11", code=0)
-        self.assertIn("PASSED ] 4 tests", output)
+        output = self.probe("Passes.*:Outside.*", "--seeds", "11", code=0)
+        self.assertIn("PASSED ] 6 tests", output)
         self.assertNotIn("race", output)
 
     def test_nothing_passes_in_silence(self) -> None:

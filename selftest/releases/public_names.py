@@ -13,7 +13,8 @@ from handout.cxx import Declaration, closer_of, declarations_of
 def names_in(header: Path) -> frozenset[str]:
     """A function has a name for each number of arguments that it takes: sim::Fail(1), sim::Fail(2)."""
     text = header.read_text()
-    names = {name for name in re.findall(r"^#define (\w+)", text, re.MULTILINE) if not name.endswith("_H_")}
+    names = {name for name in re.findall(r"^#define (\w+)", text, re.MULTILINE)
+             if not name.endswith("_H_") and f"#undef {name}\n" not in text}
     for found in declarations_of(text):
         scope = "".join(f"{namespace}::" for namespace in found.namespaces)
         if not found.is_member and "internal::" not in scope:

@@ -1,15 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Things that a server must not do: use threads, leave the program, or share memory with other
+// Things that a server must not do: leave the program, or share memory with other
 // servers. Each gets a message that leads to the mistake.
 
 #include <cstdio>
-#include <future>
-#include <mutex>
 #include <stdlib.h>
 #include <string>
 #include <sys/syscall.h>
-#include <thread>
 #include <unistd.h>
 
 #include <gmock/gmock.h>
@@ -25,73 +22,6 @@ namespace {
 
 using ::testing::AllOf;
 using ::testing::HasSubstr;
-
-// ---- Real threads and their locks. ----
-
-TEST(Threads, AStdMutexHeldAcrossASleep) {
-  const RunResult result = RunStudent([] {
-    static std::mutex mutex;
-    std::lock_guard<std::mutex> lock(mutex);
-    sim::SleepFor(absl::Milliseconds(1));
-  });
-  EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message,
-              AllOf(HasSubstr("\"student\" on node 0 holds a std::mutex while it waits"),
-                    HasSubstr("Use sim::Mutex")));
-}
-
-TEST(Threads, AStdMutexTakenByTryLockAndHeldAcrossASleep) {
-  const RunResult result = RunStudent([] {
-    static std::mutex mutex;
-    if (!mutex.try_lock()) return;
-    sim::SleepFor(absl::Milliseconds(1));
-  });
-  EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, HasSubstr("holds a std::mutex while it waits"));
-}
-
-TEST(Threads, AStdMutexHeldAcrossAChannelAndALock) {
-  for (const bool channel : {true, false}) {
-    const RunResult result = RunStudent([channel] {
-      auto* mutex = new Mutex;
-      Go("holder", [mutex] {
-        MutexLock lock(mutex);
-        sim::SleepFor(absl::Milliseconds(10));
-      });
-      sim::SleepFor(absl::Milliseconds(1));
-      static std::mutex standard;
-      std::lock_guard<std::mutex> lock(standard);
-      if (channel) Channel<int>().Receive();
-      mutex->Lock();
-    });
-    EXPECT_EQ(VerdictName(result.verdict), "contract");
-    EXPECT_THAT(result.message, HasSubstr("holds a std::mutex while it waits"));
-  }
-}
-
-TEST(Threads, AStdMutexThatNobodyWaitsWithIsFine) {
-  const RunResult result = RunStudent([] {
-    static std::mutex mutex;
-    for (int i = 0; i < 3; ++i) {
-      { std::lock_guard<std::mutex> lock(mutex); }
-      sim::SleepFor(absl::Milliseconds(1));
-    }
-  });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
-}
-
-TEST(Threads, StdThreadIsRefused) {
-  const RunResult result = RunStudent([] { std::thread([] {}).join(); });
-  EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("std::thread"), HasSubstr("Use sim::Go")));
-  EXPECT_THAT(BacktraceOf(result), HasSubstr("forbidden_test.cc:"));
-}
-
-TEST(Threads, StdAsyncIsRefused) {
-  const RunResult result = RunStudent([] { std::async(std::launch::async, [] {}).wait(); });
-  EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("std::async"), HasSubstr("Use sim::Go")));
-}
 
 // ---- Leaving. ----
 

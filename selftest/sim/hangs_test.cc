@@ -86,8 +86,7 @@ TEST(Deadlock, AStdMutexLockedTwice) {
     mutex.lock();
   });
   EXPECT_EQ(VerdictName(result.verdict), "deadlock");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("std::mutex"), HasSubstr("Use sim::Mutex")));
-  EXPECT_THAT(BacktraceOf(result), HasSubstr("hangs_test.cc:"));
+  EXPECT_THAT(result.message, AllOf(HasSubstr("not recursive"), HasSubstr("hangs_test.cc:")));
 }
 
 // ---- Loops. ----

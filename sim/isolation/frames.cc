@@ -160,13 +160,25 @@ std::vector<Frame> TakeBacktrace(Reader* reader) {
   return frames;
 }
 
-Origin TakeOrigin(Reader* reader) {
-  Origin origin;
-  origin.fiber = reader->Text().substr(0, kLongestName);
-  origin.note = reader->Text().substr(0, kMostTextBytes);
-  origin.frames = TakeBacktrace(reader);
-  for (Frame& start : TakeBacktrace(reader)) origin.start = std::move(start);
-  return origin;
+void PutOrigins(const std::vector<Origin>& origins, Writer* writer) {
+  writer->Number(static_cast<uint8_t>(origins.size()));
+  for (const Origin& origin : origins) {
+    writer->Text(origin.fiber);
+    writer->Text(origin.note);
+    PutBacktrace(origin.frames, writer);
+    PutBacktrace({origin.start}, writer);
+  }
+}
+
+std::vector<Origin> TakeOrigins(Reader* reader) {
+  std::vector<Origin> origins(reader->KindUpTo(kMostOrigins));
+  for (Origin& origin : origins) {
+    origin.fiber = reader->Text().substr(0, kLongestName);
+    origin.note = reader->Text().substr(0, kMostTextBytes);
+    origin.frames = TakeBacktrace(reader);
+    for (Frame& start : TakeBacktrace(reader)) origin.start = std::move(start);
+  }
+  return origins;
 }
 
 Output TakeOutput(Reader* reader) {
@@ -179,9 +191,7 @@ Output TakeOutput(Reader* reader) {
   output.method = reader->Text();
   output.bytes = reader->Text();
   output.extra = reader->Text();
-  for (auto left = reader->KindUpTo(kMostOrigins); left > 0 && reader->ok(); --left) {
-    output.origins.push_back(TakeOrigin(reader));
-  }
+  output.origins = TakeOrigins(reader);
   if (output.kind >= Output::Kind::kLog) {
     CutText(&output.method);
     CutText(&output.bytes);
@@ -280,13 +290,7 @@ void WriteDone(const StepResult& result, std::string* out) {
     writer.Text(output.method);
     writer.Text(output.bytes);
     writer.Text(output.extra);
-    writer.Number(static_cast<uint8_t>(output.origins.size()));
-    for (const Origin& origin : output.origins) {
-      writer.Text(origin.fiber);
-      writer.Text(origin.note);
-      PutBacktrace(origin.frames, &writer);
-      PutBacktrace({origin.start}, &writer);
-    }
+    PutOrigins(output.origins, &writer);
   }
 }
 
@@ -339,6 +343,7 @@ void WriteFailed(const Failure& failure, std::string* out) {
   writer.Texts(failure.detail);
   PutBacktrace(failure.backtrace, &writer);
   writer.Number(static_cast<uint8_t>(failure.may_be_memory_error));
+  PutOrigins(failure.misuse, &writer);
 }
 
 absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
@@ -350,6 +355,7 @@ absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
   CutLines(&failure->detail);
   failure->backtrace = TakeBacktrace(&reader);
   failure->may_be_memory_error = reader.Bool();
+  failure->misuse = TakeOrigins(&reader);
   if (!verdict.has_value()) return absl::InvalidArgumentError("a failure has no known verdict");
   failure->verdict = *verdict;
   return reader.AtEnd();

@@ -18,6 +18,7 @@
 #include "sim/isolation/node_control.h"
 #include "sim/isolation/old_systems.h"
 #include "sim/machine.h"
+#include "sim/races/misuse.h"
 #include "sim/rules.h"
 #include "sim/system_random.h"
 #include "sim/world/signals.h"
@@ -44,10 +45,11 @@ void SendFrame(std::string_view bytes) {
   }
 }
 
-[[noreturn]] void SendFailure(const Failure& failure) {
+[[noreturn]] void SendFailure(Failure failure) {
   SetFailureHandler([](const Failure&) { WaitForTheEnd(); });
   std::fflush(stdout);
   std::string frame;
+  failure.misuse = races::ToldMisuse();
   WriteFailed(failure, &frame);
   SendFrame(frame);
   WaitForTheEnd();

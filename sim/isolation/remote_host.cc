@@ -69,6 +69,13 @@ bool IsForeign(const Frame& frame) {
   return std::ranges::count(NodeHostModules(), frame.module) == 0;
 }
 
+void DropForeign(std::vector<Origin>* origins) {
+  for (Origin& origin : *origins) {
+    std::erase_if(origin.frames, IsForeign);
+    if (IsForeign(origin.start)) origin.start = {};
+  }
+}
+
 // Interrupts waits regularly, so that the judge can give up. This replaces the watchdog for blocked
 // processes, because this process may wait for others.
 void TickWhileWaiting() {
@@ -146,7 +153,11 @@ void RemoteHost::Boot(const BootImage& image) {
              .finds_races = options_.finds_races},
             &out_);
   StepResult nothing;
-  if (auto failure = Exchange(image.node, FrameKind::kDone)) Fail(*std::move(failure));
+  if (auto failure = Exchange(image.node, FrameKind::kDone)) {
+    if (failure->rule == &run_rules::kInterface || failure->rule == &run_rules::kNoCrash)
+      failure->rule = &run_rules::kLoads;
+    Fail(*std::move(failure));
+  }
   const absl::Status status = ReadDone(frame_, 0, &nothing);
   if (!status.ok()) FailForForgery(image.node, status);
 }
@@ -172,12 +183,7 @@ StepResult RemoteHost::Step(NodeId node, Nanos now, std::vector<Input> inputs) {
   StepResult result;
   const absl::Status status = ReadDone(frame_, now, &result);
   if (!status.ok()) FailForForgery(node, status);
-  for (Output& output : result.outputs) {
-    for (Origin& origin : output.origins) {
-      std::erase_if(origin.frames, IsForeign);
-      if (IsForeign(origin.start)) origin.start = {};
-    }
-  }
+  for (Output& output : result.outputs) DropForeign(&output.origins);
   return result;
 }
 
@@ -262,6 +268,7 @@ Failure RemoteHost::WhatNodeSays(NodeId node) {
   const absl::Status status = ReadFailed(frame_, &failure);
   if (!status.ok()) return Forgery(node, std::string(status.message()));
   std::erase_if(failure.backtrace, IsForeign);
+  DropForeign(&failure.misuse);
   // The process runs the student's code. It may only report a failure of its own.
   if (failure.verdict == Verdict::kPass || failure.verdict == Verdict::kSkip ||
       failure.verdict == Verdict::kFrameworkFault) {

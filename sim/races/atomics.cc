@@ -7,6 +7,8 @@
 
 #include "sim/race_hooks.h"
 #include "sim/races/detector.h"
+#include "sim/races/lifetimes.h"
+#include "sim/threads/waits.h"
 
 namespace sim::races {
 namespace {
@@ -33,9 +35,14 @@ T ValueAt(T* at) {
   }
 }
 
+void CheckAtomic(const void* at) {
+  if (g_checked != nullptr) CheckAlive(at, "uses");
+}
+
 // Each atomic operation orders its callers, whatever its memory order.
 template <class T>
 T Load(T* at) {
+  CheckAtomic(at);
   if (g_has_history) Acquire(at);
   return ValueAt(at);
 }
@@ -43,6 +50,7 @@ T Load(T* at) {
 // Replaces the value by `change(value)`, and returns the old one.
 template <class T, class Function>
 T Store(T* at, Function change) {
+  CheckAtomic(at);
   if (g_has_history) Release(at);
   while (true) {
     const T old = ValueAt(at);
@@ -58,6 +66,7 @@ T LoadAndStore(T* at, Function change) {
 
 template <class T>
 int CompareExchange(T* at, T* wanted, T value) {
+  threads::BeforeLook(at, sizeof(T));
   const T expected = *wanted;
   const T found = LoadAndStore(at, [=](T old) { return old == expected ? value : old; });
   if (found != expected) *wanted = found;
@@ -67,20 +76,26 @@ int CompareExchange(T* at, T* wanted, T value) {
 }  // namespace
 
 // NOLINTBEGIN(bugprone-macro-parentheses): T is a type
-#define SIM_CHANGE(bits, T, name, result)                                        \
-  T __tsan_atomic##bits##_##name(T* at, T value, int) {                          \
-    return LoadAndStore(at, [value]([[maybe_unused]] T old) { return result; }); \
+#define SIM_CHANGE(bits, T, name, result)                       \
+  T __tsan_atomic##bits##_##name(T* at, T value, int) {         \
+    return LoadAndStore(at, [value](T old) { return result; }); \
   }
 
 #define SIM_ATOMICS(bits, T)                                                               \
-  SIM_CHANGE(bits, T, exchange, value)                                                     \
   SIM_CHANGE(bits, T, fetch_add, old + value)                                              \
   SIM_CHANGE(bits, T, fetch_sub, old - value)                                              \
   SIM_CHANGE(bits, T, fetch_and, (old & value))                                            \
   SIM_CHANGE(bits, T, fetch_or, old | value)                                               \
   SIM_CHANGE(bits, T, fetch_xor, old ^ value)                                              \
   SIM_CHANGE(bits, T, fetch_nand, ~(old & value))                                          \
-  T __tsan_atomic##bits##_load(T* at, int) { return Load(at); }                            \
+  T __tsan_atomic##bits##_load(T* at, int) {                                               \
+    threads::BeforeLook(at, sizeof(T));                                                    \
+    return Load(at);                                                                       \
+  }                                                                                        \
+  T __tsan_atomic##bits##_exchange(T* at, T value, int) {                                  \
+    threads::BeforeLook(at, sizeof(T));                                                    \
+    return LoadAndStore(at, [value](T) { return value; });                                 \
+  }                                                                                        \
   void __tsan_atomic##bits##_store(T* at, T value, int) {                                  \
     Store(at, [value](T) { return value; });                                               \
   }                                                                                        \

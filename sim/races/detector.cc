@@ -14,6 +14,8 @@
 
 #if __has_include(<sys/single_threaded.h>)
 #include <sys/single_threaded.h>
+
+#include "sim/races/lifetimes.h"
 #endif
 
 namespace sim::races {
@@ -35,12 +37,14 @@ struct Actor {
   Life* life = nullptr;
   size_t slot = 0;
   int32_t time = 0;
+  int32_t time_of_parent = 0;  // at its start
   int ignoring = 0;
   int accesses_left = 0;  // until its next synchronisation
   Clock clock = {};
 };
 
 Actor* g_watched = nullptr;
+Actor* g_checked = nullptr;
 bool g_has_history = false;
 
 namespace {
@@ -118,7 +122,6 @@ size_t TakeSlot(Life* life) {
 // Compares the access with the cell's earlier ones, and takes the place of one of them.
 void Check(const Actor& self, Access now, Cell* cell) {
   ++g_checks;
-  now.site = SiteHere(*self.fiber);
   Access* place = nullptr;
   for (Access& old : cell->accesses) {
     const bool is_ordered = old.time <= self.clock[old.slot];
@@ -135,7 +138,8 @@ void Check(const Actor& self, Access now, Cell* cell) {
   *(place != nullptr ? place : &*std::ranges::min_element(cell->accesses, {}, worth)) = now;
 }
 
-void TouchWord(const Actor& self, uintptr_t word, uint8_t bytes, bool is_write) {
+// `site` is 0 until a word of the access needs it.
+void TouchWord(const Actor& self, uintptr_t word, uint8_t bytes, bool is_write, SiteId* site) {
   Cell& cell = g_cells[word % kCells];
   const bool is_known = cell.word == word && cell.life == self.life->id;
   // Most accesses are to the fiber's own variables. They count only after another fiber's access.
@@ -149,8 +153,10 @@ void TouchWord(const Actor& self, uintptr_t word, uint8_t bytes, bool is_write) 
     if (old.time == self.time && (old.bytes & bytes) == bytes && (old.is_write || !is_write))
       return;
   }
+  if (*site == 0) *site = SiteHere(*self.fiber);
   const auto slot = static_cast<uint8_t>(self.slot);
-  Check(self, {.time = self.time, .site = 0, .bytes = bytes, .slot = slot, .is_write = is_write},
+  Check(self,
+        {.time = self.time, .site = *site, .bytes = bytes, .slot = slot, .is_write = is_write},
         &cell);
 }
 
@@ -168,6 +174,7 @@ Life* BeginLife() {
 void EndLife(Life* life) { delete life; }
 
 void Start(Fiber* fiber, const Fiber* parent, Life* life) {
+  if (g_has_history) NoteStart(fiber, parent);
   if (life == nullptr) {
     if (fiber->actor != nullptr) fiber->actor->life = nullptr;
     return;
@@ -176,6 +183,7 @@ void Start(Fiber* fiber, const Fiber* parent, Life* life) {
   *fiber->actor = {.fiber = fiber, .life = life, .slot = TakeSlot(life)};
   if (parent != nullptr) {
     fiber->actor->clock = parent->actor->clock;
+    fiber->actor->time_of_parent = parent->actor->time;
     Tick(parent->actor);
   }
   Tick(fiber->actor);
@@ -183,7 +191,8 @@ void Start(Fiber* fiber, const Fiber* parent, Life* life) {
 
 void Finish(Fiber* fiber) {
   if (g_running == nullptr) return;
-  Forget(fiber->stack, StackBytes());
+  NoteEnd(fiber);
+  if (IsStackShared(*fiber)) Forget(fiber->stack, StackBytes());
   --g_running->life->users[g_running->slot];
   fiber->actor->life = nullptr;
   Enter(nullptr);
@@ -196,24 +205,36 @@ void Enter(const Fiber* fiber) {
 }
 
 void Ignore(int step) {
+  if (!g_has_history) return;
   if (g_running != nullptr) g_running->ignoring += step;
-  const bool is_watched =
-      g_running != nullptr && g_running->ignoring == 0 && g_running->accesses_left > 0;
-  g_watched = is_watched ? g_running : nullptr;
+  const bool is_seen = g_running != nullptr && g_running->ignoring == 0;
+  g_watched = is_seen && g_running->accesses_left > 0 ? g_running : nullptr;
+  g_checked = is_seen && g_looks_closely ? g_running : g_watched;
+}
+
+bool IsWatchedFiber() { return g_running != nullptr; }
+
+bool HasNewsOf(const Fiber& parent) {
+  return g_running->clock[parent.actor->slot] != g_running->time_of_parent;
 }
 
 void Touch(const void* address, size_t bytes, bool is_write, const void* code) {
+  if (g_looks_closely && bytes > 0) CheckAlive(address, is_write ? "writes" : "reads");
+  if (g_watched == nullptr) return;
   if (--g_watched->accesses_left == 0) return Ignore(0);
   Loop& loop = g_loops[reinterpret_cast<uintptr_t>(code) % kLoops];
   if (loop.time != g_watched->time) loop = {.time = g_watched->time, .rounds = 0};
   if (loop.rounds == kMostRounds) return;
   ++loop.rounds;
+  if (!g_looks_closely && bytes > 0) CheckAlive(address, is_write ? "writes" : "reads");
+  SiteId site = 0;
   // Of a large block, the beginning stands for the rest.
   constexpr size_t kMostBytes = 128;
   auto at = reinterpret_cast<uintptr_t>(address);
   for (const uintptr_t end = at + std::min(bytes, kMostBytes); at < end; at = (at | 7) + 1) {
     const uintptr_t count = std::min(end, (at | 7) + 1) - at;
-    TouchWord(*g_watched, at / 8, static_cast<uint8_t>(((1U << count) - 1) << (at % 8)), is_write);
+    TouchWord(*g_watched, at / 8, static_cast<uint8_t>(((1U << count) - 1) << (at % 8)), is_write,
+              &site);
   }
 }
 
@@ -245,6 +266,7 @@ Unwatched::Unwatched() { Ignore(+1); }
 Unwatched::~Unwatched() { Ignore(-1); }
 
 Section::Section(const void* object) : object_(object) {
+  CheckObject(object_);
   Acquire(object_);
   Release(object_);
 }

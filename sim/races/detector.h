@@ -34,10 +34,16 @@ void Enter(const Fiber* fiber);
 
 // The fiber that runs now, if it is watched.
 extern Actor* g_watched;
+// The same for the checks of memory (lifetimes.h), which may see more accesses.
+extern Actor* g_checked;
+// True if the running fiber belongs to a life, even while its accesses are ignored.
+bool IsWatchedFiber();
+// True if something orders the running fiber after `parent`, besides its start. REQUIRES: IsWatchedFiber().
+bool HasNewsOf(const Fiber& parent);
 // True from the first life on.
 extern bool g_has_history;
 
-// An access of the running fiber, at `code`. Emits an Output of the kind kRace if it races. REQUIRES: g_watched.
+// An access of the running fiber, at `code`. Emits an Output of the kind kRace if it races. REQUIRES: g_checked.
 void Touch(const void* address, size_t bytes, bool is_write, const void* code);
 // The block is freed, so its next user has nothing to do with its last one.
 void Forget(const void* block, size_t bytes);

@@ -6,31 +6,40 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
-#include <cxxabi.h>
-#include <pthread.h>
 #include <set>
 
+#include "labgob/unset.h"
 #include "sim/race_hooks.h"
 #include "sim/races/detector.h"
+#include "sim/races/misuse.h"
 
 namespace sim::races {
 namespace {
 
-[[gnu::always_inline]] inline void Note(const volatile void* at, size_t bytes, bool is_write) {
-  if (g_watched == nullptr) return;
-  Touch(const_cast<const void*>(at), bytes, is_write, __builtin_return_address(0));
+[[gnu::always_inline]] inline void Note(const void* at, size_t bytes, bool is_write) {
+  if (g_checked != nullptr) Touch(at, bytes, is_write, __builtin_return_address(0));
 }
 
-int AfterLock(pthread_rwlock_t* lock, int error) {
-  if (error == 0) Acquire(lock);
-  return error;
+[[gnu::noinline]] void NoteUnset(const void* at, size_t bytes) {
+  TellUnset("reads a variable that was never set. Give it a first value");
+  Note(at, bytes, /*is_write=*/false);
+}
+
+// A shorter value may equal a fill pattern by chance.
+template <size_t kBytes>
+[[gnu::always_inline]] inline void NoteRead(const void* at) {
+  using Number = std::conditional_t<kBytes == 4, uint32_t, uint64_t>;
+  if (g_checked == nullptr) return;
+  if (kBytes == sizeof(Number) && labgob::IsUnset(*static_cast<const Number*>(at)))
+    return NoteUnset(at, kBytes);
+  Note(at, kBytes, /*is_write=*/false);
 }
 
 }  // namespace
 
 // NOLINTBEGIN(bugprone-reserved-identifier,bugprone-macro-parentheses): the compilers choose the names
 #define SIM_ACCESSES(n)                                           \
-  void __tsan_read##n(void* at) { Note(at, n, false); }           \
+  void __tsan_read##n(void* at) { NoteRead<n>(at); }              \
   void __tsan_write##n(void* at) { Note(at, n, true); }           \
   void __tsan_unaligned_read##n(void* at) { Note(at, n, false); } \
   void __tsan_unaligned_write##n(void* at) { Note(at, n, true); }
@@ -96,45 +105,6 @@ void __tsan_tree_insert(bool is_left, std::_Rb_tree_node_base* node,
 void* __tsan_tree_erase(std::_Rb_tree_node_base* node, std::_Rb_tree_node_base* header) {
   Note(header, sizeof(*header), true);
   return std::_Rb_tree_rebalance_for_erase(node, *header);
-}
-
-// The initialisation of a static variable comes before each use, so it leaves no history.
-int __tsan_guard_acquire(abi::__guard* guard) {
-  const int is_first = abi::__cxa_guard_acquire(guard);
-  Ignore(is_first);
-  return is_first;
-}
-
-void __tsan_guard_release(abi::__guard* guard) {
-  Ignore(-1);
-  abi::__cxa_guard_release(guard);
-}
-
-void __tsan_guard_abort(abi::__guard* guard) {
-  Ignore(-1);
-  abi::__cxa_guard_abort(guard);
-}
-
-int __tsan_once(pthread_once_t* once, void (*function)()) {
-  const Section section(once);
-  return pthread_once(once, function);
-}
-
-int __tsan_read_lock(pthread_rwlock_t* lock) {
-  return AfterLock(lock, pthread_rwlock_rdlock(lock));
-}
-int __tsan_write_lock(pthread_rwlock_t* lock) {
-  return AfterLock(lock, pthread_rwlock_wrlock(lock));
-}
-int __tsan_try_read_lock(pthread_rwlock_t* lock) {
-  return AfterLock(lock, pthread_rwlock_tryrdlock(lock));
-}
-int __tsan_try_write_lock(pthread_rwlock_t* lock) {
-  return AfterLock(lock, pthread_rwlock_trywrlock(lock));
-}
-int __tsan_unlock(pthread_rwlock_t* lock) {
-  Release(lock);
-  return pthread_rwlock_unlock(lock);
 }
 
 // labgob calls this for a buffer that it uses again.

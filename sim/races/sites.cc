@@ -39,7 +39,8 @@ uint64_t HashOf(const Fiber& self, const Trail& trail) {
                   static_cast<uint64_t>(self.native_locks);
   for (const void* address : trail) hash = hash * 31 + reinterpret_cast<uintptr_t>(address);
   for (const HeldLock& held : self.held)
-    hash = hash * kOdd + static_cast<uint64_t>(held.place.line);
+    hash = hash * kOdd + static_cast<uint64_t>(held.place.line) +
+           reinterpret_cast<uintptr_t>(held.place.file);
   return Mix(hash, 0);
 }
 
@@ -47,10 +48,11 @@ const Site& SiteOf(SiteId id) { return *g_sites[id].site; }
 
 std::string LocksOf(const Site& site) {
   std::vector<std::string> locks(static_cast<size_t>(std::min(site.native_locks, 1)),
-                                 "a std::mutex");
+                                 "a lock of the C++ library");
   for (const HeldLock& held : site.held) {
-    locks.push_back(held.place.line == 0 ? "a sim::Mutex"
-                                         : "the mutex locked at " + held.place.ToString());
+    const char* const kind =
+        held.is_shared ? "only a shared lock, taken at " : "the mutex locked at ";
+    locks.push_back(held.place.line == 0 ? "a sim::Mutex" : kind + held.place.ToString());
   }
   return locks.empty() ? "no lock" : absl::StrJoin(locks, " and ");
 }

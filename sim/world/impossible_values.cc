@@ -2,6 +2,7 @@
 
 #include "sim/world/impossible_values.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -10,10 +11,13 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "labgob/unset.h"
 #include "sim/memory.h"
 
 namespace sim {
 namespace {
+
+static_assert(labgob::kFillBytes[0] == kFreshByte);
 
 // True if `value` is near an integer of four or eight bytes that are all `byte`. Near is enough,
 // because a program may have counted on from there.
@@ -39,7 +43,8 @@ bool IsTooLarge(absl::string_view name, absl::int128 value) {
 
 // `name` is the word before the number. Returns null for an ordinary number.
 const char* OriginOf(absl::string_view name, absl::int128 value) {
-  if (IsNearPattern(value, kFreshByte)) {
+  if (std::ranges::any_of(labgob::kFillBytes,
+                          [value](uint8_t byte) { return IsNearPattern(value, byte); })) {
     return "comes from memory that was never set. Does each variable get a first value? Does a "
            "fiber capture a variable by reference?";
   }

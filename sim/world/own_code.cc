@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/world/symbolize.h"
+#include "sim/world/warning_key.h"
 
 namespace sim {
 namespace {
@@ -72,6 +73,18 @@ std::string DescribeRace(const Race& race) {
     const Origin& origin = race.act.origins[i];
     absl::StrAppendFormat(&text, "\n%s the fiber \"%s\" %s:", i == 0 ? "First" : "Then",
                           origin.fiber, origin.note);
+    for (const std::string& line : code[i].lines) absl::StrAppend(&text, "\n  ", line);
+    if (!code[i].start.empty()) absl::StrAppend(&text, "\n  in a fiber from ", code[i].start);
+  }
+  return text;
+}
+
+std::string DescribeMisuse(const std::vector<Origin>& misuse) {
+  if (misuse.empty()) return "";
+  const std::vector<Code> code = CodeOf(misuse);
+  std::string text = kMisuseWarning;
+  for (size_t i = 0; i < code.size() && (i == 0 || !code[i].lines.empty()); ++i) {
+    absl::StrAppend(&text, i == 0 ? "" : "\n", misuse[i].note, ":");
     for (const std::string& line : code[i].lines) absl::StrAppend(&text, "\n  ", line);
     if (!code[i].start.empty()) absl::StrAppend(&text, "\n  in a fiber from ", code[i].start);
   }

@@ -17,6 +17,8 @@ std::vector<std::string> DescribeActs(const std::vector<Act>& acts);
 
 // Several lines. The text names no node and no time, so it is the same in all runs with this race.
 std::string DescribeRace(const Race& race);
+// The same for a mistake of C++. Empty if there is none.
+std::string DescribeMisuse(const std::vector<Origin>& misuse);
 
 }  // namespace sim
 

@@ -92,6 +92,14 @@ Lines Indented(const Lines& lines) {
   return indented;
 }
 
+// Lines of code are indented, and stay whole.
+Lines WrappedNotes(const std::string& text) {
+  std::string wrapped;
+  for (const std::string& line : LinesOf(text))
+    wrapped += line.starts_with(' ') ? "    " + line + "\n" : Wrapped(line, "    ");
+  return LinesOf(wrapped);
+}
+
 Lines FactsOf(const Diagnosis& diagnosis) {
   return LinesOf(diagnosis.seen.empty() ? ""
                                         : Wrapped(absl::StrJoin(diagnosis.seen, "\n"), "    "));
@@ -166,9 +174,16 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   Lines events = has_story ? LinesOf(result.story) : result.last_news;
   if (!has_story && events.size() > kMostEvents)
     events.erase(events.begin(), events.end() - kMostEvents);
+  // After a mistake of C++, a guess at the protocol would lead to correct code.
+  const std::string misuse = DescribeMisuse(result.misuse);
+  Lines warnings = result.warnings;
+  std::erase(warnings, misuse);
   std::vector<Section> sections = {
+      {"mend this first, because it may be the cause of all below", WrappedNotes(misuse), 12},
       {"this run has a race, which may be the cause, so mend it first",
-       Indented({result.races.empty() ? "" : DescribeRace(result.races.front())}), 11},
+       Indented(
+           {result.races.empty() || !misuse.empty() ? "" : DescribeRace(result.races.front())}),
+       11},
       {"", LinesOf(Wrapped(event, "  ") + Wrapped(rest, "  ")), 8},
       {"", Indented(Folded(result.detail))},
       {absl::StrCat("rule ", rule.id, " (", rule.source, ")"),
@@ -176,10 +191,10 @@ std::string FormatReport(const RunResult& result, const std::string& name,
       {"what the judge saw", FactsOf(result.diagnosis), 10},
       {"your code at these events", Indented(DescribeActs(result.acts)), 8},
       {"where it happened", Indented(Folded(result.backtrace))},
-      {"where to look", HintOf(result.diagnosis), 4},
+      {"where to look", misuse.empty() ? HintOf(result.diagnosis) : Lines(), 4},
       {"the servers at that moment, as their messages show them", Indented(result.states), 1},
       {has_story ? "how it came to this" : "the events before it", Indented(events), 0, true},
-      {"", LinesOf(FormatWarnings(result.warnings))},
+      {"", LinesOf(FormatWarnings(warnings))},
       {"the program printed", Indented({result.output.substr(0, 2000)})}};
   Fit((TerminalColumns().has_value() ? kMostLinesOnScreen : kMostLines) - 2, &sections);
   for (const Section& section : sections) out += TextOf(section);

@@ -10,8 +10,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "sim/races/misuse.h"
 #include "sim/world/fiber_lists.h"
 #include "sim/world/impossible_values.h"
+#include "sim/world/marks.h"
+#include "sim/world/own_code.h"
 #include "sim/world/situation.h"
 #include "sim/world/symbolize.h"
 #include "viewer/story.h"
@@ -28,10 +31,10 @@ BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
                       (verdict, message, rule, slips, diagnosis, may_be_memory_error,
                        is_about_saves, context, by_real_clock, detail, states, fibers, acts, races,
-                       frames, last_news, backtrace, last_lines, warnings, remarks, output, hash,
-                       events, virtual_time, cpu_micros, real_micros, queued_micros, waited_micros,
-                       peak_kilobytes, stats, situations, next_deviations, tape, index,
-                       is_contradiction, is_about_operation, recording, story, seen))
+                       misuse, frames, last_news, backtrace, last_lines, warnings, remarks, output,
+                       hash, events, virtual_time, cpu_micros, real_micros, queued_micros,
+                       waited_micros, peak_kilobytes, stats, situations, next_deviations, tape,
+                       index, is_contradiction, is_about_operation, recording, story, seen))
 
 namespace {
 
@@ -95,6 +98,31 @@ void PointToMemoryError(RunResult* result) {
   absl::StrAppend(&result->message, result->message.ends_with('?') ? " " : ". ", hint);
 }
 
+// A server that has crashed may know a misuse that has not reached the world.
+std::vector<Origin> MisuseOf(const World& world, const Failure& failure) {
+  const std::vector<Origin>& late = failure.misuse.empty() ? races::ToldMisuse() : failure.misuse;
+  return world.misuse().has_extra || late.empty() ? world.misuse().origins : late;
+}
+
+// All texts that may name a place or a fiber.
+std::vector<std::string*> TextsOf(RunResult* result) {
+  std::vector<std::string*> texts = {&result->message, &result->diagnosis.step, &result->recording};
+  for (auto* lines : {&result->detail, &result->warnings, &result->diagnosis.seen, &result->fibers,
+                      &result->states, &result->last_news, &result->last_lines}) {
+    for (std::string& line : *lines) texts.push_back(&line);
+  }
+  for (Slip& slip : result->slips) texts.push_back(&slip.message);
+  for (auto* events : {&result->story, &result->seen}) {
+    for (ToldEvent& event : *events) texts.push_back(&event.sentence);
+  }
+  for (Race& race : result->races) {
+    for (Origin& origin : race.act.origins)
+      texts.insert(texts.end(), {&origin.fiber, &origin.note});
+  }
+  for (Origin& origin : result->misuse) texts.push_back(&origin.note);
+  return texts;
+}
+
 }  // namespace
 
 std::string WriteResult(const Failure& failure, const RunOptions& options, const Tape& recorded) {
@@ -121,6 +149,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
       world->trace().Line(world->now(), kJudge, Topic::kFail, failure.message);
       AddEvidence(*world, failure, &result);
     }
+    result.misuse = MisuseOf(*world, failure);
     result.races = world->races();
     result.last_lines = world->trace().LastLines();
     result.warnings = world->warnings();
@@ -140,7 +169,12 @@ RunResult ReadResult(std::string_view bytes) {
   RunResult result = labgob::Decode<RunResult>(bytes).value_or(
       RunResult{.message = "the result of the run cannot be read"});
   result.backtrace = Symbolize(result.frames, result.verdict == Verdict::kFrameworkFault);
-  PointToMemoryError(&result);
+  ReplaceMarks(TextsOf(&result));
+  if (result.misuse.empty()) {
+    PointToMemoryError(&result);
+  } else {
+    result.warnings.insert(result.warnings.begin(), DescribeMisuse(result.misuse));
+  }
   return result;
 }
 

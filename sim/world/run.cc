@@ -27,6 +27,7 @@
 #include "sim/scheduler.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/known_failure.h"
+#include "sim/world/marks.h"
 #include "sim/world/overtime.h"
 #include "sim/world/processor.h"
 #include "sim/world/report.h"
@@ -115,7 +116,8 @@ class Child {
     world.trace().SetLineSink(
         [this, &world](Nanos at, NodeId node, Topic topic, const std::string& line) {
           if (options_.line_filter && !options_.line_filter(at, node, topic)) return;
-          std::fwrite(line.data(), 1, line.size(), stdout);
+          const std::string shown = WithoutMarks(line);
+          std::fwrite(shown.data(), 1, shown.size(), stdout);
           if (options_.print_hashes) {
             std::fputs(absl::StrFormat("  (%d ns, hash %016x)", at, world.trace().hash()).c_str(),
                        stdout);

@@ -64,6 +64,7 @@ struct RunResult {
   std::vector<std::string> fibers;   // of the diagnosis's first node, if work has not ended
   std::vector<Act> acts;             // whose code the report shows
   std::vector<Race> races;
+  std::vector<Origin> misuse;           // a mistake of C++, and its cause; also among the warnings
   std::vector<Frame> frames;            // of the backtrace
   std::vector<std::string> last_news;   // the events that the report shows
   std::vector<std::string> backtrace;   // "raft/raft.cc:120 raft::Raft::Start()"

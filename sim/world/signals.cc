@@ -21,16 +21,16 @@
 #include "absl/strings/str_format.h"
 #include "sim/clock.h"
 #include "sim/failure.h"
+#include "sim/limits.h"
 #include "sim/machine.h"
 #include "sim/memory.h"
+#include "sim/rules.h"
 #include "sim/scheduler.h"
+#include "sim/threads/thread.h"
 #include "sim/world/run.h"
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
-
-#include "sim/limits.h"
-#include "sim/rules.h"
 #endif
 
 namespace sim {
@@ -122,11 +122,13 @@ void OnCrash(int number, siginfo_t* info, void* context) {
     return;  // the instruction runs again
   }
   if (g_node_waits != nullptr && ReadsCycleCounter(info, InstructionOf(context))) {
-    FailHere(run_rules::kInterface,
-             absl::StrCat(WhoRuns(),
-                          " read the processor's cycle counter, as a wait for an absl::Mutex does: "
-                          "a server's only clock is virtual, sim::Now(), and its lock sim::Mutex"),
-             InstructionOf(context));
+    FailHere(
+        run_rules::kInterface,
+        absl::StrCat(
+            WhoRuns(),
+            " read the processor's cycle counter, as a wait inside of absl::Mutex does: a server's "
+            "only clock is virtual. Use sim::Now(), and wait with std::condition_variable"),
+        InstructionOf(context));
   }
   const auto address = reinterpret_cast<uintptr_t>(info->si_addr);
   std::string what = absl::StrFormat("died of %s", strsignal(number));
@@ -134,6 +136,10 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   if (number == SIGSEGV && InGuardPage(info->si_addr)) {
     what = absl::StrFormat("overflowed its stack of %d KiB (does a function call itself for ever?)",
                            StackBytes() >> 10);
+  } else if (info->si_code == SI_KERNEL &&
+             number != SIGTRAP) {  // x86 tells 0 for an impossible address
+    what = absl::StrCat("followed a pointer with an impossible value. ", kMayBeMemoryError);
+    is_wild = true;
   } else if (number == SIGSEGV && address < 4096) {
     what =
         "used a null pointer. If no pointer there can be null, look for a container that nobody "
@@ -218,8 +224,8 @@ void OnStillTick(int) {
   g_still_looks = still ? g_still_looks + 1 : 0;
   if (g_still_looks < kStillLooks) return;
   FailHere(run_rules::kNoHang,
-           absl::StrFormat("%s is blocked in the operating system (a real lock such as "
-                           "absl::Mutex, or a read?); use the tools in sim/",
+           absl::StrFormat("%s is blocked in the operating system (does it read from a file or a "
+                           "socket?); use the tools in sim/",
                            WhoRuns()));
 }
 
@@ -242,6 +248,8 @@ bool IsAboutSize(const std::exception& exception) {
 
 [[noreturn]] void OnTerminate() {
   std::string what = "std::terminate was called";
+  if (CurrentFiber() != nullptr && !threads::OwnProcess().joinable.empty())
+    what += ". Is a std::thread destroyed or overwritten without join() or detach()?";
   bool is_about_size = false;
   if (const std::type_info* type = abi::__cxa_current_exception_type()) {
     int status = 0;

@@ -68,6 +68,7 @@ std::string PlainName(const std::string& symbol) {
   const std::string name =
       absl::StrReplaceAll(symbol, {{"(anonymous namespace)::", ""}, {"[abi:cxx11]", ""}});
   if (absl::StartsWith(name, "operator()")) return "a lambda";
+  if (name == "_M_run" || absl::EndsWith(name, ">::_M_run()")) return "the function of a thread";
   // The handler's first argument is a signature, and the second one names the lambda's function.
   const bool is_stored = absl::StartsWith(name, kStoredLambda);
   bool is_signature = is_stored;
@@ -169,6 +170,8 @@ bool IsOfFramework(const std::string& line) {
 void ShowSourcesOfOtherProjects() { g_shows_other_projects = true; }
 
 void SetSymbolSource(SymbolSource source) { g_source = std::move(source); }
+
+std::string ModuleOfServers() { return g_source.modules.empty() ? "." : g_source.modules.back(); }
 
 void SetGivenFiles(std::string_view paths) { g_given = paths; }
 

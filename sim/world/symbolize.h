@@ -34,6 +34,8 @@ struct SymbolSource {
   std::function<std::string(const std::string& arguments)> ask;
 };
 void SetSymbolSource(SymbolSource source);
+// The last of its modules. Without one, the servers are part of this program.
+std::string ModuleOfServers();
 
 }  // namespace sim
 

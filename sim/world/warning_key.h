@@ -11,6 +11,9 @@
 
 namespace sim {
 
+// The beginning of each warning that names such a mistake.
+inline constexpr char kMisuseWarning[] = "mistake of C++: ";
+
 // One mistake causes warnings with many servers, terms and times. They all have the same key. Line
 // numbers count: they follow a colon.
 inline std::string KeyOfWarning(const std::string& text) {

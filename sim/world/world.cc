@@ -206,6 +206,9 @@ bool World::HandleOutput(NodeId id, Output& output) {
     case Output::Kind::kRace:
       RecordRace(id, output);
       return true;
+    case Output::Kind::kMisuse:
+      RecordMisuse(id, output);
+      return true;
     case Output::Kind::kWindow:
       return true;
     case Output::Kind::kPersist:
@@ -263,6 +266,13 @@ void World::RecordRace(NodeId id, Output& output) {
   races_.push_back(
       {.key = std::move(output.bytes),
        .act = {.at = output.at, .node = id, .what = "", .origins = std::move(output.origins)}});
+}
+
+void World::RecordMisuse(NodeId id, Output& output) {
+  const bool is_news = misuse_.origins.empty() || (output.has_extra && !misuse_.has_extra);
+  if (!is_news || output.origins.empty()) return;
+  trace_.Line(output.at, id, Topic::kWarn, output.origins[0].note);
+  misuse_ = std::move(output);
 }
 
 void World::RecordFibers(NodeId id) {

@@ -94,6 +94,8 @@ class World {
   // One for each mistake, and the line of the trace that tells it.
   const std::vector<Race>& races() const { return races_; }
   const std::vector<int64_t>& lines_of_races() const { return lines_of_races_; }
+  // The first grave mistake of C++, or else the first one (races/misuse.h). Empty if there is none.
+  const Output& misuse() const { return misuse_; }
   // Further deviations that this run allows, for a search.
   std::vector<std::string>& next_deviations() { return next_deviations_; }
   // Random choices for the judge's side. Each name is a stream of its own.
@@ -203,6 +205,7 @@ class World {
   // Acts on one output. Returns false if the node has crashed, which makes it the last output.
   bool HandleOutput(NodeId id, Output& output);
   void RecordRace(NodeId id, Output& output);
+  void RecordMisuse(NodeId id, Output& output);
   void RecordPersist(NodeId id, Output& output);
   void RecordFibers(NodeId id);
   [[noreturn]] void FailForLength();
@@ -213,6 +216,7 @@ class World {
   Trace trace_;
   Acts acts_;
   std::vector<Race> races_;
+  Output misuse_;
   std::vector<int64_t> lines_of_races_;
   std::vector<std::string> next_deviations_;
   Machine judge_;

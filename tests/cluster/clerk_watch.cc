@@ -14,16 +14,16 @@ namespace tests {
 namespace {
 
 // A step is missing if it has not happened for this long. No usual timeout or pause is longer.
-constexpr sim::Nanos kLongSilence = 2'000'000'000;
+constexpr sim::Nanos kMissingAfter = 2'000'000'000;
 // Lost replies explain a few equal answers.
 constexpr int64_t kManyRepeats = 5;
 
 bool IsRecent(sim::Nanos event, sim::Nanos now) {
-  return event != sim::kNever && now - event < kLongSilence;
+  return event != sim::kNever && now - event < kMissingAfter;
 }
 
 bool IsOld(sim::Nanos event, sim::Nanos now) {
-  return event != sim::kNever && now - event >= kLongSilence;
+  return event != sim::kNever && now - event >= kMissingAfter;
 }
 
 // The name of the value in the field `error`, or nothing. Only labgob's text has such names.
@@ -99,7 +99,7 @@ ClerkBlock ClerkWatch::FindBlock(sim::NodeId client, const std::vector<sim::Node
     const auto calls = operation.calls.find(helper);
     if (calls == operation.calls.end()) continue;
     // A clerk that waits long at each server needs as long for a round through all of them.
-    if (IsRecent(calls->second.sent_at, now - kLongSilence * std::ssize(called) / 2)) {
+    if (IsRecent(calls->second.sent_at, now - kMissingAfter * std::ssize(called) / 2)) {
       return FindAtHelper(helper, calls->second, now);
     }
   }

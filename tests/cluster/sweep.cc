@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "sim/sim.h"
+#include "sim/threads/places.h"
 #include "tests/cluster/calls.h"
 
 namespace tests {
@@ -24,7 +25,14 @@ constexpr int kPlaysToOtherKind = 4;
 std::vector<Deviation> Draw(const std::vector<Deviation>& possible, int most,
                             sim::Choices& chance) {
   std::map<std::pair<Deviation::Kind, std::string>, std::vector<const Deviation*>> by_name;
-  for (const Deviation& one : possible) by_name[{one.kind, one.point}].push_back(&one);
+  // A mark has addresses, which differ between builds. So marks are in the order of their first use.
+  std::map<std::string, std::string> names;
+  for (const Deviation& one : possible) {
+    const bool is_mark = one.point.find(sim::threads::kMarkBegin) != std::string::npos;
+    const auto name =
+        names.emplace(one.point, is_mark ? std::to_string(names.size()) : one.point).first;
+    by_name[{one.kind, name->second}].push_back(&one);
+  }
   std::vector<Deviation> drawn;
   while (!by_name.empty() && std::ssize(drawn) < most) {
     const auto name =

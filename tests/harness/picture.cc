@@ -60,6 +60,7 @@ void WritePicture(const std::string& path, const LabTest& test, const sim::RunOp
                          .replay = ReplayCommand(test, options),
                          .likely = likelihood.line};
   for (const std::string& line : sim::DescribeActs(result.acts)) about.places.push_back(line);
+  if (!result.misuse.empty()) about.details.push_back(sim::DescribeMisuse(result.misuse));
   for (const sim::Race& race : result.races) about.details.push_back(sim::DescribeRace(race));
   for (const auto& [at, part] : likelihood.points) about.curve.push_back({at, part});
   WriteFile("the picture", path, viewer::MakePage(about, result.recording));

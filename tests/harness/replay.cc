@@ -244,6 +244,8 @@ int Replay(const std::vector<std::string>& arguments) {
     std::cout << "This run has played no scenario, so --deviate has changed nothing.\n";
   }
   if (result.verdict == sim::Verdict::kPass) {
+    if (!result.misuse.empty())
+      std::cout << "warning: " << sim::DescribeMisuse(result.misuse) << "\n";
     for (const sim::Race& race : result.races)
       std::cout << "warning: " << sim::DescribeRace(race) << "\n";
     std::cout << "pass: " << request.test->about.name << ", seed " << options.seed << ", hash "

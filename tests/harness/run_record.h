@@ -13,6 +13,7 @@
 #define RAFTLAB_TESTS_HARNESS_RUN_RECORD_H_
 
 #include <cstdint>
+#include <cstdlib>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,12 @@ BOOST_DESCRIBE_STRUCT(Job, (),
 // test look for races. `place` counts the test's `seeds` from 0. The first one
 // is left out if possible, because it may be the only run of a stuck solution.
 inline bool FindsRaces(uint64_t place, uint64_t seeds) { return seeds == 1 || place % 5 == 1; }
+
+// The launcher sets this variable if a replay needs its option --preset.
+inline std::string LabCommand() {
+  const char* const preset = std::getenv("RAFTLAB_REPLAY_PRESET");
+  return preset != nullptr ? std::string("./lab --preset ") + preset : "./lab";
+}
 
 // One test with one seed, until its first broken rule.
 struct Run {

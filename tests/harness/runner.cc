@@ -132,7 +132,7 @@ std::string& HelpOfHost() {
 }
 
 std::string& ReplayWords() {
-  static auto* words = new std::string("./lab replay");
+  static auto* words = new std::string(LabCommand() + " replay");
   return *words;
 }
 
@@ -215,7 +215,7 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
     return {first, ShortReport(test, options, first), StopOfReplay(test, options, first)};
   sim::RunOptions verbose = options;
   verbose.verbose = true;
-  verbose.finds_races = options.finds_races || first.events < kLongRun;
+  verbose.finds_races = true;
   // The last events of a run say little about operations long before.
   verbose.record_run =
       (first.verdict == sim::Verdict::kLinearizability || first.is_about_operation) &&
@@ -224,8 +224,14 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   const bool same = second.verdict == first.verdict && second.hash == first.hash;
   if (passed && (same || MayBeAccident(second))) return {first, ""};
   if (MayBeAccident(first) && second.verdict == sim::Verdict::kPass) return {second, ""};
-  if (MayBeAccident(second) && !MayBeAccident(first)) {
+  if (passed) second.misuse = sim::RunInChild(verbose, BodyOf(test)).misuse;
+  if (second.misuse.empty()) second.misuse = first.misuse;
+  // After a mistake of C++, the repeat may well take another course. Its result would only confuse.
+  const bool is_explained = !same && !passed && !second.misuse.empty();
+  if (is_explained || (MayBeAccident(second) && !MayBeAccident(first))) {
+    std::vector<sim::Origin> misuse = std::move(second.misuse);
     second = first;
+    second.misuse = std::move(misuse);
   } else if (!MayBeAccident(first) && !same) {
     second.message = absl::StrCat("the same seed ran differently twice. The first time: ",
                                   first.message.empty() ? "it passed" : first.message,
@@ -240,6 +246,8 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   second.real_micros = first.real_micros;
   // The caller shows each warning once, for all runs together.
   std::vector<std::string> warnings = std::exchange(second.warnings, {});
+  const std::string misuse = sim::DescribeMisuse(second.misuse);
+  if (!misuse.empty() && std::ranges::count(warnings, misuse) == 0) warnings.push_back(misuse);
   sim::RunOptions replay = options;
   replay.variation.stop_at = StopOfReplay(test, options, second);
   std::string report =
@@ -251,13 +259,16 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
 
 namespace {
 
-void TellRaces(const LabTest& test, const sim::RunOptions& options, const sim::RunResult& result) {
+void TellFindings(const LabTest& test, const sim::RunOptions& options,
+                  const sim::RunResult& result) {
   static std::set<std::string> told;
-  for (const sim::Race& race : result.races) {
-    if (!told.insert(race.key).second) continue;
-    std::cout << "warning: " << sim::DescribeRace(race)
-              << "\n  replay: " << ReplayCommand(test, options) << "\n";
-  }
+  const auto tell = [&](const std::string& key, const std::string& text) {
+    if (!text.empty() && told.insert(key).second)
+      std::cout << "warning: " << text << "\n  replay: " << ReplayCommand(test, options) << "\n";
+  };
+  const std::string misuse = sim::DescribeMisuse(result.misuse);
+  tell(misuse, misuse);
+  for (const sim::Race& race : result.races) tell(race.key, sim::DescribeRace(race));
 }
 
 void RunUnderGoogleTest(const LabTest& test, const Seeds& seeds) {
@@ -281,7 +292,7 @@ void RunUnderGoogleTest(const LabTest& test, const Seeds& seeds) {
     if (run.result.verdict == sim::Verdict::kSkip) skipped = run.result.message;
     passed = passed || run.result.verdict == sim::Verdict::kPass;
     if (run.report.empty()) {
-      TellRaces(test, options, run.result);
+      TellFindings(test, options, run.result);
       continue;
     }
     failed.push_back(seed);

@@ -115,6 +115,9 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
   std::tie(all.verdict, all.message, all.rule, all.place, all.report, all.hash) = std::tie(
       first->verdict, first->message, first->rule, first->place, first->report, first->hash);
   all.may_be_memory_error = first->may_be_memory_error;
+  for (const std::string& warning : first->warnings) {  // only the repeat may have seen a misuse
+    if (std::ranges::count(all.warnings, warning) == 0) all.warnings.push_back(warning);
+  }
   all.is_excused = true;
   *first = std::move(all);
   for (size_t i = 1; i < whole.slips.size(); i++) {

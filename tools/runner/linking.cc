@@ -193,6 +193,24 @@ std::optional<std::string> FindReplacedSymbol(const Symbols& symbols,
   return std::nullopt;
 }
 
+std::optional<std::string> FindUnloadableSymbol(const std::string& listing,
+                                                const std::string& node_host) {
+  constexpr char kListOffered[] =
+      R"({ echo "$0"; ldd "$0" | sed -n 's/.* => \(.*\) (.*/\1/p'; } | xargs -d '\n' nm -D --defined-only --format=posix)";
+  const auto output = OutputOf({"/bin/sh", "-c", kListOffered, node_host}, absl::Minutes(1));
+  if (!output.ok()) return std::nullopt;  // then the first run tells
+  std::set<absl::string_view> offered;
+  for (const absl::string_view line : absl::StrSplit(*output, '\n'))
+    offered.insert(line.substr(0, line.find_first_of(" @")));
+  for (const absl::string_view line : absl::StrSplit(listing, '\n')) {
+    // The linker has already found each symbol with a version, in a library of the system.
+    const absl::string_view name = line.substr(0, line.find_first_of(" @"));
+    if (absl::StartsWith(line.substr(name.size()), " U") && !offered.contains(name))
+      return std::string(name);
+  }
+  return std::nullopt;
+}
+
 std::set<std::string> ParseDependencies(const std::string& rule) {
   const std::string words = absl::StrReplaceAll(
       rule, {{"\\\n", "\n"}, {"\\ ", " "}, {" ", "\n"}, {"\\#", "#"}, {"$$", "$"}});

@@ -32,6 +32,11 @@ Symbols ParseSymbols(const std::string& listing, const std::vector<std::string>&
 // hide this, but the program of `./lab test` does not link. The program `node_host` has all of Raftlab's symbols.
 std::optional<std::string> FindReplacedSymbol(const Symbols& symbols, const std::string& node_host);
 
+// Returns a symbol that the servers' library needs, and that neither `node_host` nor its libraries have.
+// `listing` is the output of `nm -D --format=posix` for the servers' library.
+std::optional<std::string> FindUnloadableSymbol(const std::string& listing,
+                                                const std::string& node_host);
+
 // Reads the file of the compiler's option -MD, and returns the paths of all files that it has read.
 std::set<std::string> ParseDependencies(const std::string& rule);
 

@@ -148,8 +148,15 @@ class CopyCompiler {
     }
     const auto linked = RunIn(copy_, command);
     if (!linked.ok()) return linked.status();
-    if (linked->ok()) return absl::OkStatus();
-    return NotPacked("your files do not link in a fresh copy.\n" + linked->output.substr(0, 4000));
+    if (!linked->ok())
+      return NotPacked("your files do not link in a fresh copy.\n" +
+                       linked->output.substr(0, 4000));
+    const auto listing = RunIn(copy_, {"nm", "-D", "--format=posix", library()});
+    if (!listing.ok()) return listing.status();
+    const auto symbol = FindUnloadableSymbol(listing->output, node_host_);
+    if (!symbol.has_value()) return absl::OkStatus();
+    return NotPacked(absl::StrCat("your code needs ", Demangle(*symbol),
+                                  ", which is in no library of a server."));
   }
   std::string library() const { return copy_ + "/libserver.so"; }
 

@@ -13,13 +13,18 @@
 #include "runner/isolation.h"
 #include "runner/results/points.h"
 #include "runner/results/terminal.h"
+#include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 
 namespace grading {
 namespace {
 
-absl::StatusOr<StageScore> ScoreOf(const Campaign& campaign, const Catalog& catalog,
-                                   const Site& site) {
+struct Trial {
+  StageScore score;
+  std::vector<TestResult> results;
+};
+
+absl::StatusOr<Trial> ScoreOf(const Campaign& campaign, const Catalog& catalog, const Site& site) {
   std::vector<TestResult> results;
   results.reserve(campaign.tests.size());
   for (const Test& test : campaign.tests) results.push_back({.test = test});
@@ -34,27 +39,38 @@ absl::StatusOr<StageScore> ScoreOf(const Campaign& campaign, const Catalog& cata
   const absl::Status status = RunPools(campaign, site, keep, [] {});
   bar.Clear();
   if (!status.ok()) return status;
-  return MakeScoreSheet(catalog.stages, catalog.tests, results, campaign.strict_stages)
-      .stages.at(0);
+  return Trial{
+      MakeScoreSheet(catalog.stages, catalog.tests, results, campaign.strict_stages).stages.at(0),
+      results};
 }
 
-std::string Comparison(const StageScore& own, const StageScore& graded) {
-  const auto [first, second] =
-      std::ranges::mismatch(own.tests, graded.tests, {}, &TestScore::points, &TestScore::points);
-  if (first == own.tests.end() && own.points == graded.points) {
+// The report of the first run that has failed in another way than in `other`, or "".
+std::string OwnFailure(const Trial& trial, const Trial& other) {
+  for (size_t i = 0; i < trial.results.size(); ++i) {
+    for (const auto first : {&TestResult::FirstLoss, &TestResult::FirstFailure}) {
+      const Run* const run = (trial.results[i].*first)();
+      const Run* const twin = (other.results[i].*first)();
+      if (run != nullptr && (twin == nullptr || twin->rule != run->rule))
+        return PlainText(run->report.empty() ? run->message + "\n" : run->report);
+    }
+  }
+  return "";
+}
+
+std::string Comparison(const Trial& own, const Trial& graded) {
+  if (own.score.points == graded.score.points &&
+      std::ranges::equal(own.score.tests, graded.score.tests, {}, &TestScore::points,
+                         &TestScore::points)) {
     return absl::StrFormat(
         "With seed 1, they earn %.1f points in the grader's way, as in `./lab test`.\n",
-        graded.points);
+        graded.score.points);
   }
-  const std::string warning = absl::StrFormat(
+  const std::string report = OwnFailure(graded, own);
+  return absl::StrFormat(
       "WARNING: with seed 1, they earn %.1f points in the grader's way, and %.1f in `./lab test`.\n"
-      "At the grader, servers share no global or static variable, and cannot use real files.\n",
-      graded.points, own.points);
-  if (first == own.tests.end()) {
-    return absl::StrCat(warning, "See why: ./lab test ", own.stage.name, " --seed 1 --isolated\n");
-  }
-  return absl::StrCat(warning, "The first test that differs: ./lab replay ", first->test,
-                      " --seed 1", second->points < first->points ? " --isolated\n" : "\n");
+      "%sFor all reports: ./lab test %s --seed 1 --isolated\n",
+      graded.score.points, own.score.points, report.empty() ? OwnFailure(own, graded) : report,
+      own.score.stage.name);
 }
 
 }  // namespace
@@ -70,7 +86,7 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
   campaign->tests = *std::move(tests);
   campaign->Follow(catalog->course);
   CatchInterrupts();
-  const absl::StatusOr<StageScore> own = ScoreOf(*campaign, *catalog, site);
+  const absl::StatusOr<Trial> own = ScoreOf(*campaign, *catalog, site);
   if (!own.ok()) return own.status();
 
   const FoundSandbox found = FindSandbox();
@@ -79,7 +95,7 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
   if (!isolation.ok()) return isolation.status();
   const std::string& program = campaign->tests.front().program;
   campaign->launches[program] = JudgeOf(site, program, *isolation);
-  const absl::StatusOr<StageScore> graded = ScoreOf(*campaign, *catalog, site);
+  const absl::StatusOr<Trial> graded = ScoreOf(*campaign, *catalog, site);
   if (!graded.ok()) return graded.status();
   return Comparison(*own, *graded);
 }

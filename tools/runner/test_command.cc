@@ -24,6 +24,7 @@ bool MayHaveMemoryError(const Run& run) {
 
 // Writes the first such run into a file. ./lab repeats it with AddressSanitizer.
 void NameSuspect(const Results& results, const Site& site) {
+  if (!FirstMisuse(results).empty()) return;  // the cause is known
   for (const TestResult& test : results.tests) {
     for (const Run& first : test.runs) {
       const Run& run =

@@ -204,7 +204,8 @@ void Server::Take(int machine, Output output) {
       if (!asked.empty()) asked.mapped()(std::move(output.bytes));
       return;
     }
-    case Output::Kind::kRace:  // only tests ask for these two
+    case Output::Kind::kRace:  // only tests ask for these three
+    case Output::Kind::kMisuse:
     case Output::Kind::kWindow:
       return;
     case Output::Kind::kWarning:

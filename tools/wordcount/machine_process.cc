@@ -20,6 +20,8 @@
 #include "sim/failure.h"
 #include "sim/isolation/node_process.h"
 #include "sim/machine.h"
+#include "sim/world/marks.h"
+#include "sim/world/symbolize.h"
 #include "wordcount/link.h"
 #include "wordcount/words.h"
 
@@ -186,7 +188,9 @@ std::string NameOf(sim::NodeId node) {
 
 void RunMachine(const MachineSetup& setup, const Folder& folder, int socket) {
   const sim::NodeId node = setup.image.node;
-  sim::SetFailureHandler([node](const sim::Failure& failure) { Stop(node, failure.message); });
+  sim::SetFailureHandler(
+      [node](const sim::Failure& failure) { Stop(node, sim::WithoutMarks(failure.message)); });
+  sim::SetSymbolSource({.modules = {setup.library}, .ask = {}});
   void* const library = dlopen(setup.library.c_str(), RTLD_NOW | RTLD_LOCAL);
   void* const program = library != nullptr ? dlsym(library, sim::kProgramName) : nullptr;
   if (program == nullptr) Stop(node, absl::StrCat("its program cannot be loaded: ", dlerror()));

@@ -34,7 +34,7 @@ add_custom_target(node_host)
 
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
   list(REMOVE_ITEM options -fno-inline-functions-called-once)
-  list(APPEND options -Wthread-safety -Werror -Wno-unused-private-field)
+  list(APPEND options -Wthread-safety -Werror -Wno-error=unused-value -Wno-unused-private-field)
 else()
   list(APPEND options --param=ggc-min-heapsize=1000000)
 endif()

@@ -174,6 +174,17 @@ std::string HowOften(const TestResult& result, int64_t runs) {
                       " failed: ", absl::StrJoin(failures, ", "), "\n", faults);
 }
 
+std::string FirstMisuse(const Results& results) {
+  for (const TestResult& test : results.tests) {
+    for (const Run& run : test.runs) {
+      for (const std::string& text : run.warnings) {
+        if (text.starts_with(sim::kMisuseWarning)) return text;
+      }
+    }
+  }
+  return "";
+}
+
 std::string WarningsText(const Results& results) {
   std::vector<Warning> warnings;
   for (const TestResult& test : results.tests) {

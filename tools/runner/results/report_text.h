@@ -65,6 +65,9 @@ std::string SeedRanges(const std::vector<uint64_t>& seeds);
 
 std::string ScoreSheetText(const ScoreSheet& sheet);
 
+// The first warning of a mistake of C++, or "".
+std::string FirstMisuse(const Results& results);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_RUNNER_RESULTS_REPORT_TEXT_H_

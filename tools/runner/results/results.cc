@@ -73,7 +73,7 @@ int Results::faulty_tests() const {
 }
 
 std::string ReplayLine(const Run& run, std::string_view strategy) {
-  std::string line = absl::StrCat("./lab replay ", run.test, " --seed ", run.seed);
+  std::string line = absl::StrCat(tests::LabCommand(), " replay ", run.test, " --seed ", run.seed);
   if (strategy != kDefaultStrategy) line += absl::StrCat(" --strategy ", std::string(strategy));
   if (!run.stop_at.empty()) line += " --stop-at " + run.stop_at;
   if (run.isolated) line += " --isolated";

@@ -15,6 +15,7 @@
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
+#include "sim/world/warning_key.h"
 
 namespace grading {
 namespace {
@@ -92,8 +93,11 @@ std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool col
   const std::vector<Cause> causes = FindCauses(results);
   const std::vector<Mistake> mistakes = MistakesOf(causes, sheet);
   const Run& first = mistakes.front().cause->first();
+  // Another run may have seen the cause.
+  const std::string misuse =
+      first.report.find(sim::kMisuseWarning) == std::string::npos ? FirstMisuse(results) : "";
   const std::string report = absl::StrCat(
-      "\n",
+      misuse.empty() ? "" : "\nwarning: " + PlainText(misuse) + "\n", "\n",
       Paint(first.verdict,
             absl::StrCat("==== Mend this first: ", PlainText(mistakes.front().name), " ===="),
             colour),

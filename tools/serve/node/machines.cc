@@ -25,7 +25,9 @@
 #include "sim/machine.h"
 #include "sim/memory.h"
 #include "sim/saves.h"
+#include "sim/world/marks.h"
 #include "sim/world/signals.h"
+#include "sim/world/symbolize.h"
 
 namespace serve {
 namespace {
@@ -62,11 +64,12 @@ void TuneHeap() {
 [[noreturn]] void ReportFailure(const sim::Failure& failure) {
   sim::SetFailureHandler([](const sim::Failure&) { _exit(1); });
   std::fflush(stdout);
-  WriteToPipe(kReportsOut, labgob::Encode(Report{.failure = failure.message}));
+  WriteToPipe(kReportsOut, labgob::Encode(Report{.failure = sim::WithoutMarks(failure.message)}));
   _exit(1);
 }
 
 sim::Machine::Program Load(const std::string& library) {
+  sim::SetSymbolSource({.modules = {library}, .ask = {}});
   void* handle = dlopen(library.c_str(), RTLD_NOW | RTLD_LOCAL);
   void* program = handle != nullptr ? dlsym(handle, sim::kProgramName) : nullptr;
   if (program == nullptr) {
@@ -102,6 +105,9 @@ sim::StepResult Step(HostedMachine* hosted, Order order) {
   sim::StepResult result = hosted->machine.Step(order.now, std::move(requests));
   result.outputs.insert(result.outputs.begin(), std::make_move_iterator(first.begin()),
                         std::make_move_iterator(first.end()));
+  for (sim::Output& output : result.outputs) {
+    if (output.kind == sim::Output::Kind::kWarning) sim::ReplaceMarks({&output.bytes});
+  }
   sim::CompleteDeferredSave(&result.outputs);
   hosted->outlet.AfterStep(&result);
   return result;

@@ -1,0 +1,216 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/races/lifetimes.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <map>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/entry.h"
+#include "sim/memory.h"
+#include "sim/origin.h"
+#include "sim/races/detector.h"
+#include "sim/races/misuse.h"
+#include "sim/threads/modules.h"
+
+namespace sim::races {
+
+// The frames of a fiber at one moment, innermost first. The function with the address `returns[i]` has
+// its variables between `frames[i]` and `frames[i + 1]`.
+struct CallChain {
+  std::array<const FrameRecord*, 8> frames = {};
+  std::array<const void*, 8> returns = {};
+};
+
+struct StackHistory {
+  uint64_t use = 0;             // each new fiber on this stack has another number
+  const void* floor = nullptr;  // no variable lives below
+  bool has_ended = false;
+  bool is_shared = false;
+  std::array<CallChain, 4> waits = {};  // the last ones
+  size_t wait_count = 0;
+  uint64_t use_of_parent = 0;
+  CallChain start = {};  // of the parent
+};
+
+bool g_looks_closely = false;
+
+namespace {
+
+struct FreedBlock {
+  char* begin;
+  size_t bytes;
+  Trail trail;
+};
+
+// The blocks that were freed last.
+template <size_t kSize>
+class FreedBlocks {
+ public:
+  // Returns the block that makes room, or null.
+  void* Add(const FreedBlock& block) {
+    return std::exchange(blocks_[count_++ % kSize], block).begin;
+  }
+
+  const FreedBlock* Find(const void* address) const {
+    for (size_t age = 1; age <= std::min(count_, kSize); ++age) {
+      const FreedBlock& block = blocks_[(count_ - age) % kSize];
+      if (address >= block.begin && address < block.begin + block.bytes) return &block;
+    }
+    return nullptr;
+  }
+
+ private:
+  FreedBlock blocks_[kSize];
+  size_t count_;
+};
+
+constexpr size_t kLargestRestingBlock = 512 << 10;
+
+FreedBlocks<16'384> g_small_blocks;
+FreedBlocks<256> g_large_blocks;
+FreedBlocks<512> g_reusable_blocks;                                       // without a close look
+std::map<const void*, const Fiber*, std::greater<>>* g_stacks = nullptr;  // by their lowest address
+uint64_t g_stack_uses = 0;
+
+[[gnu::no_sanitize_address]] CallChain ChainFrom(const FrameRecord* frame, const Fiber& fiber) {
+  CallChain chain;
+  for (size_t i = 0; i < chain.frames.size() && frame != nullptr; frame = CallerOf(frame, fiber)) {
+    chain.frames[i] = frame;
+    chain.returns[i++] = frame->return_address;
+  }
+  return chain;
+}
+
+// The place in the chain of the function with this variable, or -1.
+int OwnerIn(const CallChain& chain, const void* address) {
+  for (int i = 0; i + 1 < std::ssize(chain.frames); ++i) {
+    if (chain.frames[i] < address && address < chain.frames[i + 1]) return i;
+  }
+  return -1;
+}
+
+// The same for the frames in which the calling fiber was started.
+int OwnerAtStart(const Fiber& stack, const void* address) {
+  const StackHistory& own = *CurrentFiber()->history;
+  return own.use_of_parent == stack.history->use ? OwnerIn(own.start, address) : -1;
+}
+
+// A later call may cover the variable of a function that has returned. But a fiber that has heard
+// nothing from its parent since its start cannot know the variables of that call.
+[[gnu::no_sanitize_address]] bool IsCovered(const Fiber& stack, const void* address) {
+  const int owner = OwnerAtStart(stack, address);
+  if (owner < 0 || HasNewsOf(stack)) return false;
+  const CallChain& start = CurrentFiber()->history->start;
+  const void* const caller = start.returns[owner + 1];
+  return threads::ModuleOf(caller) != nullptr && start.frames[owner + 1]->return_address != caller;
+}
+
+Origin CauseAt(const Trail& trail, const char* note) {
+  Origin cause = OriginOf("", trail, nullptr);
+  cause.note = note;
+  return cause;
+}
+
+Origin LastOwner(const Fiber& stack, const void* address) {
+  if (const int owner = OwnerAtStart(stack, address); owner >= 0) {
+    return CauseAt({CurrentFiber()->history->start.returns[owner]},
+                   "The variable ended with the function that started the fiber");
+  }
+  const StackHistory& history = *stack.history;
+  for (size_t age = 1; age <= std::min(history.wait_count, history.waits.size()); ++age) {
+    const CallChain& wait = history.waits[(history.wait_count - age) % history.waits.size()];
+    if (const int owner = OwnerIn(wait, address); owner >= 0)
+      return CauseAt({wait.returns[owner]},
+                     "The memory last belonged to this function, and ended with it");
+  }
+  return {};
+}
+
+[[gnu::noinline]] void TellDeadLocal(const Fiber& stack, const void* address, const char* verb) {
+  if (!SeeksMisuse()) return;
+  const Unwatched unwatched;
+  TellMisuse(absl::StrCat(verb, " a local variable of a function that has returned"),
+             LastOwner(stack, address));
+}
+
+[[gnu::noinline]] void TellFreed(const FreedBlock* block, const char* verb) {
+  const Unwatched unwatched;
+  if (block == nullptr)
+    return TellMisuse(absl::StrCat(verb, " freed memory, or memory beside a container's elements"));
+  TellMisuse(absl::StrCat(verb, " freed memory"),
+             CauseAt(Trail(block->trail), "The memory was freed here"));
+}
+
+}  // namespace
+
+void LookClosely() { g_looks_closely = true; }
+
+[[gnu::no_sanitize_address]] void CheckAlive(const void* address, const char* verb) {
+  if (const SmallBlock block = SmallBlockAt(address); block != SmallBlock::kNone) {
+    if (block == SmallBlock::kFree && SeeksMisuse())
+      TellFreed(g_looks_closely ? g_small_blocks.Find(address) : g_reusable_blocks.Find(address),
+                verb);
+    return;
+  }
+  if (const Fiber& self = *CurrentFiber(); IsOnStackOf(self, address)) {
+    const void* const frame = __builtin_frame_address(0);  // a signal has another stack
+    if (address < frame && IsOnStackOf(self, frame)) TellDeadLocal(self, address, verb);
+    return;
+  }
+  if (const auto below = g_stacks->lower_bound(address);
+      below != g_stacks->end() && IsOnStackOf(*below->second, address)) {
+    const Fiber& stack = *below->second;
+    stack.history->is_shared = true;
+    if (address < stack.history->floor || IsCovered(stack, address))
+      TellDeadLocal(stack, address, verb);
+  } else if (g_looks_closely && *static_cast<const uint8_t*>(address) == kFreedByte &&
+             SeeksMisuse()) {
+    if (const FreedBlock* const block = g_large_blocks.Find(address)) TellFreed(block, verb);
+  }
+}
+
+void CheckObject(const void* object) {
+  if (IsWatchedFiber()) CheckAlive(object, "uses");
+}
+
+void NoteStart(Fiber* fiber, const Fiber* parent) {
+  if (g_stacks == nullptr) g_stacks = new std::map<const void*, const Fiber*, std::greater<>>;
+  if (fiber->history == nullptr) {
+    fiber->history = new StackHistory;
+    g_stacks->emplace(fiber->stack, fiber);
+  }
+  StackHistory& history = *fiber->history;
+  history.use = ++g_stack_uses;
+  history.has_ended = false;
+  history.use_of_parent =
+      parent != nullptr && parent->history != nullptr ? parent->history->use : 0;
+  if (parent != nullptr) history.start = ChainFrom(parent->entry, *parent);
+}
+
+void NoteWait(Fiber* fiber, const void* frame) {
+  StackHistory* const history = fiber->history;
+  if (history == nullptr || history->has_ended) return;
+  history->floor = fiber->entry != nullptr ? fiber->entry : frame;
+  history->waits[history->wait_count++ % history->waits.size()] = ChainFrom(fiber->entry, *fiber);
+}
+
+void NoteEnd(Fiber* fiber) {
+  fiber->history->has_ended = true;
+  fiber->history->floor = fiber->stack + StackBytes();
+}
+
+bool IsStackShared(const Fiber& fiber) { return fiber.history->is_shared; }
+
+void* NoteFree(void* block, size_t bytes, bool is_small) {
+  if (!is_small && (!g_looks_closely || bytes > kLargestRestingBlock)) return block;
+  const FreedBlock freed{static_cast<char*>(block), bytes, TrailOf(*CurrentFiber())};
+  if (g_looks_closely) return is_small ? g_small_blocks.Add(freed) : g_large_blocks.Add(freed);
+  g_reusable_blocks.Add(freed);
+  return block;
+}
+
+}  // namespace sim::races

@@ -1,0 +1,66 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Abseil's locks use the cycle counter and tables of the whole process, so a run cannot wait inside of
+// them. A watched source calls these functions in their place (sim/race_hooks.h). They wait for a lock
+// of ours first, and then find Abseil's lock free. All other waits of Abseil are refused.
+
+#include "absl/base/internal/thread_identity.h"
+#include "absl/synchronization/mutex.h"
+#include "sim/check.h"
+#include "sim/entry.h"
+#include "sim/threads/thread.h"
+
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"  // later versions prefer other names
+
+namespace sim::threads {
+namespace {
+
+// Returns false if the lock is busy.
+[[gnu::always_inline]] inline bool TakeOurs(absl::Mutex* mutex, int (Lock::*take)(Nanos),
+                                            Nanos deadline) {
+  if (Self() == nullptr) return true;
+  const Entry entry;
+  const races::Unwatched unwatched;
+  return (Lock::At(mutex).*take)(deadline) == 0;
+}
+
+void GiveOurs(absl::Mutex* mutex) {
+  const races::Unwatched unwatched;
+  if (Self() != nullptr && Lock::At(mutex).is_mine())
+    Lock::At(mutex).Give();  // LockWhen takes only Abseil's
+}
+
+}  // namespace
+
+void RefuseWaitOfAbseil() {
+  const auto* const identity = absl::base_internal::CurrentThreadIdentityIfPresent();
+  SIM_REQUIRE(identity == nullptr || identity->per_thread_synch.waitp == nullptr,
+              "a run cannot wait inside of absl::Mutex, as Await, LockWhen, absl::CondVar and "
+              "absl::Notification do. Use std::mutex and std::condition_variable");
+}
+
+extern "C" {
+
+void __sim_absl_lock(absl::Mutex* mutex) ABSL_NO_THREAD_SAFETY_ANALYSIS {
+  if (TakeOurs(mutex, &Lock::Take, kNever)) mutex->Lock();
+}
+void __sim_absl_lock_shared(absl::Mutex* mutex) ABSL_NO_THREAD_SAFETY_ANALYSIS {
+  if (TakeOurs(mutex, &Lock::Share, kNever)) mutex->ReaderLock();
+}
+bool __sim_absl_try_lock(absl::Mutex* mutex) ABSL_NO_THREAD_SAFETY_ANALYSIS {
+  return TakeOurs(mutex, &Lock::Take, kOnlyTry) && mutex->TryLock();
+}
+bool __sim_absl_try_lock_shared(absl::Mutex* mutex) ABSL_NO_THREAD_SAFETY_ANALYSIS {
+  return TakeOurs(mutex, &Lock::Share, kOnlyTry) && mutex->ReaderTryLock();
+}
+void __sim_absl_unlock(absl::Mutex* mutex) ABSL_NO_THREAD_SAFETY_ANALYSIS {
+  mutex->Unlock();
+  GiveOurs(mutex);
+}
+void __sim_absl_unlock_shared(absl::Mutex* mutex) ABSL_NO_THREAD_SAFETY_ANALYSIS {
+  mutex->ReaderUnlock();
+  GiveOurs(mutex);
+}
+
+}  // extern "C"
+}  // namespace sim::threads

@@ -1,0 +1,26 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A standard function is not told its caller's line, and a look-up is too slow for each run. So its
+// Place is a mark with addresses in the server's code, such as "code:1a2b.3c4d:1". A mark travels like
+// any other place, until a report replaces it by its line (world/marks.h).
+
+#ifndef RAFTLAB_SIM_THREADS_PLACES_H_
+#define RAFTLAB_SIM_THREADS_PLACES_H_
+
+#include <cstddef>
+#include <string_view>
+
+#include "sim/fiber.h"
+
+namespace sim::threads {
+
+inline constexpr std::string_view kMarkBegin = "code:";
+inline constexpr std::string_view kMarkEnd = ":1";
+inline constexpr size_t kFramesInMark = 8;
+
+// REQUIRES: the calling fiber has an Entry.
+Place PlaceOfCaller();
+
+}  // namespace sim::threads
+
+#endif  // RAFTLAB_SIM_THREADS_PLACES_H_

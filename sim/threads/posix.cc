@@ -1,0 +1,252 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The table of replaced functions. Each has the name of a function in libc or libstdc++, and the linker
+// finds this definition first. Outside of a run, it calls the real function.
+
+#include <cerrno>
+#include <cstdio>
+#include <sys/syscall.h>
+#include <system_error>
+#include <thread>
+
+#include "absl/cleanup/cleanup.h"
+#include "sim/check.h"
+#include "sim/clock.h"
+#include "sim/entry.h"
+#include "sim/races/detector.h"
+#include "sim/real.h"
+#include "sim/system_random.h"
+#include "sim/threads/thread.h"
+
+// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types and lists
+
+// Only the linker sees the name, because the system's headers differ in their declarations.
+#define SIM_DEFINE(Result, name, parameters) \
+  Result Our_##name parameters asm(#name);   \
+  Result Our_##name parameters
+
+// If `condition` holds, the function's result is the last argument.
+#define SIM_REPLACE_IF(condition, Result, name, parameters, arguments, ...) \
+  SIM_DEFINE(Result, name, parameters) {                                    \
+    if (!(condition)) return SIM_REAL_LIKE(Our_##name, name) arguments;     \
+    const Entry entry;                                                      \
+    const races::Unwatched unwatched;                                       \
+    return __VA_ARGS__;                                                     \
+  }
+#define SIM_REPLACE(...) SIM_REPLACE_IF(Self() != nullptr, int, __VA_ARGS__)
+// These never wait, so a test's callback may call them, too.
+#define SIM_REPLACE_IN_WORLD(...) SIM_REPLACE_IF(InWorld(), int, __VA_ARGS__)
+
+// The four ways to wait for an `object`: for ever, not at all, and until a time of two kinds.
+#define SIM_REPLACE_WAITS(prefix, verb, Type, wait)                                 \
+  SIM_REPLACE(prefix##verb, (Type * object), (object), wait(object, kNever))        \
+  SIM_REPLACE(prefix##try##verb, (Type * object), (object), wait(object, kOnlyTry)) \
+  SIM_REPLACE(prefix##timed##verb, (Type * object, Time time), (object, time),      \
+              wait(object, DeadlineAt(CLOCK_REALTIME, time)))                       \
+  SIM_REPLACE(prefix##clock##verb, (Type * object, clockid_t clock, Time time),     \
+              (object, clock, time), wait(object, DeadlineAt(clock, time)))
+
+// These take up to three words.
+#define SIM_IGNORE(name) SIM_REPLACE(name, (long a, long b, long c), (a, b, c), 0)
+#define SIM_REFUSE(name)                         \
+  SIM_REPLACE(                                   \
+      name, (long a, long b, long c), (a, b, c), \
+      RequireFailed("a run has no " #name "(); docs/world.md lists the limits of threads"), 0)
+
+// NOLINTEND(bugprone-macro-parentheses)
+
+namespace sim::threads {
+namespace {
+
+using Time = const timespec*;
+
+constexpr int kProcessors = 4;
+bool g_has_early_thread = false;
+
+int LockForWriting(const volatile void* lock, Nanos deadline) {
+  return Lock::At(lock).Take(deadline);
+}
+int LockForReading(const void* lock, Nanos deadline) { return Lock::At(lock).Share(deadline); }
+
+// A condition does not tell its clock. But the two virtual clocks are decades apart.
+clockid_t ClockOf(Time time) {
+  return time->tv_sec < absl::ToUnixSeconds(WorldEpoch()) / 2 ? CLOCK_MONOTONIC : CLOCK_REALTIME;
+}
+
+int SetName(pthread_t id, const char* name) {
+  if (id == Self()->thread->id) Self()->name = std::string_view(name).substr(0, kLongestName);
+  return 0;
+}
+
+int GetPriority(int* policy, sched_param* priority) {
+  RefuseWaitOfAbseil();  // Abseil asks before it waits
+  *policy = SCHED_OTHER;
+  *priority = {};
+  return 0;
+}
+
+// The initialisation of a static variable comes before each use, so the race detector ignores it.
+int BeginStatic(const char* guard) {
+  BeginFirstUse(guard);
+  *guard != 0 ? EndFirstUse(guard) : races::Ignore(+1);
+  return *guard != 0 ? 0 : 1;
+}
+
+void EndStatic(char* guard, char is_done) {
+  *guard = is_done;
+  races::Ignore(-1);
+  EndFirstUse(guard);
+}
+
+}  // namespace
+
+bool HasEarlyThread() { return g_has_early_thread; }
+
+// ---- Threads. ----
+
+SIM_DEFINE(int, pthread_create,
+           (pthread_t * id, const pthread_attr_t* attributes, void* (*body)(void*),
+            void* argument)) {
+  if (!InWorld()) {
+    if (AgeOfLoading().has_value()) g_has_early_thread = true;
+    return SIM_REAL(pthread_create)(id, attributes, body, argument);
+  }
+  SIM_REQUIRE(Self() != nullptr,
+              "only a fiber can start a thread, and not the initialiser of a global variable");
+  const Entry entry;
+  const races::Unwatched unwatched;
+  return Create(id, attributes, body, argument);
+}
+
+SIM_DEFINE(void, pthread_exit, (void* result)) {
+  Self() != nullptr ? Exit(result) : SIM_REAL(pthread_exit)(result);
+}
+
+SIM_REPLACE(pthread_join, (pthread_t id, void** result), (id, result), Join(id, result, kNever))
+SIM_REPLACE(pthread_tryjoin_np, (pthread_t id, void** result), (id, result),
+            Join(id, result, kOnlyTry))
+SIM_REPLACE(pthread_timedjoin_np, (pthread_t id, void** result, Time time), (id, result, time),
+            Join(id, result, DeadlineAt(CLOCK_REALTIME, time)))
+SIM_REPLACE(pthread_detach, (pthread_t id), (id), Detach(id))
+SIM_REPLACE_IF(Self() != nullptr, pthread_t, pthread_self, (), (), Self()->thread->id)
+SIM_REPLACE(sched_yield, (), (), YieldThread(), 0)
+SIM_REPLACE_IF(InWorld() || AgeOfLoading().has_value(), int, get_nprocs, (), (), kProcessors)
+
+// libc would take the id of a thread for an address.
+SIM_REPLACE(pthread_setname_np, (pthread_t id, const char* name), (id, name), SetName(id, name))
+SIM_REPLACE(pthread_getname_np, (pthread_t id, char* name, size_t bytes), (id, name, bytes),
+            std::snprintf(name, bytes, "thread"), 0)
+SIM_REPLACE(pthread_getschedparam, (pthread_t id, int* policy, sched_param* priority),
+            (id, policy, priority), GetPriority(policy, priority))
+SIM_IGNORE(pthread_setschedparam)
+SIM_IGNORE(pthread_setschedprio)
+SIM_IGNORE(pthread_setaffinity_np)
+SIM_REFUSE(pthread_getaffinity_np)
+SIM_REFUSE(pthread_getattr_np)
+SIM_REFUSE(pthread_getcpuclockid)
+SIM_REFUSE(pthread_cancel)
+SIM_REFUSE(pthread_kill)
+SIM_REFUSE(pthread_sigqueue)
+
+// These would block or start a real thread.
+SIM_REFUSE(thrd_create)
+SIM_REFUSE(thrd_sleep)
+SIM_REFUSE(cnd_wait)
+SIM_REFUSE(cnd_timedwait)
+SIM_REFUSE(sigwait)
+SIM_REFUSE(sigtimedwait)
+SIM_REFUSE(sigsuspend)
+
+// ---- Locks and conditions. ----
+
+SIM_REPLACE_WAITS(pthread_mutex_, lock, pthread_mutex_t, LockMutex)
+SIM_REPLACE(pthread_mutex_unlock, (pthread_mutex_t * mutex), (mutex), UnlockMutex(mutex))
+SIM_REPLACE_WAITS(pthread_rwlock_, rdlock, pthread_rwlock_t, LockForReading)
+SIM_REPLACE_WAITS(pthread_rwlock_, wrlock, pthread_rwlock_t, LockForWriting)
+SIM_REPLACE(pthread_rwlock_unlock, (pthread_rwlock_t * lock), (lock), Lock::At(lock).Give())
+SIM_REPLACE(pthread_spin_lock, (pthread_spinlock_t * lock), (lock), LockForWriting(lock, kNever))
+SIM_REPLACE(pthread_spin_trylock, (pthread_spinlock_t * lock), (lock),
+            LockForWriting(lock, kOnlyTry))
+SIM_REPLACE(pthread_spin_unlock, (pthread_spinlock_t * lock), (lock), Lock::At(lock).Give())
+
+SIM_REPLACE(pthread_cond_wait, (pthread_cond_t * condition, pthread_mutex_t* mutex),
+            (condition, mutex), Lock::At(mutex).Wait(&ConditionAt(condition), kNever))
+SIM_REPLACE(pthread_cond_timedwait, (pthread_cond_t * condition, pthread_mutex_t* mutex, Time time),
+            (condition, mutex, time),
+            Lock::At(mutex).Wait(&ConditionAt(condition), DeadlineAt(ClockOf(time), time)))
+SIM_REPLACE(pthread_cond_clockwait,
+            (pthread_cond_t * condition, pthread_mutex_t* mutex, clockid_t clock, Time time),
+            (condition, mutex, clock, time),
+            Lock::At(mutex).Wait(&ConditionAt(condition), DeadlineAt(clock, time)))
+SIM_REPLACE_IN_WORLD(pthread_cond_signal, (pthread_cond_t * condition), (condition),
+                     ConditionAt(condition).WakeOne(), 0)
+SIM_REPLACE_IN_WORLD(pthread_cond_broadcast, (pthread_cond_t * condition), (condition),
+                     ConditionAt(condition).WakeAll(), 0)
+SIM_REPLACE_IN_WORLD(pthread_cond_destroy, (pthread_cond_t * condition), (condition),
+                     OwnProcess().conditions.erase(condition), 0)
+
+// ---- Other waits. ----
+
+SIM_REPLACE_WAITS(sem_, wait, sem_t, TakeSemaphore)
+SIM_REPLACE_IN_WORLD(sem_post, (sem_t * semaphore), (semaphore), GiveSemaphore(semaphore))
+SIM_REPLACE(pthread_barrier_init, (void* barrier, const void* attributes, unsigned size),
+            (barrier, attributes, size),
+            (OwnProcess().barriers[barrier].size = size) > 0 ? 0 : EINVAL)
+SIM_REPLACE(pthread_barrier_wait, (void* barrier), (barrier), PassBarrier(barrier))
+SIM_IGNORE(pthread_barrier_destroy)
+
+// A caller passes up to six words after the number.
+SIM_REPLACE_IF(number == SYS_futex && InWorld(), long, syscall,
+               (long number, int* word, long operation, long value, Time time, long fifth,
+                long sixth),
+               (number, word, operation, value, time, fifth, sixth),
+               Futex(word, static_cast<int>(operation), static_cast<int>(value), time))
+
+// std::async runs its whole task in here.
+SIM_DEFINE(int, pthread_once, (pthread_once_t * once, void (*function)())) {
+  constexpr int kDone = 2;  // as in glibc
+  if (Self() == nullptr || (ModuleOf(once) != nullptr && ModuleOf(once)->is_runtime))
+    return SIM_REAL(pthread_once)(once, function);
+  BeginFirstUse(once);
+  const absl::Cleanup end = [once] { EndFirstUse(once); };
+  races::Acquire(once);
+  if (*once == kDone) return 0;
+  const absl::Cleanup release = [once] { races::Release(once); };
+  function();
+  *once = kDone;
+  return 0;
+}
+
+SIM_REPLACE(__cxa_guard_acquire, (char* guard), (guard), BeginStatic(guard))
+SIM_REPLACE_IF(Self() != nullptr, void, __cxa_guard_release, (char* guard), (guard),
+               EndStatic(guard, 1))
+SIM_REPLACE_IF(Self() != nullptr, void, __cxa_guard_abort, (char* guard), (guard),
+               EndStatic(guard, 0))
+
+// ---- A thread's own variables. ----
+
+SIM_REPLACE(__cxa_thread_atexit, (Destructor destroy, void* object, void* owner),
+            (destroy, object, owner), Self()->thread->storage->AtExit(destroy, object), 0)
+SIM_REPLACE(pthread_setspecific, (pthread_key_t key, const void* value), (key, value),
+            Self()->thread->storage->SetKey(key, value))
+
+SIM_DEFINE(int, pthread_key_create, (pthread_key_t * key, Destructor destroy)) {
+  const int error = SIM_REAL(pthread_key_create)(key, destroy);
+  if (error == 0) Storage::SetKeyDestructor(*key, destroy);
+  return error;
+}
+
+}  // namespace sim::threads
+
+// The function in libstdc++ has no frame pointer, which would hide the line that starts the thread.
+void std::thread::_M_start_thread(_State_ptr state, void (* /*unused*/)()) {
+  const sim::Entry entry;
+  const auto run = [](void* own) -> void* {
+    _State_ptr(static_cast<_State*>(own))->_M_run();
+    return nullptr;
+  };
+  if (const int error =
+          sim::threads::Our_pthread_create(&_M_id._M_thread, nullptr, run, state.get()))
+    throw system_error(error, generic_category());
+  [[maybe_unused]] const _State* const owned_by_thread = state.release();
+}

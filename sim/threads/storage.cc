@@ -1,0 +1,131 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/threads/storage.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+#include <cstring>
+#include <set>
+#include <span>
+
+#include "sim/races/detector.h"
+#include "sim/real.h"
+#include "sim/threads/modules.h"
+
+namespace sim::threads {
+namespace {
+
+// The bytes that a switch copies.
+struct Layout {
+  std::set<const char*> shared;
+  std::set<const char*> kept;  // their first value is the present one
+  size_t modules = 0;
+  std::vector<std::span<char>> pieces;
+  std::string first_values;  // of all pieces
+};
+
+Layout* g_layout = nullptr;
+Destructor g_key_destructors[PTHREAD_KEYS_MAX];
+
+}  // namespace
+
+void Storage::ShareChangesOf(const void* (*set_up)()) {
+  g_layout = new Layout;
+  std::vector<std::pair<const char*, std::string>> blocks;
+  for (const Module& each : FindModules()) {
+    blocks.push_back(
+        {each.thread_locals.data(), {each.thread_locals.begin(), each.thread_locals.end()}});
+  }
+  const void* const result = set_up();
+  for (const auto& [now, before] : blocks) {
+    for (size_t at = 0; at < before.size(); ++at) {
+      const size_t word = at - at % sizeof(result);
+      const bool is_pointer = word + sizeof(result) <= before.size() &&
+                              std::memcmp(now + word, &result, sizeof(result)) == 0;
+      if (is_pointer) g_layout->shared.insert(now + at);
+      if (now[at] != before[at]) g_layout->kept.insert(now + at);
+    }
+  }
+}
+
+void Storage::AddModules() {
+  std::vector<std::span<char>>& pieces = g_layout->pieces;
+  for (const Module& each : std::span(FindModules()).subspan(g_layout->modules)) {
+    ++g_layout->modules;
+    for (size_t at = 0; at < each.thread_locals.size(); ++at) {
+      char* const byte = &each.thread_locals[at];
+      if (g_layout->shared.contains(byte)) continue;
+      if (pieces.empty() || &pieces.back().back() + 1 != byte) pieces.emplace_back(byte, 0);
+      pieces.back() = {pieces.back().data(), byte + 1};
+      const char first = at < each.first_values.size() ? each.first_values[at] : '\0';
+      g_layout->first_values += g_layout->kept.contains(byte) ? *byte : first;
+    }
+  }
+}
+
+void Storage::SetKeyDestructor(pthread_key_t key, Destructor destroy) {
+  g_key_destructors[key] = destroy;
+}
+
+void Storage::Reset() {
+  bytes_ = g_layout->first_values;
+  error_ = 0;
+  keys_.clear();
+  destructors_.clear();
+}
+
+bool Storage::HasChanged() const {
+  const char* first = g_layout->first_values.data();
+  for (const std::span<char> piece : g_layout->pieces) {
+    if (std::memcmp(piece.data(), first, piece.size()) != 0) return true;
+    first += piece.size();
+  }
+  return !keys_.empty();
+}
+
+void Storage::SwitchTo(Storage* next) {
+  error_ = errno;
+  for (Storage* const each : {this, next}) {
+    if (each->bytes_.size() < g_layout->first_values.size())
+      each->bytes_.append(g_layout->first_values, each->bytes_.size());
+    if (!each->keys_.empty()) each->SwapKeys();
+  }
+  size_t at = 0;
+  for (const std::span<char> piece : g_layout->pieces) {
+    std::memcpy(&bytes_[at], piece.data(), piece.size());
+    std::memcpy(piece.data(), &next->bytes_[at], piece.size());
+    at += piece.size();
+    if (races::g_has_history) races::Forget(piece.data(), piece.size());
+  }
+  if (races::g_has_history) races::Forget(&errno, sizeof(errno));
+  errno = next->error_;
+}
+
+void Storage::SwapKeys() {
+  for (auto& [key, value] : keys_)
+    SIM_REAL(pthread_setspecific)(key, std::exchange(value, pthread_getspecific(key)));
+}
+
+int Storage::SetKey(pthread_key_t key, const void* value) {
+  if (key >= PTHREAD_KEYS_MAX) return EINVAL;
+  if (std::ranges::none_of(keys_, [key](const auto& entry) { return entry.first == key; }))
+    keys_.emplace_back(key, pthread_getspecific(key));
+  return SIM_REAL(pthread_setspecific)(key, value);
+}
+
+void Storage::RunDestructors() {
+  while (!destructors_.empty()) {
+    const auto [destroy, object] = destructors_.back();
+    destructors_.pop_back();
+    destroy(object);
+  }
+  for (size_t i = 0; i < keys_.size(); ++i) {  // a destructor may add keys
+    const pthread_key_t key = keys_[i].first;
+    void* const value = pthread_getspecific(key);
+    SetKey(key, nullptr);
+    if (value != nullptr && g_key_destructors[key] != nullptr) g_key_destructors[key](value);
+  }
+}
+
+}  // namespace sim::threads

@@ -1,0 +1,94 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Each fiber is a POSIX thread, and thereby a thread of the C++ library. posix.cc replaces the system's
+// functions by those of this folder.
+//
+// The state of a mutex or of another object is in a table of its machine, by its address. So a crash
+// frees all locks, and machines in one process never wait for each other.
+
+#ifndef RAFTLAB_SIM_THREADS_THREAD_H_
+#define RAFTLAB_SIM_THREADS_THREAD_H_
+
+#include <map>
+#include <memory>
+#include <pthread.h>
+#include <unordered_map>
+#include <vector>
+
+#include "sim/fiber.h"
+#include "sim/machine.h"
+#include "sim/mutex.h"
+#include "sim/threads/lock.h"
+#include "sim/threads/modules.h"
+#include "sim/threads/storage.h"
+#include "sim/threads/waits.h"
+
+namespace sim::threads {
+
+struct Joinable {
+  bool has_ended = false;
+  void* result = nullptr;
+  WaitQueue ended;
+};
+
+// One life of one machine. No table by address is ever iterated.
+struct Process {
+  Module program;  // has the server's code
+  pthread_t last_id = 0;
+  std::map<pthread_t, Joinable> joinable;
+  std::unordered_map<const void*, Lock> locks;
+  std::unordered_map<const void*, CondVar> conditions;
+  std::unordered_map<const void*, WaitQueue> queues;
+  std::unordered_map<const void*, Barrier> barriers;
+  std::vector<Sleeper*> sleepers;
+  std::vector<std::unique_ptr<Storage>> pool;
+};
+
+// The part of a Fiber that only this folder needs.
+struct Thread {
+  pthread_t id = 0;
+  std::unique_ptr<Storage> storage = std::make_unique<Storage>();
+  Spinning spinning;
+};
+
+// --- For the machine and the scheduler. ---
+
+// `program` is an address in the server's code, or null for the code of this program.
+Process* BeginProcess(Machine* machine, const void* program);
+// REQUIRES: its fibers are abandoned.
+void EndProcess(Process* process);
+void BeginThread(Fiber* fiber);
+// Null stands for the loop that steps the machines.
+void SwitchStorage(Fiber* from, Fiber* to);
+
+// While this object lives, the fiber has the thread_local variables of an earlier handler, like a thread
+// of a real server's pool. So a generator goes on, and does not give each request the same numbers.
+class PooledThread {
+ public:
+  PooledThread();
+  ~PooledThread();
+  PooledThread(const PooledThread&) = delete;
+  PooledThread& operator=(const PooledThread&) = delete;
+
+ private:
+  std::unique_ptr<Storage> own_;
+};
+
+// --- For the replaced functions. They return 0, or the error of POSIX. ---
+
+// The fiber that runs. Null outside of a world, where the real functions apply.
+Fiber* Self();
+// The process of that fiber. A test's callback runs on no fiber, and belongs to the judge's process.
+Process& OwnProcess();
+
+int Create(pthread_t* id, const pthread_attr_t* attributes, void* (*body)(void*), void* argument);
+int Join(pthread_t id, void** result, Nanos deadline);
+int Detach(pthread_t id);
+[[noreturn]] void Exit(void* result);
+
+// True if the initialiser of a global variable has started a real thread (posix.cc).
+bool HasEarlyThread();
+
+}  // namespace sim::threads
+
+#endif  // RAFTLAB_SIM_THREADS_THREAD_H_
