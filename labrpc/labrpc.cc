@@ -11,6 +11,7 @@
 #include "sim/entry.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
+#include "sim/races/lifetimes.h"
 #include "sim/rules.h"
 #include "sim/threads/thread.h"
 
@@ -139,6 +140,7 @@ namespace internal {
 std::optional<std::string> CallBytes(int to, std::string_view method, std::string args,
                                      sim::Place place) {
   const sim::Entry entry;
+  if (!method.empty()) sim::races::CheckObject(method.data());
   const sim::races::Unwatched unwatched;
   return Endpoint::Here().Call(to, method, std::move(args), place);
 }

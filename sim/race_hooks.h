@@ -54,6 +54,10 @@ asm(R"(
 .set memmove, __tsan_memmove
 .set memset, __tsan_memset
 .set memcmp, __tsan_memcmp
+.set _ZSt18_Rb_tree_incrementPSt18_Rb_tree_node_base, __tsan_tree_next
+.set _ZSt18_Rb_tree_incrementPKSt18_Rb_tree_node_base, __tsan_tree_next
+.set _ZSt18_Rb_tree_decrementPSt18_Rb_tree_node_base, __tsan_tree_previous
+.set _ZSt18_Rb_tree_decrementPKSt18_Rb_tree_node_base, __tsan_tree_previous
 .set _ZSt29_Rb_tree_insert_and_rebalancebPSt18_Rb_tree_node_baseS0_RS_, __tsan_tree_insert
 .set _ZSt28_Rb_tree_rebalance_for_erasePSt18_Rb_tree_node_baseRS_, __tsan_tree_erase
 )");

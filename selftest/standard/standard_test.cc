@@ -102,8 +102,7 @@ TEST_F(Standard, WrongProgramsAreNamedInBothModes) {
       const std::string report =
           ReportOf(RunProgram(name, is_isolated, {.verbose = true, .finds_races = true}));
       EXPECT_THAT(report, testing::ContainsRegex(program.report)) << name << is_isolated;
-      EXPECT_THAT(report, testing::Not(testing::ContainsRegex("code:|_M_run|null pointer")))
-          << name;
+      EXPECT_THAT(report, testing::Not(testing::ContainsRegex("code:|_M_run"))) << name;
     }
   }
 }

@@ -117,6 +117,16 @@ PROGRAM(SmallBlock, "reads freed memory: " HERE ".*freed here: " HERE ".*wrong r
 }
 PROGRAM(LargeBlock, "reads freed memory: " HERE ".*freed here: " HERE) { ReadAfterGrowth(4000); }
 
+PROGRAM(EraseInALoop, "moves an iterator in freed memory: " HERE) {
+  std::set<int> numbers = {1, 2, 3};
+  for (const int number : numbers) numbers.erase(number);
+}
+
+PROGRAM(DamagedStack, "\"program\" on node 0 used a null pointer") {
+  static_cast<volatile uintptr_t*>(__builtin_frame_address(0))[1] = 8;  // the return address
+  Nap(*static_cast<volatile int*>(nullptr));
+}
+
 PROGRAM(FreedMutex, "uses freed memory: " HERE) {
   auto owner = std::make_unique<std::mutex>();
   Together([mutex = owner.get()] { Nap(), mutex->lock(); }, [&] { owner.reset(); });

@@ -11,6 +11,7 @@
 #include "labgob/unset.h"
 #include "sim/race_hooks.h"
 #include "sim/races/detector.h"
+#include "sim/races/lifetimes.h"
 #include "sim/races/misuse.h"
 
 namespace sim::races {
@@ -105,6 +106,16 @@ void __tsan_tree_insert(bool is_left, std::_Rb_tree_node_base* node,
 void* __tsan_tree_erase(std::_Rb_tree_node_base* node, std::_Rb_tree_node_base* header) {
   Note(header, sizeof(*header), true);
   return std::_Rb_tree_rebalance_for_erase(node, *header);
+}
+
+void* __tsan_tree_next(std::_Rb_tree_node_base* node) {
+  if (g_checked != nullptr) CheckAlive(node, "moves an iterator in");
+  return std::_Rb_tree_increment(node);
+}
+
+void* __tsan_tree_previous(std::_Rb_tree_node_base* node) {
+  if (g_checked != nullptr) CheckAlive(node, "moves an iterator in");
+  return std::_Rb_tree_decrement(node);
 }
 
 // labgob calls this for a buffer that it uses again.

@@ -50,6 +50,7 @@ volatile sig_atomic_t g_is_out_of_time = 0;
 volatile sig_atomic_t g_has_ticked = 0;
 
 const bool* g_node_waits = nullptr;  // set in a node's own process
+const Failure* g_awaits_backtrace = nullptr;
 bool g_has_handlers = false;
 bool g_counter_rests = false;
 
@@ -71,13 +72,20 @@ std::string WhoRuns() {
   return absl::StrFormat("\"%s\" on node %d", fiber->name, machine->id());
 }
 
+void CatchCrash(int number);
+
 [[noreturn]] void FailHere(const Rule& rule, std::string message, const void* interrupted = nullptr,
                            bool may_be_memory_error = false) {
   Failure failure =
       OnStudentsSide() ? FailureOf(rule) : Failure{.verdict = Verdict::kFrameworkFault};
   failure.message = std::move(message);
   failure.may_be_memory_error = may_be_memory_error;
+  // The program may have damaged its stack. Then the backtrace crashes, and the failure goes without it.
+  static bool has_failed = false;
+  if (g_has_handlers && !std::exchange(has_failed, true)) CatchCrash(SIGSEGV);
+  g_awaits_backtrace = &failure;
   failure.backtrace = CaptureBacktrace(interrupted);
+  g_awaits_backtrace = nullptr;
   Fail(std::move(failure));
 }
 
@@ -112,8 +120,6 @@ bool InGuardPage(const void* address) {
   return at < fiber->stack && at >= fiber->stack - kGuardBytes;
 }
 
-void CatchCrash(int number);
-
 void OnCrash(int number, siginfo_t* info, void* context) {
   if (g_counter_rests && ReadsCycleCounter(info, InstructionOf(context))) {
     g_counter_rests = false;
@@ -121,6 +127,7 @@ void OnCrash(int number, siginfo_t* info, void* context) {
     CatchCrash(number);
     return;  // the instruction runs again
   }
+  if (g_awaits_backtrace != nullptr) Fail(*std::exchange(g_awaits_backtrace, nullptr));
   if (g_node_waits != nullptr && ReadsCycleCounter(info, InstructionOf(context))) {
     FailHere(
         run_rules::kInterface,
@@ -166,7 +173,7 @@ void OnCrash(int number, siginfo_t* info, void* context) {
 void CatchCrash(int number) {
   struct sigaction action {};
   action.sa_sigaction = OnCrash;
-  action.sa_flags = SA_SIGINFO | SA_ONSTACK | static_cast<int>(SA_RESETHAND);
+  action.sa_flags = SA_SIGINFO | SA_ONSTACK | SA_NODEFER | static_cast<int>(SA_RESETHAND);
   sigaction(number, &action, nullptr);
 }
 
