@@ -81,7 +81,7 @@ struct Output {
     kLog,      // a line of the student's log: `method` is the topic, `bytes` the text
     kWarning,  // a warning for the student, not a failure: `bytes` is a sentence
     kRace,     // the two `origins` race; `bytes` are equal for all races of one mistake
-    kMisuse,   // the notes of the `origins` tell a mistake of C++; it is grave if `has_extra`
+    kMisuse,   // the notes of the `origins` tell a mistake of C++ (races/misuse.h)
     kWindow,   // a fiber is at the window `method` for the `id`th time; it stops if `has_extra`
   };
   Kind kind = Kind::kSend;

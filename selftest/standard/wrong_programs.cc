@@ -149,10 +149,12 @@ PROGRAM(UnsetBool, "a bool that was never set.*" HERE) {
   Twice([&] { Nap(vote->granted ? 1 : 2); });
 }
 
-PROGRAM(UnsetNumber, "a variable that was never set.*" HERE) {
+#ifndef __clang__
+PROGRAM(UnsetNumber, "a value that was never set.*" HERE) {
   Count count;
   Twice([&] { Nap(count.votes > 0 ? 1 : 2); });
 }
+#endif
 
 PROGRAM(UnsetField, "the field Vote::granted.*" HERE) {
   Vote vote;

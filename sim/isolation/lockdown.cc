@@ -67,9 +67,13 @@ class Filter {
   void AllowIf(int call, std::vector<scmp_arg_cmp> conditions) {
     Add(SCMP_ACT_ALLOW, call, std::move(conditions));
   }
-  void Refuse(int call) { Add(SCMP_ACT_TRAP, call, {}); }
+  void Refuse(int call, std::vector<scmp_arg_cmp> conditions = {}) {
+    Add(SCMP_ACT_TRAP, call, std::move(conditions));
+  }
   // Refuses without a note. Honest libraries try these calls, and work without them.
-  void Deny(int error, int call) { Add(SCMP_ACT_ERRNO(static_cast<uint32_t>(error)), call, {}); }
+  void Deny(int error, int call, std::vector<scmp_arg_cmp> conditions = {}) {
+    Add(SCMP_ACT_ERRNO(static_cast<uint32_t>(error)), call, std::move(conditions));
+  }
 
   std::vector<sock_filter> Program() {
     // The filter checks the calls of every step first, and all others in a tree.
@@ -112,6 +116,9 @@ scmp_arg_cmp AtMost(unsigned argument, uint64_t value) {
 scmp_arg_cmp Masked(unsigned argument, uint64_t mask, uint64_t value) {
   return {.arg = argument, .op = SCMP_CMP_MASKED_EQ, .datum_a = mask, .datum_b = value};
 }
+
+// PR_SET_VMA. Abseil names its memory with it, and expects that some kernels refuse.
+constexpr uint64_t kNameMemory = 0x53564d41;
 
 // Allows private memory, the process's own signals, its frames and its printed text.
 void AllowRunning(Filter* filter) {
@@ -234,15 +241,15 @@ Lockdown MakeLockdown() {
     filter.Allow({SCMP_SYS(pread64), kCloseRangeCall, SCMP_SYS(fstat)});
     filter.AllowIf(SCMP_SYS(newfstatat), {Masked(3, AT_EMPTY_PATH, AT_EMPTY_PATH)});
     filter.AllowIf(SCMP_SYS(prctl), {Is(0, PR_SET_SECCOMP)});
+    filter.Deny(EINVAL, SCMP_SYS(prctl), {Is(0, kNameMemory)});
     filter.AllowIf(SCMP_SYS(openat), {Masked(2, O_ACCMODE | O_CREAT | O_TRUNC | O_PATH, O_RDONLY)});
     lockdown.loading = filter.Program();
   }
   {
     // Works together with the first filter, and also refuses the loader's calls.
     Filter filter(SCMP_ACT_ALLOW);
-    for (const int call : {SCMP_SYS(pread64), SCMP_SYS(prctl), SCMP_SYS(openat)}) {
-      filter.Refuse(call);
-    }
+    for (const int call : {SCMP_SYS(pread64), SCMP_SYS(openat)}) filter.Refuse(call);
+    filter.Refuse(SCMP_SYS(prctl), {Is(0, PR_SET_SECCOMP)});
     // The timestamps of a pipe are a clock that all servers share. The C library makes these calls
     // before it first prints, but works without them.
     for (const int call : {SCMP_SYS(fstat), SCMP_SYS(newfstatat)}) filter.Deny(EPERM, call);

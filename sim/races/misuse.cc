@@ -23,10 +23,10 @@ std::vector<Origin>& Told() {
 
 void Tell(const std::string& what, Origin cause) {
   const Unwatched unwatched;
-  Told() = {OriginHere(), std::move(cause)};
+  Told() = {OriginHere()};
+  if (g_has_final_misuse) Told().push_back(std::move(cause));
   Told()[0].note = absl::StrCat("the fiber \"", Told()[0].fiber, "\" ", what);
-  Machine::Current()->Emit(
-      {.kind = Output::Kind::kMisuse, .has_extra = g_has_final_misuse, .origins = Told()});
+  Machine::Current()->Emit({.kind = Output::Kind::kMisuse, .origins = Told()});
 }
 
 }  // namespace

@@ -25,6 +25,9 @@ void TellUnset(const std::string& what);
 // The origins of that output, or none. A crash loses the outputs of its step.
 const std::vector<Origin>& ToldMisuse();
 
+// False for none, and for that of TellUnset.
+inline bool IsGrave(const std::vector<Origin>& misuse) { return misuse.size() > 1; }
+
 }  // namespace sim::races
 
 #endif  // RAFTLAB_SIM_RACES_MISUSE_H_

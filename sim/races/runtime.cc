@@ -22,16 +22,24 @@ namespace {
 }
 
 [[gnu::noinline]] void NoteUnset(const void* at, size_t bytes) {
-  TellUnset("reads a variable that was never set. Give it a first value");
+  TellUnset("reads a value that was never set. Give each variable and field a first value");
   Note(at, bytes, /*is_write=*/false);
 }
+
+// Clang also loads values that the source does not read, such as that of an empty std::optional.
+#ifdef __clang__
+constexpr bool kEachLoadIsARead = false;
+#else
+constexpr bool kEachLoadIsARead = true;
+#endif
 
 // A shorter value may equal a fill pattern by chance.
 template <size_t kBytes>
 [[gnu::always_inline]] inline void NoteRead(const void* at) {
   using Number = std::conditional_t<kBytes == 4, uint32_t, uint64_t>;
   if (g_checked == nullptr) return;
-  if (kBytes == sizeof(Number) && labgob::IsUnset(*static_cast<const Number*>(at)))
+  if (kEachLoadIsARead && kBytes == sizeof(Number) &&
+      labgob::IsUnset(*static_cast<const Number*>(at)))
     return NoteUnset(at, kBytes);
   Note(at, kBytes, /*is_write=*/false);
 }

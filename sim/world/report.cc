@@ -14,6 +14,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "sim/races/misuse.h"
 #include "sim/world/own_code.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
@@ -174,16 +175,17 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   Lines events = has_story ? LinesOf(result.story) : result.last_news;
   if (!has_story && events.size() > kMostEvents)
     events.erase(events.begin(), events.end() - kMostEvents);
-  // After a mistake of C++, a guess at the protocol would lead to correct code.
+  // After a grave mistake of C++, a guess at the protocol would lead to correct code.
   const std::string misuse = DescribeMisuse(result.misuse);
+  const bool is_grave = races::IsGrave(result.misuse);
   Lines warnings = result.warnings;
   std::erase(warnings, misuse);
   std::vector<Section> sections = {
-      {"mend this first, because it may be the cause of all below", WrappedNotes(misuse), 12},
+      {is_grave ? "mend this first, because it may be the cause of all below"
+                : "this may be the cause",
+       WrappedNotes(misuse), 12},
       {"this run has a race, which may be the cause, so mend it first",
-       Indented(
-           {result.races.empty() || !misuse.empty() ? "" : DescribeRace(result.races.front())}),
-       11},
+       Indented({result.races.empty() || is_grave ? "" : DescribeRace(result.races.front())}), 11},
       {"", LinesOf(Wrapped(event, "  ") + Wrapped(rest, "  ")), 8},
       {"", Indented(Folded(result.detail))},
       {absl::StrCat("rule ", rule.id, " (", rule.source, ")"),
@@ -191,7 +193,7 @@ std::string FormatReport(const RunResult& result, const std::string& name,
       {"what the judge saw", FactsOf(result.diagnosis), 10},
       {"your code at these events", Indented(DescribeActs(result.acts)), 8},
       {"where it happened", Indented(Folded(result.backtrace))},
-      {"where to look", misuse.empty() ? HintOf(result.diagnosis) : Lines(), 4},
+      {"where to look", is_grave ? Lines() : HintOf(result.diagnosis), 4},
       {"the servers at that moment, as their messages show them", Indented(result.states), 1},
       {has_story ? "how it came to this" : "the events before it", Indented(events), 0, true},
       {"", LinesOf(FormatWarnings(warnings))},

@@ -101,7 +101,7 @@ void PointToMemoryError(RunResult* result) {
 // A server that has crashed may know a misuse that has not reached the world.
 std::vector<Origin> MisuseOf(const World& world, const Failure& failure) {
   const std::vector<Origin>& late = failure.misuse.empty() ? races::ToldMisuse() : failure.misuse;
-  return world.misuse().has_extra || late.empty() ? world.misuse().origins : late;
+  return races::IsGrave(world.misuse().origins) || late.empty() ? world.misuse().origins : late;
 }
 
 // All texts that may name a place or a fiber.

@@ -13,6 +13,7 @@
 #include "sim/check.h"
 #include "sim/clock.h"
 #include "sim/failure.h"
+#include "sim/races/misuse.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/busy_time.h"
@@ -269,7 +270,8 @@ void World::RecordRace(NodeId id, Output& output) {
 }
 
 void World::RecordMisuse(NodeId id, Output& output) {
-  const bool is_news = misuse_.origins.empty() || (output.has_extra && !misuse_.has_extra);
+  const bool is_news = misuse_.origins.empty() ||
+                       (races::IsGrave(output.origins) && !races::IsGrave(misuse_.origins));
   if (!is_news || output.origins.empty()) return;
   trace_.Line(output.at, id, Topic::kWarn, output.origins[0].note);
   misuse_ = std::move(output);
