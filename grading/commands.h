@@ -20,10 +20,10 @@ inline constexpr char kDefaultGradeSeeds[] = "20";
 struct GradeOptions {
   CampaignOptions campaign;
   std::vector<std::string> submissions;
-  std::string stages;                      // "2A,2B"
-  std::string counting;                    // as in runner/course.h; empty: each stage keeps its way
-  std::vector<std::string> strict_stages;  // the result of this choice
-  std::string raft;                        // the Raft below the services: "own", "reference"
+  std::string stages;    // "2A,2B"
+  std::string counting;  // one of kWayNames; empty: each stage keeps its way
+  Countings countings;   // the result of this choice
+  std::string raft;      // the Raft below the services: "own", "reference"
   std::string out;
   std::string key;     // path of the course key
   std::string budget;  // real seconds for each submission

@@ -240,12 +240,12 @@ absl::Status ChooseCounting(Prepared* prepared) {
   GradeOptions& options = prepared->options;
   const Catalog& catalog = prepared->plan.catalog;
   if (!options.merge && options.part == 0) {
-    auto strict = ChooseStrictStages(catalog, options.counting, prepared->store);
-    if (!strict.ok()) return strict.status();
-    options.strict_stages = *std::move(strict);
+    auto countings = ChooseCountings(catalog, options.counting, prepared->store);
+    if (!countings.ok()) return countings.status();
+    options.countings = *std::move(countings);
   }
-  prepared->plan.strict_stages = {options.strict_stages.begin(), options.strict_stages.end()};
-  RememberCounting(catalog, options.strict_stages, &prepared->store.settings);
+  prepared->plan.countings = options.countings;
+  RememberCountings(options.countings, &prepared->store.settings);
   return absl::OkStatus();
 }
 

@@ -46,8 +46,7 @@ ScoreSheet SheetOf(const GradingPlan& plan, const std::vector<TestResult>& ran) 
     all.push_back({.test = test, .runs = {std::move(run)}});
     not_run.insert(test.name);
   }
-  ScoreSheet sheet =
-      MakeScoreSheet(plan.catalog.stages, plan.catalog.tests, all, plan.strict_stages);
+  ScoreSheet sheet = MakeScoreSheet(plan.catalog.stages, plan.catalog.tests, all, plan.countings);
   for (StageScore& stage : sheet.stages) {
     for (TestScore& test : stage.tests) {
       if (not_run.contains(test.test)) test.tally = {};
@@ -120,7 +119,8 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
   std::string runs = absl::StrCat(plan.compiler, "\n", CompilerOptions(), "\n",
                                   sdk.unseen.empty() ? "" : "reference\n", plan.strategy, "\n",
                                   absl::StrJoin(result->results.seeds, " "));
-  if (!plan.strict_stages.contains(stage.name)) absl::StrAppend(&runs, "\n", kByMistake);
+  const Way way = WayOf(plan.countings, stage.name);
+  if (way != Way::kStrict) absl::StrAppend(&runs, "\n", WayName(way));
   if (plan.catalog.course.race_is_rule) absl::StrAppend(&runs, "\nraces");
   // The same files are graded anew when a doubt about them has come or gone.
   for (const Finding& finding : result->findings) {
@@ -258,7 +258,7 @@ absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Si
   Rounds::Seeds seeds;
   for (const auto& [stage, result] : *open) seeds[stage] = result.results.seeds;
   campaign.strategy = plan.strategy;
-  campaign.strict_stages = plan.strict_stages;
+  campaign.countings = plan.countings;
   campaign.race_is_rule = plan.catalog.course.race_is_rule;
   campaign.jobs = plan.jobs;
   const absl::Time start = absl::Now();

@@ -30,8 +30,8 @@ struct GradingPlan {
   std::vector<EditableFile> editable;
   bool reference_raft = false;  // services run on the reference's Raft, not on the student's own
   std::string strategy;
-  std::set<std::string> strict_stages;  // the others are counted by mistake
-  std::vector<uint64_t> seeds;          // used without a key
+  Countings countings;
+  std::vector<uint64_t> seeds;  // used without a key
   int seed_count = 0;
   std::string key_file;  // seeds are derived from this key (crypto.h); empty: use `seeds`
   std::set<std::string> early_stages;  // these began before each stage had its own key

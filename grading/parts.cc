@@ -17,7 +17,7 @@ namespace {
 
 struct SavedPlan {
   std::string stages;
-  std::vector<std::string> strict_stages;
+  Countings countings;
   std::string raft;
   std::string seeds;
   std::string strategy;
@@ -28,8 +28,8 @@ struct SavedPlan {
   std::vector<std::string> early_stages;
 };
 BOOST_DESCRIBE_STRUCT(SavedPlan, (),
-                      (stages, strict_stages, raft, seeds, strategy, key, budget, no_sandbox,
-                       version, early_stages))
+                      (stages, countings, raft, seeds, strategy, key, budget, no_sandbox, version,
+                       early_stages))
 
 std::string PartsFolder(const std::string& out) { return out + "/parts"; }
 std::string PathOf(const std::string& out, const std::string& name) {
@@ -60,7 +60,7 @@ absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
   if (!status.ok()) return status;
   status =
       WriteJson(SavedPlan{.stages = options.stages,
-                          .strict_stages = options.strict_stages,
+                          .countings = options.countings,
                           .raft = options.raft,
                           .seeds = options.campaign.seeds,
                           .strategy = options.campaign.strategy,
@@ -84,7 +84,7 @@ absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string
                                                    options->out, " --plan` makes one."));
   }
   options->stages = plan->stages;
-  options->strict_stages = plan->strict_stages;
+  options->countings = plan->countings;
   options->raft = plan->raft;
   options->campaign.seeds = plan->seeds;
   options->campaign.strategy = plan->strategy;

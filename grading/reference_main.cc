@@ -89,7 +89,7 @@ int GradeReference(Options options, const Site& site) {
   campaign->prints_table = !is_short;
   const Results results = RunCampaign(*campaign, site);
   const ScoreSheet sheet =
-      MakeScoreSheet(selected->stages, selected->tests, results.tests, campaign->strict_stages);
+      MakeScoreSheet(selected->stages, selected->tests, results.tests, campaign->countings);
   const bool whole = results.interrupted_by == 0 && results.fault.empty();
   const std::string text =
       whole ? ScoreSheetText(sheet) : "\nNo score sheet: not every test was run.\n";

@@ -17,10 +17,11 @@ from handout.problem import Problem
 HEADING = "## Rules of the tests\n"
 
 _TEXT = r'(?:"[^"\\]*"\s*)+'
-_ROW = re.compile(rf"""(?P<type>Rule|Conduct) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
+_ROW = re.compile(rf"""(?P<type>Rule|Conduct|OwnWork) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
                        (?P<source>{_TEXT}), \s* (?P<sentence>{_TEXT})
                        (?: , \s* \{{ (?P<limits>[^{{}}]*) \}} (?: , \s* (?P<subject>[\w:]+|\{{\}})
                        (?: , \s* (?P<where>{_TEXT}) )? )? )? \s* \}};""", re.VERBOSE)
+_KINDS = {"Rule": "outcome", "Conduct": "conduct", "OwnWork": "own work"}
 _SECONDS = {"Seconds": 1.0, "Milliseconds": 1e-3, "Microseconds": 1e-6}
 
 
@@ -68,7 +69,7 @@ def _read_table(text: str, path: str, tables: Tables) -> None:
     namespace = re.search(r"namespace (?:\w+::)*(\w+) \{", text)
     if namespace is None:
         raise Problem(f"{path} has no namespace; see sim/rule.h.")
-    for begin in re.finditer(r"\b(?:Rule|Conduct)\s+(k\w+)", text):
+    for begin in re.finditer(r"\b(?:Rule|Conduct|OwnWork)\s+(k\w+)", text):
         row = _ROW.match(text, begin.start())
         if row is None:
             raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
@@ -83,7 +84,7 @@ def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
     if set(re.findall(r"\{.?\}?|\}", sentence)) != {f"{{{i}}}" for i in range(len(limits))}:
         raise Problem(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
     return Rule(f"{namespace}::{row['name']}", id_, row["verdict"].lower(), stage, source, sentence, limits,
-                (row["subject"] or "").endswith("kAboutSaves"), "conduct" if row["type"] == "Conduct" else "outcome",
+                (row["subject"] or "").endswith("kAboutSaves"), _KINDS[row["type"]],
                 row["where"] is not None)
 
 
@@ -106,8 +107,11 @@ def _table(rules: list[Rule]) -> str:
 def section(tables: Tables, lab: Lab, stage: str) -> str:
     """Returns the generated end of a stage's page. It has no rule of a later stage."""
     is_first = stage == lab.stages[0]
-    text = HEADING + "\nA failed test names the broken rule by its id. An outcome costs each test that shows it."
-    text += " Wrong conduct costs the tests that are about it, and a few points once."
+    text = HEADING + "\nA failed test names the broken rule by its id."
+    text += " If you break a rule of the kind *outcome*, the test fails. If you break a rule of the kind *conduct*,"
+    text += " only the tests about this rule fail. Each broken rule also takes 2.5% to 10% of your points in the stage."
+    if any(rule.kind == "own work" for rule in tables.of_stage(stage)):
+        text += " A rule of the kind *own work* is like conduct, but takes half of the points: it checks the main task of this stage."
     if not is_first:
         text += " The rules of this lab's earlier stages hold, too."
     elif lab.builds_on_in(stage):

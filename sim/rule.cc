@@ -27,7 +27,8 @@ BrokenRule Rule::Broken() const {
               {{"{0}", Shown(0)}, {"{1}", Shown(1)}, {"{2}", Shown(2)}, {"{3}", Shown(3)}}),
           .source = std::string(source),
           .stage = std::string(stage),
-          .is_conduct = is_conduct};
+          .is_conduct = is_conduct,
+          .is_own_work = is_own_work};
 }
 
 }  // namespace sim

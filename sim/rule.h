@@ -10,8 +10,11 @@
 //   if (waited > kElection.time()) sim::Fail(kElection, "no leader in " + kElection.Shown());
 //
 // A plain Rule is an outcome: a user of the service would see that it is broken. A row of the type
-// Conduct is a duty in a message or a save, which prevents such outcomes. docs/points.md has the
-// price of each kind.
+// Conduct is a duty or a budget: if it is broken, a run can go on and still judge its own subject.
+// OwnWork is conduct that proves the work of its stage. docs/points.md has the price of each kind.
+//
+// If one case of a rule does more or less harm than the others, it gets a row of its own. Its id is
+// that of the rule with one more part: "raft.snapshot-order.repeat".
 //
 // The last field of a row says where to look for the mistake. Two empty pairs of braces come before it
 // if the rule has no limits and no subject.
@@ -56,10 +59,11 @@ struct BrokenRule {
   std::string source;
   std::string stage;
   bool is_conduct = false;
+  bool is_own_work = false;
 
   bool operator==(const BrokenRule&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(BrokenRule, (), (id, sentence, source, stage, is_conduct))
+BOOST_DESCRIBE_STRUCT(BrokenRule, (), (id, sentence, source, stage, is_conduct, is_own_work))
 
 struct Rule {
   // Reports leave saves out of the last events, unless the broken rule is about them.
@@ -77,6 +81,7 @@ struct Rule {
   // The usual places of the mistake, the likeliest first. A report offers this as a guess.
   std::string_view where = {};
   bool is_conduct = false;
+  bool is_own_work = false;
 
   // REQUIRES: the rule has this limit, of this kind.
   constexpr int64_t count(size_t limit = 0) const { return At(limit, Limit::Kind::kCount).count; }
@@ -101,6 +106,21 @@ struct Conduct : Rule {
                     std::string_view where = {})
       : Rule{id, verdict, stage, source, sentence, limits, subject, where, /*is_conduct=*/true} {}
 };
+
+struct OwnWork : Conduct {
+  constexpr OwnWork(std::string_view id, Verdict verdict, std::string_view stage,
+                    std::string_view source, std::string_view sentence,
+                    std::array<Limit, 4> limits = {}, Subject subject = kAboutAnything,
+                    std::string_view where = {})
+      : Conduct(id, verdict, stage, source, sentence, limits, subject, where) {
+    is_own_work = true;
+  }
+};
+
+// The id of the rule that `id` is a case of, or else `id` itself.
+constexpr std::string_view WithoutCase(std::string_view id) {
+  return id.substr(0, id.find('.', id.find('.') + 1));
+}
 
 // In place of an id: any rule that is not excused (sim/world/excuses.h).
 inline constexpr char kFirstOutcome[] = "outcome";

@@ -245,7 +245,10 @@ std::optional<std::string> NewRule(const Mutant& mutant, const MutantResult& res
 std::optional<bool> NamesTheRule(const Mutant& mutant, const MutantResult& result) {
   if (mutant.reported_as.empty() || !FirstKill(result, mutant.stage)) return std::nullopt;
   const auto is_listed = [&](const MutantTest& test) {
-    return test.stage == mutant.stage && std::ranges::count(mutant.reported_as, test.rule) > 0;
+    return test.stage == mutant.stage &&
+           std::ranges::any_of(mutant.reported_as, [&test](const std::string& id) {
+             return id == test.rule || id == sim::WithoutCase(test.rule);
+           });
   };
   if (result.witness.killed()) return is_listed(result.witness);
   return std::ranges::any_of(result.tests, is_listed);

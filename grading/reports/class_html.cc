@@ -364,8 +364,8 @@ std::string ClassHtml(const ClassGrades& grades) {
   std::string body = absl::StrCat(Head(grades), "<main>\n", BalanceSection(grades),
                                   Mistakes(grades), Distribution(grades));
   absl::StrAppend(&body, GradesTable(grades), Copies(grades), AllFindings(grades),
-                  "<section>\n<h2>How points are computed</h2>\n", Element("p", "", PointsPolicy()),
-                  "\n</section>\n</main>\n");
+                  "<section>\n<h2>How points are computed</h2>\n",
+                  Element("p", "", PointsPolicy(grades.countings)), "\n</section>\n</main>\n");
   return HtmlPage("Grades: " + absl::StrJoin(grades.stages, ", "), body, embedded::class_js);
 }
 

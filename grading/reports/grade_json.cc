@@ -17,8 +17,8 @@ namespace {
 
 using Document = nlohmann::json;
 
-constexpr char kGradeSchema[] = "raftlab-grade-6";
-constexpr char kClassSchema[] = "raftlab-class-6";
+constexpr char kGradeSchema[] = "raftlab-grade-7";
+constexpr char kClassSchema[] = "raftlab-class-7";
 
 // Adds the fields of an empty T that the object lacks.
 template <typename T>
@@ -105,6 +105,29 @@ void ClassToFormat6(Document& grades) {
   });
 }
 
+void RunToFormat7(Document& run) {
+  if (run.contains("rule")) AddNewFields<sim::BrokenRule>({"is_own_work"}, run["rule"]);
+  ForEachIn(run, "behind", RunToFormat7);
+}
+
+void WayToFormat7(Document& object) {
+  if (!object.contains("is_strict")) return;
+  object["way"] = WayName(object["is_strict"] == true ? Way::kStrict : Way::kByMistake);
+  object.erase("is_strict");
+}
+
+void GradeToFormat7(Document& grade) {
+  if (!grade.contains("results") || !grade.contains("sheet")) return;
+  ForEachIn(grade["results"], "tests",
+            [](Document& test) { ForEachIn(test, "runs", RunToFormat7); });
+  ForEachIn(grade["sheet"], "stages", WayToFormat7);
+}
+
+void ClassToFormat7(Document& grades) {
+  ForEachIn(grades, "grades", GradeToFormat7);
+  ForEachIn(grades, "countings", WayToFormat7);
+}
+
 struct DocumentKind {
   const char* name;  // for sentences
   std::string schema;
@@ -158,16 +181,18 @@ std::string ClassJson(const ClassGrades& grades) {
 }
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
-  return Read<Grade>(
-      text,
-      {"a grade", kGradeSchema, GradeToFormat3, {GradeToFormat4, GradeToFormat5, GradeToFormat6}});
+  return Read<Grade>(text, {"a grade",
+                            kGradeSchema,
+                            GradeToFormat3,
+                            {GradeToFormat4, GradeToFormat5, GradeToFormat6, GradeToFormat7}});
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
-  return Read<ClassGrades>(text, {"the grades of a class",
-                                  kClassSchema,
-                                  ClassToFormat3,
-                                  {ClassToFormat4, ClassToFormat5, ClassToFormat6}});
+  return Read<ClassGrades>(text,
+                           {"the grades of a class",
+                            kClassSchema,
+                            ClassToFormat3,
+                            {ClassToFormat4, ClassToFormat5, ClassToFormat6, ClassToFormat7}});
 }
 
 std::string EarlierFormatOf(std::string_view text) {

@@ -11,13 +11,14 @@
 #include "grading/reports/csv_row.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook_cells.h"
+#include "grading/reports/lost_points.h"
 #include "grading/students/owners.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {
 
-constexpr size_t kMostFeedback = 4000;
+constexpr size_t kMostFeedback = 4000;  // of errors, and of tests; the lost points are never cut
 
 std::optional<double> StageColumn(const Grade& grade, const std::string& stage) {
   const StageScore* score = StageOf(grade, stage);
@@ -164,17 +165,14 @@ std::string Feedback(const Grade& whole, const std::string& stage) {
   }
   const StageScore* score = StageOf(grade, stage);
   if (score == nullptr) return text;
+  std::string tests;
   for (const TestView& test : TestsOf(grade, *score)) {
-    absl::StrAppend(&text, test.score->test, ": ", test.verdict, ", ", PointsText(*test.score));
-    if (!test.replay.empty()) absl::StrAppend(&text, "; ", test.replay);
-    text += "\n";
+    absl::StrAppend(&tests, "\n", test.score->test, ": ", test.verdict, ", ",
+                    PointsText(*test.score));
+    if (!test.replay.empty()) absl::StrAppend(&tests, "; ", test.replay);
   }
-  for (const Change& change : score->changes) {
-    absl::StrAppend(&text, change.why, ": ", change.points > 0 ? "+" : "", Number(change.points),
-                    "\n");
-  }
-  if (text.ends_with('\n')) text.pop_back();
-  return CutText(PlainText(text), kMostFeedback);
+  return CutText(PlainText(text), kMostFeedback) + LostPointsText(grade, *score) +
+         CutText(PlainText(tests), kMostFeedback);
 }
 
 }  // namespace grading

@@ -13,6 +13,7 @@
 #include "absl/strings/strip.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/html_reports.h"
+#include "grading/reports/lost_points.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -52,14 +53,8 @@ std::string Body(std::string_view bytes) {
 std::string PointsOf(const Grade& grade) {
   std::string text;
   for (const StageScore& stage : grade.sheet.stages) {
-    absl::StrAppend(&text, "  ", stage.stage.name, ", ", stage.stage.title, ": ",
-                    stage.possible > 0 ? absl::StrCat(Number(stage.points), " of 100 points")
-                                       : "not graded yet",
-                    "\n");
-    for (const Change& change : stage.changes) {
-      absl::StrAppend(&text, "    ", change.why, ": ", change.points > 0 ? "+" : "",
-                      Number(change.points), "\n");
-    }
+    text +=
+        stage.possible > 0 ? LostPointsText(grade, stage) : stage.stage.name + ": not graded yet\n";
   }
   return text;
 }
@@ -96,7 +91,7 @@ std::string MessageFor(const Grade& grade, const std::string& headers) {
   std::vector<std::string> stages;
   for (const StageScore& stage : grade.sheet.stages) stages.push_back(stage.stage.name);
   const std::string text =
-      absl::StrCat("These are your grades:\n\n", PlainText(PointsOf(grade)),
+      absl::StrCat("These are your grades:\n\n", PointsOf(ForStudents(grade)),
                    "\nThe attached page explains each lost point. Open it in a browser.\n");
   return absl::StrCat(
       headers, "Subject: ", HeaderText("Grades of " + absl::StrJoin(stages, " ")),

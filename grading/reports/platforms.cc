@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/lost_points.h"
 #include "runner/results/causes.h"
 #include "runner/system/plain_text.h"
 
@@ -42,16 +43,9 @@ std::string TitleOf(const TestScore& score) {
   return score.title.empty() ? score.test : absl::StrCat(score.test, ": ", score.title);
 }
 
-// The part about the submission as a whole: its state, the findings and the build.
-// Each deduction, and the report of each rule of conduct. No test's row may have that report.
-std::string DeductionsText(const Grade& grade) {
+// The report of each rule of conduct. No test's row may have that report.
+std::string ConductText(const Grade& grade) {
   std::string text;
-  for (const StageScore& stage : grade.sheet.stages) {
-    for (const Deduction& deduction : stage.deductions) {
-      absl::StrAppend(&text, stage.stage.name, " loses ", Number(deduction.points),
-                      " points besides those of its tests; ", deduction.why, "\n");
-    }
-  }
   for (const Cause& cause : FindCauses(grade.results)) {
     const Run& run = cause.first();
     if (!run.is_excused) continue;
@@ -61,6 +55,7 @@ std::string DeductionsText(const Grade& grade) {
   return text;
 }
 
+// The part about the submission as a whole: its state, the findings, the build and the points.
 std::string Summary(const Grade& grade) {
   std::string text;
   const std::string status = OutcomeOf(grade);
@@ -75,7 +70,7 @@ std::string Summary(const Grade& grade) {
                     CutText(PlainText(finding.text), kMostFindingText), "\n");
   }
   if (!grade.build.ok) absl::StrAppend(&text, "\n", BuildText(grade, kMostBuildOutput));
-  return text + DeductionsText(grade);
+  return text + LostPointsText(grade) + ConductText(grade);
 }
 
 std::string TestText(const TestView& test, size_t most) {

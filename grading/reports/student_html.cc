@@ -198,6 +198,13 @@ const TestScore* ScoreOf(const Grade& grade, const std::string& test) {
   return nullptr;
 }
 
+Countings CountingsOf(const Grade& grade) {
+  Countings countings;
+  for (const StageScore& score : grade.sheet.stages)
+    countings.push_back({score.stage.name, score.way});
+  return countings;
+}
+
 std::string Mistake(const Grade& grade, const Cause& cause, std::set<std::string>* seen) {
   double cost = 0;
   std::vector<std::string> costs;
@@ -324,8 +331,8 @@ std::string StudentHtml(const Grade& whole) {
   }
   if (grade.build.ok) body += BuildSection(grade);
   absl::StrAppend(&body, History(grade), Provenance(grade),
-                  "<section>\n<h2>How points are computed</h2>\n", Element("p", "", PointsPolicy()),
-                  "\n</section>\n</main>\n");
+                  "<section>\n<h2>How points are computed</h2>\n",
+                  Element("p", "", PointsPolicy(CountingsOf(grade))), "\n</section>\n</main>\n");
   return HtmlPage(absl::StrCat("Grade of ", NameOf(grade)), body, embedded::student_js);
 }
 

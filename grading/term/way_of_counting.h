@@ -15,17 +15,14 @@
 
 namespace grading {
 
-// Returns those stages of the catalog that are counted strictly. A stage's way is the first of these:
-// `asked`, the course's, the stored one, and counting by mistake.
-absl::StatusOr<std::vector<std::string>> ChooseStrictStages(const Catalog& catalog,
-                                                            const std::string& asked,
-                                                            const Store& store);
+// Returns the way of each stage of the catalog. It is the first of these: `asked`, the course's, the
+// stored one, and counting by share.
+absl::StatusOr<Countings> ChooseCountings(const Catalog& catalog, const std::string& asked,
+                                          const Store& store);
 
-// Notes the way of each stage of the catalog.
-void RememberCounting(const Catalog& catalog, const std::vector<std::string>& strict_stages,
-                      ClassGrades* settings);
+void RememberCountings(const Countings& countings, ClassGrades* settings);
 
-// Adds a remark for each stage that has grades of both ways.
+// Adds a remark for each stage that has grades of several ways.
 void RemarkOnMixedCounting(ClassGrades* grades);
 
 }  // namespace grading

@@ -23,7 +23,7 @@ class Course:
     released: list[str]  # the first stages: students may see them
     points: Points  # only the changed ones
     dropped: list[str]
-    counting: str  # "by-mistake" or "strict"; empty if the course does not say
+    counting: str  # "by-share", "by-mistake" or "strict"; empty if the course does not say
     race_is_rule: bool
     labs: list[Lab]  # all of Raftlab, and the own labs that the course uses
     files: Files  # the own tests, pages and labs, by their paths in the tree

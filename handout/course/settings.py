@@ -15,7 +15,7 @@ _FORMAT = 1
 _TABLES = ("stages", "points")
 _KEYS = ("format", "name", "skeleton", "counting", "races", "released", "dropped", *_TABLES)
 _SKELETONS = ("guided", "bare")
-_COUNTINGS = ("by-mistake", "strict")
+_COUNTINGS = ("by-share", "by-mistake", "strict")
 _MOST_POINTS = 1_000_000
 
 Table = dict[str, object]

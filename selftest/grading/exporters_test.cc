@@ -82,7 +82,8 @@ TEST(JsonReportTest, KeepsTheSchema) {
     "sentence": "",
     "source": "",
     "stage": "",
-    "is_conduct": false
+    "is_conduct": false,
+    "is_own_work": false
    },
    "place": "",
    "may_be_memory_error": false,

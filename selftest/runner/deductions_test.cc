@@ -3,13 +3,14 @@
 #include "runner/results/deductions.h"
 
 #include <random>
-#include <set>
+#include <regex>
 #include <string>
 #include <vector>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "runner/results/by_mistake.h"
 #include "runner/results/points_text.h"
 #include "selftest/runner/some_results.h"
 
@@ -45,9 +46,7 @@ class DeductionsTest : public testing::Test {
     if (end != nullptr) excused.push_back(end);
     for (const sim::Rule* rule : excused) {
       parts.push_back(MakeRun(tests_[test].name, seed, rule->verdict));
-      parts.back().rule = {.id = std::string(rule->id),
-                           .stage = std::string(rule->stage),
-                           .is_conduct = rule->is_conduct};
+      parts.back().rule = rule->Broken();
       parts.back().is_excused = true;
     }
     parts.back().is_excused = end == nullptr;
@@ -58,10 +57,11 @@ class DeductionsTest : public testing::Test {
     for (const size_t seed : {1, 2}) Break(test, seed, excused, end);
   }
 
-  StageScore Score(const std::set<std::string>& strict = {}) const {
-    return MakeScoreSheet({stage_}, tests_, results_, strict).stages[0];
+  StageScore Score() const {
+    return MakeScoreSheet({stage_}, tests_, results_, {{"2C", way_}}).stages[0];
   }
 
+  Way way_ = Way::kByShare;
   const Stage stage_ = {.name = "2C", .lab = "2", .percent = 100};
   std::vector<grading::Test> tests_;
   std::vector<TestResult> results_;
@@ -74,21 +74,34 @@ TEST_F(DeductionsTest, ConductCostsTheSameHoweverOftenItShows) {
   EXPECT_EQ(Score().points, 95);
 }
 
-TEST_F(DeductionsTest, ARuleOfAnEarlierStageCostsHalfAndHasALowerBound) {
+class ByMistakeTest : public DeductionsTest {
+ protected:
+  ByMistakeTest() { way_ = Way::kByMistake; }
+};
+
+TEST_F(ByMistakeTest, ARunEndsAtARuleThatIsNoConductInThisCounting) {
+  constexpr sim::Conduct kRepeat{"raft.snapshot-order.repeat", Verdict::kContract, "2C", "", ""};
+  BreakInBoth(0, {&kSaveTerm, &kRepeat, &kSaveVote}, &kSameEntry);
+  for (grading::Run& run : results_[0].runs) run = AsCountedByMistake(run);
+  EXPECT_EQ(Score().tests[0].points, 0);
+  EXPECT_EQ(Score().points, 90);
+}
+
+TEST_F(ByMistakeTest, ARuleOfAnEarlierStageCostsHalfAndHasALowerBound) {
   Break(0, 1, {&kOneVote});
   EXPECT_EQ(Score().points, 97.5);
   BreakInBoth(0, {&kOneVote, &kOldTerm, &kFewCalls}, &kUpToDate);
   EXPECT_EQ(Score().points, 90);
 }
 
-TEST_F(DeductionsTest, TheTestsAboutADutyCountTowardsTheBound) {
+TEST_F(ByMistakeTest, TheTestsAboutADutyCountTowardsTheBound) {
   BreakInBoth(0, {}, &kSaveTerm);
   EXPECT_EQ(Score().points, 90);
   for (const size_t test : {1, 2, 3}) BreakInBoth(test, {&kSaveVote, &kSaveLog}, &kSaveTerm);
   EXPECT_EQ(Score().points, 75);
 }
 
-TEST_F(DeductionsTest, AWrongAnswerCostsMoreThanASlip) {
+TEST_F(ByMistakeTest, AWrongAnswerCostsMoreThanASlip) {
   Break(0, 1, {}, &kSameEntry);
   EXPECT_EQ(Score().points, 80);
   for (const size_t test : {0, 1, 2, 3, 4}) BreakInBoth(test, {}, &kSameEntry);
@@ -99,7 +112,8 @@ TEST_F(DeductionsTest, AWrongAnswerCostsMoreThanASlip) {
 TEST_F(DeductionsTest, StrictCountingHasNoDeductions) {
   BreakInBoth(0, {}, &kSameEntry);
   BreakInBoth(1, {}, &kSaveTerm);
-  StageScore score = Score({"2C"});
+  way_ = Way::kStrict;
+  StageScore score = Score();
   EXPECT_EQ(score.points, 90);
   Recount(tests_, results_, &score);
   EXPECT_EQ(score.points, 90);
@@ -110,19 +124,96 @@ TEST_F(DeductionsTest, ASkipBehindASlipLeavesNoPointsOpen) {
   EXPECT_EQ(Score().points, 95);
   Break(0, 2, {&kSaveTerm}, &kSkipped);
   EXPECT_TRUE(Score().tests[0].graded);
-  EXPECT_EQ(Score().points, 90);
+  EXPECT_EQ(Score().points, 90.25);
 }
 
 TEST_F(DeductionsTest, TheTerminalAddsUpByMistake) {
   BreakInBoth(0, {&kSaveTerm}, &kAgreement);
   BreakInBoth(1, {}, &kSaveTerm);
-  EXPECT_THAT(PointsText({stage_}, tests_, MakeResults(results_)),
-              testing::EndsWith("  2C: 85.0 of 100.0\n"
-                                "     10.0 lost by save-term (conduct): seen in 2 tests, fails 1\n"
-                                "      5.0 lost by agreement: fails 1 test\n"));
+  EXPECT_THAT(
+      PointsText({stage_}, tests_, MakeResults(results_)),
+      testing::EndsWith("  2C: 81.2 of 100.0\n"
+                        "      9.5 lost by agreement: fails 1 test\n"
+                        "      9.3 lost by save-term (conduct): seen in 2 tests, fails 1\n"));
 }
 
-TEST_F(DeductionsTest, PricesAddUpAndAnotherMistakeNeverGainsPoints) {
+TEST_F(DeductionsTest, EachRuleTakesItsShareOfWhatIsLeft) {
+  constexpr sim::OwnWork kWork{"work", Verdict::kBudget, "2C", "", ""};
+  constexpr sim::OwnWork kEarlierWork{"earlier-work", Verdict::kBudget, "2B", "", ""};
+  BreakInBoth(0, {&kSaveTerm, &kOneVote, &kWork, &kEarlierWork}, &kSameEntry);
+  EXPECT_NEAR(Score().points, 95 * 0.95 * 0.975 * 0.5 * 0.975 * 0.9, 1e-9);
+}
+
+TEST_F(DeductionsTest, ARunOfSomeTestsLosesAShareOfTheirPoints) {
+  BreakInBoth(0, {}, &kSameEntry);
+  results_.resize(3);
+  EXPECT_EQ(Score().possible, 15);
+  EXPECT_EQ(Score().points, 9);
+}
+
+// Made-up solutions, in which each run may show a rule of conduct and an outcome.
+class FormulaTest : public DeductionsTest {
+ protected:
+  struct Breach {
+    const sim::Rule* excused;
+    const sim::Rule* end;
+  };
+  using Solution = std::map<std::pair<size_t, size_t>, Breach>;  // by test and seed
+
+  // Returns false if the chosen run has failed before.
+  bool FailAnotherRun(Solution* solution) {
+    const RuleList duties = {&kSaveTerm, &kSaveVote, &kSaveLog, &kOneVote, &kOldTerm, &kFewCalls};
+    const RuleList ends = {nullptr, nullptr, &kSameEntry, &kAgreement, &kUpToDate};
+    return solution
+        ->insert({{chance_() % tests_.size(), 1 + chance_() % 2},
+                  {duties[chance_() % duties.size()], ends[chance_() % ends.size()]}})
+        .second;
+  }
+
+  double PointsOf(const Solution& solution, const sim::Rule* repaired = nullptr) {
+    results_ = clean_;
+    for (const auto& [run, breach] : solution) {
+      const RuleList excused = breach.excused == repaired ? RuleList{} : RuleList{breach.excused};
+      const sim::Rule* const end = breach.end == repaired ? nullptr : breach.end;
+      if (!excused.empty() || end != nullptr) Break(run.first, run.second, excused, end);
+    }
+    return Score().points;
+  }
+
+  double SumOfPrintedPointsAndCosts() const {
+    static const std::regex number(R"(([0-9.]+) (of 100|lost by))");
+    const std::string text = PointsText({stage_}, tests_, MakeResults(results_));
+    double sum = 0;
+    for (std::sregex_iterator it(text.begin(), text.end(), number), end; it != end; ++it)
+      sum += std::stod((*it)[1]);
+    return sum;
+  }
+
+  const std::vector<TestResult> clean_ = results_;
+  std::mt19937 chance_;
+};
+
+TEST_F(FormulaTest, EachRepairEarnsPointsAndNoRunIsACliff) {
+  for (unsigned seed = 1; seed <= 200; ++seed) {
+    SCOPED_TRACE(seed);
+    chance_.seed(seed);
+    Solution solution;
+    double points = 100;
+    while (FailAnotherRun(&solution)) {
+      const double before = std::exchange(points, PointsOf(solution));
+      ASSERT_LE(points, before + 1e-9);
+      ASSERT_GE(points, (before - 5) * 0.95 * 0.9);
+      ASSERT_NEAR(SumOfPrintedPointsAndCosts(), 100, 1e-6);
+    }
+    for (const auto& [run, breach] : solution) {
+      ASSERT_GT(PointsOf(solution, breach.excused), points);
+      if (breach.end == nullptr) continue;
+      ASSERT_GT(PointsOf(solution, breach.end), points);
+    }
+  }
+}
+
+TEST_F(ByMistakeTest, PricesAddUpAndAnotherMistakeNeverGainsPoints) {
   const RuleList duties = {&kSaveTerm, &kSaveVote, &kSaveLog, &kOneVote, &kOldTerm, &kFewCalls};
   const RuleList ends = {nullptr, nullptr, &kSameEntry, &kAgreement, &kSaveVote, &kOldTerm};
   const std::vector<TestResult> clean = results_;

@@ -42,7 +42,7 @@ inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",
     "A call returns within {0} while a majority is up and connected.", {absl::Seconds(20)}, {},
     "The handler of this request: its way to the leader, and its wait for the entry or the zxid. "
     "Then the clerk's check of a reply."};
-inline constexpr Rule kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
+inline constexpr Conduct kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
     "Reads are answered from the local copy. The servers make less than one call for every {0} "
     "reads.", {2}, {},
     "The handler's choice between the local copy and the log."};
@@ -51,7 +51,7 @@ inline constexpr Conduct kPauses{"coord.pauses", kBudget, "5A", "this lab",
     "within {1} if it makes no pause of {2} or more. Raft's calls do not count.",
     {150, absl::Seconds(1), absl::Milliseconds(1)}, {},
     "The loop over the servers: it needs a pause after each round."};
-inline constexpr Rule kQuickWrites{"coord.quick-writes", kBudget, "5A", "this lab",
+inline constexpr Conduct kQuickWrites{"coord.quick-writes", kBudget, "5A", "this lab",
     "Without faults, a write at the leader takes at most {0} on average.",
     {absl::Milliseconds(300)}, {},
     "The wake-up of the waiting request, and the clerk's pauses."};
@@ -91,7 +91,7 @@ inline constexpr Conduct kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this l
     "watch.", {150}, {},
     "The loops of the clerk's own fibers: their pauses and their ends. Then the handler that they "
     "call."};
-inline constexpr Rule kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
+inline constexpr Conduct kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
     "Ended sessions cause no work. While clients call nothing, and only sessions with long "
     "timeouts are left, the log grows by at most {0} entries a second.", {25}, {},
     "The leader's loop that looks for silent sessions: it must forget an ended one."};
@@ -147,7 +147,7 @@ inline constexpr Conduct kQuietWaiter{"coord.quiet-waiter", kBudget, "5D", "this
     "While another client keeps the lock, a waiting client makes at most {0} calls in {1}.",
     {100, absl::Milliseconds(200)}, {},
     "The wait in Acquire(): it must wait for an event, and not poll."};
-inline constexpr Rule kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
+inline constexpr Conduct kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
     "A release wakes one client. On average, the other waiting clients make at most one more "
     "call for every {0} releases than in an equally long time without a release.", {2}, {},
     "Acquire(): the choice of the node that a waiter watches."};
@@ -155,6 +155,7 @@ inline constexpr Rule kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
 
 inline constexpr sim::SharedRule kShared[] = {
     {"5A", raft_rules::kServiceCompacts},
+    {"5A", raft_rules::kServiceSnapshots},
 };
 
 }  // namespace tests::coord_rules

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_sweep.h"
@@ -19,6 +20,7 @@ namespace {
 constexpr int64_t kMaxRaftState = 1000;
 
 LAB_TEST(Kv3B, SnapshotRPC, 12, "A server that was away gets a snapshot") {
+  sim::Enforce(raft_rules::kServiceCompacts);
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
   Cluster& servers = cluster.servers();
   std::vector<std::string> texts;
@@ -59,6 +61,7 @@ LAB_TEST(Kv3B, SnapshotRPC, 12, "A server that was away gets a snapshot") {
 }
 
 LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of operations") {
+  sim::Enforce(kvraft_rules::kSnapshotSize);
   constexpr int64_t kLargestSnapshot = kvraft_rules::kSnapshotSize.count();
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
   for (int i = 0; i < 400; ++i) {
@@ -72,6 +75,7 @@ LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of op
 
 // If reads go through the log, they fill it as writes do.
 LAB_TEST(Kv3B, OnlyReads, 3, "The log stays small while clients only read") {
+  sim::Enforce(raft_rules::kServiceCompacts);
   KvCluster cluster(world, {.servers = 3, .clients = 1, .max_raft_state = kMaxRaftState});
   const std::string key(100, 'k');
   cluster.Put(0, key, cluster.NewText());

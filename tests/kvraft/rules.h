@@ -46,12 +46,12 @@ inline constexpr Rule kAfterPartition{"kv.after-partition", kLiveness, "3A", "th
     "When a partition ends, the test waits {1}. Then the waiting operations of the minority "
     "return within {0}.", {absl::Seconds(3), absl::Seconds(1)}, {},
     "The server's wait for an entry: it must also end if the entry is lost. Then the clerk's loop."};
-inline constexpr Rule kSpeed{"kv.speed", kBudget, "3A", "this lab",
+inline constexpr Conduct kSpeed{"kv.speed", kBudget, "3A", "this lab",
     "An operation takes at most {0} on average while nothing fails.",
     {absl::Microseconds(33'333)}, {},
     "The clerk's pauses, and the server that it tries first. Then the wake-up of the waiting "
     "request."};
-inline constexpr Rule kSingleServer{"kv.single-server", kBudget, "3A", "this lab",
+inline constexpr Conduct kSingleServer{"kv.single-server", kBudget, "3A", "this lab",
     "An operation on a single server takes less than {0} on average.", {absl::Milliseconds(20)}, {},
     "The wake-up of the waiting request: its entry may be applied before the handler waits."};
 inline constexpr Conduct kClerkPauses{"kv.clerk-pauses", kBudget, "3A", "this lab",
@@ -62,7 +62,7 @@ inline constexpr Conduct kNoSnapshots{"kv.no-snapshots", kBudget, "3A", "this la
     "A service makes no snapshot if it has no limit for Raft's state.", {}, {},
     "The service's condition for Raft::Snapshot(): a limit of 0 means never."};
 
-inline constexpr Rule kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this lab",
+inline constexpr Conduct kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this lab",
     "A snapshot does not grow with the number of operations. With one short key and two clients, "
     "it has at most {0} bytes.", {500}, {},
     "The state that the service gives to Raft::Snapshot(), and the data that each command adds to "
@@ -71,6 +71,7 @@ inline constexpr Rule kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this lab
 
 inline constexpr sim::SharedRule kShared[] = {
     {"3B", raft_rules::kServiceCompacts},
+    {"3B", raft_rules::kServiceSnapshots},
 };
 
 }  // namespace tests::kvraft_rules

@@ -34,7 +34,7 @@ inline constexpr Rule kProgress{"kvserver.progress", kLiveness, "1A", "this lab"
     {absl::Seconds(30), absl::Seconds(100)}, {},
     "The condition that ends the loop of this operation. For a lock, also the values that "
     "Acquire() and Release() write."};
-inline constexpr Rule kSpeed{"kvserver.speed", kBudget, "1A", "this lab",
+inline constexpr Conduct kSpeed{"kvserver.speed", kBudget, "1A", "this lab",
     "A Put takes at most {0} on average on a good network.", {absl::Milliseconds(3)}, {},
     "Each pause in the clerk's Put() and in the server's handler."};
 

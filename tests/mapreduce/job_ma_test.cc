@@ -3,14 +3,17 @@
 // Lab MA: jobs without faults. The oracles (job_oracle.h) check all rules in each test. So a test
 // only chooses a job in which a mistake shows, and waits for its end.
 
+#include "sim/world/excuses.h"
 #include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
 #include "tests/mapreduce/job_cluster.h"
+#include "tests/mapreduce/rules.h"
 
 namespace tests {
 namespace {
 
 LAB_TEST(JobMA, OneWorker, 8, "One worker runs a small job") {
+  sim::Enforce(mapreduce_rules::kEnd);
   JobCluster cluster(world, {.workers = 1});
   cluster.Begin(Workload(world, {.maps = 1, .reduces = 1}));
   cluster.AwaitEnd();
@@ -38,6 +41,7 @@ LAB_TEST(JobMA, FewKeys, 8, "An input file and most partitions are empty") {
 }
 
 LAB_TEST(JobMA, MapParallel, 10, "All workers run map tasks at the same time") {
+  sim::Enforce(mapreduce_rules::kParallel);
   JobCluster cluster(world, {.workers = 3});
   Workload workload(world, {.maps = 3, .reduces = 1});
   // If one task waits for another one, a worker is idle for too long.
@@ -47,6 +51,7 @@ LAB_TEST(JobMA, MapParallel, 10, "All workers run map tasks at the same time") {
 }
 
 LAB_TEST(JobMA, ReduceParallel, 10, "All workers run reduce tasks at the same time") {
+  sim::Enforce(mapreduce_rules::kParallel);
   JobCluster cluster(world, {.workers = 3});
   Workload workload(world, {.maps = 2, .reduces = 3});
   for (int part = 0; part < 3; ++part) workload.SetTime({Task::kReduce, part}, absl::Seconds(5));
@@ -55,6 +60,7 @@ LAB_TEST(JobMA, ReduceParallel, 10, "All workers run reduce tasks at the same ti
 }
 
 LAB_TEST(JobMA, JobCount, 10, "No task runs twice") {
+  sim::Enforce(mapreduce_rules::kOnce);
   JobCluster cluster(world, {.workers = 4});
   cluster.Begin(Workload(
       world, {.maps = 8, .reduces = 3, .shortest = absl::Seconds(2), .longest = absl::Seconds(5)}));

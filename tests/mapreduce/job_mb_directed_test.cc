@@ -10,8 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/mapreduce/job_cluster.h"
+#include "tests/mapreduce/rules.h"
 
 namespace tests {
 namespace {
@@ -99,6 +101,7 @@ void OvertakeVictim(JobCluster& cluster) {
 }
 
 LAB_TEST(JobMB, CrashAfterEachWrite, 10, "A worker crashes after each of its writes") {
+  sim::Enforce(mapreduce_rules::kFinal);
   JobCluster cluster(world, {.workers = 2, .checks_final_files = true});
   const Workload workload(world, {.timeout = kShortTimeout});
   ForEach(RunWithoutFault(cluster, workload).writes, cluster, workload, [&](int k) {
@@ -172,6 +175,7 @@ LAB_TEST(JobMB, LateWorkerCrashes, 8, "A late map task crashes while the reduce 
 }
 
 LAB_TEST(JobMB, SideBySide, 8, "A late worker and its replacement write at the same time") {
+  sim::Enforce(mapreduce_rules::kFinal);
   constexpr int kRounds = 10;
   JobCluster cluster(world, {.workers = 2, .checks_final_files = true});
   const Workload workload(world, {.maps = 1, .reduces = 1, .keys = 1, .timeout = kShortTimeout});

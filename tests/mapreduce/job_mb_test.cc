@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "sim/world/known_failure.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/registry.h"
@@ -121,6 +122,7 @@ void CheckTakeOver(JobCluster& cluster, Task task, size_t attempt) {
 }
 
 LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not given away before its timeout") {
+  sim::Enforce(mapreduce_rules::kKeepWork);
   JobCluster cluster(world, {.workers = 2, .checks_final_files = true});
   // The maps together take longer than the timeout, and one worker waits for the last one.
   const absl::Duration time = absl::Milliseconds(5100);

@@ -6,8 +6,10 @@
 #include <optional>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "sim/world/excuses.h"
 #include "tests/cluster/shown.h"
 #include "tests/mapreduce/diagnosis/blocked_step.h"
 #include "tests/mapreduce/diagnosis/wrong_data.h"
@@ -24,6 +26,12 @@ using mapreduce::OutputName;
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   failure.diagnosis = std::move(diagnosis);
   sim::Fail(std::move(failure));
+}
+
+// An excused rule may be broken in each step, so the diagnosis is made only for a failure.
+void BreakUnlessExcused(const sim::Rule& rule, std::string message,
+                        absl::FunctionRef<sim::Diagnosis()> diagnose) {
+  if (!sim::Excuse(rule, message)) Break(rule, std::move(message), diagnose());
 }
 
 [[noreturn]] void FailForOutput(const JobState& job, int partition) {
@@ -52,10 +60,11 @@ void CheckFinalFile(const JobState& job, sim::NodeId node, int partition, Action
   const bool is_whole = action == Action::kRename && file && !file->is_partial && !file->is_mixed;
   if (is_whole && !was_complete) FailForOutput(job, partition);
   const char* const deed = file == nullptr ? "removed" : was_complete ? "changed" : "made";
-  Break(job.checks_final_files ? mapreduce_rules::kFinal : mapreduce_rules::kNoEarlyEnd,
-        absl::StrFormat("n%d has %s the final file %s, %s", node, deed, OutputName(partition),
-                        was_complete ? "which was complete" : "and it is not complete"),
-        DiagnoseFinalFile(job, partition, action));
+  BreakUnlessExcused(
+      job.checks_final_files ? mapreduce_rules::kFinal : mapreduce_rules::kNoEarlyEnd,
+      absl::StrFormat("n%d has %s the final file %s, %s", node, deed, OutputName(partition),
+                      was_complete ? "which was complete" : "and it is not complete"),
+      [&] { return DiagnoseFinalFile(job, partition, action); });
 }
 
 Task CheckMap(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
@@ -145,10 +154,10 @@ void CheckBeforeChange(const JobState& job, sim::NodeId node, const mapreduce::R
   const bool adds = request.action == Action::kAppend || request.action == Action::kExtend;
   if (adds && job.checks_final_files && partition.has_value() && !request.text.empty() &&
       job.Find(request.name) == nullptr) {
-    Break(mapreduce_rules::kFinal,
-          absl::StrFormat("n%d has made the final file %s, and it is not complete", node,
-                          request.name),
-          DiagnoseFinalFile(job, *partition, request.action));
+    BreakUnlessExcused(mapreduce_rules::kFinal,
+                       absl::StrFormat("n%d has made the final file %s, and it is not complete",
+                                       node, request.name),
+                       [&] { return DiagnoseFinalFile(job, *partition, request.action); });
   }
 }
 
@@ -181,11 +190,12 @@ void CheckRepetition(const JobState& job, const Attempt& attempt, const std::str
   for (const Attempt* earlier : job.AttemptsAt(attempt.task)) {
     if (job.machines[earlier->worker].has_failed || !earlier->arguments.contains(argument))
       continue;
-    Break(job.HasFault() ? mapreduce_rules::kKeepWork : mapreduce_rules::kOnce,
-          absl::StrFormat("n%d runs %s again, although n%d has begun it at %s and has had no fault",
-                          attempt.worker, attempt.task.Name(), earlier->worker,
-                          shown::Time(earlier->began)),
-          DiagnoseRepetition(job, *earlier, attempt));
+    BreakUnlessExcused(
+        job.HasFault() ? mapreduce_rules::kKeepWork : mapreduce_rules::kOnce,
+        absl::StrFormat("n%d runs %s again, although n%d has begun it at %s and has had no fault",
+                        attempt.worker, attempt.task.Name(), earlier->worker,
+                        shown::Time(earlier->began)),
+        [&] { return DiagnoseRepetition(job, *earlier, attempt); });
   }
 }
 
@@ -221,12 +231,12 @@ void CheckDelays(const JobState& job, sim::World& world) {
     return absl::Nanoseconds(world.now() - moment);
   };
   if (job.IsComplete() && !job.IsOver() && since(job.completed_at) > mapreduce_rules::kEnd.time()) {
-    Break(
+    BreakUnlessExcused(
         mapreduce_rules::kEnd,
         absl::StrFormat("all final files have been complete for %s, but Run() has not returned on "
                         "n%d",
                         mapreduce_rules::kEnd.Shown(), *job.FindLingering()),
-        DiagnoseBlockedJob(job, world));
+        [&] { return DiagnoseBlockedJob(job, world); });
   }
   for (sim::NodeId node = 1; node < std::ssize(job.machines); ++node) {
     const JobMachine& worker = job.machines[node];
@@ -234,10 +244,11 @@ void CheckDelays(const JobState& job, sim::World& world) {
     if (since(worker.busy_until) <= mapreduce_rules::kParallel.time()) continue;
     const auto waiting = FindWaitingTask(job);
     if (!waiting.has_value() || since(waiting->second) <= mapreduce_rules::kParallel.time()) return;
-    Break(mapreduce_rules::kParallel,
-          absl::StrFormat("the worker n%d has been idle for %s, while %s could begin", node,
-                          mapreduce_rules::kParallel.Shown(), waiting->first.Name()),
-          DiagnoseIdleWorker(job, world, node, waiting->first));
+    BreakUnlessExcused(
+        mapreduce_rules::kParallel,
+        absl::StrFormat("the worker n%d has been idle for %s, while %s could begin", node,
+                        mapreduce_rules::kParallel.Shown(), waiting->first.Name()),
+        [&] { return DiagnoseIdleWorker(job, world, node, waiting->first); });
   }
 }
 

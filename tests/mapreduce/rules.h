@@ -10,6 +10,7 @@
 namespace tests::mapreduce_rules {
 
 using sim::Conduct;
+using sim::OwnWork;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -29,10 +30,10 @@ inline constexpr Rule kWork{"mapreduce.work", kContract, "MA", "this lab",
     "The workers call Map for each input file, and Reduce for each key. The coordinator calls "
     "neither.", {}, {},
     "The worker's two kinds of task."};
-inline constexpr Rule kOnce{"mapreduce.once", kBudget, "MA", "this lab",
+inline constexpr Conduct kOnce{"mapreduce.once", kBudget, "MA", "this lab",
     "Without a fault, Map runs once for each input file, and Reduce once for each key.", {}, {},
     "The coordinator's note that a task has begun, and its timeout."};
-inline constexpr Rule kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduce paper, 3.1",
+inline constexpr OwnWork kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduce paper, 3.1",
     "Without a fault, no worker is idle for {0} while a task could begin. A reduce task could "
     "begin when all calls of Map have returned.", {absl::Seconds(3)}, {},
     "The coordinator's choice of the next task, and the worker's pause."};
@@ -40,7 +41,7 @@ inline constexpr Rule kNoEarlyEnd{"mapreduce.no-early-end", kSafety, "MA", "this
     "Run() returns only when all final files are complete, on the coordinator and on each worker. "
     "These files do not change afterwards.", {}, {},
     "The condition under which the coordinator calls the job finished."};
-inline constexpr Rule kEnd{"mapreduce.end", kLiveness, "MA", "this lab",
+inline constexpr Conduct kEnd{"mapreduce.end", kLiveness, "MA", "this lab",
     "Without a fault, Run() returns on all machines within {0} after the last final file is "
     "complete.", {absl::Seconds(5)}, {},
     "The coordinator's answer to a worker after the last task."};
@@ -63,7 +64,7 @@ inline constexpr Rule kOpenCalls{"mapreduce.open-calls", kBudget, "MA", "this la
     "A machine has at most {0} open calls of the files, Map and Reduce.", {500}, {},
     "The loop that starts these calls."};
 
-inline constexpr Rule kFinal{"mapreduce.final", kSafety, "MB", "MapReduce paper, 3.3",
+inline constexpr Conduct kFinal{"mapreduce.final", kSafety, "MB", "MapReduce paper, 3.3",
     "A final file is complete from its first moment, and never changes or disappears. Rename may "
     "replace it by a file with the same bytes.", {}, Rule::kAboutSaves,
     "The reduce task: it must write a draft, and then rename it."};
@@ -71,7 +72,7 @@ inline constexpr Rule kTakeOver{"mapreduce.take-over", kLiveness, "MB", "MapRedu
     "If a worker crashes in a task on a good network, an idle worker begins this task within the "
     "job's timeout plus {0}.", {absl::Seconds(5)}, {},
     "The coordinator's timeout for a task."};
-inline constexpr Rule kKeepWork{"mapreduce.keep-work", kBudget, "MB", "this lab",
+inline constexpr Conduct kKeepWork{"mapreduce.keep-work", kBudget, "MB", "this lab",
     "On a good network, the workers that have never crashed or paused run each task at most once, "
     "all together.", {}, {},
     "The coordinator's timeout for a task, and its handling of a late report."};

@@ -128,14 +128,15 @@ void ApplyOracle::CheckTerms(int64_t index, int64_t term) const {
 
 bool ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
   Server& server = servers_[node];
+  const bool is_repeat = msg.index == server.last;
   if (msg.index <= server.last) {
     sim::FailUnlessExcused(
-        raft_rules::kSnapshotOrder,
+        is_repeat ? raft_rules::kSnapshotRepeat : raft_rules::kSnapshotOrder,
         absl::StrFormat(
             "n%d delivered a snapshot through index %d to its service, which has applied "
             "index %d already: a snapshot must bring the service forward (section 7)",
             node, msg.index, server.last));
-    return false;
+    if (!is_repeat || msg.index == 0) return false;
   }
   server.may_begin_anywhere = false;
   if (msg.index > last_committed()) {

@@ -46,8 +46,11 @@ void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate
   if (inserted || first.candidate == candidate) return;
   further_votes_.insert({voter, term, candidate});
   const bool restarted = first.life != life;
+  // The winner's majority still stands, so this vote cannot make a second leader.
+  const bool is_harmless = LeaderOf(term).value_or(first.candidate) != first.candidate;
+  const sim::Rule& rule = is_harmless ? raft_rules::kVoteAfterElection : raft_rules::kOneVote;
   FailForMessage(
-      restarted ? raft_rules::kSaveVote : raft_rules::kOneVote, {first.at},
+      restarted ? raft_rules::kSaveVote : rule, {first.at},
       absl::StrFormat(
           "n%d voted twice in term %d: for n%d at %.3f s, and %snow, at %.3f s, for n%d. Each "
           "server votes for at most one candidate in a given term (section 5.2)%s",

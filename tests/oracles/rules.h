@@ -10,6 +10,7 @@
 namespace tests::raft_rules {
 
 using sim::Conduct;
+using sim::OwnWork;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -48,6 +49,10 @@ inline constexpr Conduct kOneVote{"raft.one-vote", kSafety, "2A", "Raft paper, 5
     "A server votes for at most one candidate in a term.", {}, {},
     "The handler of RequestVote, which checks and sets votedFor. A candidate must set it, too, and "
     "only a newer term may clear it."};
+inline constexpr Conduct kVoteAfterElection{"raft.one-vote.late", kSafety, "2A", "Raft paper, 5.2",
+    "A server whose candidate has lost the election does not vote again in that term.", {}, {},
+    "Each place that clears votedFor: only a newer term may clear it. Then the handler of "
+    "RequestVote, which checks it."};
 inline constexpr Conduct kNewestTerm{"raft.newest-term", kSafety, "2A", "Raft paper, Figure 2",
     "A server adopts a newer term from a request or reply within {0}, and replies with that term. "
     "Its term never falls. It may ignore vote requests for {1} after it has heard a leader.",
@@ -112,7 +117,7 @@ inline constexpr Rule kApplyOrder{"raft.apply-order", kContract, "2B", "Raft pap
     "A server applies entries in the order of the log, each once.", {}, {},
     "The fiber that applies entries: its choice of the next entry, and the index in the ApplyMsg. "
     "Several such fibers can overtake each other."};
-inline constexpr Rule kApplyTerm{"raft.apply-term", kContract, "2B", "raft/apply.h",
+inline constexpr Conduct kApplyTerm{"raft.apply-term", kContract, "2B", "raft/apply.h",
     "An applied entry or snapshot carries the term of the entry at its index.", {}, {},
     "The making of an ApplyMsg: its field term."};
 inline constexpr Rule kSameEntry{"raft.same-entry", kSafety, "2B", "Raft paper, Figure 3",
@@ -179,39 +184,39 @@ inline constexpr Conduct kNewTermTimer{"raft.new-term-timer", kLiveness, "2B", "
     {absl::Seconds(3)}, {},
     "The handler of RequestVote, and the adoption of a newer term: neither may restart the timer "
     "of a follower that refuses."};
-inline constexpr Rule kApplySoon{"raft.apply-soon", kBudget, "2B", "this lab",
+inline constexpr Conduct kApplySoon{"raft.apply-soon", kBudget, "2B", "this lab",
     "A server applies an entry within {0} on average after it knows of the commit.",
     {absl::Milliseconds(30)}, {},
     "The wake-up of the fiber that applies entries, after each new commit index of a leader or a "
     "follower."};
-inline constexpr Rule kApplyEach{"raft.apply-each", kBudget, "2B", "this lab",
+inline constexpr Conduct kApplyEach{"raft.apply-each", kBudget, "2B", "this lab",
     "A server applies each entry within {0} after it knows of the commit.",
     {absl::Milliseconds(80)}, {},
     "The wake-up of the fiber that applies entries, after each new commit index of a leader or a "
     "follower. Then the wait of that fiber, and its condition."};
-inline constexpr Rule kFastBackup{"raft.fast-backup", kBudget, "2B", "Raft paper, 5.3",
+inline constexpr Conduct kFastBackup{"raft.fast-backup", kBudget, "2B", "Raft paper, 5.3",
     "A leader needs at most {0} refusals to get past {1} entries that a follower lacks or must "
     "replace.", {25, 100}, {},
     "The leader's choice of nextIndex after a refusal, and the hint that the follower puts into "
     "the refusal."};
-inline constexpr Rule kBytes{"raft.bytes", kBudget, "2B", "this lab",
+inline constexpr Conduct kBytes{"raft.bytes", kBudget, "2B", "this lab",
     "Three servers send at most {0} bytes for {1} commands of {2} bytes each.",
     {200'000, 10, 5'000}, {},
     "The leader's nextIndex after a successful AppendEntries, and its choice of the entries to "
     "send."};
-inline constexpr Rule kBytesAfterElection{"raft.bytes-after-election", kBudget, "2B", "this lab",
+inline constexpr Conduct kBytesAfterElection{"raft.bytes-after-election", kBudget, "2B", "this lab",
     "Two servers with equal logs send at most {0} bytes to elect a leader and to agree on a "
     "short command.", {50'000}, {},
     "The moment at which a server becomes leader: the first value of nextIndex. Then the leader's "
     "choice of the entries to send, which must begin at nextIndex."};
-inline constexpr Rule kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
+inline constexpr Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
     "Three servers make at most {0} RPCs until the test sees their first leader.", {30}, {},
     "The election timer, and the pause in the leader's loop of heartbeats."};
-inline constexpr Rule kCommandRpcs{"raft.command-rpcs", kBudget, "2B", "this lab",
+inline constexpr Conduct kCommandRpcs{"raft.command-rpcs", kBudget, "2B", "this lab",
     "Three servers make at most {0} RPCs for {1} commands that come one right after the other.",
     {100, 12}, {},
     "Each place that sends AppendEntries: Start(), the leader's loop, and the handling of a reply."};
-inline constexpr Rule kIdleRpcs{"raft.idle-rpcs", kBudget, "2B", "this lab",
+inline constexpr Conduct kIdleRpcs{"raft.idle-rpcs", kBudget, "2B", "this lab",
     "An idle cluster makes at most {0} RPCs a second for each server.", {20}, {},
     "The pause in the leader's loop of heartbeats, and each reply that causes another request at "
     "once."};
@@ -232,9 +237,13 @@ inline constexpr Conduct kSaveEntries{"raft.save-entries", kSafety, "2C", "Raft 
     "The handler of AppendEntries, and the leader's appending of an entry: both must save the log."};
 
 inline constexpr Rule kSnapshotOrder{"raft.snapshot-order", kContract, "2D", "Raft paper, 7",
-    "A service gets no snapshot through an index that it has applied already.", {}, {},
+    "A service gets no snapshot that is older than its last applied index.", {}, {},
     "The delivery of a snapshot to the service: its condition, and the last applied index after "
     "it. Then the handler of InstallSnapshot, which must ignore an old snapshot."};
+inline constexpr Conduct kSnapshotRepeat{"raft.snapshot-order.repeat", kContract, "2D",
+    "Raft paper, 7", "A service gets no snapshot that ends at its last applied index.", {}, {},
+    "The delivery of a snapshot to the service: its condition, and the last applied index after "
+    "it. A service reads its saved snapshot itself when it boots."};
 inline constexpr Rule kSnapshotContent{"raft.snapshot-content", kSafety, "2D", "Raft paper, 7",
     "A snapshot has the unchanged bytes that a service made at its index. It covers only applied "
     "entries.", {}, {},
@@ -261,15 +270,18 @@ inline constexpr Conduct kInstallResetsTimer{
     {absl::Milliseconds(120)}, {},
     "The handler of InstallSnapshot: it restarts the election timer, before it looks at the "
     "snapshot."};
-inline constexpr Rule kLogSize{"raft.log-size", kBudget, "2D", "this lab",
+inline constexpr Conduct kLogSize{"raft.log-size", kBudget, "2D", "this lab",
     "The saved state stays below {0} bytes if the service makes a snapshot every {1} entries.",
     {2'000, 10}, {},
     "Snapshot(): it must remove the covered entries from the log, and save the shorter log."};
-inline constexpr Rule kFewInstalls{"raft.few-installs", kBudget, "2D", "this lab",
+inline constexpr Rule kSavesSnapshots{"raft.log-size.no-snapshot", kBudget, "2D", "this lab",
+    "A server saves the snapshots of its service. Without them, no test of snapshots can pass.",
+    {}, {}, "Snapshot(): it must save the snapshot together with the shorter log."};
+inline constexpr Conduct kFewInstalls{"raft.few-installs", kBudget, "2D", "this lab",
     "While nothing fails, at most one InstallSnapshot is sent for every {0} entries.", {3}, {},
     "The leader's choice between InstallSnapshot and AppendEntries, and its nextIndex after a "
     "reply."};
-inline constexpr Rule kFreeMemory{"raft.free-memory", kBudget, "2D", "this lab",
+inline constexpr Conduct kFreeMemory{"raft.free-memory", kBudget, "2D", "this lab",
     "A server's memory grows by at most {0} percent of the size of the commands that snapshots "
     "have replaced.", {75}, {},
     "Each place that keeps entries after a snapshot: the log, a queue for the applier, or the "
@@ -421,19 +433,23 @@ inline constexpr Rule kReadEnds{"raft.read-ends", kLiveness, "2H", "dissertation
     "its term answers every read.",
     {absl::Seconds(10)}, {},
     "The wait of a read, and the entry of its own term that a new leader needs for it."};
-inline constexpr Rule kReadSpeed{"raft.read-speed", kBudget, "2H", "this lab",
+inline constexpr Conduct kReadSpeed{"raft.read-speed", kBudget, "2H", "this lab",
     "A read takes at most {0} on average.", {absl::Milliseconds(50)}, {},
     "The wait of a read: it must start a round of heartbeats at once, and wake up at each reply. "
     "Then the handling of replies to AppendEntries, which must wake it."};
-inline constexpr Rule kReadNoEntry{"raft.read-no-entry", kBudget, "2H", "dissertation, 6.4",
+inline constexpr OwnWork kReadNoEntry{"raft.read-no-entry", kBudget, "2H", "dissertation, 6.4",
     "The log grows by fewer than {0} entries during {1} reads.", {10, 20}, {},
     "StartRead(): its condition for appending an entry."};
 
-inline constexpr Rule kServiceCompacts{"raft.service-compacts", kBudget, "", "Raft paper, 7",
+inline constexpr Conduct kServiceCompacts{"raft.service-compacts", kBudget, "", "Raft paper, 7",
     "Raft's saved state is at most {0} times as large as the limit that the service was given.",
     {8}, {},
     "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
     "limit. Then Raft's Snapshot(), which must save a shorter log."};
+inline constexpr Rule kServiceSnapshots{"raft.service-compacts.never", kBudget, "", "Raft paper, 7",
+    "A service with a limit makes snapshots. Without them, no test of snapshots can pass.", {}, {},
+    "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
+    "limit."};
 // clang-format on
 
 }  // namespace tests::raft_rules

@@ -69,11 +69,11 @@ inline constexpr Rule kLearnBallot{"paxos.learn-ballot", kLiveness, "PA", "Paxos
     "A proposer gets past a far higher ballot of an absent rival within {0}.",
     {absl::Seconds(5)}, {},
     "The proposer's handling of a refusal: its next ballot must be above the one in the refusal."};
-inline constexpr Rule kDuel{"paxos.duel", kBudget, "PA", "Paxos Made Simple, 2.4",
+inline constexpr Conduct kDuel{"paxos.duel", kBudget, "PA", "Paxos Made Simple, 2.4",
     "Two proposers that refuse each other for {1} make at most {0} calls.",
     {3'000, absl::Seconds(10)}, {},
     "The proposer's pause after a refusal: it must be random."};
-inline constexpr Rule kSlotCalls{"paxos.slot-calls", kBudget, "PA", "this lab",
+inline constexpr Conduct kSlotCalls{"paxos.slot-calls", kBudget, "PA", "this lab",
     "Three servers with a single proposer make at most {0} calls for each slot. They may add {1} "
     "calls a second, and {2} more.", {15, 10, 10}, {},
     "The proposer's loop, and the condition that ends its telling of the others."};
@@ -97,7 +97,7 @@ inline constexpr Rule kForgetSlots{"paxos.forget-slots", kLiveness, "PB", "this 
     "within {0}.", {absl::Seconds(12)}, {},
     "The marks of Done() in the messages, their noting by the receiver, and the computation of "
     "Min()."};
-inline constexpr Rule kFreeDisk{"paxos.free-disk", kBudget, "PB", "this lab",
+inline constexpr Conduct kFreeDisk{"paxos.free-disk", kBudget, "PB", "this lab",
     "After its large slots are forgotten, a disk has at most {0} percent of its size.", {50}, {},
     "The step that forgets slots: it must remove them from the saved state."};
 
@@ -105,10 +105,10 @@ inline constexpr Rule kFillHoles{"paxos.fill-holes", kLiveness, "PC", "Paxos Mad
     "A new leader fills each hole. While new commands come, the hole is applied within {0}.",
     {absl::Seconds(10)}, {},
     "The new leader's step after phase 1: it must propose something for each open slot."};
-inline constexpr Rule kPrepareOnce{"paxos.prepare-once", kBudget, "PC", "Paxos Made Simple, 3",
+inline constexpr Conduct kPrepareOnce{"paxos.prepare-once", kBudget, "PC", "Paxos Made Simple, 3",
     "A leader sends no further Prepare while nothing fails.", {}, {},
     "The leader's timer, and each place that ends its role."};
-inline constexpr Rule kCommandCalls{"paxos.command-calls", kBudget, "PC", "this lab",
+inline constexpr Conduct kCommandCalls{"paxos.command-calls", kBudget, "PC", "this lab",
     "A leader makes at most {0} calls to each other server for a command, and {1} more each "
     "second.", {2, 30}, {},
     "Each place that sends an Accept."};
@@ -153,6 +153,10 @@ inline constexpr sim::SharedRule kShared[] = {
      "The pause in the leader's loop of heartbeats."},
     {"PC", raft_rules::kSnapshotOrder,
      "The taking of a snapshot from a message: it must ignore an old one. Then the applier."},
+    {"PC", raft_rules::kSnapshotRepeat,
+     "The taking of a snapshot from a message, and the boot. Then the applier."},
+    {"PC", raft_rules::kSavesSnapshots,
+     "Snapshot(): it must save the snapshot, and forget the slots that it covers."},
     {"PC", raft_rules::kSnapshotContent,
      "The way of a snapshot: Snapshot(), its saving, its sending, and its delivery. Slot and bytes "
      "must stay together."},

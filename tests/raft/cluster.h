@@ -241,6 +241,7 @@ class Cluster : public BasicCluster {
                                   absl::Duration waited, const std::vector<int64_t>& indices);
   void CheckRpcBudget();
   void CheckSnapshotIsSaved();
+  bool HasSavedSnapshot();
   diagnosis::Scene SceneNow() const;
   std::optional<sim::Diagnosis> Diagnose(const sim::Failure& failure,
                                          std::optional<sim::NodeId> in_step) const;

@@ -235,13 +235,18 @@ void Cluster::CheckRpcBudget() {
           network().rpcs(), Seconds(world().now()), starts_, allowed));
 }
 
+bool Cluster::HasSavedSnapshot() {
+  for (int server = 0; server < size(); ++server) {
+    if (!world().disk(NodeOf(server)).snapshot.empty()) return true;
+  }
+  return false;
+}
+
 // A Raft that ignores Snapshot() would avoid the subject of each test with snapshots.
 void Cluster::CheckSnapshotIsSaved() {
   if (!options_.snapshots || last_committed() < kEntriesOfSeveralSnapshots) return;
-  for (int server = 0; server < size(); ++server) {
-    if (!world().disk(NodeOf(server)).snapshot.empty()) return;
-  }
-  Fail(raft_rules::kLogSize,
+  if (HasSavedSnapshot()) return;
+  Fail(raft_rules::kSavesSnapshots,
        absl::StrFormat("the services have made a snapshot every %d entries, up to index %d, but no "
                        "server has saved one. So the saved state grows without a limit",
                        raft_rules::kLogSize.count(1), last_committed()));
@@ -258,10 +263,11 @@ void Cluster::CheckCompacts(int64_t max_raft_state) {
   const int64_t most = raft_rules::kServiceCompacts.count() * max_raft_state;
   const int64_t size = LogSize();
   if (size <= most) return;
-  Fail(raft_rules::kServiceCompacts,
-       absl::StrFormat("a server's Raft has saved %d bytes. With a limit of %d, the log must be "
-                       "compacted before it has %d",
-                       size, max_raft_state, most));
+  FailUnlessExcused(
+      HasSavedSnapshot() ? raft_rules::kServiceCompacts : raft_rules::kServiceSnapshots,
+      absl::StrFormat("a server's Raft has saved %d bytes. With a limit of %d, the log must be "
+                      "compacted before it has %d",
+                      size, max_raft_state, most));
 }
 
 }  // namespace tests

@@ -3,6 +3,7 @@
 // Lab 2D: log compaction. Section 7. The service makes a snapshot at every tenth index.
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -20,11 +21,12 @@ enum class Fault { kNone, kDisconnect, kCrash };
 
 void CheckLogSize(Cluster& cluster) {
   if (cluster.LogSize() < kLongestLog) return;
-  cluster.Fail(raft_rules::kLogSize,
-               absl::StrFormat("a server's persisted Raft state has %d bytes, though the service "
-                               "snapshots every %d entries; wanted less than %d. Snapshot() drops "
-                               "the log up to its index, and saves the rest",
-                               cluster.LogSize(), raft_rules::kLogSize.count(1), kLongestLog));
+  cluster.FailUnlessExcused(
+      raft_rules::kLogSize,
+      absl::StrFormat("a server's persisted Raft state has %d bytes, though the service "
+                      "snapshots every %d entries; wanted less than %d. Snapshot() drops "
+                      "the log up to its index, and saves the rest",
+                      cluster.LogSize(), raft_rules::kLogSize.count(1), kLongestLog));
 }
 
 // A few are allowed: a follower may just miss entries that its leader drops.
@@ -76,10 +78,12 @@ void SnapshotAndInstall(sim::World& world, Fault fault, bool reliable) {
 }
 
 LAB_TEST(Raft2D, SnapshotBasic, 7, "Snapshots without failures") {
+  sim::Enforce(raft_rules::kLogSize);
   SnapshotAndInstall(world, Fault::kNone, true);
 }
 
 LAB_TEST(Raft2D, SnapshotInstall, 7, "Install snapshots after a disconnection") {
+  sim::Enforce(raft_rules::kLogSize);
   SnapshotAndInstall(world, Fault::kDisconnect, true);
 }
 
@@ -124,6 +128,7 @@ LAB_TEST(Raft2D, SnapshotAllCrash, 7, "All servers crash and restart") {
 }
 
 LAB_TEST(Raft2D, SnapshotInit, 6, "A snapshot survives more than one restart") {
+  sim::Enforce(raft_rules::kSnapshotRepeat);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   // Enough commands for a snapshot.

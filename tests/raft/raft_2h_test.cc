@@ -4,6 +4,7 @@
 // every answer, so most tests only make a wrong answer likely.
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
@@ -22,7 +23,6 @@ int64_t Write(Cluster& cluster) {
   return cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
 }
 
-// Ends every test, so that reads through the log earn no points.
 void CheckReadsNeedNoEntries(Reads& reads) {
   constexpr int kReads = raft_rules::kReadNoEntry.count(1);
   Cluster& cluster = reads.cluster();
@@ -30,7 +30,7 @@ void CheckReadsNeedNoEntries(Reads& reads) {
   for (int i = 0; i < kReads; ++i) reads.AwaitRead();
   const int64_t entries = Write(cluster) - before - 1;
   if (entries < raft_rules::kReadNoEntry.count()) return;
-  cluster.Fail(
+  cluster.FailUnlessExcused(
       raft_rules::kReadNoEntry,
       absl::StrFormat("%d reads have added %d entries to the log. Only the first read of a "
                       "term may need an entry (dissertation, section 6.4)",
@@ -38,6 +38,7 @@ void CheckReadsNeedNoEntries(Reads& reads) {
 }
 
 LAB_TEST(Raft2H, ReadsSeeWrites, 3, "A read covers the write before it") {
+  sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 3});
   for (int i = 0; i < 5; ++i) {
     Write(reads.cluster());

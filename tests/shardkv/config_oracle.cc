@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
+#include "sim/world/excuses.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -42,6 +43,14 @@ int FewestMoves(const Config& before, const shardkv::Groups& groups) {
   return shards - stay;
 }
 
+// An owner of a shard that is no group of the configuration.
+std::optional<Gid> FindUnknownOwner(const Config& config) {
+  for (const Gid gid : config.shards) {
+    if (config.groups.empty() ? gid != kNobody : !config.groups.contains(gid)) return gid;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::string Shown(const Config& config) {
@@ -56,16 +65,13 @@ std::string Shown(const Config& config) {
 }
 
 std::optional<std::string> FindImbalance(const Config& config) {
+  if (const std::optional<Gid> gid = FindUnknownOwner(config)) {
+    return absl::StrFormat("a shard is at %d, which is no group of this configuration; %s", *gid,
+                           Shown(config));
+  }
   std::map<Gid, int> counts;
   for (const auto& [gid, servers] : config.groups) counts[gid] = 0;
-  for (const Gid gid : config.shards) {
-    const bool fits = config.groups.empty() ? gid == kNobody : config.groups.contains(gid);
-    if (!fits) {
-      return absl::StrFormat("a shard is at %d, which is no group of this configuration; %s", gid,
-                             Shown(config));
-    }
-    ++counts[gid];
-  }
+  for (const Gid gid : config.shards) ++counts[gid];
   if (config.groups.empty()) return std::nullopt;
   const auto by_count = [](const auto& a, const auto& b) { return a.second < b.second; };
   const auto [least, most] = std::minmax_element(counts.begin(), counts.end(), by_count);
@@ -88,6 +94,11 @@ std::optional<std::string> FindWrongMoves(const Config& before, const Config& af
   return absl::StrFormat(
       "%d shards moved, and %d would do: move as few shards as possible; from %s to %s", moved,
       fewest, Shown(before), Shown(after));
+}
+
+const sim::Rule& RuleOfWrongDivision(const Config& config) {
+  if (FindUnknownOwner(config)) return shardkv_rules::kHasOwner;
+  return FindImbalance(config) ? shardkv_rules::kBalance : shardkv_rules::kFewestMoves;
 }
 
 void ConfigOracle::Compare(const Config& config, const std::string& from) {
@@ -143,9 +154,7 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
     if (has_same_groups && CountMoves(before, config) <= 1) continue;  // perhaps a Move
     std::optional<std::string> wrong = FindWrongMoves(before, config);
     if (!wrong.has_value()) continue;
-    sim::Failure failure = sim::FailureOf(
-        FindImbalance(config) ? shardkv_rules::kBalance : shardkv_rules::kFewestMoves,
-        *std::move(wrong));
+    sim::Failure failure = sim::FailureOf(RuleOfWrongDivision(config), *std::move(wrong));
     failure.diagnosis.step = "The division of the shards after a Join or Leave.";
     if (has_same_groups) {
       failure.diagnosis.seen = {"The groups have not changed, so the call may have been a Move."};
@@ -153,7 +162,7 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
           "The execution of a Move: it moves only its own shard, and does not divide the shards "
           "anew. Then the division after a Join or Leave.";
     }
-    sim::Fail(std::move(failure));
+    sim::FailUnlessExcused(std::move(failure));
   }
   if (known_.empty() || known_.rbegin()->first < static_cast<int64_t>(configs.size())) return;
   const Known& beyond = known_.rbegin()->second;

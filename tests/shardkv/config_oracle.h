@@ -14,6 +14,7 @@
 
 #include "shardkv/config.h"
 #include "sim/border.h"
+#include "sim/rule.h"
 
 namespace tests {
 
@@ -27,6 +28,9 @@ std::optional<std::string> FindImbalance(const shardkv::Config& config);
 // shards than necessary. Returns nothing if the result is right.
 std::optional<std::string> FindWrongMoves(const shardkv::Config& before,
                                           const shardkv::Config& after);
+
+// The rule for a mistake that one of these two functions has found.
+const sim::Rule& RuleOfWrongDivision(const shardkv::Config& config);
 
 class ConfigOracle {
  public:

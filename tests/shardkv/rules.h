@@ -11,6 +11,7 @@
 
 namespace tests::shardkv_rules {
 
+using sim::Conduct;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -19,11 +20,13 @@ inline constexpr Rule kConfigurations{"shard.configurations", kContract, "4A", "
     "Each Join, Leave and Move makes one configuration with the next number. It has all shards, "
     "and exactly the groups that have joined and not left.", {}, {},
     "The controller's execution of a Join, Leave or Move, and the arguments that the clerk sends."};
-inline constexpr Rule kBalance{"shard.balance", kContract, "4A", "this lab",
-    "After a Join or Leave, each shard is at one of the groups. The groups' numbers of shards "
-    "differ by at most one.", {}, {},
+inline constexpr Conduct kBalance{"shard.balance", kContract, "4A", "this lab",
+    "After a Join or Leave, the groups' numbers of shards differ by at most one.", {}, {},
     "The division of the shards after a Join or Leave."};
-inline constexpr Rule kFewestMoves{"shard.fewest-moves", kContract, "4A", "this lab",
+inline constexpr Rule kHasOwner{"shard.balance.no-owner", kContract, "4A", "this lab",
+    "Each shard is at one of the groups. Without groups, it is at kNobody.", {}, {},
+    "The division of the shards after a Join or Leave: the shards of a group that has left."};
+inline constexpr Conduct kFewestMoves{"shard.fewest-moves", kContract, "4A", "this lab",
     "A Join or Leave moves as few shards as possible.", {}, {},
     "The division of the shards: which groups keep one shard more than the others."};
 inline constexpr Rule kSameConfiguration{"shard.same-configuration", kSafety, "4A", "this lab",
@@ -52,7 +55,7 @@ inline constexpr Rule kControlProgressSoon{
     "A Join that has waited for a majority returns within {0} after all servers are connected.",
     {absl::Seconds(10)}, {},
     "The controller's wait for an entry: it must also end if the entry is lost."};
-inline constexpr Rule kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
+inline constexpr Conduct kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
     "A Join on a single server takes less than {0} on average.", {absl::Milliseconds(20)}, {},
     "The wake-up of the waiting request, and the clerk's pauses."};
 
@@ -80,16 +83,16 @@ inline constexpr Rule kCatchUp{"shard.catch-up", kLiveness, "4B", "this lab",
     {absl::Seconds(60)}, {},
     "The loop that asks for the next configuration, and its condition. Then the steps of a move "
     "after a restart or a duplicate."};
-inline constexpr Rule kServedMeanwhile{"shard.served-meanwhile", kBudget, "4B", "this lab",
+inline constexpr Conduct kServedMeanwhile{"shard.served-meanwhile", kBudget, "4B", "this lab",
     "A group serves its shards while it waits for another group. Then {1} operations with short "
     "pauses take at most {0}.", {absl::Seconds(12), 40}, {},
     "The loop that moves shards: one move must not wait for another. Then the check whether the "
     "group serves a shard."};
-inline constexpr Rule kDeleteEverywhere{"shard.delete-everywhere", kBudget, "4B", "this lab",
+inline constexpr Conduct kDeleteEverywhere{"shard.delete-everywhere", kBudget, "4B", "this lab",
     "Each server of the old owner deletes a moved shard within {0}. With short values left, its "
     "disk has at most {1} bytes.", {absl::Seconds(12), 15'000}, {},
     "The entry that deletes a moved shard, and the state that a snapshot holds."};
-inline constexpr Rule kDeleteMoved{"shard.delete-moved", kBudget, "4B", "this lab",
+inline constexpr Conduct kDeleteMoved{"shard.delete-moved", kBudget, "4B", "this lab",
     "After many moves of {1} values of {2} bytes each, nine servers have at most {0} bytes on "
     "their disks.", {117'000, 30, 1'000}, {},
     "The last step of a move, which lets the old owner delete the shard."};
@@ -118,11 +121,11 @@ inline constexpr Rule kTransactionsRecover{
     "shard.transactions-recover", kLiveness, "4C", "this lab",
     "After random faults, all open transactions return within {0}.", {absl::Seconds(30)}, {},
     "The recovery of a prepared transaction after a restart, or after its coordinator has gone."};
-inline constexpr Rule kForgetTransactions{"shard.forget-transactions", kBudget, "4C", "this lab",
+inline constexpr Conduct kForgetTransactions{"shard.forget-transactions", kBudget, "4C", "this lab",
     "The disks of two groups grow by at most {0} bytes during some hundred transactions on the "
     "same keys.", {20'000}, {},
     "The step that finishes a transaction: it must remove the transaction's records."};
-inline constexpr Rule kTransactionSpeed{"shard.transaction-speed", kBudget, "4C", "this lab",
+inline constexpr Conduct kTransactionSpeed{"shard.transaction-speed", kBudget, "4C", "this lab",
     "A transaction on two groups takes at most {0} on average while no other client works.",
     {absl::Milliseconds(40)}, {},
     "Each pause and each poll between the steps of a transaction."};
@@ -146,7 +149,8 @@ inline constexpr sim::SharedRule kShared[] = {
     {"4B", kvraft_rules::kLinearizable},   {"4B", kvraft_rules::kClerkCalls},
     {"4B", kvraft_rules::kWriteCommitted}, {"4B", kvraft_rules::kProgress},
     {"4B", kvraft_rules::kProgressSoon},   {"4B", kvraft_rules::kNoSnapshots},
-    {"4B", raft_rules::kServiceCompacts},  {"4A", kvraft_rules::kClerkPauses},
+    {"4B", raft_rules::kServiceCompacts},  {"4B", raft_rules::kServiceSnapshots},
+    {"4A", kvraft_rules::kClerkPauses},
 };
 
 }  // namespace tests::shardkv_rules

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/raft/scenarios.h"
 #include "tests/shardkv/config_oracle.h"
@@ -22,17 +23,19 @@ namespace {
 using shardkv::Groups;
 using shardkv::kNobody;
 
+void ReportDivision(ShardCluster& cluster, const Config& config, const std::string& mistake) {
+  const sim::Rule& rule = RuleOfWrongDivision(config);
+  if (!sim::Excuse(rule, mistake)) cluster.Fail(rule, mistake);
+}
+
 // Every shard is at an existing group, and no group has two shards more than another.
 void CheckBalance(ShardCluster& cluster, const Config& config) {
-  if (auto wrong = FindImbalance(config)) cluster.Fail(shardkv_rules::kBalance, *std::move(wrong));
+  if (auto wrong = FindImbalance(config)) ReportDivision(cluster, config, *wrong);
 }
 
 // Checks the change from `before` to `after` by a Join or a Leave.
 void CheckMoves(ShardCluster& cluster, const Config& before, const Config& after) {
-  if (auto wrong = FindWrongMoves(before, after)) {
-    cluster.Fail(FindImbalance(after) ? shardkv_rules::kBalance : shardkv_rules::kFewestMoves,
-                 *std::move(wrong));
-  }
+  if (auto wrong = FindWrongMoves(before, after)) ReportDivision(cluster, after, *wrong);
 }
 
 void CheckGroups(ShardCluster& cluster, const Groups& wanted) {
@@ -141,6 +144,7 @@ LAB_TEST(Shard4A, Move, 6, "A Move gives a shard to the named group") {
 }
 
 LAB_TEST(Shard4A, BalanceAfterMoves, 2, "The next Join or Leave balances moved shards") {
+  sim::Enforce(shardkv_rules::kBalance);
   ShardCluster cluster(world, kController);
   const auto move_all = [&] {
     for (int64_t shard = 0; shard < 10; ++shard) cluster.Move(shard, 1);
@@ -185,6 +189,8 @@ LAB_TEST(Shard4A, ConcurrentLeaveJoin, 6, "Ten clients join and leave at once") 
 }
 
 LAB_TEST(Shard4A, MinimalTransfers, 8, "As few shards move as possible") {
+  sim::Enforce(shardkv_rules::kBalance);
+  sim::Enforce(shardkv_rules::kFewestMoves);
   ShardCluster cluster(world, kController);
   Config before = cluster.Query();
   const auto check = [&] {
@@ -203,6 +209,7 @@ LAB_TEST(Shard4A, MinimalTransfers, 8, "As few shards move as possible") {
 }
 
 LAB_TEST(Shard4A, Multi, 8, "Several groups at a time") {
+  sim::Enforce(shardkv_rules::kBalance);
   ShardCluster cluster(world, kController);
   cluster.JoinGids(kBoth);
   CheckGroups(cluster, kBoth);
@@ -229,6 +236,8 @@ LAB_TEST(Shard4A, ConcurrentMulti, 6, "Ten clients and several groups at once") 
 }
 
 LAB_TEST(Shard4A, MinimalTransfersMulti, 8, "As few moves as possible, several groups at a time") {
+  sim::Enforce(shardkv_rules::kBalance);
+  sim::Enforce(shardkv_rules::kFewestMoves);
   ShardCluster cluster(world, kController);
   Config before = cluster.Query();
   const auto check = [&] {

@@ -40,7 +40,7 @@ int OwnerOf(ShardCluster& cluster, const std::string& key) {
   for (int group = 0; group < cluster.groups(); ++group) {
     if (gid == ShardCluster::GidOf(group)) return group;
   }
-  cluster.Fail(shardkv_rules::kBalance,
+  cluster.Fail(shardkv_rules::kHasOwner,
                absl::StrFormat("shard %d is at %d, and no such group has joined; %s", ShardOf(key),
                                gid, Shown(config)));
 }

@@ -12,6 +12,7 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/excuses.h"
 #include "sim/world/overtime.h"
 #include "storage/folder.h"
 #include "tests/storage/diagnosis/words.h"
@@ -208,9 +209,11 @@ void LogWatch::Flushed(const LogAnswer& answer) {
   if (std::exchange(life_.has_appended, false)) old_before_ = life_.synced;
   life_.synced = disk_.operations();
   if (life_.error.empty() && life_.written > life_.allowed) {
-    Fail(storage_rules::kFewBytes,
-         absl::StrFormat("the log has written %d bytes since Open(), and its calls allow %d",
-                         life_.written, life_.allowed),
+    const std::string message =
+        absl::StrFormat("the log has written %d bytes since Open(), and its calls allow %d",
+                        life_.written, life_.allowed);
+    if (sim::Excuse(storage_rules::kFewBytes, message)) return;
+    Fail(storage_rules::kFewBytes, message,
          "the calls of Write(): a change adds a record, and old records stay where they are. "
          "Then the log's note of the changes that it has already written: Flush() and Open() must "
          "set it");

@@ -13,6 +13,8 @@
 
 namespace tests::storage_rules {
 
+using sim::Conduct;
+using sim::OwnWork;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -37,11 +39,11 @@ inline constexpr Rule kFlushes{"storage.flushes", kLiveness, "SA", "this lab",
     "Flush() succeeds, unless the disk has reported an error since the start.",
     {}, Rule::kAboutSaves,
     "The place in Flush() that returns the error."};
-inline constexpr Rule kFewBytes{"storage.few-bytes", kBudget, "SA", "this lab",
+inline constexpr OwnWork kFewBytes{"storage.few-bytes", kBudget, "SA", "this lab",
     "After Open(), a log writes at most {0} times the bytes that it gets. It may add {1} bytes for "
     "each call, and {2} bytes once.", {4, 512, 16'384}, Rule::kAboutSaves,
     "The bytes that Flush() writes: only the new ones."};
-inline constexpr Rule kFewSyncs{"storage.few-syncs", kBudget, "SA", "this lab",
+inline constexpr Conduct kFewSyncs{"storage.few-syncs", kBudget, "SA", "this lab",
     "{0} short entries and one Flush() need at most {1} syncs on average.",
     {40, 6}, Rule::kAboutSaves,
     "The syncs in Append() and Flush()."};
@@ -54,7 +56,7 @@ inline constexpr Rule kAfterError{"storage.after-error", kSafety, "SB", "this la
     "After an error of the disk, Flush() and Open() succeed only if their result is durable.",
     {}, Rule::kAboutSaves,
     "Each operation of the disk whose result is not checked."};
-inline constexpr Rule kFreesSpace{"storage.frees-space", kBudget, "SB", "this lab",
+inline constexpr Conduct kFreesSpace{"storage.frees-space", kBudget, "SB", "this lab",
     "After a snapshot and a Flush(), the files have at most {0} times the bytes of the snapshot and "
     "the remaining entries, and {1} bytes more.", {3, 16'384}, Rule::kAboutSaves,
     "The removal of old files or bytes after a snapshot."};

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/storage/log_bench.h"
 #include "tests/storage/rules.h"
@@ -142,6 +143,7 @@ LAB_TEST(LogSA, ManyCuts, 12, "One log lives through many power cuts") {
 }
 
 LAB_TEST(LogSA, FewBytes, 6, "The cost of an entry does not grow with the log") {
+  sim::Enforce(storage_rules::kFewBytes);
   LogBench log(world);
   log.Open();
   AddBatch(log, 50, 1000);

@@ -14,6 +14,7 @@
 #include "absl/time/clock.h"
 #include "runner/names.h"
 #include "runner/pool.h"
+#include "runner/results/by_mistake.h"
 #include "runner/results/json_report.h"
 #include "runner/results/junit_report.h"
 #include "runner/results/points.h"
@@ -104,7 +105,7 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
   std::vector<Job> jobs;
   for (const Test& test : campaign.tests) {
     if (test.program != program) continue;
-    const bool is_strict = campaign.strict_stages.contains(test.stage);
+    const bool is_strict = WayOf(campaign.countings, test.stage) == Way::kStrict;
     size_t place = campaign.first_place;
     for (const uint64_t seed : campaign.seeds) {
       jobs.push_back({.test = test.name,
@@ -209,6 +210,12 @@ std::vector<std::string> ProgramsOf(const std::vector<Test>& tests) {
 
 absl::Status RunPools(const Campaign& campaign, const Site& site,
                       const std::function<void(Run)>& done, const std::function<void()>& idle) {
+  const auto count = [&](Run run) {
+    const std::string& stage = std::ranges::find(campaign.tests, run.test, &Test::name)->stage;
+    if (WayOf(campaign.countings, stage) == Way::kByMistake)
+      run = AsCountedByMistake(std::move(run));
+    done(std::move(run));
+  };
   for (const std::string& program : ProgramsOf(campaign.tests)) {
     const auto named = campaign.launches.find(program);
     const Launch launch =
@@ -216,7 +223,7 @@ absl::Status RunPools(const Campaign& campaign, const Site& site,
     PoolOptions options = {
         .program = launch.path, .arguments = launch.arguments, .jobs = campaign.jobs};
     if (campaign.go_on) options.wanted = [&campaign](size_t) { return campaign.go_on(); };
-    Pool pool(std::move(options), JobsOf(campaign, program), done, idle);
+    Pool pool(std::move(options), JobsOf(campaign, program), count, idle);
     const absl::Status status = pool.Run();
     if (!status.ok()) return status;
   }

@@ -48,7 +48,7 @@ struct Campaign {
   std::vector<Test> tests;
   std::vector<uint64_t> seeds;
   std::string strategy;
-  std::set<std::string> strict_stages;  // their runs end at the first broken rule
+  Countings countings;
   bool race_is_rule = false;
   // If `seeds` are only a part of the tests' seeds: the place of the first one, and the number of all.
   size_t first_place = 0;
@@ -63,7 +63,7 @@ struct Campaign {
 
   // Counts as the course does.
   void Follow(const Course& course) {
-    strict_stages = course.StrictStages();
+    countings = course.countings();
     race_is_rule = course.race_is_rule;
   }
 };

@@ -17,12 +17,11 @@ const CourseStage* Course::FindStage(std::string_view stage) const {
   return found == stages.end() ? nullptr : &*found;
 }
 
-std::set<std::string> Course::StrictStages() const {
-  std::set<std::string> strict;
-  for (const CourseStage& stage : stages) {
-    if (counting == kStrictCounting) strict.insert(stage.name);
-  }
-  return strict;
+Countings Course::countings() const {
+  Countings all;
+  for (const CourseStage& stage : stages)
+    all.push_back({stage.name, ParseWay(counting).value_or(Way::kByShare)});
+  return all;
 }
 
 void Course::Apply(std::vector<Stage>* all) const {

@@ -7,7 +7,6 @@
 #ifndef RAFTLAB_RUNNER_COURSE_H_
 #define RAFTLAB_RUNNER_COURSE_H_
 
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,12 +15,9 @@
 
 #include "absl/status/statusor.h"
 #include "runner/results/results.h"
+#include "runner/results/way.h"
 
 namespace grading {
-
-// The two ways of counting points (docs/points.md).
-inline constexpr char kByMistake[] = "by-mistake";
-inline constexpr char kStrictCounting[] = "strict";
 
 struct CourseStage {
   std::string name;
@@ -45,13 +41,13 @@ struct Course {
   std::vector<CourseStage> stages;  // in the order of the term
   std::vector<ChangedPoints> points;
   std::vector<std::string> dropped;
-  std::string counting;  // kByMistake or kStrictCounting; empty if the course does not say
+  std::string counting;  // one of kWayNames; empty if the course does not say
   bool race_is_rule = false;
 
   bool exists() const { return !stages.empty(); }
   // Null if the course does not use the stage.
   const CourseStage* FindStage(std::string_view stage) const;
-  std::set<std::string> StrictStages() const;
+  Countings countings() const;
   // Removes all that the course does not use, and gives the rest its worth in the course.
   void Apply(std::vector<Stage>* all) const;
   void Apply(std::vector<Test>* all) const;

@@ -40,7 +40,7 @@ absl::StatusOr<Trial> ScoreOf(const Campaign& campaign, const Catalog& catalog, 
   bar.Clear();
   if (!status.ok()) return status;
   return Trial{
-      MakeScoreSheet(catalog.stages, catalog.tests, results, campaign.strict_stages).stages.at(0),
+      MakeScoreSheet(catalog.stages, catalog.tests, results, campaign.countings).stages.at(0),
       results};
 }
 

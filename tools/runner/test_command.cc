@@ -86,7 +86,7 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
       results.fault.empty()) {
     Print(ScreenText(
         results,
-        OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->strict_stages),
+        OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings),
         UseColour()));
   } else {
     if (is_short) PrintReports(results);
@@ -94,7 +94,7 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
       Print("the lines of your code that come with the failures: add --coverage to this command\n");
     }
     Print(CostsText(results, *costs));
-    Print(PointsText(catalog->stages, catalog->tests, results, hidden, campaign->strict_stages));
+    Print(PointsText(catalog->stages, catalog->tests, results, hidden, campaign->countings));
   }
   NameSuspect(results, site);
   const absl::Status written = files->Write(results, catalog->stages, nullptr);

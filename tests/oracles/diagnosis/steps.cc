@@ -75,8 +75,8 @@ Found FindLateRequest(const sim::Rule& rule, const Act& act, const Life& life) {
 
 std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
   const bool is_first_after_boot = !life.is_first && !life.last_applied_kind.has_value();
-  if ((rule.id == kApplyOrder.id || rule.id == kSnapshotOrder.id) && is_first_after_boot &&
-      life.installed.value() == 0) {
+  if ((rule.id == kApplyOrder.id || sim::WithoutCase(rule.id) == kSnapshotOrder.id) &&
+      is_first_after_boot && life.installed.value() == 0) {
     return StrFormat(
         "The boot of n%d, which sets the last applied index from its snapshot. This is its first "
         "ApplyMsg after a restart.%s",
@@ -201,7 +201,8 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   if (in_step.has_value()) {
     const Life& life = scene.digest[*in_step];
     const std::optional<Act> act = ActOf(scene, in_step);
-    if (act.has_value() && rule.id == kOneVote.id) return ExplainSecondVote(scene, *act);
+    if (act.has_value() && sim::WithoutCase(rule.id) == kOneVote.id)
+      return ExplainSecondVote(scene, *act);
     if (Found late = act.has_value() ? FindLateRequest(rule, *act, life) : std::nullopt)
       return late;
     if (IsCommitOfFollower(rule, life, act)) found.step = kFollowerCommit.where;

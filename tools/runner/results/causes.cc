@@ -58,6 +58,11 @@ const Run& Cause::first() const {
   return *(found == tests.end() ? tests.front() : *found).first;
 }
 
+std::string Cause::name() const {
+  const Run& run = first();
+  return run.rule.id.empty() ? std::string(VerdictName(run.verdict)) : run.rule.id;
+}
+
 std::vector<Cause> FindCauses(const std::vector<TestResult>& tests, bool by_place) {
   std::vector<Cause> causes;
   for (const TestResult& test : tests) {

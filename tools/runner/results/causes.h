@@ -26,6 +26,8 @@ struct Cause {
 
   // A run that failed so; if possible, one with a report.
   const Run& first() const;
+  // The id of the rule, or the verdict of a failure that names no rule.
+  std::string name() const;
 };
 
 // Causes with the most failing tests come first. Without `by_place`, a crash is the same mistake

@@ -3,21 +3,66 @@
 #include "runner/results/deductions.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "runner/results/by_mistake.h"
 
 namespace grading {
 namespace {
 
-// All in points of a whole stage.
-constexpr double kShareOfConduct = 5;  // half of it for a rule of an earlier stage
-constexpr double kMostForConduct = 25;
-constexpr double kMostForEarlierConduct = 10;
-constexpr double kLeastForWrongAnswers = 20;
+struct Share {
+  double percent;
+  const char* kind;
+};
 
-// The points that the cause costs in the tests of the stage. Causes share a test by their runs.
+Share ShareOf(const Run& run, const std::string& stage) {
+  const sim::BrokenRule& rule = run.rule;
+  if (!rule.is_conduct)
+    return IsWrongAnswer(run.verdict) ? Share{10, "wrong answer"} : Share{5, "outcome"};
+  const bool is_earlier = !rule.stage.empty() && rule.stage != "all" && rule.stage != stage;
+  if (is_earlier) return {2.5, "conduct of an earlier stage"};
+  return rule.is_own_work ? Share{50, "own work"} : Share{5, "conduct"};
+}
+
+// A rule pays once, even if it has several causes, as crashes in several places are.
+void DeductByShare(std::vector<Cause> causes, StageScore* score) {
+  std::ranges::sort(causes, {}, &Cause::key);
+  std::map<std::string, const Cause*> rules;
+  for (const Cause& cause : causes) rules.emplace(cause.name(), &cause);
+  for (const auto& [name, cause] : rules) {
+    if (score->points <= 0) return;
+    const Share share = ShareOf(cause->first(), score->stage.name);
+    score->deductions.push_back({.cause = cause->key,
+                                 .why = absl::StrFormat("%s: %s takes %g%% of %.2f", share.kind,
+                                                        name, share.percent, score->points),
+                                 .points = score->points * share.percent / 100});
+    score->points -= score->deductions.back().points;
+  }
+}
+
+}  // namespace
+
+void Deduct(const std::vector<TestResult>& results, StageScore* score) {
+  std::vector<Cause> causes = FindCauses(results);
+  std::erase_if(causes, [score](const Cause& cause) {
+    return std::ranges::none_of(cause.tests, [score](const Cause::In& in) {
+      return std::ranges::count(score->tests, in.test->test.name, &TestScore::test) > 0;
+    });
+  });
+  score->deductions.clear();
+  switch (score->way) {
+    case Way::kByShare:
+      return DeductByShare(std::move(causes), score);
+    case Way::kByMistake:
+      return DeductByMistake(std::move(causes), score);
+    case Way::kStrict:
+      return;
+  }
+}
+
 double LossInTests(const Cause& cause, const StageScore& score) {
   double loss = 0;
   for (const Cause::In& in : cause.tests) {
@@ -28,82 +73,6 @@ double LossInTests(const Cause& cause, const StageScore& score) {
     loss += (test->weight - test->points) * runs / test->tally.failed;
   }
   return loss;
-}
-
-class Deductions {
- public:
-  Deductions(const std::vector<TestResult>& results, StageScore* score)
-      : score_(*score), causes_(FindCauses(results)) {
-    std::erase_if(causes_, [this](const Cause& cause) {
-      return std::ranges::none_of(cause.tests, [this](const Cause::In& in) {
-        return std::ranges::count(score_.tests, in.test->test.name, &TestScore::test) > 0;
-      });
-    });
-    // The stage's own rules pay first. The order must not depend on the results of other stages.
-    std::ranges::sort(
-        causes_, {}, [this](const Cause& cause) { return std::pair(IsEarlier(cause), cause.key); });
-  }
-
-  void ForConduct() {
-    double left = kMostForConduct;
-    double left_for_earlier = kMostForEarlierConduct;
-    const auto spend = [&](const Cause& cause, double points) {
-      left -= points;
-      if (IsEarlier(cause)) left_for_earlier -= points;
-    };
-    for (const Cause& cause : causes_) {
-      if (cause.first().rule.is_conduct) spend(cause, LossInTests(cause, score_));
-    }
-    for (const Cause& cause : causes_) {
-      const sim::BrokenRule& rule = cause.first().rule;
-      if (!rule.is_conduct) continue;
-      const double share =
-          IsEarlier(cause) ? std::min(kShareOfConduct / 2, left_for_earlier) : kShareOfConduct;
-      spend(cause, Take(cause, "conduct: " + rule.id, std::min(share, left)));
-    }
-  }
-
-  void ForWrongAnswers() {
-    const auto cause = std::ranges::find_if(causes_, [](const Cause& it) {
-      return IsWrongAnswer(it.first().verdict) && !it.first().rule.is_conduct;
-    });
-    if (cause == causes_.end()) return;
-    // Open points may still be earned.
-    double lost = 0;
-    for (const TestScore& test : score_.tests) lost += test.graded ? test.weight - test.points : 0;
-    for (const Deduction& deduction : score_.deductions) lost += deduction.points;
-    const std::string& rule = cause->first().rule.id;
-    Take(*cause, absl::StrCat("wrong answer", rule.empty() ? "" : ": ", rule),
-         kLeastForWrongAnswers - lost);
-  }
-
- private:
-  bool IsEarlier(const Cause& cause) const {
-    return cause.first().rule.stage != score_.stage.name && cause.first().rule.stage != "all";
-  }
-
-  // Returns the points that it has taken.
-  double Take(const Cause& cause, const std::string& why, double points) {
-    constexpr double kRoundingError = 1e-9;
-    points = std::min(points, score_.points);
-    if (points < kRoundingError) return 0;
-    score_.deductions.push_back({.cause = cause.key, .why = why, .points = points});
-    score_.points -= points;
-    return points;
-  }
-
-  StageScore& score_;
-  std::vector<Cause> causes_;  // of this stage
-};
-
-}  // namespace
-
-void Deduct(const std::vector<TestResult>& results, StageScore* score) {
-  score->deductions.clear();
-  if (score->is_strict) return;
-  Deductions deductions(results, score);
-  deductions.ForConduct();
-  deductions.ForWrongAnswers();
 }
 
 double PriceOf(const Cause& cause, const StageScore& score) {

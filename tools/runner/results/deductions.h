@@ -17,6 +17,9 @@ namespace grading {
 // too. REQUIRES: the points are the sum of the tests' points.
 void Deduct(const std::vector<TestResult>& results, StageScore* score);
 
+// The points that the cause costs in the tests of the stage. Causes share a test by their runs.
+double LossInTests(const Cause& cause, const StageScore& score);
+
 // The points that the stage loses by this cause, in tests and in deductions.
 double PriceOf(const Cause& cause, const StageScore& score);
 

@@ -203,15 +203,6 @@ struct Roster {
 };
 BOOST_DESCRIBE_STRUCT(Roster, (), (students, columns))
 
-// The way of counting that a folder of grades has begun a stage with.
-struct Counting {
-  std::string stage;
-  bool is_strict = false;
-
-  bool operator==(const Counting&) const = default;
-};
-BOOST_DESCRIBE_STRUCT(Counting, (), (stage, is_strict))
-
 // The SHA-256 of a key from which seeds of the stage have come.
 struct SeedProof {
   std::string stage;
@@ -234,7 +225,7 @@ struct ClassGrades {
   Roster roster;
   std::vector<Grade> grades;         // one for each student, by name
   std::vector<std::string> remarks;  // about input that was not used, or needs attention
-  std::vector<Counting> countings;
+  Countings countings;               // the way that the folder has begun each stage with
 
   bool operator==(const ClassGrades&) const = default;
 };

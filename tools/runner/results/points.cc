@@ -5,7 +5,10 @@
 #include <algorithm>
 #include <cmath>
 #include <iterator>
+#include <map>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "runner/results/deductions.h"
 
 namespace grading {
@@ -18,6 +21,15 @@ struct Step {
 };
 constexpr Step kSteps[] = {{100, 1.0}, {99, 0.9}, {95, 0.75}, {80, 0.5}, {50, 0.25}};
 constexpr double kWrongAnswerCap = 0.5;
+
+// In the order of Way.
+constexpr const char* kPolicies[] = {
+    "each broken rule then takes a share of the points that are left: 10% for a wrong answer, 2.5% "
+    "for conduct of an earlier stage, 50% for the stage's own work, and else 5%. A rule of conduct "
+    "fails only the tests that are about it. A rule of a later stage costs nothing.",
+    "a wrong answer also caps the stage at 80. A rule of conduct fails only the tests that are "
+    "about it, and costs up to 5 points of the stage, once. A rule of a later stage costs nothing.",
+    "only the factors count, and each broken rule fails its test."};
 
 // Divides the 100 points of a stage among its tests, whose own points add up to `sum`. Each weight
 // is a multiple of 2^-40. Such doubles add up without rounding, so a full score is exactly 100.
@@ -75,18 +87,23 @@ StageScore ScoreStage(const Stage& stage, const std::vector<Test>& tests,
 
 }  // namespace
 
-std::string_view PointsPolicy() {
-  return R"(Points: a test earns its weight times a factor of its pass rate over the seeds: all of
+std::string PointsPolicy(const Countings& countings) {
+  std::string text =
+      R"(Points: a test earns its weight times a factor of its pass rate over the seeds: all of
 them 1, from 99% 0.9, from 95% 0.75, from 80% 0.5, from 50% 0.25, else 0.
-A wrong answer (safety, linearizability) on any seed caps the factor at 0.5, and the stage at 80.
-A rule of conduct fails only the tests that are about it, and costs up to 5 points of the stage, once.
-A rule of a later stage costs nothing. In a stage with strict counting, only the factors count, and
-each broken rule fails its test.
+A wrong answer (safety, linearizability) on any seed caps the factor at 0.5.
 Skipped runs, and runs that the framework could not finish, count neither way. If fewer than
 half of a test's runs count, its points stay open: the grade says that it needs a look.
 If a submission fails a test with each of the first 5 seeds, or hangs with the first, the other
 seeds are not run. Seeds that a slow submission loses count as failed.
 The tests of a stage sum to 100 points. The lab's lab.json has the share of each stage.)";
+  std::map<Way, std::vector<std::string>> stages;
+  for (const Counting& counting : countings) stages[counting.way].push_back(counting.stage);
+  for (const auto& [way, names] : stages) {
+    absl::StrAppend(&text, "\nIn ", absl::StrJoin(names, ", "), ", ",
+                    kPolicies[static_cast<size_t>(way)]);
+  }
+  return text;
 }
 
 Tally TallyOf(const TestResult& test) {
@@ -120,12 +137,11 @@ double PointsFactor(const Tally& tally) {
 }
 
 ScoreSheet MakeScoreSheet(const std::vector<Stage>& stages, const std::vector<Test>& tests,
-                          const std::vector<TestResult>& results,
-                          const std::set<std::string>& strict_stages) {
+                          const std::vector<TestResult>& results, const Countings& countings) {
   ScoreSheet sheet;
   for (const Stage& stage : stages) {
     StageScore score = ScoreStage(stage, tests, results);
-    score.is_strict = strict_stages.contains(stage.name);
+    score.way = WayOf(countings, stage.name);
     Deduct(results, &score);
     if (!score.tests.empty()) sheet.stages.push_back(std::move(score));
   }

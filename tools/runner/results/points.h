@@ -7,7 +7,6 @@
 #ifndef RAFTLAB_RUNNER_RESULTS_POINTS_H_
 #define RAFTLAB_RUNNER_RESULTS_POINTS_H_
 
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,11 +14,12 @@
 #include <boost/describe.hpp>
 
 #include "runner/results/results.h"
+#include "runner/results/way.h"
 
 namespace grading {
 
 // The rules in short, for the reports of a grading.
-std::string_view PointsPolicy();
+std::string PointsPolicy(const Countings& countings);
 
 // The number of a test's runs by their end. An excused rule does not count here.
 struct Tally {
@@ -75,15 +75,14 @@ struct StageScore {
   Stage stage;
   std::vector<TestScore> tests;
   std::vector<Change> changes;
-  double points = 0;       // of the tests, the deductions and the changes
-  double possible = 0;     // 100, or 0 if the framework could not grade the submission at all
-  bool is_strict = false;  // each broken rule has cost its test, and there are no deductions
+  double points = 0;    // of the tests, the deductions and the changes
+  double possible = 0;  // 100, or 0 if the framework could not grade the submission at all
+  Way way = Way::kByShare;
   std::vector<Deduction> deductions = {};
 
   bool operator==(const StageScore&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(StageScore, (),
-                      (stage, tests, changes, points, possible, is_strict, deductions))
+BOOST_DESCRIBE_STRUCT(StageScore, (), (stage, tests, changes, points, possible, way, deductions))
 
 // In a course, the last LabScore of a student's grade has this name, and is the total.
 inline constexpr char kWholeCourse[] = "course";
@@ -105,10 +104,9 @@ struct ScoreSheet {
 BOOST_DESCRIBE_STRUCT(ScoreSheet, (), (stages, labs))
 
 // The points of the tests that have results. `tests` are all tests of the stages: their points are
-// scaled so that those of a stage sum to 100. `strict_stages` are as in the runs' campaign.
+// scaled so that those of a stage sum to 100. `countings` are as in the runs' campaign.
 ScoreSheet MakeScoreSheet(const std::vector<Stage>& stages, const std::vector<Test>& tests,
-                          const std::vector<TestResult>& results,
-                          const std::set<std::string>& strict_stages = {});
+                          const std::vector<TestResult>& results, const Countings& countings = {});
 
 // Counts the points of a stage again, from its tallies and from what its tests are worth now. It
 // has no changes afterwards. A test that is no longer in `tests` is removed. If none of its tests is

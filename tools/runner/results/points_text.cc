@@ -22,6 +22,8 @@ A skipped run did not reach the situation that its test needs. It counts neither
 If more than half of a test's runs do not count, its points stay open, and the staff decides.
 )";
 
+double RoundedDown(double points) { return std::floor(points * 10 + 1e-6) / 10; }
+
 std::string StageLine(const StageScore& score, const std::vector<Test>& tests,
                       double hidden_points) {
   std::string line =
@@ -51,6 +53,7 @@ std::string StageLine(const StageScore& score, const std::vector<Test>& tests,
 // A line for each mistake that the stage's tests have seen, the most expensive first.
 std::string MistakeLines(const StageScore& score, const std::vector<Cause>& causes) {
   std::vector<std::pair<double, std::string>> lines;
+  const std::map<std::string, double> prices = ShownPrices(causes, score);
   for (const Cause& cause : causes) {
     int64_t seen = 0;
     int64_t failed = 0;
@@ -61,15 +64,13 @@ std::string MistakeLines(const StageScore& score, const std::vector<Cause>& caus
     }
     if (seen == 0) continue;
     const Run& run = cause.first();
-    const double price = PriceOf(cause, score);
+    const double price = prices.at(cause.key);
     lines.emplace_back(
-        price,
-        absl::StrFormat("    %5.1f lost by %s%s: %s\n", price,
-                        run.rule.id.empty() ? std::string(VerdictName(run.verdict)) : run.rule.id,
-                        run.rule.is_conduct && !score.is_strict ? " (conduct)" : "",
-                        failed == seen
-                            ? "fails " + Plural(failed, "test")
-                            : absl::StrCat("seen in ", Plural(seen, "test"), ", fails ", failed)));
+        price, absl::StrFormat("    %5.1f lost by %s%s: %s\n", price, cause.name(),
+                               run.rule.is_conduct && score.way != Way::kStrict ? " (conduct)" : "",
+                               failed == seen ? "fails " + Plural(failed, "test")
+                                              : absl::StrCat("seen in ", Plural(seen, "test"),
+                                                             ", fails ", failed)));
   }
   std::ranges::stable_sort(lines, std::greater(), [](const auto& line) { return line.first; });
   std::string text;
@@ -80,27 +81,40 @@ std::string MistakeLines(const StageScore& score, const std::vector<Cause>& caus
 }  // namespace
 
 double ShownPoints(const StageScore& score) {
-  return score.points < score.possible ? std::floor(score.points * 10 + 1e-6) / 10 : score.points;
+  return score.points < score.possible ? RoundedDown(score.points) : score.points;
+}
+
+std::map<std::string, double> ShownPrices(const std::vector<Cause>& causes,
+                                          const StageScore& score) {
+  std::map<std::string, double> prices;
+  double left = score.possible;
+  double shown = std::round(left * 10) / 10;
+  for (const Cause& cause : causes) {
+    const double price = PriceOf(cause, score);
+    left -= price;
+    prices[cause.key] = price > 0 ? std::exchange(shown, RoundedDown(left)) - RoundedDown(left) : 0;
+  }
+  return prices;
 }
 
 ScoreSheet OwnScoreSheet(const std::vector<Stage>& stages, std::vector<Test> tests,
                          const Results& results, const std::map<std::string, double>& hidden_points,
-                         const std::set<std::string>& strict_stages) {
+                         const Countings& countings) {
   for (const auto& [stage, points] : hidden_points)
     tests.push_back({.stage = stage, .points = points, .hidden = true});
-  return MakeScoreSheet(stages, tests, results.tests, strict_stages);
+  return MakeScoreSheet(stages, tests, results.tests, countings);
 }
 
 std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
                        const Results& results, const std::map<std::string, double>& hidden_points,
-                       const std::set<std::string>& strict_stages) {
+                       const Countings& countings) {
   if (results.interrupted_by != 0 || !results.fault.empty()) return "";
   const bool has_skips = std::ranges::any_of(
       results.tests, [](const TestResult& test) { return test.Count(Verdict::kSkip) > 0; });
   std::string text = has_skips ? kMeaningOfSkip : "";
   text += "\nPoints for these runs. The grader uses other seeds, and may have hidden tests.\n";
   const std::vector<Cause> causes = FindCauses(results);
-  const ScoreSheet sheet = OwnScoreSheet(stages, tests, results, hidden_points, strict_stages);
+  const ScoreSheet sheet = OwnScoreSheet(stages, tests, results, hidden_points, countings);
   for (const StageScore& score : sheet.stages) {
     const auto hidden = hidden_points.find(score.stage.name);
     text += StageLine(score, tests, hidden == hidden_points.end() ? 0 : hidden->second);

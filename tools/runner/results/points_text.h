@@ -6,10 +6,10 @@
 #define RAFTLAB_RUNNER_RESULTS_POINTS_TEXT_H_
 
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "runner/results/causes.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
@@ -21,15 +21,19 @@ namespace grading {
 std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
                        const Results& results,
                        const std::map<std::string, double>& hidden_points = {},
-                       const std::set<std::string>& strict_stages = {});
+                       const Countings& countings = {});
 
 // The points that PointsText shows.
 ScoreSheet OwnScoreSheet(const std::vector<Stage>& stages, std::vector<Test> tests,
                          const Results& results, const std::map<std::string, double>& hidden_points,
-                         const std::set<std::string>& strict_stages);
+                         const Countings& countings);
 
 // Rounds down, because a small loss must not look like full points.
 double ShownPoints(const StageScore& score);
+
+// The price of each cause by its key, in tenths of a point that add up to the shown loss.
+std::map<std::string, double> ShownPrices(const std::vector<Cause>& causes,
+                                          const StageScore& score);
 
 }  // namespace grading
 

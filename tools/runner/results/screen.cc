@@ -10,7 +10,6 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "runner/results/causes.h"
-#include "runner/results/deductions.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
@@ -35,12 +34,11 @@ int64_t LinesIn(const std::string& text) { return std::ranges::count(text, '\n')
 // Later stages build on the earlier ones. In one stage, the most expensive mistake comes first.
 std::vector<Mistake> MistakesOf(const std::vector<Cause>& causes, const ScoreSheet& sheet) {
   std::vector<Mistake> mistakes;
-  for (const Cause& cause : causes) {
-    const Run& run = cause.first();
-    Mistake& mistake = mistakes.emplace_back(
-        Mistake{&cause, run.rule.id.empty() ? std::string(VerdictName(run.verdict)) : run.rule.id});
-    for (const StageScore& score : sheet.stages) {
-      const double price = PriceOf(cause, score);
+  for (const Cause& cause : causes) mistakes.push_back({&cause, cause.name()});
+  for (const StageScore& score : sheet.stages) {
+    const std::map<std::string, double> prices = ShownPrices(causes, score);
+    for (Mistake& mistake : mistakes) {
+      const double price = prices.at(mistake.cause->key);
       mistake.price += price;
       if (price > 0)
         mistake.prices.push_back(absl::StrFormat("%.1f in %s", price, score.stage.name));
