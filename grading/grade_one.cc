@@ -128,6 +128,7 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
   }
   Origin& origin = result->origins[0];
   origin.files = DigestOf(result->files);
+  origin.arrivals[0].has_our_solution = plan.our_solutions.IsMostlyIn(stage.name, submission.code);
   origin.plan = Sha256Hex(runs);
 }
 
@@ -156,6 +157,7 @@ bool HasSameUpload(const Grade& a, const Grade& b) {
 // The next grading tries again if the machine or the framework may have cost points.
 bool MayEndBetter(const Grade& result) {
   if (result.results.faulty_tests() > 0) return true;
+  if (std::ranges::any_of(result.results.tests, HasLostByTheClock)) return true;
   const std::string& output = result.build.output;
   // Without an error, the compiler has met a limit, and the machine may have been slow.
   return !result.build.ok && !output.empty() &&

@@ -16,6 +16,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "grading/our_solutions.h"
 #include "grading/submissions/intake.h"
 #include "grading/submissions/student_build.h"
 #include "runner/catalog.h"
@@ -28,6 +29,7 @@ namespace grading {
 struct GradingPlan {
   Catalog catalog;  // of the stages that were asked for
   std::vector<EditableFile> editable;
+  OurSolutions our_solutions;
   bool reference_raft = false;  // services run on the reference's Raft, not on the student's own
   std::string strategy;
   Countings countings;

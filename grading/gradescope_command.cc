@@ -8,8 +8,10 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "grading/commands.h"
@@ -26,9 +28,8 @@
 namespace grading {
 namespace {
 
-// With these seeds, the reference solution needs half of the default budget for all stages of lab
-// 2. The default budget is 6 minutes on half a core.
-constexpr char kAutograderSeeds[] = "40";
+constexpr int kFewestDefaultSeeds = 5;
+constexpr int kMostDefaultSeeds = 40;
 constexpr int kLeastMinutes = 5;  // a shorter limit leaves no time after the build
 constexpr int kMostMinutes = 40;  // Gradescope's own limit
 
@@ -84,6 +85,37 @@ absl::Status CheckVisibility(const std::string& visibility) {
       "--visibility ", visibility, ": it is hidden, after_due_date, after_published or visible."));
 }
 
+// The CPU seconds that one seed of these stages may need. They grow with the number of calls. This
+// is about three times the need of our solutions (docs/measurements.md).
+double SecondsOfASeed(const std::string& stages, const std::vector<UsualCost>& costs) {
+  constexpr double kOfATest = 0.05;
+  constexpr double kOfACall = 250e-6;
+  double seconds = kOfATest;
+  for (const absl::string_view stage : absl::StrSplit(stages, ',')) {
+    for (const UsualCost& cost : costs) {
+      if (absl::StrContains(cost.test, absl::StrCat(stage, ".")))
+        seconds += kOfATest + kOfACall * cost.rpcs;
+    }
+  }
+  return seconds;
+}
+
+struct Container {
+  double cpus = 0.5;  // Gradescope's default
+  int seeds = 0;      // that it can finish
+};
+
+// The smallest of Gradescope's sizes that can finish `seeds` seeds, or else the largest.
+Container ChooseContainer(double seconds_of_a_seed, int seeds, int minutes) {
+  constexpr double kBudget = 0.6;  // of the time limit, as in gradescope/run_autograder
+  Container container;
+  for (const double cpus : {0.5, 1.0, 2.0, 4.0}) {
+    container = {cpus, static_cast<int>(cpus * minutes * 60 * kBudget / seconds_of_a_seed)};
+    if (container.seeds >= seeds) break;
+  }
+  return container;
+}
+
 std::string Or(const std::string& given, const std::string& otherwise) {
   return given.empty() ? otherwise : given;
 }
@@ -93,7 +125,7 @@ std::string Or(const std::string& given, const std::string& otherwise) {
 int GradescopeCommand(const AutograderOptions& options, const Site& site) {
   const auto stages = StagesOf(options, site);
   if (!stages.ok()) return Complain(stages.status());
-  const std::string seeds = Or(options.seeds, kAutograderSeeds);
+  std::string seeds = Or(options.seeds, kDefaultGradeSeeds);
   const std::string minutes = Or(options.minutes, "10");
   const std::string visibility = Or(options.visibility, "hidden");
   const std::string out = Or(options.out, "autograder.zip");
@@ -106,6 +138,17 @@ int GradescopeCommand(const AutograderOptions& options, const Site& site) {
   if (!key.ok()) return Complain(key.status());
   const absl::StatusOr<Course> course = ReadCourse(site.root);
   if (!course.ok()) return Complain(course.status());
+  const auto costs = LoadCosts(site);
+  if (!costs.ok()) return Complain(costs.status());
+  const int wanted = static_cast<int>(ParseSeeds(seeds)->size());
+  const Container container =
+      ChooseContainer(SecondsOfASeed(*stages, *costs), wanted, std::stoi(minutes));
+  if (options.seeds.empty())
+    seeds = absl::StrCat(std::clamp(container.seeds, kFewestDefaultSeeds, kMostDefaultSeeds));
+  Print(absl::StrFormat(
+      "At Gradescope, select the container with %.1f CPU. It has time for about %d seeds.%s\n",
+      container.cpus, container.seeds,
+      container.seeds < wanted ? " For more, raise --minutes." : ""));
   std::vector<std::string> words = {
       "autograder", *stages, seeds, minutes, visibility, *key, std::filesystem::absolute(out)};
   if (!course->folder.empty()) words.push_back("--course=" + course->folder);

@@ -80,10 +80,10 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
   return Sha256Hex(parts).substr(0, 16);
 }
 
-std::string CommitOf(const Site& site) {
-  const auto commit =
-      OutputOf({"/usr/bin/env", "git", "-C", site.root, "rev-parse", "--short=12", "HEAD"},
-               absl::Seconds(10));
+std::string CommitOfFramework() {
+  const auto commit = OutputOf(
+      {"/bin/sh", "-c", R"(git -C "$0" rev-parse --short=12 HEAD 2>/dev/null)", Site::Find().root},
+      absl::Seconds(10));
   return commit.ok() ? commit->substr(0, commit->find('\n')) : "none";
 }
 

@@ -18,7 +18,7 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
                                          const Sdk& sdk);
 
 // The project's commit, or "none" outside of a git clone.
-std::string CommitOf(const Site& site);
+std::string CommitOfFramework();
 
 }  // namespace grading
 

@@ -63,7 +63,10 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
   auto editable = SelectEditable(*plan, site);
   if (!editable.ok()) return editable.status();
   plan->editable = *std::move(editable);
-  plan->framework = absl::StrCat(Version(), ", commit ", CommitOf(site));
+  auto ours = OurSolutions::Read(plan->catalog.stages);
+  if (!ours.ok()) return ours.status();
+  plan->our_solutions = *std::move(ours);
+  plan->framework = absl::StrCat(Version(), ", commit ", CommitOfFramework());
   plan->compiler = CompilerVersion();
   for (const std::string& program : ProgramsOf(plan->catalog.tests)) {
     const std::vector<Lab>& labs = plan->catalog.labs;

@@ -121,7 +121,7 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
   if (options.sample == "all" || (options.write_witnesses && options.sample.empty())) {
     absl::StrAppend(how, ", until the first kill");
   } else if (run->plan.quick) {
-    const std::string word = options.sample.empty() ? CommitOf(site) : options.sample;
+    const std::string word = options.sample.empty() ? CommitOfFramework() : options.sample;
     *selected = SampleOf(*selected, word);
     *how = absl::StrCat("quick, with the sample ", word, "; again: ./lab mutants --quick --sample ",
                         word);
@@ -252,7 +252,7 @@ int RunMutants(const MutantsOptions& options, const Site& site) {
 int RunGenerated(const MutantsOptions& options, const Site& site) {
   const std::string out = std::filesystem::absolute(OutFolder(options, site));
   if (const absl::Status status = MakeFolder("--out", out); !status.ok()) return Complain(status);
-  const std::string sample = options.sample.empty() ? CommitOf(site) : options.sample;
+  const std::string sample = options.sample.empty() ? CommitOfFramework() : options.sample;
   const auto drawn = GenerateZoo(
       {.count = options.generate, .sample = sample, .names = options.names, .folder = out + "/zoo"},
       site);

@@ -25,13 +25,16 @@ jobs:
       # The sandbox for student code needs namespaces, which a usual container does not allow.
       options: --privileged --init
     steps:
+      # Ubuntu 24.04 restricts the user namespaces that bubblewrap needs. GitHub discards this machine after the job.
+      - name: Allow user namespaces
+        run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
       # Without git, the checkout would be a plain folder. Handouts are made from a commit.
       - name: Install git
         run: |
           apt-get update
           apt-get install -y --no-install-recommends git ca-certificates
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - if: ${{ !matrix.long }}
@@ -39,7 +42,7 @@ jobs:
       - if: ${{ matrix.long }}
         run: ./lab selftest --long
       - if: ${{ always() && matrix.long }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: long-run
           path: |

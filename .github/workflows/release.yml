@@ -23,12 +23,15 @@ jobs:
       image: debian:${{ matrix.debian }}
       options: --privileged --init  # for the sandbox, and for runs without address randomisation
     steps:
+      # Ubuntu 24.04 restricts the user namespaces that bubblewrap needs. GitHub discards this machine after the job.
+      - name: Allow user namespaces
+        run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - name: Install git
         run: |
           apt-get update
           apt-get install -y --no-install-recommends git ca-certificates
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - run: ./lab package
@@ -36,7 +39,7 @@ jobs:
         run: |
           apt-get install -y --no-install-recommends ./build/packages/*.deb
           selftest/package/main_job.sh
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages-debian-${{ matrix.debian }}-${{ runner.arch }}
           path: build/packages/*.deb
@@ -50,7 +53,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - name: Build and try the image
@@ -59,7 +62,7 @@ jobs:
           docker build -t "$image" -f .devcontainer/student/Dockerfile .
           docker run --rm --security-opt seccomp=unconfined "$image" sh -c 'raftlab start 2A my-raft && cd my-raft && raftlab list'
           docker save "$image" | gzip >"raftlab-image-$RUNNER_ARCH.tar.gz"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: image-${{ runner.arch }}
           path: raftlab-image-*.tar.gz

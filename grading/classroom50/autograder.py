@@ -8,6 +8,7 @@ checkout, so its points are only feedback.
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -18,7 +19,8 @@ from typing import Any
 STAGES = ["2A"]  # of the assignment
 SEEDS = 5
 
-_FRAMEWORK_FAULT = 3  # an exit code of ./lab
+_RESULT_CODES = (0, 1)  # of ./lab test
+_BUILD_ERROR = "the build failed"  # its exit code is that of a fault of the machine
 
 
 def run_tests() -> list[dict[str, Any]]:
@@ -26,11 +28,15 @@ def run_tests() -> list[dict[str, Any]]:
     tool = "./lab" if Path("lab").exists() else "raftlab"
     with tempfile.TemporaryDirectory() as folder:
         report = Path(folder, "results.json")
-        done = subprocess.run([tool, "test", *STAGES, "--seeds", str(SEEDS), "--json", report], check=False)
-        if not report.exists():
+        if shutil.which(tool) is None:
+            sys.exit(f"This machine cannot run {tool}, so there are no points.")
+        done = subprocess.run([tool, "test", *STAGES, "--seeds", str(SEEDS), "--json", report],
+                              check=False, stderr=subprocess.PIPE, text=True, errors="replace")
+        sys.stderr.write(done.stderr)
+        if done.returncode not in _RESULT_CODES and _BUILD_ERROR in done.stderr:
             return []
-        if done.returncode == _FRAMEWORK_FAULT:
-            sys.exit("The framework has failed, so there are no points.")
+        if done.returncode not in _RESULT_CODES or not report.exists():
+            sys.exit("The tests could not run on this machine, so there are no points.")
         tests: list[dict[str, Any]] = json.loads(report.read_text(encoding="utf-8"))["tests"]
         return tests
 

@@ -58,9 +58,9 @@ struct Mutant {
   bool operator==(const Mutant&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Mutant, (),
-                      (name, path, folder, control, number, title, rule, source, builds_on, kind,
-                       hard, stage, killed_by, message, reported_as, witness, last_stage, wrong,
-                       is_retired, draw))
+                      (name, path, folder, control, number, formerly, title, rule, source,
+                       builds_on, kind, hard, stage, killed_by, message, reported_as, witness,
+                       last_stage, wrong, is_retired, draw))
 
 // The tests of the mutant's stage must kill it within this many seeds.
 int SeedsToKill(const Mutant& mutant);

@@ -116,7 +116,16 @@ void WayToFormat7(Document& object) {
   object.erase("is_strict");
 }
 
+void ArrivalToFormat7(Document& arrival) {
+  AddNewFields<Arrival>({"active", "has_our_solution"}, arrival);
+  if (arrival.is_object()) arrival["is_of_format_6"] = true;
+  ForEachIn(arrival, "history", [](Document& it) {
+    AddNewFields<Commit>({"authored", "followed"}, it);
+  });
+}
+
 void GradeToFormat7(Document& grade) {
+  ForEachIn(grade, "origins", [](Document& it) { ForEachIn(it, "arrivals", ArrivalToFormat7); });
   if (!grade.contains("results") || !grade.contains("sheet")) return;
   ForEachIn(grade["results"], "tests",
             [](Document& test) { ForEachIn(test, "runs", RunToFormat7); });

@@ -111,9 +111,17 @@ std::optional<double> TotalPercent(const Grade& grade) {
 
 bool AsksForALook(const Finding& finding) {
   static const auto* const kinds = new std::set<std::string>{
-      kAmbiguous,    kUncommitted, kSkeleton,       kLateWithoutTime, kOtherTests,  kUnclearStudent,
-      kDoubtfulDate, kOtherBranch, kUngradedCommit, kDraft,           kOldDecision, kImplausible};
+      kAmbiguous,      kUncommitted,  kSkeleton,    kLateWithoutTime, kOtherTests,
+      kUnclearStudent, kDoubtfulDate, kOtherBranch, kUngradedCommit,  kDraft,
+      kOldDecision,    kImplausible,  kOurSolution, kUnbuiltCommit};
   return finding.severity == Finding::Severity::kError || kinds->contains(finding.kind);
+}
+
+bool HasLostByTheClock(const TestResult& test) {
+  return test.lost > 0 || std::ranges::any_of(test.runs, [](const Run& run) {
+           const Run& end = run.behind.empty() ? run : run.behind.back();
+           return end.rule.id == sim::run_rules::kRealTime.id;
+         });
 }
 
 std::vector<std::string> ReasonsToLook(const Grade& grade) {
@@ -132,7 +140,7 @@ std::vector<std::string> ReasonsToLook(const Grade& grade) {
     if (reasons.empty()) reasons.push_back("The framework gave up: " + grade.results.fault);
     return reasons;
   }
-  std::vector<std::string> open, faulty;
+  std::vector<std::string> open, faulty, slow;
   const Run* unloaded = nullptr;
   for (const StageScore& stage : grade.sheet.stages) {
     if (is_settled(stage.stage.name)) continue;
@@ -140,6 +148,7 @@ std::vector<std::string> ReasonsToLook(const Grade& grade) {
       const TestResult* result = ResultOf(grade, test.test);
       const Run* const loss = result != nullptr ? result->FirstLoss() : nullptr;
       if (loss != nullptr && loss->rule.id == sim::run_rules::kLoads.id) unloaded = loss;
+      if (result != nullptr && HasLostByTheClock(*result)) slow.push_back(test.test);
       if (!test.graded) {
         open.push_back(test.test);
       } else if (result != nullptr && result->Count(Verdict::kFrameworkFault) > 0) {
@@ -150,6 +159,10 @@ std::vector<std::string> ReasonsToLook(const Grade& grade) {
   if (unloaded != nullptr)
     reasons.push_back("A server could not be loaded: " +
                       unloaded->message.substr(0, kLongestReason));
+  if (!slow.empty()) {
+    reasons.push_back("The real time ran out in " + SomeOf(slow, 3) +
+                      ". If the machine was busy, grade again.");
+  }
   if (!open.empty()) reasons.push_back("The points of " + SomeOf(open, 3) + " are open.");
   if (!faulty.empty()) reasons.push_back("The framework failed in " + SomeOf(faulty, 3) + ".");
   return reasons;

@@ -61,7 +61,12 @@ inline constexpr char kUngradedCommit[] = "ungraded-commit";
 inline constexpr char kDraft[] = "draft";
 inline constexpr char kOldDecision[] = "old-decision";
 inline constexpr char kImplausible[] = "implausible";
+inline constexpr char kOurSolution[] = "our-solution";
+inline constexpr char kUnbuiltCommit[] = "unbuilt-commit";
 bool AsksForALook(const Finding& finding);
+
+// Has a limit of real time cost points of this test? Then a busy machine may be the cause.
+bool HasLostByTheClock(const TestResult& test);
 
 // A person must decide about points or grade again before the grade is final. Each reason is a
 // sentence.

@@ -1,10 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-The reasons for the points of a stage. All feedback in plain text takes them from here:
+// The reasons for the points of a stage. All feedback in plain text takes them from here:
+//
+//   2C: 90.25 of 100 points
+//     Raft2C.Vote (raft.save-vote): -5
+//     conduct: raft.save-vote takes 5% of 95.00: -4.75
 
-  2C: 90.25 of 100 points
-    Raft2C.Vote (raft.save-vote): -5
-    conduct: raft.save-vote takes 5% of 95.00: -4.75
 #ifndef RAFTLAB_GRADING_REPORTS_LOST_POINTS_H_
 #define RAFTLAB_GRADING_REPORTS_LOST_POINTS_H_
 
@@ -14,11 +15,11 @@ The reasons for the points of a stage. All feedback in plain text takes them fro
 
 namespace grading {
 
-  // The printed reasons lead from 100 exactly to the printed points. Empty for a stage without a grade.
-  std::string LostPointsText(const Grade& grade, const StageScore& stage);
+// The printed reasons lead from 100 exactly to the printed points. Empty for a stage without a grade.
+std::string LostPointsText(const Grade& grade, const StageScore& stage);
 
-  // The same for all stages.
-  std::string LostPointsText(const Grade& grade);
+// The same for all stages.
+std::string LostPointsText(const Grade& grade);
 
 }  // namespace grading
 

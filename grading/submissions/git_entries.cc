@@ -104,6 +104,13 @@ absl::Status ReadTree(const Git& git, const GitChoice& choice, Wanted wanted, En
   const absl::StatusOr<Arrival> found = FindCommit(git, choice);
   if (!found.ok()) return found.status();
   entries->git = *found;
+  if (found->commit.empty()) {
+    const auto any = git.Run({"rev-list", "--all", "-1"}, kLargestList);
+    if (any.ok() && any->ok() && any->output.empty()) {
+      Break("no-commit", "its git repository has no commit", entries);
+      return absl::OkStatus();
+    }
+  }
   const std::string commit = found->commit.empty() ? "HEAD" : found->commit;
   const auto list = git.Run({"ls-tree", "-r", "-l", "-z", "--full-tree", commit}, kLargestList);
   if (!list.ok()) return list.status();

@@ -3,6 +3,7 @@
 #include "grading/submissions/git_history.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,50 +34,70 @@ class History {
               absl::StrCat("The repository has no ", found_.ref, ", so HEAD was taken."));
       }
       found_.ref = "HEAD";
-      ReadBranch("HEAD");
-      LookForOtherWork();
+      const std::string head = FindHead();
+      ReadBranch(head);
+      LookForOtherWork(head);
     }
     if (!status_.ok()) return status_;
     return found_;
   }
 
  private:
-  // Each line of the output is a time, a space, and a word. The word goes to Commit::id.
-  std::vector<Commit> List(const std::vector<std::string>& arguments) {
+  using Line = std::vector<std::string>;  // its words
+
+  // Returns the lines of git's output that have at least `words` words.
+  std::vector<Line> List(const std::vector<std::string>& arguments, size_t words = 1) {
     const absl::StatusOr<LimitedRun> run = git_.Run(arguments, kLargestList);
     status_.Update(run.status());
-    std::vector<Commit> commits;
-    if (!run.ok() || !run->ok() || run->output_cut) return commits;
-    for (const absl::string_view line : absl::StrSplit(run->output, '\n', absl::SkipEmpty())) {
-      const std::pair<std::string, std::string> parts = absl::StrSplit(line, ' ');
-      Commit commit = {.id = parts.second};
-      if (!absl::SimpleAtoi(parts.first, &commit.time)) continue;
-      commit.time = std::max<int64_t>(commit.time, 1);  // 0 would mean that nobody knows
-      commits.push_back(std::move(commit));
+    std::vector<Line> lines;
+    if (!run.ok() || !run->ok() || run->output_cut) return lines;
+    for (const absl::string_view text : absl::StrSplit(run->output, '\n')) {
+      Line line = absl::StrSplit(text, ' ', absl::SkipEmpty());
+      if (line.size() >= words) lines.push_back(std::move(line));
     }
-    return commits;
+    return lines;
+  }
+
+  // Never 0, which would mean that nobody knows.
+  static int64_t TimeOf(const std::string& word) {
+    int64_t time = 0;
+    return absl::SimpleAtoi(word, &time) ? std::max<int64_t>(time, 1) : 1;
+  }
+
+  // HEAD may name a branch that nobody has pushed. Then the newest branch takes its place.
+  std::string FindHead() {
+    if (!List({"rev-parse", "--verify", "--quiet", "HEAD"}).empty()) return "HEAD";
+    const std::vector<Line> branches =
+        List({"for-each-ref", "--sort=-committerdate", "--format=%(objectname) %(refname:short)",
+              "refs/heads", "refs/remotes"},
+             2);
+    if (branches.empty()) return "HEAD";
+    Doubt("other-branch",
+          absl::StrCat("HEAD names a branch that does not exist, so the newest branch was taken: ",
+                       Quoted(branches[0][1]), "."));
+    return branches[0][0];
   }
 
   // A clone has a branch under two names. Empty if it has neither.
   std::string LastOf(const std::string& branch) {
-    const std::vector<Commit> tips = List({"for-each-ref", "--sort=committerdate",
-                                           "--format=%(committerdate:unix) %(objectname)",
-                                           "refs/heads/" + branch, "refs/remotes/*/" + branch});
-    return tips.empty() ? "" : tips.back().id;
+    const std::vector<Line> tips =
+        List({"for-each-ref", "--sort=committerdate", "--format=%(objectname)",
+              "refs/heads/" + branch, "refs/remotes/*/" + branch});
+    return tips.empty() ? "" : tips.back()[0];
   }
 
   void ReadTags(const std::string& pattern) {
-    const std::vector<Commit> tags =
-        List({"for-each-ref", "--format=1 %(objectname)", "refs/tags/" + pattern});
+    const std::vector<Line> tags =
+        List({"for-each-ref", "--format=%(objectname)", "refs/tags/" + pattern});
     if (tags.empty()) return;
-    std::vector<std::string> log = {"log", "--no-walk", "--reverse", "--format=%ct %H"};
-    for (const Commit& tag : tags) log.push_back(tag.id);
-    Keep(List(log));
+    std::vector<std::string> log = {"log", "--no-walk", "--reverse", "--format=%H %ct %at"};
+    for (const Line& tag : tags) log.push_back(tag[0]);
+    Keep(List(log, 3));
   }
 
   void ReadBranch(const std::string& last) {
     if (last.empty()) return;
-    Keep(List({"log", "--first-parent", "--reverse", "--format=%ct %H", last, "--"}));
+    Keep(List({"log", "--topo-order", "--reverse", "--format=%H %ct %at %P", last, "--"}, 3));
     const auto shallow = git_.Run({"rev-parse", "--is-shallow-repository"}, kLargestList);
     status_.Update(shallow.status());
     if (!shallow.ok() || !shallow->output.starts_with("true")) return;
@@ -85,20 +106,31 @@ class History {
           "without --depth.");
   }
 
-  // `commits` begin with the oldest. Of those in one second, only the last stays.
-  void Keep(std::vector<Commit> commits) {
+  // A line has a commit, its two dates, and its parents, whose lines come before it.
+  void Keep(const std::vector<Line>& lines) {
     std::vector<Commit>& history = found_.history;
-    int64_t number = 0;
+    std::map<std::string, size_t> places;
     std::string too_early;
-    for (Commit& commit : commits) {
-      commit.number = ++number;
-      if (!history.empty() && commit.time <= history.back().time) {
-        if (commit.time < history.back().time - kClockError) too_early = commit.id;
-        commit.time = history.back().time;
-        history.pop_back();
+    for (const Line& line : lines) {
+      Commit commit = {.id = line[0],
+                       .time = TimeOf(line[1]),
+                       .number = std::ssize(history) + 1,
+                       .authored = TimeOf(line[2])};
+      std::vector<Commit*> parents;
+      for (size_t i = 3; i < line.size(); ++i) {
+        if (places.contains(line[i])) parents.push_back(&history[places[line[i]]]);
       }
+      for (const Commit* parent : parents) {
+        if (commit.time < parent->time - kClockError) too_early = commit.id;
+        commit.time = std::max(commit.time, parent->time);
+      }
+      for (Commit* parent : parents) {
+        if (parent->followed == 0 || commit.time < parent->followed) parent->followed = commit.time;
+      }
+      places[commit.id] = history.size();
       history.push_back(std::move(commit));
     }
+    std::ranges::stable_sort(history, {}, &Commit::time);
     if (too_early.empty()) return;
     Doubt("doubtful-date",
           absl::StrCat("The commit ", too_early.substr(0, 12),
@@ -109,13 +141,13 @@ class History {
   Commit LastWork(std::vector<std::string> revisions) {
     revisions.insert(revisions.begin(), {"log", "-1", "--format=%ct %S"});
     revisions.insert(revisions.end(), {"--", "*.cc", "*.cpp", "*.h", "*.hpp"});
-    const std::vector<Commit> commits = List(revisions);
-    return commits.empty() ? Commit() : commits[0];
+    const std::vector<Line> lines = List(revisions, 2);
+    return lines.empty() ? Commit() : Commit{.id = lines[0][1], .time = TimeOf(lines[0][0])};
   }
 
-  void LookForOtherWork() {
-    const Commit other = LastWork({"--branches", "--remotes", "^HEAD"});
-    if (other.time == 0 || other.time < LastWork({"HEAD"}).time) return;
+  void LookForOtherWork(const std::string& head) {
+    const Commit other = LastWork({"--branches", "--remotes", "^" + head});
+    if (other.time == 0 || other.time < LastWork({head}).time) return;
     Doubt("other-branch", absl::StrCat("The branch ", Quoted(other.id), " has newer work, of ",
                                        TimeText(other.time),
                                        ". It was not graded; --branch names another branch."));

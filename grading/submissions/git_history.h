@@ -1,8 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Finds the commits that a student has handed in. The history of a branch follows the first parents,
-// so the commits of a merged branch count from the merge on. The history of a tag has the commits of
-// the tags that fit its pattern.
+// Finds the commits that a student has handed in. The history of a branch follows all parents. The
+// history of a tag has the commits of the tags that fit its pattern.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_GIT_HISTORY_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_GIT_HISTORY_H_

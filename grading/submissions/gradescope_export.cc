@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <fcntl.h>
 #include <set>
+#include <sys/stat.h>
 #include <utility>
 #include <yaml-cpp/yaml.h>
 
@@ -15,6 +16,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "grading/students/owners.h"
+#include "grading/submissions/file_names.h"
 #include "grading/tables/times.h"
 #include "runner/system/files.h"
 
@@ -118,6 +120,14 @@ absl::StatusOr<Download> ReadGradescopeExport(const std::string& folder,
     return wrong(error.what());
   }
   if (download.found.submissions.empty()) return wrong("it names no submission that is there");
+  struct stat about {};
+  stat(path.c_str(), &about);
+  std::vector<SubmissionPath>& all = download.found.submissions;
+  const Sighting sighting = {
+      .last_upload = std::ranges::max(all, {}, &SubmissionPath::handed_in).handed_in,
+      .file_date = about.st_mtime,
+      .assignment = LastPart(folder).starts_with("assignment_") ? LastPart(folder) : ""};
+  for (SubmissionPath& one : all) one.active = sighting;
   download.others = {unused.begin(), unused.end()};
   return download;
 }

@@ -16,6 +16,7 @@
 #include "grading/submissions/machine_faults.h"
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/selection.h"
+#include "grading/submissions/source_text.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 
@@ -71,7 +72,7 @@ class Taker {
       return SelectFrom(ReadPacked(path));
     }
     const fs::file_type git = StatusOf(path + "/.git").type();
-    if (git == fs::file_type::directory) return TakeWorkingCopy(path, wanted);
+    if (git == fs::file_type::directory) return TakeWorkingCopy(from, wanted);
     if (git != fs::file_type::not_found) {
       Add(Severity::kWarning, "git",
           "Its .git is not a folder and was not followed; the files were taken from the folder.");
@@ -138,9 +139,14 @@ class Taker {
   }
 
   // Takes the committed files. If no work was committed, takes the files in the folder.
-  absl::StatusOr<Selection> TakeWorkingCopy(const std::string& path, Wanted wanted) {
+  absl::StatusOr<Selection> TakeWorkingCopy(const SubmissionPath& from, Wanted wanted) {
+    const std::string& path = from.path;
     absl::StatusOr<Entries> committed = ReadGit(path + "/.git", choice_, sandbox_, wanted);
     if (!committed.ok()) return committed.status();
+    // Without the repository, nothing would show that the folder's files are late.
+    const bool has_time = from.handed_in != 0 || from.number != 0;
+    if (!has_time && std::ranges::count(committed->findings, "too-large", &Finding::kind) > 0)
+      return SelectFrom(committed);
     // The folder belongs to the last commit of HEAD.
     const Arrival& git = committed->git;
     if (!git.commit.empty() && (git.ref != "HEAD" || git.history.empty()))
@@ -162,7 +168,7 @@ class Taker {
     submission_->git = git;
     for (const auto& [file, content] : selection.contents) {
       const auto there = uncommitted.contents.find(file);
-      if (there == uncommitted.contents.end() || there->second == content) continue;
+      if (there == uncommitted.contents.end() || CodeOf(there->second) == CodeOf(content)) continue;
       submission_->git.doubts.push_back(
           {Severity::kWarning, "uncommitted",
            absl::StrCat(file, " was changed after the last commit; the committed one was taken.")});
@@ -196,6 +202,7 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
   submission.added = selection->added;
   for (const auto& [path, content] : selection->contents) {
     if (absl::Status status = WriteNewFile(destination, path, content); !status.ok()) return status;
+    submission.code += BareCode(content);
     submission.files.push_back({.path = path,
                                 .bytes = static_cast<int64_t>(content.size()),
                                 .sha256 = Sha256Hex(content)});

@@ -35,6 +35,7 @@ struct Submission {
   std::set<std::string> untouched;  // the paths of files that equal their skeleton
   std::set<std::string> added;      // the paths of files that no manifest lists
   std::string digest;               // DigestOf(files)
+  std::string code;                 // BareCode() of all files
   bool complete = false;            // all required files were taken
 };
 

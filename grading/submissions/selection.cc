@@ -257,7 +257,8 @@ class Selector {
     for (const std::string& folder : entries_.build_folders) folders.push_back(ShowPath(folder));
     if (folders.empty()) return;
     Add(Severity::kNote, "build-folder",
-        absl::StrCat("The folders of builds and tools were not read: ", SomeOf(folders, 3), "."));
+        absl::StrCat("The folders of builds, tools and published solutions were not read: ",
+                     SomeOf(folders, 3), "."));
   }
 
   const Entries& entries_;

@@ -47,7 +47,7 @@ size_t BehindToken(std::string_view text, size_t from) {
 
 }  // namespace
 
-std::string CodeOf(std::string_view text) {
+std::string BareCode(std::string_view text) {
   if (text.starts_with("\uFEFF")) text.remove_prefix(3);
   std::string code;
   for (size_t i = 0; i < text.size();) {
@@ -65,8 +65,10 @@ std::string CodeOf(std::string_view text) {
       ++i;
     }
   }
-  return Sha256Hex(code);
+  return code;
 }
+
+std::string CodeOf(std::string_view text) { return Sha256Hex(BareCode(text)); }
 
 bool IsWordLetter(char c) { return absl::ascii_isalnum(c) || c == '_' || !absl::ascii_isascii(c); }
 

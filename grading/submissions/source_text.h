@@ -13,8 +13,9 @@
 
 namespace grading {
 
-// A digest of the text without comments and white space. So a skeleton stays the same if an editor
-// changes its line ends or its indentation.
+// The text without comments and white space, and its digest. So a skeleton stays the same if an
+// editor changes its line ends or its indentation.
+std::string BareCode(std::string_view text);
 std::string CodeOf(std::string_view text);
 
 // CodeOf() each form of the file ("raft/raft.cc") in the handouts of earlier releases.

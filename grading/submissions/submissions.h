@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/tables/text.h"
+#include "runner/results/grade.h"
 
 namespace grading {
 
@@ -45,12 +46,13 @@ struct SubmissionPath {
   bool draft = false;
   int64_t chosen = 0;
   int64_t extension = 0;
+  Sighting active = {};
   GitChoice git = {};
   std::vector<std::string> stages = {};  // only these are graded; empty means all of the command
 };
 BOOST_DESCRIBE_STRUCT(SubmissionPath, (),
                       (name, path, loose, owners, handed_in, late, has_namesake, number, draft,
-                       chosen, extension, git, stages))
+                       chosen, extension, active, git, stages))
 
 // The result for one path.
 struct FoundSubmissions {

@@ -18,6 +18,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "grading/submissions/archive_reader.h"
+#include "grading/submissions/crypto.h"
 #include "grading/submissions/downloads.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/machine_faults.h"
@@ -98,7 +99,11 @@ std::string Extract(archive* source, archive_entry* entry, const fs::path& folde
   const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
   if (file < 0) return std::error_code(errno, std::generic_category()).message();
   const absl::Cleanup close_it = [&] { close(file); };
-  if (archive_read_data_into_fd(source, file) == ARCHIVE_OK) return "";
+  if (archive_read_data_into_fd(source, file) == ARCHIVE_OK) {
+    const timespec dates[] = {{.tv_nsec = UTIME_OMIT}, {.tv_sec = archive_entry_mtime(entry)}};
+    futimens(file, dates);
+    return "";
+  }
   fs::resize_file(path, 0, error);
   const std::string cause = std::generic_category().message(archive_errno(source));
   if (BlamesTheMachine(cause)) return cause;
@@ -176,7 +181,9 @@ absl::StatusOr<std::string> UnpackDownload(const std::string& path, const std::s
         absl::StrCat(path, " is damaged or not complete: download it again."));
   };
   if (!list->is_whole || IsCutZip(path)) return damaged();
-  const fs::path to = fs::path(folder) / SafeName(WithoutArchiveSuffix(LastPart(path)));
+  // Platforms give all downloads the same name.
+  const std::string mark = Sha256Hex(fs::canonical(path, error).string()).substr(0, 8);
+  const fs::path to = fs::path(folder) / mark / SafeName(WithoutArchiveSuffix(LastPart(path)));
   fs::remove_all(to, error);
   fs::create_directories(to, error);
   if (error) {

@@ -220,7 +220,8 @@ absl::StatusOr<TimeSpan> ParseTime(std::string_view text, DateOrder order) {
                                 time.second);
   const int seconds = !time.hour ? 24 * 60 * 60 : time.second == 0 ? 60 : 1;
   return TimeSpan{.first_second = absl::ToUnixSeconds(absl::FromCivil(first, zone)),
-                  .last_second = absl::ToUnixSeconds(absl::FromCivil(first + (seconds - 1), zone))};
+                  .last_second = absl::ToUnixSeconds(absl::FromCivil(first + (seconds - 1), zone)),
+                  .zone = zone};
 }
 
 std::string ZoneText() {

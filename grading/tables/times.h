@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 
 namespace grading {
 
@@ -24,6 +25,7 @@ namespace grading {
 struct TimeSpan {
   int64_t first_second = 0;
   int64_t last_second = 0;
+  absl::TimeZone zone = absl::LocalTimeZone();
 };
 
 // The order of day and month in a date such as 10/01/2026.

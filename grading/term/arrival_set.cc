@@ -37,7 +37,8 @@ Arrival ArrivalOf(const SubmissionPath& from, Arrival git, const std::string& as
           .chosen = from.chosen,
           .extension = from.extension,
           .commit = git.commit,
-          .doubts = std::move(git.doubts)};
+          .doubts = std::move(git.doubts),
+          .active = from.active};
 }
 
 std::vector<Arrival> ArrivalsOf(const Origin& origin) {
@@ -62,9 +63,11 @@ void KeepArrivals(const Grade& stored, Grade* result) {
     const auto same = std::ranges::find(all, IdentityOf(known), IdentityOf);
     if (same == all.end()) {
       all.push_back(known);
-    } else if (same->history.empty()) {
-      same->history = known.history;
+      continue;
     }
+    if (same->history.empty()) same->history = known.history;
+    same->active.last_upload = std::max(same->active.last_upload, known.active.last_upload);
+    same->active.file_date = std::max(same->active.file_date, known.active.file_date);
   }
   // A time belongs to the arrivals that lacked it: Moodle's worksheet may come after its download.
   if (std::ranges::any_of(all, [](const Arrival& it) { return it.time != 0; })) {

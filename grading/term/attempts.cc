@@ -39,7 +39,8 @@ void AddHistories(std::vector<Attempt>* attempts) {
   for (auto& [key, commits] : by_ref) {
     const Attempt last = *std::ranges::max_element(commits, {}, [](const Attempt& it) {
       const Arrival& arrival = it.arrival;
-      return std::tuple(!arrival.history.empty(), arrival.time, arrival.number, arrival.assignment);
+      return std::tuple(!arrival.history.empty(), arrival.time, arrival.number,
+                        !arrival.is_of_format_6, arrival.assignment);
     });
     for (const Commit& commit : last.arrival.history) {
       const auto is_it = [&](const Attempt& it) { return it.arrival.commit == commit.id; };
@@ -59,6 +60,10 @@ void AddHistories(std::vector<Attempt>* attempts) {
     // A named branch or tag replaces HEAD, which comes first here.
     std::erase_if(kept, [](const Attempt& it) { return it.arrival.ref == "HEAD"; });
     for (Attempt& it : commits) {
+      const std::vector<Commit>& history = last.arrival.history;
+      const auto known = std::ranges::find(history, it.arrival.commit, &Commit::id);
+      // Nothing follows a graded commit that a rebase has removed.
+      it.dates = known != history.end() ? *known : Commit{.followed = INT32_MAX};
       it.arrival.assignment = first;
       it.arrival.doubts = last.arrival.doubts;
       it.arrival.history.clear();
@@ -67,6 +72,19 @@ void AddHistories(std::vector<Attempt>* attempts) {
   }
   for (const auto& [key, kept] : by_assignment) {
     attempts->insert(attempts->end(), kept.begin(), kept.end());
+  }
+}
+
+// If a hand-in is still active after a newer one has come, the student has chosen it.
+void MarkChoices(std::vector<Attempt>* attempts) {
+  std::ranges::sort(*attempts, {}, [](const Attempt& it) { return it.arrival.active.last_upload; });
+  for (Attempt& attempt : *attempts) {
+    Arrival& it = attempt.arrival;
+    const auto is_passed_over = [&](const Attempt& other) {
+      return AreInOneExport(attempt, other) && MomentOf(it) < MomentOf(other.arrival) &&
+             MomentOf(other.arrival).first < it.active.last_upload;
+    };
+    if (std::ranges::any_of(*attempts, is_passed_over)) it.chosen = it.active.last_upload;
   }
 }
 
@@ -125,11 +143,25 @@ std::vector<Attempt> AttemptsOf(const std::vector<Grade>& results, const LateTer
     }
   }
   AddHistories(&attempts);
+  MarkChoices(&attempts);
   SortAttempts(&attempts);
   MarkLaterAssignments(terms, &attempts);
   UseWrittenTimes(terms, &attempts);
   SortAttempts(&attempts);
   return attempts;
+}
+
+bool AreAllOld(const std::vector<Grade>& results) {
+  return std::ranges::all_of(results, [](const Grade& result) {
+    return std::ranges::all_of(result.origins[0].arrivals,
+                               [](const Arrival& it) { return it.converted || it.is_of_format_6; });
+  });
+}
+
+bool AreInOneExport(const Attempt& a, const Attempt& b) {
+  return a.arrival.active.last_upload != 0 && b.arrival.active.last_upload != 0 &&
+         a.arrival.assignment == b.arrival.assignment &&
+         a.arrival.active.assignment == b.arrival.active.assignment;
 }
 
 bool IsKnownToFollow(const Attempt& later, const Attempt& earlier) {

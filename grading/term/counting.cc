@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/old_formats.h"
+#include "grading/term/free_days.h"
 #include "grading/term/stages.h"
 
 namespace grading {
@@ -43,6 +44,8 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, RemarkSet* remarks) {
                                    rule->stage, " than the class has. Is it an old extension?"));
     }
     if (rule->kind == Kind::kDeadline) terms.deadlines[rule->stage] = rule->time;
+    if (rule->kind == Kind::kDeadline) terms.zones[rule->stage] = rule->zone;
+    if (rule->kind == Kind::kLastDay) terms.last_days[rule->stage] = rule->time;
     if (rule->kind == Kind::kPercentADay) terms.percent_a_day = rule->number;
     if (rule->kind == Kind::kFreeDays) terms.free_days = rule->number;
   }
@@ -67,6 +70,27 @@ void CountTests(const Catalog& catalog, Grade* result, RemarkSet* remarks) {
     std::erase_if(result->results.tests,
                   [&](const TestResult& it) { return it.test.name == test.test; });
   }
+}
+
+// The weights are those of TotalPercent().
+std::vector<StageResults> ByDeadline(const Course& course, const LateTerms& terms,
+                                     std::vector<Grade> results) {
+  std::map<std::pair<int64_t, std::string>, std::vector<Grade>> by_stage;
+  std::map<std::string, double> percents;  // by lab
+  for (Grade& result : results) {
+    const Stage stage = result.sheet.stages[0].stage;
+    std::vector<Grade>& of_stage = by_stage[{terms.DeadlineOf(stage.name).value_or(0), stage.name}];
+    if (of_stage.empty()) percents[stage.lab] += stage.percent;
+    of_stage.push_back(std::move(result));
+  }
+  std::vector<StageResults> stages;
+  for (auto& [key, of_stage] : by_stage) {
+    const Stage stage = of_stage[0].sheet.stages[0].stage;
+    double weight = course.exists() || stage.percent == 0 ? 0 : stage.percent / percents[stage.lab];
+    if (const CourseStage* in_course = course.FindStage(stage.name)) weight = in_course->share;
+    stages.push_back({std::move(of_stage), weight});
+  }
+  return stages;
 }
 
 // The stage that an adjustment changes. A student who has not handed it in gets one without tests.
@@ -200,18 +224,13 @@ Grade CountStudent(const Catalog& catalog, const std::set<std::string>& graded,
                    std::vector<Grade> results, const std::vector<const Rule*>& rules,
                    CountingNotes* notes) {
   RemarkSet* remarks = &notes->remarks;
-  LateTerms terms = TermsOf(rules, remarks);
-  // The earliest deadline gets the free days first.
-  std::map<std::pair<int64_t, std::string>, std::vector<Grade>> by_stage;
-  for (Grade& result : results) {
-    CountTests(catalog, &result, remarks);
-    const std::string stage = result.origins[0].stage;
-    by_stage[{terms.DeadlineOf(stage).value_or(0), stage}].push_back(std::move(result));
-  }
+  const LateTerms terms = TermsOf(rules, remarks);
+  for (Grade& result : results) CountTests(catalog, &result, remarks);
   std::map<std::string, Choice> choices;
   std::vector<Grade> chosen;
-  for (const auto& [key, of_stage] : by_stage) {
-    const Choice& choice = choices[key.second] = ChooseSubmission(of_stage, &terms);
+  for (const Choice& choice :
+       ChooseSubmissions(ByDeadline(catalog.course, terms, std::move(results)), terms)) {
+    choices[choice.result.origins[0].stage] = choice;
     notes->commits.insert(choice.commits.begin(), choice.commits.end());
     chosen.push_back(choice.result);
   }

@@ -7,7 +7,8 @@
 //
 //   - A punctual one that the student has replaced by another punctual one of the same assignment.
 //   - One that came before the student chose an older one at the platform.
-//   - A commit with a successor that costs the same.
+//   - A commit with a successor that costs the same, unless that one does not build.
+//   - A late one with our solution. It is treated like the next kind.
 //   - One without a time that may be late: the platform says so, or it follows a late one, or it is
 //     for a later assignment. It counts if nothing else does, and asks for a look if it is better.
 
@@ -42,11 +43,13 @@ struct Choice {
   std::map<const Rule*, std::string> written;  // the files that each row "handed in" has found
   // The graded commits that compete, and one that would win if it earned all points.
   std::vector<NeededCommit> commits;
+  double points = 0;            // after the late days
+  double free_days = 0;         // that it uses
+  double fewest_free_days = 0;  // that it would use for the first attempt
 };
 
-// Takes the free days that it uses from `terms`. REQUIRES: `results` is not empty, and has the
-// counted results of one student in one stage.
-Choice ChooseSubmission(const std::vector<Grade>& results, LateTerms* terms);
+// REQUIRES: `results` is not empty, and has the counted results of one student in one stage.
+Choice ChooseSubmission(const std::vector<Grade>& results, const LateTerms& terms);
 
 }  // namespace grading
 

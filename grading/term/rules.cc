@@ -150,14 +150,14 @@ absl::Status ParseDeadline(const std::vector<Stage>& stages, const std::string& 
     return absl::InvalidArgumentError("the value is a number from 0 on");
   }
   absl::string_view rest = key;
-  rule->kind =
-      absl::ConsumePrefix(&rest, "handedin") ? Rule::Kind::kHandedIn : Rule::Kind::kDeadline;
-  const auto stage =
-      ParseStage(stages, rule->kind == Rule::Kind::kHandedIn ? absl::AsciiStrToUpper(rest) : what);
+  rule->kind = Rule::Kind::kDeadline;
+  if (absl::ConsumePrefix(&rest, "handedin")) rule->kind = Rule::Kind::kHandedIn;
+  if (absl::ConsumePrefix(&rest, "lastday")) rule->kind = Rule::Kind::kLastDay;
+  const auto stage = ParseStage(stages, rest == key ? what : absl::AsciiStrToUpper(rest));
   if (!stage.ok()) {
     return absl::InvalidArgumentError(absl::StrCat(
         stage.status().message(),
-        R"(; a row is about a stage, "percent a day", "free days" or "handed in 2A")"));
+        R"(; a row is about a stage, "percent a day", "free days", "last day 2A" or "handed in 2A")"));
   }
   rule->stage = *stage;
   if (rule->kind == Rule::Kind::kHandedIn && rule->who.empty()) {
@@ -165,10 +165,11 @@ absl::Status ParseDeadline(const std::vector<Stage>& stages, const std::string& 
   }
   const absl::StatusOr<TimeSpan> time = ParseTime(value, order);
   if (!time.ok()) return time.status();
-  // A date alone is the end of that day, for both kinds.
+  // A date alone is the end of that day, for all kinds.
   const bool is_day = time->last_second - time->first_second >= 60;
   rule->time =
-      is_day || rule->kind == Rule::Kind::kDeadline ? time->last_second : time->first_second;
+      is_day || rule->kind != Rule::Kind::kHandedIn ? time->last_second : time->first_second;
+  rule->zone = time->zone;
   return absl::OkStatus();
 }
 

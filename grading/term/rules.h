@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "grading/tables/text.h"
 #include "runner/results/grade.h"
 
@@ -29,6 +30,8 @@ struct Rule {
     kAddPercent,
     kSet,
     kAccept,
+    // Stored decisions have the numbers of the kinds above.
+    kLastDay,
   };
   Kind kind = Kind::kAdd;
   std::string place;  // "deadlines.csv, row 3"
@@ -36,13 +39,14 @@ struct Rule {
   std::string stage;  // empty for the rules of the whole term
   double number = 0;
   int64_t time = 0;  // Unix time; a deadline's last second
+  absl::TimeZone zone;
   std::string comment;
   // The digests of the files that a decision was made for, or their beginnings: from the column
   // "files", or else from the store. Empty for a new row.
   std::vector<std::string> files;
   int copies = 0;  // of this row before it; a row that is written again is a new decision
 
-  bool is_adjustment() const { return kind >= Kind::kAdd; }
+  bool is_adjustment() const { return kind >= Kind::kAdd && kind <= Kind::kAccept; }
   // Is it about the files of some students? A row for everybody is not.
   bool is_decision() const { return !who.empty() && (is_adjustment() || kind == Kind::kHandedIn); }
   // Does `files` name those of this result? A null `result` means that nothing was handed in.

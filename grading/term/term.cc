@@ -17,6 +17,7 @@
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook_csv.h"
+#include "grading/students/directory.h"
 #include "grading/students/owners.h"
 #include "grading/students/people.h"
 #include "grading/students/roster.h"
@@ -64,6 +65,29 @@ SignedSubmission Signed(const Grade* result) {
           .has_namesake = result->has_namesake,
           .is_repository = std::ranges::any_of(
               result->origins[0].arrivals, [](const Arrival& it) { return !it.commit.empty(); })};
+}
+
+// A platform's new export lacks the column "submission", in which the grader has noted teams.
+Roster WithKnownTeams(const TermTables& tables, const Roster& stored, Remarks* remarks) {
+  Roster roster = tables.roster;
+  const auto has_one = [](const Student& it) { return !it.submission.empty(); };
+  if (std::ranges::any_of(roster.students, has_one) ||
+      std::ranges::any_of(tables.other_rows, has_one))
+    return roster;
+  Directory directory;
+  for (const Student& student : roster.students) directory.Add(student);
+  std::vector<std::string> kept;
+  for (const Student& old : stored.students) {
+    const Directory::Found found = directory.Find(old);
+    if (!has_one(old) || !found.is_one()) continue;
+    roster.students[found.persons[0]].submission = old.submission;
+    kept.push_back(absl::StrCat(old.student, " (", old.submission, ")"));
+  }
+  if (kept.empty()) return roster;
+  remarks->push_back(
+      absl::StrCat("The roster names no submissions, so those of an earlier roster still hold: ",
+                   SomeOf(kept, 5), ". A filled column \"submission\" replaces them all."));
+  return roster;
 }
 
 // Sorts the grades by name, with the students who have handed in nothing at the end.
@@ -179,9 +203,10 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
     submissions.push_back(Signed(result));
     stages.insert(submissions.back().stage);
   }
-  const People people(tables.roster.students, tables.other_rows, submissions);
-  std::vector<NamedPerson> named = NamePeople(people, store.students);
   Remarks remarks = tables.remarks;
+  const Roster roster = WithKnownTeams(tables, store.settings.roster, &remarks);
+  const People people(roster.students, tables.other_rows, submissions);
+  std::vector<NamedPerson> named = NamePeople(people, store.students);
   const std::vector<Rule> rows = WithTheirFiles(tables.rules, store.decisions);
   const std::vector<std::vector<const Rule*>> rules = RulesOfPeople(rows, people, named, &remarks);
   CountingNotes notes = {.stored = store.decisions, .decisions = store.decisions};
@@ -211,7 +236,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   }
   grades.stages = {stages.begin(), stages.end()};
   grades.all_stages = catalog.stages;
-  grades.roster = tables.roster;
+  grades.roster = roster;
   grades.remarks = store.remarks;
   for (const Remarks& more :
        {remarks, Remarks(notes.remarks.begin(), notes.remarks.end()), people.remarks()}) {

@@ -7,7 +7,7 @@ raftlab_unit_test(reports_test
 target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports")
 
 raftlab_unit_test(term_test
-  SOURCES tables_test.cc term_arrivals_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
+  SOURCES tables_test.cc term_arrivals_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
           term_rules_test.cc DEPS term)
 
 raftlab_unit_test(submissions_test

@@ -22,7 +22,8 @@ def result_after(script: str) -> Any:
         lab, result = Path(folder, "lab"), Path(folder, "result.json")
         lab.write_text(f"#!/bin/bash\n{script}\n", encoding="utf-8")
         lab.chmod(0o755)
-        subprocess.run([sys.executable, AUTOGRADER], cwd=folder, env=os.environ | NAMES, check=False)
+        done = subprocess.run([sys.executable, AUTOGRADER], cwd=folder, env=os.environ | NAMES, check=False)
+        assert (done.returncode == 0) == result.exists()
         return json.loads(result.read_text(encoding="utf-8")) if result.exists() else None
 
 
@@ -33,8 +34,11 @@ class AutograderTest(unittest.TestCase):
         self.assertEqual([(test["test-name"], test["passed"]) for test in result["tests"]], [("A", True), ("B", False)])
 
     def test_a_failed_build_is_no_pass(self) -> None:
-        result = result_after("exit 2")
+        result = result_after("echo lab: the build failed >&2; exit 3")
         self.assertEqual((result["score"], result["max-score"]), (0, 1))
+
+    def test_a_machine_without_raftlab_gives_no_points(self) -> None:
+        self.assertIsNone(result_after("exit 3"))
 
     def test_a_fault_of_the_framework_gives_no_points(self) -> None:
         self.assertIsNone(result_after(f"echo '{TESTS}' >\"${{@: -1}}\"; exit 3"))

@@ -59,4 +59,22 @@ exec {lock}<&-
 wait $! || fail "the second command ended with $?"
 ! grep -rq 'No space left' "$grades/received" || fail "the failed build stays"
 
+# ---- Ordinary things that students do with git. ----
+
+class=$work/repositories grades=$work/more_grades
+mkdir -p "$grades" && printf 'what,submission,value\n1A,,2026-10-01 23:59\nfree days,,2\npercent a day,,10\n' >"$grades/deadlines.csv"
+begin() { ada=$class/$1 && git init -q -b main "$ada" && python3 -Bm handout skeleton 1A "$ada" && commit 2026-09-20T12:00:00Z; }
+solve() { python3 -Bm handout solution 1A "$ada/${2-}" && commit "$1"; }
+begin copies && solve 2026-10-02T12:00:00Z
+begin unpacks && solve 2026-09-30T12:00:00Z solution-1A
+begin pulls && solve 2026-09-29T12:00:00Z
+git -C "$ada" checkout -qb partner HEAD~ && touch "$ada/TEAM" && commit 2026-09-30T12:00:00Z
+git -C "$ada" -c user.name=a -c user.email=a@example.edu merge -q --no-commit main && commit 2026-10-06T12:00:00Z
+git -C "$ada" symbolic-ref HEAD refs/heads/missing
+git init -q "$class/empty"
+grade --stages 1A
+is points "$(tail -n +2 "$grades/grades.csv" | cut -d, -f 1-3 | xargs)" \
+  'copies,needs a look,0 empty,needs a look,0 pulls,graded,100 unpacks,needs a look,0'
+grep -q 'has no commit' "$grades/grades.html" || fail "the empty repository is not explained"
+
 finish

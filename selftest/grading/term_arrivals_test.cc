@@ -56,6 +56,15 @@ TEST_F(ArrivalsTest, OnlyTheStudentsOwnChoiceLowersAPunctualGrade) {
   EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("the best one counts for: folder.")));
 }
 
+TEST_F(ArrivalsTest, TheNewestExportOfGradescopeDecides) {
+  Arrive("sure", 60, {.time = October(1) - 9, .active = {.last_upload = October(4)}});
+  Arrive("sure", 100, {.time = October(1), .active = {.last_upload = October(1)}});
+  Arrive("unsure", 60,
+         {.time = October(1) - 9, .active = {October(1) - 9, /*file_date=*/October(4)}});
+  Arrive("unsure", 100, {.time = October(1), .active = {October(1), /*file_date=*/October(2)}});
+  EXPECT_THAT(Rows(), ElementsAre("sure 2A=60", "unsure 2A=100 look"));
+}
+
 TEST_F(ArrivalsTest, AnExtensionIsForItsOwnAssignment) {
   Arrive("ada", 100, {.time = October(5), .extension = October(6)});
   Arrive("bob", 100, {.assignment = "2B", .time = October(5), .extension = October(9)});

@@ -35,6 +35,9 @@ class TermFixture : public FolderFixture {
     const std::vector<Verdict> large = points >= 60 ? pass : fail;
     const std::vector<Verdict> small = points == 100 || (points > 0 && points < 60) ? pass : fail;
     Grade result = OnlyStage(MakeGrade(name, {large, small, large, small}), stage);
+    StageScore& score = result.sheet.stages[0];
+    score.way = Way::kByMistake;  // for round points
+    Recount(SomeTests(), result.results.tests, &score);
     result.origins = {{.stage = stage,
                        .files = absl::StrCat("files", store_.results.size()),
                        .judge = "judge",

@@ -38,9 +38,9 @@ TEST(Suspects, TheRarestLineComesFirstEvenIfOnlyItsBranchIsRare) {
   const auto folder = ScratchFolder::Make();
   ASSERT_TRUE(folder.ok());
   std::ofstream(folder->path() + "/toy.cc") << "rare();\r\n  if (empty) return;\r\n});\r\n";
-  const Way rare{"toy.cc", 1}, check{"toy.cc", 2}, branch{"toy.cc", 2, 1}, end{"toy.cc", 3};
-  const Contrast<Way> contrast{.failed = {{rare, check, branch, end}},
-                               .passed = {{rare, check}, {check}, {check}, {check}}};
+  const CodeWay rare{"toy.cc", 1}, check{"toy.cc", 2}, branch{"toy.cc", 2, 1}, end{"toy.cc", 3};
+  const Contrast<CodeWay> contrast{.failed = {{rare, check, branch, end}},
+                                   .passed = {{rare, check}, {check}, {check}, {check}}};
   EXPECT_THAT(SuspectLinesText(contrast, folder->path()),
               testing::EndsWith("  in 1 of 1 failed runs, and in 0 of 4 passed runs:\n"
                                 "    toy.cc:2 (one branch): if (empty) return;\n"

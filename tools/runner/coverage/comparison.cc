@@ -55,9 +55,9 @@ RunList SampleOfRuns(const Results& results) {
 }
 
 // Leaves out a run that differs from its first time, or that dies before it writes its counters.
-absl::StatusOr<TraitsOfRuns<Way>> RepeatAndCount(const CountedProgram& program,
-                                                 const RunList& runs) {
-  TraitsOfRuns<Way> ways_of;
+absl::StatusOr<TraitsOfRuns<CodeWay>> RepeatAndCount(const CountedProgram& program,
+                                                     const RunList& runs) {
+  TraitsOfRuns<CodeWay> ways_of;
   ProgressBar bar(static_cast<int>(runs.size()));
   int done = 0;
   for (const Run* run : runs) {
@@ -117,7 +117,7 @@ absl::StatusOr<std::string> DifferencesText(const CountedProgram& program, const
 bool CanBeCompared(const Results& results) {
   int passed = 0;
   for (const TestResult& test : results.tests) passed += test.Count(Verdict::kPass);
-  return results.failed_tests() > 0 && passed >= Contrast<Way>::kRarity;
+  return results.failed_tests() > 0 && passed >= Contrast<CodeWay>::kRarity;
 }
 
 absl::StatusOr<std::string> CompareRuns(const CountedProgram& program, const Results& results) {

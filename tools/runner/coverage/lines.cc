@@ -93,14 +93,14 @@ absl::StatusOr<LinesOfFiles> ReadCounters(const std::string& objects) {
   return lines;
 }
 
-absl::StatusOr<std::set<Way>> ReadWays(const CountedSources& sources) {
+absl::StatusOr<std::set<CodeWay>> ReadWays(const CountedSources& sources) {
   std::map<std::string, std::string> own;  // by real path
   for (const std::string& path : sources.paths) own[RealPathOf(sources.root + "/" + path)] = path;
-  std::set<Way> ways;
+  std::set<CodeWay> ways;
   const auto add = [&](const std::string& path, const nlohmann::json& lines) {
     if (!own.contains(path)) return;
     for (const auto& line : lines) {
-      Way way{.path = own[path], .line = line.value("line_number", 0)};
+      CodeWay way{.path = own[path], .line = line.value("line_number", 0)};
       if (HasCounted(line)) ways.insert(way);
       for (const auto& branch : line.value("branches", nlohmann::json::array())) {
         ++way.branch;

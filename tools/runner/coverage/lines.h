@@ -26,14 +26,14 @@ absl::Status ResetCounters(const std::string& objects);
 absl::StatusOr<LinesOfFiles> ReadCounters(const std::string& objects);
 
 // A line that has run, or a branch that was taken in it.
-struct Way {
+struct CodeWay {
   static constexpr int kWholeLine = -1;
 
   std::string path;
   int line = 0;
   int branch = kWholeLine;  // in gcov's order
 
-  auto operator<=>(const Way&) const = default;
+  auto operator<=>(const CodeWay&) const = default;
 };
 
 struct CountedSources {
@@ -41,7 +41,7 @@ struct CountedSources {
   std::string root;
   std::vector<std::string> paths;  // from `root` on
 };
-absl::StatusOr<std::set<Way>> ReadWays(const CountedSources& sources);
+absl::StatusOr<std::set<CodeWay>> ReadWays(const CountedSources& sources);
 
 struct SourceLine {
   int number = 0;

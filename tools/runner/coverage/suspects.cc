@@ -112,11 +112,11 @@ std::string SuspectSituationsText(const Contrast<std::string>& contrast,
   return list.empty() ? "" : "These situations come with the failure:\n" + list;
 }
 
-std::string SuspectLinesText(const Contrast<Way>& contrast, const std::string& root) {
+std::string SuspectLinesText(const Contrast<CodeWay>& contrast, const std::string& root) {
   constexpr size_t kMostBlocks = 6;
   std::map<std::string, SuspectLines> files;
   for (const auto& [way, passed] : contrast.FindSuspects()) {
-    const std::pair rarity(passed, way.branch != Way::kWholeLine);
+    const std::pair rarity(passed, way.branch != CodeWay::kWholeLine);
     auto& rarest = files[way.path].try_emplace(way.line, rarity).first->second;
     rarest = std::min(rarest, rarity);
   }

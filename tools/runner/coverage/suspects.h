@@ -28,7 +28,7 @@ std::string SuspectSituationsText(const Contrast<std::string>& contrast,
                                   const std::vector<tests::ListedSituation>& situations);
 
 // The paths of the ways begin at `root`.
-std::string SuspectLinesText(const Contrast<Way>& contrast, const std::string& root);
+std::string SuspectLinesText(const Contrast<CodeWay>& contrast, const std::string& root);
 
 }  // namespace grading
 

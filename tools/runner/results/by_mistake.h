@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-The counting "by-mistake"(way.h).Stored grades depend on it, so it never changes.
+// The counting "by-mistake" (way.h). Stored grades depend on it, so it never changes.
+
 #ifndef RAFTLAB_RUNNER_RESULTS_BY_MISTAKE_H_
 #define RAFTLAB_RUNNER_RESULTS_BY_MISTAKE_H_
 
@@ -9,13 +10,13 @@ The counting "by-mistake"(way.h).Stored grades depend on it, so it never changes
 #include "runner/results/causes.h"
 #include "runner/results/points.h"
 
-                                                             namespace grading {
+namespace grading {
 
-  // This counting has fewer rules of conduct. Returns the run up to its first other rule.
-  Run AsCountedByMistake(Run run);
+// This counting has fewer rules of conduct. Returns the run up to its first other rule.
+Run AsCountedByMistake(Run run);
 
-  // As Deduct() in deductions.h. `causes` are those of the stage.
-  void DeductByMistake(std::vector<Cause> causes, StageScore * score);
+// As Deduct() in deductions.h. `causes` are those of the stage.
+void DeductByMistake(std::vector<Cause> causes, StageScore* score);
 
 }  // namespace grading
 

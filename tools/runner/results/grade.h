@@ -63,12 +63,24 @@ BOOST_DESCRIBE_STRUCT(BuildOutcome, (), (ok, output, cpu_seconds))
 // A commit in the history of a repository.
 struct Commit {
   std::string id;
-  int64_t time = 0;    // Unix time; never before that of its parent
-  int64_t number = 0;  // its place in the history, from 1
+  int64_t time = 0;      // Unix time; never before that of its parent
+  int64_t number = 0;    // its place in the history, from 1
+  int64_t authored = 0;  // the first date, which a rebase keeps; 0 if unknown
+  int64_t followed = 0;  // the time of its first child; 0 if that is the next commit
 
   bool operator==(const Commit&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Commit, (), (id, time, number))
+BOOST_DESCRIBE_STRUCT(Commit, (), (id, time, number, authored, followed))
+
+// The newest export of Gradescope in which a hand-in was the active one. Times are Unix times.
+struct Sighting {
+  int64_t last_upload = 0;  // of any student in the export, so the export is not older
+  int64_t file_date = 0;    // of the export; copying may change it
+  std::string assignment;   // the name of the export's folder
+
+  auto operator<=>(const Sighting&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Sighting, (), (last_upload, file_date, assignment))
 
 // One hand-in of some files, as a download has shown it. Times are Unix times, and 0 if unknown.
 struct Arrival {
@@ -84,12 +96,15 @@ struct Arrival {
   std::string ref;              // "HEAD", a branch or a tag, if the dates of its commits count
   std::vector<Commit> history;  // of `ref`, if `commit` was its last one
   std::vector<Finding> doubts;  // about the repository
+  Sighting active;
+  bool has_our_solution = false;  // the files have most of our code for this stage
+  bool is_of_format_6 = false;    // and was not graded again since
 
   bool operator==(const Arrival&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Arrival, (),
                       (assignment, time, number, late, draft, chosen, extension, converted, commit,
-                       ref, history, doubts))
+                       ref, history, doubts, active, has_our_solution, is_of_format_6))
 
 // The submission of a stage, and all that its runs depend on. The stage is run again only if
 // `files`, `judge` or `plan` has changed.
