@@ -46,7 +46,10 @@ class DeductionsTest : public testing::Test {
     if (end != nullptr) excused.push_back(end);
     for (const sim::Rule* rule : excused) {
       parts.push_back(MakeRun(tests_[test].name, seed, rule->verdict));
-      parts.back().rule = rule->Broken();
+      parts.back().rule = {.id = std::string(rule->id),
+                           .stage = std::string(rule->stage),
+                           .is_conduct = rule->is_conduct,
+                           .is_own_work = rule->is_own_work};
       parts.back().is_excused = true;
     }
     parts.back().is_excused = end == nullptr;

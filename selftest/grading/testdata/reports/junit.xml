@@ -41,6 +41,13 @@
    </properties>
    <skipped message="not run" />
   </testcase>
+  <system-out>2A: 0 of 100 points
+  Raft2A.X (not run): -60
+  Raft2A.Y (not run): -40
+2B: 0 of 100 points
+  Raft2B.Z (not run): -70
+  Raft2B.W (not run): -30
+</system-out>
  </testsuite>
  <testsuite name="empty" time="0.000" tests="5" failures="1" errors="0" skipped="4">
   <testcase classname="empty" name="build">
@@ -83,6 +90,13 @@
    </properties>
    <skipped message="not run" />
   </testcase>
+  <system-out>2A: 0 of 100 points
+  Raft2A.X (not run): -60
+  Raft2A.Y (not run): -40
+2B: 0 of 100 points
+  Raft2B.Z (not run): -70
+  Raft2B.W (not run): -30
+</system-out>
  </testsuite>
  <testsuite name="framework-fault" time="1.250" tests="5" failures="0" errors="1" skipped="0">
   <testcase classname="framework-fault" name="build" />
@@ -126,6 +140,10 @@ replay it: ./lab replay Raft2A.Y --seed 1
     <property name="runs" value="4" />
    </properties>
   </testcase>
+  <system-out>2A: 60 of 100 points
+  Raft2A.Y (open): -40
+2B: 100 of 100 points
+</system-out>
  </testsuite>
  <testsuite name="has-findings" time="1.250" tests="5" failures="0" errors="0" skipped="0">
   <testcase classname="has-findings" name="build" />
@@ -161,6 +179,9 @@ replay it: ./lab replay Raft2A.Y --seed 1
     <property name="runs" value="4" />
    </properties>
   </testcase>
+  <system-out>2A: 100 of 100 points
+2B: 100 of 100 points
+</system-out>
  </testsuite>
  <testsuite name="hostile" time="1.250" tests="5" failures="1" errors="0" skipped="0">
   <testcase classname="hostile" name="build" />
@@ -204,6 +225,11 @@ replay it: ./lab replay Raft2B.Z --seed 2
     <property name="runs" value="4" />
    </properties>
   </testcase>
+  <system-out>2A: 100 of 100 points
+2B: 45.12 of 100 points
+  Raft2B.Z (crash): -52.5
+  outcome: crash takes 5% of 47.50: -2.38
+</system-out>
  </testsuite>
  <testsuite name="partial" time="1.250" tests="5" failures="2" errors="0" skipped="0">
   <testcase classname="partial" name="build" />
@@ -255,6 +281,13 @@ replay it: ./lab replay Raft2B.Z --seed 3
     <property name="runs" value="4" />
    </properties>
   </testcase>
+  <system-out>2A: 66.5 of 100 points
+  Raft2A.Y (liveness): -30
+  outcome: liveness takes 5% of 70.00: -3.5
+2B: 45.12 of 100 points
+  Raft2B.Z (hang): -52.5
+  outcome: hang takes 5% of 47.50: -2.38
+</system-out>
  </testsuite>
  <testsuite name="perfect" time="1.250" tests="5" failures="0" errors="0" skipped="0">
   <testcase classname="perfect" name="build" />
@@ -290,6 +323,9 @@ replay it: ./lab replay Raft2B.Z --seed 3
     <property name="runs" value="4" />
    </properties>
   </testcase>
+  <system-out>2A: 100 of 100 points
+2B: 100 of 100 points
+</system-out>
  </testsuite>
  <testsuite name="safety-capped" time="1.250" tests="5" failures="1" errors="0" skipped="0">
   <testcase classname="safety-capped" name="build" />
@@ -333,6 +369,11 @@ replay it: ./lab replay Raft2B.Z --seed 7
     <property name="runs" value="20" />
    </properties>
   </testcase>
+  <system-out>2A: 100 of 100 points
+2B: 58.5 of 100 points
+  Raft2B.Z (safety): -35
+  wrong answer: safety takes 10% of 65.00: -6.5
+</system-out>
  </testsuite>
  <testsuite name="skipped" time="1.250" tests="5" failures="0" errors="0" skipped="1">
   <testcase classname="skipped" name="build" />
@@ -369,6 +410,10 @@ replay it: ./lab replay Raft2B.Z --seed 7
    </properties>
    <skipped message="skip" />
   </testcase>
+  <system-out>2A: 100 of 100 points
+2B: 70 of 100 points
+  Raft2B.W (open): -30
+</system-out>
  </testsuite>
  <testsuite name="with-hidden-tests" time="1.250" tests="5" failures="1" errors="0" skipped="0">
   <testcase classname="with-hidden-tests" name="build" />
@@ -412,5 +457,10 @@ replay it: ./lab replay Raft2A.X --seed 8867816627171002
     <property name="runs" value="4" />
    </properties>
   </testcase>
+  <system-out>2A: 52.25 of 100 points
+  Raft2A.X (liveness): -45
+  outcome: liveness takes 5% of 55.00: -2.75
+2B: 100 of 100 points
+</system-out>
  </testsuite>
 </testsuites>
