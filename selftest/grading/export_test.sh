@@ -20,14 +20,14 @@ for pair in csv:grades.csv canvas:canvas.csv moodle:moodle.csv html:grades.html 
   "$tool" export "${pair%:*}" "$class" >"$work/said" 2>/dev/null
   cmp -s "$work/said" "$class/${pair#*:}" || fail "$pair differs from what grading wrote"
 done
-expect 0 '"score": 117.5' gradescope "$class" --submission partial
+expect 0 '"score": 111.625' gradescope "$class" --submission partial
 expect 0 '"visibility": "after_published"' gradescope "$class" --submission with-hidden-tests \
   --visibility after_published
 expect 0 '--seed (secret until the deadline)' gradescope "$class" --submission with-hidden-tests --secret-seeds
 expect 0 '"order": "asc"' gradescope "$class" --submission perfect --leaderboard
 expect 0 '"gradable": true' prairielearn "$class" --submission partial
 expect 0 'Grade of partial' html "$class" --submission partial
-"$tool" export autolab "$class" --submission partial | tail -n 1 | grep -q '^{"scores":{"2A":70.0' ||
+"$tool" export autolab "$class" --submission partial | tail -n 1 | grep -q '^{"scores":{"2A":66.5' ||
   fail "the last line of autolab"
 expect 0 '' junit "$class" --submission partial --out "$work/one.xml"
 [[ $(wc -c <"$work/said") == 0 && $(grep -c '<testsuite ' "$work/one.xml") == 1 ]] || fail "--out"
@@ -38,7 +38,7 @@ fi
 # A roster.
 header=submission,student,id,sis_user_id,sis_login_id,section,email
 printf '%s\npartial,"Lamport, Leslie",11,s11,leslie,A,l@example.edu\nabsent,X,1,2,3,4,5\n' $header >"$work/roster.csv"
-expect 0 '"Lamport, Leslie",11,s11,leslie,A,70,47.5' canvas "$class" --roster "$work/roster.csv"
+expect 0 '"Lamport, Leslie",11,s11,leslie,A,66.5,45.12' canvas "$class" --roster "$work/roster.csv"
 expect 0 'are of nobody in the roster: build-error, empty' moodle "$class" --roster "$work/roster.csv"
 expect 0 'Section,Lab 2A (77),Lab 2B' canvas "$class" --title '2A=Lab 2A (77)'
 
@@ -58,7 +58,7 @@ assert str(email.header.make_header(email.header.decode_header(messages[0]["From
 assert email.utils.parsedate_to_datetime(messages[0]["Date"]).tzinfo and messages[0]["Message-ID"]
 text, page = messages[0].get_payload()
 assert messages[0]["To"].endswith("<l@example.edu>"), messages[0]["To"]
-assert "2A, Leader election: 70 of 100 points" in text.get_payload(decode=True).decode()
+assert "2A: 66.5 of 100 points\n  Raft2A.Y (liveness): -30\n  outcome: liveness takes 5%" in text.get_payload(decode=True).decode()
 assert b"<title>Grade of Lamport, Leslie" in page.get_payload(decode=True)
 PYTHON
 

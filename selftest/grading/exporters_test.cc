@@ -117,10 +117,10 @@ TEST(JsonReportTest, HasPointsWhenGraded) {
       {SomeStages()[0]}, {MakeTest("Raft2A.X", "2A", 70), MakeTest("Raft2A.Y", "2A", 30)},
       results.tests);
   const auto json = nlohmann::json::parse(JsonReport(results, {SomeStages()[0]}, &sheet));
-  EXPECT_EQ(json["stages"][0]["points"], 70);
+  EXPECT_EQ(json["stages"][0]["points"], 63);
   EXPECT_EQ(json["tests"][1]["points"], 0);
   EXPECT_EQ(json["tests"][1]["title"], "Title of Raft2A.Y");
-  EXPECT_EQ(json["labs"][0]["percent"], 70);
+  EXPECT_EQ(json["labs"][0]["percent"], 63);
 }
 
 TEST(JsonReportTest, SurvivesHostileBytes) {

@@ -144,7 +144,7 @@ TEST(GradebookTest, Canvas) {
 }
 
 TEST(GradebookTest, CanvasWithoutARoster) {
-  EXPECT_THAT(ForCanvas(SomeClass()), HasSubstr("\r\npartial,,,partial,,70,47.5\r\n"));
+  EXPECT_THAT(ForCanvas(SomeClass()), HasSubstr("\r\npartial,,,partial,,66.5,45.12\r\n"));
 }
 
 TEST(GradebookTest, PointsFitTheAssignment) {
@@ -154,7 +154,7 @@ TEST(GradebookTest, PointsFitTheAssignment) {
       "Points Possible,,,,5,5,20,10\nLeslie,11,partial,A,,,,,partial\n");
   EXPECT_THAT(ForCanvas(grades), HasSubstr("Section,Lab 2A (77),Log: 2B (78)\r\n"
                                            "Points Possible,,,,,20,10\r\n"));
-  EXPECT_THAT(ForCanvas(grades), HasSubstr("Leslie,11,,partial,A,14,4.75\r\n"));
+  EXPECT_THAT(ForCanvas(grades), HasSubstr("Leslie,11,,partial,A,13.3,4.51\r\n"));
 }
 
 TEST(GradebookTest, AnUnclearColumnIsNotGuessed) {
@@ -184,12 +184,12 @@ TEST(GradebookTest, MoodlesWorksheetIsFilledIn) {
     return filled.ok() ? *filled : std::string(filled.status().message());
   };
   EXPECT_EQ(fill("Identifier,Grade,Maximum Grade,Last\nP 1,,20.00,-\nP 9,,20.00,-\n"),
-            "Identifier,Grade,Maximum Grade,Last\r\nP 1,14,20.00,-\r\nP 9,,20.00,-\r\n");
+            "Identifier,Grade,Maximum Grade,Last\r\nP 1,13.3,20.00,-\r\nP 9,,20.00,-\r\n");
   EXPECT_THAT(
       fill("Identifier,Grade,Maximum Grade,Feedback comments\nP 9,15.00,20.00,- on paper\n"),
       HasSubstr("\nP 9,15.00,20.00,- on paper\r\n"));
   EXPECT_THAT(fill("ID;Bewertung;Bestwertung;Feedback als Kommentar\nP 1;;20,00;\n"),
-              HasSubstr("P 1,14,\"20,00\",\"Raft2A.X: pass"));
+              HasSubstr("P 1,13.3,\"20,00\",\"2A: 66.5 of 100 points"));
   EXPECT_THAT(fill("Identifier,Grade,Scale\n"), HasSubstr("has no column \"Maximum grade\""));
   EXPECT_THAT(fill("a,b\n"), HasSubstr("wanted a grading worksheet"));
 }

@@ -114,9 +114,9 @@ TEST(ClassStatsTest, Stages) {
   EXPECT_EQ(stats[0].stage, "2A");
   EXPECT_EQ(stats[0].graded, 10);
   EXPECT_THAT(stats[0].buckets, ElementsAre(2, 0, 0, 1, 2, 0, 5));
-  EXPECT_DOUBLE_EQ(stats[0].mean, 685.0 / 10);
-  EXPECT_DOUBLE_EQ(stats[0].median, 85);
-  EXPECT_THAT(stats[1].buckets, ElementsAre(2, 0, 0, 2, 2, 0, 4));
+  EXPECT_DOUBLE_EQ(stats[0].mean, 678.75 / 10);
+  EXPECT_DOUBLE_EQ(stats[0].median, 83.25);
+  EXPECT_THAT(stats[1].buckets, ElementsAre(2, 0, 0, 3, 1, 0, 4));
 }
 
 TEST(ClassStatsTest, AStageThatWasNotGradedIsNoZero) {

@@ -41,13 +41,13 @@ load "$page"
 safe class 1
 has class '11 of 11 students'
 has class 'href="submissions/partial/report.html"'
-has class '<b>57.73</b>'
+has class '<b>54.84</b>'
 has class 'aria-label="submissions by percent: 0: 2,'
 order class 'build-error empty framework-fault skipped has-findings hostile partial perfect safety-capped with-hidden-tests megabyte '
 
 load "$page#sort=total&dir=desc&filter=graded"
 safe sorted 1
-order sorted 'has-findings perfect safety-capped with-hidden-tests hostile megabyte partial '
+order sorted 'has-findings perfect with-hidden-tests safety-capped hostile megabyte partial '
 has sorted 'data-key="total" data-first="descending" class="n" aria-sort="descending"'
 
 load "$page" 'document.querySelector("th[data-key=\"2B\"] button").click();
@@ -75,7 +75,7 @@ done
 load "$work/some/submissions/hostile/report.html"
 has hostile '&lt;/script&gt;&lt;script&gt;document.title='
 has hostile '<code>./lab replay Raft2B.Z --seed 2</code><button type="button" class="copy"'
-has hostile '<b>71.36%</b>'
+has hostile '<b>70.07%</b>'
 grep -q $'\x1b\|\xe2\x80\xae' "$work/dom" && fail "hostile: an escape or a turn of direction is left"
 load "$work/some/submissions/partial/report.html"
 has partial '<li id="Raft2A.Y">'

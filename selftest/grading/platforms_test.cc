@@ -55,7 +55,7 @@ TEST(GradescopeTest, Golden) {
   ExpectGolden("gradescope-build-error.json", GradescopeResults(GradeOf("build-error"), {}));
 }
 
-TEST(GradescopeTest, TheScoreIsTheSumOfTheTests) {
+TEST(GradescopeTest, TheScoreIsThatOfTheTestsAfterTheDeductions) {
   for (const Grade& grade : SomeClass().grades) {
     const Json json = Json::parse(GradescopeResults(grade, {}));
     double sum = 0;
@@ -63,6 +63,9 @@ TEST(GradescopeTest, TheScoreIsTheSumOfTheTests) {
     for (const Json& test : json["tests"]) {
       sum += test.value("score", 0.0);
       most += test.value("max_score", 0.0);
+    }
+    for (const StageScore& stage : grade.sheet.stages) {
+      for (const Deduction& deduction : stage.deductions) sum -= deduction.points;
     }
     EXPECT_DOUBLE_EQ(most, 200) << grade.submission;
     EXPECT_DOUBLE_EQ(json["score"], sum) << grade.submission;

@@ -21,7 +21,7 @@ commit() {
 }
 git init --quiet "$ada" && cp -r kvserver "$ada" && commit 2026-09-30T12:00:00Z
 punctual=$(git -C "$ada" rev-parse HEAD)
-rm "$ada/kvserver/server.h" && commit 2026-10-05T12:00:00Z
+python3 -Bm handout skeleton 1C "$ada" && commit 2026-10-05T12:00:00Z
 echo '{"classroom": "cs", "assignment": "lab-1", "submission": "submit/x", "score": 1}' >"$ada/result.json"
 printf 'username,first_name,last_name,email,section\nada,Ada,Quill,aq@example.edu,\n' >"$class/scores.csv"
 

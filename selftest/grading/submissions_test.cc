@@ -135,9 +135,10 @@ TEST_F(SubmissionsTest, OddEntriesSpoilNothing) {
         "team_2_4004_90004_2_raft.cc", "_5_905_lab.zip", "by mail.zip", "raft.cc"}) {
     Touch(std::string("canvas/") + name);
   }
-  EXPECT_EQ(Unpack("canvas"), "out/canvas");
+  const std::string folder = Unpack("canvas");
+  EXPECT_THAT(folder, testing::MatchesRegex("out/[0-9a-f]+/canvas"));
   std::vector<std::string> names;
-  const auto found = In("out/canvas");
+  const auto found = In(folder);
   for (const SubmissionPath& one : found.value()) names.push_back(one.name);
   EXPECT_THAT(names, ElementsAre("_5", "anon_Qw7Lm", "brück_1", "orr_3", "team_2_4004", "by_mail"));
   EXPECT_THAT(remarks_, ElementsAre(HasSubstr("\"orr_3_link.html\" is not graded"),

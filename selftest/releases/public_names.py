@@ -12,7 +12,7 @@ from handout.cxx import Declaration, closer_of, declarations_of
 @cache
 def names_in(header: Path) -> frozenset[str]:
     """A function has a name for each number of arguments that it takes: sim::Fail(1), sim::Fail(2)."""
-    text = header.read_text()
+    text = re.sub(r"\[\[\w.*?\]\]", "", header.read_text())  # an attribute may have arguments, too
     names = {name for name in re.findall(r"^#define (\w+)", text, re.MULTILINE)
              if not name.endswith("_H_") and f"#undef {name}\n" not in text}
     for found in declarations_of(text):

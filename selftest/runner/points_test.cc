@@ -31,16 +31,18 @@ TEST(PointsTest, TheTextNamesLostAndOpenPoints) {
   for (const char* name : {"A.a", "A.b", "A.c", "A.d"}) tests.push_back(MakeTest(name, "2A"));
   Results results = MakeResults({MakeResult("A.a", "2A", {kPass, kPass}),
                                  MakeResult("A.b", "2A", {kPass, Verdict::kLiveness})});
-  const std::string loss = "     18.8 lost by liveness: fails 1 test\n";
-  EXPECT_THAT(PointsText(stages, tests, results),
-              testing::AllOf(testing::EndsWith("2A: 31.2 of 50.0, for 2 of its 4 tests\n" + loss),
-                             testing::Not(testing::HasSubstr("skipped"))));
+  const std::string loss = " lost by liveness: fails 1 test\n";
+  EXPECT_THAT(
+      PointsText(stages, tests, results),
+      testing::AllOf(testing::EndsWith("2A: 29.6 of 50.0, for 2 of its 4 tests\n     20.4" + loss),
+                     testing::Not(testing::HasSubstr("skipped"))));
 
   results.tests.push_back(MakeResult("A.c", "2A", {Verdict::kSkip, Verdict::kSkip}));
   results.tests.push_back(MakeResult("A.d", "2A", {kPass, Verdict::kSkip}));
-  EXPECT_THAT(PointsText(stages, tests, results),
-              testing::AllOf(testing::EndsWith("2A: 56.2 of 100.0; 25.0 open (A.c)\n" + loss),
-                             testing::HasSubstr("A skipped run")));
+  EXPECT_THAT(
+      PointsText(stages, tests, results),
+      testing::AllOf(testing::EndsWith("2A: 53.4 of 100.0; 25.0 open (A.c)\n     21.6" + loss),
+                     testing::HasSubstr("A skipped run")));
 
   results.interrupted_by = 2;
   EXPECT_EQ(PointsText(stages, tests, results), "");
@@ -89,11 +91,11 @@ TEST(PointsTest, StagesAndLabsSumUp) {
        MakeResult("Raft2A.Y", "2A", {kPass, Verdict::kCrash}),
        MakeResult("Raft2B.X", "2B", {kPass, Verdict::kSafety})});
   ASSERT_EQ(sheet.stages.size(), 2u);
-  EXPECT_DOUBLE_EQ(sheet.stages[0].points, 77.5);
+  EXPECT_DOUBLE_EQ(sheet.stages[0].points, 77.5 * 0.95);
   EXPECT_DOUBLE_EQ(sheet.stages[0].possible, 100);
-  EXPECT_DOUBLE_EQ(sheet.stages[1].points, 25);
+  EXPECT_DOUBLE_EQ(sheet.stages[1].points, 25 * 0.9);
   ASSERT_EQ(sheet.labs.size(), 1u);
-  EXPECT_DOUBLE_EQ(sheet.labs[0].percent, 0.4 * 77.5 + 0.6 * 25);
+  EXPECT_DOUBLE_EQ(sheet.labs[0].percent, 0.4 * 77.5 * 0.95 + 0.6 * 25 * 0.9);
 }
 
 TEST(PointsTest, AFullScoreIsExactly100WithAnyWeights) {

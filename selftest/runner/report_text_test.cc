@@ -194,9 +194,10 @@ TEST(ReportTextTest, TheScoreSheet) {
 test         passed           points  title
 Raft2A.X        1/2     15.0 of 60.0  Title of Raft2A.X
 Raft2A.Y        0/0       open: 40.0  Title of Raft2A.Y
-stage 2A               15.0 of 100.0  Leader election, 25% of lab 2
+deduction                        -0.8  outcome: hang takes 5% of 15.00
+stage 2A               14.2 of 100.0  Leader election, 25% of lab 2
 
-lab 2: 15.0%
+lab 2: 14.2%
 )");
 }
 

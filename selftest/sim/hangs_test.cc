@@ -110,7 +110,7 @@ TEST(Loops, AFiberThatLocksAgainAndAgain) {
   EXPECT_EQ(VerdictName(result.verdict), "hang");
   EXPECT_THAT(result.message,
               AllOf(HasSubstr("\"student\" on node 0 polls without a pause"),
-                    HasSubstr("selftest/sim/hangs_test.cc:"), HasSubstr("CondVar")));
+                    HasSubstr("selftest/sim/hangs_test.cc:"), HasSubstr("condition variable")));
 }
 
 void LookOnNewFiber(Mutex* mutex) {

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <map>
 #include <spawn.h>
@@ -184,7 +185,11 @@ const std::map<std::string, Program>& Programs() {
            Said("share", memory == MAP_FAILED ? -1 : 0);
          }},
         {"shared futex",
-         [] { Said("futex", syscall(SYS_futex, &g_counter, 1 /* FUTEX_WAKE */, 1, nullptr)); }},
+         [] {
+           // The simulated world would answer a plain call, so this one goes to the C library.
+           const auto real = reinterpret_cast<decltype(&syscall)>(dlsym(RTLD_NEXT, "syscall"));
+           Said("futex", real(SYS_futex, &g_counter, 1 /* FUTEX_WAKE */, 1, nullptr));
+         }},
         {"kill", [] { kill(getppid(), SIGKILL); }},
         {"late waits",
          [] {

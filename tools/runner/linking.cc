@@ -197,6 +197,7 @@ std::optional<std::string> FindUnloadableSymbol(const std::string& listing,
                                                 const std::string& node_host) {
   constexpr char kListOffered[] =
       R"({ echo "$0"; ldd "$0" | sed -n 's/.* => \(.*\) (.*/\1/p'; } | xargs -d '\n' nm -D --defined-only --format=posix)";
+  if (node_host.empty()) return std::nullopt;
   const auto output = OutputOf({"/bin/sh", "-c", kListOffered, node_host}, absl::Minutes(1));
   if (!output.ok()) return std::nullopt;  // then the first run tells
   std::set<absl::string_view> offered;
