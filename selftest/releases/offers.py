@@ -14,7 +14,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from selftest.releases.public_names import names_in, names_through  # noqa: E402
+from public_names import names_in, names_through  # noqa: E402
 
 Offers = dict[str, set[str]]  # "command test" has "--seeds", and so on
 LIST = Path(__file__).resolve().with_name("offered.txt")

@@ -41,7 +41,6 @@ LAB_TEST(JobMA, FewKeys, 8, "An input file and most partitions are empty") {
 }
 
 LAB_TEST(JobMA, MapParallel, 10, "All workers run map tasks at the same time") {
-  sim::Enforce(mapreduce_rules::kParallel);
   JobCluster cluster(world, {.workers = 3});
   Workload workload(world, {.maps = 3, .reduces = 1});
   // If one task waits for another one, a worker is idle for too long.
@@ -51,7 +50,6 @@ LAB_TEST(JobMA, MapParallel, 10, "All workers run map tasks at the same time") {
 }
 
 LAB_TEST(JobMA, ReduceParallel, 10, "All workers run reduce tasks at the same time") {
-  sim::Enforce(mapreduce_rules::kParallel);
   JobCluster cluster(world, {.workers = 3});
   Workload workload(world, {.maps = 2, .reduces = 3});
   for (int part = 0; part < 3; ++part) workload.SetTime({Task::kReduce, part}, absl::Seconds(5));

@@ -244,11 +244,10 @@ void CheckDelays(const JobState& job, sim::World& world) {
     if (since(worker.busy_until) <= mapreduce_rules::kParallel.time()) continue;
     const auto waiting = FindWaitingTask(job);
     if (!waiting.has_value() || since(waiting->second) <= mapreduce_rules::kParallel.time()) return;
-    BreakUnlessExcused(
-        mapreduce_rules::kParallel,
-        absl::StrFormat("the worker n%d has been idle for %s, while %s could begin", node,
-                        mapreduce_rules::kParallel.Shown(), waiting->first.Name()),
-        [&] { return DiagnoseIdleWorker(job, world, node, waiting->first); });
+    Break(mapreduce_rules::kParallel,
+          absl::StrFormat("the worker n%d has been idle for %s, while %s could begin", node,
+                          mapreduce_rules::kParallel.Shown(), waiting->first.Name()),
+          DiagnoseIdleWorker(job, world, node, waiting->first));
   }
 }
 

@@ -10,7 +10,6 @@
 namespace tests::mapreduce_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -33,7 +32,7 @@ inline constexpr Rule kWork{"mapreduce.work", kContract, "MA", "this lab",
 inline constexpr Conduct kOnce{"mapreduce.once", kBudget, "MA", "this lab",
     "Without a fault, Map runs once for each input file, and Reduce once for each key.", {}, {},
     "The coordinator's note that a task has begun, and its timeout."};
-inline constexpr OwnWork kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduce paper, 3.1",
+inline constexpr Rule kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduce paper, 3.1",
     "Without a fault, no worker is idle for {0} while a task could begin. A reduce task could "
     "begin when all calls of Map have returned.", {absl::Seconds(3)}, {},
     "The coordinator's choice of the next task, and the worker's pause."};

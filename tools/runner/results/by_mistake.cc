@@ -30,7 +30,7 @@ constexpr std::string_view kOutcomes[] = {"coord.local-reads",
                                           "mapreduce.final",
                                           "mapreduce.keep-work",
                                           "mapreduce.once",
-                                          "mapreduce.parallel",
+
                                           "paxos.command-calls",
                                           "paxos.duel",
                                           "paxos.free-disk",
