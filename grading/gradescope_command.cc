@@ -86,10 +86,10 @@ absl::Status CheckVisibility(const std::string& visibility) {
 }
 
 // The CPU seconds that one seed of these stages may need. They grow with the number of calls. This
-// is about three times the need of our solutions (docs/measurements.md).
+// is at least twice the need of our solutions of 2A to 4B, in a run without the race detector.
 double SecondsOfASeed(const std::string& stages, const std::vector<UsualCost>& costs) {
-  constexpr double kOfATest = 0.05;
-  constexpr double kOfACall = 250e-6;
+  constexpr double kOfATest = 0.1;
+  constexpr double kOfACall = 500e-6;
   double seconds = kOfATest;
   for (const absl::string_view stage : absl::StrSplit(stages, ',')) {
     for (const UsualCost& cost : costs) {
