@@ -94,7 +94,9 @@ def _stored(kind: str, lab: Lab) -> Iterator[Files]:
     def version_of(path: Path) -> list[int]:  # the oldest archives have a commit in its place
         found = re.search(r"-(\d+)\.(\d+)\.(\d+)", path.name)
         return list(map(int, found.groups())) if found else []
-    return map(_unpack, sorted(lab.root.glob(f"tests/{lab.folder}/known_bugs/{kind}-*.tar.xz"), key=version_of, reverse=True))
+    homes = (f"releases/solutions/{lab.folder}", f"tests/{lab.folder}/known_bugs")  # an instructor may keep some with the bugs
+    archives = [path for home in homes for path in lab.root.glob(f"{home}/{kind}-*.tar.xz")]
+    return map(_unpack, sorted(archives, key=version_of, reverse=True))
 
 
 def _bases(builds_on: str, lab: Lab, reference: Files, through: tuple[Path, ...]) -> Iterator[Files]:
@@ -107,7 +109,7 @@ def _bases(builds_on: str, lab: Lab, reference: Files, through: tuple[Path, ...]
     else:
         variant = _find_variant(builds_on, through[-1], lab)
         yield from (solution.files for solution in solutions_of(variant, lab, reference, through))
-        if variant.resolve().is_relative_to(lab.root / "tests"):
+        if any(variant.resolve().is_relative_to(lab.root / home) for home in ("tests", "releases")):
             yield from stored_variants(builds_on, lab)
 
 

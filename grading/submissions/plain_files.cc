@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "cmake/framework_folders.txt.h"
 #include "grading/submissions/file_names.h"
 #include "runner/system/plain_text.h"
 
@@ -79,10 +80,9 @@ PlainFiles WithoutFramework(PlainFiles files) {
   for (const auto& [path, same] : files) {
     if (!("/" + path).ends_with(kSign)) continue;
     const std::string top = path.substr(0, path.size() + 1 - kSign.size());
-    // Before 0.10.0, the tools were at the top.
-    for (const char* name : {"tests", "tools", "serve", "runner", "wordcount", "sim", "labrpc",
-                             "labgob", "viewer", "linearizability", "cmake"}) {
-      folders.push_back(absl::StrCat(top, name, "/"));
+    for (absl::string_view row : absl::StrSplit(embedded::framework_folders_txt, '\n')) {
+      const std::vector<std::string> words = absl::StrSplit(row, absl::ByAnyChar(" /"));
+      if (words.size() > 1 && words[0] != "#") folders.push_back(absl::StrCat(top, words[1], "/"));
     }
   }
   for (const std::string& folder : folders) {

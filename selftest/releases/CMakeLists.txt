@@ -1,16 +1,17 @@
 # Programs and stored data of earlier releases still work (docs/upgrading.md).
 raftlab_unit_test(old_formats_test DEPS reports)
 
-if(NOT EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/samples)  # an autograder has no samples, because they contain solutions
-  raftlab_check(releases COMMAND sh -c "echo 'skipped: this tree has no selftest/releases/samples' && exit 77")
+set(samples ${PROJECT_SOURCE_DIR}/releases/samples)
+if(NOT EXISTS ${samples})  # an autograder has no samples, because they contain solutions
+  raftlab_check(releases COMMAND sh -c "echo 'skipped: this tree has no releases/samples' && exit 77")
   return()
 endif()
 
 # One program has the hidden tests of both releases. Each is built as in the tree of an instructor.
 set(unpacked ${CMAKE_CURRENT_BINARY_DIR})
 foreach(sample hidden-test-62a7c7d hidden-test-0218729)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS samples/${sample}.tar.xz)
-  file(ARCHIVE_EXTRACT INPUT ${CMAKE_CURRENT_SOURCE_DIR}/samples/${sample}.tar.xz DESTINATION ${unpacked}/${sample})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${samples}/${sample}.tar.xz)
+  file(ARCHIVE_EXTRACT INPUT ${samples}/${sample}.tar.xz DESTINATION ${unpacked}/${sample})
 endforeach()
 raftlab_program(stored_hidden_tests ${unpacked}/hidden-test-0218729/tests/raft/raft_2c_hidden_test.cc
                 local_host raft_test_support raft_program)

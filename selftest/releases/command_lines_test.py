@@ -74,7 +74,7 @@ class RunsTest(SampleCase):
                     self.assertTrue((tree / words[words.index("--out") + 1]).exists())
         # The samples have solutions, and an autograder must have none.
         with zipfile.ZipFile(tree / "autograder.zip") as autograder:
-            self.assertEqual([name for name in autograder.namelist() if "releases/samples/" in name], [])
+            self.assertEqual([name for name in autograder.namelist() if name.startswith("raftlab/releases/") or name.endswith(".tar.xz") and "/bench/" not in name], [])
 
     def test_62a7c7d(self):
         self.run_lines("62a7c7d", "alice")

@@ -17,7 +17,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from public_names import names_in, names_through  # noqa: E402
 
 Offers = dict[str, set[str]]  # "command test" has "--seeds", and so on
-LIST = Path(__file__).resolve().with_name("offered.txt")
+LIST = Path(__file__).resolve().parents[2] / "releases/offered.txt"
 _HEAD = "# All that the releases have offered to programs. offers.py adds entries, and none may go (docs/upgrading.md).\n"
 _FLAG = r"--[a-z][\w-]*"
 

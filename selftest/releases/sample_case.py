@@ -7,8 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-SAMPLES = Path(__file__).resolve().parent / "samples"
-ROOT = SAMPLES.parents[2]
+ROOT = Path(__file__).resolve().parents[2]
+SAMPLES = ROOT / "releases/samples"
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 STAFF_TOOL = BUILD / "grading/raftlab_staff"
 RELEASES = ("62a7c7d", "0218729", "3cfb6420", "7d3ec6a7")

@@ -15,17 +15,9 @@ from handout.cxx import tokens_of  # noqa: E402
 from handout.files import read_text  # noqa: E402
 from handout.labs import ROOT, load_labs  # noqa: E402
 
-# Each folder may use those before it, so no two can need each other. LAB stands for the labs, in the order of their names.
-FOLDERS = """
-    labgob viewer sim sim/world sim/isolation labrpc cmake linearizability linearizability/kv linearizability/transactions
-    tests/harness tests/explain tests/cluster LAB handout/skeletons
-    tests/oracles tests/oracles/diagnosis tests/oracles/situations tests/LAB
-    handout handout/site handout/pages
-    tools/serve/disk tools/serve/net tools/serve/node tools/serve/redis tools/serve tools/serve/labs tools/serve/command
-    tools/wordcount tools/runner/system tools/runner/results tools/runner tools/runner/linearize
-    grading/tables grading/students grading/submissions grading/reports grading/term grading/known_bugs grading
-    tools/practice tools/publish tools/install/folder tools/install/package tools/lint
-    examples selftest bench""".split()
+# Each folder may use those before it. A row of the drawing begins with its title, and LAB stands for the labs in their order.
+DRAWING = re.search(r"(?s)## Layers\n.*?```text\n(.*?)```", read_text(ROOT / "ARCHITECTURE.md"))[1]
+FOLDERS = [folder for row in DRAWING.splitlines() for folder in re.split(" {2,}", row)[1:]][::-1]
 # The servers of a lab also run outside the judge, with only these folders and earlier labs.
 UNDER_SERVERS = ("labgob", "labrpc", "sim")
 BANNED = {"std::thread": "sim::Go", "std::mutex": "sim::Mutex", "absl::Mutex": "sim::Mutex",
@@ -70,7 +62,7 @@ class Layers:
         if used.startswith("."):
             return "paths begin at the project's root"
         if other and self.folders.index(other) > self.folders.index(own):
-            return f"{own}/ may not use {other}/, which comes after it in selftest/tree/layers_test.py"
+            return f"{own}/ may not use {other}/, which is above it in the drawing of ARCHITECTURE.md"
         if other and own in self.labs and other not in (*self.labs, *UNDER_SERVERS):
             return f"a lab may use only {', '.join(UNDER_SERVERS)} and earlier labs"
         return None
@@ -78,7 +70,7 @@ class Layers:
     def complaints(self, file, text):
         own = self.folder_of(file)
         if not own:
-            return [f"{file} is in no folder that selftest/tree/layers_test.py knows"]
+            return [f"{file} is in no folder of the drawing in ARCHITECTURE.md"]
         uses = imports_in(text) if file.endswith(".py") else includes_in(text)
         found = [f"{file}:{line}: {why}" for line, used in uses if (why := self.objection(file, used))]
         if own in (*self.labs, "labrpc"):
@@ -94,6 +86,9 @@ class LayersTest(unittest.TestCase):
         self.assertIn("sim/world/world.h", listed)
         self.assertEqual([complaint for file in listed if (ROOT / file).exists()
                           for complaint in layers.complaints(file, read_text(ROOT / file))], [])
+
+    def test_each_folder_of_the_drawing_exists(self):
+        self.assertEqual([folder for folder in Layers(["raft"]).folders if not (ROOT / folder).is_dir()], [])
 
     def test_allowed_code_passes(self):
         for file, text in (
