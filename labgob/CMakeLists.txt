@@ -4,4 +4,4 @@ list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/json.cc)
 raftlab_library(labgob QUICK SOURCES ${sources}
                 DEPS absl::status absl::statusor absl::strings absl::str_format Boost::headers)
 raftlab_library(labgob_json SOURCES json.cc
-                DEPS absl::status absl::statusor absl::strings Boost::headers nlohmann_json::nlohmann_json)
+                DEPS absl::status absl::statusor absl::strings Boost::headers nlohmann_json::nlohmann_json ZLIB::ZLIB)

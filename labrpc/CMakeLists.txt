@@ -1,1 +1,1 @@
-raftlab_library(labrpc QUICK DEPS sim labgob absl::strings absl::str_format absl::time)
+raftlab_library(labrpc INTO sim)

@@ -28,9 +28,11 @@ struct ServerConfig {
   bool asks = false;                // the service is slow, and calls GetState() after each entry
   bool steady = false;              // Options::steady
   std::optional<std::set<int>> founders;  // Options::founders
+  int64_t pause_millis = 200;             // of a service that asks, at each tenth entry
 };
 BOOST_DESCRIBE_STRUCT(ServerConfig, (),
-                      (snapshot_interval, slowest_save_micros, asks, steady, founders))
+                      (snapshot_interval, slowest_save_micros, asks, steady, founders,
+                       pause_millis))
 
 // The event "apply" carries an ApplyMsg. The judge makes these calls:
 

@@ -110,7 +110,7 @@ class Server {
   void ReceiveApplied() {
     while (std::optional<ApplyMsg> applied = apply_channel_.Receive()) {
       if (config_.asks) {
-        if (applied->index % 10 == 0) sim::SleepFor(absl::Milliseconds(200));
+        if (applied->index % 10 == 0) sim::SleepFor(absl::Milliseconds(config_.pause_millis));
         raft_.GetState();
       }
       if (applied->kind == ApplyMsg::Kind::kRead) continue;

@@ -68,6 +68,7 @@ struct Origin {
   std::string note = {};      // about a race: the kind of the access, and the fiber's locks
   std::vector<Frame> frames;  // innermost first
   Frame start = {};           // the call of sim::Go, or of Service::Handle
+  Nanos at = 0;  // the machine's clock in that code; known only in the run's own process
 };
 
 // From the student's side to the judge.

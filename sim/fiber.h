@@ -94,7 +94,8 @@ struct Fiber {
   int native_locks = 0;              // locks that it holds inside of the C++ runtime
   const void* started_by = nullptr;  // an address in the student's code
   Trail last_lock = {};              // only in a run with a log
-  int windows = 0;                   // number of windows that it has passed
+  Nanos last_lock_at = 0;
+  int windows = 0;  // number of windows that it has passed
   races::Actor* actor = nullptr;
   races::StackHistory* history = nullptr;
   threads::Thread* thread = nullptr;

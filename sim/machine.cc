@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/breakpoint.h"
 #include "sim/check.h"
 #include "sim/entry.h"
 #include "sim/failure.h"
@@ -36,9 +37,12 @@ void AddOrigin(Output* output) {
   const Fiber& self = *CurrentFiber();
   if (output->kind == Output::Kind::kReply) {  // the handler has returned by now
     output->origins.push_back(OriginOf(self.name, self.last_lock, self.started_by));
+    output->origins.back().at = self.last_lock.front() != nullptr ? self.last_lock_at : output->at;
   } else if (output->kind <= Output::Kind::kEvent) {
     output->origins.push_back(OriginHere());
+    output->origins.back().at = output->at;
   }
+  if (output->kind <= Output::Kind::kEvent) g_breakpoint.Pass(self.machine->id(), output->at);
 }
 
 }  // namespace

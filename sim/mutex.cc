@@ -7,6 +7,7 @@
 #include <exception>
 
 #include "absl/strings/str_format.h"
+#include "sim/breakpoint.h"
 #include "sim/check.h"
 #include "sim/entry.h"
 #include "sim/failure.h"
@@ -42,7 +43,11 @@ void Mutex::Lock(const char* file, int line) {
 }
 
 void Mutex::AwaitFree(Fiber* self, Place place) {
-  if (self->machine->logging()) self->last_lock = TrailOf(*self);
+  if (self->machine->logging()) {
+    self->last_lock = TrailOf(*self);
+    self->last_lock_at = self->machine->clock();
+    g_breakpoint.Pass(self->machine->id(), self->last_lock_at);
+  }
   const uint64_t priority = self->priority;
   for (int lost = 0; holder_ != nullptr; ++lost) {
     CheckNoCircle(self, place);

@@ -14,7 +14,7 @@ endforeach()
 set_source_files_properties(harness/main.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                                                        COMPILE_DEFINITIONS "RAFTLAB_GIVEN_FILES=\"${given_files}\"")
 file(GLOB cluster CONFIGURE_DEPENDS cluster/*.cc)
-raftlab_library(test_cluster SOURCES ${cluster} DEPS test_harness)
+raftlab_library(test_cluster INTO test_harness SOURCES ${cluster})
 
 # A course may leave this folder out.
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/explain)

@@ -153,6 +153,7 @@ function drawOperations(g, machine, lane) {
     const x1 = Math.max(GUTTER, toScreen(it.began)), x2 = Math.min(ui.width, toScreen(it.returned));
     if (x2 < GUTTER || x1 > ui.width || x2 - x1 < 0.5) continue;
     const isAccused = it.index >= 0 && (run.witness.includes(it.index) || run.culprit === it.index);
+    g.globalAlpha = run.keys.size && !run.keys.has(it.key) ? 0.35 : 1;
     g.fillStyle = theme.panel; g.strokeStyle = isAccused ? theme.red : theme.soft; g.lineWidth = isAccused ? 2.2 : 1.2;
     g.setLineDash(it.returned === Infinity ? [4, 3] : []);
     g.beginPath(); g.roundRect(x1, y - half, x2 - x1, 2 * half, 4); g.fill(); g.stroke();
@@ -167,6 +168,7 @@ function drawOperations(g, machine, lane) {
     const place = run.fail < 0 ? run.order.indexOf(it.index) : -1;
     if (place >= 0 && it.index >= 0 && ui.laneHeight > 50) ui.notes.push([String(place + 1), [[x1 + 2, y - half - 5]], { colour: theme.soft, font: "650 11px" }]);
   }
+  g.globalAlpha = 1;
 }
 
 // A box with the entry's index, or a slim one where the index has no room.

@@ -119,7 +119,8 @@ class Reader {
   // ---- The clients of a service. ----
 
   operation(number, text, index) {
-    const operation = { machine: number, text, index, began: this.at, returned: Infinity, result: "" };
+    const key = /^\w+\(("(?:[^"\\]|\\.)*")[,)](?!.*\), )/.exec(text)?.[1];  // of a single call, as in Get("k")
+    const operation = { machine: number, text, key, index, began: this.at, returned: Infinity, result: "" };
     this.machine(number).operations.push(operation);
     this.run.operations.push(operation);
   }
@@ -149,6 +150,8 @@ function readRun(text) {
   const { run } = reader;
   run.fail = run.lines.findLastIndex((line) => line.topic === "FAIL");
   run.offence = findOffence(run);
+  const keys = run.operations.filter((it) => run.witness.includes(it.index)).map((it) => it.key);
+  run.keys = new Set(keys.includes(undefined) ? [] : keys);  // operations on other keys are dimmed
   run.tables = reader.facts.finish();
   findCuts(run, reader.links);
   endSilentReigns(run);

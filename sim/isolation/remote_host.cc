@@ -55,11 +55,11 @@ void CloseFile(int* file) {
   *file = -1;
 }
 
-std::string ReadFile(int file, size_t most) {
+std::string ReadFile(int file, off_t from, size_t most) {
   struct stat about {};
-  if (fstat(file, &about) != 0) return "";
-  std::string bytes(std::min(static_cast<size_t>(about.st_size), most), '\0');
-  const ssize_t got = pread(file, bytes.data(), bytes.size(), 0);
+  if (fstat(file, &about) != 0 || about.st_size <= from) return "";
+  std::string bytes(std::min(static_cast<size_t>(about.st_size - from), most), '\0');
+  const ssize_t got = pread(file, bytes.data(), bytes.size(), from);
   bytes.resize(got > 0 ? static_cast<size_t>(got) : 0);
   return bytes;
 }
@@ -167,12 +167,16 @@ void RemoteHost::PowerOff(NodeId node) {
   CloseFile(&process(node).from);
   CloseFile(&process(node).life);
   KeepPrinted(&process(node));
+  CloseFile(&process(node).printed_file);
+  process(node).printed_read = 0;
 }
 
 void RemoteHost::KeepPrinted(Process* process) {
   if (process->printed_file < 0) return;
-  process->printed += ReadFile(process->printed_file, kMostPrintedBytes - process->printed.size());
-  CloseFile(&process->printed_file);
+  const std::string text = ReadFile(process->printed_file, process->printed_read,
+                                    kMostPrintedBytes - process->printed.size());
+  process->printed += text;
+  process->printed_read += std::ssize(text);
 }
 
 StepResult RemoteHost::Step(NodeId node, Nanos now, std::vector<Input> inputs) {
@@ -201,7 +205,7 @@ std::string RemoteHost::TakePrinted() {
   std::string text;
   for (auto& [node, process] : processes_) {
     KeepPrinted(&process);
-    text += process.printed;
+    text += std::exchange(process.printed, {});
   }
   return text;
 }

@@ -40,7 +40,8 @@ class RemoteHost final : public Host {
     int from = -1;
     int life = -1;  // the life pipe (node_control.h); closing it ends the process
     int printed_file = -1;
-    std::string printed;  // text of earlier lives
+    int64_t printed_read = 0;  // bytes of that file
+    std::string printed;       // read, and not taken yet
   };
 
   Process& process(NodeId node) { return processes_[node]; }

@@ -40,7 +40,8 @@ void Acts::Begin(NodeId node, const Output& output, int64_t next_line) {
   }
   const auto [shared, is_new] = shared_.try_emplace(hash);
   if (is_new) shared->second = {.what = std::move(what), .origins = output.origins};
-  all_.push_back({output.at, next_line, INT64_MAX, &shared->second, node, output.kind});
+  all_.push_back({output.at, output.origins.front().at, next_line, INT64_MAX, &shared->second, node,
+                  output.kind});
   is_open_ = true;
 }
 
@@ -84,6 +85,7 @@ std::vector<Act> Acts::Behind(const Failure& failure) const {
     const Kept& kept = all_.at(static_cast<size_t>(number));
     acts.push_back({kept.at, kept.node, kept.shared->what, kept.shared->origins,
                     kept.kind == Output::Kind::kReply});
+    acts.back().origins.front().at = kept.in_code_at;
   }
   return acts;
 }

@@ -23,6 +23,7 @@ struct Act {
   std::string what;  // such as "calls Raft.RequestVote of n2"
   std::vector<Origin> origins;
   bool is_reply = false;
+  std::string name = {};  // of the machine in a report; empty: "n" and its number
 };
 
 // Two accesses to the same memory without an order (races/detector.h).
@@ -48,6 +49,7 @@ class Acts {
   // Many acts share their words and their code.
   struct Kept {
     Nanos at;
+    Nanos in_code_at;  // as in Origin
     int64_t first_line;
     int64_t last_line;
     const Act* shared;

@@ -56,8 +56,9 @@ std::vector<std::string> DescribeActs(const std::vector<Act>& acts) {
       }
     }
     if (lines.empty()) continue;
-    text.push_back(
-        absl::StrFormat("%8.3fs n%d %s", static_cast<double>(act.at) / 1e9, act.node, act.what));
+    text.push_back(absl::StrFormat("%8.3fs %s %s", static_cast<double>(act.at) / 1e9,
+                                   act.name.empty() ? absl::StrCat("n", act.node) : act.name,
+                                   act.what));
     if (lines == before) text.back() += ", with the same code";
     for (size_t i = 0; i < lines.size() && lines != before; ++i)
       text.push_back("            " + lines[i]);
@@ -68,7 +69,8 @@ std::vector<std::string> DescribeActs(const std::vector<Act>& acts) {
 
 std::string DescribeRace(const Race& race) {
   const std::vector<Code> code = CodeOf(race.act.origins);
-  std::string text = "data race: two fibers use the same memory, and no lock orders them.";
+  std::string text =
+      absl::StrCat(kRaceWarning, "two fibers use the same memory, and no lock orders them.");
   for (size_t i = 0; i < code.size(); ++i) {
     const Origin& origin = race.act.origins[i];
     absl::StrAppendFormat(&text, "\n%s the fiber \"%s\" %s:", i == 0 ? "First" : "Then",

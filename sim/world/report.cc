@@ -150,7 +150,7 @@ std::pair<std::string, std::string> SplitSentences(const std::string& message) {
 
 std::string FormatDiagnosis(const Diagnosis& diagnosis) {
   return TextOf({"what the judge saw", FactsOf(diagnosis)}) +
-         TextOf({"where to look", HintOf(diagnosis)});
+         TextOf({kGuessTitle, HintOf(diagnosis)});
 }
 
 std::string FormatWarnings(const std::vector<std::string>& warnings) {
@@ -193,7 +193,7 @@ std::string FormatReport(const RunResult& result, const std::string& name,
       {"what the judge saw", FactsOf(result.diagnosis), 10},
       {"your code at these events", Indented(DescribeActs(result.acts)), 8},
       {"where it happened", Indented(Folded(result.backtrace))},
-      {"where to look", is_grave ? Lines() : HintOf(result.diagnosis), 4},
+      {kGuessTitle, is_grave ? Lines() : HintOf(result.diagnosis), 4},
       {"the servers at that moment, as their messages show them", Indented(result.states), 1},
       {has_story ? "how it came to this" : "the events before it", Indented(events), 0, true},
       {"", LinesOf(FormatWarnings(warnings))},

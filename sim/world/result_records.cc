@@ -22,8 +22,8 @@
 namespace sim {
 
 BOOST_DESCRIBE_STRUCT(Frame, (), (module, offset))
-BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start))
-BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply))
+BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at))
+BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name))
 BOOST_DESCRIBE_STRUCT(Race, (), (key, act))
 BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash))
 BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts))
@@ -56,6 +56,11 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
     result->fibers = FibersToBlame(world, failure.diagnosis);
   result->is_about_saves = failure.rule != nullptr && failure.rule->subject == Rule::kAboutSaves;
   result->acts = world.acts().Behind(failure);
+  for (Act& act : result->acts) act.name = world.evidence().NameOf(act.node);
+  if (!failure.lines.empty()) {
+    std::ranges::move(world.evidence().DescribeTurnsBetween(result->acts),
+                      std::back_inserter(result->diagnosis.seen));
+  }
   // Before a crash, the calls of a log (lab S) matter.
   const bool with_disk = !failure.backtrace.empty() || result->is_about_saves;
   result->last_news = world.trace().LastNews(failure.diagnosis.servers, with_disk);

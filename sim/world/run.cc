@@ -3,11 +3,14 @@
 #include "sim/world/run.h"
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <fstream>
 #include <malloc.h>
+#include <optional>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -19,6 +22,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "sim/breakpoint.h"
 #include "sim/check.h"
 #include "sim/clock.h"
 #include "sim/limits.h"
@@ -29,6 +33,7 @@
 #include "sim/world/known_failure.h"
 #include "sim/world/marks.h"
 #include "sim/world/overtime.h"
+#include "sim/world/printed_lines.h"
 #include "sim/world/processor.h"
 #include "sim/world/report.h"
 #include "sim/world/result_records.h"
@@ -82,6 +87,12 @@ class Child {
       const RunOptions& options, int result_fd, std::function<int()> at_end = [] { return 0; })
       : options_(options), result_fd_(result_fd), at_end_(std::move(at_end)) {}
 
+  // The run is in a debugger's own process. With `stops_at_failure`, a failure stops the debugger.
+  void Debug(bool stops_at_failure) {
+    is_debugged_ = true;
+    stops_at_failure_ = stops_at_failure;
+  }
+
   [[noreturn]] void Run(const RunBody& body) {
     World::Options world_options{
         .seed = options_.seed,
@@ -99,6 +110,7 @@ class Child {
       world_options.replay = &replayed_;
     }
     SetFailureHandler([this](const Failure& failure) {
+      if (stops_at_failure_ && failure.verdict != Verdict::kSkip) std::raise(SIGTRAP);
       TryOvertime(failure);
       DiagnoseAndFinish(KnownFailure::InPlaceOf(failure));
     });
@@ -113,16 +125,18 @@ class Child {
   // Prints each line as it happens, if the options ask for it.
   void PrintLinesOf(World& world) {
     if (!options_.print_lines) return;
+    // In a debugger, text must appear at once.
+    FILE* const screen = is_debugged_ ? stdout : printed_.emplace(world).screen();
     world.trace().SetLineSink(
-        [this, &world](Nanos at, NodeId node, Topic topic, const std::string& line) {
+        [this, &world, screen](Nanos at, NodeId node, Topic topic, const std::string& line) {
           if (options_.line_filter && !options_.line_filter(at, node, topic)) return;
           const std::string shown = WithoutMarks(line);
-          std::fwrite(shown.data(), 1, shown.size(), stdout);
+          std::fwrite(shown.data(), 1, shown.size(), screen);
           if (options_.print_hashes) {
             std::fputs(absl::StrFormat("  (%d ns, hash %016x)", at, world.trace().hash()).c_str(),
-                       stdout);
+                       screen);
           }
-          std::fputc('\n', stdout);
+          std::fputc('\n', screen);
         });
   }
 
@@ -142,7 +156,9 @@ class Child {
   [[noreturn]] void Finish(const Failure& failure) {
     // A second failure, during the report, must not start another report.
     SetFailureHandler({});
+    if (printed_.has_value()) printed_->End();
     const std::string record = WriteResult(failure, options_, recorded_);
+    if (printed_.has_value()) std::fflush(printed_->screen());
     LeaveWorld();
     if (World* world = World::CurrentOrNull()) {
       const std::string printed = world->TakePrinted();
@@ -164,7 +180,27 @@ class Child {
   const std::function<int()> at_end_;
   Tape recorded_;
   Tape replayed_;
+  std::optional<PrintedLines> printed_;
+  bool is_debugged_ = false;
+  bool stops_at_failure_ = false;
 };
+
+bool HasDebugger() {
+  std::ifstream status("/proc/self/status");
+  std::string word;
+  while (status >> word && word != "TracerPid:") {
+  }
+  return status >> word && word != "0";
+}
+
+// Runs once, and sets the breakpoint at the last act of the report. Returns false if there is none.
+bool AimAtLastAct(RunOptions options, const RunBody& body) {
+  options.print_lines = false;
+  const RunResult result = RunInChild(options, body);
+  if (result.acts.empty() || !result.frames.empty()) return false;
+  g_breakpoint = {result.acts.back().node, result.acts.back().origins.front().at};
+  return true;
+}
 
 [[noreturn]] void RunChildProcess(const RunOptions& options, const RunBody& body, int result_fd,
                                   int output_fd) {
@@ -263,6 +299,7 @@ void RunHere(const RunOptions& options, const RunBody& body) {
     std::fputs(FormatReport(result, "this run", options, "as you did").c_str(), stdout);
     return 1;
   });
+  child.Debug(/*stops_at_failure=*/HasDebugger() && !AimAtLastAct(options, body));
   child.Run(body);
 }
 

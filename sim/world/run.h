@@ -124,7 +124,8 @@ class ChildRun {
 
 RunResult RunInChild(const RunOptions& options, const RunBody& body);
 
-// Runs the body in this process, for a debugger. Prints the report and exits.
+// Runs the body in this process, for a debugger. It stops at the student's code behind a failure. Then
+// it prints the report and exits.
 [[noreturn]] void RunHere(const RunOptions& options, const RunBody& body);
 
 // Runs the body twice, verbosely, and compares all events. Returns nullopt if they agree.

@@ -13,6 +13,9 @@ namespace sim {
 
 // The beginning of each warning that names such a mistake.
 inline constexpr char kMisuseWarning[] = "mistake of C++: ";
+inline constexpr char kRaceWarning[] = "data race: ";
+// The title of a report's section with the guess.
+inline constexpr char kGuessTitle[] = "where to look";
 
 // One mistake causes warnings with many servers, terms and times. They all have the same key. Line
 // numbers count: they follow a colon.

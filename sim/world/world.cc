@@ -13,32 +13,20 @@
 #include "sim/check.h"
 #include "sim/clock.h"
 #include "sim/failure.h"
-#include "sim/races/misuse.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/busy_time.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/signals.h"
 #include "sim/world/situation.h"
-#include "viewer/facts.h"
 
 namespace sim {
 namespace {
 
-constexpr size_t kMostWarnings = 30;
-constexpr size_t kLongestWarning = 1000;
 // A node gives each warning only once in a life.
 constexpr int kMostNodeWarnings = run_rules::kResources.count(2);
 // Of a saved state, in a recording.
 constexpr size_t kShownStateBytes = 1000;
-
-void AddOnce(std::string sentence, std::vector<std::string>* sentences) {
-  if (sentence.size() > kLongestWarning) sentence.resize(kLongestWarning);
-  if (sentences->size() < kMostWarnings &&
-      std::find(sentences->begin(), sentences->end(), sentence) == sentences->end()) {
-    sentences->push_back(std::move(sentence));
-  }
-}
 
 World* g_world = nullptr;
 
@@ -79,28 +67,6 @@ Choices& World::choices(const std::string& stream) {
   const auto it = choices_.find(stream);
   if (it != choices_.end()) return it->second;
   return choices_.emplace(stream, Choices(source_, stream)).first->second;
-}
-
-void World::Warn(NodeId node, const std::string& sentence) {
-  trace_.Line(now(), node, Topic::kWarn, sentence);
-  AddOnce(sentence, &warnings_);
-}
-
-void World::Remark(const std::string& sentence) {
-  trace_.Line(now(), kJudge, Topic::kWarn, sentence);
-  AddOnce(sentence, &remarks_);
-}
-
-void World::RemoveStates(const void* owner) {
-  std::erase_if(states_, [owner](const auto& entry) { return entry.first == owner; });
-}
-
-std::vector<std::string> World::DescribeStates() const {
-  std::vector<std::string> lines;
-  for (const auto& [owner, states] : states_) {
-    for (std::string& line : states()) lines.push_back(std::move(line));
-  }
-  return lines;
 }
 
 bool World::FaultHappens() {
@@ -162,6 +128,7 @@ void World::TakeEvent() {
 
 void World::StepJudge() {
   const StepResult result = judge_.Step(now_, {});
+  if (after_step_) after_step_(kJudge);
   for (const Output& output : result.outputs) {
     if (output.kind == Output::Kind::kLog)
       trace_.Line(output.at, kJudge, Topic::kTest, output.bytes);
@@ -186,12 +153,14 @@ void World::StepNode(NodeId id) {
   const NodeInStep in_step(id);
   if (recording() != nullptr) recording()->BeginStep(id);
   StepResult result = host_->Step(id, now_, std::exchange(node.inbox, {}));
+  if (after_step_) after_step_(id);
   if (result.clock - now_ >= kLongestStep) BusyTimes()[id] += result.clock - now_;
   node.busy_until = result.clock;
   for (Output& output : result.outputs) {
-    if (output.kind <= Output::Kind::kEvent) acts_.Begin(id, output, trace_.last_line() + 1);
+    if (output.kind <= Output::Kind::kEvent)
+      evidence_.acts.Begin(id, output, trace_.last_line() + 1);
     const bool goes_on = HandleOutput(id, output);
-    acts_.End(trace_.last_line());
+    evidence_.acts.End(trace_.last_line());
     if (!goes_on) return;
   }
   if (recording() != nullptr) RecordFibers(id);
@@ -205,10 +174,10 @@ bool World::HandleOutput(NodeId id, Output& output) {
   if (tap_) tap_(id, output);
   switch (output.kind) {
     case Output::Kind::kRace:
-      RecordRace(id, output);
+      evidence_.AddRace(trace_, id, output);
       return true;
     case Output::Kind::kMisuse:
-      RecordMisuse(id, output);
+      evidence_.AddMisuse(trace_, id, output);
       return true;
     case Output::Kind::kWindow:
       return true;
@@ -248,35 +217,6 @@ bool World::HandleOutput(NodeId id, Output& output) {
   return true;
 }
 
-void World::RecordRace(NodeId id, Output& output) {
-  constexpr size_t kMostRaces = 8;
-  const bool is_known = std::ranges::count(races_, output.bytes, &Race::key) > 0;
-  if (is_known || races_.size() == kMostRaces || output.origins.size() != 2) return;
-  trace_.Line(output.at, id, Topic::kWarn,
-              absl::StrFormat("data race between the fibers \"%s\" and \"%s\"",
-                              output.origins[0].fiber, output.origins[1].fiber));
-  lines_of_races_.push_back(trace_.last_line());
-  if (recording() != nullptr) {
-    constexpr viewer::Table kRacePins{"Data races", viewer::Form::kPins,
-                                      "The later access of a race."};
-    viewer::AddTable(*recording(), kRacePins);
-    viewer::Facts(*recording(), id)
-        .Set(kRacePins, output.bytes, {.label = "data race", .is_firm = true});
-    recording()->Changed(id, viewer::Change::kRace, "has a data race");
-  }
-  races_.push_back(
-      {.key = std::move(output.bytes),
-       .act = {.at = output.at, .node = id, .what = "", .origins = std::move(output.origins)}});
-}
-
-void World::RecordMisuse(NodeId id, Output& output) {
-  const bool is_news = misuse_.origins.empty() ||
-                       (races::IsGrave(output.origins) && !races::IsGrave(misuse_.origins));
-  if (!is_news || output.origins.empty()) return;
-  trace_.Line(output.at, id, Topic::kWarn, output.origins[0].note);
-  misuse_ = std::move(output);
-}
-
 void World::RecordFibers(NodeId id) {
   std::map<std::string, int> alike;  // a leader may have hundreds of calls under way
   for (const std::string& fiber : DescribeFibers(id, kWithoutTimes)) ++alike[fiber];
@@ -304,6 +244,8 @@ void World::RecordPersist(NodeId id, Output& output) {
         return text;
       });
   node.disk.state = std::move(output.bytes);
+  if (output.has_extra && trace_.verbose() && output.extra != node.disk.snapshot)
+    evidence_.AddTurn(output.at, id, "saved a snapshot");
   if (output.has_extra) node.disk.snapshot = std::move(output.extra);
   if (recording() == nullptr) return;
   const absl::StatusOr<std::string> state = labgob::Describe(node.disk.state, kShownStateBytes);
@@ -333,6 +275,7 @@ void World::Boot(NodeId id, int servers, std::string config) {
   node.paused = false;
   ++node.incarnation;
   faults::kRestart.ReachIf(node.incarnation > 1);
+  if (node.incarnation > 1) evidence_.AddTurn(now(), id, "restarted");
   trace_.Record(now(), id, Topic::kBoot,
                 {node.incarnation, static_cast<int64_t>(node.disk.state.size()),
                  static_cast<int64_t>(node.disk.snapshot.size())},

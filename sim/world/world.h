@@ -29,6 +29,7 @@
 #include "sim/machine.h"
 #include "sim/rules.h"
 #include "sim/world/acts.h"
+#include "sim/world/evidence.h"
 #include "sim/world/host.h"
 #include "sim/world/trace.h"
 
@@ -89,36 +90,39 @@ class World {
             options_.finds_races};
   }
   Trace& trace() { return trace_; }
+  Evidence& evidence() { return evidence_; }
   // Empty in a run without a log.
-  const Acts& acts() const { return acts_; }
+  const Acts& acts() const { return evidence_.acts; }
   // One for each mistake, and the line of the trace that tells it.
-  const std::vector<Race>& races() const { return races_; }
-  const std::vector<int64_t>& lines_of_races() const { return lines_of_races_; }
+  const std::vector<Race>& races() const { return evidence_.races; }
+  const std::vector<int64_t>& lines_of_races() const { return evidence_.lines_of_races; }
   // The first grave mistake of C++, or else the first one (races/misuse.h). Empty if there is none.
-  const Output& misuse() const { return misuse_; }
+  const Output& misuse() const { return evidence_.misuse; }
   // Further deviations that this run allows, for a search.
   std::vector<std::string>& next_deviations() { return next_deviations_; }
   // Random choices for the judge's side. Each name is a stream of its own.
   Choices& choices(const std::string& stream);
   // Figures for the run's one-line summary and for reports.
   std::map<std::string, int64_t>& stats() { return stats_; }
-  std::vector<std::string>& warnings() { return warnings_; }
+  std::vector<std::string>& warnings() { return evidence_.warnings; }
   // Facts that break no rule, but that a grader should see.
-  const std::vector<std::string>& remarks() const { return remarks_; }
+  const std::vector<std::string>& remarks() const { return evidence_.remarks; }
   // Facts about the whole run for the reader of a failure, one sentence each.
-  std::vector<std::string>& notes() { return notes_; }
+  std::vector<std::string>& notes() { return evidence_.notes; }
   // Adds a table of servers to the report of a failure, until the owner removes it.
   void AddStates(const void* owner, std::function<std::vector<std::string>()> states) {
-    states_.emplace_back(owner, std::move(states));
+    evidence_.AddStates(owner, std::move(states));
   }
-  void RemoveStates(const void* owner);
-  std::vector<std::string> DescribeStates() const;
+  void RemoveStates(const void* owner) { evidence_.RemoveStates(owner); }
+  std::vector<std::string> DescribeStates() const { return evidence_.DescribeStates(); }
   // Null if the run is not recorded for a picture.
   viewer::Recording* recording() const { return trace_.recording(); }
   // Sets the function that adds the last rows to the recording when the run has ended.
-  void SetLastRows(std::function<void(viewer::Recording&)> add) { add_last_rows_ = std::move(add); }
+  void SetLastRows(std::function<void(viewer::Recording&)> add) {
+    evidence_.add_last_rows = std::move(add);
+  }
   void AddLastRows() {
-    if (add_last_rows_) add_last_rows_(*trace_.whole_recording());
+    if (evidence_.add_last_rows) evidence_.add_last_rows(*trace_.whole_recording());
   }
   // REQUIRES: called before each fault. False if the variation leaves it out.
   bool FaultHappens();
@@ -127,14 +131,18 @@ class World {
     return options_.variation.quiet_from <= now_ && now_ <= options_.variation.quiet_until;
   }
   // Keeps a warning for the report. Repeated sentences are kept once.
-  void Warn(NodeId node, const std::string& sentence);
-  void Remark(const std::string& sentence);
+  void Warn(NodeId node, const std::string& sentence) {
+    evidence_.AddWarning(trace_, now(), node, sentence);
+  }
+  void Remark(const std::string& sentence) { evidence_.AddRemark(trace_, now(), sentence); }
 
   // Adds nodes 0 to `count`-1, which live on `host`. All nodes are off.
   void AddNodes(std::unique_ptr<Host> host, int count);
   void SetOutputHandler(OutputHandler handler) { on_output_ = std::move(handler); }
   // Also gets the outputs of the kind kWindow, and gets each output first.
   void SetOutputTap(OutputHandler tap) { tap_ = std::move(tap); }
+  // Called after each step of a node or of the test, before its outputs.
+  void SetAfterStep(std::function<void(NodeId)> after) { after_step_ = std::move(after); }
 
   // Runs `test` as the judge's first fiber until it returns. Then all nodes stop at once.
   void Run(std::function<void()> test);
@@ -204,8 +212,6 @@ class World {
   void ScheduleStep(NodeId node, Nanos when);
   // Acts on one output. Returns false if the node has crashed, which makes it the last output.
   bool HandleOutput(NodeId id, Output& output);
-  void RecordRace(NodeId id, Output& output);
-  void RecordMisuse(NodeId id, Output& output);
   void RecordPersist(NodeId id, Output& output);
   void RecordFibers(NodeId id);
   [[noreturn]] void FailForLength();
@@ -214,10 +220,7 @@ class World {
   const Options options_;
   const ChoiceSource source_;
   Trace trace_;
-  Acts acts_;
-  std::vector<Race> races_;
-  Output misuse_;
-  std::vector<int64_t> lines_of_races_;
+  Evidence evidence_;
   std::vector<std::string> next_deviations_;
   Machine judge_;
   Nanos judge_step_at_ = kNever;
@@ -232,13 +235,9 @@ class World {
   std::vector<Node> nodes_;
   OutputHandler on_output_;
   OutputHandler tap_;
+  std::function<void(NodeId)> after_step_;
   std::map<std::string, Choices> choices_;
   std::map<std::string, int64_t> stats_;
-  std::vector<std::string> warnings_;
-  std::vector<std::string> remarks_;
-  std::vector<std::string> notes_;
-  std::vector<std::pair<const void*, std::function<std::vector<std::string>()>>> states_;
-  std::function<void(viewer::Recording&)> add_last_rows_;
 };
 
 }  // namespace sim

@@ -25,6 +25,10 @@ constexpr sim::Nanos kRecent = 5'000'000'000;
 
 std::string Times(size_t count) { return count == 1 ? "once" : absl::StrCat(count, " times"); }
 
+std::string NameOf(const CallJournal& journal, sim::NodeId node) {
+  return journal.world().evidence().NameOf(node);
+}
+
 // The calls of each method. The method with the latest call comes first.
 std::vector<Entries> ByMethod(const Entries& calls, size_t most) {
   std::map<std::string, Entries> of_method;
@@ -38,7 +42,7 @@ std::vector<Entries> ByMethod(const Entries& calls, size_t most) {
 }
 
 // Tells the last request of one method, and the last answer of each server to that caller.
-void AddMethod(const Entries& calls, sim::Diagnosis* diagnosis) {
+void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis* diagnosis) {
   constexpr size_t kMostAnswers = 2;
   const labrpc::Call& last = calls.back()->call;
   std::map<sim::NodeId, const Entry*> answers;
@@ -50,9 +54,10 @@ void AddMethod(const Entries& calls, sim::Diagnosis* diagnosis) {
     first = std::min(first, entry->call.sent_at);
     if (entry->is_answered()) answers[entry->call.to] = entry;
   }
-  std::string sentence = absl::StrFormat(
-      "From %s on, n%d called %s %s, last at %s with %s.", shown::Time(first), last.from,
-      shown::Name(last.method), Times(count), shown::Time(last.sent_at), shown::Fields(last.args));
+  std::string sentence =
+      absl::StrFormat("From %s on, %s called %s %s, last at %s with %s.", shown::Time(first),
+                      NameOf(journal, last.from), shown::Name(last.method), Times(count),
+                      shown::Time(last.sent_at), shown::Fields(last.args));
   diagnosis->acts.push_back(calls.back()->request_act);
   std::map<std::string, std::vector<const Entry*>> by_reply;
   for (const auto& [server, entry] : answers) by_reply[entry->call.reply].push_back(entry);
@@ -97,8 +102,8 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
   };
   const auto last = std::ranges::max_element(calls, {}, heard);
   if (last == calls.end() || heard(*last) < 0) {
-    diagnosis->seen.push_back(absl::StrFormat("During %s, n%d made %d calls, and got no answer.",
-                                              work.name, work.node, calls.size()));
+    diagnosis->seen.push_back(absl::StrFormat(
+        "During %s, the clerk made %d calls, and got no answer.", work.name, calls.size()));
     return;
   }
   const labrpc::Call& call = (*last)->call;
@@ -106,13 +111,41 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
     return entry->answered_at <= work.returned && heard(entry) < 0;
   });
   diagnosis->seen.push_back(absl::StrFormat(
-      "During %s, n%d called %s%s. The last answer that it got in this time came from n%d: %s for "
+      "During %s, the clerk called %s%s. The last answer that it got in this time came from n%d: "
+      "%s for "
       "%s.",
-      work.name, work.node, Times(calls.size()),
+      work.name, Times(calls.size()),
       lost > 0 ? absl::StrCat(", and ", lost, " of the answers had not reached it at the end") : "",
       call.to, shown::Fields(call.reply), shown::Fields(call.args)));
   diagnosis->acts.insert(diagnosis->acts.begin(), {(*last)->reply_act, (*last)->request_act});
   diagnosis->servers.insert(diagnosis->servers.begin(), {call.to, work.node});
+}
+
+// Tells the copies that have reached the servers before the work ended. Those of its own requests say most.
+void AddCopies(const CallJournal& journal, const std::vector<ClientWork>& work,
+               sim::Diagnosis* diagnosis) {
+  constexpr size_t kMostCopies = 3;
+  Entries copies;
+  size_t own_end = 0;
+  for (const Entry& copy : journal.copies()) {
+    if (copy.arrived_at > work.back().returned) break;
+    copies.push_back(&copy);
+    const auto is_its = [&copy](const ClientWork& it) {
+      return it.node == copy.call.from && it.began <= copy.call.sent_at &&
+             copy.call.sent_at <= it.returned;
+    };
+    if (std::ranges::any_of(work, is_its)) own_end = copies.size();
+  }
+  if (copies.empty()) return;
+  const size_t end = own_end > 0 ? own_end : copies.size();
+  std::string sentence = absl::StrFormat(
+      "The test has also delivered copies of old requests, %d in all. Among them, in this order:",
+      copies.size());
+  for (size_t i = end - std::min(end, kMostCopies); i < end; ++i) {
+    absl::StrAppendFormat(&sentence, " at %s, %s%s", shown::Time(copies[i]->arrived_at),
+                          shown::Fields(copies[i]->call.args), i + 1 < end ? ";" : ".");
+  }
+  diagnosis->seen.insert(diagnosis->seen.begin(), sentence);
 }
 
 }  // namespace
@@ -125,6 +158,7 @@ sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> 
   for (size_t i = work.size() - std::min(work.size(), kMostOperations); i < work.size(); ++i) {
     AddFinished(journal, work[i], &diagnosis);
   }
+  if (!work.empty()) AddCopies(journal, work, &diagnosis);
   return diagnosis;
 }
 
@@ -137,7 +171,8 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
   const Entries calls =
       journal.Find(since, [&late](const Entry& entry) { return entry.call.from == late.node; });
   sim::Diagnosis diagnosis{.servers = {late.node}};
-  for (const Entries& of_method : ByMethod(calls, kMostMethods)) AddMethod(of_method, &diagnosis);
+  for (const Entries& of_method : ByMethod(calls, kMostMethods))
+    AddMethod(journal, of_method, &diagnosis);
   const auto calls_helper = [&](const Entry* entry) { return entry->call.to == helper; };
   if (const Entry* const open = FindUnanswered(calls, world)) {
     const sim::NodeId server = open->call.to;
@@ -150,13 +185,14 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
     diagnosis.servers = {server, late.node};
   } else if (calls.empty() || world.now() - calls.back()->call.sent_at >= kLongSilence) {
     if (calls.empty())
-      diagnosis.seen.push_back(
-          absl::StrFormat("n%d has made no call since %s.", late.node, shown::Time(since)));
+      diagnosis.seen.push_back(absl::StrFormat("%s has made no call since %s.",
+                                               NameOf(journal, late.node), shown::Time(since)));
     AddWaits(world, late.node, &diagnosis);
     diagnosis.step =
         "The client's code for this operation: it must call, and call again until it can return.";
   } else if (helper.has_value() && std::ranges::none_of(calls, calls_helper)) {
-    diagnosis.seen.push_back(absl::StrFormat("n%d has not called n%d since %s.", late.node, *helper,
+    diagnosis.seen.push_back(absl::StrFormat("%s has not called n%d since %s.",
+                                             NameOf(journal, late.node), *helper,
                                              shown::Time(since)));
     diagnosis.step =
         "The clerk's choice of the next server, or of the next group: it must try each one that "
@@ -169,7 +205,6 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
 
 void AddRecentCalls(const CallJournal& journal, sim::NodeId first, sim::NodeId last,
                     sim::Diagnosis* diagnosis) {
-  constexpr size_t kMostMethods = 3;
   const auto is_theirs = [=](const Entry& entry) {
     return entry.call.from >= first && entry.call.from <= last;
   };
@@ -180,7 +215,17 @@ void AddRecentCalls(const CallJournal& journal, sim::NodeId first, sim::NodeId l
         first == last ? absl::StrFormat("n%d has made no call of its own.", first)
                       : absl::StrFormat("n%d to n%d have made no call of their own.", first, last));
   }
-  for (const Entries& of_method : ByMethod(calls, kMostMethods)) AddMethod(of_method, diagnosis);
+  AddCalls(journal, calls, diagnosis);
+}
+
+std::string AddCalls(const CallJournal& journal, const Entries& calls, sim::Diagnosis* diagnosis) {
+  constexpr size_t kMostMethods = 3;
+  std::vector<std::string> methods;
+  for (const Entries& of_method : ByMethod(calls, kMostMethods)) {
+    AddMethod(journal, of_method, diagnosis);
+    methods.push_back(shown::Name(of_method.back()->call.method));
+  }
+  return absl::StrJoin(methods, " and ");
 }
 
 sim::Diagnosis DescribeOpenRequests(const CallJournal& journal, sim::NodeId node) {

@@ -24,6 +24,7 @@ struct ClientWork {
   sim::NodeId node = 0;
   sim::Nanos began = 0;
   sim::Nanos returned = sim::kNever;
+  std::optional<std::string> key = {};
 };
 
 // Tells the calls of the last few of these operations, which have gone wrong.
@@ -36,6 +37,10 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
 // Tells the calls of the machines from `first` to `last` in the last seconds, by method.
 void AddRecentCalls(const CallJournal& journal, sim::NodeId first, sim::NodeId last,
                     sim::Diagnosis* diagnosis);
+
+// Tells these calls, by method. Returns the methods, with "and" between them.
+std::string AddCalls(const CallJournal& journal, const CallJournal::Entries& calls,
+                     sim::Diagnosis* diagnosis);
 
 // Tells the requests that the machine was handling when it stopped.
 sim::Diagnosis DescribeOpenRequests(const CallJournal& journal, sim::NodeId node);

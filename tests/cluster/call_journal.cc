@@ -9,6 +9,7 @@ namespace {
 
 // A usual run needs a tenth of this.
 constexpr size_t kMostBytes = size_t{48} << 20;
+constexpr size_t kMostCopies = 1000;
 
 size_t BytesOf(const labrpc::Call& call) {
   return sizeof(CallJournal::Entry) + call.method.size() + call.args.size() + call.reply.size();
@@ -18,6 +19,10 @@ size_t BytesOf(const labrpc::Call& call) {
 
 void CallJournal::Observe(const labrpc::Call& call) {
   using enum labrpc::Call::State;
+  if (call.duplicate && call.state == kHandling && world_.options().verbose) {
+    if (copies_.size() == kMostCopies) copies_.pop_front();
+    copies_.push_back({.call = call, .arrived_at = world_.now()});
+  }
   if (!is_kept_ || call.duplicate) return;
   if (call.state == kRequestSent) {
     entries_.push_back({.call = call, .request_act = world_.acts().current()});

@@ -36,7 +36,7 @@ class CallJournal {
   explicit CallJournal(sim::World& world, bool is_always_kept = false)
       : world_(world), is_kept_(is_always_kept || world.options().verbose) {}
 
-  // Takes a message as a Network::Observer does. The network's copies stay out.
+  // Takes a message as a Network::Observer does. The network's copies have a list of their own.
   void Observe(const labrpc::Call& call);
 
   sim::World& world() const { return world_; }
@@ -44,11 +44,14 @@ class CallJournal {
   bool Covers(sim::Nanos since) const { return is_kept_ && since > dropped_; }
   // The calls that were sent at `since` or later, and match. The oldest comes first.
   Entries Find(sim::Nanos since, const std::function<bool(const Entry&)>& matches) const;
+  // The last copies of requests that have arrived, in their order.
+  const std::deque<Entry>& copies() const { return copies_; }
 
  private:
   sim::World& world_;
   const bool is_kept_;
   std::deque<Entry> entries_;  // by the id of the call
+  std::deque<Entry> copies_;
   size_t bytes_ = 0;
   sim::Nanos dropped_ = -1;  // the time of the last call that was removed
 };

@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_TESTS_CLUSTER_HISTORY_PICTURE_H_
 #define RAFTLAB_TESTS_CLUSTER_HISTORY_PICTURE_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -40,8 +41,10 @@ void RecordOperation(sim::World& world, sim::NodeId node, const Model& model,
 inline void RecordOrder(const linearizability::Report& report, viewer::Recording& recording) {
   recording.Add("order", report.order);
   if (report.verdict != linearizability::Verdict::kIllegal) return;
-  recording.Accuse(report.culprit.has_value() ? static_cast<int64_t>(*report.culprit) : -1,
-                   report.witness);
+  // The explanation is about the witness. The first result without an order may be another one.
+  const bool is_told =
+      report.culprit.has_value() && std::ranges::count(report.witness, *report.culprit) > 0;
+  recording.Accuse(is_told ? static_cast<int64_t>(*report.culprit) : -1, report.witness);
 }
 
 }  // namespace tests

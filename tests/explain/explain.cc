@@ -3,6 +3,7 @@
 #include "tests/explain/explain.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <iostream>
 #include <optional>
 #include <set>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -37,11 +39,18 @@ std::string SentenceOf(const sim::RunResult& result) {
   return sim::SplitSentences(result.message).first;
 }
 
+// With enough time, each search ends by itself. Then a story does not depend on the machine's speed.
+double Budget() {
+  const char* wish = std::getenv("RAFTLAB_EXPLAIN_SECONDS");
+  double seconds = 0;
+  return wish != nullptr && absl::SimpleAtod(wish, &seconds) && seconds > 0 ? seconds : kBudget;
+}
+
 class Explainer {
  public:
   Explainer(const LabTest& test, sim::RunOptions options)
       : test_(test),
-        laboratory_(test, kBudget),
+        laboratory_(test, Budget()),
         best_(std::move(options)),
         first_seed_(best_.seed) {}
 

@@ -158,8 +158,9 @@ Complaint ReadRequest(const std::vector<std::string>& arguments, Request* reques
 
 // The test's body for a debugger, which stops at --from.
 sim::RunBody StoppingBody(const Request& request) {
-  return [body = BodyOf(*request.test), from = request.from](sim::World& world) {
-    if (from > 0) world.At(static_cast<sim::Nanos>(from * 1e9), [] { raise(SIGTRAP); });
+  return [body = BodyOf(*request.test), from = request.from, own = getpid()](sim::World& world) {
+    if (from > 0 && getpid() == own)
+      world.At(static_cast<sim::Nanos>(from * 1e9), [] { raise(SIGTRAP); });
     body(world);
   };
 }

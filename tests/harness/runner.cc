@@ -15,6 +15,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -86,6 +87,30 @@ std::tuple<std::string, bool, std::string_view> PlaceOf(const LabTest& test) {
   return {test.about.stage, !test.file.ends_with(main), test.file};
 }
 
+// A plain TEST runs like a student's own LAB_TEST, and has no body.
+void AddPlainTests() {
+  testing::InitGoogleTest();
+  const testing::UnitTest& all = *testing::UnitTest::GetInstance();
+  for (int i = 0; i < all.total_test_suite_count(); ++i) {
+    const testing::TestSuite& suite = *all.GetTestSuite(i);
+    for (int k = 0; k < suite.total_test_count(); ++k) {
+      const testing::TestInfo& test = *suite.GetTestInfo(k);
+      const std::string name = absl::StrCat(suite.name(), ".", test.name());
+      if (absl::StrContains(name, "DISABLED_")) continue;
+      AllTests().push_back({.about = {.name = name, .stage = "own", .title = "A plain TEST"},
+                            .file = test.file(),
+                            .line = test.line()});
+    }
+  }
+}
+
+void RunPlainTest(const std::string& name) {
+  testing::TestEventListeners& listeners = testing::UnitTest::GetInstance()->listeners();
+  delete listeners.Release(listeners.default_result_printer());
+  testing::GTEST_FLAG(filter) = name;
+  if (RUN_ALL_TESTS() != 0) sim::Fail(kAssertion, "GoogleTest says that the test has failed");
+}
+
 }  // namespace
 
 std::vector<LabTest>& AllTests() {
@@ -116,11 +141,11 @@ bool Register(const std::string& suite, const std::string& name, const Worth& wo
 }
 
 sim::RunBody BodyOf(const LabTest& test) {
-  return [body = test.body, stage = test.about.stage](sim::World& world) {
-    sim::SetStageOfTest(stage);
+  return [test](sim::World& world) {
+    sim::SetStageOfTest(test.about.stage);
     const AssertionsFailTheRun assertions;
-    world.Run([&world, body] {
-      body(world);
+    world.Run([&world, &test] {
+      test.body != nullptr ? test.body(world) : RunPlainTest(test.about.name);
       sim::CheckMemoryLimit();
     });
   };
@@ -369,6 +394,7 @@ int Main(int argc, char** argv) {
     std::cout << kHelp << HelpOfHost();
     return 0;
   }
+  if (has("--list") || has("--worker") || has("--replay") || has("--explain")) AddPlainTests();
   if (has("--list")) return ListTests();
   if (has("--list-situations")) return ListSituations();
   if (const std::string complaint = PrepareHosts(&arguments); !complaint.empty()) {

@@ -220,7 +220,7 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
       std::ofstream(reached, std::ios::app)
           << labgob::ToLine(ReachedSituations{.test = started.job.test,
                                               .seed = started.job.seed,
-                                              .ids = run.result.situations,
+                                              .ids = whole.situations,
                                               .step = run.result.diagnosis.step});
     }
     Answer answer = {.id = started.job.id, .run = RecordOf(started, run)};

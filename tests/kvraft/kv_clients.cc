@@ -48,6 +48,7 @@ void KvClients::BeginHistory() {
     if (viewer::Recording* recording = world().recording()) {
       recording->AddClient(NodeOf(client), client);
     }
+    world().evidence().SetName(NodeOf(client), absl::StrCat("client ", client));
     NewClerk(client);
   }
 }
@@ -196,7 +197,7 @@ ClientWork KvClients::WorkOf(size_t number) const {
   return {absl::StrCat("client ", operation.client, "'s ",
                        linearizability::KvModel().Call(operation.input)),
           NodeOf(static_cast<int>(operation.client)), operation.call_ns,
-          operation.return_ns.value_or(sim::kNever)};
+          operation.return_ns.value_or(sim::kNever), operation.input.key};
 }
 
 void KvClients::FailWith(sim::Failure failure, const std::vector<size_t>& operations) {

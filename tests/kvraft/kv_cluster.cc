@@ -57,6 +57,7 @@ void KvCluster::BootClerk(int client) {
 }
 
 void KvCluster::Begins(int client) {
+  if (history().size() == 2) in_raft_ = 0;
   pauses_.Begin(NodeOf(client));
   situations_.Begins(NodeOf(client), history().back().input);
 }
@@ -77,11 +78,16 @@ void KvCluster::HandleMessage(const labrpc::Call& call) {
 void KvCluster::HandleEvent(int server, const std::string& event, const std::string& bytes) {
   if (event == "boot") situations_.Boots(server);
   if (event == "save") situations_.Saves(server);
+  if (event == "save") saved_since_.emplace(server, world().now());
   if (event == "save" && saved_) saved_(server);
   if (event != "apply") return;
   absl::StatusOr<raft::ApplyMsg> step = labgob::Decode<raft::ApplyMsg>(bytes);
   if (!step.ok()) return;
   situations_.Applies(server, *step);
+  const auto saved = saved_since_.extract(server);
+  if (step->index <= last_applied_) return;
+  last_applied_ = step->index;
+  if (!saved.empty()) in_raft_ += world().now() - saved.mapped();
 }
 
 sim::Diagnosis KvCluster::DiagnoseLateness(const ClientWork& late, const std::string& /*key*/) {
@@ -96,9 +102,36 @@ sim::Diagnosis KvCluster::DiagnoseResults(const std::vector<ClientWork>& work) {
   return diagnosis;
 }
 
+// REQUIRES: one operation at a time. The first one has waited for an election, and does not count.
+void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
+  if (history().size() < 2) return;
+  const sim::Nanos since = history()[1].call_ns;
+  sim::Nanos in_servers = 0;
+  for (const CallJournal::Entry* call : calls_.Find(since, &CallJournal::Entry::is_answered))
+    in_servers += call->answered_at - call->arrived_at;
+  const sim::Nanos in_raft = std::min(in_raft_, in_servers);
+  const sim::Nanos in_service = in_servers - in_raft;
+  const sim::Nanos in_clerk = std::max<sim::Nanos>(0, calls_.world().now() - since - in_servers);
+  const double to_millis = 1e-6 / static_cast<double>(history().size() - 1);
+  diagnosis->seen.push_back(absl::StrFormat(
+      "An operation spent %.1f ms in the clerk and its messages, %.1f ms in the service, and %.1f "
+      "ms "
+      "in Raft: from the leader's save of the entry until it was applied.",
+      static_cast<double>(in_clerk) * to_millis, static_cast<double>(in_service) * to_millis,
+      static_cast<double>(in_raft) * to_millis));
+  if (in_raft > std::max(in_clerk, in_service)) {
+    diagnosis->step =
+        "Raft, and not the service. Start() must wake the sending of AppendEntries, and a commit "
+        "must wake the applier. Neither may wait for a heartbeat or a poll.";
+  } else if (in_service > in_clerk) {
+    diagnosis->step = "The service: the wake-up of the waiting request, when its entry is applied.";
+  }
+}
+
 void KvCluster::FailForSpeed(const sim::Rule& rule, std::string message) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   failure.diagnosis = DescribeSpeed(calls_, history().size());
+  if (calls_.Covers(0)) AddSharesOfTime(&failure.diagnosis);
   sim::Fail(std::move(failure));
 }
 

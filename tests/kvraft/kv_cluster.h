@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -70,6 +71,7 @@ class KvCluster : public KvClients {
   void CheckSnapshotSizes(int64_t most);
 
  private:
+  void AddSharesOfTime(sim::Diagnosis* diagnosis) const;
   sim::World& world() override { return machines_.world(); }
   void BootClerk(int client) override;
   std::vector<const Cluster*> CarriedOutBy(int /*client*/) override { return {&servers_}; }
@@ -89,6 +91,9 @@ class KvCluster : public KvClients {
   KvWatch situations_;
   Machines machines_;
   Cluster servers_;
+  std::map<int, sim::Nanos> saved_since_;  // each server's first save after its last applied entry
+  int64_t last_applied_ = 0;
+  sim::Nanos in_raft_ = 0;  // the sum of the times from a leader's save of an entry to its delivery
 };
 
 }  // namespace tests

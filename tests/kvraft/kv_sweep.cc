@@ -6,20 +6,23 @@
 #include <memory>
 
 #include "tests/kvraft/rules.h"
+#include "tests/raft/crossings.h"
 #include "tests/raft/scenarios.h"
 
 namespace tests {
+namespace {
 
-void SweepKey(KvClients& clients, Cluster& servers, int plays) {
-  std::array<std::shared_ptr<const KvClients::Pending>, 2> pending;
-  const auto begin = [&](int client, int server) {
+// Clients 0 and 1 append to one key. At the end, client 0 reads it.
+Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size) {
+  const auto pending = std::make_shared<std::array<std::shared_ptr<const KvClients::Pending>, 2>>();
+  const auto begin = [&clients, &servers, pending, text_size](int client, int server) {
     servers.ConnectClient(clients.NodeOf(client), {server});
-    pending.at(static_cast<size_t>(client)) =
-        clients.Begin(client, OperationKind::kAppend, "k", clients.NewText());
+    pending->at(static_cast<size_t>(client)) =
+        clients.Begin(client, OperationKind::kAppend, "k", clients.NewText(text_size));
   };
-  const auto finish = [&] {
+  const auto finish = [&clients, &servers, pending] {
     for (const int client : {0, 1}) servers.ConnectClientToAll(clients.NodeOf(client));
-    for (const auto& operation : pending) {
+    for (const auto& operation : *pending) {
       if (operation == nullptr) continue;
       clients.AwaitDone(*operation, kvraft_rules::kProgress, "all servers are up and connected");
     }
@@ -27,7 +30,19 @@ void SweepKey(KvClients& clients, Cluster& servers, int plays) {
     clients.CheckHistory();
   };
   for (const int client : {0, 1}) clients.Get(client, "k");
-  SweepService(servers, {begin, finish}, plays);
+  return {begin, finish};
+}
+
+}  // namespace
+
+void SweepKey(KvClients& clients, Cluster& servers, int plays) {
+  SweepService(servers, WorkOnKey(clients, servers, 0), plays);
+}
+
+void CrossOnKey(KvClients& clients, Cluster& server, size_t text_size, int plays) {
+  Crossings(server, WorkOnKey(clients, server, text_size),
+            {.crashes = true, .snapshots = text_size > 0})
+      .Run(plays);
 }
 
 }  // namespace tests

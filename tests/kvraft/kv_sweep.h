@@ -11,6 +11,10 @@ namespace tests {
 // A sweep (tests/cluster/sweep.h) in which clients 0 and 1 use one key of these servers.
 void SweepKey(KvClients& clients, Cluster& servers, int plays);
 
+// The same for the crossings (tests/raft/crossings.h). REQUIRES: there is one server. Each text has
+// `text_size` bytes or more, and the service makes snapshots unless this is 0.
+void CrossOnKey(KvClients& clients, Cluster& server, size_t text_size, int plays);
+
 }  // namespace tests
 
 #endif  // RAFTLAB_TESTS_KVRAFT_KV_SWEEP_H_

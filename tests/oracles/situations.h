@@ -140,6 +140,9 @@ inline const Situation kPreVoteAcrossTerms{"raft.pre-vote-across-terms", "2E",
 inline const Situation kAsksAfterAnswering{"raft.asks-after-answering", "2E",
     "A server answers a PreVote, hears no leader, and sends its own PreVote.",
     "Raft2E.PreVotesDelayNobody"};
+inline const Situation kLateYes{"raft.late-yes", "2E",
+    "A yes to a PreVote reaches a server that leads by now.",
+    "Raft2E.LateYes"};
 inline const Situation kCandidateIgnored{"raft.candidate-ignored", "2E",
     "A server that has a leader ignores a request for a vote in a newer term.",
     "Raft2E.LateCampaign"};

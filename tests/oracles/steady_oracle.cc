@@ -14,8 +14,7 @@ namespace {
 using labrpc::Call;
 using sim::NodeId;
 
-// Every election timeout is longer. It lasts several heartbeats, and there are fewer than ten
-// heartbeats a second.
+// Every election timeout is longer: page 2A demands three heartbeat intervals of at least 50 ms.
 constexpr absl::Duration kShortSilence = raft_rules::kLoyalty.time();
 
 double MillisBetween(const Moment& from, const Moment& to) {

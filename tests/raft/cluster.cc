@@ -218,6 +218,7 @@ void Cluster::Boot(int server) {
       .asks = options_.service_asks,
       .steady = options_.steady,
       .founders = options_.founders,
+      .pause_millis = options_.service_pause_millis,
   };
   if (config.founders.has_value() && !config.founders->contains(server)) config.founders->clear();
   world().Boot(node, size(), labgob::Encode(config));

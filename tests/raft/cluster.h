@@ -78,6 +78,7 @@ class Cluster : public BasicCluster {
     bool echoes = false;               // see Echo(); for runs with slow disks
     // Stage 2F: the first voters. The members may change, and all other servers wait to join.
     std::optional<std::set<int>> founders = {};
+    int64_t service_pause_millis = 200;  // with `service_asks`: at each tenth entry
   };
 
   // Makes new machines, or uses those of `machines` from `first_node` on. Boots and connects all

@@ -155,6 +155,12 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
   if (is_late) {
     const RaftHealth health = Health();
     if (health.blocked.has_value()) *diagnosis = *health.blocked;
+    if (health.needs_own_entry && !health.blocked.has_value()) {
+      diagnosis->step = absl::StrFormat(
+          "The service on n%d, when it begins to lead. Raft commits older entries only with an "
+          "entry of the leader's term, so the service must start a command.",
+          *health.leader);
+    }
     std::string facts = context + health.summary;
     const raft::ApplyMsg* last = nullptr;
     for (int server = 0; server < size() && last == nullptr; ++server)

@@ -6,6 +6,7 @@
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/crossings.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/scenarios.h"
 #include "tests/raft/swarm.h"
@@ -119,6 +120,12 @@ LAB_TEST(Raft2A, Windows, 3, "An input arrives between two critical sections") {
   Cluster cluster(world, {.servers = 3});
   Scenarios scenarios(cluster, Questions(cluster), /*crashes=*/false);
   Sweep(cluster).Run({scenarios.DeposedLeader(), scenarios.LateFollower(0)}, 8);
+  cluster.AwaitOneLeader();
+}
+
+LAB_TEST(Raft2A, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+  Cluster cluster(world, {.servers = 3});
+  Crossings(cluster, Questions(cluster), {}).Run(4);
   cluster.AwaitOneLeader();
 }
 

@@ -15,6 +15,7 @@
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/crossings.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/scenarios.h"
 #include "tests/raft/swarm.h"
@@ -286,6 +287,11 @@ LAB_TEST(Raft2B, Windows, 3, "An input arrives between two critical sections") {
   Cluster cluster(world, {.servers = 3});
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/false);
   Sweep(cluster).Run({scenarios.ReturningLeader(), scenarios.DeposedLeader()}, 12);
+}
+
+LAB_TEST(Raft2B, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+  Cluster cluster(world, {.servers = 3});
+  Crossings(cluster, Commands(cluster), {}).Run(12);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "tests/harness/registry.h"
 #include "tests/raft/churn.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/crossings.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/swarm.h"
 #include "tests/raft/workload.h"
@@ -239,6 +240,11 @@ LAB_TEST(Raft2C, Swarm, 7, "Faults that change, with crashes and slow disks") {
 
 LAB_TEST(Raft2C, AllAtOnce, 4, "Many events coincide on servers with slow disks") {
   RunRush(world, {.slowest_save = absl::Milliseconds(8)});
+}
+
+LAB_TEST(Raft2C, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+  Cluster cluster(world, {.servers = 3});
+  Crossings(cluster, Commands(cluster), {.crashes = true}).Run(4);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/crossings.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/scenarios.h"
 #include "tests/raft/swarm.h"
@@ -155,6 +156,12 @@ LAB_TEST(Raft2D, Windows, 3, "An input arrives between two critical sections") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
   Sweep(cluster).Run({scenarios.LateFollower(15)});
+  cluster.AwaitSavedSnapshot();
+}
+
+LAB_TEST(Raft2D, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Crossings(cluster, Commands(cluster), {.crashes = true, .snapshots = true}).Run(4);
   cluster.AwaitSavedSnapshot();
 }
 

@@ -264,6 +264,43 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
   director.MaybeRestartAll();
 }
 
+// A candidate asks for pre-votes again, and then wins by a late vote. A Raft may also ignore that vote.
+LAB_TEST(Raft2E, LateYes, 1, "A yes to a PreVote arrives after the election is won") {
+  Cluster cluster(world, {.servers = 3, .steady = true});
+  Director director(cluster);
+  const int old_leader = AwaitCalm(cluster).leader;
+  const int candidate = cluster.After(old_leader);
+  cluster.Disconnect(old_leader);
+  bool has_stood = false;
+  director.SetRule([&has_stood, candidate](const Call& call) {
+    if (call.from != candidate) return Fate::kLose;
+    has_stood = has_stood || IsReply(call, kRequestVote);
+    return has_stood && IsReply(call) ? Fate::kHold : Fate::kDeliver;
+  });
+  const auto held = [&director](const char* method) {
+    return director.FindHeld([method](const Call& call) { return IsReply(call, method); });
+  };
+  director.TryAwait([&] { return held(kPreVote).has_value(); }, absl::Seconds(10));
+  const std::optional<Call> vote = held(kRequestVote);
+  const std::optional<Call> yes = held(kPreVote);
+  director.SetRule([candidate](const Call& call) {
+    return call.from == candidate ? Fate::kDeliver : Fate::kLose;
+  });
+  if (vote.has_value()) director.Deliver(*vote);
+  const auto before = cluster.GetState(candidate);
+  if (yes.has_value() && before.has_value() && before->is_leader) {
+    director.Deliver(*yes);
+    if (cluster.GetState(candidate)->term > before->term) {
+      cluster.Fail(raft_rules::kSteadyLeader,
+                   absl::StrFormat("n%d led term %d, and began another election when a late reply "
+                                   "to its PreVote arrived. A leader ignores such a reply",
+                                   candidate, before->term));
+    }
+  }
+  director.Heal();
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+}
+
 LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election timer") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster, "a follower hears only pre-votes");

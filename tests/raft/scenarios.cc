@@ -14,12 +14,12 @@ namespace {
 constexpr absl::Duration kStepPatience = absl::Seconds(3);
 constexpr int64_t kSettleMillis = 30;  // longer than a fiber stops
 
-void WaitForStep(const std::function<bool()>& has_happened, int64_t pause_millis = 5) {
+}  // namespace
+
+void WaitForStep(const std::function<bool()>& has_happened, int64_t pause_millis) {
   const absl::Time end = sim::Now() + kStepPatience;
   while (!has_happened() && sim::Now() < end) SleepMillis(pause_millis);
 }
-
-}  // namespace
 
 Work Questions(Cluster& cluster) {
   return {.begin = [&cluster](int /*client*/, int server) { cluster.GetState(server); },
@@ -45,8 +45,10 @@ int Scenarios::FindLeader() {
   int leader = -1;
   int64_t calls = -1;
   const auto has_leader = [&] {
-    // A new leader makes calls.
-    if (std::exchange(calls, cluster_.network().rpcs()) == cluster_.network().rpcs()) return false;
+    // A new leader makes calls, unless it is alone.
+    const bool is_quiet =
+        std::exchange(calls, cluster_.network().rpcs()) == cluster_.network().rpcs();
+    if (is_quiet && cluster_.size() > 1) return false;
     int64_t term = -1;
     for (int server = 0; server < cluster_.size(); ++server) {
       const auto state = cluster_.connected(server) ? cluster_.GetState(server) : std::nullopt;

@@ -27,6 +27,9 @@ struct Work {
 Work Questions(Cluster& cluster);
 Work Commands(Cluster& cluster);
 
+// Waits for some seconds at most. A scenario goes on even if its situation has not come.
+void WaitForStep(const std::function<bool()>& has_happened, int64_t pause_millis = 5);
+
 class Scenarios {
  public:
   // With `crashes`, a crash is among the deviations.
@@ -48,12 +51,14 @@ class Scenarios {
   // A scenario with the test's own steps, which begins with a leader.
   Scenario AtLeader(std::string about, const std::function<void(int leader)>& play);
 
+  // Fails the run if no server leads.
+  int AwaitLeader();
+
  private:
   // Has the common parts of the scenarios with a server in focus.
   Scenario Around(std::string about, std::function<void()> before, std::function<void()> play);
   // Looks more often than Cluster::AwaitOneLeader. Returns -1 after some seconds.
   int FindLeader();
-  int AwaitLeader();
   // Holds the matching messages between the server in focus and the others.
   void Hold(labrpc::Network::Filter filter);
   // Delivers the held messages of the server in focus: the first ones one by one, and then all.

@@ -16,13 +16,18 @@ constexpr absl::Duration kCallsEnd = absl::Seconds(3);
 
 void RunSwarm(sim::World& world, const Swarm& swarm) {
   const Forecast forecast = DrawForecast(world, swarm.climate);
-  Cluster cluster(world, {
-                             .servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
-                             .snapshots = swarm.snapshots,
-                             .slowest_save = forecast.slowest_save,
-                             .steady = swarm.steady,
-                             .echoes = world.choices("test").Chance(3, 4, "echoes"),
-                         });
+  sim::Choices& options = world.choices("options " + swarm.climate.stream);
+  Cluster cluster(world,
+                  {
+                      .servers = world.choices("test").Chance(1, 2, "five") ? 5 : 3,
+                      .snapshots = swarm.snapshots,
+                      .slowest_save = forecast.slowest_save,
+                      .pauses_at_snapshots = swarm.snapshots && options.Chance(1, 5, "pauses"),
+                      .service_asks = swarm.commands && options.Chance(1, 5, "asks"),
+                      .steady = swarm.steady,
+                      .echoes = world.choices("test").Chance(3, 4, "echoes"),
+                      .service_pause_millis = 10,
+                  });
   if (cluster.chance().Chance(1, 2, "begin-calm")) cluster.AwaitOneLeader();
   Weather weather(cluster, forecast);
   weather.SetResumed([&](int server) { AskAmidst(cluster, server, swarm.commands); });

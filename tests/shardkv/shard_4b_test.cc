@@ -327,5 +327,15 @@ LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") 
   cluster.Get(0, "k");
 }
 
+LAB_TEST(Shard4B, Crossings, 1, "Each kind of input meets windows, and old requests come again") {
+  ShardCluster cluster(
+      world, {.groups = 2, .sizes = {1, 1}, .clients = 2, .controllers = 1, .max_raft_state = 1});
+  cluster.Join({0});
+  CrossOnKey(cluster, cluster.group(0), /*text_size=*/1, /*plays=*/24);
+  cluster.Join({1});
+  cluster.Leave({0});
+  cluster.Get(0, "k");
+}
+
 }  // namespace
 }  // namespace tests

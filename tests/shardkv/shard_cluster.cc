@@ -225,6 +225,7 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
   const size_t change = changes_.size();
   if (!is_query) {
     owners_.ChangeBegins(world().now());
+    last_change_ = args;
     changes_.push_back(
         {.name = NameOf(args), .node = ControlNode(control), .began = world().now()});
   }
@@ -239,6 +240,27 @@ std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args
     past_.Learn(*config);
   }
   return config;
+}
+
+void ShardCluster::CheckLastMove(const Config& config) {
+  if (last_change_.kind != ControlKind::kMove || config.number != std::ssize(changes_) ||
+      std::ssize(config.shards) != options_.shards || !config.groups.contains(last_change_.gid) ||
+      last_change_.shard < 0 || last_change_.shard >= options_.shards ||
+      config.shards[static_cast<size_t>(last_change_.shard)] == last_change_.gid) {
+    return;
+  }
+  // Concurrent changes may take effect in any order.
+  const auto overlaps = [this](const ClientWork& it) {
+    return it.returned > changes_.back().began;
+  };
+  if (std::any_of(changes_.begin(), changes_.end() - 1, overlaps)) return;
+  sim::Diagnosis diagnosis = DescribeWork(past_.calls(), {changes_.back()});
+  diagnosis.step =
+      "The controller's execution of a Move: it moves one shard, and balances nothing.";
+  Fail(
+      shardkv_rules::kConfigurations,
+      absl::StrFormat("%s has not moved that shard there; %s", changes_.back().name, Shown(config)),
+      std::move(diagnosis));
 }
 
 void ShardCluster::CheckNumber(const Config& config) {
@@ -362,6 +384,7 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
                        absl::StrCat("adopts configuration ", config->number));
   }
   configs_.Adopted(node, *config);
+  CheckLastMove(*config);
   past_.Learn(*config);
   past_.Add({Kind::kAdoption, node, world.now(), config->number});
 }

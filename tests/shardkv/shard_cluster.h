@@ -189,7 +189,14 @@ class ShardCluster : public KvClients {
   void Begins(int client) override;
   void Returns(int client, const std::string& key) override;
   std::vector<const Cluster*> CarriedOutBy(int client) override;
-  // Tells the configurations and the calls of the groups.
+  // Tells the life of the key's shard (shard_life.h). The table of servers then begins with the move.
+  void AddShard(const std::string& key, const std::optional<ShardMove>& move, sim::Nanos until,
+                sim::Diagnosis* diagnosis);
+  std::vector<const Cluster*> GroupsOf(const std::optional<ShardMove>& move) const;
+  // Fails the run if the last Move has certainly made this configuration, and has not moved its shard.
+  void CheckLastMove(const Config& config);
+  // Tells the configurations of the groups. AddGroups also tells their calls.
+  void AddAdoptions(sim::Diagnosis* diagnosis) const;
   void AddGroups(sim::Diagnosis* diagnosis) const;
   // Fails the run if some of the configurations cannot be in the controller's log.
   void CheckLogged(const Config& newest);
@@ -205,6 +212,7 @@ class ShardCluster : public KvClients {
   GroupHistory past_;
   PauseBudget pauses_{kvraft_rules::kClerkPauses};
   std::vector<ClientWork> changes_;
+  shardkv::ControlArgs last_change_;
   std::vector<ClientWork> controls_;  // also the Queries
   ShardWatch situations_;
   std::map<sim::NodeId, int> first_groups_;  // of each clerk since BeginSteps()

@@ -10,10 +10,11 @@
 #include "tests/cluster/shown.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
+#include "tests/shardkv/shard_life.h"
 
 namespace tests {
 
-void ShardCluster::AddGroups(sim::Diagnosis* diagnosis) const {
+void ShardCluster::AddAdoptions(sim::Diagnosis* diagnosis) const {
   std::map<Party, GroupHistory::Event> newest;
   for (const GroupHistory::Event& event : past_.events()) {
     GroupHistory::Event& known = newest[past_.PartyOf(event.node)];
@@ -27,6 +28,10 @@ void ShardCluster::AddGroups(sim::Diagnosis* diagnosis) const {
                           shown::Time(event.at));
   }
   diagnosis->seen.push_back(sentence);
+}
+
+void ShardCluster::AddGroups(sim::Diagnosis* diagnosis) const {
+  AddAdoptions(diagnosis);
   if (groups() > 0) AddRecentCalls(past_.calls(), FirstNodeOf(0), ControlNode(0) - 1, diagnosis);
 }
 
@@ -38,20 +43,48 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
   const Cluster& servers = has_owner ? group(static_cast<int>(owner)) : *controller_;
   sim::Diagnosis diagnosis =
       DescribeLateWork(past_.calls(), late, has_owner ? servers.Health().leader : std::nullopt);
-  if (has_owner) {
-    diagnosis.seen.push_back(
-        absl::StrFormat("Configuration %d gives shard %d, with this key, to group %d.",
-                        past_.newest().number, shard, owners[shard]));
+  const std::optional<ShardMove> move = AwaitedMoveOf(past_, key);
+  move.has_value() ? AddAdoptions(&diagnosis) : AddGroups(&diagnosis);
+  AddShard(key, move, sim::kNever, &diagnosis);
+  // The other group of the move may be the blocked one.
+  const Cluster* blocked = &servers;
+  for (const Cluster* other : GroupsOf(move)) {
+    const RaftHealth health = other->Health();
+    if (health.needs_own_entry || health.blocked.has_value()) blocked = other;
   }
-  AddGroups(&diagnosis);
-  servers.AddFacts(/*is_late=*/true, &diagnosis);
+  blocked->AddFacts(/*is_late=*/true, &diagnosis);
   return diagnosis;
+}
+
+std::vector<const Cluster*> ShardCluster::GroupsOf(const std::optional<ShardMove>& move) const {
+  std::vector<const Cluster*> found;
+  if (!move.has_value()) return found;
+  for (const Gid gid : {move->from, move->to}) {
+    if (gid >= GidOf(0) && gid < GidOf(groups()))
+      found.push_back(groups_[static_cast<size_t>(gid - GidOf(0))].get());
+  }
+  return found;
+}
+
+void ShardCluster::AddShard(const std::string& key, const std::optional<ShardMove>& move,
+                            sim::Nanos until, sim::Diagnosis* diagnosis) {
+  AddLifeOfShard(past_, key, move, until, diagnosis);
+  for (const Cluster* servers : GroupsOf(move))
+    world().evidence().PutStatesFirst(static_cast<const BasicCluster*>(servers));
 }
 
 sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work) {
   sim::Diagnosis diagnosis = DescribeWork(past_.calls(), work);
   controller_->AddFacts(/*is_late=*/false, &diagnosis);
   for (const auto& servers : groups_) servers->AddFacts(/*is_late=*/false, &diagnosis);
+  const auto last = std::ranges::max_element(work, {}, &ClientWork::returned);
+  if (last != work.end() && last->key.has_value()) {
+    const std::optional<ShardMove> move = LastMoveOf(past_, *last->key, last->returned);
+    if (move.has_value())
+      diagnosis.step =
+          "The execution of a command, with its checks of the owner and for duplicates.";
+    AddShard(*last->key, move, last->returned, &diagnosis);
+  }
   return diagnosis;
 }
 

@@ -194,8 +194,12 @@ RaftHealth HealthOf(const Scene& scene) {
     health.term = life.term;
     health.has_committed_in_term = life.office.term == life.term && life.office.first_own > 0 &&
                                    health.committed >= life.office.first_own;
+    health.needs_own_entry = life.office.term == life.term && life.office.first_own == 0 &&
+                             life.office.log_end.value() > health.committed;
   }
   health.summary = SummaryOf(scene, health);
+  if (health.needs_own_entry)
+    health.summary += " The leader has uncommitted entries, and none of its own term.";
   health.blocked = FindBlockedStep(scene, health);
   return health;
 }

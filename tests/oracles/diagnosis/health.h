@@ -26,6 +26,7 @@ struct RaftHealth {
   std::string summary = {};                // the fields above as a sentence
   // The first step that does not happen. It is set only if the messages show it.
   std::optional<sim::Diagnosis> blocked = {};
+  bool needs_own_entry = false;  // the leader has uncommitted entries, and none of its own term
 };
 
 }  // namespace tests

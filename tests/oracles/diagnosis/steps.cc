@@ -104,6 +104,18 @@ bool IsCommitOfFollower(const sim::Rule& rule, const Life& life, const std::opti
          (!act.has_value() || act->is_reply);
 }
 
+// The hint of a rule names the usual RPC. The judge may have seen the mistake in another one.
+std::string WithRpcOf(const std::optional<Act>& act, std::string_view hint) {
+  const auto names = [hint](Rpc rpc) { return hint.find(NameOf(rpc)) != std::string_view::npos; };
+  if (!act.has_value() || names(act->rpc) || !(names(Rpc::kAppend) || names(Rpc::kVote)))
+    return std::string(hint);
+  const char* const rpc = NameOf(act->rpc);
+  if (act->is_reply)
+    return StrFormat("The handler of %s on n%d. Otherwise: %s", rpc, act->node, hint);
+  return StrFormat("The making of this %s on n%d%s. Otherwise: %s", rpc, act->node,
+                   IsElection(act->rpc) ? ", with its last index and last term" : "", hint);
+}
+
 // Snapshots give some rules further ways to break.
 std::string WithSnapshots(const std::string& step, const sim::Rule& rule, const Life* life) {
   const auto is_among = [&rule](std::initializer_list<std::string_view> ids) {
@@ -222,7 +234,7 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   if (rule.id == kApplyOrder.id && scene.has_service && !found.step.empty()) {
     found.step += " If the service itself sends to the apply channel, look there first.";
   }
-  if (found.step.empty()) found.step = rule.where;
+  if (found.step.empty()) found.step = WithRpcOf(ActOf(scene, in_step), rule.where);
   if (found.step.empty()) return std::nullopt;
   // Without a server in its step, the rule is about the leader's answers.
   const std::optional<NodeId> suspect = in_step.has_value() ? in_step : scene.Leader();

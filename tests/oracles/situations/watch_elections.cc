@@ -78,8 +78,11 @@ void SituationWatch::VoteReplyLeft(const Request& request) {
 }
 
 void SituationWatch::VoteReplyArrived(const Request& request) {
-  if (request.rpc == Rpc::kPreVote || !request.reply.yes) return;
+  if (!request.reply.yes) return;
   Server& candidate = servers_[request.from];
+  if (request.rpc == Rpc::kPreVote) {
+    return situation::kLateYes.ReachIf(candidate.role == Role::kLeader);
+  }
   situation::kLateVote.ReachIf(request.term < candidate.term);
   candidate.has_votes |= request.term == candidate.term;
 }

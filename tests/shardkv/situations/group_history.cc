@@ -36,7 +36,9 @@ void GroupHistory::Applied(sim::NodeId node, raft::ApplyMsg step, sim::Nanos now
 }
 
 void GroupHistory::Learn(const shardkv::Config& config) {
-  if (config.shards.size() == shards_ && config.number >= newest_.number) newest_ = config;
+  if (config.shards.size() != shards_) return;
+  configs_.try_emplace(config.number, config);
+  if (config.number >= newest_.number) newest_ = config;
 }
 
 Party GroupHistory::PartyOf(sim::NodeId node) const {

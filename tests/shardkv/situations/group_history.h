@@ -75,6 +75,8 @@ class GroupHistory {
   const std::vector<Event>& events() const { return events_; }
   // The newest configuration that was adopted or returned.
   const shardkv::Config& newest() const { return newest_; }
+  // All such configurations, by number.
+  const std::map<int64_t, shardkv::Config>& configs() const { return configs_; }
 
  private:
   const size_t shards_;
@@ -83,6 +85,7 @@ class GroupHistory {
   std::map<Party, std::deque<Entry>> logs_;
   std::vector<Event> events_;
   shardkv::Config newest_;
+  std::map<int64_t, shardkv::Config> configs_;
   size_t bytes_ = 0;
 };
 

@@ -1,0 +1,110 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/evidence.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "sim/races/misuse.h"
+#include "viewer/facts.h"
+
+namespace sim {
+namespace {
+
+constexpr size_t kMostWarnings = 30;
+constexpr size_t kLongestWarning = 1000;
+
+void AddOnce(std::string sentence, std::vector<std::string>* sentences) {
+  if (sentence.size() > kLongestWarning) sentence.resize(kLongestWarning);
+  if (sentences->size() < kMostWarnings &&
+      std::find(sentences->begin(), sentences->end(), sentence) == sentences->end()) {
+    sentences->push_back(std::move(sentence));
+  }
+}
+
+}  // namespace
+
+void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const std::string& sentence) {
+  trace.Line(at, node, Topic::kWarn, sentence);
+  AddOnce(sentence, &warnings);
+}
+
+void Evidence::AddRemark(Trace& trace, Nanos at, const std::string& sentence) {
+  trace.Line(at, kJudge, Topic::kWarn, sentence);
+  AddOnce(sentence, &remarks);
+}
+
+void Evidence::AddRace(Trace& trace, NodeId node, Output& output) {
+  constexpr size_t kMostRaces = 8;
+  const bool is_known = std::ranges::count(races, output.bytes, &Race::key) > 0;
+  if (is_known || races.size() == kMostRaces || output.origins.size() != 2) return;
+  trace.Line(output.at, node, Topic::kWarn,
+             absl::StrFormat("data race between the fibers \"%s\" and \"%s\"",
+                             output.origins[0].fiber, output.origins[1].fiber));
+  lines_of_races.push_back(trace.last_line());
+  if (trace.recording() != nullptr) {
+    constexpr viewer::Table kRacePins{"Data races", viewer::Form::kPins,
+                                      "The later access of a race."};
+    viewer::AddTable(*trace.recording(), kRacePins);
+    viewer::Facts(*trace.recording(), node)
+        .Set(kRacePins, output.bytes, {.label = "data race", .is_firm = true});
+    trace.recording()->Changed(node, viewer::Change::kRace, "has a data race");
+  }
+  races.push_back(
+      {.key = std::move(output.bytes),
+       .act = {.at = output.at, .node = node, .what = "", .origins = std::move(output.origins)}});
+}
+
+void Evidence::AddMisuse(Trace& trace, NodeId node, Output& output) {
+  const bool is_news = misuse.origins.empty() || (sim::races::IsGrave(output.origins) &&
+                                                  !sim::races::IsGrave(misuse.origins));
+  if (!is_news || output.origins.empty()) return;
+  trace.Line(output.at, node, Topic::kWarn, output.origins[0].note);
+  misuse = std::move(output);
+}
+
+void Evidence::AddStates(const void* owner, std::function<std::vector<std::string>()> states) {
+  states_.emplace_back(owner, std::move(states));
+}
+
+void Evidence::PutStatesFirst(const void* owner) {
+  const auto table =
+      std::ranges::find_if(states_, [owner](const auto& entry) { return entry.first == owner; });
+  if (table != states_.end()) std::rotate(states_.begin(), table, table + 1);
+}
+
+void Evidence::RemoveStates(const void* owner) {
+  std::erase_if(states_, [owner](const auto& entry) { return entry.first == owner; });
+}
+
+std::vector<std::string> Evidence::DescribeStates() const {
+  std::vector<std::string> lines;
+  for (const auto& [owner, states] : states_) {
+    for (std::string& line : states()) lines.push_back(std::move(line));
+  }
+  return lines;
+}
+
+std::string Evidence::NameOf(NodeId node) const {
+  const auto name = names_.find(node);
+  return name != names_.end() ? name->second : absl::StrCat("n", node);
+}
+
+std::vector<std::string> Evidence::DescribeTurnsBetween(const std::vector<Act>& shown) const {
+  std::map<std::string_view, std::string> last;
+  for (const Turn& turn : turns_) {
+    if (std::ranges::count(shown, turn.node, &Act::node) == 0) continue;
+    if (turn.at <= shown.front().at || turn.at >= shown.back().at) continue;
+    last[turn.what] =
+        absl::StrFormat("Between the events below, %s has %s at %.3f s.", NameOf(turn.node),
+                        turn.what, static_cast<double>(turn.at) / 1e9);
+  }
+  std::vector<std::string> sentences;
+  sentences.reserve(last.size());
+  for (auto& [what, sentence] : last) sentences.push_back(std::move(sentence));
+  return sentences;
+}
+
+}  // namespace sim
