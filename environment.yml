@@ -20,6 +20,7 @@ dependencies:
   - zlib
   - libseccomp
   - bubblewrap
+  - cmark-gfm
   - gdb
   - git
   - python=3

@@ -10,8 +10,8 @@ from handout.course.folder import is_secret
 from handout.course.model import Course
 from handout.course.pages import about_course, fitted, is_due
 from handout.cut import given_of, skeleton_of
-from handout.files import MANIFEST, Files, sha256_of, sums_in
-from handout.labs import Lab, lab_of, stages_of
+from handout.files import MANIFEST, Files, read_text, sha256_of, sums_in
+from handout.labs import ROOT, Lab, lab_of, stages_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links, without_markers
 from handout.marks import has_sides, with_marked, without_marked
@@ -19,10 +19,11 @@ from handout.pieces import digests_of
 from handout.problem import Problem
 from handout.update import RECEIPT, Receipt
 
+_FRAMEWORK = re.findall(r"^each (\S+)", read_text(ROOT / "cmake/framework_folders.txt"), re.MULTILINE)
 # Regular expressions for paths.
 _EVERYWHERE = [r"CMakeLists\.txt|CMakePresets\.json|LICENSE|lab|\.clang-format|\.gitignore|tests/CMakeLists\.txt",
-               r"\.devcontainer/[^/]*|(\.vscode|cmake|sim|labgob|labrpc|viewer|linearizability|tools/runner)/.*",
-               r"tests/(harness|cluster)/.*", r"handout/pages/(when-a-test-fails\.md|figures/failing-.*)",
+               r"\.devcontainer/[^/]*", *(f"{re.escape(folder)}/.*" for folder in _FRAMEWORK),
+               r"handout/pages/(when-a-test-fails\.md|figures/failing-.*)",
                r"environment\.yml", *(re.escape(page) for page in STUDENT_PAGES)]
 _WITH_LAB = {"mapreduce": r"tools/wordcount/.*",
              "raft": r"tests/oracles/.*",
@@ -82,6 +83,7 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
     labs = [lab for lab, _ in commit.labs_until(edition.stage)]
     shown = commit.stages_until(edition.stage)
     wanted = _EVERYWHERE + [rf"handout/pages/({stage}\.md|figures/{stage}-.*)" for stage in shown]
+    wanted += [rf"handout/pages/steps/{stage}\.json" for stage in shown if edition.kind == "guided"]
     if course := commit.course:
         wanted += [re.escape(path) for path in course.files if is_due(course, path, shown)]
     wanted += ["tests/explain/.*"] if edition.has_explain else []

@@ -13,7 +13,7 @@ from typing import Any
 from handout.labs import ROOT, Lab, lab_of
 from handout.problem import Problem
 
-MARKED = re.compile(r"<!-- (figure|moments|report|log|lines|tests)(?: ([\w+]+))?(?:: (.*?))? -->(.*?)<!-- end -->", re.S)
+MARKED = re.compile(r"<!-- (figure|moments|report|log|lines|tests|steps)(?: ([\w+]+))?(?:: (.*?))? -->(.*?)<!-- end -->", re.S)
 COMMAND = re.compile(r"\./lab (replay|explain) (\S+) --seed (\d+)([^`\n]*)")
 # The data of the pictures of ./lab explain, by their figures. Another machine would find another story.
 STORIES = ROOT / "handout/pages/stories"

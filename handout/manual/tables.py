@@ -1,7 +1,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The generated parts of the pages. In the manual, such a part lies between <!-- table: NAME --> and <!-- end -->."""
 
+import json
 import re
+from collections.abc import Callable
 from functools import cache
 from pathlib import Path
 
@@ -23,6 +25,7 @@ class Tables:
         self._labs = load_labs()
         self._tests_of_lab = cache(lambda stage: public_tests(build, lab_of(stage, self._labs)))
         self.lines_of = cache(self._lines_of)
+        self.parts_of_stage: dict[str, Callable[[str], str]] = {"lines": self.lines_of, "tests": self.tests_of, "steps": _steps_of}
 
     def filled(self, text: str) -> str:
         """Returns the page with all parts that need no run."""
@@ -39,10 +42,9 @@ class Tables:
         return {test["name"]: test["title"] for test in tests if test["stage"] == stage}
 
     def _part_of_lab_page(self, found: re.Match[str]) -> str:
-        if found[1] not in ("lines", "tests"):
+        if found[1] not in self.parts_of_stage:
             return found[0]
-        new = self.lines_of(found[3]) if found[1] == "lines" else self.tests_of(found[3])
-        return f"<!-- {found[1]}: {found[3]} -->{new}<!-- end -->"
+        return f"<!-- {found[1]}: {found[3]} -->{self.parts_of_stage[found[1]](found[3])}<!-- end -->"
 
     def _table(self, found: re.Match[str]) -> str:
         makers = {"commands": lambda: commands_text(ROOT), "labs": self._lab_rows, "pages": _page_rows,
@@ -79,6 +81,13 @@ def _table(head: str, rows: list[str]) -> str:
     return f"\n| {head} |\n{'|---' * (head.count('|') + 1)}|\n" + "".join(f"| {row} |\n" for row in rows)
 
 
+def _steps_of(stage: str) -> str:
+    """Makes a numbered list of the table that ./lab test reads (tools/runner/steps.h)."""
+    steps = json.loads(read_text(ROOT / f"handout/pages/steps/{stage}.json"))
+    return "\n" + "".join(f"{number}. **{step['title'].capitalize()}.**\n" + "".join(f"   {line}\n" for line in step["text"])
+                          for number, step in enumerate(steps, 1))
+
+
 def _in_sentence(title: str) -> str:
     return title[0].lower() + title[1:]
 
@@ -97,4 +106,4 @@ def _short_report() -> str:
     report = next(text for _, bug, _, text in MARKED.findall(read_text(ROOT / "handout/pages/2A.md")) if bug.startswith("E02_"))
     parts = re.findall(r"^(?:```.*|safety: .*\n.*|  rule .*\n.*|  your code .*| +[\d.]+s n\d (?:calls|answers) .*\n.*|  replay: .*)\n",
                        report, re.MULTILINE)
-    return "\n" + "".join(parts)
+    return "\n" + re.sub(r", \w+ schedule", "", "".join(parts))

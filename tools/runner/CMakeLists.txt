@@ -10,7 +10,7 @@ target_link_libraries(command_line INTERFACE campaign CLI11::CLI11)
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
 list(REMOVE_ITEM commands parsed_command.cc)
-list(APPEND commands isolation.cc linking.cc sdk.cc submit_trial.cc system/run_limited.cc system/sandbox.cc)
+list(APPEND commands guide.cc isolation.cc last_runs.cc linking.cc sdk.cc steps.cc submit_trial.cc system/run_limited.cc system/sandbox.cc)
 file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
 list(REMOVE_ITEM sources ${commands} command_line.cc parsed_command.cc tool.cc subcommands.cc main.cc)
 raftlab_library(campaign SOURCES ${sources}

@@ -62,6 +62,8 @@ class LiveTable {
     return stuck_;
   }
 
+  bool has_failure() const { return failed_ > 0; }
+
   void Idle() {
     if (next_ < results_.size()) bar_.Update(done_, failed_, results_[next_].test.name);
   }
@@ -245,6 +247,7 @@ Results RunCampaign(const Campaign& campaign, const Site& site) {
   Campaign part = campaign;
   part.all_seeds = campaign.seeds.size();
   part.seeds.resize(1);
+  if (campaign.stops_at_failure) part.go_on = [&live] { return !live.has_failure(); };
   absl::Status status = run(part);
   if (status.ok() && campaign.seeds.size() > 1) {
     const std::set<std::string>& stuck = live.FindStuckTests();
@@ -254,9 +257,12 @@ Results RunCampaign(const Campaign& campaign, const Site& site) {
     status = run(part);
   }
   results.tests = live.Finish();
+  if (campaign.stops_at_failure)
+    std::erase_if(results.tests, [](const TestResult& test) { return test.runs.empty(); });
   results.real_seconds = absl::ToDoubleSeconds(absl::Now() - start);
   results.interrupted_by = absl::IsCancelled(status) ? InterruptSignal() : 0;
   if (!status.ok() && results.interrupted_by == 0) results.fault = std::string(status.message());
+  if (campaign.annotate) campaign.annotate(&results);
   if (campaign.prints_reports) PrintReports(results);
   if (!results.fault.empty()) Complain(status);
   return results;

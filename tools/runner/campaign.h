@@ -32,6 +32,7 @@ struct CampaignOptions {
   bool isolated = false;
   bool coverage = false;
   bool rows = false;
+  bool fail_fast = false;
   std::string json;
   std::string junit;
 };
@@ -58,6 +59,9 @@ struct Campaign {
   std::map<std::string, Launch> launches;
   // If set, a run starts only if this function returns true.
   std::function<bool()> go_on;
+  bool stops_at_failure = false;  // the results then lack the tests that have not run
+  // If set, may change the results before their reports are printed.
+  std::function<void(Results*)> annotate;
   bool prints_table = true;    // a row for each test
   bool prints_reports = true;  // the failures, the warnings and the summary
 

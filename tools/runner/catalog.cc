@@ -53,6 +53,10 @@ Site Site::Find() {
           .labs = absl::StrSplit(FromEnvironment("RAFTLAB_LABS", ""), '\n', absl::SkipEmpty())};
 }
 
+bool Site::IsStudents() const { return access((root + "/MANIFEST.sha256").c_str(), F_OK) == 0; }
+
+bool Site::IsFolder() const { return access((root + "/folder.cmake").c_str(), F_OK) == 0; }
+
 std::string FolderOf(const std::string& program) { return program.substr(0, program.find('_')); }
 
 std::string Site::JudgePath(const std::string& program) const {
@@ -93,13 +97,12 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
       programs.push_back(stage.program);
     }
   }
-  const bool is_students_tree = access((site.root + "/MANIFEST.sha256").c_str(), F_OK) == 0;
   std::vector<Test> own_tests;
   std::vector<Test> listed;
   for (const std::string& program : programs) {
     auto tests = ListTests(site, program);
     if (!tests.ok()) return tests.status();
-    const auto own = TakeOwnTests(LabOf(*labs, program), is_students_tree, &*tests);
+    const auto own = TakeOwnTests(LabOf(*labs, program), site.IsStudents(), &*tests);
     if (!own.ok()) return own.status();
     own_tests.insert(own_tests.end(), own->begin(), own->end());
     listed.insert(listed.end(), tests->begin(), tests->end());

@@ -27,6 +27,10 @@ struct Site {
   std::set<std::string> labs;
 
   static Site Find();
+
+  // True for a handout and for a student's folder. IsFolder is true only for the folder.
+  bool IsStudents() const;
+  bool IsFolder() const;
   std::string ProgramPath(const std::string& program) const;
   // For isolated runs of the program "raft_tests": its judge, "raft_judge", and the tree's own
   // servers, "libraft_server.so".

@@ -21,10 +21,4 @@ page=$folder/${1^^}.html
 
 echo "The exercises of ${1^^} are in this page. Open it in your browser:
   $page"
-[[ -t 1 ]] || exit 0
-# VS Code sets BROWSER in a container. Without a screen, xdg-open would start a browser in the terminal.
-if [[ -n ${BROWSER-} ]]; then
-  "$BROWSER" "$page" >/dev/null 2>&1 &
-elif [[ -n ${DISPLAY-}${WAYLAND_DISPLAY-} ]] && command -v xdg-open >/dev/null; then
-  xdg-open "$page" >/dev/null 2>&1 &
-fi
+bash "$(dirname "$0")/../launcher/open_page.sh" "$page"

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "absl/status/status.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -62,8 +63,29 @@ absl::Status AddNodes(const std::string& text, std::vector<std::string>* argumen
   return absl::OkStatus();
 }
 
+// At the stop of a broken rule (sim/breakpoint.h), gdb selects the innermost frame in these files.
+std::string SelectOwnFrame(const std::vector<Lab>& labs, const Site& site) {
+  std::vector<std::string> paths;
+  for (const Lab& lab : labs)
+    std::ranges::move(lab.SolutionPaths(site.root), std::back_inserter(paths));
+  return absl::StrFormat(R"(python
+def select_own_frame(event):
+    if getattr(event, "stop_signal", "") != "SIGTRAP":
+        return
+    own, frame = tuple(bytes.fromhex("%s").decode(errors="replace").split(":")), gdb.newest_frame()
+    while frame and not (frame.find_sal().symtab and frame.find_sal().symtab.filename.endswith(own)):
+        frame = frame.older()
+    if frame:
+        frame.select()
+        gdb.write("\nYour code, at the event that breaks the rule:\n")
+        gdb.execute("frame")
+gdb.events.stop.connect(select_own_frame)
+)",
+                         absl::BytesToHexString(absl::StrJoin(paths, ":")));
+}
+
 // The world itself uses signals: a profiling timer detects endless computations.
-std::vector<std::string> GdbCommand(const Site& site, const Test& test,
+std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, const Test& test,
                                     const std::vector<std::string>& program) {
   std::vector<std::string> command = {"gdb", "-q"};
   // An installed program was built elsewhere, so gdb finds its sources only by their names.
@@ -75,11 +97,11 @@ std::vector<std::string> GdbCommand(const Site& site, const Test& test,
        {"set confirm off", "set pagination off", "set print pretty on", "set breakpoint pending on",
         "handle SIGPROF SIGALRM SIGVTALRM SIGUSR1 SIGUSR2 nostop noprint pass",
         "handle SIGSEGV SIGABRT SIGFPE SIGILL SIGBUS stop print pass",
-        "echo Set breakpoints (break raft.cc:120), then type run. The same seed runs the same way "
-        "each time.\\n"}) {
+        "echo Type run. It stops at your line of a broken rule, and at your breakpoints (break "
+        "raft.cc:120). The same seed runs the same way each time.\\n"}) {
     command.insert(command.end(), {"-ex", line});
   }
-  command.push_back("--args");
+  command.insert(command.end(), {"-ex", SelectOwnFrame(catalog.labs, site), "--args"});
   command.insert(command.end(), program.begin(), program.end());
   return command;
 }
@@ -165,7 +187,7 @@ int ReplayCommand(const ReplayOptions& options, const Site& site) {
         absl::NotFoundError("gdb is not installed; on Debian and Ubuntu: apt-get install gdb."));
     return kFault;
   }
-  return Complain(Exec(options.gdb ? GdbCommand(site, *test, command) : command));
+  return Complain(Exec(options.gdb ? GdbCommand(site, *catalog, *test, command) : command));
 }
 
 }  // namespace grading

@@ -1,16 +1,24 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
+#include <algorithm>
 #include <fstream>
+#include <optional>
+#include <set>
 #include <unistd.h>
 
+#include "absl/strings/str_cat.h"
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
 #include "runner/coverage/coverage.h"
+#include "runner/guide.h"
 #include "runner/isolation.h"
+#include "runner/last_runs.h"
+#include "runner/results/causes.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
+#include "runner/steps.h"
 #include "runner/system/process.h"
 
 namespace grading {
@@ -49,6 +57,42 @@ absl::Status PrintCoverage(const Site& site, const Catalog& catalog, const Campa
   return text.status();
 }
 
+// The stages of which all tests have run to their end.
+std::vector<Stage> WholeStages(const Catalog& catalog, const Campaign& campaign,
+                               const Results& results) {
+  const bool was_cut_short = results.interrupted_by != 0 || !results.fault.empty() ||
+                             (campaign.stops_at_failure && results.failed_tests() > 0);
+  std::vector<Stage> whole;
+  std::ranges::copy_if(catalog.stages, std::back_inserter(whole), [&](const Stage& stage) {
+    return !was_cut_short && std::ranges::count(catalog.tests, stage.name, &Test::stage) ==
+                                 std::ranges::count(campaign.tests, stage.name, &Test::stage);
+  });
+  return whole;
+}
+
+std::string NextCommandText(const Site& site, const std::vector<Stage>& whole,
+                            const Results& results) {
+  if (whole.empty() || ExitCodeOf(results) != kPassed || !site.IsStudents()) return "";
+  return absl::StrCat("\nAll tests pass. Next: `./lab submit ", whole.back().name,
+                      "` packs your work",
+                      site.IsFolder() ? ", and `./lab next` adds the next stage" : "", ".\n");
+}
+
+// `digests` has DigestOfCode() from before the runs, by program.
+void Remember(const Site& site, const Results& results, const Run* shown, const ScoreSheet& sheet,
+              const std::vector<Stage>& whole, const std::map<std::string, std::string>& digests) {
+  LastRuns last = ReadLastRuns(site);
+  last.Add(results, shown);
+  for (const StageScore& score : sheet.stages) {
+    if (std::ranges::count(whole, score.stage.name, &Stage::name) == 0) continue;
+    std::erase_if(last.stages,
+                  [&](const TestedStage& old) { return old.name == score.stage.name; });
+    last.stages.push_back({score.stage.name, ShownPoints(score), score.possible,
+                           std::ssize(results.seeds), digests.at(score.stage.program)});
+  }
+  WriteLastRuns(site, last);
+}
+
 }  // namespace
 
 int TestCommand(const CampaignOptions& options, const Site& site) {
@@ -77,17 +121,33 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   if (!files.ok()) return Complain(files.status());
   const auto costs = LoadCosts(site);
   if (!costs.ok()) return Complain(costs.status());
+  const absl::StatusOr<Guide> guide = Guide::Make(site, *catalog, &*campaign);
+  if (!guide.ok()) return Complain(guide.status());
+  std::map<std::string, std::string> digests;
+  for (const Stage& stage : catalog->stages)
+    digests[stage.program] = DigestOfCode(site, catalog->labs, LabOf(catalog->labs, stage.program));
+
   const bool is_short = !options.rows && isatty(STDOUT_FILENO) == 1;
   campaign->prints_table = campaign->prints_reports = !is_short;
+  campaign->stops_at_failure = options.fail_fast;
+  std::optional<MissingStep> missing;
+  campaign->annotate = [&](Results* results) {
+    missing = guide->Find(WholeStages(*catalog, *campaign, *results), *results);
+    if (missing.has_value()) BlameStep(*missing, results);
+  };
   const Results results = RunCampaign(*campaign, site);
+
   std::map<std::string, double> hidden;
   for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
-  if (is_short && results.failed_tests() > 0 && results.interrupted_by == 0 &&
-      results.fault.empty()) {
-    Print(ScreenText(
-        results,
-        OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings),
-        UseColour()));
+  const ScoreSheet sheet =
+      OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings);
+  const Run* shown = missing.has_value() ? FailureOfStep(*missing, results) : nullptr;
+  const bool is_unfinished = shown != nullptr;
+  if (shown == nullptr && results.failed_tests() > 0)
+    shown = is_short ? &RunToMendFirst(results, sheet) : &FindCauses(results).front().first();
+  if (is_short && shown != nullptr && results.interrupted_by == 0 && results.fault.empty()) {
+    Print(is_unfinished ? UnfinishedScreenText(results, sheet, *shown, UseColour())
+                        : ScreenText(results, sheet, UseColour()));
   } else {
     if (is_short) PrintReports(results);
     if (!options.coverage && !options.isolated && CanBeCompared(results)) {
@@ -96,6 +156,9 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
     Print(CostsText(results, *costs));
     Print(PointsText(catalog->stages, catalog->tests, results, hidden, campaign->countings));
   }
+  const std::vector<Stage> whole = WholeStages(*catalog, *campaign, results);
+  Print(is_unfinished ? StepText(*missing) : NextCommandText(site, whole, results));
+  Remember(site, results, shown, sheet, whole, digests);
   NameSuspect(results, site);
   const absl::Status written = files->Write(results, catalog->stages, nullptr);
   if (!written.ok()) return Complain(written);

@@ -7,7 +7,7 @@ import signal
 import sys
 from pathlib import Path
 
-from tools.install.folder.record import check_version, read_record
+from tools.install.folder.record import RAFTLAB, check_version, read_record
 from tools.install.folder.view import own_tests, refresh, view_of, warn_of_unused_files
 from handout.labs import lab_of, load_labs
 from handout.problem import Problem, say
@@ -25,7 +25,7 @@ def enter(folder: Path) -> None:
 
 
 def make_parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="raftlab")
+    parser = argparse.ArgumentParser(prog=RAFTLAB)
     commands = parser.add_subparsers(required=True, dest="command")
     start = commands.add_parser("start", description="Makes a folder with the skeleton of a stage.")
     start.add_argument("stage", nargs="?", type=str.upper, metavar="STAGE", help="as in 2A; without it, all are listed")

@@ -10,7 +10,7 @@ import shlex
 from pathlib import Path
 from typing import Any
 
-from tools.install.folder.record import RECORD, Record, check_version, installed_version, read_record
+from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, installed_version, read_record
 from tools.install.folder.view import COURSE, HERE, own_tests, refresh, view_of
 from handout.course.published import Published, read_published
 from handout.cut import skeleton_of
@@ -33,12 +33,12 @@ def list_stages(course: Published | None) -> None:
         if stages:
             print(f"Lab {lab.name}: {manifest['title']}")
             print("".join(f"  {stage['name']}  {stage['title']}\n" for stage in stages), end="")
-    print(f"\nBegin with a stage and a new folder, as in: raftlab start {course.stages[0] if course else '2A'} my-work")
+    print(f"\nBegin with a stage and a new folder, as in: {RAFTLAB} start {course.stages[0] if course else '2A'} my-work")
 
 
 def start(stage: str, folder: Path, skeleton: str | None, course: Published | None, earlier: Path | None) -> None:
     if (folder / RECORD).exists():
-        raise Problem(f"{folder} is a folder of Raftlab already. There, `raftlab next` adds the next stage.")
+        raise Problem(f"{folder} is a folder of Raftlab already. There, `{RAFTLAB} next` adds the next stage.")
     if earlier and course is None:
         course = course_in(earlier)
     lab = _lab_of(stage, course)
@@ -46,7 +46,7 @@ def start(stage: str, folder: Path, skeleton: str | None, course: Published | No
         raise Problem(f"your course uses the {course.skeleton} skeleton, so leave out --skeleton.")
     record = Record(installed_version(), stage, skeleton or (course.skeleton if course else "guided"))
     files = _take_over(earlier, lab, stage, record) if earlier else {}
-    _check_labs_below(lab, stage, record, f"raftlab start {stage} {shlex.quote(str(folder))}", course)
+    _check_labs_below(lab, stage, record, f"{RAFTLAB} start {stage} {shlex.quote(str(folder))}", course)
     is_fresh = lab.folder not in record.labs
     if is_fresh:
         files |= skeleton_of(lab, stage, record.skeleton == "bare")
@@ -71,7 +71,7 @@ def add_next(folder: Path, stage: str | None, course: Published | None, earlier:
         stage = stage or _stage_after(record.stage, followed)
         lab = _lab_of(stage, followed)
         files = _take_over(earlier, lab, stage, record) if earlier else {}
-        _check_labs_below(lab, stage, record, f"raftlab next {stage}", followed)
+        _check_labs_below(lab, stage, record, f"{RAFTLAB} next {stage}", followed)
         _refuse_to_overwrite(folder, files)
         write_files(folder, files)
         changed = _add(stage, lab, folder, view, record)
@@ -121,10 +121,10 @@ def _lab_of(stage: str, course: Published | None) -> Lab:
 def _stage_after(stage: str, course: Published | None) -> str:
     stages = course.stages if course else stages_of(load_labs())
     if stage not in stages:
-        raise Problem(f"your course has no stage {stage}. Name the next one, as in `raftlab next {stages[0]}`.")
+        raise Problem(f"your course has no stage {stage}. Name the next one, as in `{RAFTLAB} next {stages[0]}`.")
     if stage == stages[-1]:
         raise Problem(f"{stage} is the last stage" + (f" in your {COURSE}. When your course releases more, type "
-                                                      "`raftlab next --course NEW_FILE`." if course else "."))
+                                                      f"`{RAFTLAB} next --course NEW_FILE`." if course else "."))
     return stages[stages.index(stage) + 1]
 
 
@@ -144,12 +144,17 @@ def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course
                 f"{stage} runs on the {title} of lab {below.name}, and you have named none. Choose one way:\n"
                 f"  you have written one:      {command} --from YOUR_FOLDER\n"
                 f"  your course has given one: unpack it, then {command} --from ITS_FOLDER\n"
-                f"  write one first:           raftlab {command.split()[1]} {below.stages[0]}, and then `raftlab next`"
-                + ("" if course else f"\n  take ours:                 with the package raftlab-staff, {command} "
-                                     '--from "$(raftlab source)"'))
+                f"  write one first:           {RAFTLAB} {command.split()[1]} {below.stages[0]}, and then `{RAFTLAB} next`"
+                + ("" if course else f"\n  take ours:                 {_with_our_solution(command)}"))
         if below.stages.index(record.labs[below.folder]) < below.stages.index(needed):
             say(f"{stage} needs a {title} that passes {needed}, and your {below.folder}/ has only "
-                f"{record.labs[below.folder]}. `raftlab next {needed}` adds the rest.")
+                f"{record.labs[below.folder]}. `{RAFTLAB} next {needed}` adds the rest.")
+
+
+def _with_our_solution(command: str) -> str:
+    if CLONE:
+        return f"{command} --from {shlex.quote(str(CLONE))}"
+    return f'with the package raftlab-staff, {command} --from "$(raftlab source)"'
 
 
 def _take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
@@ -244,7 +249,7 @@ def _merge(stages: dict[str, str], folder: Path, view: Path, record: Record) -> 
 
 
 def _first_steps(stage: str) -> str:
-    return f"  less given/handout/pages/{stage}.md   # the task\n  raftlab test"
+    return f"  {RAFTLAB} read    # the task {stage}, in your browser\n  {RAFTLAB} watch   # tests after each save; `test` runs once"
 
 
 def _manifest_of(lab: Lab) -> dict[str, Any]:

@@ -11,6 +11,8 @@ from handout.problem import Problem
 
 RECORD = "raftlab.json"
 SCHEMA = "raftlab-folder-1"
+CLONE = (ROOT / ".clone").resolve() if (ROOT / ".clone").exists() else None  # see ../clone/raftlab
+RAFTLAB = "./lab" if CLONE else "raftlab"  # the command in messages
 
 
 @dataclass
@@ -33,7 +35,7 @@ def installed_version() -> str:
 def read_record(folder: Path) -> Record:
     """Accepts every version of Raftlab that writes this schema."""
     damaged = Problem(f"{folder / RECORD} is damaged. Restore it with git. Or copy your work into a new folder: "
-                      "`raftlab start STAGE NEW --from THIS`, after you have deleted the damaged file.")
+                      f"`{RAFTLAB} start STAGE NEW --from THIS`, after you have deleted the damaged file.")
     try:
         fields = json.loads((folder / RECORD).read_bytes())
         if fields.pop("schema") != SCHEMA:
@@ -54,7 +56,7 @@ def check_version(record: Record, may_be_older: bool = False) -> None:
         raise _too_new(record.version)
     if record.version != installed and not may_be_older:
         raise Problem(f"this folder was made for Raftlab {record.version}, and {installed} is installed. "
-                      f"If your course uses {installed}, type `raftlab upgrade`: it keeps all your edits. "
+                      f"If your course uses {installed}, type `{RAFTLAB} upgrade`: it keeps all your edits. "
                       f"Otherwise install {record.version}, because tests may differ between versions.")
 
 

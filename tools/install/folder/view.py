@@ -15,8 +15,8 @@ import shutil
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from tools.install.folder.record import Record
-from handout.files import CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, read_text, text_of, write_files
+from tools.install.folder.record import CLONE, Record
+from handout.files import CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, plain_text, read_text, write_files
 from handout.labs import ROOT, Lab, lab_of, load_labs
 from handout.problem import Problem, say
 
@@ -24,6 +24,7 @@ HERE = ROOT / "tools/install/folder"
 COURSE = "course.json"
 _OWNER = ".folder"  # a link from the view to the student's folder
 _STAMP = ".installation"
+_TEST = re.compile(r"LAB_TEST\(|^[ \t]*(TYPED_)?TEST(_F|_P)? *\(", re.MULTILINE)
 
 # By path in the view: the target of a link, or the text of a file.
 Entries = dict[str, Path | str]
@@ -118,7 +119,8 @@ def _forget_other_installation(view: Path) -> None:
 def _framework(folder: Path, record: Record, labs: list[Lab]) -> Entries:
     apart = {"handout", "lab", "VERSION", *(lab.folder for lab in labs)}
     entries: Entries = {path.name: path for path in ROOT.glob("[!.]*") if path.name not in apart}
-    entries |= {"CMakeLists.txt": HERE / "CMakeLists.txt", "build/raftlab": ROOT / "lab",
+    entries |= {"CMakeLists.txt": HERE / "CMakeLists.txt",
+                "build/raftlab": CLONE / "tools/install/clone/raftlab" if CLONE else ROOT / "lab",
                 "handout/practice": ROOT / "handout/practice",
                 "handout/pages": ROOT / "handout" / ("bare_pages" if record.skeleton == "bare" else "pages"),
                 MANIFEST: ""}  # tells the tool that this is a students' tree
@@ -176,7 +178,7 @@ def _files_in(place: Path) -> list[Path]:
 
 
 def _is_test(path: Path) -> bool:
-    return path.suffix in SOURCE_SUFFIXES and "LAB_TEST(" in text_of(path.read_bytes())
+    return path.suffix in SOURCE_SUFFIXES and bool(_TEST.search(plain_text(path.read_bytes())))
 
 
 def _link(path: Path, target: Path) -> None:

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The last step of `cmake --install` for a component. Its arguments are student or staff, the version, and the prefix."""
+"""The last step of `cmake --install` for a component. Its arguments are student, staff or clone, the version, and the prefix."""
 
 import email.utils
 import gzip
@@ -30,13 +30,24 @@ def install_student(sources: Sources, version: str, prefix: Path) -> None:
     if problems:
         shutil.rmtree(programs)
         raise Problem(*problems, "the students' part was not installed: repair the problems above.")
-    shutil.rmtree(share, ignore_errors=True)
-    for path, text in ({"VERSION": version + "\n"} | shared_files(sources, guided, bare) | exercises).items():
-        _write(share / path, bytes_of(text), is_program=path in sources.programs)
+    _write_share(sources, version, share, shared_files(sources, guided, bare) | exercises)
     _link(prefix / "bin/raftlab", share / "lab")
     manual = Path(__file__).with_name("raftlab.1").read_bytes()
     _write(prefix / "share/man/man1/raftlab.1.gz", gzip.compress(manual, mtime=0))
     _write_documents("raftlab", sources, version, prefix)
+
+
+def install_clone(sources: Sources, version: str, prefix: Path) -> None:
+    """The students' files for tools/install/clone/. They stay beside the solutions, so no secret is looked for."""
+    share = prefix / "share/raftlab"
+    _write_share(sources, version, share, shared_files(sources, students_tree(sources, "guided"), students_tree(sources, "bare")))
+    _link(share / ".clone", ROOT)
+
+
+def _write_share(sources: Sources, version: str, share: Path, files: Files) -> None:
+    shutil.rmtree(share, ignore_errors=True)
+    for path, text in ({"VERSION": version + "\n"} | files).items():
+        _write(share / path, bytes_of(text), is_program=path in sources.programs)
 
 
 def install_staff(sources: Sources, version: str, prefix: Path) -> None:
@@ -97,8 +108,10 @@ def _link(path: Path, target: Path) -> None:
 
 def main(component: str, version: str, prefix: str) -> None:
     os.umask(0o022)
-    with exit_on_problem(FAILED), Progress(f"installing and checking the files of the part '{component}'"):
-        {"student": install_student, "staff": install_staff}[component](Sources(ROOT), version, Path(prefix))
+    work = "preparing the students' files" if component == "clone" else f"installing and checking the files of the part '{component}'"
+    with exit_on_problem(FAILED), Progress(work):
+        install = {"student": install_student, "staff": install_staff, "clone": install_clone}[component]
+        install(Sources(ROOT), version, Path(prefix))
 
 
 if __name__ == "__main__":

@@ -67,7 +67,7 @@ def shared_files(sources: Sources, guided: Files, bare: Files) -> Files:
               for lab in sources.labs for stage in lab.stages for path in [f"{lab.folder}/program.cc"]}
     files |= sources.read([path for path in sources.paths if re.fullmatch(f"{_FOLDER}/.*|{_MODULES}", path)])
     staff_help = sources.read(["grading/staff_help.txt"])["grading/staff_help.txt"]
-    staff_help = re.sub(r"^  \./lab (package|selftest|soak|lint) .*\n( {20}.*\n)*", "", staff_help, flags=re.MULTILINE)
+    staff_help = re.sub(r"^For learners:\n(.+\n)*\n|^  \./lab (package|selftest|soak|lint) .*\n( {20}.*\n)*", "", staff_help, flags=re.MULTILINE)
     source_help = f"{'  ./lab source':33}print the folder with Raftlab's source and the reference solutions\n"
     return files | {f"{_FOLDER}/staff_help.txt": staff_help + source_help}
 

@@ -58,6 +58,12 @@ const Run& Cause::first() const {
   return *(found == tests.end() ? tests.front() : *found).first;
 }
 
+const Run& Cause::beginning() const {
+  const Run& part = first();
+  const TestResult& test = *std::ranges::find(tests, &part, &In::first)->test;
+  return *std::ranges::find(test.runs, part.seed, &Run::seed);
+}
+
 std::string Cause::name() const {
   const Run& run = first();
   return run.rule.id.empty() ? std::string(VerdictName(run.verdict)) : run.rule.id;

@@ -26,6 +26,8 @@ struct Cause {
 
   // A run that failed so; if possible, one with a report.
   const Run& first() const;
+  // The beginning of that run. It has the run's first broken rule, which may be another one.
+  const Run& beginning() const;
   // The id of the rule, or the verdict of a failure that names no rule.
   std::string name() const;
 };

@@ -31,7 +31,7 @@ struct Mistake {
 
 int64_t LinesIn(const std::string& text) { return std::ranges::count(text, '\n'); }
 
-// Later stages build on the earlier ones. In one stage, the most expensive mistake comes first.
+// The most expensive mistake comes first. At equal prices, that of the earlier stage does.
 std::vector<Mistake> MistakesOf(const std::vector<Cause>& causes, const ScoreSheet& sheet) {
   std::vector<Mistake> mistakes;
   for (const Cause& cause : causes) mistakes.push_back({&cause, cause.name()});
@@ -47,7 +47,7 @@ std::vector<Mistake> MistakesOf(const std::vector<Cause>& causes, const ScoreShe
   std::ranges::stable_sort(mistakes, {}, [&sheet](const Mistake& it) {
     const auto stage = std::ranges::find(sheet.stages, it.cause->tests.front().test->test.stage,
                                          [](const StageScore& score) { return score.stage.name; });
-    return std::tuple(stage - sheet.stages.begin(), it.cause->first().report.empty(), -it.price);
+    return std::pair(-it.price, stage - sheet.stages.begin());
   });
   return mistakes;
 }
@@ -85,24 +85,56 @@ std::string RuleRow(const Mistake& mistake) {
                          mistake.prices.empty() ? "nothing" : absl::StrJoin(mistake.prices, ", "));
 }
 
+// One line, unless the report has the race.
+std::string RaceLine(const Results& results, const Run& shown) {
+  if (shown.report.find(sim::kRaceWarning) != std::string::npos) return "";
+  for (const TestResult& test : results.tests) {
+    for (const Run& run : test.runs) {
+      const auto is_race = [](const std::string& text) {
+        return text.starts_with(sim::kRaceWarning);
+      };
+      if (std::ranges::any_of(run.warnings, is_race))
+        return absl::StrCat("\nwarning: a data race: ", ReplayLine(run, results.strategy), "\n");
+    }
+  }
+  return "";
+}
+
+std::string ReportOf(const Results& results, const Run& run, const std::string& title,
+                     bool colour) {
+  // Another run may have seen the cause.
+  const std::string misuse =
+      run.report.find(sim::kMisuseWarning) == std::string::npos ? FirstMisuse(results) : "";
+  return absl::StrCat(RaceLine(results, run),
+                      misuse.empty() ? "" : "\nwarning: " + PlainText(misuse) + "\n", "\n",
+                      Paint(run.verdict, absl::StrCat("==== ", PlainText(title), " ===="), colour),
+                      "\n", PlainText(run.report.empty() ? run.message + "\n" : run.report),
+                      run.report.find("\n  replay: ") == std::string::npos
+                          ? "  replay: " + ReplayLine(run, results.strategy) + "\n"
+                          : "");
+}
+
 }  // namespace
+
+const Run& RunToMendFirst(const Results& results, const ScoreSheet& sheet) {
+  const std::vector<Cause> causes = FindCauses(results);
+  return MistakesOf(causes, sheet).front().cause->beginning();
+}
+
+std::string UnfinishedScreenText(const Results& results, const ScoreSheet& sheet, const Run& shown,
+                                 bool colour) {
+  return StageRows(sheet) + ReportOf(results, shown, "This fails so far", colour);
+}
 
 std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour) {
   const std::vector<Cause> causes = FindCauses(results);
   const std::vector<Mistake> mistakes = MistakesOf(causes, sheet);
-  const Run& first = mistakes.front().cause->first();
-  // Another run may have seen the cause.
-  const std::string misuse =
-      first.report.find(sim::kMisuseWarning) == std::string::npos ? FirstMisuse(results) : "";
-  const std::string report = absl::StrCat(
-      misuse.empty() ? "" : "\nwarning: " + PlainText(misuse) + "\n", "\n",
-      Paint(first.verdict,
-            absl::StrCat("==== Mend this first: ", PlainText(mistakes.front().name), " ===="),
-            colour),
-      "\n", PlainText(first.report.empty() ? first.message + "\n" : first.report),
-      first.report.find("\n  replay: ") == std::string::npos
-          ? "  replay: " + ReplayLine(first, results.strategy) + "\n"
-          : "");
+  const Mistake& dearest = mistakes.front();
+  const Run& first = dearest.cause->beginning();
+  const std::string name = &first == &dearest.cause->first()
+                               ? dearest.name
+                               : absl::StrCat(first.rule.id, ", which comes before ", dearest.name);
+  const std::string report = ReportOf(results, first, "Mend this first: " + name, colour);
   const bool has_more = !WarningsText(results).empty() || results.faulty_tests() > 0;
   const std::string end =
       absl::StrCat("\nAdd --html run.html to a replay for a picture. Add --rows here for each test",
@@ -110,13 +142,13 @@ std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool col
   std::string rules =
       absl::StrFormat("%s\n%-26s %-30s %s\n", StageRows(sheet), "broken rule", "tests", "costs");
   std::string others = mistakes.size() > 1 ? "\nThe reports of the other mistakes:\n" : "";
-  // One line is for the number of the mistakes that find no room.
-  const int64_t room = kMostLines - LinesIn(rules + report + others + end) - 1;
+  // One line is for the number of the mistakes that find no room, and one for the first replay.
+  const int64_t room = kMostLines - LinesIn(rules + report + others + end) - 2;
   const size_t shown =
       std::min(mistakes.size(), static_cast<size_t>(std::max<int64_t>(1, (room + 1) / 2)));
   for (size_t i = 0; i < shown; ++i) {
     rules += PlainText(RuleRow(mistakes[i]));
-    if (i > 0)
+    if (&mistakes[i].cause->first() != &first)
       absl::StrAppend(&others, "  ", ReplayLine(mistakes[i].cause->first(), results.strategy),
                       "\n");
   }

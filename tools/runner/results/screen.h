@@ -13,8 +13,15 @@
 
 namespace grading {
 
+// The first broken rule in a run of the most expensive mistake. REQUIRES: a run has failed.
+const Run& RunToMendFirst(const Results& results, const ScoreSheet& sheet);
+
 // At most 80 lines. REQUIRES: a run has failed.
 std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour);
+
+// The same with only one failure, while a stage is not finished (runner/steps.h).
+std::string UnfinishedScreenText(const Results& results, const ScoreSheet& sheet, const Run& shown,
+                                 bool colour);
 
 }  // namespace grading
 

@@ -1,0 +1,72 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""`./lab read`: writes the pages as HTML into build/pages/, and opens one of them."""
+
+import argparse
+import html
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+_HEAD = """<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{title}</title>
+<style>
+body {{ font: 17px/1.55 system-ui, sans-serif; max-width: 52em; margin: 2em auto; padding: 0 1em; color: #1d2330; }}
+img {{ max-width: 100%; }} pre {{ overflow-x: auto; padding: .8em; background: #f3f4f7; }} code {{ font-size: .88em; }}
+table {{ border-collapse: collapse; display: block; overflow-x: auto; }}
+td, th {{ border: 1px solid #d5d9e2; padding: .3em .6em; text-align: left; }}
+.plain {{ white-space: pre-wrap; font: 14px/1.5 monospace; }}
+</style>
+"""
+
+
+def as_html(markdown: str) -> str:
+    markdown = re.sub(r"<!--.*?-->", "", re.sub(r"^<!--[^>\n]*-->\n", "", markdown, flags=re.MULTILINE))
+    head = _HEAD.format(title=html.escape(markdown.partition("\n")[0].lstrip("# ")))
+    if not shutil.which("cmark-gfm"):  # the text stays as it is, but has its figures
+        text = re.sub(r"!\[([^]]*)\]\(([\w./-]+)\)", r'<img alt="\1" src="\2">', html.escape(markdown))
+        return f'{head}<div class="plain">{text}</div>'
+    body = subprocess.run(["cmark-gfm", "--extension", "table"], input=markdown, stdout=subprocess.PIPE, encoding="utf-8",
+                          check=True).stdout
+    body = re.sub(r'(href="[\w./-]+)\.md', r"\1.html", body)
+    return head + re.sub(r"<(h[1-6])>(.*?)(?=</\1>)", _with_anchor, body)
+
+
+def _with_anchor(heading: re.Match[str]) -> str:
+    words = re.sub(r"<.*?>|&\w+;|[^\w -]", "", heading[2].lower())
+    return f'<{heading[1]} id="{words.replace(" ", "-")}">{heading[2]}'
+
+
+def write_pages(root: Path, out: Path) -> None:
+    for folder in ("handout/pages", "docs"):
+        (out / folder).mkdir(parents=True, exist_ok=True)
+        for page in (root / folder).glob("*.md"):
+            (out / folder / f"{page.stem}.html").write_text(as_html(page.read_text("utf-8-sig", "replace")), "utf-8")
+    shutil.copytree(root / "handout/pages/figures", out / "handout/pages/figures", dirs_exist_ok=True,
+                    copy_function=shutil.copyfile)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="./lab read")
+    parser.add_argument("page", nargs="?", default="")
+    wanted = parser.parse_args().page.lower().removesuffix(".md")
+    root = Path(os.environ["RAFTLAB_ROOT"])
+    pages = [page for folder in ("handout/pages", "docs") for page in sorted((root / folder).glob("*.md"))]
+    page = next((page for page in pages if page.stem.lower() == wanted), None)
+    if page is None:
+        print("lab: name one of these pages:", *(page.stem for page in pages), file=sys.stderr)
+        return 2
+    try:
+        write_pages(root, root / "build/pages")
+    except OSError as error:
+        print(f"lab: cannot write the pages: {error}.", file=sys.stderr)
+        return 3
+    written = root / "build/pages" / page.relative_to(root).with_suffix(".html")
+    print(f"Open this page in your browser:\n  {written}", flush=True)
+    return subprocess.run(["bash", Path(__file__).with_name("open_page.sh"), written], check=False).returncode
+
+
+if __name__ == "__main__":
+    sys.exit(main())

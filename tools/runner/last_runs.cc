@@ -1,0 +1,52 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/last_runs.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "absl/strings/str_cat.h"
+#include "labgob/json.h"
+#include "runner/system/files.h"
+#include "runner/system/output_file.h"
+
+namespace grading {
+namespace {
+
+std::string PathOfLastRuns(const Site& site) { return site.root + "/build/last.json"; }
+
+}  // namespace
+
+void LastRuns::Add(const Results& results, const Run* shown) {
+  for (const TestResult& result : results.tests) {
+    const std::string& test = result.test.name;
+    if (result.failures() == 0 && result.runs.size() < results.seeds.size()) continue;
+    std::erase(failed, test);
+    if (result.failures() > 0) failed.push_back(test);
+  }
+  if (shown == nullptr) return;
+  seeds = absl::StrCat(results.seeds.front(), "..", results.seeds.back());
+  reported = {shown->test, shown->seed, results.strategy, shown->stop_at, shown->isolated};
+}
+
+LastRuns ReadLastRuns(const Site& site) {
+  auto json = labgob::ParseJson(ReadTextFile(PathOfLastRuns(site)).value_or(""));
+  return json.ok() ? labgob::FromJson<LastRuns>(*std::move(json)).value_or(LastRuns{}) : LastRuns{};
+}
+
+void WriteLastRuns(const Site& site, const LastRuns& runs) {
+  WriteReport(PathOfLastRuns(site), labgob::ToLine(runs)).IgnoreError();
+}
+
+std::string DigestOfCode(const Site& site, const std::vector<Lab>& labs, const Lab& lab) {
+  std::string code;
+  for (const Lab& each : labs) {
+    if (each.folder != lab.folder && std::ranges::count(lab.manifest.builds_on, each.folder) == 0)
+      continue;
+    for (const std::string& path : each.SolutionPaths(site.root))
+      absl::StrAppend(&code, path, "\n", ReadTextFile(site.root + "/" + path).value_or(""));
+  }
+  return absl::StrCat(std::hash<std::string>()(code));
+}
+
+}  // namespace grading

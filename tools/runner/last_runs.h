@@ -1,0 +1,60 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What `./lab test` remembers in build/last.json: for `status`, `test --failed`, `watch`, and for
+// `replay` without arguments. The file is a cache. If it cannot be read, nothing has run yet.
+
+#ifndef RAFTLAB_RUNNER_LAST_RUNS_H_
+#define RAFTLAB_RUNNER_LAST_RUNS_H_
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <boost/describe.hpp>
+
+#include "runner/catalog.h"
+#include "runner/results/points.h"
+
+namespace grading {
+
+// The options of a replay. `test` is empty if there is no failure.
+struct ReportedFailure {
+  std::string test;
+  uint64_t seed = 0;
+  std::string strategy;
+  std::string stop_at;
+  bool isolated = false;
+};
+BOOST_DESCRIBE_STRUCT(ReportedFailure, (), (test, seed, strategy, stop_at, isolated))
+
+// The last run of all tests of a stage.
+struct TestedStage {
+  std::string name;
+  double points = 0;
+  double possible = 0;
+  int64_t seeds = 0;
+  std::string code;  // DigestOfCode() at that time
+};
+BOOST_DESCRIBE_STRUCT(TestedStage, (), (name, points, possible, seeds, code))
+
+struct LastRuns {
+  // Takes the results of a command. `shown` is the failure that it has reported, or null.
+  void Add(const Results& results, const Run* shown);
+
+  std::vector<std::string> failed;  // tests that have failed when they last ran
+  std::string seeds;                // of the last command with a failure, as in "1..10"
+  ReportedFailure reported;
+  std::vector<TestedStage> stages;
+};
+BOOST_DESCRIBE_STRUCT(LastRuns, (), (failed, seeds, reported, stages))
+
+LastRuns ReadLastRuns(const Site& site);
+// Does nothing if the tree cannot be written.
+void WriteLastRuns(const Site& site, const LastRuns& runs);
+
+// Changes with the student's files in this lab, and in the labs below it.
+std::string DigestOfCode(const Site& site, const std::vector<Lab>& labs, const Lab& lab);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_LAST_RUNS_H_
