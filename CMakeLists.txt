@@ -20,7 +20,7 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the search would switch the next option off
 # Several sources are compiled as one file: that reads the headers once, and takes a third of the time. So names in
-# their unnamed namespaces must differ. -DCMAKE_UNITY_BUILD=OFF compiles each alone.
+# their unnamed namespaces must differ. The preset small_units compiles each alone.
 option(CMAKE_UNITY_BUILD "" ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -70,6 +70,7 @@ endif()
 add_subdirectory(grading)
 add_subdirectory(tools/install/package package)
 add_subdirectory(selftest)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${PROJECT_SOURCE_DIR}/selftest/slow_checks.cmake)
 add_subdirectory(handout/pages)
 find_package(benchmark QUIET)
 if(benchmark_FOUND)

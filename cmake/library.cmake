@@ -33,7 +33,7 @@ endif()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
   # Without optimisation, code on a server's fiber would call the project's watched copies of small templates.
-  foreach(name sim labrpc labgob)
+  foreach(name sim labgob)
     target_compile_options(${raftlab_prefix}${name} PRIVATE -O2)
   endforeach()
   cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raftlab_watch_users raftlab_sim)
@@ -60,7 +60,7 @@ foreach(component "COMPONENT;raftlab" "COMPONENT;raftlab_library;EXCLUDE_FROM_AL
     install(FILES ${header} DESTINATION include/raftlab/${folder} ${component})
   endforeach()
   # For a project with AddressSanitizer (races.cmake).
-  install(DIRECTORY sim/ DESTINATION lib/raftlab/sources/sim ${component} PATTERN *.txt EXCLUDE PATTERN isolation EXCLUDE)
+  install(DIRECTORY sim labrpc DESTINATION lib/raftlab/sources ${component} PATTERN *.txt EXCLUDE PATTERN isolation EXCLUDE)
   install(DIRECTORY ${package}/ DESTINATION lib/cmake/raftlab ${component})
   install(EXPORT raftlab NAMESPACE raftlab:: FILE raftlabTargets.cmake DESTINATION lib/cmake/raftlab ${component})
 endforeach()

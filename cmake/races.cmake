@@ -48,7 +48,7 @@ function(raftlab_join_servers lab program)
 endfunction()
 
 # raftlab_sanitize_addresses(TARGET): the simulated world must tell AddressSanitizer about its stacks, and leave the heap
-# to it. So the project compiles an installed sim/ again, and its programs take nothing from the archive.
+# to it. So the project compiles the installed sources again, and its programs take nothing from the archive.
 function(raftlab_sanitize_addresses target)
   get_target_property(is_installed ${target} IMPORTED)
   set(sanitized ${target})
@@ -59,7 +59,7 @@ function(raftlab_sanitize_addresses target)
     list(GET folders 0 folder)
     cmake_path(SET folder NORMALIZE "${folder}/../../lib/raftlab/sources")
     if(NOT TARGET ${sanitized})
-      file(GLOB_RECURSE sources "${folder}/sim/*.cc")
+      file(GLOB_RECURSE sources "${folder}/*.cc")
       add_library(${sanitized} OBJECT ${sources})
       target_link_libraries(${sanitized} PRIVATE ${target})
       target_include_directories(${sanitized} PRIVATE "${folder}")

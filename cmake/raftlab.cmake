@@ -147,14 +147,24 @@ function(raftlab_watch target)
   target_precompile_headers(${target} REUSE_FROM solutions_precompiled)
 endfunction()
 
-# raftlab_library(NAME [QUICK|WATCHED] [SOURCES a.cc...] DEPS targets...): by default from all sources of the current folder.
-# A QUICK library runs faster, and takes longer to compile. The race detector sees the code of a WATCHED library.
+# raftlab_library(NAME [QUICK|WATCHED|INTO lower] [SOURCES a.cc...] DEPS targets...): by default from all sources of the
+# current folder. A QUICK library runs faster, and takes longer to compile. The race detector sees the code of a WATCHED one.
+#
+# Libraries that use the same templates compile faster as one unit. So with INTO, the archive of that lower library gets
+# the code, and NAME's own archive is empty. REQUIRES: the lower library has all other DEPS.
 function(raftlab_library name)
-  cmake_parse_arguments(ARG "QUICK;WATCHED" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "QUICK;WATCHED" "INTO" "SOURCES;DEPS" ${ARGN})
   if(NOT ARG_SOURCES)
     file(GLOB ARG_SOURCES CONFIGURE_DEPENDS *.cc)
   endif()
   string(PREPEND name "${raftlab_prefix}")
+  if(ARG_INTO)
+    target_sources(${raftlab_prefix}${ARG_INTO} PRIVATE ${ARG_SOURCES})
+    set_target_properties(${raftlab_prefix}${ARG_INTO} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+    add_library(${name} STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)
+    raftlab_link(${name} ${ARG_INTO} ${ARG_DEPS})
+    return()
+  endif()
   add_library(${name} STATIC ${ARG_SOURCES})
   raftlab_link(${name} ${ARG_DEPS})
   if(ARG_QUICK)  # with -O2, g++ cannot use a header that was precompiled with -O1
@@ -187,7 +197,7 @@ endfunction()
 # text of the file page.css as the constant embedded::page_css. So a program finds its pages on every machine.
 function(raftlab_embed target)
   foreach(file ${ARGN})
-    set(file ${CMAKE_CURRENT_SOURCE_DIR}/${file})
+    cmake_path(ABSOLUTE_PATH file NORMALIZE)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
     file(READ ${file} text)
     cmake_path(GET file FILENAME name)
@@ -349,11 +359,11 @@ function(raftlab_loads_servers program)
 endfunction()
 
 # LAB_STAFF begin
-# raftlab_unit_test(NAME [SOURCES a_test.cc...] [ALONE b_test.cc...] [LONG Suite.Test...] DEPS targets...): the
+# raftlab_unit_test(NAME [QUICK] [SOURCES a_test.cc...] [ALONE b_test.cc...] [LONG Suite.Test...] DEPS targets...): the
 # framework's own tests, by default all of the current folder. Sources in ALONE share names with others. The tests in
 # LONG are left to the long run.
 function(raftlab_unit_test name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;ALONE;LONG;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "QUICK" "" "SOURCES;ALONE;LONG;DEPS" ${ARGN})
   if(NOT ARG_SOURCES)
     file(GLOB ARG_SOURCES RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.cc)
     list(REMOVE_ITEM ARG_SOURCES ${ARG_ALONE} "")
@@ -365,17 +375,23 @@ function(raftlab_unit_test name)
   # The harness has a main(), too, and the first one counts.
   target_link_libraries(${name} PRIVATE raftlab_flags GTest::gtest_main ${ARG_DEPS} GTest::gmock GTest::gtest)
   list(JOIN ARG_LONG : long)
-  raftlab_check(${name} COMMAND ${name} --gtest_filter=*-${long})
+  set(kind)
+  if(ARG_QUICK)
+    set(kind QUICK)
+    add_dependencies(quick_checks ${name})
+  endif()
+  raftlab_check(${name} ${kind} COMMAND ${name} --gtest_filter=*-${long})
   if(long)
     raftlab_check(${name}_long LONG COMMAND $<TARGET_FILE:${name}> --gtest_filter=${long})
   endif()
 endfunction()
 
-# raftlab_check(NAME [LONG|SOAK] [RANK n] [NEEDS programs...] COMMAND words...): a test that is a command; exit code 77
+# raftlab_check(NAME [QUICK|LONG|SOAK] [RANK n] [NEEDS programs...] COMMAND words...): a test that is a command; exit code 77
 # skips it. So does a missing program. Without LONG or SOAK, it is part of the everyday `./lab selftest`.
+# With one of them, only `ctest -C slow` runs it. A QUICK check needs only the target quick_checks.
 # Each check is a step with a recorded result and CPU time (selftest/step.sh). Steps with a RANK start first: 1, 2, 3...
 function(raftlab_check name)
-  cmake_parse_arguments(ARG "LONG;SOAK" "RANK" "NEEDS;COMMAND" ${ARGN})
+  cmake_parse_arguments(ARG "QUICK;LONG;SOAK" "RANK" "NEEDS;COMMAND" ${ARGN})
   if(ARG_NEEDS)
     list(PREPEND ARG_COMMAND ${PROJECT_SOURCE_DIR}/selftest/needs.sh ${ARG_NEEDS} --)
   endif()
@@ -384,9 +400,15 @@ function(raftlab_check name)
     list(TRANSFORM ARG_COMMAND REPLACE ".+" "$<TARGET_FILE:\\0>" AT 0)
   endif()
   list(PREPEND ARG_COMMAND ${PROJECT_SOURCE_DIR}/selftest/step.sh ${name})
-  add_test(NAME ${name} COMMAND ${ARG_COMMAND})
+  set(only_with)
+  if(ARG_LONG OR ARG_SOAK)
+    set(only_with CONFIGURATIONS slow)
+  endif()
+  add_test(NAME ${name} ${only_with} COMMAND ${ARG_COMMAND})
   set_tests_properties(${name} PROPERTIES LABELS framework TIMEOUT 1200 SKIP_RETURN_CODE 77)
-  if(ARG_LONG)
+  if(ARG_QUICK)
+    set_tests_properties(${name} PROPERTIES LABELS "framework;quick")
+  elseif(ARG_LONG)
     set_tests_properties(${name} PROPERTIES LABELS "framework;long" TIMEOUT 7200)
   elseif(ARG_SOAK)
     set_tests_properties(${name} PROPERTIES LABELS "framework;soak" TIMEOUT 86400 PROCESSORS 2)

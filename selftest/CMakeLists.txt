@@ -3,6 +3,10 @@
 set(tool $<TARGET_FILE:raftlab_staff>)
 raftlab_precompile(selftest_precompiled <filesystem> <fstream> <gmock/gmock.h> <gtest/gtest.h>)
 target_link_libraries(selftest_precompiled PRIVATE GTest::gmock)
+# The programs of `./lab selftest --quick`. Its unit tests add themselves.
+list(TRANSFORM raftlab_labs APPEND _tests OUTPUT_VARIABLE test_programs)
+add_custom_target(quick_checks)
+add_dependencies(quick_checks ${test_programs} raftlab_staff node_host raft_judge raft_server raft_tests_loaded)
 foreach(folder sim standard labgob labrpc linearizability kv coord oracles runner serve wordcount storage shortcuts library package grading handout practice course manual tree viewer explain lint releases)
   add_subdirectory(${folder})
 endforeach()

@@ -9,12 +9,18 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
 refuse() { echo "lab: $*" >&2; exit 2; }
 
-kind=everyday jobs='' list='' names=()
+kind=everyday jobs='' list='' names=() part=()
+only_one() {
+  [[ $kind != soak ]] || refuse "$1 belongs to ./lab selftest."
+  [[ ${chosen:=$1} == "$1" ]] || refuse "give only one of $chosen and $1."
+}
 [[ $1 != soak ]] || kind=soak
 shift
 while (($# > 0)); do
   case $1 in
-    --long) [[ $kind != soak ]] || refuse "--long belongs to ./lab selftest."; kind=long ;;
+    --long) only_one "$1"; kind=long ;;
+    --quick) only_one "$1"; part=(-L '^(quick|stage)$') ;;
+    --others) only_one "$1"; part=(-LE '^(quick|stage)$') ;;
     --list) list=1 ;;
     --jobs) jobs=${2-} && shift; [[ $jobs =~ ^[1-9][0-9]*$ ]] || refuse "--jobs needs a number from 1 on." ;;
     -*) refuse "there is no option $1; \`./lab selftest --help\` shows all." ;;
@@ -25,11 +31,10 @@ done
 [[ -z ${RAFTLAB_PARSE_ONLY-} ]] || exit 100  # see tools/runner/parsed_command.h
 
 build=${RAFTLAB_BUILD:?the build folder}
-unset RAFTLAB_ROOT RAFTLAB_BUILD RAFTLAB_LABS  # checks choose their own trees
+unset RAFTLAB_ROOT RAFTLAB_BUILD RAFTLAB_LABS RAFTLAB_LAUNCHER RAFTLAB_WORK  # checks choose their own trees
 cd "$here/.." || exit 3
 
-everyday=(-LE 'long|soak')
-if [[ $kind == everyday ]]; then selection=("${everyday[@]}"); else selection=(-L "$kind"); fi
+if [[ $kind == everyday ]]; then selection=("${part[@]}"); else selection=(-C slow -L "$kind"); fi
 ctest=(ctest --test-dir "$build" --output-on-failure --no-tests=error)
 # Two more jobs than cores, because some everyday tests only wait for a time limit.
 everyday_jobs=${jobs:-$(($(nproc) + 2))}
@@ -95,7 +100,7 @@ code=$?
 if [[ $kind == long ]] && ((${#names[@]} == 0)); then
   echo "The everyday tests run now."
   all_steps+=(everyday)
-  "$here/step.sh" everyday "${ctest[@]}" -j "$everyday_jobs" "${everyday[@]}" || code=1
+  "$here/step.sh" everyday "${ctest[@]}" -j "$everyday_jobs" || code=1
 fi
 echo
 # Only a whole run is kept as the last run.

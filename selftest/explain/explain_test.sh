@@ -6,6 +6,7 @@
 # Tests the stories of failed runs (tests/explain/) with known bugs. Without Chromium, it does not look at the pages.
 set -uo pipefail
 staff=$1 build=$2
+export RAFTLAB_EXPLAIN_SECONDS=600  # a slow machine must find the same stories
 # shellcheck source=selftest/browser.sh
 . "$(dirname "$0")/../browser.sh"
 

@@ -25,6 +25,7 @@ raftlab_check(export_command COMMAND ${here}/export_test.sh ${tool} $<TARGET_FIL
 
 # Each graded submission costs seconds of compiling. So own_files is the everyday case of a class.
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
+raftlab_check(one_submission QUICK COMMAND ${here}/one_submission_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(repositories COMMAND ${here}/repositories_test.sh ${tool})
@@ -42,6 +43,7 @@ raftlab_check(all_attacks LONG RANK 5 COMMAND ${here}/attacks_test.sh ${tool})
 raftlab_check(large_class SOAK COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 
 # Do the tests kill every known bug, and does the command that says so work?
+raftlab_check(some_bugs_of_raft QUICK COMMAND ${tool} mutants --quick --jobs 1 E02 E28 RT4)
 raftlab_check(some_mutants COMMAND ${tool} mutants --quick --jobs 1 E04 K01)
 raftlab_check(mutants_command LONG COMMAND ${here}/mutants_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 set(quick_mutants ${tool} mutants --quick --sample all)

@@ -57,7 +57,7 @@ TEST_F(SkeletonsTest, WorkIsNoPartOfIt) {
 TEST_F(SkeletonsTest, ThoseOfEarlierReleasesAreKnown) {
   for (const std::string release : {"62a7c7d", "0218729"}) {
     Bash(absl::StrCat("mkdir ", release, " && cd ", release, " && tar xf \"", RAFTLAB_SOURCE_DIR,
-                      "/selftest/releases/samples/tree-", release, ".tar.xz\""));
+                      "/releases/samples/tree-", release, ".tar.xz\""));
     int files = 0;
     for (const auto& entry : std::filesystem::recursive_directory_iterator(folder_ / release)) {
       if (!entry.path().string().ends_with("/raft/raft.cc")) continue;

@@ -1,1 +1,1 @@
-raftlab_unit_test(labrpc_test DEPS labrpc)
+raftlab_unit_test(labrpc_test QUICK DEPS labrpc)

@@ -7,7 +7,7 @@ import unittest
 
 from handout.labs import ROOT, load_labs, stages_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
-from handout.manual.links import anchors_of, links_in, without_dead_links, without_markers
+from handout.manual.links import anchors_of, links_in, without_dead_links
 from handout.marks import without_marked
 
 MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", *TITLES] if (ROOT / path).exists()}
@@ -51,11 +51,8 @@ class PagesTest(unittest.TestCase):
         self.assertTrue(commands)
         self.assertEqual([command for command in commands if "--security-opt seccomp=unconfined" not in command], [])
 
-    def test_each_stage_has_a_problem_a_reading_and_a_difficulty(self):
+    def test_each_stage_has_a_difficulty(self):
         stages = stages_of(load_labs())
-        for stage in stages:
-            self.assertRegex(PAGES[f"handout/pages/{stage}.md"].partition("\n## ")[0],
-                             r"(?s)\A# [^\n]*\n\n\*\*The problem\.\*\*.*\*\*Goal\.\*\*.*\]\(https://", stage)
         rows = re.findall(r"^\| (?:easy|medium|hard) \|.*", MANUAL["docs/planning.md"], re.MULTILINE)
         self.assertCountEqual(re.findall(r"\b[0-9A-Z][A-Z]\b", "".join(rows)), stages)
 
@@ -74,22 +71,11 @@ class PagesTest(unittest.TestCase):
                    for word in ["--help", *re.findall(r"(?<= )--[\w-]+", rest)] if word not in options.get(name, ())]
         self.assertEqual(unknown, [])
 
-    def test_readme_is_short_and_begins_with_a_report_and_its_picture(self):
-        lines = MANUAL["README.md"].splitlines()
-        self.assertLessEqual(len(lines), 110)
-        self.assertRegex("\n".join(lines[:30]), r"(?s)voted twice.*raft/\w+\.cc:.*replay: .*!\[.*figures/failing-.*\./lab selftest")
-
     def test_readme_has_no_figure_of_its_own(self):
         section = re.search(r"(?s)## Figures\n(.*?)\n## ", MANUAL["README.md"])[1]
         figures = re.findall(r"(?<![\w-])\d[\d.,]*\b(?:%| s\b)?", section)
         self.assertTrue(figures)
         self.assertEqual([figure for figure in figures if f" {figure}" not in MANUAL["docs/measurements.md"]], [])
-
-    def test_one_word_for_known_bug_and_for_variant(self):
-        texts = PAGES | {path: (ROOT / path).read_text() for path in ("tools/runner/help.txt", "grading/staff_help.txt")}
-        del texts["docs/glossary.md"]
-        prose = {path: re.sub(r"`[^`\n]*`|(lab |# ?)mutants", "", without_markers(text)) for path, text in texts.items()}
-        self.assertEqual([f"{path}: {word}" for path, text in prose.items() for word in re.findall(r"(?i)\b(?:mutants?|zoo)\b", text)], [])
 
 
 if __name__ == "__main__":

@@ -25,7 +25,8 @@ from handout.manual.contents import TITLES
 PAGES = [(ROOT / path).read_text() for path in ["README.md", *TITLES] if (ROOT / path).exists()]
 BLOCKS = [block for text in PAGES for block in re.findall(r"<!-- (run|file): (\S+) -->\n```\w+\n(.*?)```", text, re.DOTALL)]
 # Other checks do the slow part of these commands.
-CHEAPER = {r"--seeds \d+": "--seeds 2", r"'variant-\*'": "variant-polling_ticker", r"lab selftest$": "lab selftest --help",
+CHEAPER = {r"--seeds \d+": "--seeds 2", r"'variant-\*'": "variant-polling_ticker", r"lab selftest( --quick)?$": "lab selftest --help",
+           r"~/": "./",
            r"lab grade --reference$": r"\g<0> --stages 1A,2A", r"lab grade --reference.*": r"\g<0> --seeds 1",
            r"lab grade \w.*--stages.*": r"\g<0> --seeds 1",
            r"lab release \w+$": r"\g<0> --no-verify", r"lab site .*": r"\g<0> --no-runs"}

@@ -184,7 +184,7 @@ class PackagesTest(InstalledCase):
     def go_on_with(self, sample, version):
         folder = self.work / sample
         folder.mkdir()
-        self.run_in(folder, "tar", "-xJf", ROOT / f"selftest/releases/samples/{sample}.tar.xz")
+        self.run_in(folder, "tar", "-xJf", ROOT / f"releases/samples/{sample}.tar.xz")
         before = contents_of(folder / "raft")
         self.run_in(folder, "./lab", "upgrade", says=f"it was for {version}")
         self.assertNotIn(version, (folder / ".devcontainer.json").read_text())

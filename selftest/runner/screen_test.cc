@@ -36,14 +36,31 @@ std::string ScreenOf(const std::vector<TestResult>& results) {
   return ScreenText(MakeResults(results), MakeScoreSheet(stages, tests, results), /*colour=*/false);
 }
 
-TEST(ScreenTest, HasOnlyTheReportOfTheEarliestStage) {
+TEST(ScreenTest, HasOnlyTheReportOfTheMostExpensiveMistake) {
   const std::string screen = ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"),
                                        MakeResult("Raft2A.Fine", "2A", {kPass}),
                                        BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second")});
-  EXPECT_THAT(screen, HasSubstr("the report of Raft2A.One"));
-  EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2B.Two")));
-  EXPECT_THAT(screen, HasSubstr("./lab replay Raft2B.Two --seed 1"));
+  EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Two"));
+  EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2A.One")));
+  EXPECT_THAT(screen, HasSubstr("./lab replay Raft2A.One --seed 1"));
   EXPECT_THAT(screen, testing::ContainsRegex("second +Raft2B.Two +100.0 in 2B"));
+}
+
+TEST(ScreenTest, ShowsTheFirstBrokenRuleOfThatRun) {
+  TestResult result = BrokenBy("Raft2B.Cause", "2B", Verdict::kSafety, "votes");
+  result.runs.front().is_excused = true;
+  result.runs.front().behind = BrokenBy("Raft2B.Effect", "2B", Verdict::kSafety, "logs").runs;
+  result.runs.front().behind.front().test = "Raft2B.Cause";
+  const std::string screen = ScreenOf({result});
+  EXPECT_THAT(screen, HasSubstr("Mend this first: votes, which comes before logs"));
+  EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Cause"));
+}
+
+TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
+  TestResult racing = MakeResult("Raft2A.Fine", "2A", {kPass});
+  racing.runs.front().warnings = {"data race: two fibers write term_"};
+  EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"), racing}),
+              HasSubstr("a data race: ./lab replay Raft2A.Fine --seed 1"));
 }
 
 TEST(ScreenTest, FortyMistakesFitIntoEightyLines) {

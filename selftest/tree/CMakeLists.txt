@@ -1,6 +1,8 @@
 raftlab_check(layers NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/layers_test.py)
 raftlab_check(rules NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
 
+raftlab_check(steps COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/steps_test.py $<TARGET_FILE_DIR:raft_tests>)
+
 # The launcher, on systems that are made up.
 raftlab_check(launcher COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launcher_test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 
@@ -39,7 +41,11 @@ foreach(lab ${raftlab_labs})
   raftlab_check(${lab}_situations_all_seeds LONG NEEDS python3 COMMAND ${situations} --all)
   set(isolated_determinism ${CMAKE_CURRENT_SOURCE_DIR}/isolated_determinism_test.sh $<TARGET_FILE:${lab}_tests>
       $<TARGET_FILE:${lab}_judge> $<TARGET_FILE:node_host> $<TARGET_FILE:${lab}_server>)
-  raftlab_check(${lab}_isolated COMMAND ${isolated_determinism} 6 1 mix)
+  set(kind)
+  if(lab STREQUAL raft)
+    set(kind QUICK)
+  endif()
+  raftlab_check(${lab}_isolated ${kind} COMMAND ${isolated_determinism} 6 1 mix)
   raftlab_check(${lab}_isolated_determinism LONG COMMAND ${isolated_determinism} 1 2 random pct fifo)
   raftlab_check(${lab}_determinism LONG
                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism_test.sh $<TARGET_FILE:${lab}_tests>)

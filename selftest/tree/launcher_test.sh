@@ -20,7 +20,7 @@ unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALL
 
 # ---- The simulated system. ----
 
-mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab environment.yml cmake/conda.sh raft/lab.json kvraft/lab.json \
+mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab tools/launcher/* environment.yml cmake/conda.sh raft/lab.json kvraft/lab.json \
   tools/runner/options.txt grading/staff_options.txt tools/{serve,wordcount}/CMakeLists.txt "$root/")
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch uname; do
   ln -s "$(command -v "$program")" "$bin/"

@@ -48,8 +48,9 @@ def directed_tests(lab):
 
 def faults_of_table(lab, situations, tests):
     own = [situation for situation in situations if situation["stage"]]
-    if len(own) not in SITUATIONS:
-        yield f"the lab has {len(own)} situations, and needs {SITUATIONS[0]} to {SITUATIONS[-1]}"
+    count = sum(not situation["id"].startswith("pair.") for situation in own)  # tests/raft/crossings.h
+    if count not in SITUATIONS:
+        yield f"the lab has {count} situations, and needs {SITUATIONS[0]} to {SITUATIONS[-1]}"
     yield from (f"two situations have the id {id}" for id, n in Counter(s["id"] for s in situations).items() if n > 1)
     aiming = {test for situation in own for test in situation["tests"]}
     names = {test["name"] for test in tests}

@@ -1,0 +1,74 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A student's folder from this clone, and the commands of the daily loop."""
+
+import re
+import signal
+import subprocess
+import unittest
+from pathlib import Path
+
+from installed import InstalledCase
+
+from handout.labs import ROOT
+
+
+class LearnerTest(InstalledCase):
+    @classmethod
+    def install(cls, prefix: Path) -> None:
+        prefix.mkdir()  # a clone needs no installation
+
+    def setUp(self):
+        self.environment["LAB_NO_INSTALL"] = "1"
+        self.folder = self.work / f"my {self._testMethodName}"
+        self.run_in(self.work, ROOT / "lab", "start", "1A", self.folder, says="./lab test")
+
+    def lab(self, *words, **expected):
+        return self.run_in(self.folder, "./lab", *words, **expected)
+
+    def test_from_the_skeleton_to_the_next_stage(self):
+        self.lab("test", "--seeds", "1", code=1, says="1A: No step works yet. Next: step 1")
+        self.lab("replay", code=1, says="seed 1")
+        self.assertRegex(self.lab("status"), r"1A .* 0\.0")
+
+        with subprocess.Popen(["./lab", "watch", "--seeds", "1"], cwd=self.folder, env=self.environment, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as watch:
+            def next_round():
+                return "".join(iter(lambda: (watch.stdout.readline() or "Waiting").partition("Waiting")[0], ""))
+            try:
+                self.assertIn("still fails", next_round())
+                self.solve(self.folder, "1A")
+                self.assertRegex(next_round(), r"(?s)passes now.*1A: 100\.0.*\./lab next")
+            finally:
+                watch.send_signal(signal.SIGINT)
+
+        server = self.folder / "kvserver/server.cc"
+        server.write_text("#include <cstdio>\n" + re.sub(r"(Server::Get\(.*\{)", r'\1 printf("a Get\\n");', server.read_text()))
+        self.lab("status", says="changed")
+        self.assertRegex(self.lab("replay", "Kv1A.PutAndGet", "--seed", "1", "--node", "0"), r"\d\.\d{3}s n0 +INFO +a Get")
+        self.assertNotIn("a Get", self.lab("replay", "Kv1A.PutAndGet", "--seed", "1", "--node", "1"))
+
+        (self.folder / "tests/kvserver").mkdir(parents=True, exist_ok=True)
+        (self.folder / "tests/kvserver/plain_test.cc").write_text('#include "gtest/gtest.h"\nTEST(Mine, Fails) { EXPECT_EQ(1, 2); }\n')
+        self.lab("test", "--seeds", "1", code=1, says="Mine.Fails")
+        self.assertNotIn("Kv1A", self.lab("test", "--failed", "--fail-fast", code=1, says="Mine.Fails"))
+
+    def test_the_folder_shows_no_solution(self):
+        line = "entries_[args.key] ="
+        self.assertIn(line, (ROOT / "kvserver/server.cc").read_text())
+        self.run_in(self.folder, "grep", "-RIlF", "--exclude-dir=build", line, ".", code=1)
+
+    def test_the_page_has_its_figures(self):
+        self.environment["BROWSER"] = "true"
+        self.lab("read")
+        page = self.folder / "build/pages/handout/pages/1A.html"
+        images = re.findall(r'<img[^>]* src="([^"]+)"', page.read_text())
+        self.assertTrue(images and all((page.parent / image).is_file() for image in images), images)
+
+    def test_completion(self):
+        for words, offered in (("./lab wa", "watch"), ("./lab test Kv1A.Ver", "Kv1A.Versions"), ("./lab test --fail-", "--fail-fast")):
+            script = f"source <(./lab completion); COMP_WORDS=({words}); COMP_CWORD={words.count(' ')}; _raftlab; echo ${{COMPREPLY[*]}}"
+            self.assertEqual(self.run_in(self.folder, "bash", "-c", script).split(), [offered])
+
+
+if __name__ == "__main__":
+    unittest.main()
