@@ -261,6 +261,7 @@ absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Si
   for (const auto& [stage, result] : *open) seeds[stage] = result.results.seeds;
   campaign.strategy = plan.strategy;
   campaign.countings = plan.countings;
+  campaign.is_for_class = true;
   campaign.race_is_rule = plan.catalog.course.race_is_rule;
   campaign.jobs = plan.jobs;
   const absl::Time start = absl::Now();

@@ -40,7 +40,7 @@ class StepsTest(unittest.TestCase):
                      "keeps": {rule.id for rule in tables.of_stage(stage)}}
             for step in steps:
                 with self.subTest(stage=stage, step=step["title"]):
-                    self.assertTrue(any(step[kind] for kind in known))
+                    self.assertTrue(step["passes"] or step["reaches"], "an empty skeleton keeps most rules")
                     self.assertEqual([name for kind in known for name in step[kind] if name not in known[kind]], [])
 
     def test_each_empty_function_is_in_a_step(self):

@@ -104,6 +104,10 @@ class LiveTable {
 
 // The jobs of one program, test by test, so that the first rows appear early.
 std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
+  const auto finds_races = [&campaign](size_t place) {
+    return tests::FindsRaces(place, std::max(campaign.all_seeds, campaign.seeds.size())) &&
+           (place <= 1 || !campaign.is_for_class || campaign.race_is_rule);
+  };
   std::vector<Job> jobs;
   for (const Test& test : campaign.tests) {
     if (test.program != program) continue;
@@ -115,8 +119,7 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
                       .strategy = campaign.strategy,
                       .stop_at = is_strict ? "" : sim::kFirstOutcome,
                       .is_strict = is_strict,
-                      .finds_races = tests::FindsRaces(
-                          place++, std::max(campaign.all_seeds, campaign.seeds.size())),
+                      .finds_races = finds_races(place++),
                       .race_is_rule = campaign.race_is_rule});
     }
   }

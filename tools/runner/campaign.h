@@ -51,6 +51,7 @@ struct Campaign {
   std::string strategy;
   Countings countings;
   bool race_is_rule = false;
+  bool is_for_class = false;  // then one seed looks for races, unless they cost points
   // If `seeds` are only a part of the tests' seeds: the place of the first one, and the number of all.
   size_t first_place = 0;
   size_t all_seeds = 0;

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "labgob/json.h"
 #include "runner/results/causes.h"
 #include "runner/results/points.h"
@@ -119,10 +120,14 @@ std::string StepText(const MissingStep& missing) {
                                : done == 1 ? "Step 1 works."
                                : done == 2 ? "Steps 1 and 2 work."
                                            : absl::StrCat("Steps 1 to ", done, " work.");
-  const std::string text =
-      absl::StrReplaceAll(absl::StrJoin(missing.step.text, " "), {{"`", ""}, {"*", ""}});
-  return PlainText(absl::StrFormat("\n%s: %s Next: step %d, %s.\n%s", missing.stage, progress,
-                                   missing.number, missing.step.title, sim::Wrapped(text, "  ")));
+  const std::string items =
+      absl::StrReplaceAll(absl::StrJoin(missing.step.text, "\n"),
+                          {{"`", ""}, {"*", ""}, {"\n- ", "\n- "}, {"\n", " "}});
+  std::string text = absl::StrFormat("\n%s: %s Next: step %d, %s.\n", missing.stage, progress,
+                                     missing.number, missing.step.title);
+  for (absl::string_view item : absl::StrSplit(items, '\n'))
+    text += sim::Wrapped(std::string(item), "  ");
+  return PlainText(text);
 }
 
 }  // namespace grading
