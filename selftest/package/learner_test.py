@@ -20,7 +20,7 @@ class LearnerTest(InstalledCase):
     def setUp(self):
         self.environment["LAB_NO_INSTALL"] = "1"
         self.folder = self.work / f"my {self._testMethodName}"
-        self.run_in(self.work, ROOT / "lab", "start", "1A", self.folder, says="./lab test")
+        self.run_in(self.work, ROOT / "lab", "start", "1A", self.folder, says="./lab watch")
 
     def lab(self, *words, **expected):
         return self.run_in(self.folder, "./lab", *words, **expected)

@@ -102,7 +102,7 @@ lab build
 expect 0 $?
 grep -q 'install .* libboost-fiber-dev$' "$work/apt" || fail "the default Boost was not chosen where it will do"
 
-system "$all gdb=13 libboost-fiber1.88-dev=1.88.0" "$all"
+system "$all gdb=13 cmark-gfm=0.29 libboost-fiber1.88-dev=1.88.0" "$all"
 lab install
 expect 0 $?
 [[ ! -f $work/apt ]] || fail "packages were installed, though a newer Boost was there"

@@ -103,7 +103,7 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
   const auto last = std::ranges::max_element(calls, {}, heard);
   if (last == calls.end() || heard(*last) < 0) {
     diagnosis->seen.push_back(absl::StrFormat(
-        "During %s, the clerk made %d calls, and got no answer.", work.name, calls.size()));
+        "During %s, the client made %d calls, and got no answer.", work.name, calls.size()));
     return;
   }
   const labrpc::Call& call = (*last)->call;
@@ -111,7 +111,7 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
     return entry->answered_at <= work.returned && heard(entry) < 0;
   });
   diagnosis->seen.push_back(absl::StrFormat(
-      "During %s, the clerk called %s%s. The last answer that it got in this time came from n%d: "
+      "During %s, the client called %s%s. The last answer that it got in this time came from n%d: "
       "%s for "
       "%s.",
       work.name, Times(calls.size()),

@@ -39,10 +39,18 @@ std::string OwnersOf(const GroupHistory& past, const std::string& key, sim::Nano
   for (const ShardMove& move : MovesOfKey(past, key)) {
     const sim::Nanos adopted = AdoptionOf(past, move.to, move.number);
     if (adopted != sim::kNever && BeginOf(past, move) > until) break;
+    // A move begins at the last group that had the shard.
+    const auto was_nobodys = [&](int64_t number) {
+      const auto config = past.configs().find(number);
+      return config != past.configs().end() && move.shard < config->second.shards.size() &&
+             config->second.shards[move.shard] == shardkv::kNobody;
+    };
+    if (!owners.empty() && was_nobodys(move.number - 1))
+      owners.push_back(absl::StrCat("nobody in configuration ", move.number - 1));
     owners.push_back(absl::StrFormat(
         "group %d from configuration %d on (%s)", move.to, move.number,
         adopted == sim::kNever ? "not adopted yet" : "adopted at " + shown::Time(adopted)));
-    if (owners.size() > kMostOwners) owners.erase(owners.begin());
+    while (owners.size() > kMostOwners) owners.erase(owners.begin());
   }
   return absl::StrFormat(
       "The key %s is in shard %d.%s", linearizability::Quoted(key),
@@ -83,6 +91,8 @@ std::string AddCallsOf(const GroupHistory& past, const ShardMove& move, sim::Nan
         absl::StrFormat("Groups %d and %d have not called each other in or after configuration %d.",
                         move.from, move.to, move.number));
   }
+  if (!calls.empty())
+    diagnosis->seen.emplace_back("The last calls between these groups, for any shard:");
   return AddCalls(past.calls(), calls, diagnosis);
 }
 

@@ -55,9 +55,11 @@ folder=$(find_folder)
 unset RAFTLAB_FOLDER
 case $command in
   '' | -h | --help | help)
-    cat "$share/tools/install/folder/help.txt" <(sed -e '1,/^$/d' -e '/lab install/d' "$share/tools/runner/help.txt") \
-      <([[ ! -d $staff ]] || cat "$share/tools/install/folder/staff_help.txt") | sed -E 's,^  \./lab (.*)  ( +[^ ]),  raftlab \1\2,; s,\./lab,raftlab,' |
-      if [[ -n $clone ]]; then sed -E '1,2d; s,^  raftlab (.*[^ ])(  +[^ ]),  ./lab \1  \2,; s,raftlab ,./lab ,'; else cat; fi
+    {
+      cat "$share/tools/install/folder/help.txt"
+      cat <(sed -e '1,/^$/d' -e '/lab install/d' "$share/tools/runner/help.txt") \
+        <([[ ! -d $staff ]] || cat "$share/tools/install/folder/staff_help.txt") | sed -E 's,^  \./lab (.*)  ( +[^ ]),  raftlab \1\2,; s,\./lab,raftlab,'
+    } | if [[ -n $clone ]]; then sed -E '1,2d; s,^  raftlab (.*[^ ])(  +[^ ]),  ./lab \1  \2,; s,raftlab ,./lab ,'; else cat; fi
     exit 0 ;;
   --version) echo "Raftlab $(<"$share/VERSION")"; exit 0 ;;
   install) say "Raftlab is installed already."; exit 0 ;;
