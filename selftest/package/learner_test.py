@@ -2,6 +2,7 @@
 """A student's folder from this clone, and the commands of the daily loop."""
 
 import re
+import shutil
 import signal
 import subprocess
 import unittest
@@ -52,15 +53,24 @@ class LearnerTest(InstalledCase):
         self.lab("test", "--seeds", "1", code=1, says="Mine.Fails")
         self.assertNotIn("Kv1A", self.lab("test", "--failed", "--fail-fast", code=1, says="Mine.Fails"))
 
+    @unittest.skipUnless(shutil.which("gdb"), "no gdb")
+    def test_the_debugger_stops_at_the_line_of_a_broken_rule(self):
+        self.solve(self.folder, "1A")
+        server = self.folder / "kvserver/server.cc"
+        server.write_text(re.sub(r"(Server::Get\(.*\{\n.*\n)", r"\1  return {};\n", server.read_text()))
+        self.assertRegex(self.lab("replay", "Kv1A.PutAndGet", "--seed", "1", "--gdb", typed="run\nquit\n"),
+                         r"breaks the rule:\n#\d+ .*kvserver::\w+::Get[^#]*kvserver/\w+\.cc:\d+")
+
     def test_the_folder_shows_no_solution(self):
         line = "entries_[args.key] ="
         self.assertIn(line, (ROOT / "kvserver/server.cc").read_text())
-        self.run_in(self.folder, "grep", "-RIlF", "--exclude-dir=build", line, ".", code=1)
+        self.assertEqual(self.run_in(self.folder, "sh", "-c", f"grep -RIlsF --exclude-dir=.folder '{line}' . | cat"), "")
+        self.assertIn("given/sim/sim.h", self.run_in(self.folder, "sh", "-c", "grep -RIlsF --exclude-dir=.folder SleepFor . | cat"))
 
     def test_the_page_has_its_figures(self):
         self.environment["BROWSER"] = "true"
-        self.lab("read")
-        page = self.folder / "build/pages/handout/pages/1A.html"
+        self.lab("read", says="1A.html")
+        page = self.folder / "build/pages/handout/pages/when-a-test-fails.html"
         images = re.findall(r'<img[^>]* src="([^"]+)"', page.read_text())
         self.assertTrue(images and all((page.parent / image).is_file() for image in images), images)
 

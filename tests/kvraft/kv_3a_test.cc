@@ -162,7 +162,7 @@ LAB_TEST(Kv3A, Windows, 3, "An input arrives between two critical sections") {
   cluster.RestartAndReadOnSomeSeeds();
 }
 
-LAB_TEST(Kv3A, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+LAB_TEST(Kv3A, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   KvCluster cluster(world, {.servers = 1, .clients = 2});
   CrossOnKey(cluster, cluster.servers(), /*text_size=*/0, /*plays=*/8);
 }

@@ -133,7 +133,7 @@ LAB_TEST(Kv3B, Windows, 3, "An input arrives between two critical sections") {
   cluster.RestartAndReadOnSomeSeeds();
 }
 
-LAB_TEST(Kv3B, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+LAB_TEST(Kv3B, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   KvCluster cluster(world, {.servers = 1, .clients = 2, .max_raft_state = kMaxRaftState});
   CrossOnKey(cluster, cluster.servers(), /*text_size=*/kMaxRaftState, /*plays=*/16);
   cluster.CheckLogSizes();

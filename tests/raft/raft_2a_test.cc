@@ -123,7 +123,7 @@ LAB_TEST(Raft2A, Windows, 3, "An input arrives between two critical sections") {
   cluster.AwaitOneLeader();
 }
 
-LAB_TEST(Raft2A, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+LAB_TEST(Raft2A, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Questions(cluster), {}).Run(4);
   cluster.AwaitOneLeader();

@@ -289,7 +289,7 @@ LAB_TEST(Raft2B, Windows, 3, "An input arrives between two critical sections") {
   Sweep(cluster).Run({scenarios.ReturningLeader(), scenarios.DeposedLeader()}, 12);
 }
 
-LAB_TEST(Raft2B, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+LAB_TEST(Raft2B, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Commands(cluster), {}).Run(12);
 }

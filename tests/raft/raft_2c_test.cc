@@ -242,7 +242,7 @@ LAB_TEST(Raft2C, AllAtOnce, 4, "Many events coincide on servers with slow disks"
   RunRush(world, {.slowest_save = absl::Milliseconds(8)});
 }
 
-LAB_TEST(Raft2C, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+LAB_TEST(Raft2C, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Commands(cluster), {.crashes = true}).Run(4);
 }

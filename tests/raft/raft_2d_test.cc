@@ -159,7 +159,7 @@ LAB_TEST(Raft2D, Windows, 3, "An input arrives between two critical sections") {
   cluster.AwaitSavedSnapshot();
 }
 
-LAB_TEST(Raft2D, Crossings, 2, "Each kind of input meets windows, and old requests come again") {
+LAB_TEST(Raft2D, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Crossings(cluster, Commands(cluster), {.crashes = true, .snapshots = true}).Run(4);
   cluster.AwaitSavedSnapshot();

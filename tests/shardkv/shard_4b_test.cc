@@ -327,7 +327,7 @@ LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") 
   cluster.Get(0, "k");
 }
 
-LAB_TEST(Shard4B, Crossings, 1, "Each kind of input meets windows, and old requests come again") {
+LAB_TEST(Shard4B, Crossings, 1, "Inputs arrive at bad moments, and old requests come again") {
   ShardCluster cluster(
       world, {.groups = 2, .sizes = {1, 1}, .clients = 2, .controllers = 1, .max_raft_state = 1});
   cluster.Join({0});

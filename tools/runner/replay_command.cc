@@ -70,7 +70,7 @@ std::string SelectOwnFrame(const std::vector<Lab>& labs, const Site& site) {
     std::ranges::move(lab.SolutionPaths(site.root), std::back_inserter(paths));
   return absl::StrFormat(R"(python
 def select_own_frame(event):
-    if getattr(event, "stop_signal", "") != "SIGTRAP":
+    if isinstance(event, gdb.SignalEvent) or "raise" not in gdb.execute("backtrace 4", to_string=True):
         return
     own, frame = tuple(bytes.fromhex("%s").decode(errors="replace").split(":")), gdb.newest_frame()
     while frame and not (frame.find_sal().symtab and frame.find_sal().symtab.filename.endswith(own)):
