@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// What lateness costs an attempt.
+// The cost of lateness for an attempt.
 
 #ifndef RAFTLAB_GRADING_TERM_RATING_H_
 #define RAFTLAB_GRADING_TERM_RATING_H_

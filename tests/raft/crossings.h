@@ -26,7 +26,7 @@ namespace tests {
 
 class Crossings {
  public:
-  // What the stage allows.
+  // The events that the stage allows.
   struct Options {
     bool crashes = false;
     bool snapshots = false;

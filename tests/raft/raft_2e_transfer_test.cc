@@ -137,6 +137,23 @@ LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader goe
              "Its transfer has failed, and the other server hears it");
 }
 
+LAB_TEST(Raft2E, DeposedInTransfer, 1, "A leader is deposed during a transfer, and leads again") {
+  Cluster cluster(world, {.servers = 3, .steady = true});
+  const int old = AwaitCalm(cluster).leader;
+  cluster.Disconnect(old);
+  cluster.Start(old, cluster.NewCommand());  // its successor lacks this entry
+  for (int tries = 0; tries < 100 && cluster.Leads(old); ++tries) {
+    cluster.Transfer(old, cluster.After(old));
+    SleepMillis(50);
+  }
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+  cluster.Connect(old);
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  if (const Reign reign = AwaitCalm(cluster); reign.leader != old)
+    AwaitTransfer(cluster, reign, old);
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+}
+
 LAB_TEST(Raft2E, TransferUnreliable, 5, "Transfers on an unreliable network") {
   Cluster cluster(world, {.servers = 3, .reliable = false, .steady = true});
   for (int round = 0; round < 30; ++round) {

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// What `./lab test` remembers in build/last.json: for `status`, `test --failed`, `watch`, and for
+// The last results of `./lab test`, in build/last.json: for `status`, `test --failed`, `watch`, and for
 // `replay` without arguments. The file is a cache. If it cannot be read, nothing has run yet.
 
 #ifndef RAFTLAB_RUNNER_LAST_RUNS_H_
