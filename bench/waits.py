@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Compares the commands that people wait for, in this commit and in another one.
+"""Compares the commands that people wait for, in this checkout and in another one.
 
-Each commit gets a fresh clone, and the two take turns. The figures are CPU seconds of the whole machine, because a sandbox
-hides the time of its processes. So run nothing else meanwhile, and install the packages before.
+A first build gets a fresh clone of each. The figures are CPU seconds of the whole machine, because a sandbox hides the time of its
+processes. So run nothing else meanwhile, and install the packages before.
 """
 
 import argparse
@@ -21,20 +21,19 @@ GRADED = ("2A", "2B", "2C", "2D", "3A", "3B", "4A", "4B")
 
 @dataclass(frozen=True)
 class Wait:
-    command: str  # {first} and {tests} stand for the commands in the commit's README
+    command: str  # {first} and {tests} stand for the commands in the checkout's README, and $work for an empty folder
     before: str = "true"  # not measured
+    is_fresh: bool = False
 
 
 def waits_with(seeds: int) -> dict[str, Wait]:
-    grade = "./lab grade class --stages {} --seeds 1..{} --out grades-{}"
-    submit = "mkdir -p class/ada && cp -r raft kvraft shardkv class/ada/"
+    submit = "mkdir -p $work/class/ada && cp -r raft kvraft shardkv $work/class/ada && ./lab build && ninja -C build/release"
     return {
-        "first": Wait("{first}"),
-        "selftest": Wait("{tests}", before="{first}"),
-        "handout": Wait("cd handout-2A && ./lab build 2A", before="python3 -m handout tree . 2A handout-2A"),
+        "first": Wait("{first}", is_fresh=True),
+        "selftest": Wait("{tests}", before="{first}", is_fresh=True),
+        "handout": Wait("$work/handout/lab build 2A", before="python3 -Bm handout tree . 2A $work/handout"),
         **{stage: Wait(f"./lab test {stage}", before=f"./lab build {stage}") for stage in ("3A", "4B")},
-        **{f"grade-{stage}": Wait(grade.format(stage, seeds, stage), before=f"{submit} && ./lab build --isolated {stage} && "
-                                  "ninja -C build/release raftlab_staff $(for m in */lab.json; do echo ${{m%/*}}_{{tests,judge,server}}; done)")
+        **{f"grade-{stage}": Wait(f"./lab grade $work/class --stages {stage} --seeds 1..{seeds} --out $work/grades", before=submit)
            for stage in GRADED},
     }
 
@@ -44,42 +43,40 @@ def machine_seconds() -> float:
     return (user + nice + system + interrupts + soft_interrupts) / os.sysconf("SC_CLK_TCK")
 
 
-def type_in(clone: Path, line: str) -> None:
-    readme = (clone / "README.md").read_text(encoding="utf-8")
+def type_in(checkout: Path, line: str, work: str) -> None:
+    readme = (checkout / "README.md").read_text(encoding="utf-8")
     first, tests = (re.findall(rf"^\./lab {name}[^#\n]*", readme, re.MULTILINE)[0] for name in ("grade", "selftest"))
-    done = subprocess.run(["bash", "-c", line.format(first=first, tests=tests)], cwd=clone, check=False, text=True,
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=os.environ | {"CCACHE_DISABLE": "1"})
+    done = subprocess.run(["bash", "-c", line.format(first=first, tests=tests)], cwd=checkout, check=False, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=os.environ | {"CCACHE_DISABLE": "1", "work": work})
     if done.returncode != 0:
-        sys.exit(f"{done.stdout[-2000:]}\nThis command has failed in {clone}: {line}")
+        sys.exit(f"{done.stdout[-2000:]}\nThis command has failed in {checkout}: {line}")
 
 
-def measure(clone: Path, wait: Wait) -> float:
-    type_in(clone, wait.before)
-    before = machine_seconds()
-    type_in(clone, wait.command)
-    return machine_seconds() - before
+def measure(checkout: Path, wait: Wait) -> float:
+    with tempfile.TemporaryDirectory() as work:
+        os.chmod(work, 0o755)  # for the grader's sandbox
+        if wait.is_fresh:
+            type_in(checkout, "git clone --quiet . $work/clone", work)
+            checkout = Path(work, "clone")
+        type_in(checkout, wait.before, work)
+        before = machine_seconds()
+        type_in(checkout, wait.command, work)
+        return machine_seconds() - before
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("other", metavar="COMMIT")
+    parser.add_argument("other", type=Path, metavar="OTHER", help="the root of the other checkout")
     parser.add_argument("names", nargs="*", metavar="WAIT", help=f"{', '.join(waits_with(1))} (default all)")
     parser.add_argument("--seeds", type=int, default=20, help="of the grader")
     options = parser.parse_args()
     waits = waits_with(options.seeds)
     if unknown := set(options.names) - waits.keys():
         parser.error(f"there is no wait called {min(unknown)}")
-    with tempfile.TemporaryDirectory() as folder:
-        os.chmod(folder, 0o755)  # for the grader's sandbox
-        clones = {Path(folder, "other"): options.other, Path(folder, "this"): "HEAD"}
-        for clone, commit in clones.items():
-            subprocess.run(["git", "clone", "--quiet", ROOT, clone], check=True)
-            subprocess.run(["git", "-C", clone, "checkout", "--quiet", commit], check=True)
-        print(f"{'CPU seconds':12} {'other':>7} {'this':>7} {'ratio':>6}")
-        for name, wait in waits.items():
-            if name in (options.names or waits):
-                theirs, ours = (measure(clone, wait) for clone in clones)
-                print(f"{name:12} {theirs:7.1f} {ours:7.1f} {ours / theirs:6.2f}", flush=True)
+    print(f"{'CPU seconds':12} {'other':>7} {'this':>7} {'ratio':>6}")
+    for name in options.names or waits:
+        theirs, ours = (measure(checkout, waits[name]) for checkout in (options.other.resolve(), ROOT))
+        print(f"{name:12} {theirs:7.1f} {ours:7.1f} {ours / theirs:6.2f}", flush=True)
 
 
 if __name__ == "__main__":

@@ -137,7 +137,8 @@ void Cluster::Echo(const labrpc::Call& call) {
   }
   const auto& last = last_appends_[call.state == State::kHandling ? call.to : call.from];
   if (call.state == State::kRequestSent || !last.has_value()) return;
-  if (world().now() - last->sent_at > kOldest) return;
+  // A leader behind a cut link goes on sending. Its echoes would prevent elections for ever, too.
+  if (world().now() - last->sent_at > kOldest || !network().LinkUp(last->from, last->to)) return;
   world().At(world().now() + kBehind, [this, request = *last] { network().Repeat(request); });
 }
 
@@ -163,7 +164,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
     pauses_at_snapshot_ = -1;
     Pause(server);
   }
-  if (options_.pauses_at_snapshots && chance().Chance(1, 3, "pause-at-snapshot")) {
+  if (pauses_at_snapshots_ && chance().Chance(1, 3, "pause-at-snapshot")) {
     Pause(server);
     world().At(world().now() + static_cast<sim::Nanos>(chance().Choose(800, "still")) * 1'000'000,
                [this, server] { Resume(server); });

@@ -202,6 +202,8 @@ class Cluster : public BasicCluster {
   // The command in quotes, or the beginning of a long one.
   static std::string Shown(const std::string& command);
 
+  void EndPausesAtSnapshots() { pauses_at_snapshots_ = false; }
+
  private:
   // A server is spared until this moment, while it has made this number of calls.
   struct Spared {
@@ -248,6 +250,7 @@ class Cluster : public BasicCluster {
                                          std::optional<sim::NodeId> in_step) const;
 
   const Options options_;
+  bool pauses_at_snapshots_ = options_.pauses_at_snapshots;
   const Servers servers_{.first = NodeOf(0), .count = size()};
   MessageOracles messages_{world(), servers_, options_.steady, options_.founders};
   ApplyOracle applies_{world(), servers_, options_.service_config.has_value()};

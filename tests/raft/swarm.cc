@@ -34,6 +34,7 @@ void RunSwarm(sim::World& world, const Swarm& swarm) {
   Requests(cluster, weather, {.commands = swarm.commands, .transfers = swarm.steady})
       .MakeFor(swarm.length);
   weather.End();
+  cluster.EndPausesAtSnapshots();
 
   const int majority = cluster.HealMajority();
   sim::SleepFor(kCallsEnd);
