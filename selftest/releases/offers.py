@@ -98,7 +98,7 @@ def _known_bugs(root: Path) -> Iterator[tuple[str, list[str]]]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("tree", nargs="?", type=Path, default=LIST.parents[2], help="with a configured build/release")
+    parser.add_argument("tree", nargs="?", type=Path, default=LIST.parents[1], help="with a configured build/release")
     root = parser.parse_args().tree.resolve()
     if not (root / "build/release/CMakeCache.txt").is_file():
         parser.error(f"type `cmake --preset release` in {root} first")
