@@ -9,7 +9,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
 refuse() { echo "lab: $*" >&2; exit 2; }
 
-kind=everyday jobs='' list='' names=() part=()
+kind=everyday jobs='' list='' names=() part=(-LE 'long|soak')
 only_one() {
   [[ $kind != soak ]] || refuse "$1 belongs to ./lab selftest."
   [[ ${chosen:=$1} == "$1" ]] || refuse "give only one of $chosen and $1."
@@ -20,7 +20,7 @@ while (($# > 0)); do
   case $1 in
     --long) only_one "$1"; kind=long ;;
     --quick) only_one "$1"; part=(-L '^(quick|stage)$') ;;
-    --others) only_one "$1"; part=(-LE '^(quick|stage)$') ;;
+    --others) only_one "$1"; part=(-LE '^(quick|stage|long|soak)$') ;;
     --list) list=1 ;;
     --jobs) jobs=${2-} && shift; [[ $jobs =~ ^[1-9][0-9]*$ ]] || refuse "--jobs needs a number from 1 on." ;;
     -*) refuse "there is no option $1; \`./lab selftest --help\` shows all." ;;
