@@ -3,6 +3,7 @@
 
 import json
 import re
+import shutil
 import subprocess
 import unittest
 from pathlib import Path
@@ -10,6 +11,7 @@ from pathlib import Path
 from installed import BUILD, InstalledCase, contents_of
 
 from handout.labs import ROOT, load_labs
+from tools.install.package.sources import Sources
 
 
 class FolderTest(InstalledCase):
@@ -37,6 +39,13 @@ class FolderTest(InstalledCase):
         found = subprocess.run(["grep", "-rIlF", "-e", f"{BUILD}", "-e", f"{ROOT}/CMakeLists.txt", self.prefix],
                                capture_output=True, text=True, check=False)
         self.assertEqual(found.stdout, "")
+
+    def test_a_tree_without_git_installs_the_same_sources(self):
+        tree, paths = self.work / "download", Sources(ROOT).paths
+        for path in paths:
+            (tree / path).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / path, tree / path, follow_symlinks=False)
+        self.assertEqual(set(Sources(tree).paths), set(paths))
 
     def test_start_overwrites_nothing(self):
         folder = self.start("2A")

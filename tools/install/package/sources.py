@@ -81,5 +81,6 @@ def _walk(root: Path) -> list[str]:
         elif {"CMakeCache.txt", "course.key"} & set(names) or Path(place).name == "__pycache__":
             folders.clear()
             continue
+        names += [name for name in folders if Path(place, name).is_symlink()]
         paths += [str(Path(place, name).relative_to(root)) for name in names if name != "course.key"]
     return paths
