@@ -10,12 +10,13 @@ root=$(realpath "${1:?the folder of the repository}")
 # shellcheck source=selftest/checks.sh
 . "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/project/selftest" && cd "$work/project" || exit 2
-cp "$root"/selftest/{selftest,step,needs}.sh selftest/
+cp "$root"/selftest/{selftest.sh,step.sh,needs.sh,slow_checks.cmake} selftest/
 
 {
   echo 'cmake_minimum_required(VERSION 3.25)'
   echo 'project(small LANGUAGES NONE)'
   echo 'enable_testing()'
+  grep TEST_INCLUDE_FILES "$root/CMakeLists.txt"
   sed -n '/^function(raftlab_check /,/^endfunction/p' "$root/cmake/raftlab.cmake"
   cat <<END
 raftlab_check(daily COMMAND sh -c "echo daily >>$work/ran")
@@ -55,5 +56,17 @@ touch new_file
 expect 0 second selftest --long second
 expect 2 '' selftest --long endless
 matches 'no long check is called endless'
+
+# expect_of_ctest CHECKS OPTION...: ctest itself runs a slow check only on request.
+expect_of_ctest() {
+  : >"$work/ran"
+  exits 0 ctest --test-dir "$work/build" "${@:2}"
+  is "the list of checks of ctest ${*:2}" "$(sort "$work/ran" | xargs)" "$1"
+}
+
+expect_of_ctest daily
+expect_of_ctest daily -j 2 -LE soak
+expect_of_ctest 'first fragile second' -L long
+expect_of_ctest endless -R endless
 
 finish
