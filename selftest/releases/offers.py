@@ -94,6 +94,8 @@ def _served(root: Path) -> Iterator[tuple[str, list[str]]]:
 def _known_bugs(root: Path) -> Iterator[tuple[str, list[str]]]:
     for folder in root.glob("tests/*/known_bugs"):
         yield f"known bugs of {folder.parent.name}", _found(r"^(?:Number|Formerly): *(\S+)", *folder.glob("*.bug"))
+    archives = [*root.glob("tests/*/known_bugs/*.tar.xz"), *root.glob("tests/*/variants/retired/*/*.tar.xz")]
+    yield "archives", [str(path.relative_to(root)) for path in archives if path.is_file()]
 
 
 def main() -> None:

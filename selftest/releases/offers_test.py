@@ -15,13 +15,14 @@ class OffersTest(SampleCase):
 
     def test_each_deletion_is_named(self):
         tree = shutil.copytree(ROOT, self.work / "tree", ignore=shutil.ignore_patterns(".git", "build", "selftest"))
-        for path in ("labrpc/event_loop.h", "bench/reports.py"):
+        for path in ("labrpc/event_loop.h", "bench/reports.py", "tests/raft/known_bugs/reference-0.9.0.tar.xz"):
             (tree / path).unlink()
         for path, text in (("tools/runner/options.txt", "  --rows"), ("sim/sim.h", "void Yield();"),
                            ("sim/failure.h", "[[noreturn]] void Fail(Failure failure);"),
                            ("cmake/installed_headers.txt", "sim/check.h"), ("tools/serve/labs/coord.cc", "HOLDER")):
             (tree / path).write_text((tree / path).read_text().replace(text, ""))
         self.assertEqual(gone_from(tree, BUILD), [
+            "archives: tests/raft/known_bugs/reference-0.9.0.tar.xz",
             "command test: --rows", "header labrpc/event_loop.h", "header sim/check.h", "header sim/failure.h: sim::Fail(1)",
             "header sim/sim.h: sim::Yield(0)", "scripts: bench/reports.py", "serve coord: HOLDER"])
 
