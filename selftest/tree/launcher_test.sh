@@ -111,6 +111,10 @@ system "$all libboost-fiber-dev=1.99" "gdb=13"
 lab build && touch -d 2000-01-01 "$root"/build/release/{CMakeCache.txt,build.ninja} && lab install
 [[ $root/build/release/CMakeCache.txt -nt $root/build/release/build.ninja ]] || fail "CMake does not learn of new packages"
 
+system "$all libboost-fiber-dev=1.99" "jq=1.6"
+(cd "$1" && cp --parents selftest/selftest.sh "$root/") && lab selftest --quick
+grep -qs 'install .* jq$' "$work/apt" || fail "the quick checks did not get jq"
+
 NINJA_ERROR="unknown target 'x'" lab build
 expect 3 $? "ninja: error: unknown target 'x'" 'the first error above'
 
