@@ -55,6 +55,14 @@ class Reports(unittest.TestCase):
         self.assertRegex(report, r"(?s)your code at these events:.*raft/election.cc:\d+ raft::Raft::RequestVote\(\)")
         self.assertIn("Our guess:", report)
 
+    def test_a_wrong_vote_is_not_blamed_on_the_timer(self):
+        for bug, test, rule in (("E62_each_old_request_gets_a_vote", "Raft2A.RefusedVotesDelayNobody", "raft.old-term"),
+                                ("E02_votes_for_everybody", "Raft2A.RivalsDelayNobody", "raft.one-vote"),
+                                ("E28_every_log_is_up_to_date", "Raft2B.RefusedNewTerms", "raft.up-to-date")):
+            with self.subTest(test):
+                [run] = runs_of(program_for(built(bug)[0]), [test], stop_at="outcome")
+                self.assertEqual({each["rule"]["id"] for each in (run, *run["behind"])}, {rule})
+
     def test_a_write_that_is_done_twice_shows_its_calls(self):
         report = " ".join(self.witness_of("kvraft", "K01_no_duplicate")[-1].split())
         self.assertRegex(report, r"what the judge saw:.*client \d+'s .* called .*kvraft/clerk.cc:\d+")

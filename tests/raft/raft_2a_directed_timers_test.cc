@@ -123,9 +123,10 @@ Call HoldOldRequest(Director& director, int leader, int follower, int stale) {
   return request;
 }
 
-// `about_term` tells why the receiver refuses the request. `advice` ends the failure.
+// The rule `refusal` forbids the vote, and `about_term` tells why. `advice` ends the failure.
 void CheckStandsDespite(Cluster& cluster, Director& director, const Call& request,
-                        const char* about_term, const char* advice = "") {
+                        const sim::Rule& refusal, const char* about_term, const char* advice = "") {
+  sim::Enforce(refusal);  // a granted vote resets the timer, so the vote is the mistake
   if (director.StandsDespite(request)) return;
   cluster.Fail(
       raft_rules::kTimerRuns,
@@ -144,13 +145,14 @@ LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the 
   const int follower = cluster.After(leader);
   const int stale = cluster.After(leader, 2);
   const Call request = HoldOldRequest(director, leader, follower, stale);
-  CheckStandsDespite(cluster, director, request, "which is over");
+  CheckStandsDespite(cluster, director, request, raft_rules::kOldTerm, "which is over");
 }
 
 LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival of the same term does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a candidate hears only a rival of its term");
-  CheckStandsDespite(cluster, director, director.SplitVote(), "in which it voted for itself",
+  CheckStandsDespite(cluster, director, director.SplitVote(), raft_rules::kOneVote,
+                     "in which it voted for itself",
                      ". A candidate tries again after each timeout (Rules for Candidates, rule 4)");
 }
 

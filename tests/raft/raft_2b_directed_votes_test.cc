@@ -191,6 +191,8 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
     director.Await([&] { return requests.size() >= kRequests; },
                    absl::StrFormat("n%d, which hears nothing, stood for election in %d terms",
                                    behind, kRequests));
+    // A granted vote resets the timer, so the vote is the mistake.
+    sim::Enforce(raft_rules::kUpToDate);
     cluster.Resume(follower);
     SleepMillis(100);
     const size_t from = director.sent().size();
