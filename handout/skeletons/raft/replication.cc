@@ -57,7 +57,7 @@ Raft::StartResult Raft::Append(std::string command) {
 
 // The next index to try after a follower has refused AppendEntries.
 int64_t Raft::NextIndexAfter(const AppendEntriesArgs& args, const AppendEntriesReply& reply) const {
-  // Your code here (2B). Go back by one entry at first; later go faster, or Backup takes too long.
+  // Your code here (2B). Go back by one entry at first. The rule raft.fast-backup needs more.
   return args.prev_log_index;
 }
 
@@ -69,7 +69,7 @@ bool Raft::HoldsPrevious(const AppendEntriesArgs& args) const {
 
 // A refusal that tells the leader where the two logs may agree.
 AppendEntriesReply Raft::DescribeConflict(const AppendEntriesArgs& args) const {
-  // Your code here (2B). At first, a plain refusal is enough.
+  // Your code here (2B). At first, a refusal with only your term is enough.
   return {};
 }
 
