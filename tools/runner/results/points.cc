@@ -22,14 +22,18 @@ struct Step {
 constexpr Step kSteps[] = {{100, 1.0}, {99, 0.9}, {95, 0.75}, {80, 0.5}, {50, 0.25}};
 constexpr double kWrongAnswerCap = 0.5;
 
-// In the order of Way.
-constexpr const char* kPolicies[] = {
-    "each broken rule then takes a share of the points that are left: 10% for a wrong answer, 2.5% "
-    "for conduct of an earlier stage, 50% for the stage's own work, and else 5%. A rule of conduct "
-    "fails only the tests that are about it. A rule of a later stage costs nothing.",
-    "a wrong answer also caps the stage at 80. A rule of conduct fails only the tests that are "
-    "about it, and costs up to 5 points of the stage, once. A rule of a later stage costs nothing.",
-    "only the factors count, and each broken rule fails its test."};
+const char* PolicyOf(Way way) {
+  if (way == Way::kStrict) return "only the factors count, and each broken rule fails its test.";
+  if (way == Way::kByMistake) {
+    return "a wrong answer also caps the stage at 80. A rule of conduct fails only the tests that "
+           "are about it, and costs up to 5 points of the stage, once. A rule of a later stage "
+           "costs nothing.";
+  }
+  return "each broken rule then takes a share of the points that are left: 10% for a wrong answer, "
+         "2.5% for conduct of an earlier stage, 50% for the stage's own work, and else 5%. A rule "
+         "of conduct fails only the tests that are about it. A rule of a later stage costs "
+         "nothing.";
+}
 
 // Divides the 100 points of a stage among its tests, whose own points add up to `sum`. Each weight
 // is a multiple of 2^-40. Such doubles add up without rounding, so a full score is exactly 100.
@@ -100,8 +104,7 @@ The tests of a stage sum to 100 points. The lab's lab.json has the share of each
   std::map<Way, std::vector<std::string>> stages;
   for (const Counting& counting : countings) stages[counting.way].push_back(counting.stage);
   for (const auto& [way, names] : stages) {
-    absl::StrAppend(&text, "\nIn ", absl::StrJoin(names, ", "), ", ",
-                    kPolicies[static_cast<size_t>(way)]);
+    absl::StrAppend(&text, "\nIn ", absl::StrJoin(names, ", "), ", ", PolicyOf(way));
   }
   return text;
 }
