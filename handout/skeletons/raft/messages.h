@@ -40,7 +40,7 @@ struct RequestVoteReply {
 };
 BOOST_DESCRIBE_STRUCT(RequestVoteReply, (), (term, vote_granted))
 
-// Figure 2, AppendEntries RPC. A heartbeat needs no `entries`.
+// Figure 2, AppendEntries RPC. A heartbeat has no `entries`.
 struct AppendEntriesArgs {
   int64_t term = 0;  // the leader's
   int leader_id = -1;
