@@ -48,7 +48,7 @@ mapfile -t students < <(printf '%s\n' $LAB_PACKAGES |
   grep -E '^(g\+\+|cmake|ninja|python3|binutils|bubblewrap|libboost|libabsl|libgtest|libgmock|nlohmann|zlib)')
 version=$("$RAFTLAB_ROOT/lab" --version) version=${version#* }
 # shellcheck disable=SC2086
-settings=(-D "CPACK_COMPONENTS_ALL=$(IFS=';' && echo "${components[*]}")"
+settings=(-D "CPACK_COMPONENTS_ALL=$(IFS=';' && echo "${components[*]}");debian"
           -D "CPACK_DEBIAN_STUDENTS_PACKAGE_DEPENDS=$(installed_as "${students[@]}")"
           -D "CPACK_DEBIAN_STAFF_PACKAGE_DEPENDS=raftlab (= $version),$(installed_as $LAB_PACKAGES)")
 [[ -z ${DEBEMAIL-} ]] || settings+=(-D "CPACK_DEBIAN_PACKAGE_MAINTAINER=${DEBFULLNAME:-Raftlab maintainers} <$DEBEMAIL>")
