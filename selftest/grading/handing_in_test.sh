@@ -72,7 +72,8 @@ Teilnehmer/in2,"大文 陈",chen@example.edu,,"20,00","Donnerstag, 1. Oktober 20
 Teilnehmer/in5,"Eli Orr",eli@example.edu,,"20,00",-
 END
 grade "$work/worksheet.csv"
-matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late$'
+matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  needs a look$'
+says 'Jürgen_Brück_1 needs a look: The files are late, and have most of our solution.'
 matches '^  Jürgen_Brück_1 1A: from 100 to 80 \(2 days late'
 grep -q '>2 days late</small>' "$grades/grades.html" || fail "the class's page does not show the lateness"
 expect 0 export worksheet "$grades" --stage 1A --roster "$work/worksheet.csv" --out "$work/filled.csv"
@@ -81,7 +82,7 @@ is 'the filled grades' "$(tail -n +2 "$work/filled.csv" | cut -d, -f 4 | paste -
 # The same files, saved again, keep their first time.
 sed -i 's/3. Oktober/4. Oktober/' "$work/worksheet.csv"
 grade "$work/worksheet.csv"
-matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  \(as before\)'
+matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  needs a look  \(as before\)'
 
 # ---- A later commit does not make a stage late, and its time never counts against the platform. ----
 
