@@ -19,7 +19,7 @@ kinds=(
   'works, two days late'
   'does not compile'
   'hands in nothing'
-  'sends each request once'         # right in 1A, where no message is lost; in 1B only LateCopy passes
+  'sends each request once'         # right in 1A, where no message is lost; in 1B only LateCopy passes, and the rule takes 5%
   'works, no report'                # costs 10 points
   'has changed nothing'             # hands in the skeleton
   'works, two days late, was ill'   # with an extension
@@ -28,9 +28,9 @@ kinds=(
 )
 
 # The points of 1A, 1B and lab 1 of each kind after the first grading. Both stages are worth the same.
-first=(100,100,100 100,100,100 0,0,0 ,, 100,10,55 100,100,100 0,0,0 100,100,100 100,10,55 100,100,100)
+first=(100,100,100 100,100,100 0,0,0 ,, 100,9.5,54.75 100,100,100 0,0,0 100,100,100 100,9.5,54.75 100,100,100)
 # A late day costs 10%, and a missing report 10 points. 1A is worth 10% of the lab now, and 1B 90%.
-last=(100,100,100 80,100,98 0,0,0 ,, 100,10,19 90,100,99 0,0,0 100,100,100 80,10,17 70,100,97)
+last=(100,100,100 80,100,98 0,0,0 ,, 100,9.5,18.55 90,100,99 0,0,0 100,100,100 80,9.5,16.55 70,100,97)
 
 name() { printf 'student%03d' "$1"; }
 is_late() { [[ ${kinds[$1]} == *late* ]]; }
@@ -141,7 +141,7 @@ check 'a second submission' last
 for ((i = 0; i < students; ++i)); do
   IFS=, read -r a b _ <<<"${last[i % 10]}"
   [[ $i != "$mended" ]] || a=100 b=100
-  echo "\"Last$i, First$i\",$((4000 + i)),,$(name "$i"),S$((i % 3)),${a:+$((a / 5))},${b:+$((b * 3 / 10))}"
+  echo "\"Last$i, First$i\",$((4000 + i)),,$(name "$i"),S$((i % 3)),${a:+$((a / 5))},${b:+$(awk "BEGIN { print $b * 3 / 10 }")}"
 done | sort >"$work/wanted"
 cmp "$work/wanted" <(tail -n +3 "$grades/canvas.csv" | tr -d '\r' | sort) || fail "canvas.csv has other points"
 
