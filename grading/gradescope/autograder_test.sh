@@ -109,7 +109,11 @@ LAB_MICROMAMBA=$key lab 1 'no standalone program' 2A --out "$zip"
 # A small program stands for micromamba, which this system does not need.
 [[ $(uname -m) != x86_64 ]] || export LAB_MICROMAMBA=/bin/false
 
-lab 0 'stages 2A,2B, 40 seeds' 2B --out "$out/other.zip"
+# The default is as many seeds as fit into the time, up to a limit.
+lab 0 'stages 2A, 40 seeds' 2A --minutes 40 --out "$out/other.zip"
+lab 0 'stages 2A,2B, ' 2B --out "$out/other.zip"
+fitting=$(sed -nE 's/.*It has time for about ([0-9]+) seeds.*/\1/p' "$log")
+grep -qF "stages 2A,2B, $fitting seeds" "$log" || fail "the default is not the number of seeds that fit" "$log"
 lab 0 'stages 2A, 2 seeds, a limit of 10 minutes' 2A --seeds 2 --key-file "$key" --out "$zip"
 lab 0 'wrote' --stages 2A --seeds 2 --key-file "$key" --out "$out/again.zip"
 cmp "$zip" "$out/again.zip" || fail "made again, the autograder has other bytes"
