@@ -30,7 +30,7 @@ class OwnLabTest(CourseInRepository):
         self.lab("submit", "0A", "--out", self.work / "class/ada.zip")
 
         self.tool("grade", "class", "--seeds", "2", "--out", "grades", "--course", self.folder)
-        self.assertEqual(float(self.exported()["ada"]["0A"]), 75)
+        self.assertEqual(float(self.exported()["ada"]["0A"]), 67.5)  # a wrong answer takes 10% of the 75
         self.assertNotIn("Secret", (self.work / "grades/submissions/ada/report.html").read_text())
         self.assertIn("no server passes this test", self.tool(
             "replay", "Toy0A.Secret", "--seed", "1", "--submission", "grades/submissions/ada", code=1))
@@ -39,7 +39,7 @@ class OwnLabTest(CourseInRepository):
         self.folder = self.folder.rename(self.work / "moved")
         self.settle("0A = 100")
         self.assertRegex(self.tool("grade", "class", "--seeds", "2", "--out", "grades", "--course", self.folder),
-                         r"from 75 to 25 \(the tests are worth other points\)")
+                         r"from 67\.5 to 22\.5 \(the tests are worth other points\)")
 
     def test_the_reference_passes_the_hidden_test_of_the_example(self):
         self.copy_example()
