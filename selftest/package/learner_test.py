@@ -29,6 +29,7 @@ class LearnerTest(InstalledCase):
     def test_from_the_skeleton_to_the_next_stage(self):
         self.lab("test", "--seeds", "1", code=1, says="1A: No step works yet. Next: step 1")
         self.lab("replay", code=1, says="seed 1")
+        self.lab("explain", code=1, says="Kv1A.")
         self.assertRegex(self.lab("status"), r"1A .* 0\.0")
 
         with subprocess.Popen(["./lab", "watch", "--seeds", "1"], cwd=self.folder, env=self.environment, text=True,
