@@ -95,8 +95,8 @@ def _stored(kind: str, lab: Lab) -> Iterator[Files]:
         found = re.search(r"-(\d+)\.(\d+)\.(\d+)", path.name)
         return list(map(int, found.groups())) if found else []
     homes = (f"releases/solutions/{lab.folder}", f"tests/{lab.folder}/known_bugs")  # an instructor may keep some with the bugs
-    archives = dict.fromkeys(path.resolve() for home in homes for path in lab.root.glob(f"{home}/{kind}-*.tar.xz"))
-    return map(_unpack, sorted(archives, key=version_of, reverse=True))
+    archives = {path.resolve(): path for home in homes for path in lab.root.glob(f"{home}/{kind}-*.tar.xz")}
+    return map(_unpack, sorted(archives.values(), key=version_of, reverse=True))
 
 
 def _bases(builds_on: str, lab: Lab, reference: Files, through: tuple[Path, ...]) -> Iterator[Files]:
