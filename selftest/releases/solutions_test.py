@@ -29,6 +29,9 @@ class SolutionsTest(SampleCase):
     def test_7d3ec6a7(self):
         self.expect_all_points("7d3ec6a7", SECOND_RELEASE + ",MA,MB,SA,SB,SC")
 
+    def test_229f2654(self):
+        self.expect_all_points("229f2654", SECOND_RELEASE + ",MA,MB,SA,SB,SC")
+
 
 if __name__ == "__main__":
     unittest.main()

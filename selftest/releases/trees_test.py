@@ -65,7 +65,13 @@ class TreesTest(SampleCase):
                             tree / "raft/raft.cc", tree / "raft/program.cc")
 
     def test_update_of_7d3ec6a7(self):
-        today, tree = copy_tree(self), self.unpack("tree-7d3ec6a7")
+        self.update_to_2b("tree-7d3ec6a7")
+
+    def test_update_of_229f2654(self):
+        self.update_to_2b("tree-229f2654")
+
+    def update_to_2b(self, sample):
+        today, tree = copy_tree(self), self.unpack(sample)
         edits = self.work_in(tree)
         self.release(today, "--update")
         self.expect(0, "tar", "-xzf", "made.tar.gz", "-C", tree)
