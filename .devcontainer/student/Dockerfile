@@ -7,9 +7,10 @@ RUN rm -rf /raftlab/build && /raftlab/lab package --without-staff
 
 FROM debian:13
 COPY --from=build /raftlab/build/packages /tmp/packages
+# Classroom 50's runner calls curl, gh and git inside this image (docs/git.md).
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /tmp/packages/raftlab_*.deb \
-      ca-certificates gdb git less redis-tools \
+      ca-certificates cmark-gfm curl gdb gh git less redis-tools \
  && rm -rf /tmp/packages /var/lib/apt/lists/*
 RUN useradd --create-home --shell /bin/bash student
 USER student

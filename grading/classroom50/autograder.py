@@ -25,12 +25,13 @@ _BUILD_ERROR = "the build failed"  # its exit code is that of a fault of the mac
 
 def run_tests() -> list[dict[str, Any]]:
     """Returns the tests as `./lab test --json` describes them. Empty if the code does not build."""
-    tool = "./lab" if Path("lab").exists() else "raftlab"
+    # An upload through GitHub's web page, or a commit on Windows, drops the exec bit of ./lab.
+    tool = ["bash", "./lab"] if Path("lab").exists() else ["raftlab"]
     with tempfile.TemporaryDirectory() as folder:
         report = Path(folder, "results.json")
-        if shutil.which(tool) is None:
-            sys.exit(f"This machine cannot run {tool}, so there are no points.")
-        done = subprocess.run([tool, "test", *STAGES, "--seeds", str(SEEDS), "--json", report],
+        if shutil.which(tool[0]) is None:
+            sys.exit(f"This machine cannot run {tool[0]}, so there are no points.")
+        done = subprocess.run([*tool, "test", *STAGES, "--seeds", str(SEEDS), "--json", report],
                               check=False, stderr=subprocess.PIPE, text=True, errors="replace")
         sys.stderr.write(done.stderr)
         if done.returncode not in _RESULT_CODES and _BUILD_ERROR in done.stderr:
