@@ -4,7 +4,7 @@
 # gives it `root` and `say`. A tree that has used conda-forge once keeps it: build/.conda names the environment.
 #
 #   LAB_CONDA=1      uses conda-forge even if apt would work
-#   LAB_CONDA_DIR    the folder for environments; all trees with the same environment.yml share one
+#   LAB_CONDA_DIR    the folder for environments and their downloads; all trees with the same environment.yml share one
 # shellcheck shell=bash disable=SC2154
 
 # conda_tool: prints the program that makes environments. In a shell, these names are often functions, so the
@@ -50,9 +50,21 @@ conda_create() (
   say "installing compiler and libraries from conda-forge in $prefix (once; about 2 GB)"
   rm -rf "$prefix"
   mapfile -t packages < <(conda_packages)
-  "$tool" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" >&2 &&
+  # A home may be small or read-only. So outside of it, the downloads and the tool's own files go beside the environment.
+  if [[ $prefix != "${HOME-}"/* ]]; then
+    export CONDA_PKGS_DIRS=${CONDA_PKGS_DIRS:-${prefix%/*}/packages} XDG_CACHE_HOME=${prefix%/*}/cache
+    export MAMBA_ROOT_PREFIX=${prefix%/*}/mamba
+  fi
+  # micromamba fails unless it can list the environment in ~/.conda. The user's settings, such as a proxy, stay in force.
+  if [[ ! -w ${HOME-} ]]; then
+    [[ ! -f ${HOME-}/.condarc ]] || export CONDARC=${CONDARC:-$HOME/.condarc}
+    export HOME=${prefix%/*}
+  fi
+  # With --quiet, micromamba would hide its errors too.
+  "$tool" create --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" >"$prefix.log" 2>&1 &&
     touch "$prefix/.complete" && return 0
-  say "${tool##*/} could not make the environment; see its message above. It needs the network, and space in ${prefix%/*}."
+  tail -n 15 "$prefix.log" >&2
+  say "${tool##*/} could not make the environment; see its message above, and $prefix.log. It needs the network, and space in ${prefix%/*}."
   return 1
 )
 

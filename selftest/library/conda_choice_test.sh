@@ -9,15 +9,16 @@ set -uo pipefail
 . "$(dirname "$0")/../checks.sh"
 bin=$work/bin root="$work/my tree"
 mkdir "$bin" "$root" && (cd "${1:?the folder of the repository}" && cp --parents lab environment.yml cmake/conda.sh "$root/")
-for program in bash cat cut dirname dpkg env flock grep id mkdir readlink realpath rm sed sha256sum sort touch uname; do
+for program in bash cat cut dirname dpkg env flock grep id mkdir readlink realpath rm sed sha256sum sort tail touch uname; do
   ln -s "$(command -v "$program")" "$bin/"
 done
-unset LAB_PRESET LAB_NO_INSTALL LAB_CONDA MAMBA_EXE CONDA_EXE
+unset LAB_PRESET LAB_NO_INSTALL LAB_CONDA MAMBA_EXE CONDA_EXE CONDA_PKGS_DIRS
 export WORK=$work LAB_CONDA_DIR=$work/environments
 
 stub() { printf '#!/bin/bash\n%s\n' "$2" >"$1" && chmod +x "$1"; }
 # shellcheck disable=SC2016  # for the stub's shell
-conda_stub() { stub "$1" 'echo "${0##*/} $*" >>"$WORK/calls"; mkdir -p "$5/bin"; [[ ! -e $WORK/offline ]]'; }
+conda_stub() { stub "$1" 'echo "${0##*/} $*" >>"$WORK/calls"; mkdir -p "$4/bin"
+  echo "$CONDA_PKGS_DIRS" >"$WORK/downloads"; [[ ! -e $WORK/offline ]] || { echo "the channel is out of reach"; exit 1; }'; }
 # apt_has VERSION: all packages are available in this version, and none is installed.
 apt_has() {
   stub "$bin/dpkg-query" 'exit 1'
@@ -42,7 +43,7 @@ expect() {
 expect 3 0 'Install micromamba or conda'
 for tool in conda mamba micromamba; do
   start_anew && conda_stub "$bin/$tool"
-  expect 0 1 "$tool create --yes --quiet --prefix $LAB_CONDA_DIR/conda-"
+  expect 0 1 "$tool create --yes --prefix $LAB_CONDA_DIR/conda-"
 done
 expect 0 0 ''
 rm -r "$root/build"  # another tree shares the environment
@@ -51,6 +52,8 @@ expect 0 0 'So Raftlab uses conda-forge.'
 # An unfinished environment is made again, and only from conda-forge.
 start_anew && touch "$work/offline"
 expect 3 1 'micromamba could not make the environment'
+says 'the channel is out of reach'
+is 'the place of the downloads' "$(<"$work/downloads")" "$LAB_CONDA_DIR/packages"
 rm "$work/offline"
 expect 0 1 '--override-channels --channel conda-forge gxx=15 '
 
