@@ -44,6 +44,8 @@ if(LAB_ON_PUBLISHED_RAFT)
   string(REGEX REPLACE "/raft/raft.h$" "" raft_published "${published}")  # for raftlab_lab()
 endif()
 
+include(cmake/ignore_conda.cmake)
+raftlab_ignore_conda()
 include(cmake/raftlab.cmake)
 enable_testing()
 

@@ -14,7 +14,7 @@ find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS fiber context)
 include(GoogleTest)
-include(${CMAKE_CURRENT_LIST_DIR}/subfolders.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/own_files.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/races.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/lab_targets.cmake)
 
@@ -271,11 +271,9 @@ function(raftlab_find_labs result)
   set(${result} "${named}" PARENT_SCOPE)
 endfunction()
 
-# raftlab_lab_sources(RESULT LAB): the sources of the lab without program.cc. Those that the manifest names come first, so
-# the linker prefers raft.cc to a copy of it.
-function(raftlab_lab_sources result lab)
-  set(folder ${PROJECT_SOURCE_DIR}/${lab})
-  set(own ${folder})
+# raftlab_folder_of_solution(RESULT LAB): the folder with the solution of the lab that this build uses.
+function(raftlab_folder_of_solution result lab)
+  set(own ${PROJECT_SOURCE_DIR}/${lab})
   if(DEFINED ${lab}_published)
     set(own ${${lab}_published}/${lab})
   endif()
@@ -284,32 +282,39 @@ function(raftlab_lab_sources result lab)
     set(own ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
   endif()
   # LAB_STAFF end
-  file(GLOB added CONFIGURE_DEPENDS LIST_DIRECTORIES false "${own}/[!.]*.cc" "${own}/[!.]*.cpp")
-  list(TRANSFORM ${lab}_given PREPEND ${folder}/ OUTPUT_VARIABLE given)
-  list(TRANSFORM ${lab}_edited PREPEND ${own}/ OUTPUT_VARIABLE edited)
+  set(${result} ${own} PARENT_SCOPE)
+endfunction()
+
+# raftlab_lab_sources(RESULT LAB): the given sources of the lab without program.cc, and then the solution's.
+# REQUIRES: raftlab_lab(LAB) has begun.
+function(raftlab_lab_sources result lab)
+  list(TRANSFORM ${lab}_given PREPEND ${PROJECT_SOURCE_DIR}/${lab}/ OUTPUT_VARIABLE given)
   set(sources)
-  foreach(file IN LISTS given edited added)
+  foreach(file IN LISTS given)
     if(EXISTS "${file}" AND file MATCHES "[.](cc|cpp)$")
       list(APPEND sources "${file}")
     endif()
   endforeach()
-  list(REMOVE_DUPLICATES sources)
-  list(REMOVE_ITEM sources ${folder}/program.cc)
+  list(APPEND sources ${${lab}_sources})
+  list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/${lab}/program.cc)
   set(${result} "${sources}" PARENT_SCOPE)
 endfunction()
 
 # raftlab_lab(LAB): the libraries LAB and LAB_program, and the servers from them. program.cc boots the servers on a machine.
 # Each file is compiled alone, as an edit changes few.
 function(raftlab_lab lab)
+  raftlab_folder_of_solution(solution ${lab})
+  raftlab_find_own_sources(${lab} ${solution})
+  set(${lab}_sources "${${lab}_sources}" PARENT_SCOPE)
   raftlab_lab_sources(sources ${lab})
   set(program ${PROJECT_SOURCE_DIR}/${lab}/program.cc)
-  if(NOT sources)
+  if(NOT sources AND NOT ${lab}_optional_sources)
     message(FATAL_ERROR "${lab}/ has no source besides program.cc.")
+  elseif(NOT sources)
+    set(sources ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)  # an empty one
   endif()
   raftlab_library(${lab} WATCHED SOURCES ${sources} DEPS ${${lab}_builds_on} labrpc labgob sim)
-  if(NOT DEFINED ${lab}_published)
-    raftlab_add_subfolders(${lab} ${PROJECT_SOURCE_DIR}/${lab})
-  endif()
+  raftlab_add_optional_sources(${lab} ${${lab}_optional_sources})
   target_compile_options(${lab} PUBLIC -idirafter${PROJECT_SOURCE_DIR}/${lab})  # for #include <log.h>
   raftlab_library(${lab}_program WATCHED SOURCES ${program} DEPS ${lab})
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// ./lab as staff have it: the students' subcommands, and those below. staff_options.txt
-// explains their options.
+// ./lab as staff have it: the students' subcommands, and those below.
+// tools/launcher/commands.toml explains their options.
 
 #include <memory>
 #include <string>

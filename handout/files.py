@@ -2,16 +2,16 @@
 """Files as texts. Reading and writing keeps every byte, in any encoding and with any line ends."""
 
 import codecs
-import hashlib
 import os
 import re
-import shutil
 from pathlib import Path
 
-HEADER_SUFFIXES = (".h", ".hpp", ".inc")
-SOURCE_SUFFIXES = (".cc", ".cpp")
+HEADER_SUFFIXES = (".h", ".hh", ".hpp", ".hxx", ".h++", ".inc", ".inl", ".ipp", ".tcc", ".tpp")
+SOURCE_SUFFIXES = (".cc", ".cpp", ".cxx", ".c++")
 CXX_SUFFIXES = HEADER_SUFFIXES + SOURCE_SUFFIXES
 MANIFEST = "MANIFEST.sha256"  # of a handout: the files that students do not edit
+# The modules of this package that the launcher and the build need. So every tree has them.
+SHARED_MODULES = [f"handout/{name}.py" for name in ("__init__", "files", "manifest", "own_files", "problem")]
 
 # The texts of files, by their paths in the tree: {"raft/raft.h": ...}.
 Files = dict[str, str]
@@ -47,7 +47,7 @@ def write_whole(path: Path, data: bytes) -> None:
     try:
         part.write_bytes(data)
         if path.exists():
-            shutil.copymode(path, part)
+            part.chmod(path.stat().st_mode)
         os.replace(part, path)
     finally:
         part.unlink(missing_ok=True)
@@ -59,6 +59,8 @@ def write_files(folder: Path, files: Files) -> None:
 
 
 def sha256_of(text: str) -> str:
+    import hashlib  # it loads OpenSSL, for which no command of the launcher should wait
+
     return hashlib.sha256(bytes_of(text)).hexdigest()
 
 

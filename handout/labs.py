@@ -1,42 +1,21 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The labs of a tree, from their manifests. tools/runner/labs.h explains the fields."""
+"""The labs of a tree, with their references and skeletons, and the order of their stages."""
 
-import json
 from collections.abc import Collection
-from dataclasses import dataclass, field
 from pathlib import Path
 
 from handout.files import CXX_SUFFIXES as CXX_SUFFIXES
 from handout.files import Files as Files
 from handout.files import plain_text
+from handout.manifest import Manifest
 from handout.marks import has_sides, one_side
 from handout.problem import Problem
 
 ROOT = Path(__file__).resolve().parents[1]
 
 
-@dataclass(frozen=True)
-class Lab:
-    root: Path
-    folder: str  # "raft"
-    name: str  # "2"
-    stages: list[str]
-    builds_on: list[str]
-    given: list[str]  # the names of the C++ files in the folder that are no part of a solution
-    edited: dict[str, str]  # maps each file of the skeleton to the stage that brings it
-    tracked: Collection[str] | None = None  # if set, all other files of the tree are ignored
-    is_alone: bool = False  # the lab has handouts of its own
-    needs: dict[str, list[str]] = field(default_factory=dict)  # by stage, as in the manifest
-
-    def needs_of(self, stage: str) -> list[str]:
-        """A stage needs the stage before it, unless the manifest names another stage of this lab."""
-        named = self.needs.get(stage, [])
-        return named if set(named) & set(self.stages) else self.stages[:self.stages.index(stage)][-1:] + named
-
-    def builds_on_in(self, stage: str) -> list[str]:
-        """A lab with handouts of its own uses other labs only from its first stage that needs one."""
-        has_begun = any(name in self.needs for name in self.stages[:self.stages.index(stage) + 1])
-        return [] if self.is_alone and self.needs and not has_begun else self.builds_on
+class Lab(Manifest):
+    """A lab in a tree of the staff, with its reference and its skeleton."""
 
     def is_one_source(self) -> bool:
         """True if the lab has no folder for its skeleton, but both sides of `#if LAB_SOLUTION` in its own files."""
@@ -61,11 +40,6 @@ class Lab:
             raise Problem(f"{self.folder}/ has no skeleton: write it into handout/skeletons/{self.folder}/.")
         return {path: one_side(path, text, lambda _: False) for path, text in files.items()}
 
-    def title(self, stage: str = "") -> str:
-        """Returns the title of the lab, or of one of its stages."""
-        manifest = json.loads(_read_source(self.root / self.folder / "lab.json"))
-        return str(next((entry for entry in manifest["stages"] if entry["name"] == stage), manifest).get("title", stage))
-
     def has_guide(self) -> bool:
         """True if a bare skeleton leaves something out."""
         return any("LAB_GUIDE" in text for text in (self.skeleton() | self.given_files()).values())
@@ -75,7 +49,7 @@ class Lab:
                 for path in self._files_in(self.root / self.folder) if path.name in self.given}
 
     def solution_in(self, folder: Path) -> Files:
-        """Returns the files in the folder that belong to a solution."""
+        """Returns the files of one of the staff's solutions, which have no subfolders."""
         return {f"{self.folder}/{path.name}": _read_source(path)
                 for path in self._files_in(folder) if self.is_solution(f"{self.folder}/{path.name}")}
 
@@ -93,26 +67,11 @@ class Lab:
 
 def load_labs(root: Path = ROOT, tracked: Collection[str] | None = None) -> list[Lab]:
     """Returns the labs in their order."""
-    folders = [path.parent.name for path in root.glob("*/lab.json")]
-    labs = [lab_in(folder, root, tracked) for folder in folders if tracked is None or f"{folder}/lab.json" in tracked]
-    return sorted(labs, key=lambda lab: lab.name)
+    return Lab.read_all(root, tracked)
 
 
 def lab_in(folder: str, root: Path = ROOT, tracked: Collection[str] | None = None) -> Lab:
-    try:
-        manifest = json.loads(_read_source(root / folder / "lab.json"))
-        edited = {f"{folder}/{name}": stage["name"] for stage in manifest["stages"] for name in stage["edited"]}
-        others = [path.name for path in sorted((root / folder).glob("[!.]*"))
-                  if path.suffix in CXX_SUFFIXES and f"{folder}/{path.name}" not in edited
-                  and (tracked is None or f"{folder}/{path.name}" in tracked)]
-        return Lab(root=root, folder=folder, name=manifest["lab"], edited=edited, tracked=tracked,
-                   stages=[stage["name"] for stage in manifest["stages"]], builds_on=manifest["builds_on"],
-                   given=manifest.get("given", others), is_alone=manifest.get("alone", False),
-                   needs={stage["name"]: stage["needs"] for stage in manifest["stages"] if "needs" in stage})
-    except KeyError as error:
-        raise Problem(f"{folder}/lab.json lacks the field {error}.") from error
-    except (ValueError, TypeError) as error:
-        raise Problem(f"{folder}/lab.json is no manifest of a lab: {error}.") from error
+    return Lab.read(folder, root, tracked)
 
 
 def lab_of(stage: str, labs: list[Lab]) -> Lab:

@@ -13,7 +13,7 @@ from handout.tree import tests_in
 
 # A condition of the preprocessor counts even in a comment. The students' tool may name the macro in its own code.
 _MARK = r"(?m)LAB_(STAFF|GUIDE)|^[\s/*]*#\s*(el)?if.*LAB_SOLUTION|-DLAB_SOLUTION|[(:{](NOT )?LAB_SOLUTION"
-_OTHER_CXX_SUFFIXES = (".c", ".cxx", ".hh", ".hxx", ".inl", ".ipp", ".tcc")
+_OTHER_CXX_SUFFIXES = (".c", ".cp", ".ixx", ".txx")
 _SHORTEST_LINE = 16  # shorter lines, such as "while (true) {", are too common to count
 
 

@@ -24,6 +24,10 @@ class Problem(Exception):
         return "\n".join(f"lab: {sentence}" for sentence in self.args)
 
 
+class Fault(Problem):
+    """A fault of the machine or of the build, and not of the command line."""
+
+
 def say(sentence: str) -> None:
     print(f"lab: {sentence}", file=sys.stderr)
     Progress.silent_since = time.monotonic()

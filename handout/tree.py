@@ -10,7 +10,7 @@ from handout.course.folder import is_secret
 from handout.course.model import Course
 from handout.course.pages import about_course, fitted, is_due
 from handout.cut import given_of, skeleton_of
-from handout.files import MANIFEST, Files, read_text, sha256_of, sums_in
+from handout.files import MANIFEST, SHARED_MODULES, Files, read_text, sha256_of, sums_in
 from handout.labs import ROOT, Lab, lab_of, stages_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links, without_markers
@@ -22,6 +22,7 @@ from handout.update import RECEIPT, Receipt
 _FRAMEWORK = re.findall(r"^each (\S+)", read_text(ROOT / "cmake/framework_folders.txt"), re.MULTILINE)
 # Regular expressions for paths.
 _EVERYWHERE = [r"CMakeLists\.txt|CMakePresets\.json|LICENSE|lab|\.clang-format|\.gitignore|tests/CMakeLists\.txt",
+               r"\.gitattributes|tools/__init__\.py", *(re.escape(path) for path in SHARED_MODULES),
                r"\.devcontainer/[^/]*", *(f"{re.escape(folder)}/.*" for folder in _FRAMEWORK),
                r"handout/pages/(when-a-test-fails\.md|figures/failing-.*)",
                r"environment\.yml", *(re.escape(page) for page in STUDENT_PAGES)]
@@ -127,8 +128,8 @@ def _for_students(path: str, text: str, edition: Edition, stages: list[str]) -> 
         return without_markers(text)
     if re.fullmatch(r"tests/.*/costs\.csv", path):
         return "".join(re.findall(rf"^(?:test,|[A-Za-z]+(?:{'|'.join(stages)})\.).*\n", text, re.MULTILINE))
-    if not edition.has_explain and path in ("README.md", "tools/runner/help.txt"):
-        return re.sub(r".*lab explain.*\n( {20}.*\n)?", "", text)
+    if not edition.has_explain and path == "README.md":
+        return re.sub(r".*lab explain.*\n", "", text)
     return text
 
 

@@ -6,10 +6,13 @@ Each step may be repeated, and the plan is removed last. So the next ./lab resum
 
 import json
 import os
+import posixpath
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
@@ -18,12 +21,13 @@ from handout import cxx
 from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_text, sha256_of, sums_in,
                            write_files)
 from handout.merge import Merge
+from handout.own_files import Role, find_own_files
 from handout.pieces import digests_of, pieces_of
 from handout.problem import Problem, Progress, say
 
 STAGING = ".update"
 RECEIPT = "handout/received.json"
-MODULES = ("__init__", "cxx", "files", "merge", "pieces", "problem", "update")
+MODULES = ("__init__", "cxx", "files", "merge", "own_files", "pieces", "problem", "update")
 
 
 @dataclass
@@ -93,9 +97,7 @@ def merge_skeletons(root: Path, framework: Path, plan: Plan, receipt: Receipt) -
     changed: Files = {}
     notes = []
     for lab, given in plan.given.items():
-        paths = [f"{lab}/{path.name}" for path in sorted((root / lab).glob("[!.]*"))
-                 if path.is_file() and path.name not in given]
-        mine = {path: read_text(root / path) for path in paths if path.endswith(CXX_SUFFIXES) or path in plan.edited}
+        mine = _code_in_use(root, framework, lab, given, plan)
         files, lab_notes = _merge_lab(framework, lab, mine, plan, receipt)
         changed |= {path: text for path, text in files.items() if text != mine.get(path)}
         notes += lab_notes
@@ -106,6 +108,24 @@ def merge_skeletons(root: Path, framework: Path, plan: Plan, receipt: Receipt) -
     # With the headers first, the tree also builds after an interruption.
     write_files(root, dict(sorted(changed.items(), key=lambda item: item[0].endswith(SOURCE_SUFFIXES))))
     return sorted(changed)
+
+
+def _code_in_use(root: Path, framework: Path, lab: str, given: list[str], plan: Plan) -> Files:
+    """Returns the student's files without experiments and backups, which must neither receive new code nor block it."""
+    listed = [path.removeprefix(f"{lab}/") for path in [*plan.edited, *plan.skeleton] if path.startswith(f"{lab}/")]
+    own = find_own_files(lab, root / lab, given, listed)
+    # A skeleton may also have files that are no C++.
+    paths = [*own.paths(Role.HEADER, Role.SOURCE, Role.OPTIONAL), *listed]
+    files = {f"{lab}/{path}": read_text(root / lab / path) for path in paths if (root / lab / path).is_file()}
+    optional = [f"{lab}/{path}" for path in own.paths(Role.OPTIONAL)]
+    for path in list(_broken_sources(framework, lab, files, optional)):
+        del files[path]
+    used = [path for path in files if path.endswith(SOURCE_SUFFIXES) or path.count("/") == 1]
+    for path in used:  # the list grows by the headers in subfolders that are included
+        for name in re.findall(r'^\s*#\s*include\s*["<]([^">]+)', files[path], re.MULTILINE):
+            places = {posixpath.normpath(posixpath.join(start, name)) for start in (posixpath.dirname(path), lab, "")}
+            used += sorted((places & files.keys()).difference(used))
+    return {path: files[path] for path in used}
 
 
 def _receipt_in(root: Path, plan: Plan) -> Receipt:
@@ -167,8 +187,15 @@ def _keys_without_code(skeleton: Files) -> set[str]:
 
 
 def _compiles(root: Path, lab: str, files: Files) -> bool:
-    compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-I.", f"-I{root}", f"-iquote{root / lab}"]
-    sources = [path for path in files if path.endswith(SOURCE_SUFFIXES)]
+    return not any(_broken_sources(root, lab, files, [path for path in files if path.endswith(SOURCE_SUFFIXES)]))
+
+
+def _broken_sources(root: Path, lab: str, files: Files, sources: list[str]) -> Iterator[str]:
+    """Yields those of the sources that do not compile."""
+    if not sources:
+        return
+    compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-I.", f"-I{root}", f"-iquote{lab}",
+                f"-iquote{root / lab}", f"-idirafter{lab}"]
     with tempfile.TemporaryDirectory() as folder, Progress(f"compiling your files in {lab}/", len(sources)) as progress:
         def passes(*words: str) -> bool:
             return subprocess.run([*compiler, *words], cwd=folder, capture_output=True, check=False).returncode == 0
@@ -176,11 +203,11 @@ def _compiles(root: Path, lab: str, files: Files) -> bool:
         write_files(Path(folder), files | {"common.h": '#include "cmake/precompiled.h"\n'})
         passes("-x", "c++-header", "common.h")  # only saves time
         with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as pool:
-            for has_passed in pool.map(lambda path: passes("-fsyntax-only", "-include", "common.h", path), sources):
+            results = pool.map(lambda path: passes("-fsyntax-only", "-include", "common.h", path), sources)
+            for path, has_passed in zip(sources, results):
                 if not has_passed:
-                    return False
+                    yield path
                 progress.done += 1
-    return True
 
 
 if __name__ == "__main__":

@@ -28,10 +28,9 @@ while (($# > 0)); do
   esac
   shift
 done
-[[ -z ${RAFTLAB_PARSE_ONLY-} ]] || exit 100  # see tools/runner/parsed_command.h
 
 build=${RAFTLAB_BUILD:?the build folder}
-unset RAFTLAB_ROOT RAFTLAB_BUILD RAFTLAB_LABS RAFTLAB_LAUNCHER RAFTLAB_WORK  # checks choose their own trees
+unset RAFTLAB_ROOT RAFTLAB_BUILD RAFTLAB_LABS  # checks choose their own trees
 cd "$here/.." || exit 3
 
 if [[ $kind == everyday ]]; then selection=("${part[@]}"); else selection=(-C slow -L "$kind"); fi

@@ -17,5 +17,5 @@ raftlab_library(sim_isolation QUICK SOURCES ${sources} DEPS sim)
 
 find_package(PkgConfig REQUIRED)
 set(CMAKE_FIND_LIBRARY_SUFFIXES .a .so)  # statically, as in raftlab_link_statically
-pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
+pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)
 raftlab_library(sim_node SOURCES ${node_sources} DEPS sim_isolation PkgConfig::SECCOMP)

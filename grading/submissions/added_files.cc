@@ -30,13 +30,6 @@ std::string NameInTree(const std::string& path) {
   return name;
 }
 
-// The #include lines name such a path, so it stays as it is.
-bool IsPlainPath(const std::string& path) {
-  return path.size() <= 200 && std::ranges::all_of(path, [](char c) {
-           return absl::ascii_isalnum(c) || absl::StrContains("._-+ /", c);
-         });
-}
-
 // Does the text open the lab's namespace, and does it include one of the lab's listed files?
 std::pair<bool, bool> TiesOf(const std::string& text, const LabPlace& lab) {
   const std::vector<std::string> tokens = TokensOf(text);
@@ -55,8 +48,10 @@ class AddedFileFinder {
   AddedFiles Find(const PlainFiles& files) {
     for (const auto& [path, same] : files) Assign(path, *same.back());
     for (const LabPlace& lab : labs_) {
+      Subfolders subfolders;
+      for (const std::string& home : HomesOf(lab)) FindOwnFiles(files, lab, home, &subfolders);
       if (!IsWithinLimits(lab)) found_[lab.lab].clear();
-      AddSubfolders(files, lab);
+      AddSubfolders(subfolders, lab);
       for (const File& file : found_[lab.lab]) {
         if (!file.entry->content.has_value()) result_.unread.insert(LastPart(file.path));
         for (const std::string& it : OutlineOf(file.text).includes) included_.insert(LastPart(it));
@@ -81,38 +76,58 @@ class AddedFileFinder {
     std::string below;  // "util/log.h" for a file in a subfolder; otherwise empty
   };
   using Files = std::vector<File>;
+  using Subfolders = std::map<std::string, Files>;  // by the folder right below the lab's folder
 
   static File FileOf(const std::string& path, const Entry& entry) {
     const std::string content = entry.content.value_or("");
     return {path, &entry, FromWideText(content).value_or(content)};
   }
 
-  // By the subfolder right below the lab's folder. The folder of another lab is no subfolder.
-  std::map<std::string, Files> FindSubfolders(const PlainFiles& files, const LabPlace& lab) {
-    std::vector<std::string> names(lab.given.begin(), lab.given.end());
-    for (const std::string& name : lab.taken) names.push_back(name);
-    for (const File& file : found_[lab.lab]) names.push_back(LastPart(file.path));
+  static std::set<std::string> HomesOf(const LabPlace& lab) {
+    return lab.in_place != nullptr ? std::set{lab.in_place->home} : lab.folders;
+  }
+
+  // Returns the innermost folder around the path that is the home of any lab.
+  std::string HomeAround(const std::string& path) const {
     const auto is_home = [this](const std::string& folder) {
       return std::ranges::any_of(labs_,
                                  [&](const auto& it) { return it.folders.contains(folder); });
     };
-    std::map<std::string, Files> subfolders;
-    for (const auto& [path, same] : files) {
-      std::string home = ParentOf(path);
-      while (!home.empty() && !is_home(home)) home = ParentOf(home);
-      if (home == ParentOf(path) || !lab.folders.contains(home)) continue;
-      const std::string below = path.substr(home.empty() ? 0 : home.size() + 1);
-      if (!IsPlainPath(below) || !MayBeOwn(absl::StrCat(lab.lab, "/", below), names)) continue;
-      const std::string subfolder = path.substr(0, path.find('/', home.size() + 1));
-      subfolders[subfolder].emplace_back(FileOf(path, *same.back())).below = below;
+    std::string home = ParentOf(path);
+    while (!home.empty() && !is_home(home)) home = ParentOf(home);
+    return home;
+  }
+
+  // Applies the rule of runner/own_files.h to one home of the lab. Unless the lab is in place, Assign()
+  // has the files in the home itself, and the home of another lab is no subfolder.
+  void FindOwnFiles(const PlainFiles& files, const LabPlace& lab, const std::string& home,
+                    Subfolders* subfolders) {
+    const std::string prefix = home.empty() ? "" : home + "/";
+    std::set<std::string> paths;
+    for (const std::string& path : lab.taken) {
+      if (ParentOf(path) == home) paths.insert(LastPart(path));
     }
-    return subfolders;
+    for (const auto& [path, same] : files) {
+      const bool is_below =
+          lab.in_place != nullptr ? path.starts_with(prefix) : HomeAround(path) == home;
+      if (is_below) paths.insert(path.substr(prefix.size()));
+    }
+    for (const std::string& below : OwnFilesAmong(paths, lab.lab, lab.given)) {
+      const std::string path = prefix + below;
+      if (lab.taken.contains(path)) continue;
+      File file = FileOf(path, *files.at(path).back());
+      if (const size_t slash = below.find('/'); slash != std::string::npos) {
+        file.below = below;
+        (*subfolders)[prefix + below.substr(0, slash)].push_back(std::move(file));
+      } else if (lab.in_place != nullptr) {
+        found_[lab.lab].push_back(std::move(file));
+      }
+    }
   }
 
   // A subfolder may hold anything, so it is taken only as far as the limits allow. One with an included
   // header comes first. Only such a one counts if the lab's folder has another name than the lab.
-  void AddSubfolders(const PlainFiles& files, const LabPlace& lab) {
-    const std::map<std::string, Files> subfolders = FindSubfolders(files, lab);
+  void AddSubfolders(const Subfolders& subfolders, const LabPlace& lab) {
     const auto is_included = [this](const File& it) {
       return included_.contains(LastPart(it.path));
     };
@@ -139,7 +154,7 @@ class AddedFileFinder {
     if (name.empty()) return;
     std::vector<const LabPlace*> labs;
     for (const LabPlace& lab : labs_) {
-      if (lab.folders.contains(ParentOf(path))) labs.push_back(&lab);
+      if (lab.in_place == nullptr && lab.folders.contains(ParentOf(path))) labs.push_back(&lab);
     }
     const auto is_given = [&](const LabPlace* lab) { return IsNameAmong(name, lab->given); };
     if (labs.empty() || std::ranges::all_of(labs, is_given)) return;
@@ -169,14 +184,20 @@ class AddedFileFinder {
     return false;
   }
 
+  static bool HasInPlace(const LabPlace& lab, const std::string& name) {
+    if (lab.in_place == nullptr) return false;
+    return std::ranges::count(lab.in_place->own, name, LastPart) > 0;
+  }
+
   // A platform or a browser may have renamed a header: "timer-1.h" for an included "timer.h".
   std::string NameFor(const File& file, const LabPlace& lab) const {
     if (!file.below.empty()) return file.below;
-    const std::string name = NameInTree(file.path);
+    std::string name = lab.in_place != nullptr ? LastPart(file.path) : NameInTree(file.path);
     if (IsSource(name) || included_.contains(LastPart(file.path))) return name;
     for (const std::string& wanted : included_) {
       if (!IsHeader(wanted) || wanted != NameInTree(wanted)) continue;
       if (lab.names.contains(wanted) || IsNameAmong(wanted, lab.given)) continue;
+      if (HasInPlace(lab, wanted)) continue;
       if (name.substr(name.rfind('.')) != wanted.substr(wanted.rfind('.'))) continue;
       const auto likeness = LikenessOf(name.substr(0, name.rfind('.')) + ".h",
                                        KeyOf(wanted.substr(0, wanted.rfind('.'))) + ".h", {});

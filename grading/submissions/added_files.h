@@ -12,18 +12,20 @@
 #include <string>
 #include <vector>
 
+#include "grading/submissions/in_place.h"
 #include "grading/submissions/plain_files.h"
 
 namespace grading {
 
 // A lab in a submission, after its listed files were chosen.
 struct LabPlace {
-  std::string lab;                 // its folder in the tree: "raft"
-  std::vector<std::string> given;  // the names of its given files
-  std::set<std::string> folders;   // of the submission
-  std::set<std::string> names;     // that the manifest lists
-  std::set<std::string> taken;     // those of the names that were found
-  int64_t files = 0;               // that were taken
+  std::string lab;                       // its folder in the tree: "raft"
+  std::vector<std::string> given;        // the names of its given files
+  const LabInPlace* in_place = nullptr;  // null unless the lab is in place
+  std::set<std::string> folders;         // of the submission
+  std::set<std::string> names;           // that the manifest lists
+  std::set<std::string> taken;           // the paths in the submission of the listed files
+  int64_t files = 0;                     // that were taken
   int64_t bytes = 0;
 };
 

@@ -85,17 +85,6 @@ std::optional<Words> WordsAround(const SourceName& name, const std::string& want
   return std::nullopt;
 }
 
-bool IsBuildFolder(std::string_view name) {
-  static const auto* const names = new std::set<std::string_view>{
-      "build",  "_build",  "CMakeFiles", "_deps",    "node_modules",      ".git",
-      ".cache", ".ccache", ".vs",        ".history", ".ipynb_checkpoints"};
-  // As `./lab release --solution 2B` names its folder.
-  const bool is_our_solution = name.starts_with("solution-") &&
-                               name.size() == sizeof("solution-2B") - 1 &&
-                               absl::ascii_isupper(name.back());
-  return names->contains(name) || name.starts_with("cmake-build-") || is_our_solution;
-}
-
 // The part of a name that may be a student's: "ada" for "ada_lab2_final", and "" for "old".
 std::string AuthorIn(const Words& words, const std::set<std::string>& labs) {
   static const auto* const common = new std::set<std::string>{

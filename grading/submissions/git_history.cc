@@ -13,6 +13,7 @@
 #include "absl/strings/str_split.h"
 #include "grading/tables/text.h"
 #include "grading/tables/times.h"
+#include "runner/own_files.h"
 
 namespace grading {
 namespace {
@@ -140,7 +141,9 @@ class History {
   // The last commit among these revisions that changes a source, with the name of its branch.
   Commit LastWork(std::vector<std::string> revisions) {
     revisions.insert(revisions.begin(), {"log", "-1", "--format=%ct %S"});
-    revisions.insert(revisions.end(), {"--", "*.cc", "*.cpp", "*.h", "*.hpp"});
+    revisions.emplace_back("--");
+    for (const std::string_view it : kSourceSuffixes) revisions.push_back("*" + std::string(it));
+    for (const std::string_view it : kHeaderSuffixes) revisions.push_back("*" + std::string(it));
     const std::vector<Line> lines = List(revisions, 2);
     return lines.empty() ? Commit() : Commit{.id = lines[0][1], .time = TimeOf(lines[0][0])};
   }

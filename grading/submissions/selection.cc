@@ -13,6 +13,7 @@
 #include "grading/submissions/added_files.h"
 #include "grading/submissions/candidates.h"
 #include "grading/submissions/file_names.h"
+#include "grading/submissions/in_place.h"
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/source_text.h"
 #include "grading/tables/text.h"
@@ -30,9 +31,11 @@ class Selector {
         editable_(editable),
         all_files_(FindPlainFiles(entries, &selection_.findings)),
         files_(WithoutFramework(all_files_)),
-        candidates_(FindCandidates(files_, editable)) {}
+        candidates_(FindCandidates(files_, editable)),
+        in_place_(FindLabsInPlace(files_, editable, candidates_)) {}
 
   Selection Select() {
+    DropNeedlessGuesses(in_place_, files_, &candidates_);
     // Headers come first, because a source may depend on the choice of its header.
     for (const bool is_header : {true, false}) {
       for (const EditableFile& file : editable_) {
@@ -62,7 +65,9 @@ class Selector {
     const bool has_header = taken_.contains(file.path.substr(0, file.path.rfind('.')) + ".h");
     candidates = WithoutAddedFiles(candidates, file, has_header);
     if (candidates.empty()) return;
-    const std::string home = HomeOf(ParentOf(file.path), candidates_);
+    const LabInPlace* const in_place = InPlace(ParentOf(file.path));
+    const std::string home =
+        in_place != nullptr ? in_place->home : HomeOf(ParentOf(file.path), candidates_);
     DropFilesOfSubfolders(file, home, &candidates);
     if (candidates.empty()) return;
     std::ranges::stable_sort(candidates, {}, [&](const Candidate& it) {
@@ -89,6 +94,15 @@ class Selector {
       Add(finding.severity, finding.kind, finding.text, &file);
     }
     Take(file, chosen);
+    // The lab may have built at home without this source. So it is linked only if it is needed.
+    const bool fills_gap =
+        in_place != nullptr && !files_.contains(absl::StrCat(home, "/", LastPart(file.path)));
+    if (fills_gap && IsSource(file.path)) selection_.added.insert(file.path);
+  }
+
+  const LabInPlace* InPlace(const std::string& lab) const {
+    const auto found = in_place_.find(lab);
+    return found == in_place_.end() ? nullptr : &found->second;
   }
 
   // raft/util/raft_log.h resembles raft.h, but is an added file. So is raft/net/messages.h, if a file
@@ -151,12 +165,14 @@ class Selector {
     for (const EditableFile& file : editable_) {
       const std::string name = ParentOf(file.path);
       auto lab = std::ranges::find(labs, name, &LabPlace::lab);
-      if (lab == labs.end()) lab = labs.insert(lab, {.lab = name, .given = file.given});
+      if (lab == labs.end()) {
+        lab = labs.insert(lab, {.lab = name, .given = file.given, .in_place = InPlace(name)});
+      }
       lab->names.insert(LastPart(file.path));
       if (!taken_.contains(file.path)) continue;
       const Candidate& taken = *taken_.at(file.path);
       lab->folders.insert(taken.folder());
-      lab->taken.insert(LastPart(file.path));
+      lab->taken.insert(taken.path);
       ++lab->files;
       lab->bytes += taken.entry->bytes;
     }
@@ -166,6 +182,10 @@ class Selector {
   void TakeAddedFiles() {
     PlainFiles others = files_;
     std::erase_if(others, [&](const auto& file) { return listed_.contains(file.first); });
+    // A lab that is in place keeps its files, also if another lab has guessed at one of them.
+    for (const auto& [name, lab] : in_place_) {
+      for (const std::string& path : lab.own) others.emplace(path, files_.at(path));
+    }
     std::set<std::string> included;
     for (const auto& [path, candidate] : taken_) {
       for (const std::string& it : candidate->outline.includes) included.insert(LastPart(it));
@@ -267,6 +287,7 @@ class Selector {
   const PlainFiles all_files_;
   const PlainFiles files_;  // those that may be the student's
   Candidates candidates_;
+  const LabsInPlace in_place_;
   std::map<std::string, const Candidate*> taken_;  // by the path in the tree
   std::set<std::string> reported_;  // the files that are taken, or have a finding of their own
   std::set<std::string> listed_;    // the files that are a version of a listed one
@@ -285,7 +306,7 @@ bool IsLacking(const EditableFile& file, const std::set<std::string>& taken,
   if (!file.required || taken.contains(file.path)) return false;
   return IsHeader(file.path) || std::ranges::none_of(taken, [&](const std::string& path) {
            const auto listed = std::ranges::find(editable, path, &EditableFile::path);
-           return IsSource(path) && ParentOf(path) == ParentOf(file.path) &&
+           return IsSource(path) && path.starts_with(ParentOf(file.path) + "/") &&
                   (listed == editable.end() || !listed->required);
          });
 }

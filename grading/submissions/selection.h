@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Finds the files that a student may edit among a submission's entries. A file may be in any folder
-// or inner archive, and may have a similar name (file_names.h). Each such choice is a finding.
+// Finds the files that a student may edit among a submission's entries. A lab that is in place is
+// taken as it built at home (in_place.h). Otherwise a file may be in any folder or inner archive,
+// and may have a similar name (file_names.h). Each such choice is a finding.
 //
 // A copy of the skeleton is taken only if there is nothing else. Among other candidates, the folder
 // with most of the lab's files wins, and then the nearest name. If the losers have other code, the

@@ -21,7 +21,7 @@ from pathlib import Path
 
 from handout.course.model import Course
 from handout.course.published import PUBLISHED
-from handout.files import Files, bytes_of, read_text, sha256_of, write_whole
+from handout.files import SHARED_MODULES, Files, bytes_of, read_text, sha256_of, write_whole
 from handout.marks import without_marked
 from handout.problem import Problem, run_with_progress, say
 
@@ -83,6 +83,7 @@ def _sources_of(course: Course) -> Files:
     folders = ["cmake", "handout/skeletons", "grading/submissions/opaque", *re.findall(r"add_subdirectory\(([\w/]+)", top),
                *(lab.folder for lab in course.labs)]
     files = {"CMakeLists.txt": top, "CMakePresets.json": read_text(root / "CMakePresets.json")}
+    files |= {path: read_text(root / path) for path in SHARED_MODULES}
     for folder in folders:
         files |= {path: read_text(root / path) for path in _paths_below(root, folder, ("known_bugs", "variants"))}
     return files

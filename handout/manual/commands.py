@@ -3,19 +3,18 @@
 
 import re
 import subprocess
+import tomllib
 from pathlib import Path
 
 from handout.problem import Problem
 
-_HELP_FILES = ("tools/runner/help.txt", "grading/staff_help.txt")
 _LIST = re.compile(r"^Options:\n((?: .*\n)*)", re.MULTILINE)
 
 
 def help_texts(root: Path) -> dict[str, str]:
     """Returns the text of each command that ./lab lists."""
-    overview = "".join((root / path).read_text(encoding="utf-8") for path in _HELP_FILES)
-    names = re.findall(r"^  \./lab (grade --reference|[a-z]+)\b", overview, re.MULTILINE)
-    return {name: _help_of(root, name) for name in dict.fromkeys(names)}
+    commands = tomllib.loads((root / "tools/launcher/commands.toml").read_text(encoding="utf-8"))["commands"]
+    return {name: _help_of(root, name) for name, row in commands.items() if "examples" in row}
 
 
 def arguments_in(text: str) -> list[tuple[str, str]]:

@@ -54,11 +54,9 @@ class Tables:
         return found[1] + makers[found[2]]() + found[3]
 
     def _lab_rows(self) -> str:
-        plan = read_text(ROOT / "docs/planning.md").partition("## The core")[2].partition("\n## ")[0]
-
         def links(lab: Lab, of_core: bool) -> str:
             return ", ".join(f"[{stage}](handout/pages/{stage}.md) {_in_sentence(lab.title(stage))}"
-                             for stage in lab.stages if (f"| [{stage}]" in plan) == of_core)
+                             for stage in lab.stages if (stage in lab.core) == of_core)
 
         return _table("lab | core | electives",
                       [f"{lab.name}. {lab.title()} | {links(lab, True)} | {links(lab, False)}" for lab in self._labs])

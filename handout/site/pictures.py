@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote
 
-from handout.labs import load_labs, stages_of
+from handout.labs import load_labs
 from handout.manual.runs import COMMAND, MARKED, STORIES, build_bugs, data_of, program_of, public_tests, stage_of, with_data
 from handout.problem import Problem, Progress, counted, say
 from handout.site.pages import Site
@@ -34,7 +34,7 @@ class Run:
 
 def add_pictures(site: Site, build: Path) -> None:
     """Adds runs/FIGURE.html, and links each use of the figure to it."""
-    labs = load_labs()
+    labs = [lab for lab in load_labs() if set(lab.stages) & set(site.stages)]  # only these are built
     runs = {name: run for name, run in _runs_in(site).items() if stage_of(run.test) in site.stages}
     public = {test["name"] for lab in labs for test in public_tests(build, lab)}
     for name in [name for name, run in runs.items() if run.test not in public]:
@@ -43,7 +43,7 @@ def add_pictures(site: Site, build: Path) -> None:
         return
     with Progress("compiling the known bugs of the figures"):
         bugs = build_bugs(build / "grading/raftlab_staff", {run.bug for run in runs.values() if not run.is_story} - {""})
-    any_test = min(test for test in public if stage_of(test) == stages_of(labs)[0])
+    any_test = min(test for test in public if stage_of(test) == labs[0].stages[0])
     empty_page = _picture_of(program_of(build, labs, any_test), Run(any_test, "1"))
     for name, run in counted("drawing the runs of the figures", runs.items()):
         data = _story_of(name) if run.is_story else data_of(_picture_of(program_of(build, labs, run.test, bugs.get(run.bug, "")), run))

@@ -43,19 +43,51 @@ TEST_F(AddedFilesTest, EachFormOfSubmissionBringsThem) {
   }
 }
 
-TEST_F(AddedFilesTest, ASimilarNameIsAPartOrAnOldCopy) {
-  Write("a/raft/raft.cc", "#include \"raft_log.h\"\nvoid Raft::Start() {}");
-  Write("a/raft/raft_log.h", "struct Log {};");
-  Write("a/raft/raft_vote.cc", "void Raft::Vote() {}");
-  Write("a/raft/raft2.cc", "void Raft::Apply() {}");
-  const Submission parts = Take("a");
+TEST_F(AddedFilesTest, InAFlatUploadASimilarNameIsAPartOrAnOldCopy) {
+  Write("flat/raft.h", "class Raft {};");
+  Write("flat/raft.cc", "#include \"raft_log.h\"\nvoid Raft::Start() {}");
+  Write("flat/raft_log.h", "struct Log {};");
+  Write("flat/raft_vote.cc", "void Raft::Vote() {}");
+  Write("flat/raft2.cc", "void Raft::Apply() {}");
+  const Submission parts = Take("flat");
   EXPECT_THAT(parts.added, ElementsAre("raft/raft2.cc", "raft/raft_log.h", "raft/raft_vote.cc"));
   EXPECT_THAT(Lines(parts), HasNoWarning());
-  Write("a/raft/raft_old.cc", "void Raft::Start() { Old(); }");
-  Write("a/raft/raft copy.cc", "void Raft::Start() {}");
-  const Submission rivals = Take("a");
+  Write("flat/raft_old.cc", "void Raft::Start() { Old(); }");
+  Write("flat/raft copy.cc", "void Raft::Start() {}");
+  const Submission rivals = Take("flat");
   EXPECT_EQ(rivals.digest, parts.digest);
-  EXPECT_THAT(Lines(rivals), Contains(HasSubstr("not raft/raft copy.cc, raft/raft_old.cc.")));
+  EXPECT_THAT(Lines(rivals), Contains(HasSubstr("not raft copy.cc, raft_old.cc.")));
+}
+
+TEST_F(AddedFilesTest, AListedFileInItsPlaceHasNoRival) {
+  Write("a/raft/timers/raft.cpp", "int NextTimeout() {}");
+  Write("a/raft/raft copy.cc", "void Raft::Start() { Old(); }");
+  Write("a/raft/old/raft.cc", "void Raft::Start() { Older(); }");
+  Write("a/raft/Raft.hpp", "class Other {};");
+  const Submission taken = Take("a");
+  EXPECT_THAT(taken.added,
+              ElementsAre("raft/Raft.hpp", "raft/raft copy.cc", "raft/timers/raft.cpp"));
+  EXPECT_EQ(Content("raft/raft.cc"), "void Raft::Start() {}");
+  EXPECT_THAT(Lines(taken), HasNoWarning());
+}
+
+TEST_F(AddedFilesTest, ACorrectionBesideTheLabNeedsALookUnlessThisIsAWorkspace) {
+  Write("a/raft.cc", "void Raft::Start() { Corrected(); }");
+  EXPECT_THAT(Lines(Take("a")), Contains(StartsWith("warning ambiguous")));
+  Write("a/raftlab.json", "{}");
+  EXPECT_THAT(Lines(Take("a")), HasNoWarning());
+  EXPECT_EQ(Content("raft/raft.cc"), "void Raft::Start() {}");
+}
+
+TEST_F(AddedFilesTest, InItsPlaceOnlyAMissingFileIsGuessed) {
+  Bash("mv a/raft/raft.cc a/raft.cc");
+  Write("a/raft/raft.h", "#include \"raft/messages.h\"\n#include \"timer.h\"");
+  Write("a/raft/messages-1.h", "struct Vote {};");
+  Write("a/raft/timer-1.h", "struct Timer {};");
+  const Submission taken = Take("a");
+  EXPECT_TRUE(taken.complete);
+  EXPECT_THAT(Paths(taken),
+              ElementsAre("raft/messages.h", "raft/raft.cc", "raft/raft.h", "raft/timer.h"));
 }
 
 TEST_F(AddedFilesTest, SubfoldersKeepTheirPaths) {
@@ -117,12 +149,14 @@ TEST_F(AddedFilesTest, InAFlatUploadTheNamespaceNamesTheLab) {
 }
 
 TEST_F(AddedFilesTest, GivenNamesAndOtherFoldersStayOut) {
-  for (const char* path : {"raft/Program.cc", "raft/PERSISTER.h", "raft/sim/sim.h", "sim/own.h"}) {
+  for (const char* path : {"raft/program.cc", "raft/persister.h", "raft/sim/sim.h", "sim/own.h"}) {
     Write(absl::StrCat("a/", path), "x");
   }
   const Submission taken = Take("a");
   EXPECT_THAT(taken.added, IsEmpty());
   EXPECT_THAT(Lines(taken), Contains(HasSubstr("4 files were left out")));
+  Bash("mkdir flat && cp a/raft/raft.* flat && touch flat/Program.cc flat/PERSISTER.h");
+  EXPECT_THAT(Take("flat").added, IsEmpty());
 }
 
 TEST_F(AddedFilesTest, ALargeTreeDoesNotCrowdThemOut) {

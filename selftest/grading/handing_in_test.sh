@@ -18,7 +18,7 @@ row() { grep "^$1," "$grades/grades.csv" | cut -d, -f 2-4; }
 
 # ---- ./lab submit, in a tree that has the checksums of a handout. ----
 
-mkdir "$tree" && cp -r cmake kvserver labgob labrpc sim "$tree"
+mkdir "$tree" && cp -r cmake kvserver labgob labrpc sim "$tree" && cp --parents handout/*.py "$tree"
 (cd "$tree" && sha256sum cmake/* kvserver/program.* {labgob,labrpc,sim}/*.h >MANIFEST.sha256)
 submit() { RAFTLAB_ROOT=$tree expect "$1" submit 1A --no-tests --out "$work/handin.zip"; }
 

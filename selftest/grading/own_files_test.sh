@@ -16,7 +16,7 @@ submit() { RAFTLAB_ROOT=$tree expect "$1" submit 1A --out "$work/handin.zip"; }
 grade() { expect 0 grade "$work/canvas" --stages 1A --seeds 1..1 --out "$grades"; }
 row() { grep "^$1," "$grades/grades.csv" | cut -d, -f 2-3; }
 
-mkdir "$tree" && cp -r cmake kvserver labgob labrpc sim "$tree"
+mkdir "$tree" && cp -r cmake kvserver labgob labrpc sim "$tree" && cp --parents handout/*.py "$tree"
 (cd "$tree" && sha256sum cmake/* kvserver/program.* {labgob,labrpc,sim}/*.h >MANIFEST.sha256)
 mv "$lab/server.cc" "$lab/my store.cpp"
 echo 'constexpr int kOwn = 1;' >"$lab/own.hpp" && sed -i '1i #include "kvserver/own.hpp"' "$lab/my store.cpp"
@@ -32,6 +32,19 @@ rm "$lab/Program.h" && mkdir "$lab/old" && touch "$lab/old/server.cc"
 submit 0 && matches 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && matches 'earn 100.0 points in the grader.s way, as in'
 is 'the added files in the zip' "$(cmake -E tar tf "$work/handin.zip" | grep -E 'pp$|main' | paste -sd,)" \
   'kvserver/my store.cpp,kvserver/own.hpp'
+
+# ---- A helper in a subfolder has nearly the name of a listed file, and another one has a rare ending. ----
+
+helpers=$work/helpers
+cp -r "$tree" "$helpers" && mkdir "$helpers/kvserver/retry" "$work/zips"
+echo 'int Pause();' >"$helpers/kvserver/retry/pause.hh"
+printf '%s\n' '#include "pause.hh"' 'int Pause() { return 1; }' >"$helpers/kvserver/retry/clerk.cpp"
+printf '%s\n' '#include "retry/pause.hh"' 'int (*volatile g_pause)() = Pause;' >>"$helpers/kvserver/clerk.cc"
+touch "$helpers/kvserver/retry/clerk.cc"
+RAFTLAB_ROOT=$helpers expect 0 submit 1A --no-tests --out "$work/zips/bea.zip"
+says 'kvserver/retry/clerk.cc is no part of your solution: it counts as an old copy of kvserver/clerk.cc'
+expect 0 grade "$work/zips" --stages 1A --seeds 1..1 --out "$grades"
+is 'the grade with helpers' "$(row bea)" graded,100
 
 # ---- Canvas has the files one by one, and has renamed them. ----
 

@@ -27,10 +27,10 @@ TEST_F(SelectionTest, OtherNamesOfASourceFile) {
         "raft - Copy.cc", "Copy of raft.cc", "raft.cc.txt", "raft.cc (1)", "raft.cc.1",
         "raft-3f2b8c1e-7a4d-4e0b-9c55-1d2e3f4a5b6c.cc", "ada_raft_final.cc", "raft_v2.cc",
         "raft.cc.bak", "raft.cc.new", "raft_cc.txt"}) {
-    Write(name + ".d/raft/raft.h", "header");
-    Write(absl::StrCat(name, ".d/raft/", name), "source");
+    Write(name + ".d/raft.h", "header");
+    Write(absl::StrCat(name, ".d/", name), "source");
     EXPECT_THAT(Lines(Take(name + ".d")),
-                Contains(absl::StrCat("note renamed: raft/", name, " was taken as raft/raft.cc.")));
+                Contains(absl::StrCat("note renamed: ", name, " was taken as raft/raft.cc.")));
     EXPECT_THAT(contents_, ElementsAre("source", "header")) << name;
   }
 }
@@ -67,7 +67,7 @@ TEST_F(SelectionTest, TheSkeletonIsNoCandidate) {
   }
   EXPECT_THAT(Take("b").untouched, ElementsAre("raft/raft.cc"));
   Write("a/mine/raft/raft.cc", "work");
-  Write("b/raft/raft (1).cc", "work");
+  Write("b/raft/raft.cc.txt", "work");
   for (const char* name : {"a", "b"}) {
     EXPECT_THAT(Lines(Take(name)), Not(Contains(StartsWith("warning")))) << name;
     EXPECT_THAT(contents_, ElementsAre("work", "header"));
@@ -89,15 +89,15 @@ TEST_F(SelectionTest, TheFrameworkOfAHandoutIsNoCandidate) {
 }
 
 TEST_F(SelectionTest, TwoDifferentCandidatesAreNamed) {
-  Write("a/raft/raft.h", "header");
-  Write("a/raft/raft.cc", "one");
-  Write("a/raft/raft.cc~", "an editor's");
-  Write("a/raft/raft (1).cc", "one  // the same code");
+  Write("a/raft.h", "header");
+  Write("a/raft.cc", "one");
+  Write("a/raft.cc~", "an editor's");
+  Write("a/raft (1).cc", "one  // the same code");
   EXPECT_THAT(Lines(Take("a")), Not(Contains(StartsWith("warning"))));
-  Write("a/raft/raft (1).cc", "two");
+  Write("a/raft (1).cc", "two");
   EXPECT_THAT(Lines(Take("a")),
               Contains("warning ambiguous: Several files could be raft/raft.cc, and they differ. "
-                       "raft/raft.cc was taken, and not raft/raft (1).cc."));
+                       "raft.cc was taken, and not raft (1).cc."));
 }
 
 TEST_F(SelectionTest, OtherEncodings) {

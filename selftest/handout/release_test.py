@@ -35,7 +35,8 @@ class ReleaseTest(RepositoryCase):
         self.assert_paths(files, "lab toy/sum.cc toy/program.cc tests/toy/toy_0a_test.cc handout/pages/0A.md",
                           "raft/ tests/explain/ tests/oracles/")
         self.assertNotRegex(files["README.md"] + files[".vscode/tasks.json"] + files[".vscode/launch.json"], "2A|raft/")
-        self.assertNotIn("lab explain", files["README.md"] + files["tools/runner/help.txt"])
+        self.unpack(fresh=True)
+        self.assertNotIn("lab explain", files["README.md"] + self.lab("--help"))
 
     def test_handout_of_2a(self):
         for untracked in ("notes.txt", "raft/notes.cc", "handout/skeletons/raft/notes.cc"):
@@ -153,7 +154,7 @@ class ReleaseTest(RepositoryCase):
             (readme, "Call `Nobody::Knows()`.", "README.md:@ names a function that is not in this handout"),
             ("sim/world/world.h", f"// see {REPOSITORY}/raft", "world.h:@ has a path of this machine: // see"),
             ("sim/blob.bin", "a\0b", "sim/blob.bin is not plain text"),
-            ("toy/sum.tcc", "int answer;", "toy/sum.tcc may be a part of the solution"),
+            ("toy/sum.txx", "int answer;", "toy/sum.txx may be a part of the solution"),
             ("handout/skeletons/toy/sum.cc", "int x;  // [0B]", "skeletons/toy/sum.cc:@: the tag [0B] names no stage"),
         ]
         for path, text, sentence in mistakes:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The help text of each command names exactly the options that its program takes."""
+"""The table of commands names for each command exactly the options that its program takes."""
 
 import os
 import re
@@ -9,37 +9,35 @@ import unittest
 from pathlib import Path
 
 from handout.labs import ROOT
-from handout.manual.commands import arguments_in, help_texts
+from tools.launcher.table import read_table
 
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
-PROGRAMS = {"grade --reference": [BUILD / "grading/raftlab_reference", "grade"], "linearize": [BUILD / "runner/linearize_command"],
-            "serve": [BUILD / "serve/raftlab_serve"], "wordcount": [BUILD / "wordcount/raftlab_wordcount"],
-            "site": [ROOT / "tools/publish/website.py"], "lint": [ROOT / "tools/lint/main.py"],
-            "read": [ROOT / "tools/launcher/read.py"],
-            **{name: ["python3", "-BPm", "tools.install.folder", name] for name in ("start", "next", "upgrade")},
-            "release": ["python3", "-BPm", "tools.publish.release"],
-            **{name: ["python3", "-BPm", "tools.practice", name] for name in ("practice", "repair", "interview")}}
-SCRIPTS = {"package": "tools/install/package/package.sh", "selftest": "selftest/selftest.sh", "soak": "selftest/selftest.sh"}
 
 
-def options_of(name):
-    if name in ("install", "completion", "watch"):
-        return set()
-    if name in SCRIPTS:
-        options = set(re.findall(r"^    (--[\w-]+)[ )]", (ROOT / SCRIPTS[name]).read_text(), re.MULTILINE))
-        return options - {"--long", "--quick", "--others"} if name == "soak" else options
+def options_of(command):
+    """Returns the options that the command's own parser takes."""
+    if command.script:
+        options = set(re.findall(r"^    (--[\w-]+)[ )]", (ROOT / command.script.split()[0]).read_text(), re.MULTILINE))
+        return options - {"--long", "--quick", "--others"} if command.name == "soak" else options
+    # With an option of the staff, the staff's program takes over.
+    path, *words = command.with_cases(["--course"]).program.format(command=command.name).split() or [""]
+    parser = [BUILD / path, *words] if path else ["python3", "-BPm", *command.module.split()]
     # The parsers list their options, without a meaning.
-    listed = subprocess.run([*PROGRAMS.get(name, [BUILD / "grading/raftlab_staff", name]), "--help"], stdout=subprocess.PIPE,
-                            text=True, check=True, env=os.environ | {"PYTHONDONTWRITEBYTECODE": "1"}).stdout
+    listed = subprocess.run([*parser, "--help"], stdout=subprocess.PIPE, text=True, check=True).stdout
     return set(re.findall(r"^  (--[\w-]+)", listed, re.MULTILINE)) - {"--reference"}
 
 
 class OptionsTest(unittest.TestCase):
     def test_each_option_is_explained(self):
-        for name, text in help_texts(ROOT).items():
-            with self.subTest(name):
-                explained = {argument.split()[0] for argument, _ in arguments_in(text) if argument.startswith("--")}
-                self.assertEqual(explained, options_of(name), "see tools/runner/options.txt and grading/staff_options.txt")
+        commands = read_table(ROOT).commands
+        commands["practice"] = commands["practice"]._replace(module="tools.practice practice")  # as in a checkout
+        # The other commands have no parser but the launcher's.
+        parsed_twice = [command for command in commands.values() if command.program or command.module or command.script]
+        self.assertGreater(len(parsed_twice), 20)
+        for command in parsed_twice:
+            with self.subTest(command.name):
+                explained = {argument.name for argument in command.arguments if argument.is_option and argument.meaning}
+                self.assertEqual(explained, options_of(command), "see tools/launcher/commands.toml")
 
 
 if __name__ == "__main__":

@@ -5,11 +5,13 @@ import json
 import re
 import shutil
 import subprocess
+import sys
 import unittest
 from pathlib import Path
 
 from installed import BUILD, InstalledCase, contents_of
 
+from handout.files import write_files
 from handout.labs import ROOT, load_labs
 from tools.install.package.sources import Sources
 
@@ -24,7 +26,11 @@ class FolderTest(InstalledCase):
     def test_a_small_folder_gives_the_run_of_the_checkout(self):
         folder = self.start("1A")
         self.solve(folder, "1A")
-        self.raftlab(folder / "kvserver", "test", "--seeds", "1", "--json", "../../runs.json", says="1A: 100.0 of")
+        # An active conda environment has an Abseil of its own, which does not fit the system's compiler.
+        conda = self.work / "conda"
+        write_files(conda, {"conda-meta/history": "", "bin/tool": "", "lib/cmake/absl/abslConfig.cmake": "message(FATAL_ERROR conda)"})
+        self.run_in(folder / "kvserver", "env", f"PATH={conda}/bin:{self.environment['PATH']}",
+                    "raftlab", "test", "--seeds", "1", "--json", "../../runs.json", says="1A: 100.0 of")
         self.assertLessEqual(len(contents_of(folder)), 25)
         if not list(BUILD.glob("CMakeFiles/*/*.pch")):  # only g++ has the package's precompiled header
             self.assertEqual(list((folder / "build/release").rglob("*.gch")), [])
@@ -66,6 +72,46 @@ class FolderTest(InstalledCase):
         folder = self.start("3A", "--from", "solution-2D")
         self.assertEqual(contents_of(folder / "raft"), contents_of(self.work / "solution-2D/raft"))
         self.assertEqual(json.loads((folder / "raftlab.json").read_text())["labs"], {"raft": "2D", "kvraft": "3A"})
+
+    def test_from_keeps_subfolders_and_names_what_it_leaves(self):
+        first = self.start("2A")
+        mine = {"raft/util/quorum.hh": "int Quorum();\n", "raft/util/quorum.cxx": "int Quorum() { return 2; }\n",
+                "tests/raft/fixture.h": "// For my tests.\n"}
+        write_files(first, mine | {"raft/notes.md": "Mine.\n"})
+        said = self.raftlab(self.work, "start", "2A", "rescued", "--from", first)
+        self.assertEqual({path: (self.work / "rescued" / path).read_text() for path in mine}, mine)
+        self.assertIn("were not copied: notes.md.", said)
+
+    def test_next_finds_code_in_a_subfolder_and_ignores_a_broken_experiment(self):
+        folder = self.start("1A")
+        (folder / "kvserver/src").mkdir()
+        (folder / "kvserver/clerk.cc").rename(folder / "kvserver/src/clerk.cc")
+        (folder / "kvserver/try.cc").write_text("int main() { not ready\n")
+        self.assertNotIn("Paste this", self.raftlab(folder, "next", says="The current stage is 1B"))
+        self.assertFalse((folder / "kvserver/clerk.cc").exists())
+
+    def test_next_names_the_core_before_it_adds_an_elective(self):
+        folder = self.start("2D")
+        said = self.raftlab(folder, "next", says="The current stage is 2E")
+        self.assertTrue(said.startswith("The next stage, 2E, is an elective. `raftlab next 3A` follows the core."), said)
+        self.assertNotIn("elective", self.raftlab(self.start("2C"), "next", "2C"))
+
+    def test_git_for_windows_leaves_the_scripts_alone(self):
+        git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.edu", "-c", "core.autocrlf=true"]
+        tree = self.work / "part of the clone"
+        write_files(tree, {path: (ROOT / path).read_text() for path in ("lab", ".gitattributes", "CMakeLists.txt")})
+        (tree / "lab").chmod(0o755)
+        for place in (self.start("2A"), tree):
+            for words in (["init", "-q"], ["add", "-A"], ["commit", "-qm", "work"], ["clone", "-q", ".", f"{place} copy"]):
+                self.run_in(place, *git, *words)
+            self.run_in(Path(f"{place} copy"), "./lab", "--version", says="Raftlab ")
+
+    def test_a_page_without_its_renderer_says_so(self):
+        folder, programs = self.start("2A"), self.work / "few programs"
+        programs.mkdir()
+        for name in ("bash", "dirname", "readlink", "python3"):
+            (programs / name).symlink_to(sys.executable if name == "python3" else shutil.which(name))
+        self.run_in(folder, "env", f"PATH={programs}", self.prefix / "bin/raftlab", "read", says="cmark-gfm is missing")
 
     def test_another_version_says_so(self):
         folder = self.start("2A")

@@ -1,6 +1,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """A student's folder from this clone, and the commands of the daily loop."""
 
+import contextlib
+import os
+import pty
 import re
 import shutil
 import signal
@@ -61,6 +64,24 @@ class LearnerTest(InstalledCase):
         server.write_text(re.sub(r"(Server::Get\(.*\{\n.*\n)", r"\1  return {};\n", server.read_text()))
         self.assertRegex(self.lab("replay", "Kv1A.PutAndGet", "--seed", "1", "--gdb", typed="run\nquit\n"),
                          r"breaks the rule:\n#\d+ .*kvserver::\w+::Get[^#]*kvserver/\w+\.cc:\d+")
+
+    def test_only_a_terminal_gets_the_first_build_in_the_background(self):
+        self.assertFalse((self.folder / "build/release").exists())
+        folder = self.work / "at a terminal"
+        ours, theirs = pty.openpty()
+        subprocess.run([ROOT / "lab", "start", "1B", folder], stdin=theirs, stdout=theirs, stderr=theirs, env=self.environment,
+                       check=True)
+        os.close(theirs)
+        with open(ours, "rb", buffering=0) as terminal, contextlib.suppress(OSError):  # after the last line
+            said = b""
+            while part := terminal.read(4096):
+                said += part
+        builder = int(re.search(rb"in the background, at low priority \(`kill -- -(\d+)`", said)[1])
+        self.solve(folder, "1B")
+        self.assertIn("The next stage, 1C, is an elective. `./lab next 2A` follows the core.",
+                      self.run_in(folder, "./lab", "test", "--seeds", "1", says="1B: 100.0 of"))
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(builder, signal.SIGTERM)
 
     def test_the_folder_shows_no_solution(self):
         line = "entries_[args.key] ="

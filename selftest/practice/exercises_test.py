@@ -1,6 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Makes two exercises of 2A and a correct run, and solves them in a browser."""
 
+import contextlib
+import io
 import re
 import subprocess
 import tempfile
@@ -9,10 +11,12 @@ from pathlib import Path
 
 from claims import Claims, run_practice
 from handout.labs import ROOT, lab_in, load_labs
+from handout.problem import Problem
 from handout.rules import load_tables
 from handout.site.exercises import add_exercises
 from handout.site.leaks import secrets_in
 from handout.site.pages import site_of_stage
+from tools.launcher.practice import open_page_of
 from tools.practice.events import plain_fields
 from tools.practice.exercises import Search
 from tools.practice.material import bugs_of, notes_of
@@ -67,12 +71,12 @@ class Exercises(Claims):
         self.assertEqual(list(secrets_in(site)), [])
 
     def test_student_opens_the_page_without_a_build(self):
-        def practice(*words):
-            return subprocess.run([ROOT / "tools/runner/practice.sh", self.work, *words], capture_output=True, text=True, check=False)
-        self.assertIn(f"{self.work}/2A.html", practice("2a").stdout)
+        with contextlib.redirect_stdout(io.StringIO()) as said:
+            open_page_of(self.work, ["2a"])
+        self.assertIn(f"{self.work}/2A.html", said.getvalue())
         for words in (["2B"], [], ["2A", "2B"]):
-            self.assertEqual(practice(*words).returncode, 2)
-            self.assertRegex(practice(*words).stderr, ": 2A.\n$")
+            with self.assertRaisesRegex(Problem, ": 2A.$"):
+                open_page_of(self.work, words)
 
 
 class Parts(unittest.TestCase):

@@ -15,6 +15,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from public_names import names_in, names_through  # noqa: E402
+from tools.launcher.table import LEARNER, read_table  # noqa: E402
 
 Offers = dict[str, set[str]]  # "command test" has "--seeds", and so on
 LIST = Path(__file__).resolve().parents[2] / "releases/offered.txt"
@@ -63,13 +64,14 @@ def _cmake(root: Path, build: Path) -> Iterator[tuple[str, list[str]]]:
 
 
 def _commands(root: Path) -> Iterator[tuple[str, list[str]]]:
-    """selftest/manual/options_test.py compares these help texts with the parsers."""
-    for file in ("tools/runner/options.txt", "grading/staff_options.txt"):
-        for text in re.split(r"^(?:==|\+\+) ", (root / file).read_text(), flags=re.MULTILINE)[1:]:
-            for name in text.splitlines()[0].split():
-                yield f"command {name}", re.findall(rf"^  ({_FLAG})", text, re.MULTILINE)
+    """selftest/manual/options_test.py compares the table with the parsers."""
+    for command in read_table(root).commands.values():
+        options = [argument.name for argument in command.arguments if argument.is_option and argument.meaning]
+        if command.examples:
+            yield f"command {command.name.replace(' ', '')}", options
+        if command.audience == LEARNER:
+            yield "commands of a student's folder", [command.name, *options]
     yield "flags of test programs", _found(rf'"({_FLAG})"', *root.glob("tests/harness/*.cc"))
-    yield "commands of a student's folder", _found(rf'(?:add_parser\("|"(?={_FLAG}"))([\w-]+)', root / "tools/install/folder/__main__.py")
 
 
 def _scripts(root: Path) -> Iterator[tuple[str, list[str]]]:

@@ -15,6 +15,7 @@ raftlab_unit_test(linearize_test
   DEPS linearize)
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
+raftlab_check(read_only_proc COMMAND ${here}/read_only_proc_test.sh $<TARGET_FILE:runner_test>)
 raftlab_check(lab_command_line COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:raftlab_reference>
                                       $<TARGET_FILE:fake_tests> ${here}/testdata)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)

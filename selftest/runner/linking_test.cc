@@ -66,6 +66,13 @@ TEST_F(LinkingTest, NeedsAreFollowed) {
   EXPECT_EQ(linking.linked.size(), 4u);
 }
 
+TEST_F(LinkingTest, ABackupInASubfolderLosesAsAtHome) {
+  Add("raft/raft.cc", Role::kListed, "_Z1av U");
+  Add("raft/backup/log_v1.cc", Role::kAdded, "_Z1av T");
+  Add("raft/log.cc", Role::kAdded, "_Z1av T");
+  EXPECT_EQ(Choose().linked.back().path, "raft/log.cc");
+}
+
 TEST_F(LinkingTest, NoSourceReplacesAGivenFunction) {
   Add("program.cc", Role::kGiven, "_Z1av U\n_Z6Inlinev W");
   Add("raft.cc", Role::kListed, "_Z1av T\n_Z6Inlinev T");

@@ -11,7 +11,9 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <sched.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -194,9 +196,20 @@ TEST_P(BubblewrapTest, ChangesNothing) {
               HasSubstr("No space left"));
 }
 
+TEST_P(BubblewrapTest, MakesNoUserNamespace) {
+  EXPECT_EQ(Run("unshare true").end, "");
+  EXPECT_THAT(Run("unshare --user true").output, HasSubstr("unshare failed"));
+  const auto clone_with = [&](int flags) {
+    return Run(absl::StrCat("perl -e 'exit(syscall(", SYS_clone, ", ", flags | SIGCHLD,
+                            ", 0, 0, 0, 0) < 0)'"))
+        .end;
+  };
+  EXPECT_EQ(clone_with(0), "");
+  EXPECT_EQ(clone_with(CLONE_NEWUSER), "ended with exit code 1");
+}
+
 TEST_P(BubblewrapTest, HasNoPowers) {
   spec_.proc = true;
-  EXPECT_NE(Run("unshare --user true").end, "");
   EXPECT_NE(Run("mount -t tmpfs none /tmp").end, "");
   EXPECT_THAT(Run("grep -E 'CapEff|CapBnd|NoNewPrivs' /proc/self/status").output,
               AnyOf("CapEff:\t0000000000000000\nCapBnd:\t0000000000000000\nNoNewPrivs:\t1\n"));

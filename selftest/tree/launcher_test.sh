@@ -4,8 +4,7 @@
 #   selftest/tree/launcher_test.sh ROOT BUILD
 #
 # Tests the launcher ./lab of the repository ROOT on simulated systems: stubs replace the programs that it calls. Checks
-# its packages, locks and messages. Nothing is installed or built. Only the tools of BUILD are real: they parse the
-# command lines.
+# its packages, locks and messages. Nothing is installed or built.
 set -uo pipefail
 launcher=$(realpath "${1:?the folder of the repository}")/lab
 # shellcheck source=selftest/checks.sh
@@ -14,14 +13,13 @@ trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$work"' EXIT
 trap 'exit 143' TERM
 bin=$work/bin root=$work/root
 export WORK=$work
-# Copies, because another user may have no access to the build.
-mkdir "$work/tools" && cp "${2:?a build}"/{runner/raftlab,grading/raftlab_{staff,reference}} "$work/tools/" || exit 2
 unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALLEL_LEVEL
 
 # ---- The simulated system. ----
 
-mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab tools/launcher/* environment.yml cmake/conda.sh raft/lab.json kvraft/lab.json \
-  tools/runner/options.txt grading/staff_options.txt tools/{serve,wordcount}/CMakeLists.txt "$root/")
+mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab tools/__init__.py tools/launcher/*.{py,toml} environment.yml \
+  cmake/conda.sh {raft,kvraft}/lab.json handout/*.py handout/course/*.py tests/raft/known_bugs/E02_* tools/serve/labs/{kv,}raft.cc "$root/")
+ln -s "$(python3 -c 'import sys; print(sys.executable)')" "$bin/python3"
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch uname; do
   ln -s "$(command -v "$program")" "$bin/"
 done
@@ -45,10 +43,10 @@ END
 stub sudo <<<'exec "$@"'
 stub cmake <<'END'
 if [[ $1 == --list-presets ]]; then echo '"release" "debug" "asan"'; exit; fi
-mkdir -p "build/$2"/{runner,grading} && touch "build/$2/build.ninja"
+echo "${CXX-}" >"$WORK/compiler"
+mkdir -p "build/$2"/{runner,grading,serve} && touch "build/$2/build.ninja"
 cat >"build/$2/runner/raftlab" <<'TOOL'
 #!/bin/bash
-[[ -z $RAFTLAB_PARSE_ONLY ]] || exec "$WORK/tools/${0##*/}" "$@"
 echo "the tool runs: $* (${RAFTLAB_BUILD##*/})"
 [[ $* != "test suspect"* ]] || { echo "raft_tests $2 --seed 7" >"$RAFTLAB_BUILD/suspect"; exit 1; }
 TOOL
@@ -58,7 +56,7 @@ printf '   0.000s a line of the log\ncrash: the test runs: %s\n' "$*"
 [[ $1 != suspect-guilty ]] || echo "ERROR: AddressSanitizer: heap-use-after-free" >&2
 TEST
 chmod +x "build/$2/runner/raftlab" "build/$2/tests/raft_tests"
-for tool in staff reference; do cp "build/$2/runner/raftlab" "build/$2/grading/raftlab_$tool"; done
+for tool in grading/raftlab_{staff,reference} serve/raftlab_serve; do cp "build/$2/runner/raftlab" "build/$2/$tool"; done
 END
 # A build waits after its first step while its folder has a pipe "go".
 stub ninja <<'END'
@@ -133,7 +131,30 @@ mv "$bin/apt-get" "$work/" && system "" ""
 lab test 2A
 expect 3 $? 'only on Debian and Ubuntu, and this is' 'Install micromamba or conda' 'Reopen in Container'
 (($(wc -l <"$work/said") == 2)) || fail "more than a sentence and a command"
+
+# A Mac gets the container first, also if it has micromamba.
+rm "$bin/uname" && stub uname <<<'echo Darwin' && stub micromamba <<<'exit 1'
+lab test 2A
+expect 3 $?
+matches '^lab: on macOS, Raftlab runs in its container'
+lab --version
+expect 0 $? 'Raftlab '
+rm "$bin"/{uname,micromamba} && ln -s "$(command -v uname)" "$bin/"
 mv "$work/apt-get" "$bin/"
+
+# A system without Python gets it before the launcher starts, and nothing else.
+sed 's,/usr/bin/python3,/no/python3,' "$launcher" >"$root/lab" && mv "$bin/python3" "$work/"
+system "" "python3=3.11.2"
+lab --help
+grep -qs 'install .*recommends python3$' "$work/apt" || fail "Python was not installed"
+cp "$launcher" "$root/lab" && mv "$work/python3" "$bin/"
+
+# The user's own conda environment stays out of a build with the packages of apt.
+system "$all libboost-fiber-dev=1.99" "$all"
+mkdir -p "$work"/conda/{bin,conda-meta} && printf '#!/bin/bash\nexit 1\n' >"$work/conda/bin/cmake" && chmod +x "$work/conda/bin/cmake"
+(cd "$root" && PATH=$work/conda/bin:$bin CXX=$work/conda/bin/g++ ./lab test 2A) >"$work/said" 2>&1
+expect 0 $? 'the tool runs: test 2A'
+[[ $(<"$work/compiler") == '' ]] || fail "CMake got the compiler of a conda environment"
 
 # ---- Builds: their steps show at once, and only builds in the same folder wait for each other. ----
 
@@ -164,22 +185,42 @@ builds() {
 }
 builds 'raftlab raft_tests' test 2a --seeds 3
 builds 'raftlab kvraft_tests' list 3
-builds 'raftlab kvraft_tests raft_tests' test 2A --seed 1 3B
-builds 'raftlab kvraft_tests raft_tests' test 2A backup
-builds 'raftlab kvraft_tests raft_tests' test --seeds 2
-builds 'raftlab kvraft_tests raft_tests' test --json after2A.json
+builds 'raftlab raft_tests kvraft_tests' test 2A --seed 1 3B
+builds 'raftlab raft_tests kvraft_tests' test 2A backup
+builds 'raftlab raft_tests kvraft_tests' test --seeds 2
+builds 'raftlab raft_tests kvraft_tests' test --json after2A.json
 builds 'raftlab raft_tests' test --json 3B 2A
 builds 'raftlab raft_tests' replay --seed 3 Raft2B.Backup
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' build --isolated 3
 builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
-builds 'raftlab_reference kvraft_tests raft_tests' grade --reference
+builds 'raftlab_reference raft_tests kvraft_tests' grade --reference
 builds 'raftlab_reference raft_tests' grade --reference --stages 2A,2B,2C,2D
-builds 'raftlab_reference kvraft_tests raft_tests' grade --reference --stages=2X,3A
+builds 'raftlab_reference raft_tests kvraft_tests' grade --reference --stages=2X,3A
 builds 'raftlab_staff raft_tests raft_judge raft_server node_host' build 2A --isolated --staff
 builds 'raftlab_staff raft_tests raft_judge raft_server node_host' replay Raft2B.Backup --submission ada
+builds 'raftlab_serve kvraft_server' serve
+builds 'raftlab_serve raft_server' serve --lab=2
+builds 'raftlab_staff raft_tests raft_tests_loaded raft_server' mutants E02 --quick
+builds '' status
+echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup"}}' >"$root/build/last.json"
+builds 'raftlab kvraft_tests' test --failed
+builds 'raftlab raft_tests' replay
 
-# A mistake needs no test program.
-builds raftlab test --sedes 3
+# A grading needs the labs of its stages, and those that its folder has already.
+builds 'raftlab_staff kvraft_tests kvraft_judge kvraft_server node_host' grade class --stages 3A --out grades
+mkdir -p "$root"/grades/{received/ada/2A-0123,submissions} && echo '{"schema": "raftlab-class-7"}' >"$root/grades/grades.json"
+builds 'raftlab_staff raft_tests' export csv grades
+builds 'raftlab_staff raft_tests raft_judge raft_server node_host' grade class --stages 2B --out grades
+builds 'raftlab_staff raft_tests kvraft_tests raft_judge kvraft_judge raft_server kvraft_server node_host' grade class --stages 3A --out grades
+echo '{"schema": "raftlab-class-3"}' >"$root/grades/grades.json"
+builds 'raftlab_staff raft_tests kvraft_tests' export csv grades
+
+# A mistake needs no build.
+builds '' search
+says 'NAMES is required'
+builds '' test --seeds
+says '--seeds needs a value'
+builds '' test --sedes 3
 lab test --sedes 3
 expect 2 $? 'the nearest is --seeds'
 lab --version
@@ -188,7 +229,11 @@ expect 0 $? "Raftlab $(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$2/CMakeCac
 # ---- Help needs no package and no build. ----
 
 system "" "$all"
-for command in $(sed -sn 's/^  \.\/lab \([a-z]\+\).*/\1/p' "$1"/{tools/runner/help.txt,grading/staff_help.txt} | sort -u); do
+mkdir "$root/mapreduce" && cp "$1/mapreduce/lab.json" "$root/mapreduce/"
+lab completion -- ''
+commands=$(<"$work/said")
+(($(wc -l <<<"$commands") > 30)) || fail "the completion offers too few commands"
+for command in $commands; do
   lab "$command" --help
   expect 0 $? "Usage: ./lab $command"
 done
@@ -197,6 +242,37 @@ expect 0 0 '--seeds' '--course'
 lab tset --help
 expect 2 $? 'there is no command tset'
 [[ ! -e $work/apt && ! -e $root/build ]] || fail "--help has installed or built something"
+
+# ---- A new command is one row of the table. ----
+
+system "$all libboost-fiber-dev=1.99" "$all sl=5"
+cat >>"$root/tools/launcher/commands.toml" <<'END'
+
+[commands.greet]
+about = "Greets the servers of a stage."
+program = "runner/raftlab hello"
+packages = ["sl"]
+targets = ["{lab}_server"]
+labs = "STAGE"
+completes = ["stages"]
+examples = { "2A" = "greet the servers" }
+arguments = { "STAGE" = "as in 2A", "--loudly" = "with a raised voice" }
+END
+builds 'raftlab kvraft_server' greet 3A --loudly
+says 'the tool runs: hello 3A --loudly'
+grep -q 'install .* sl$' "$work/apt" || fail "the new command did not get its package"
+lab --help
+matches '^  \./lab greet 2A +greet the servers$'
+lab greet --help
+expect 0 $? 'Usage: ./lab greet STAGE [OPTION...]' 'with a raised voice'
+for words in 'gre=greet' 'greet --l=--loudly' 'greet 3B=3B'; do
+  # shellcheck disable=SC2086  # several words
+  lab completion -- ${words%=*}
+  is "the completion of ${words%=*}" "$(<"$work/said")" "${words#*=}"
+done
+(cd "$root" && PATH=$bin python3 -Bc 'import pathlib, runpy
+print(runpy.run_path("'"$1"'/handout/manual/commands.py")["commands_text"](pathlib.Path.cwd()))') >"$work/said"
+says "| \`--loudly\` | with a raised voice |"
 
 # ---- The debugger gets the debug build, unless the user has chosen a preset. ----
 

@@ -1,15 +1,15 @@
-#!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab read`: writes the pages as HTML into build/pages/, and opens one of them."""
 
-import argparse
 import html
-import os
 import re
 import shutil
 import subprocess
-import sys
 from pathlib import Path
+
+from handout.problem import Fault, Problem, say
+from tools.launcher.call import Call
+from tools.launcher.processes import open_in_browser
 
 _HEAD = """<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{title}</title>
 <style>
@@ -48,25 +48,19 @@ def write_pages(root: Path, out: Path) -> None:
                     copy_function=shutil.copyfile)
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(prog="./lab read")
-    parser.add_argument("page", nargs="?", default="")
-    wanted = parser.parse_args().page.lower().removesuffix(".md")
-    root = Path(os.environ["RAFTLAB_ROOT"])
+def open_page(call: Call) -> None:
+    wanted = call.line.value("PAGE").lower().removesuffix(".md")
+    root = call.workspace.root
     pages = [page for folder in ("handout/pages", "docs") for page in sorted((root / folder).glob("*.md"))]
     page = next((page for page in pages if page.stem.lower() == wanted), None)
     if page is None:
-        print("lab: name one of these pages:", *(page.stem for page in pages), file=sys.stderr)
-        return 2
+        raise Problem(f"name one of these pages: {' '.join(page.stem for page in pages)}")
     try:
         write_pages(root, root / "build/pages")
     except OSError as error:
-        print(f"lab: cannot write the pages: {error}.", file=sys.stderr)
-        return 3
+        raise Fault(f"cannot write the pages: {error}.") from error
+    if not shutil.which("cmark-gfm"):
+        say("the page shows plain Markdown, because the program cmark-gfm is missing: apt-get install cmark-gfm.")
     written = root / "build/pages" / page.relative_to(root).with_suffix(".html")
     print(f"Open this page in your browser:\n  {written}", flush=True)
-    return subprocess.run(["bash", Path(__file__).with_name("open_page.sh"), written], check=False).returncode
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+    open_in_browser(written)

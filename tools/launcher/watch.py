@@ -1,9 +1,7 @@
-#!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab watch`: runs `./lab test` with its arguments after each save. The last failure runs first."""
 
 import contextlib
-import json
 import os
 import signal
 import subprocess
@@ -11,9 +9,13 @@ import sys
 import time
 from pathlib import Path
 
-_SUFFIXES = (".cc", ".cpp", ".h", ".hpp", ".inc")
+from handout.files import CXX_SUFFIXES
+from handout.problem import FAILED, INTERRUPTED, USAGE
+from tools.launcher.call import Call
+from tools.launcher.needed_labs import read_last_runs
+from tools.launcher.workspace import Workspace
+
 _PAUSE = 0.2  # seconds between two looks at the files
-_FAILED, _USAGE, _INTERRUPTED = 1, 2, 130  # exit codes of ./lab
 
 
 class Saved(Exception):
@@ -21,19 +23,20 @@ class Saved(Exception):
 
 
 class Watch:
-    def __init__(self) -> None:
-        self._root, self._work = Path(os.environ["RAFTLAB_ROOT"]), Path(os.environ["RAFTLAB_WORK"])
+    def __init__(self, workspace: Workspace) -> None:
+        self._workspace = workspace
+        self._work = workspace.work or workspace.root
         self._dates = self._read_dates()
 
     def run_round(self, arguments: list[str]) -> int:
         """Returns the exit code of the tests. Raises Saved if a save has made them needless."""
         if failure := self._last_failure():
             code = self._test(failure, is_quiet=True)
-            if code > _USAGE:  # the compiler has told why
+            if code > USAGE:  # the compiler has told why
                 return code
-            if code != _USAGE:
-                print(f"{failure[0]}, seed {failure[2]}: {'still fails' if code == _FAILED else 'passes now'}. All tests follow.\n",
-                      flush=True)
+            if code != USAGE:
+                state = "still fails" if code == FAILED else "passes now"
+                print(f"{failure[0]}, seed {failure[2]}: {state}. All tests follow.\n", flush=True)
         return self._test(arguments)
 
     def await_save(self) -> None:
@@ -44,11 +47,12 @@ class Watch:
 
     def _read_dates(self) -> dict[Path, int]:
         dates = {}
-        for lab in (manifest.parent.name for manifest in self._root.glob("*/lab.json")):
-            for path in [*(self._work / lab).rglob("[!.]*"), *(self._work / "tests" / lab).glob("[!.]*")]:
-                with contextlib.suppress(OSError):  # an editor may replace the file meanwhile
-                    if path.suffix in _SUFFIXES:
-                        dates[path] = path.stat().st_mtime_ns
+        for lab in self._workspace.labs:
+            with contextlib.suppress(OSError):  # an editor may replace a file meanwhile
+                code = [self._work / lab.folder / path for path in self._workspace.own_files(lab).roles]
+                tests = (self._work / "tests" / lab.folder).glob("[!.]*")
+                for path in [*code, *(test for test in tests if test.suffix in CXX_SUFFIXES)]:
+                    dates[path] = path.stat().st_mtime_ns
         return dates
 
     def _look(self) -> None:
@@ -58,17 +62,19 @@ class Watch:
 
     def _last_failure(self) -> list[str]:
         """Returns the arguments of its run, from the file of tools/runner/last_runs.h."""
-        with contextlib.suppress(OSError, ValueError, KeyError):
-            last = json.loads((self._root / "build/last.json").read_bytes())
+        with contextlib.suppress(KeyError):
+            last = read_last_runs(self._workspace.root)
             failure = last["reported"]
             if failure["test"] in last["failed"]:
                 return [failure["test"], "--seed", str(failure["seed"]), "--strategy", failure["strategy"]]
         return []
 
     def _test(self, arguments: list[str], is_quiet: bool = False) -> int:
-        with subprocess.Popen(["bash", os.environ["RAFTLAB_LAUNCHER"], "test", *arguments], start_new_session=True,
+        workspace = self._workspace
+        settings = {"RAFTLAB_FOLDER": str(self._work), "LAB_PRESET": workspace.chosen_preset}
+        with subprocess.Popen(["bash", workspace.framework / "lab", "test", *arguments], start_new_session=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL if is_quiet else None,
-                              env=os.environ | {"RAFTLAB_FOLDER": str(self._work)}) as test:
+                              env=os.environ | settings) as test:
             try:
                 while True:
                     with contextlib.suppress(subprocess.TimeoutExpired):
@@ -79,21 +85,20 @@ class Watch:
                     os.killpg(test.pid, signal.SIGTERM)
 
 
-def main(arguments: list[str]) -> int:
+def watch(call: Call) -> int:
+    workspace = call.workspace
+    if workspace.supply is not None:  # a save must not interrupt the first build of the framework
+        workspace.supply(workspace, [f"{lab}_tests" for lab in call.labs], "raftlab")
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
-    watch = Watch()
+    watcher = Watch(workspace)
     try:
         while True:
             print("\x1b[H\x1b[2J" if sys.stdout.isatty() else "", end="", flush=True)
             with contextlib.suppress(Saved):
-                if watch.run_round(arguments) == _USAGE:
-                    return _USAGE
+                if watcher.run_round(call.line.words) == USAGE:
+                    return USAGE
                 print("\nWaiting for your next save. Ctrl-C ends.", flush=True)
-                watch.await_save()
+                watcher.await_save()
     except KeyboardInterrupt:
-        return _INTERRUPTED
-
-
-if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+        return INTERRUPTED

@@ -4,7 +4,6 @@
 import argparse
 import os
 import signal
-import subprocess
 import sys
 from pathlib import Path
 from typing import NoReturn
@@ -12,6 +11,7 @@ from typing import NoReturn
 from handout.files import write_files
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem, say
+from tools.launcher.practice import open_page_of
 from tools.practice.interview import interview
 from tools.practice.pages import pages_of
 from tools.practice.programs import build_of
@@ -67,7 +67,9 @@ def practice(names: list[str], out: Path | None) -> int:
     if missing := [stage for stage in stages if stage not in pages]:
         say(f"there are no exercises for {' '.join(missing)}: no known bug gives a run with a clear answer.")
     if out is None:
-        return subprocess.run(["bash", ROOT / "tools/runner/practice.sh", folder, *stages], check=False).returncode if pages else 2
+        if pages:
+            open_page_of(folder, stages)
+        return 0 if pages else 2
     say(f"wrote the pages of these stages into {out}: {' '.join(pages) or 'none'}.")
     return 0
 

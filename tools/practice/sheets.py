@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handout.cxx import declarations_of
-from handout.files import CXX_SUFFIXES
 from handout.labs import Lab
 from handout.rules import load_tables
 from tools.practice.events import plain_fields
@@ -120,8 +119,8 @@ def must_save(moment: Moment) -> list[str]:
 
 
 def _sources_in(folder: Path, lab: Lab) -> dict[str, str]:
-    return {f"{lab.folder}/{path.name}": path.read_text(encoding="utf-8", errors="replace")
-            for path in sorted((folder / lab.folder).glob("*")) if path.suffix in CXX_SUFFIXES and path.is_file()}
+    return {f"{lab.folder}/{path}": (folder / lab.folder / path).read_text(encoding="utf-8", errors="replace")
+            for path in lab.own_files(folder / lab.folder).roles}
 
 
 def _handlers(moment: Moment, code: dict[str, str]) -> list[tuple[str, int, int]]:

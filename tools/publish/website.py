@@ -12,16 +12,16 @@ sys.dont_write_bytecode = True
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
 from handout.labs import ROOT  # noqa: E402
-from handout.problem import FAILED, USAGE, Problem, Progress, exit_on_problem, say  # noqa: E402
+from handout.problem import FAILED, FAULT, USAGE, Problem, Progress, exit_on_problem, say  # noqa: E402
 from handout.site.exercises import add_exercises  # noqa: E402
 from handout.site.folder import check_folder, replace_site  # noqa: E402
 from handout.site.generator import generate  # noqa: E402
 from handout.site.leaks import secrets_in  # noqa: E402
 from handout.site.pages import Site, site_of_course, site_of_project, site_of_stage  # noqa: E402
 from handout.site.pictures import add_pictures  # noqa: E402
+from tools.launcher.workspace import open_tree  # noqa: E402
 from tools.practice.pages import pages_of  # noqa: E402
-
-PARSED = 100  # an exit code
+from tools.practice.programs import build_of  # noqa: E402
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -46,9 +46,20 @@ def choose_site(options: argparse.Namespace) -> Site:
     return site_of_project()
 
 
-def write_site(site: Site, out: Path, has_runs: bool) -> None:
-    if has_runs:
-        add_pictures(site, Path(os.environ.get("RAFTLAB_BUILD", ROOT / "build/release")))
+def build_labs_of(site: Site) -> Path:
+    """Builds the programs that draw the runs of the site's stages, and returns the build folder."""
+    workspace = open_tree(ROOT, build_of(ROOT).name)
+    labs = [lab.folder for lab in workspace.labs if set(lab.stages) & set(site.stages)]
+    targets = [f"{lab}_{kind}" for lab in labs for kind in ("tests", "tests_loaded", "server")]
+    build = workspace.provide(["raftlab_staff", *targets]).build
+    os.environ.update(RAFTLAB_ROOT=str(ROOT), RAFTLAB_BUILD=str(build), RAFTLAB_LABS="\n".join(labs))
+    return build
+
+
+def write_site(site: Site, out: Path, build: Path | None) -> None:
+    """Without a build, the site has no live pictures and no exercises."""
+    if build is not None:
+        add_pictures(site, build)
         add_exercises(site, pages_of(ROOT, site.stages))
     site.remove_markers_and_dead_links()
     if site.is_for_students and (secrets := list(secrets_in(site))):
@@ -64,11 +75,10 @@ def main() -> None:
     with exit_on_problem(USAGE):
         check_folder(options.out)
         site = choose_site(options)
-    if os.environ.get("RAFTLAB_PARSE_ONLY"):  # see tools/runner/parsed_command.h
-        print("--no-runs true" if options.no_runs else "")
-        sys.exit(PARSED)
+    with exit_on_problem(FAULT):
+        build = None if options.no_runs else build_labs_of(site)
     with exit_on_problem(FAILED):
-        write_site(site, options.out, not options.no_runs)
+        write_site(site, options.out, build)
 
 
 if __name__ == "__main__":

@@ -4,21 +4,21 @@ find_package(pugixml REQUIRED GLOBAL)
 
 # CLI11 is slow to compile. So its users are in no library: each program compiles them in one unit with its main().
 add_library(command_line INTERFACE)
-target_sources(command_line INTERFACE command_line.cc parsed_command.cc tool.cc)
+target_sources(command_line INTERFACE command_line.cc tool.cc)
 target_link_libraries(command_line INTERFACE campaign CLI11::CLI11)
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
-list(REMOVE_ITEM commands parsed_command.cc)
 list(APPEND commands guide.cc isolation.cc last_runs.cc linking.cc sdk.cc steps.cc submit_trial.cc system/run_limited.cc system/sandbox.cc)
+list(APPEND commands system/namespace_filter.cc)
 file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
-list(REMOVE_ITEM sources ${commands} command_line.cc parsed_command.cc tool.cc subcommands.cc main.cc)
+list(REMOVE_ITEM sources ${commands} command_line.cc tool.cc subcommands.cc main.cc)
 raftlab_library(campaign SOURCES ${sources}
   DEPS labgob_json absl::strings absl::str_format absl::status absl::statusor absl::time pugixml::pugixml ${CMAKE_DL_LIBS})
 target_include_directories(campaign PUBLIC ..)
 target_compile_definitions(campaign PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                            RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}" RAFTLAB_VERSION="${PROJECT_VERSION}")
-raftlab_library(runner SOURCES ${commands} DEPS campaign)
+raftlab_library(runner SOURCES ${commands} DEPS campaign PkgConfig::SECCOMP)
 # Each version of g++ needs its own gcov.
 string(REGEX MATCH "^[0-9]+" major "${CMAKE_CXX_COMPILER_VERSION}")
 find_program(RAFTLAB_GCOV NAMES gcov-${major} gcov)

@@ -59,7 +59,6 @@ bool CanIsolateSubmissions();
 
 int TestCommand(const CampaignOptions& options, const Site& site);
 int SubmitCommand(const SubmitOptions& options, const Site& site);
-int StatusCommand(const Site& site);
 int ListCommand(const std::vector<std::string>& names, const Site& site);
 
 // These become another program.

@@ -7,9 +7,7 @@
 #include <set>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 
@@ -28,8 +26,11 @@ absl::StatusOr<LabManifest> ReadManifest(const fs::path& path) {
     if (json->is_object()) json->emplace(list, nlohmann::json::array());
   }
   // With "alone": true, the lab's handouts have only the labs of `builds_on`, and the handouts of
-  // other labs leave it out. Only handout/labs.py reads this key.
-  if (json->is_object()) json->erase("alone");
+  // other labs leave it out. "core" lists the stages that are no electives. Only handout/manifest.py
+  // reads these keys.
+  for (const char* key : {"alone", "core"}) {
+    if (json->is_object()) json->erase(key);
+  }
   if (json->contains("stages") && (*json)["stages"].is_array()) {
     for (nlohmann::json& stage : (*json)["stages"]) {
       if (stage.is_object()) stage.emplace("needs", nlohmann::json::array());
@@ -80,55 +81,24 @@ std::vector<std::string> Lab::EditedPaths() const {
 }
 
 std::vector<std::string> Lab::SolutionPaths(const std::string& tree) const {
-  constexpr int kDeepest = 8;  // links may form a circle
   const fs::path home = absl::StrCat(tree, "/", folder);
-  const std::vector<std::string> names = CxxFilesIn(home);
-  std::vector<std::string> paths;
-  for (const std::string& name : names) {
-    if (std::ranges::count(manifest.given, name) > 0) continue;
-    paths.push_back(absl::StrCat(folder, "/", name));
-  }
-  std::set<std::string> nested;
+  std::set<std::string> present;
   std::error_code error;
   for (fs::recursive_directory_iterator it(home,
                                            fs::directory_options::follow_directory_symlink |
                                                fs::directory_options::skip_permission_denied,
                                            error);
        !error && it != fs::end(it); it.increment(error)) {
-    if (it.depth() == kDeepest) it.disable_recursion_pending();
-    const std::string path = folder / it->path().lexically_relative(home);
+    if (it.depth() == kDeepestSubfolder) it.disable_recursion_pending();  // links may form a circle
     std::error_code ignored;
-    if (it.depth() > 0 && it->is_regular_file(ignored) && MayBeOwn(path, names))
-      nested.insert(path);
+    if (it->is_regular_file(ignored)) present.insert(it->path().lexically_relative(home));
   }
-  paths.insert(paths.end(), nested.begin(), nested.end());
+  std::vector<std::string> paths;
+  for (const std::string& path : OwnFilesAmong(present, folder, manifest.given)) {
+    paths.push_back(absl::StrCat(folder, "/", path));
+  }
+  std::ranges::stable_sort(paths, {}, IsInSubfolder);
   return paths;
-}
-
-bool IsInSubfolder(std::string_view path) { return std::ranges::count(path, '/') > 1; }
-
-bool MayBeOwn(const std::string& path, const std::vector<std::string>& names) {
-  const std::vector<std::string> parts = absl::StrSplit(path, '/');
-  const auto is_of_a_tool = [](const std::string& part) {
-    return part.starts_with('.') || part == "CMakeFiles";
-  };
-  if (std::ranges::any_of(parts, is_of_a_tool)) return false;
-  if (IsNameAmong(parts[1], {parts[0], "sim", "labgob", "labrpc", "cmake", "absl", "boost"})) {
-    return false;
-  }
-  return IsHeader(path) || (IsSource(path) && std::ranges::count(names, parts.back()) == 0);
-}
-
-bool IsSource(std::string_view path) { return path.ends_with(".cc") || path.ends_with(".cpp"); }
-
-bool IsHeader(std::string_view path) {
-  return path.ends_with(".h") || path.ends_with(".hpp") || path.ends_with(".inc");
-}
-
-bool IsNameAmong(std::string_view name, const std::vector<std::string>& names) {
-  return std::ranges::any_of(names, [&](const std::string& other) {
-    return absl::EqualsIgnoreCase(other, std::string(name));
-  });
 }
 
 std::string ExceededLimit(const std::string& folder, int64_t files, int64_t bytes) {

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Each lab is a folder with a manifest, lab.json. It is the only place that lists the lab's stages,
-// its given files and the files of its skeleton. CMake and handout/labs.py read it as well.
+// its given files and the files of its skeleton. CMake and handout/manifest.py read it as well.
 
 #ifndef RAFTLAB_RUNNER_LABS_H_
 #define RAFTLAB_RUNNER_LABS_H_
@@ -14,6 +14,7 @@
 #include <boost/describe.hpp>
 
 #include "absl/status/statusor.h"
+#include "runner/own_files.h"
 #include "runner/results/results.h"
 
 namespace grading {
@@ -49,23 +50,10 @@ struct Lab {
 
   // Edited files as "raft/raft.h", in the order of the manifest.
   std::vector<std::string> EditedPaths() const;
-  // The same for all C++ files that are not given, in the lab's folder below `tree`. Those of its
-  // subfolders come last.
+  // The same for all files of the solution (own_files.h), in the lab's folder below `tree`. Those of
+  // its subfolders come last.
   std::vector<std::string> SolutionPaths(const std::string& tree) const;
 };
-
-// By the suffix of the path: .cc and .cpp are compiled, and .h, .hpp and .inc are included.
-bool IsSource(std::string_view path);
-bool IsHeader(std::string_view path);
-
-// Does the path, such as "raft/util/log.h", lie in a subfolder of its lab?
-bool IsInSubfolder(std::string_view path);
-// May such a file be a part of the solution? `names` are the files in the lab's folder itself: a source
-// with one of these names is a copy. Folders of tools stay out, and those that would hide given headers.
-bool MayBeOwn(const std::string& path, const std::vector<std::string>& names);
-
-// Is the name one of `names`, on a disk that ignores letter case?
-bool IsNameAmong(std::string_view name, const std::vector<std::string>& names);
 
 // The limits of a solution in one lab's folder.
 inline constexpr int64_t kMostSolutionFiles = 64;

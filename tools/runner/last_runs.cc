@@ -3,7 +3,7 @@
 #include "runner/last_runs.h"
 
 #include <algorithm>
-#include <functional>
+#include <cstdlib>
 
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
@@ -38,15 +38,9 @@ void WriteLastRuns(const Site& site, const LastRuns& runs) {
   WriteReport(PathOfLastRuns(site), labgob::ToLine(runs)).IgnoreError();
 }
 
-std::string DigestOfCode(const Site& site, const std::vector<Lab>& labs, const Lab& lab) {
-  std::string code;
-  for (const Lab& each : labs) {
-    if (each.folder != lab.folder && std::ranges::count(lab.manifest.builds_on, each.folder) == 0)
-      continue;
-    for (const std::string& path : each.SolutionPaths(site.root))
-      absl::StrAppend(&code, path, "\n", ReadTextFile(site.root + "/" + path).value_or(""));
-  }
-  return absl::StrCat(std::hash<std::string>()(code));
+std::string DigestOfCode(const Lab& lab) {
+  const char* const digest = std::getenv(absl::StrCat("RAFTLAB_CODE_", lab.folder).c_str());
+  return digest == nullptr ? "" : digest;
 }
 
 }  // namespace grading

@@ -52,8 +52,9 @@ LastRuns ReadLastRuns(const Site& site);
 // Does nothing if the tree cannot be written.
 void WriteLastRuns(const Site& site, const LastRuns& runs);
 
-// Changes with the student's files in this lab, and in the labs below it.
-std::string DigestOfCode(const Site& site, const std::vector<Lab>& labs, const Lab& lab);
+// Changes with the student's files in this lab, and in the labs below it. The launcher computes it
+// (tools/launcher/last_runs.py), because its `status` compares it without any compiled program.
+std::string DigestOfCode(const Lab& lab);
 
 }  // namespace grading
 

@@ -53,12 +53,14 @@ class SourceChooser {
     if (absl::Status status = CompileAll(Role::kListed); !status.ok()) return status;
     // Among rivals, the more complete one wins.
     std::ranges::stable_sort(waiting_, {}, [](const Compiled& it) {
-      return std::tuple(it.source.role, IsInSubfolder(it.source.path),
-                        -std::ssize(it.symbols.unique));
+      return std::tuple(it.source.role, -std::ssize(it.symbols.unique));
     });
     LinkWaiting();
     // All added sources are compiled together, so that rivals among them are noticed.
     absl::Status status = missing_.empty() ? absl::OkStatus() : CompileAll(Role::kAdded);
+    // As in the build at home, a source in the lab's folder itself comes before one in a subfolder.
+    std::ranges::stable_sort(waiting_, {},
+                             [](const Compiled& it) { return IsInSubfolder(it.source.path); });
     LinkWaiting();
     for (const Role role : {Role::kUntouched, Role::kStandIn}) {
       for (const LinkSource& source : sources_) {

@@ -15,37 +15,33 @@
 namespace grading {
 namespace {
 
-// Gives an option a value, as if it had been typed. So the launcher learns of it, too (parsed_command.h).
-void Give(CLI::App* command, const char* option, const std::string& value, std::string* field) {
-  if (!field->empty() || value.empty()) return;
-  command->get_option(option)->add_result(value);
-  *field = value;
+// Gives an option a value, unless the user has typed one.
+void Give(const std::string& value, std::string* option) {
+  if (option->empty()) *option = value;
 }
 
-void NameFailedTests(CLI::App* test, CampaignOptions* options) {
+void NameFailedTests(CampaignOptions* options) {
   const LastRuns last = ReadLastRuns(Site::Find());
   if (last.failed.empty())
     throw CLI::ValidationError("--failed: no test has failed in its last run");
   options->names = last.failed;
-  test->get_option("NAMES")->add_result(last.failed);
-  if (options->seed.empty()) Give(test, "--seeds", last.seeds, &options->seeds);
-  Give(test, "--strategy", last.reported.strategy, &options->strategy);
+  if (options->seed.empty()) Give(last.seeds, &options->seeds);
+  Give(last.reported.strategy, &options->strategy);
 }
 
-void NameLastFailure(CLI::App* command, ReplayOptions* options) {
+void NameLastFailure(ReplayOptions* options) {
   if (!options->test.empty()) return;
   const ReportedFailure last = ReadLastRuns(Site::Find()).reported;
   if (last.test.empty() || !options->submission.empty())
     throw CLI::ValidationError(
         "./lab test has reported no failure here, so name a test and its seed");
-  Give(command, "TEST", last.test, &options->test);
+  Give(last.test, &options->test);
   if (!options->seed.empty()) return;
-  Give(command, "--seed", absl::StrCat(last.seed), &options->seed);
-  Give(command, "--strategy", last.strategy, &options->strategy);
-  Give(command, "--stop-at", last.stop_at, &options->stop_at);
+  Give(absl::StrCat(last.seed), &options->seed);
+  Give(last.strategy, &options->strategy);
+  Give(last.stop_at, &options->stop_at);
   if (!last.isolated || options->explain || options->gdb || options->debugged) return;
   options->isolated = true;
-  command->get_option("--isolated")->add_result("true");
 }
 
 Action AddTest(CLI::App* app) {
@@ -60,7 +56,7 @@ Action AddTest(CLI::App* app) {
   const CLI::Option* const failed = test->add_flag("--failed")->excludes("NAMES");
   AddCampaignOptions(test, options.get());
   test->callback([=] {
-    if (*failed) NameFailedTests(test, options.get());
+    if (*failed) NameFailedTests(options.get());
   });
   return [options](const Site& site) {
     TellWidth();
@@ -72,7 +68,7 @@ Action AddReplay(CLI::App* app) {
   const auto options = std::make_shared<ReplayOptions>();
   CLI::App* replay = app->add_subcommand("replay");
   replay->add_option("TEST", options->test);
-  replay->callback([=] { NameLastFailure(replay, options.get()); });
+  replay->callback([=] { NameLastFailure(options.get()); });
   replay->add_option("--seed", options->seed);
   replay->add_option("--strategy", options->strategy);
   replay->add_option("--log", options->log);
@@ -101,7 +97,7 @@ Action AddExplain(CLI::App* app) {
   options->explain = true;
   CLI::App* explain = app->add_subcommand("explain");
   explain->add_option("TEST", options->test);
-  explain->callback([=] { NameLastFailure(explain, options.get()); });
+  explain->callback([=] { NameLastFailure(options.get()); });
   explain->add_option("--seed", options->seed);
   explain->add_option("--strategy", options->strategy);
   explain->add_option("--html", options->html);
@@ -129,11 +125,6 @@ Action AddList(CLI::App* app) {
   return [names](const Site& site) { return ListCommand(*names, site); };
 }
 
-Action AddStatus(CLI::App* app) {
-  app->add_subcommand("status");
-  return StatusCommand;
-}
-
 Action AddSubmit(CLI::App* app) {
   const auto options = std::make_shared<SubmitOptions>();
   CLI::App* submit = app->add_subcommand("submit");
@@ -156,7 +147,7 @@ Action AddBuild(CLI::App* app) {
 }  // namespace
 
 std::vector<AddSubcommand> StudentSubcommands() {
-  return {AddTest, AddReplay, AddExplain, AddSearch, AddList, AddStatus, AddSubmit, AddBuild};
+  return {AddTest, AddReplay, AddExplain, AddSearch, AddList, AddSubmit, AddBuild};
 }
 
 }  // namespace grading

@@ -9,7 +9,7 @@
 
 namespace grading {
 
-// The subcommands that students have. runner/options.txt explains their options.
+// The subcommands that students have. tools/launcher/commands.toml explains their options.
 std::vector<AddSubcommand> StudentSubcommands();
 
 }  // namespace grading

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // `./lab submit 2B` packs the files that a grader takes, after it has built them in a fresh copy.
-// Then it tests this copy.
+// It puts its own zip through the grader's rule for a student's files, and then tests the copy.
 
 #include <algorithm>
 #include <filesystem>
@@ -23,6 +23,7 @@
 #include "runner/submit_trial.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
 
@@ -89,16 +90,35 @@ absl::Status CheckLimits(const Lab& lab, const Paths& paths, const std::string& 
   return exceeded.empty() ? absl::OkStatus() : NotPacked(exceeded + ".");
 }
 
+// Asks handout/own_files.py, as the build at home does. Prints the C++ files that it leaves out.
+absl::StatusOr<Paths> FilesAtHome(const Lab& lab, const std::string& root) {
+  const auto run = RunIn(root, {"python3", "-BEm", "handout.own_files", lab.folder, lab.folder,
+                                absl::StrJoin(lab.manifest.given, ","), ""});
+  if (!run.ok()) return run.status();
+  if (!run->ok()) return absl::InternalError("handout/own_files.py has failed: " + run->output);
+  Paths paths;
+  for (const absl::string_view line : absl::StrSplit(run->output, '\n', absl::SkipEmpty())) {
+    const std::pair<std::string, std::string> row = absl::StrSplit(line, absl::MaxSplits(' ', 1));
+    if (row.first == "unused") {
+      Print(PlainText(row.second) + "\n");
+    } else {
+      paths.push_back(absl::StrCat(lab.folder, "/", row.second));
+    }
+  }
+  return paths;
+}
+
 // The student's files in the labs' folders. Those in subfolders count for the limits only if needed.
 absl::StatusOr<Paths> FindOwnFiles(const std::vector<Lab>& labs, const Sdk& sdk,
                                    const std::string& root) {
   Paths own;
   for (const Lab& lab : labs) {
     if (std::ranges::count(sdk.folders, lab.folder) == 0) continue;
-    Paths paths = lab.SolutionPaths(root);
-    own.insert(own.end(), paths.begin(), paths.end());
-    std::erase_if(paths, IsInSubfolder);
-    if (absl::Status status = CheckLimits(lab, paths, root); !status.ok()) return status;
+    absl::StatusOr<Paths> paths = FilesAtHome(lab, root);
+    if (!paths.ok()) return paths.status();
+    own.insert(own.end(), paths->begin(), paths->end());
+    std::erase_if(*paths, IsInSubfolder);
+    if (absl::Status status = CheckLimits(lab, *paths, root); !status.ok()) return status;
   }
   return own;
 }
@@ -219,13 +239,41 @@ absl::StatusOr<Paths> BuildCopy(CopyCompiler* compiler, const Sdk& sdk, const Pa
   return own;
 }
 
-absl::Status PackCopy(const std::string& copy, const Paths& own, OutputFile* archive) {
-  Paths command = {"cmake", "-E", "tar", "cf", "packed.zip", "--format=zip"};
-  command.insert(command.end(), own.begin(), own.end());
-  const auto packed = RunIn(copy, command);
-  if (!packed.ok()) return packed.status();
-  if (!packed->ok()) return absl::InternalError("cmake could not pack: " + packed->output);
-  return archive->Write(TextOfFile(copy + "/packed.zip"));
+// Runs a tool of `cmake -E`. Its libarchive converts the names of files from the locale's encoding.
+absl::Status RunTar(const std::string& folder, const Paths& arguments) {
+  Paths command = {"LC_ALL=C.UTF-8", "cmake", "-E", "tar"};
+  command.insert(command.end(), arguments.begin(), arguments.end());
+  const auto run = RunIn(folder, command);
+  if (!run.ok()) return run.status();
+  return run->ok() ? absl::OkStatus() : absl::InternalError("cmake -E tar: " + run->output);
+}
+
+// Unpacks the zip, and takes its files as the grader takes those of a lab that is in place.
+absl::Status CheckIntake(const std::string& zip, const std::vector<Lab>& labs,
+                         const Paths& packed) {
+  const auto unpacked = ScratchFolder::Make();
+  if (!unpacked.ok()) return unpacked.status();
+  if (absl::Status status = RunTar(unpacked->path(), {"xf", zip}); !status.ok()) return status;
+  std::set<std::string> lost(packed.begin(), packed.end());
+  for (const Lab& lab : labs) {
+    const Paths taken = lab.SolutionPaths(unpacked->path());
+    if (absl::Status status = CheckLimits(lab, taken, unpacked->path()); !status.ok())
+      return status;
+    for (const std::string& path : taken) lost.erase(path);
+  }
+  if (lost.empty()) return absl::OkStatus();
+  return NotPacked(absl::StrCat("a grader would not take ", PlainText(absl::StrJoin(lost, ", ")),
+                                " from the zip, so choose a plainer name."));
+}
+
+absl::Status PackCopy(const std::string& copy, const std::vector<Lab>& labs, const Paths& own,
+                      OutputFile* archive) {
+  const std::string zip = copy + "/packed.zip";
+  Paths arguments = {"cf", zip, "--format=zip"};
+  arguments.insert(arguments.end(), own.begin(), own.end());
+  absl::Status status = RunTar(copy, arguments);
+  if (status.ok()) status = CheckIntake(zip, labs, own);
+  return status.ok() ? archive->Write(TextOfFile(zip)) : status;
 }
 
 // The archive is written already, so a problem here is no error of the command.
@@ -266,10 +314,7 @@ absl::Status Submit(const std::string& stage, const std::string& out, bool runs_
   CopyCompiler compiler(copy->path(), sdk, site);
   const absl::StatusOr<Paths> needed = BuildCopy(&compiler, sdk, StudentsFiles(*labs, sdk), *own);
   if (!needed.ok()) return needed.status();
-  for (const Lab& lab : *labs) {
-    if (status = CheckLimits(lab, *needed, site.root); !status.ok()) return status;
-  }
-  if (status = PackCopy(copy->path(), *needed, &*archive); !status.ok()) return status;
+  if (status = PackCopy(copy->path(), *labs, *needed, &*archive); !status.ok()) return status;
   Print(absl::StrCat("They build. Hand in ", out, runs_tests ? ".\n" : ". No test has run.\n"));
   if (runs_tests) PrintTrial(*found, compiler.library(), site);
   return absl::OkStatus();

@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
 #include <algorithm>
+#include <cstdlib>
 #include <fstream>
 #include <optional>
 #include <set>
@@ -73,9 +74,12 @@ std::vector<Stage> WholeStages(const Catalog& catalog, const Campaign& campaign,
 std::string NextCommandText(const Site& site, const std::vector<Stage>& whole,
                             const Results& results) {
   if (whole.empty() || ExitCodeOf(results) != kPassed || !site.IsStudents()) return "";
+  // The launcher knows the stages that a student's folder has not received yet.
+  const char* const electives = std::getenv("RAFTLAB_ELECTIVES");
   return absl::StrCat("\nAll tests pass. Next: `./lab submit ", whole.back().name,
                       "` packs your work",
-                      site.IsFolder() ? ", and `./lab next` adds the next stage" : "", ".\n");
+                      site.IsFolder() ? ", and `./lab next` adds the next stage" : "", ".\n",
+                      electives == nullptr ? "" : absl::StrCat(electives, "\n"));
 }
 
 // `digests` has DigestOfCode() from before the runs, by program.
@@ -125,7 +129,7 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   if (!guide.ok()) return Complain(guide.status());
   std::map<std::string, std::string> digests;
   for (const Stage& stage : catalog->stages)
-    digests[stage.program] = DigestOfCode(site, catalog->labs, LabOf(catalog->labs, stage.program));
+    digests[stage.program] = DigestOfCode(LabOf(catalog->labs, stage.program));
 
   const bool is_short = !options.rows && isatty(STDOUT_FILENO) == 1;
   campaign->prints_table = campaign->prints_reports = !is_short;

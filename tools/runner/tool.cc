@@ -12,7 +12,6 @@
 #include "absl/strings/str_cat.h"
 #include "runner/command_line.h"
 #include "runner/names.h"
-#include "runner/parsed_command.h"
 #include "runner/results/terminal.h"
 
 namespace grading {
@@ -68,12 +67,7 @@ int RunTool(int argc, char** argv, const std::vector<AddSubcommand>& subcommands
   } catch (const CLI::ParseError& error) {
     return Complain(UsageError(app, error));
   }
-  const CLI::App& command = *app.get_subcommands().front();
-  if (IsParseOnly()) {
-    Print(ParsedCommandText(command));
-    return kParsed;
-  }
-  return actions.at(command.get_name())(Site::Find());
+  return actions.at(app.get_subcommands().front()->get_name())(Site::Find());
 }
 
 }  // namespace grading

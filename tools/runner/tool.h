@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The command line of ./lab: how a program parses and executes its subcommands. The help texts are
-// in runner/options.txt and the staff's own file, because the launcher prints them without a build.
+// in tools/launcher/commands.toml, because the launcher prints them without a build.
 
 #ifndef RAFTLAB_RUNNER_TOOL_H_
 #define RAFTLAB_RUNNER_TOOL_H_

@@ -2,19 +2,22 @@
 # targets as a handout. It compiles only the student's files, and takes the rest from the installed package.
 cmake_minimum_required(VERSION 3.25)
 
-# From the view: share, folder, labs, published, and for each lab LAB_sources, LAB_published and LAB_own_tests.
+# From the view: share, folder, labs, published, and for each lab LAB_sources, LAB_optional_sources, LAB_published and
+# LAB_own_tests.
 include("${CMAKE_SOURCE_DIR}/folder.cmake")
 cmake_path(SET prefix NORMALIZE "${share}/../..")
 set(programs "${prefix}lib/raftlab/programs")
 # From ../package/CMakeLists.txt: compiler, options, all_labs, and for each lab LAB_builds_on, LAB_given and LAB_ready.
 include("${programs}/package.cmake")
-include("${share}/cmake/subfolders.cmake")
+include("${share}/cmake/ignore_conda.cmake")
+include("${share}/cmake/own_files.cmake")
 include("${share}/cmake/lab_targets.cmake")
 
 if(NOT DEFINED CMAKE_CXX_COMPILER AND EXISTS "${compiler}")
   set(CMAKE_CXX_COMPILER "${compiler}")
 endif()
 project(raftlab_folder LANGUAGES CXX)
+raftlab_ignore_conda()
 cmake_path(SET tools NORMALIZE "${compiler}/../..")
 list(APPEND CMAKE_PREFIX_PATH "${tools}")  # an environment of conda has the libraries beside the compiler
 set(RAFTLAB_RACES OFF)  # only the servers are watched, and not the tests
@@ -62,6 +65,7 @@ if(LAB_ON_PUBLISHED_RAFT)
     message(FATAL_ERROR "This preset needs your course's solution-2D.tar.gz. Unpack it in your folder, and try again.")
   endif()
   set(raft_sources "${raft_published}")
+  set(raft_optional_sources)
   add_compile_options("-iquote${published}")
 endif()
 if(LAB_ON_PAXOS AND NOT EXISTS "${folder}/paxos/paxos_log.h")
@@ -136,12 +140,10 @@ foreach(lab ${all_labs})
     list(APPEND ${lab}_builds_on paxos)
     list(APPEND ${lab}_extra_tests "${share}/tests/paxos/paxos_pc_rules_test.cc")
   endif()
-  if(sources)
+  if(sources OR ${lab}_optional_sources)
     folder_library(${lab} STATIC ${lab} ${sources})
+    raftlab_add_optional_sources(${lab} ${${lab}_optional_sources})
     list(APPEND ${lab}_code ${lab})
-    if(lab IN_LIST labs AND NOT (LAB_ON_PUBLISHED_RAFT AND lab STREQUAL raft))
-      raftlab_add_subfolders(${lab} "${folder}/${lab}")
-    endif()
   endif()
 endforeach()
 

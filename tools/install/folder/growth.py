@@ -10,29 +10,32 @@ import shlex
 from pathlib import Path
 from typing import Any
 
+from tools.install.folder.electives import note_on_electives
 from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, installed_version, read_record
-from tools.install.folder.view import COURSE, HERE, own_tests, refresh, view_of
+from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.course.published import Published, read_published
 from handout.cut import skeleton_of
-from handout.files import Files, read_text, write_files
+from handout.files import MANIFEST, Files, read_text, sums_in, write_files
 from handout.labs import ROOT, Lab, lab_of, labs_until, load_labs, stages_of
+from handout.own_files import files_below
 from handout.pieces import digests_of
 from handout.problem import Problem, say
 from handout.update import RECEIPT, Plan, Receipt, merge_skeletons
 
+_MOST_NAMES = 20  # of files in one sentence
 _CONTAINER = ".devcontainer.json"
 # The files of files/, by their paths in a student's folder.
-_FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".vscode/settings.json": "settings.json",
-          _CONTAINER: "devcontainer.json"}
+_FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".gitattributes": "gitattributes",
+          ".vscode/settings.json": "settings.json", _CONTAINER: "devcontainer.json"}
 
 
 def list_stages(course: Published | None) -> None:
     for lab in load_labs():
-        manifest = _manifest_of(lab)
-        stages = [stage for stage in manifest["stages"] if course is None or stage["name"] in course.stages]
+        stages = [stage for stage in lab.stages if course is None or stage in course.stages]
         if stages:
-            print(f"Lab {lab.name}: {manifest['title']}")
-            print("".join(f"  {stage['name']}  {stage['title']}\n" for stage in stages), end="")
+            print(f"Lab {lab.name}: {lab.title()}")
+        for stage in stages:
+            print(f"  {stage}  {lab.title(stage)}{'' if course or stage in lab.core else ' (elective)'}")
     print(f"\nBegin with a stage and a new folder, as in: {RAFTLAB} start {course.stages[0] if course else '2A'} my-work")
 
 
@@ -45,7 +48,7 @@ def start(stage: str, folder: Path, skeleton: str | None, course: Published | No
     if course and skeleton and skeleton != course.skeleton:
         raise Problem(f"your course uses the {course.skeleton} skeleton, so leave out --skeleton.")
     record = Record(installed_version(), stage, skeleton or (course.skeleton if course else "guided"))
-    files = _take_over(earlier, lab, stage, record) if earlier else {}
+    files = take_over(earlier, lab, stage, record) if earlier else {}
     _check_labs_below(lab, stage, record, f"{RAFTLAB} start {stage} {shlex.quote(str(folder))}", course)
     is_fresh = lab.folder not in record.labs
     if is_fresh:
@@ -68,9 +71,11 @@ def add_next(folder: Path, stage: str | None, course: Published | None, earlier:
         if course:
             write_files(folder, {COURSE: course.text})
             record.skeleton = course.skeleton
+        if stage is None and followed is None and (note := note_on_electives(record.stage)):
+            print(note, "You can still type that afterwards.", flush=True)
         stage = stage or _stage_after(record.stage, followed)
         lab = _lab_of(stage, followed)
-        files = _take_over(earlier, lab, stage, record) if earlier else {}
+        files = take_over(earlier, lab, stage, record) if earlier else {}
         _check_labs_below(lab, stage, record, f"{RAFTLAB} next {stage}", followed)
         _refuse_to_overwrite(folder, files)
         write_files(folder, files)
@@ -87,6 +92,7 @@ def upgrade(folder: Path) -> None:
         old, record.version = record.version, installed_version()
         changed = _merge(record.labs, folder, view, record)
         has_new_image = _rename_image(folder, old, record.version)
+        write_files(folder, _with_git_settings(folder, ".gitattributes"))
         record.write(folder)
         refresh(view, folder, record)
     print(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
@@ -138,7 +144,7 @@ def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course
     stages = _manifest_of(lab)["stages"][:lab.stages.index(stage) + 1]
     for below in _labs_below(lab, stage):
         needs = [name for name in below.stages if any(name in each.get("needs", []) for each in stages)]
-        needed, title = (needs or below.stages[:1])[-1], _manifest_of(below)["title"]
+        needed, title = (needs or below.stages[:1])[-1], below.title()
         if below.folder not in record.labs:
             raise Problem(
                 f"{stage} runs on the {title} of lab {below.name}, and you have named none. Choose one way:\n"
@@ -157,7 +163,7 @@ def _with_our_solution(command: str) -> str:
     return f'with the package raftlab-staff, {command} --from "$(raftlab source)"'
 
 
-def _take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
+def take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
     """Returns the files of the needed labs in another folder, and notes their stages in the record."""
     if not earlier.is_dir():
         raise Problem(f"--from {earlier} is not a folder. If it is an archive, unpack it first.")
@@ -169,15 +175,31 @@ def _take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
         place = earlier / each.folder
         if earlier.resolve().name == each.folder and not place.is_dir():
             place = earlier
-        found = {f"{each.folder}/{path.name}": read_text(path) for path in sorted(place.glob("[!.]*"))
-                 if path.is_file() and each.is_solution(f"{each.folder}/{path.name}")}
+        own = each.own_files(place).roles
+        found = {f"{each.folder}/{path}": read_text(place / path) for path in own}
         if found:
             _note_received(earlier, each, found, record)
-            tests = own_tests(earlier, each) if (earlier / RECORD).exists() else []
-            files |= found | {str(path.relative_to(earlier)): read_text(path) for path in tests}
+            files |= found | _own_tests_in(earlier, each)
+            _name_the_rest(place, [*own, *each.given, "lab.json"])
     if not files:
         say(f"--from {earlier} has no code that {stage} needs, so nothing was copied.")
     return files
+
+
+def _own_tests_in(earlier: Path, lab: Lab) -> Files:
+    """In a student's folder, all of tests/LAB/ is the student's. In a handout, that is what the manifest does not list."""
+    if not (earlier / RECORD).exists() and not (earlier / MANIFEST).exists():
+        return {}
+    given = sums_in(read_text(earlier / MANIFEST)) if (earlier / MANIFEST).exists() else {}
+    paths = [f"tests/{lab.folder}/{path}" for path in files_below(earlier / "tests" / lab.folder)]
+    return {path: read_text(earlier / path) for path in paths if path not in given}
+
+
+def _name_the_rest(place: Path, copied: list[str]) -> None:
+    rest = sorted(set(files_below(place)).difference(copied))
+    if rest:
+        more = f" and {len(rest) - _MOST_NAMES} more" if len(rest) > _MOST_NAMES else ""
+        say(f"these files of {place} are no part of a solution, and were not copied: {', '.join(rest[:_MOST_NAMES])}{more}.")
 
 
 def _note_received(earlier: Path, lab: Lab, files: Files, record: Record) -> None:
@@ -207,12 +229,18 @@ def _create(folder: Path, files: Files) -> None:
     _refuse_to_overwrite(folder, files)
     texts = {path: read_text(HERE / "files" / name).replace("@VERSION@", installed_version())
              for path, name in _FILES.items()}
-    ignored = read_text(folder / ".gitignore") if (folder / ".gitignore").exists() else ""
     files = files | {path: text for path, text in texts.items() if not (folder / path).exists()}
-    if ignored and texts[".gitignore"] not in ignored:
-        files[".gitignore"] = f"{ignored}\n{texts['.gitignore']}"
-    write_files(folder, files)
+    write_files(folder, files | _with_git_settings(folder, ".gitignore") | _with_git_settings(folder, ".gitattributes"))
     os.chmod(folder / "lab", 0o755)
+
+
+def _with_git_settings(folder: Path, path: str) -> Files:
+    """Returns the file with our lines after the student's own, or nothing if it has our lines already."""
+    ours = read_text(HERE / "files" / _FILES[path])
+    present = read_text(folder / path) if (folder / path).exists() else ""
+    if ours in present.replace("\r\n", "\n"):
+        return {}
+    return {path: f"{present}\n{ours}" if present else ours}
 
 
 def _refuse_to_overwrite(folder: Path, files: Files) -> None:

@@ -2,7 +2,6 @@
 """raftlab.json: the file that marks a student's folder, and records all that the folder has received."""
 
 import json
-from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from handout.files import read_text, write_files
@@ -11,21 +10,22 @@ from handout.problem import Problem
 
 RECORD = "raftlab.json"
 SCHEMA = "raftlab-folder-1"
-CLONE = (ROOT / ".clone").resolve() if (ROOT / ".clone").exists() else None  # see ../clone/raftlab
+CLONE = (ROOT / ".clone").resolve() if (ROOT / ".clone").exists() else None  # see ../clone/__main__.py
 RAFTLAB = "./lab" if CLONE else "raftlab"  # the command in messages
 
 
-@dataclass
 class Record:
-    version: str
-    stage: str  # the current one
-    skeleton: str  # guided or bare
-    labs: dict[str, str] = field(default_factory=dict)  # the last received stage, by the lab's folder
-    kinds: dict[str, str] = field(default_factory=dict)  # this field and the next are those of update.Receipt
-    digests: dict[str, str] = field(default_factory=dict)
+    def __init__(self, version: str, stage: str, skeleton: str, labs: dict[str, str] | None = None,
+                 kinds: dict[str, str] | None = None, digests: dict[str, str] | None = None) -> None:
+        self.version = version
+        self.stage = stage  # the current one
+        self.skeleton = skeleton  # guided or bare
+        self.labs = {} if labs is None else labs  # the last received stage, by the lab's folder
+        self.kinds = {} if kinds is None else kinds  # this field and the next are those of update.Receipt
+        self.digests = {} if digests is None else digests
 
     def write(self, folder: Path) -> None:
-        write_files(folder, {RECORD: json.dumps({"schema": SCHEMA} | asdict(self), indent=1) + "\n"})
+        write_files(folder, {RECORD: json.dumps({"schema": SCHEMA} | vars(self), indent=1) + "\n"})
 
 
 def installed_version() -> str:

@@ -16,15 +16,15 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from tools.install.folder.record import CLONE, Record
-from handout.files import CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, plain_text, read_text, write_files
+from handout.files import CXX_SUFFIXES, MANIFEST, SHARED_MODULES, SOURCE_SUFFIXES, plain_text, read_text, write_files
 from handout.labs import ROOT, Lab, lab_of, load_labs
+from handout.own_files import Role, is_test
 from handout.problem import Problem, say
 
 HERE = ROOT / "tools/install/folder"
 COURSE = "course.json"
 _OWNER = ".folder"  # a link from the view to the student's folder
 _STAMP = ".installation"
-_TEST = re.compile(r"LAB_TEST\(|^[ \t]*(TYPED_)?TEST(_F|_P)? *\(", re.MULTILINE)
 
 # By path in the view: the target of a link, or the text of a file.
 Entries = dict[str, Path | str]
@@ -63,8 +63,11 @@ def refresh(view: Path, folder: Path, record: Record) -> None:
 
 
 def own_tests(folder: Path, lab: Lab) -> list[Path]:
-    return [path for place in (folder / "tests" / lab.folder, folder / lab.folder)
-            for path in _files_in(place) if _is_test(path)]
+    return [*filter(_is_test, _files_in(folder / "tests" / lab.folder)), *_own_paths(folder, lab, Role.TEST)]
+
+
+def user_cache() -> Path:
+    return Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "raftlab")
 
 
 def warn_of_unused_files(folder: Path, record: Record) -> None:
@@ -85,8 +88,7 @@ def _is_given_text(path: Path, lab: Lab) -> bool:
 
 def _make_place(folder: Path) -> Path:
     name = hashlib.sha256(bytes(folder)).hexdigest()[:12]
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
-    for views in (cache / "raftlab/folders", folder / ".cache"):
+    for views in (user_cache() / "folders", folder / ".cache"):
         with contextlib.suppress(OSError):
             if not (views / name).is_dir():
                 _remove_orphans(views)
@@ -94,7 +96,7 @@ def _make_place(folder: Path) -> Path:
             _link(views / name / _OWNER, folder)
             if os.access(views / name, os.W_OK):
                 return (views / name).resolve()
-    raise Problem(f"cannot write to {cache}, nor to {folder}. Set XDG_CACHE_HOME to a folder of yours.")
+    raise Problem(f"cannot write to {user_cache().parent}, nor to {folder}. Set XDG_CACHE_HOME to a folder of yours.")
 
 
 def _remove_orphans(views: Path) -> None:
@@ -119,6 +121,7 @@ def _forget_other_installation(view: Path) -> None:
 def _framework(folder: Path, record: Record, labs: list[Lab]) -> Entries:
     apart = {"handout", "lab", "VERSION", *(lab.folder for lab in labs)}
     entries: Entries = {path.name: path for path in ROOT.glob("[!.]*") if path.name not in apart}
+    entries |= {path: ROOT / path for path in SHARED_MODULES}
     entries |= {"CMakeLists.txt": HERE / "CMakeLists.txt",
                 "build/raftlab": CLONE / "tools/install/clone/raftlab" if CLONE else ROOT / "lab",
                 "handout/practice": ROOT / "handout/practice",
@@ -140,11 +143,8 @@ def _entries_of(lab: Lab, folder: Path, record: Record) -> Entries:
                       f"{lab.folder}/program.cc": read_text(HERE / f"programs/{stage}.cc")}
 
 
-def _sources_in(place: Path, lab: Lab) -> list[Path]:
-    """The skeleton's names come first, so the linker prefers raft.cc to a copy of it."""
-    sources = [path for path in _files_in(place / lab.folder)
-               if path.suffix in SOURCE_SUFFIXES and path.name not in lab.given and not _is_test(path)]
-    return sorted(sources, key=lambda path: f"{lab.folder}/{path.name}" not in lab.edited)
+def _own_paths(tree: Path, lab: Lab, *roles: Role) -> list[Path]:
+    return [tree / lab.folder / path for path in lab.own_files(tree / lab.folder).paths(*roles)]
 
 
 def _sources_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]) -> str:
@@ -156,8 +156,10 @@ def _sources_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]
         "share": [ROOT], "folder": [folder], "labs": [lab.folder for lab in labs if lab.folder in record.labs],
         "published": published}
     for lab in labs:
-        values[f"{lab.folder}_sources"] = _sources_in(folder, lab) if lab.folder in record.labs else []
-        values[f"{lab.folder}_published"] = [path for place in published for path in _sources_in(place, lab)]
+        is_received = lab.folder in record.labs
+        values[f"{lab.folder}_sources"] = _own_paths(folder, lab, Role.SOURCE) if is_received else []
+        values[f"{lab.folder}_optional_sources"] = _own_paths(folder, lab, Role.OPTIONAL) if is_received else []
+        values[f"{lab.folder}_published"] = [path for tree in published for path in _own_paths(tree, lab, Role.SOURCE)]
         values[f"{lab.folder}_own_tests"] = own_tests(folder, lab)
     return "".join(f"set({name}{''.join(f' [=[{word}]=]' for word in words)})\n" for name, words in values.items())
 
@@ -170,7 +172,7 @@ def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
                        f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
                        "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
         for lab in labs if lab.folder in record.labs
-        for path in _sources_in(folder, lab) + own_tests(folder, lab)], indent=1) + "\n"
+        for path in _own_paths(folder, lab, Role.SOURCE, Role.OPTIONAL) + own_tests(folder, lab)], indent=1) + "\n"
 
 
 def _files_in(place: Path) -> list[Path]:
@@ -178,7 +180,7 @@ def _files_in(place: Path) -> list[Path]:
 
 
 def _is_test(path: Path) -> bool:
-    return path.suffix in SOURCE_SUFFIXES and bool(_TEST.search(plain_text(path.read_bytes())))
+    return path.suffix in SOURCE_SUFFIXES and is_test(plain_text(path.read_bytes()))
 
 
 def _link(path: Path, target: Path) -> None:

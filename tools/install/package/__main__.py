@@ -6,12 +6,13 @@ import gzip
 import hashlib
 import io
 import os
+import re
 import shutil
 import sys
 import tarfile
 from pathlib import Path
 
-from handout.files import Files, bytes_of
+from handout.files import Files, bytes_of, read_text
 from handout.labs import ROOT, stages_of
 from handout.problem import FAILED, Problem, Progress, exit_on_problem
 from tools.install.package.secrets import secrets_in_binaries, secrets_in_texts
@@ -32,6 +33,10 @@ def install_student(sources: Sources, version: str, prefix: Path) -> None:
         raise Problem(*problems, "the students' part was not installed: repair the problems above.")
     _write_share(sources, version, share, shared_files(sources, guided, bare) | exercises)
     _link(prefix / "bin/raftlab", share / "lab")
+    # Beside a compiler from conda-forge, the launcher also finds CMake, ninja and Python.
+    tools = Path(re.findall(r'^set\(compiler "(.*)"\)', read_text(programs / "package.cmake"), re.MULTILINE)[0]).parent
+    if tools != Path("/usr/bin"):
+        (share / ".tools").symlink_to(tools)
     manual = Path(__file__).with_name("raftlab.1").read_bytes()
     _write(prefix / "share/man/man1/raftlab.1.gz", gzip.compress(manual, mtime=0))
     _write_documents("raftlab", sources, version, prefix)
@@ -51,7 +56,7 @@ def _write_share(sources: Sources, version: str, share: Path, files: Files) -> N
 
 
 def install_staff(sources: Sources, version: str, prefix: Path) -> None:
-    """unpack.sh uses these files."""
+    """../folder/staff.py uses these files."""
     staff = prefix / "lib/raftlab-staff"
     archive = _archive_of(sources)
     names = "\n".join(sorted(str(path.relative_to(staff)) for path in staff.glob("programs/*/*") if not path.is_symlink()))
@@ -62,7 +67,6 @@ def install_staff(sources: Sources, version: str, prefix: Path) -> None:
     _write(staff / "source.tar.gz", archive)
     _write(staff / "commit", bytes_of(sources.commit_text))
     _write(staff / "digest", f"{hashlib.sha256(archive + names.encode()).hexdigest()}\n".encode())
-    _write(staff / "unpack.sh", Path(__file__).with_name("unpack.sh").read_bytes())
     _link(staff / "programs/grading/precompiled.h.gch", prefix / "lib/raftlab/programs/cmake/precompiled.h.gch")
     _write_documents("raftlab-staff", sources, version, prefix)
 

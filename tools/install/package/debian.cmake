@@ -1,4 +1,4 @@
-# The settings of CPack. package.sh adds the dependencies, because their names differ between systems.
+# The settings of CPack. command.py adds the dependencies, because their names differ between systems.
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_DIRECTORY ${PROJECT_BINARY_DIR}/package/made)
 set(CPACK_PACKAGE_CONTACT "Raftlab maintainers <maintainers@raftlab.invalid>")
@@ -17,7 +17,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 set(CPACK_DEBIAN_STUDENTS_PACKAGE_NAME raftlab)
-set(CPACK_DEBIAN_STUDENTS_PACKAGE_RECOMMENDS "cmark-gfm, gdb, git")
+set(CPACK_DEBIAN_STUDENTS_PACKAGE_RECOMMENDS "gdb, git")
 set(CPACK_DEBIAN_STUDENTS_PACKAGE_SUGGESTS "clangd, redis-tools")
 set(CPACK_DEBIAN_STUDENTS_DESCRIPTION
 "Students write Raft and key/value services in C++. Raftlab tests them on

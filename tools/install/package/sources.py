@@ -16,11 +16,11 @@ from handout.update import RECEIPT
 
 _FOLDER = "tools/install/folder"
 # That package imports the modules of handout/ that cut and merge skeletons, or read a course.
-_MODULES = (r"handout/(__init__|cut|cxx|files|labs|marks|merge|pieces|problem|stages|update|course/(__init__|published))\.py"
-            r"|tools/(install/)?__init__\.py")
+_MODULES = (r"handout/(cut|cxx|labs|marks|merge|pieces|stages|update|course/(__init__|published))\.py"
+            r"|tools/install/__init__\.py")
 # The build of a handout, and the sources of programs that the package has compiled.
-_NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.gitignore|"
-               r"cmake/(?!subfolders\.|compile_or_skip\.|lab_targets\.).*\.(cmake|in|sh|yml)"
+_NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.git(ignore|attributes)|"
+               r"cmake/(?!own_files\.|ignore_conda\.|compile_or_skip\.|lab_targets\.).*\.(cmake|in|sh|yml)"
                r"|tools/runner/.*\.(cc|h)|tools/serve/disk/.*|viewer/.*\.(js|css|html)")
 
 
@@ -65,11 +65,7 @@ def shared_files(sources: Sources, guided: Files, bare: Files) -> Files:
     # The program of a stage boots only the servers that the student has by then.
     files |= {f"{_FOLDER}/programs/{stage}.cc": without_marked("LAB_STAFF", path, given_of(lab, stage)[path])
               for lab in sources.labs for stage in lab.stages for path in [f"{lab.folder}/program.cc"]}
-    files |= sources.read([path for path in sources.paths if re.fullmatch(f"{_FOLDER}/.*|{_MODULES}", path)])
-    staff_help = sources.read(["grading/staff_help.txt"])["grading/staff_help.txt"]
-    staff_help = re.sub(r"^For learners:\n(.+\n)*\n|^  \./lab (package|selftest|soak|lint) .*\n( {20}.*\n)*", "", staff_help, flags=re.MULTILINE)
-    source_help = f"{'  ./lab source':33}print the folder with Raftlab's source and the reference solutions\n"
-    return files | {f"{_FOLDER}/staff_help.txt": staff_help + source_help}
+    return files | sources.read([path for path in sources.paths if re.fullmatch(f"{_FOLDER}/.*|{_MODULES}", path)])
 
 
 def _walk(root: Path) -> list[str]:

@@ -15,6 +15,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "runner/system/namespace_filter.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
@@ -109,10 +110,10 @@ Words HideStaffPackage(const SandboxSpec& spec) {
 }
 
 Words Bubblewrap(const SandboxSpec& spec, const SandboxLimits& limits) {
-  Words words = {"bwrap",         "--unshare-all",     "--unshare-user", "--disable-userns",
-                 "--new-session", "--die-with-parent", "--cap-drop",     "ALL",
-                 "--hostname",    "sandbox",           "--clearenv",     "--setenv",
-                 "PATH",          SearchPath()};
+  Words words = BubblewrapWithoutUserNamespaces();
+  Append(&words, {"--unshare-all", "--unshare-user", "--new-session", "--die-with-parent"});
+  Append(&words, {"--cap-drop", "ALL", "--hostname", "sandbox"});
+  Append(&words, {"--clearenv", "--setenv", "PATH", SearchPath()});
   for (const auto& [name, value] : spec.environment) Append(&words, {"--setenv", name, value});
   Append(&words, System());
   if (limits.tmp_bytes > 0) Append(&words, {"--size", absl::StrCat(limits.tmp_bytes)});

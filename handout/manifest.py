@@ -1,0 +1,76 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""What the lab.json of a lab says. tools/runner/labs.h explains the fields. Each handout has this module."""
+
+import json
+from collections.abc import Collection, Mapping, Sequence
+from pathlib import Path
+from typing import NamedTuple, Self
+
+from handout.files import CXX_SUFFIXES, plain_text
+from handout.own_files import OwnFiles, find_own_files
+from handout.problem import Problem
+
+
+class Manifest(NamedTuple):
+    root: Path
+    folder: str  # "raft"
+    name: str  # "2"
+    stages: list[str]
+    builds_on: list[str]
+    given: list[str]  # the names of the C++ files in the folder that are no part of a solution
+    edited: dict[str, str]  # maps each file of the skeleton to the stage that brings it
+    tracked: Collection[str] | None = None  # if set, all other files of the tree are ignored
+    is_alone: bool = False  # the lab has handouts of its own
+    needs: Mapping[str, list[str]] = {}  # by stage, as in the manifest
+    core: Sequence[str] = ()  # the stages that are no electives
+    titles: Mapping[str, str] = {}  # by stage; the lab's own title has the key ""
+
+    @classmethod
+    def read(cls, folder: str, root: Path, tracked: Collection[str] | None = None) -> Self:
+        try:
+            fields = json.loads(plain_text((root / folder / "lab.json").read_bytes()))
+            stages = {stage["name"]: stage for stage in fields["stages"]}
+            edited = {f"{folder}/{name}": stage for stage, about in stages.items() for name in about["edited"]}
+            return cls(
+                root=root, folder=folder, name=fields["lab"], stages=list(stages), builds_on=fields["builds_on"],
+                given=fields["given"] if "given" in fields else _unedited_files(root, folder, edited, tracked),
+                edited=edited, tracked=tracked, is_alone=fields.get("alone", False), core=fields.get("core", []),
+                needs={stage: about["needs"] for stage, about in stages.items() if "needs" in about},
+                titles={stage: str(about.get("title", stage)) for stage, about in ({"": fields} | stages).items()})
+        except KeyError as error:
+            raise Problem(f"{folder}/lab.json lacks the field {error}.") from error
+        except (ValueError, TypeError) as error:
+            raise Problem(f"{folder}/lab.json is no manifest of a lab: {error}.") from error
+
+    @classmethod
+    def read_all(cls, root: Path, tracked: Collection[str] | None = None) -> list[Self]:
+        """Returns the labs of a tree in their order."""
+        folders = [path.parent.name for path in root.glob("*/lab.json")]
+        folders = [folder for folder in folders if tracked is None or f"{folder}/lab.json" in tracked]
+        return sorted((cls.read(folder, root, tracked) for folder in folders), key=lambda lab: lab.name)
+
+    def title(self, stage: str = "") -> str:
+        """Returns the title of the lab, or of one of its stages."""
+        return self.titles.get(stage, self.titles[""])
+
+    def needs_of(self, stage: str) -> list[str]:
+        """A stage needs the stage before it, unless the manifest names another stage of this lab."""
+        named = self.needs.get(stage, [])
+        return named if set(named) & set(self.stages) else self.stages[:self.stages.index(stage)][-1:] + named
+
+    def builds_on_in(self, stage: str) -> list[str]:
+        """A lab with handouts of its own uses other labs only from its first stage that needs one."""
+        has_begun = any(name in self.needs for name in self.stages[:self.stages.index(stage) + 1])
+        return [] if self.is_alone and self.needs and not has_begun else self.builds_on
+
+    def own_files(self, folder: Path) -> OwnFiles:
+        """Returns a student's files in `folder`, which stands for this lab's folder."""
+        listed = [path.removeprefix(f"{self.folder}/") for path in self.edited]
+        return find_own_files(self.folder, folder, self.given, listed)
+
+
+def _unedited_files(root: Path, folder: str, edited: Collection[str], tracked: Collection[str] | None) -> list[str]:
+    """A manifest without the list "given" gives each C++ file that no stage edits."""
+    paths = [f"{folder}/{path.name}" for path in sorted((root / folder).glob("[!.]*")) if path.suffix in CXX_SUFFIXES]
+    paths = [path for path in paths if path not in edited and (tracked is None or path in tracked)]
+    return [path.removeprefix(f"{folder}/") for path in paths]

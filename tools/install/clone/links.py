@@ -1,0 +1,54 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Builds parts of the students' package for a folder, and links them into build/student/. It takes no solution.
+
+The places are those of the installed package (../package/CMakeLists.txt).
+"""
+
+import subprocess
+from pathlib import Path
+
+from handout.files import read_text, write_files
+from handout.problem import Fault
+from tools.launcher.call import Call
+from tools.launcher.locks import hold
+
+_PROGRAMS = ("runner/raftlab", "runner/linearize_command", "serve/raftlab_serve", "wordcount/raftlab_wordcount",
+             "tests/node_host")
+_ARCHIVES = ("package/lib*_archive.a", "package/lib*_public_tests.a", "tests/lib*_test_support.a",
+             "tests/libtest_oracles.a", "sim/libsim_isolation.a")
+
+
+def build_for_folder(call: Call) -> None:
+    targets = call.line.values["TARGETS"]
+    clone = call.workspace.root
+    # The staff's unpacked source has ready programs, but not the parts of a folder's build.
+    build = call.workspace._replace(ready=None).provide(targets).build
+    prefix = clone / "build/student"
+    programs = prefix / "lib/raftlab/programs"
+    with hold(clone, "student", "prepares the students' files"):
+        for path in _PROGRAMS:
+            _link(programs / path, build / path)
+        for archive in (archive for pattern in _ARCHIVES for archive in build.glob(pattern)):
+            _link(programs / "archives" / archive.name, archive)
+        if any(target.endswith("_for_folder") for target in targets):
+            _install_library(build, prefix, programs)
+        with open(programs / "built", "a") as record:
+            print(*targets, sep="\n", file=record)
+
+
+def _install_library(build: Path, prefix: Path, programs: Path) -> None:
+    command = ["cmake", "--install", str(build), "--prefix", str(prefix), "--component", "raftlab_library"]
+    if subprocess.run(command, stdout=subprocess.DEVNULL, check=False).returncode != 0:
+        raise Fault(f"cannot install the library into {prefix}; see the message above.")
+    # The ready objects come with the reference, so a folder compiles the given files itself.
+    lines = read_text(build / "package/package.cmake").splitlines(keepends=True)
+    facts = "".join(line for line in lines if "_ready " not in line)
+    # With a new date, CMake would configure each folder again.
+    if not (programs / "package.cmake").exists() or read_text(programs / "package.cmake") != facts:
+        write_files(programs, {"package.cmake": facts})
+
+
+def _link(path: Path, target: Path) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    if target.is_file() and not path.is_symlink():
+        path.symlink_to(target)

@@ -1,0 +1,143 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The workspace of a student's folder, with the installed package or with a clone (tools/launcher/workspace.py)."""
+
+import os
+import re
+from collections.abc import Sequence
+from pathlib import Path
+from typing import NoReturn
+
+from handout.files import MANIFEST
+from handout.labs import ROOT, lab_of, load_labs
+from handout.problem import Fault, Problem
+from tools.install.folder.electives import note_on_electives
+from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, read_record
+from tools.install.folder.view import COURSE, own_tests, refresh, view_of, warn_of_unused_files
+from tools.launcher.call import Call
+from tools.launcher.command_line import CommandLine
+from tools.launcher.locks import TYPED
+from tools.launcher.needed_labs import labs_of_own_suite
+from tools.launcher.packages import leave_conda
+from tools.launcher.processes import run_in_foreground
+from tools.launcher.table import DEVELOPER, LEARNER, STAFF, STUDENT
+from tools.launcher.workspace import RELEASE, Kind, Workspace
+
+_PREFIX = ROOT.parents[1]
+_PROGRAMS = _PREFIX / "lib/raftlab/programs"
+_STAFF_PACKAGE = _PREFIX / "lib/raftlab-staff"
+
+
+def open_package() -> Workspace:
+    """Until a command enters a folder, the package's own files are the root."""
+    if (ROOT / ".tools").is_dir():  # the compiler's folder also has CMake and ninja, if they are from conda-forge
+        os.environ["PATH"] = f"{(ROOT / '.tools').resolve()}{os.pathsep}{os.environ.get('PATH', '')}"
+    elif CLONE is None:
+        leave_conda()
+    audiences = [LEARNER, STUDENT, *([STAFF] if _STAFF_PACKAGE.is_dir() else [])]
+    return Workspace(Kind.CLONE if CLONE else Kind.PACKAGE, framework=ROOT, root=ROOT, work=_find_folder(),
+                     audiences=audiences, delegates={STAFF: _to_staff, DEVELOPER: _refuse_development},
+                     launcher=RAFTLAB, installer=CLONE, ready=_PROGRAMS, enter=_enter,
+                     supply=_supply_from_clone if CLONE else None)
+
+
+def folder_of(workspace: Workspace, line: CommandLine) -> Path:
+    """Raises a Problem outside of a student's folder."""
+    if workspace.work is not None:
+        return workspace.work
+    sentences = [f"this is not a folder of Raftlab. Go to yours, or make one: {RAFTLAB} start 2A my-raft"]
+    if not CLONE and (Path(MANIFEST).exists() or Path("CMakePresets.json").exists()):
+        sentences.append(" ".join(["in a handout or a checkout, type ./lab", line.row.name, *line.words]))
+    raise Problem(*sentences)
+
+
+def print_view(call: Call) -> None:
+    print(call.workspace.root)
+
+
+def _find_folder() -> Path | None:
+    """Also from a subfolder. The folder's own ./lab names it, and $PWD still has it if the user is behind a link."""
+    named = os.environ.pop("RAFTLAB_FOLDER", "") or os.environ.get("PWD", "")
+    for start in filter(None, (named, os.curdir)):
+        here = Path(os.path.abspath(start))
+        for folder in (here, *here.parents):
+            if os.path.isfile(folder / RECORD):
+                return folder.resolve()
+    return None
+
+
+def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandLine]:
+    command = line.command
+    if command.outside_folder == "runs":
+        if workspace.work is not None and command.folder_defaults:
+            line = _with_defaults(line, workspace.work, read_record(workspace.work))
+        return workspace, line
+    if workspace.work is None and command.outside_folder == STAFF and STAFF in workspace.audiences:
+        _to_staff(workspace, line)
+    folder = folder_of(workspace, line)
+    with view_of(folder) as view:
+        record = read_record(folder)
+        check_version(record)
+        refresh(view, folder, record)
+    warn_of_unused_files(folder, record)
+    workspace = workspace._replace(root=view)
+    for name in line.values.get(command.labs, []):
+        _check_received(workspace, record, name)
+    if workspace.preset.endswith("san") and any(target.endswith("_server") for target in command.targets):
+        raise Problem("the installed Raftlab has sanitizers only for servers in the test's own process, "
+                      "so not for serve, wordcount or --isolated.")
+    if not (folder / COURSE).exists() and (note := note_on_electives(record.stage)):
+        os.environ["RAFTLAB_ELECTIVES"] = note  # `test` prints it after a passed stage
+    return workspace, _with_defaults(line, folder, record)
+
+
+def _with_defaults(line: CommandLine, folder: Path, record: Record) -> CommandLine:
+    if not line.command.folder_defaults:
+        return line
+    lab = lab_of(record.stage, load_labs())
+    facts = {"stage": record.stage, "lab_name": lab.name, "folder": folder,
+             "own_tests": "own" if own_tests(folder, lab) else ""}
+    # The split comes first, because the folder's path may have spaces.
+    return line.with_defaults({name: [value for word in words.split() if (value := word.format(**facts))]
+                               for name, words in line.command.folder_defaults.items()})
+
+
+def _check_received(workspace: Workspace, record: Record, word: str) -> None:
+    """Refuses a lab, a stage or a test that the folder lacks. The tool would take it for a part of a test's name."""
+    suite = re.match(r"[A-Z][a-z]+([0-9A-Z][A-Z])(\.|$)", word)
+    name = suite[1] if suite else word.upper().removeprefix("LAB")
+    wanted = [stage for lab in load_labs() for stage in lab.stages if name in (lab.name, stage)]
+    received = [stage for lab in workspace.labs for stage in lab.stages]
+    if wanted and wanted[0] not in received and not labs_of_own_suite(workspace, word):
+        raise Problem(f"this folder has no {'stage' if name in wanted else 'lab'} {name}; its current stage is "
+                      f"{record.stage}. `{RAFTLAB} next {wanted[0]}` adds stage {wanted[0]}.")
+
+
+def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: str) -> None:
+    """A package has all its files. A clone builds them when a folder needs them first (../clone/links.py)."""
+    needed = [program] if program else []
+    if targets:
+        needed += [f"{lab.folder}_for_folder" for lab in workspace.labs]
+        needed += ["node_host"] if "node_host" in targets else []
+    record = _PROGRAMS / "built"
+    if set(needed) <= set(record.read_text().split() if record.exists() else []):
+        return
+    command = ["bash", f"{CLONE}/lab", "--preset", RELEASE, "build-for-folder", *needed]
+    code = run_in_foreground(command, os.environ | {f"{TYPED}_BY_USER": os.environ[TYPED]})
+    if code > 128:
+        raise KeyboardInterrupt
+    if code != 0:
+        raise Fault()  # the clone has said why
+
+
+def _to_staff(workspace: Workspace, line: CommandLine) -> NoReturn:
+    if STAFF not in workspace.audiences:
+        home = f"{CLONE}/lab" if CLONE else "the package raftlab-staff"
+        raise Problem(f"{' '.join([RAFTLAB, line.row.name.split()[0], *line.words])} is a command of the staff: "
+                      f"it comes with {home}.")
+    from tools.install.folder.staff import run_in_source  # no student's command needs this module
+
+    run_in_source(_STAFF_PACKAGE, workspace, line)
+
+
+def _refuse_development(workspace: Workspace, line: CommandLine) -> NoReturn:
+    raise Problem(f"{line.row.name} is for the developers of Raftlab: type ./lab {line.row.name} in a checkout.")

@@ -1,0 +1,87 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""`./lab package`: installs Raftlab into a folder, or packs it for Debian. CMakeLists.txt has the components."""
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+from pathlib import Path
+
+from handout.files import read_text
+from handout.problem import Fault, Problem, say
+from tools.launcher.call import Call
+
+# The students' build needs the headers of these libraries, and their tool needs these programs.
+_FOR_STUDENTS = re.compile(r"g\+\+|cmake|ninja|python3|binutils|bubblewrap|libboost|libabsl|libg(test|mock)|nlohmann|zlib")
+_PAGE_RENDERER = "cmark-gfm"  # for `raftlab read`; a recipe with --no-install-recommends must get it too
+
+
+def make_packages(call: Call) -> None:
+    has_staff = "--without-staff" not in call.line.values
+    prefix = _prefix_of(call.line.value("--prefix")) if "--prefix" in call.line.values else None
+    if prefix is None and not shutil.which("dpkg-query"):
+        raise Problem("this system has no Debian packages. Install into a folder instead: ./lab package --prefix ~/.local")
+    build = call.workspace.provide(["raftlab_package" if has_staff else "raftlab_student_package"]).build
+    components = ["raftlab", "student", *(["staff"] if has_staff else [])]
+    if prefix is None:
+        _pack(call.workspace.root, build, components)
+    else:
+        _install(build, components, prefix)
+
+
+def _prefix_of(typed: str) -> Path:
+    if not typed or typed.startswith("-"):
+        raise Problem("--prefix needs a folder, as in --prefix ~/.local.")
+    prefix = Path(os.path.expanduser(typed)).resolve()
+    existing = next(folder for folder in (prefix, *prefix.parents) if os.path.exists(folder))
+    if not existing.is_dir() or not os.access(existing, os.W_OK):
+        raise Problem(f"cannot write to {prefix}; name a folder of yours.")
+    return prefix
+
+
+def _install(build: Path, components: list[str], prefix: Path) -> None:
+    for component in components:
+        _run(["cmake", "--install", str(build), "--prefix", str(prefix), "--component", component], build,
+             "the installation has failed.")
+    print(f"Installed {prefix}/bin/raftlab.")
+    if f"{prefix}/bin" not in os.environ.get("PATH", "").split(os.pathsep):
+        print(f"Add its folder to your PATH: export PATH={shlex.quote(f'{prefix}/bin')}:$PATH")
+
+
+def _pack(root: Path, build: Path, components: list[str]) -> None:
+    packages = os.environ["LAB_PACKAGES"].split()  # the list in the file `lab`
+    version = subprocess.check_output(["bash", root / "lab", "--version"], text=True).split()[-1]
+    for_students = _dependencies([*filter(_FOR_STUDENTS.match, packages), _PAGE_RENDERER])
+    settings = {"COMPONENTS_ALL": ";".join([*components, "debian"]), "DEBIAN_STUDENTS_PACKAGE_DEPENDS": for_students,
+                "DEBIAN_STAFF_PACKAGE_DEPENDS": f"raftlab (= {version}),{_dependencies(packages)}"}
+    if email := os.environ.get("DEBEMAIL"):
+        settings["DEBIAN_PACKAGE_MAINTAINER"] = f"{os.environ.get('DEBFULLNAME') or 'Raftlab maintainers'} <{email}>"
+    made, out = build / "package/made", root / "build/packages"
+    shutil.rmtree(made, ignore_errors=True)
+    os.umask(0o022)
+    say("packing")
+    options = [word for name, value in settings.items() for word in ("-D", f"CPACK_{name}={value}")]
+    _run(["cpack", "--config", str(build / "CPackConfig.cmake"), *options], build,
+         f"CPack has failed; its output is in {build}/package/log.txt.")
+    out.mkdir(exist_ok=True)
+    for old in [*out.glob("raftlab_*.deb"), *out.glob("raftlab-staff_*.deb")]:
+        old.unlink()
+    for package in sorted(made.glob("*.deb")):
+        print(f"{package.stat().st_size / 2**20:.0f}M\t{shutil.move(package, out)}")
+    shutil.rmtree(made)
+
+
+def _dependencies(packages: list[str]) -> str:
+    """Turns words such as cmake>=3.25 into the field Depends of a Debian package."""
+    # The compiled code fits only the installed Boost, whose packages have their version in their name.
+    boost = re.findall(r'#define BOOST_LIB_VERSION "(\d+)_(\d+)', read_text(Path("/usr/include/boost/version.hpp")))[0]
+    exact = {"libboost-fiber-dev": f"libboost-fiber{'.'.join(boost)}-dev", "g++": "g++", "python3": "python3>=3.11"}
+    words = [exact.get(word.partition(">=")[0], word) for word in packages if word != "build-essential"]
+    return ",".join(re.sub(r">=(.*)", r" (>= \1)", word) for word in words)
+
+
+def _run(command: list[str], build: Path, failure: str) -> None:
+    with open(build / "package/log.txt", "wb") as log:
+        if subprocess.run(command, stdout=log, check=False).returncode != 0:
+            raise Fault(failure)

@@ -1,0 +1,14 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""./lab starts this file in a checkout, in a handout, and in the staff's unpacked source."""
+
+import os
+import sys
+
+# The file is started by its path, because PYTHONPATH would reach all programs that the launcher starts.
+sys.path[0] = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
+
+from tools.launcher.routing import launch  # noqa: E402
+from tools.launcher.workspace import FRAMEWORK, open_tree  # noqa: E402
+
+if __name__ == "__main__":
+    sys.exit(launch(open_tree(FRAMEWORK), sys.argv[1:]))

@@ -1,0 +1,89 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Configures and builds targets with CMake and ninja, in build/PRESET of a tree."""
+
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
+
+from handout.problem import Fault, Problem, say
+from tools.launcher.locks import Lock, hold, show_step
+from tools.launcher.updates import touch_changed_files
+
+_STEP = re.compile(r"\[\d+/\d+\] ")
+# Ninja checks the globs and the includes even if nothing has changed. A mismatch is no error: a source is new or gone.
+_NOISE = re.compile(r"\[\d+/\d+\] Re-checking (globbed|the includes)|-- GLOB mismatch!|ninja: (?!error: )")
+
+
+class BuildFailed(Fault):
+    """The compiler has shown its errors."""
+
+
+def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: bool) -> Path:
+    """Waits for any other command that builds there. Prints nothing if nothing has changed. Returns the build folder."""
+    folder = root / "build" / preset
+    with hold(root, preset, f"builds in build/{preset}") as lock:
+        if is_handout:
+            touch_changed_files(root, folder)
+        if not (folder / "build.ninja").exists():
+            _configure(root, preset, folder)
+        _run_ninja(folder, targets, lock)
+    return folder
+
+
+def _configure(root: Path, preset: str, folder: Path) -> None:
+    presets = subprocess.run(["cmake", "--list-presets"], cwd=root, stdout=subprocess.PIPE, text=True, check=False)
+    if f'"{preset}"' not in presets.stdout:
+        raise Problem(f"there is no preset {preset}; CMakePresets.json has them.")
+    say(f"configuring {folder}")
+    folder.mkdir(parents=True, exist_ok=True)
+    done = subprocess.run(["cmake", "--preset", preset], cwd=root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          check=False)
+    (folder / "configure.log").write_bytes(done.stdout)
+    if done.returncode != 0:
+        sys.stderr.write(done.stdout.decode(errors="replace"))
+        raise BuildFailed(f"cmake could not configure the build (preset {preset}); see its message above.")
+
+
+def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock) -> None:
+    jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL")
+    command = ["ninja", "-C", str(folder), *(["-j", jobs] if jobs else []), *targets]
+    # Ninja holds the lock too, so that no second build begins if somebody kills only the launcher.
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, pass_fds=[lock.descriptor],
+                          encoding="utf-8", errors="replace") as ninja:
+        try:
+            _show(_without_noise(ninja.stdout or ()), targets, lock)
+        except KeyboardInterrupt:
+            ninja.terminate()
+            raise
+    if ninja.returncode != 0:
+        raise BuildFailed("the build failed: repair the first error above, then type the command again.")
+
+
+def _without_noise(lines: Iterable[str]) -> Iterator[str]:
+    """Of an error, only the compiler's own output stays."""
+    remaining = iter(lines)
+    for line in remaining:
+        if line.startswith("FAILED: "):
+            next(remaining, "")  # the compiler's whole command
+        elif not _NOISE.match(line):
+            yield line.rstrip("\n")
+
+
+def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> None:
+    has_begun = False
+    for line in lines:
+        is_step = bool(_STEP.match(line))
+        if is_step and not has_begun and not sys.stderr.isatty():
+            say(f"building {' '.join(targets)}")
+        has_begun |= is_step
+        if is_step:
+            lock.tell(line)
+        if is_step and sys.stderr.isatty():
+            show_step(line)
+        else:
+            show_step("")
+            print(line, file=sys.stderr, flush=True)
+    show_step("")

@@ -1,0 +1,66 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Which labs is a student's command about? Only these are built. In doubt, the answer is all labs."""
+
+import json
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from handout.manifest import Manifest
+from handout.problem import Problem
+from tools.launcher.command_line import CommandLine
+from tools.launcher.workspace import Workspace
+
+_SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
+
+
+def labs_named(workspace: Workspace, names: Sequence[str]) -> list[str]:
+    """Returns the folders of the labs for names such as 2, 2A or Raft2A.ReElection."""
+    named = [labs_of_own_suite(workspace, name) or _labs_of(name, workspace.labs) for name in names]
+    is_in_doubt = not named or not all(named)
+    return [lab.folder for lab in workspace.labs if is_in_doubt or any(lab.folder in labs for labs in named)]
+
+
+def labs_of_own_suite(workspace: Workspace, name: str) -> list[str]:
+    """A student's own suite may have any name, also one that ends like a stage."""
+    suite = name.partition(".")[0]
+    if len(suite) < 3 and not suite.isalpha():  # a lab or a stage, which needs no search
+        return []
+    declaration = f"LAB_TEST({suite},".encode(errors="replace")
+    tests = (workspace.work or workspace.root) / "tests"
+    return [lab.folder for lab in workspace.labs
+            if any(declaration in path.read_bytes() for path in (tests / lab.folder).glob("*.cc") if path.is_file())]
+
+
+def of_failed_tests(workspace: Workspace, line: CommandLine) -> list[str]:
+    failed = read_last_runs(workspace.root).get("failed")
+    return labs_named(workspace, failed) if failed else []  # then the tool says that nothing has failed
+
+
+def of_reported_failure(workspace: Workspace, line: CommandLine) -> list[str]:
+    test = read_last_runs(workspace.root).get("reported", {}).get("test")
+    return labs_named(workspace, [test]) if test else []  # then the tool asks for a test
+
+
+def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
+    wanted = line.value("--lab") or _SERVED_BY_DEFAULT
+    services = [lab for lab in workspace.labs if (workspace.framework / f"tools/serve/labs/{lab.folder}.cc").exists()]
+    labs = [lab.folder for lab in services if lab.name == wanted]
+    if workspace.is_folder and not labs:
+        raise Problem(f"this folder has no service of lab {wanted}: {workspace.launcher} serve runs labs 2 to 5.")
+    return labs
+
+
+def read_last_runs(root: Path) -> dict[str, Any]:
+    """tools/runner/last_runs.h explains the file. It is a cache: if it cannot be read, nothing has run yet."""
+    try:
+        last = json.loads((root / "build/last.json").read_bytes())
+    except (OSError, ValueError):
+        return {}
+    return last if isinstance(last, dict) else {}
+
+
+def _labs_of(name: str, labs: list[Manifest]) -> list[str]:
+    suite, is_test, _ = name.partition(".")
+    word = (suite[-2:] if is_test else name).upper()  # a suite ends in its stage
+    return [lab.folder for lab in labs if word in (lab.name, *lab.stages)]

@@ -1,0 +1,38 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""`./lab practice`: opens the page with the exercises of a stage. Only a tree with the known bugs can make such pages."""
+
+from pathlib import Path
+
+from handout.problem import Problem
+from tools.launcher.call import Call
+from tools.launcher.packages import provide_packages
+from tools.launcher.processes import become, open_in_browser, python_module
+from tools.launcher.table import STAFF
+from tools.launcher.workspace import Kind, typed_words
+
+
+def open_exercises(call: Call) -> None:
+    workspace, line = call.workspace, call.line
+    pages = workspace.framework / "handout/practice"
+    if workspace.kind in (Kind.CHECKOUT, Kind.SOURCE):
+        provide_packages(workspace, line.command._replace(needs_compiler=True))
+        become(python_module(workspace.framework, ["tools.practice", "practice", *line.words]))
+    if workspace.kind is Kind.CLONE and workspace.installer is not None:
+        become(["bash", workspace.installer / "lab", *typed_words(workspace, line)])
+    if STAFF in workspace.audiences and not pages.is_dir():  # a package that was made without exercises
+        workspace.delegates[STAFF](workspace, line)
+    open_page_of(pages, line.values.get("STAGE", []))
+
+
+def open_page_of(pages: Path, wanted: list[str]) -> None:
+    """`pages` is a folder with the files STAGE.html, and `wanted` should name one stage."""
+    stages = sorted(page.stem for page in pages.glob("*.html"))
+    if not stages:
+        raise Problem("this copy of Raftlab has no exercises.")
+    if len(wanted) != 1:
+        raise Problem(f"name one stage, as in `./lab practice {stages[-1]}`. These have exercises: {' '.join(stages)}.")
+    stage = wanted[0].upper()
+    if stage not in stages:
+        raise Problem(f"there are no exercises for {wanted[0]}. These stages have some: {' '.join(stages)}.")
+    print(f"The exercises of {stage} are in this page. Open it in your browser:\n  {pages / stage}.html", flush=True)
+    open_in_browser(pages / f"{stage}.html")

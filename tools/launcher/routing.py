@@ -1,0 +1,147 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""From the words of a command line to the program that does the work. No command's name appears here."""
+
+import importlib
+import os
+import shlex
+import signal
+from typing import Any
+
+from handout.problem import FAULT, INTERRUPTED, USAGE, Fault, Problem, say
+from tools.launcher.call import Call
+from tools.launcher.command_line import CommandLine, asks_for_help, hint_of_nearest, parse
+from tools.launcher.locks import TYPED
+from tools.launcher.needed_labs import labs_named
+from tools.launcher.packages import provide_packages
+from tools.launcher.processes import python_module
+from tools.launcher.table import Command, Table, read_table
+from tools.launcher.updates import complete_update
+from tools.launcher.workspace import RELEASE, Kind, Workspace
+
+_HELP_WORDS = ("-h", "--help", "help")
+
+
+def launch(workspace: Workspace, words: list[str]) -> int:
+    """Returns the exit code, unless this process becomes the command's program."""
+    os.environ[TYPED] = os.environ.pop(f"{TYPED}_BY_USER", "") or shlex.join([workspace.launcher, *words])
+    try:
+        return _route(*_take_preset(workspace, words))
+    except Problem as problem:
+        for sentence in problem.args:
+            say(sentence.replace("`./lab ", f"`{workspace.launcher} "))
+        return FAULT if isinstance(problem, Fault) else USAGE
+    except BrokenPipeError:  # as in `./lab | head -1`
+        os._exit(128 + signal.SIGPIPE)
+    except OSError as error:
+        say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
+        return FAULT
+    except KeyboardInterrupt:
+        return INTERRUPTED
+
+
+def _take_preset(workspace: Workspace, words: list[str]) -> tuple[Workspace, list[str]]:
+    if words[:1] != ["--preset"]:
+        return workspace._replace(chosen_preset=os.environ.get("LAB_PRESET", "")), words
+    if not "".join(words[1:2]):
+        raise Problem("--preset needs the name of a preset in CMakePresets.json.")
+    return workspace._replace(chosen_preset=words[1]), words[2:]
+
+
+def _route(workspace: Workspace, words: list[str]) -> int:
+    table = read_table(workspace.framework).only_for([*workspace.audiences, *workspace.delegates])
+    if not "".join(words[:1]) or words[0] in _HELP_WORDS:
+        return _print_overview(workspace, table)
+    row = table.find(words)
+    if row is None:
+        raise _unknown_command(words[0], table)
+    if row.audience not in workspace.audiences:  # the delegate says where the command is
+        workspace.delegates[row.audience](workspace, CommandLine(row, words[1:], {}))
+    _check_presence(workspace, row)
+    if asks_for_help(words):
+        return _print_help(workspace, table, row)
+    line = parse(row, words[1:])
+    if line.audience in workspace.delegates:
+        workspace.delegates[line.audience](workspace, line)
+    if workspace.enter is not None:
+        workspace, line = workspace.enter(workspace, line)
+        _check_presence(workspace, row)
+    line.check_required()
+    return _run(workspace, line)
+
+
+def _check_presence(workspace: Workspace, row: Command) -> None:
+    if not workspace.has(row):
+        raise Problem(row.absent.replace("./lab", workspace.launcher))
+
+
+def _unknown_command(word: str, table: Table) -> Problem:
+    if word.startswith("-"):
+        return Problem("begin with a command, as in `./lab test 2A`; `./lab --help` shows all.")
+    hint = hint_of_nearest(word, [command.name for command in table.documented()])
+    return Problem(f"there is no command {word}{hint}. `./lab --help` shows all.")
+
+
+def _print_overview(workspace: Workspace, table: Table) -> int:
+    from tools.launcher.help_text import overview_of
+
+    commands = {name: row for name, row in table.only_for(workspace.audiences).commands.items() if workspace.has(row)}
+    print(overview_of(table._replace(commands=commands), workspace.launcher), end="", flush=True)
+    return 0
+
+
+def _print_help(workspace: Workspace, table: Table, row: Command) -> int:
+    from tools.launcher.help_text import help_of
+
+    print(help_of(table.only_for(workspace.audiences).commands[row.name], workspace.launcher), end="", flush=True)
+    return 0
+
+
+def _run(workspace: Workspace, line: CommandLine) -> int:
+    command = line.command
+    labs = _labs_of(workspace, line)
+    provide_packages(workspace, command)
+    if workspace.kind is Kind.HANDOUT:
+        complete_update(workspace.root)
+    call = Call(workspace, line, labs, _provide_program(workspace, line, labs))
+    if not command.function:
+        call.become_program()
+    code: int | None = _function_named(command.function)(call)
+    return code or 0
+
+
+def _labs_of(workspace: Workspace, line: CommandLine) -> list[str]:
+    """In doubt, a command is about all labs."""
+    source = line.command.labs
+    if ":" in source:
+        labs: list[str] = _function_named(source)(workspace, line)
+        return labs
+    return labs_named(workspace, line.values.get(source, []))
+
+
+def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str]) -> list[str]:
+    """Builds the targets, sets the variables that programs read (tools/runner/catalog.h), and returns the command."""
+    command = line.command
+    targets = list(dict.fromkeys(target.format(lab=lab) for target in command.targets for lab in labs))
+    path, *words = command.program.format(command=command.name).split() or [""]
+    if command.preset and not workspace.chosen_preset:  # the program itself is built already with the usual one
+        program = workspace.provide([], path).program
+        build = workspace._replace(chosen_preset=command.preset).provide(targets).build
+    else:
+        build, program = workspace.provide(targets, path)
+    os.environ.update(RAFTLAB_ROOT=str(workspace.root), RAFTLAB_BUILD=str(build), RAFTLAB_LABS="\n".join(labs))
+    if command.prints_replays and workspace.preset != RELEASE:
+        os.environ["RAFTLAB_REPLAY_PRESET"] = workspace.preset
+    if program is not None:
+        return [str(program), *words, *line.words]
+    if command.module:
+        return python_module(workspace.framework, [*command.module.split(), *line.words])
+    if command.script:
+        script, *words = command.script.split()
+        return ["bash", str(workspace.framework / script), *words, *line.words]
+    return []
+
+
+def _function_named(name: str) -> Any:
+    """Imports the module only now, because each import costs every command some milliseconds."""
+    module, function = name.split(":")
+    return getattr(importlib.import_module(module), function)

@@ -1,0 +1,98 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Which labs is a command of the staff about? Only these are built. In doubt, the answer is all labs."""
+
+import contextlib
+import json
+import re
+from collections.abc import Iterable
+from pathlib import Path
+
+from handout.problem import Problem
+from tools.launcher.command_line import CommandLine
+from tools.launcher.workspace import Workspace
+
+# Formats from this one on keep each result in received/SUBMISSION/STAGE-DIGEST (grading/term/store.h).
+_FIRST_KNOWN_FORMAT = 7
+
+
+def of_stages(workspace: Workspace, line: CommandLine) -> list[str]:
+    return _labs_of(workspace, _stages_in(line.value("--stages")) or _stages_of_course(line, None))
+
+
+def of_grading(workspace: Workspace, line: CommandLine) -> list[str]:
+    """Each grading counts all grades of its folder again, so it also needs the tests of the stages that are there."""
+    grades = Path(line.value("--out"))
+    has_plan = "--part" in line.values or "--merge" in line.values
+    asked = _stages_in(_planned_stages(grades) if has_plan else line.value("--stages"))
+    asked = asked or _stages_of_course(line, grades)
+    stored = _stored_stages(grades)
+    return _labs_of(workspace, None if asked is None or stored is None else asked + stored)
+
+
+def of_export(workspace: Workspace, line: CommandLine) -> list[str]:
+    stored = _stored_stages(Path(line.value("OUT_DIR")))
+    # Without any grade, the tool says what is wrong with the folder. It needs some lab to start.
+    return _labs_of(workspace, stored if stored != [] else workspace.labs[0].stages)
+
+
+def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:
+    """A known bug meets only the tests of its own lab. Patterns, variants and former numbers are left to the tool."""
+    names = line.values.get("NAMES", [])
+    if any(option in line.values for option in ("--zoo", "--tests", "--generate")):
+        return _labs_of(workspace, None)
+    if not names:
+        return _labs_of(workspace, _stages_in(line.value("--stage")))
+    homes = [_homes_of_bug(workspace, name) for name in names]
+    return [lab.folder for lab in workspace.labs if not all(homes) or any(lab.folder in home for home in homes)]
+
+
+def _homes_of_bug(workspace: Workspace, name: str) -> set[str]:
+    if not re.fullmatch(r"[A-Z]+\d+\w*", name):
+        return set()
+    former = re.compile(rb"^Formerly: *" + name.encode() + rb"\b", re.MULTILINE)
+    return {bug.parents[1].name for bug in workspace.root.glob("tests/*/known_bugs/*.bug")
+            if f"{bug.stem}_".startswith(f"{name}_") or former.search(bug.read_bytes())}
+
+
+def _labs_of(workspace: Workspace, stages: Iterable[str] | None) -> list[str]:
+    """A stage begins with the name of its lab. A course's own lab is built by the course, so it needs none of ours."""
+    wanted = [stage.upper() for stage in stages or []]
+    labs = [lab.folder for lab in workspace.labs if any(stage.startswith(lab.name) for stage in wanted)]
+    return labs or [lab.folder for lab in workspace.labs]
+
+
+def _stages_in(text: str) -> list[str] | None:
+    return text.split(",") if text else None
+
+
+def _stages_of_course(line: CommandLine, grades: Path | None) -> list[str] | None:
+    """Returns None without a course. The tool reports a course that cannot be read."""
+    from handout.course.link import LINK, course_of  # a handout has no such module, and no command of the staff
+    from handout.course.load import load_course
+
+    named = Path(line.value("--course")) if line.value("--course") else None
+    with contextlib.suppress(Problem, OSError):
+        if grades is not None and (grades / LINK).exists():
+            return course_of(grades, named).stages
+        if named is not None:
+            return load_course(named).stages
+    return None
+
+
+def _planned_stages(grades: Path) -> str:
+    """grading/parts.cc writes the plan."""
+    with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
+        return str(json.loads((grades / "parts/plan.json").read_bytes())["stages"])
+    return ""
+
+
+def _stored_stages(grades: Path) -> list[str] | None:
+    """Returns None if the folder has an earlier format, or one that cannot be read."""
+    if (grades / "submissions").exists():
+        try:
+            schema = json.loads((grades / "grades.json").read_bytes())["schema"]
+            if int(schema.removeprefix("raftlab-class-")) < _FIRST_KNOWN_FORMAT:
+                return None
+        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+            return None
+    return sorted({result.name.partition("-")[0] for result in grades.glob("received/*/*-*")})

@@ -1,0 +1,151 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Reads commands.toml, the table of all commands."""
+
+import tomllib
+from collections.abc import Collection, Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from handout.problem import Problem
+
+TABLE = "tools/launcher/commands.toml"
+
+# The audiences. A workspace runs the commands of some audiences itself, and hands others on (workspace.py).
+STUDENT, LEARNER, STAFF, DEVELOPER = AUDIENCES = ("student", "learner", "staff", "developer")
+
+Row = Mapping[str, Any]
+
+
+class Argument(NamedTuple):
+    """The table writes "--seed N" or "--rows" for an option, and "STAGE" or "[NAMES...]" for a positional argument."""
+
+    spelling: str
+    meaning: str  # empty for an option that only scripts of earlier releases use, and that no help shows
+    audience: str
+
+    @property
+    def name(self) -> str:
+        return self.spelling.split()[0].strip("[.]")
+
+    @property
+    def is_option(self) -> bool:
+        return self.spelling.startswith("--")
+
+    @property
+    def takes_value(self) -> bool:
+        return " " in self.spelling
+
+    @property
+    def is_required(self) -> bool:
+        return not self.spelling.startswith(("--", "["))
+
+    @property
+    def repeats(self) -> bool:
+        return "..." in self.spelling
+
+
+class Command(NamedTuple):
+    """A row of the table. Its name may end in a flag, as "grade --reference" does; then that flag selects the row."""
+
+    name: str
+
+    # ---- The help. ----
+    about: str
+    notes: str = ""  # they follow the arguments
+    examples: Mapping[str, str] = {}  # arguments and their effect; without an example, the command is internal
+    # The row has them as a table. It gets more from its "groups", or all from the command that "arguments_of" names.
+    arguments: Sequence[Argument] = ()
+    takes_prefixes: bool = False  # --sk will do for --skeleton, as it does in Python's argparse
+    completes: Sequence[str] = ()  # the Tab key offers "stages" or "tests"
+
+    # ---- Where it runs. ----
+    audience: str = STUDENT
+    # With the package, most commands need a student's folder. Without one, a command "runs" all the same, or goes to
+    # the package of the "staff".
+    outside_folder: str = ""
+    # The values of missing arguments in a student's folder, with {stage}, {lab_name}, {folder} and {own_tests}.
+    folder_defaults: Mapping[str, str] = {}
+    needs_path: str = ""  # a handout without this path lacks the command
+    needs_lab: str = ""  # so does a handout or a folder without this lab
+    absent: str = ""  # the sentence for both cases
+
+    # ---- What it needs. ----
+    needs_compiler: bool = True
+    packages: Sequence[str] = ()  # lists of Debian's packages
+    optional_packages: Sequence[str] = ()  # the command goes on without these
+    targets: Sequence[str] = ()  # of CMake; {lab} stands for each lab that the command is about
+    # The argument whose values name these labs, or "module:function" for a function of the workspace and the command
+    # line. The default is all labs.
+    labs: str = ""
+    preset: str = ""  # of the targets, unless the user has chosen one
+    prints_replays: bool = False  # its replay commands name the user's preset
+
+    # ---- What runs. The user's arguments follow the words of a program, a module or a script. ----
+    program: str = ""  # a path in the build folder, whose name is a target
+    module: str = ""  # of Python
+    script: str = ""  # of bash
+    function: str = ""  # "module:function" takes a Call (call.py), in the launcher's process; it may start the program
+
+    # A case applies "with" one of some arguments, or "without" all of them. Its lists add to those of the row, and its
+    # other fields replace those of the row.
+    cases: Sequence[Row] = ()
+
+    def with_cases(self, given: Collection[str]) -> "Command":
+        """Returns the row as it applies to a command line with these arguments."""
+        command = self
+        for case in self.cases:
+            if _applies(case, given):
+                command = command._with(case)
+        return command
+
+    def _with(self, case: Row) -> "Command":
+        fields: dict[str, Any] = {name: [*getattr(self, name), *value] if isinstance(value, list) else value
+                                  for name, value in case.items() if name not in ("with", "without")}
+        return self._replace(**fields)
+
+
+class Table(NamedTuple):
+    commands: dict[str, Command]
+    overview: Mapping[str, str]  # the texts around the list of examples
+
+    def find(self, words: Sequence[str]) -> Command | None:
+        """Returns the row for the words of a command line."""
+        names = [f"{words[0]} {word}" for word in words[1:]] + [words[0]]
+        return next((self.commands[name] for name in names if name in self.commands), None)
+
+    def only_for(self, audiences: Collection[str]) -> "Table":
+        """Leaves out the commands and the arguments of all other audiences."""
+        commands = {name: command._replace(arguments=[it for it in command.arguments if it.audience in audiences])
+                    for name, command in self.commands.items() if command.audience in audiences}
+        return Table(commands, self.overview)
+
+    def documented(self) -> list[Command]:
+        return [command for command in self.commands.values() if command.examples]
+
+
+def read_table(framework: Path) -> Table:
+    try:
+        table = tomllib.loads((framework / TABLE).read_text(encoding="utf-8-sig"))
+        commands = {name: _command_of(name, table) for name in table["commands"]}
+    except (ValueError, KeyError, TypeError) as error:
+        raise Problem(f"{TABLE} is no table of commands: {error}.") from error
+    return Table(commands, table["overview"])
+
+
+def _command_of(name: str, table: Row) -> Command:
+    row: dict[str, Any] = dict(table["commands"][name])
+    if "arguments_of" in row:
+        other = _command_of(row.pop("arguments_of"), table)
+        return Command(name, **row)._replace(arguments=other.arguments, completes=other.completes)
+    parts = [row, *(table["groups"][group] for group in row.pop("groups", []))]
+    audience = row.get("audience", STUDENT)
+    arguments = [Argument(spelling, meaning, part.get("audience", audience))
+                 for part in parts for spelling, meaning in part.get("arguments", {}).items()]
+    cases = [case for part in parts for case in part.get("cases", [])]
+    return Command(name, **row)._replace(arguments=arguments, cases=cases)
+
+
+def _applies(case: Row, given: Collection[str]) -> bool:
+    if any(name in given for name in case.get("without", [])):
+        return False
+    return "with" not in case or any(name in given for name in case["with"])

@@ -1,0 +1,144 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A Workspace says where the framework, the student's files, the build and the programs are, and provides targets.
+
+    kind      framework               root             work        ready programs
+    CHECKOUT  the tree                the tree         the tree    none
+    HANDOUT   the tree                the tree         the tree    none
+    SOURCE    the unpacked source     the same         the same    links to the packages raftlab and raftlab-staff
+    PACKAGE   PREFIX/share/raftlab    a folder's view  the folder  PREFIX/lib/raftlab/programs
+    CLONE     CLONE/build/student/..  a folder's view  the folder  links into the clone's build, made on demand
+
+open_tree() makes the first three, and tools/install/folder/workspace.py makes the last two.
+"""
+
+import os
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from enum import Enum
+from functools import cache
+from pathlib import Path
+from typing import NamedTuple, NoReturn
+
+from handout.files import MANIFEST
+from handout.manifest import Manifest
+from handout.own_files import OwnFiles
+from handout.problem import say
+from tools.launcher.build import BuildFailed, build_targets
+from tools.launcher.command_line import CommandLine
+from tools.launcher.processes import become
+from tools.launcher.table import AUDIENCES, LEARNER, STUDENT, Command
+
+FRAMEWORK = Path(__file__).resolve().parents[2]
+RELEASE = "release"  # the usual preset
+
+
+class Kind(Enum):
+    CHECKOUT = "a checkout"
+    HANDOUT = "a handout"
+    SOURCE = "the staff's unpacked source"
+    PACKAGE = "a folder of the installed package"
+    CLONE = "a folder of a clone"
+
+
+class Provided(NamedTuple):
+    build: Path  # the folder that has the targets
+    program: Path | None
+
+
+# Runs a command line somewhere else, or raises a Problem that says where it belongs.
+Delegate = Callable[["Workspace", CommandLine], NoReturn]
+
+
+class Workspace(NamedTuple):
+    kind: Kind
+    framework: Path  # Raftlab's own files
+    root: Path  # a tree with the shape of a handout: programs read it, and CMake builds in its folder build/
+    work: Path | None  # the student's files; None with the package, outside of any folder
+    audiences: Sequence[str]  # whose commands the help lists
+    delegates: Mapping[str, Delegate]  # by audience; those commands do not run here
+    launcher: str = "./lab"  # as the user types it
+    installer: Path | None = None  # the tree whose `lab` installs packages; None if they are installed already
+    chosen_preset: str = ""
+    ready: Path | None = None  # programs that need no build here, at their paths in a build folder
+
+    # Only in a student's folder. `enter` turns the workspace into that of the folder, for a command that needs one.
+    enter: Callable[["Workspace", CommandLine], tuple["Workspace", CommandLine]] | None = None
+    # Makes sure that the ready programs have what these targets need.
+    supply: Callable[["Workspace", Sequence[str], str], None] | None = None
+
+    @property
+    def preset(self) -> str:
+        return self.chosen_preset or RELEASE
+
+    @property
+    def is_folder(self) -> bool:
+        return self.kind in (Kind.PACKAGE, Kind.CLONE)
+
+    @property
+    def labs(self) -> list[Manifest]:
+        return _labs_in(self.root)
+
+    def own_files(self, lab: Manifest) -> OwnFiles:
+        return lab.own_files((self.work or self.root) / lab.folder)
+
+    def has(self, command: Command) -> bool:
+        """A handout has only the parts of its stages, and a folder has only the labs that it has received."""
+        if self.kind is Kind.HANDOUT and not (self.root / command.needs_path).exists():
+            return False
+        return not command.needs_lab or any(lab.folder == command.needs_lab for lab in self.labs)
+
+    def provide(self, targets: Sequence[str], program: str = "") -> Provided:
+        """Builds what is not ready. `program` is a path in a build folder, such as "runner/raftlab"."""
+        name = Path(program).name
+        if self.supply is not None:
+            self.supply(self, targets, name)
+        # A folder cannot build the framework. So it takes the ready programs with each preset.
+        ready = self.ready if self.is_folder or self.preset == RELEASE else None
+        if ready is not None and (not program or (ready / program).exists()):
+            is_all_ready = all(_has_target(ready, target) for target in targets)
+            home = ready if is_all_ready and (targets or program) else self._build(targets)
+            return Provided(home, ready / program if program else None)
+        home = self._build([name, *targets] if program else targets)
+        return Provided(home, home / program if program else None)
+
+    def _build(self, targets: Sequence[str]) -> Path:
+        if not targets:
+            return self.root / "build" / self.preset
+        try:
+            return build_targets(self.root, self.preset, targets, self.kind is Kind.HANDOUT)
+        except BuildFailed:
+            # The linker may miss a function from one of these files.
+            for sentence in (sentence for lab in self.labs for sentence in self.own_files(lab).unused):
+                say(sentence)
+            raise
+
+
+def open_tree(root: Path, preset: str = "") -> Workspace:
+    """Returns the workspace of a tree that has its own CMakeLists.txt."""
+    if (root / MANIFEST).exists():
+        return Workspace(Kind.HANDOUT, root, root, root, [STUDENT], {}, installer=root, chosen_preset=preset)
+    installed = root / "build/installed"  # tools/install/folder/staff.py makes it
+    ready = installed if installed.is_dir() else None
+    return Workspace(Kind.SOURCE if ready else Kind.CHECKOUT, root, root, root, AUDIENCES, {LEARNER: _to_students_files},
+                     installer=None if ready else root, chosen_preset=preset, ready=ready)
+
+
+def typed_words(workspace: Workspace, line: CommandLine) -> list[str]:
+    """Returns the arguments with which another launcher runs the same command."""
+    preset = ["--preset", workspace.chosen_preset] if workspace.chosen_preset else []
+    return [*preset, line.row.name.split()[0], *line.words]
+
+
+@cache
+def _labs_in(root: Path) -> list[Manifest]:
+    """In a folder's view, the labs that the folder has not received have no stages."""
+    return [lab for lab in Manifest.read_all(root) if lab.stages]
+
+
+def _to_students_files(workspace: Workspace, line: CommandLine) -> NoReturn:
+    become([sys.executable, "-BS", workspace.root / "tools/install/clone/__main__.py", *typed_words(workspace, line)])
+
+
+def _has_target(folder: Path, target: str) -> bool:
+    names = (target, f"lib{target}.so")
+    return any(os.path.isfile(part / name) for part in folder.glob("*") for name in names)

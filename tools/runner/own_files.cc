@@ -1,0 +1,83 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/own_files.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
+#include "runner/system/plain_text.h"
+
+namespace grading {
+namespace {
+
+constexpr size_t kLongestOwnPath = 200;  // bytes
+
+// The path goes into CMake's lists, into #include lines and into reports, without any quoting.
+bool IsUsablePath(const std::string& path) {
+  if (path.size() > kLongestOwnPath || PlainText(path) != path) return false;
+  return path.find_first_of("\t\n;\"\\") == std::string::npos;
+}
+
+// `folders` lead from the lab's folder to a file.
+bool MayHoldOwnFiles(const std::vector<std::string>& folders, const std::string& lab) {
+  if (std::ssize(folders) > kDeepestSubfolder) return false;
+  for (const std::string& folder : folders) {
+    if (folder.starts_with('.') || IsBuildFolder(folder)) return false;
+  }
+  // For a source in raft/, a file raft/sim/sim.h would hide the framework's "sim/sim.h".
+  return !IsNameAmong(folders[0], {lab, "sim", "labgob", "labrpc", "cmake", "absl", "boost"});
+}
+
+}  // namespace
+
+bool IsSource(std::string_view path) {
+  return std::ranges::any_of(kSourceSuffixes, [&](auto suffix) { return path.ends_with(suffix); });
+}
+
+bool IsHeader(std::string_view path) {
+  return std::ranges::any_of(kHeaderSuffixes, [&](auto suffix) { return path.ends_with(suffix); });
+}
+
+bool IsInSubfolder(std::string_view path) { return std::ranges::count(path, '/') > 1; }
+
+bool IsNameAmong(std::string_view name, const std::vector<std::string>& names) {
+  return std::ranges::any_of(names, [&](const std::string& other) {
+    return absl::EqualsIgnoreCase(other, std::string(name));
+  });
+}
+
+bool IsBuildFolder(std::string_view name) {
+  static const auto* const names = new std::set<std::string_view>{
+      "build",  "_build",  "CMakeFiles", "_deps",    "node_modules",      ".git",
+      ".cache", ".ccache", ".vs",        ".history", ".ipynb_checkpoints"};
+  // As `./lab release --solution 2B` names its folder.
+  const bool is_our_solution = name.starts_with("solution-") &&
+                               name.size() == sizeof("solution-2B") - 1 &&
+                               absl::ascii_isupper(name.back());
+  return names->contains(name) || name.starts_with("cmake-build-") || is_our_solution;
+}
+
+std::set<std::string> OwnFilesAmong(const std::set<std::string>& paths, const std::string& lab,
+                                    const std::vector<std::string>& given) {
+  const auto is_own_at_top = [&](const std::string& name) {
+    return paths.contains(name) && std::ranges::count(given, name) == 0;
+  };
+  const auto is_own = [&](const std::string& path) {
+    if (!IsSource(path) && !IsHeader(path)) return false;
+    std::vector<std::string> folders = absl::StrSplit(path, '/');
+    const std::string name = folders.back();
+    folders.pop_back();
+    if (name.starts_with('.') || !IsUsablePath(path)) return false;
+    if (folders.empty()) return is_own_at_top(name);
+    const bool is_old_copy = IsSource(name) && is_own_at_top(name);
+    return !is_old_copy && MayHoldOwnFiles(folders, lab);
+  };
+  std::set<std::string> own;
+  std::ranges::copy_if(paths, std::inserter(own, own.end()), is_own);
+  return own;
+}
+
+}  // namespace grading

@@ -1,0 +1,46 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Which files of a lab's folder belong to the student's solution, as the grader sees it. The rule
+// needs only paths, so it serves a folder, an archive and a commit alike.
+//
+// At home, handout/own_files.py gives the same answer without a compiler. `./lab submit` compares the
+// two on its own zip, and selftest/grading/same_files_test.py compares them on drawn trees.
+
+#ifndef RAFTLAB_RUNNER_OWN_FILES_H_
+#define RAFTLAB_RUNNER_OWN_FILES_H_
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace grading {
+
+inline constexpr std::string_view kSourceSuffixes[] = {".cc", ".cpp", ".cxx", ".c++"};
+inline constexpr std::string_view kHeaderSuffixes[] = {".h",   ".hh",  ".hpp", ".hxx", ".h++",
+                                                       ".inc", ".inl", ".ipp", ".tcc", ".tpp"};
+
+// By the suffix of the path. A source is compiled, and a header is included.
+bool IsSource(std::string_view path);
+bool IsHeader(std::string_view path);
+
+// Does the path, such as "raft/util/log.h", lie in a subfolder of its lab?
+bool IsInSubfolder(std::string_view path);
+
+// Is the name one of `names`, on a disk that ignores letter case?
+bool IsNameAmong(std::string_view name, const std::vector<std::string>& names);
+
+// Has a build or a tool made the folder with this name, or is it one of our published solutions?
+bool IsBuildFolder(std::string_view name);
+
+// A lab's own files lie in at most this many nested subfolders.
+inline constexpr int kDeepestSubfolder = 8;
+
+// Returns the student's files among `paths`. All paths are relative to the lab's folder, as
+// "util/log.h" is. `lab` is the name of that folder, and `given` has the names of its given files.
+std::set<std::string> OwnFilesAmong(const std::set<std::string>& paths, const std::string& lab,
+                                    const std::vector<std::string>& given);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_OWN_FILES_H_
