@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab practice`: opens the page with the exercises of a stage. Only a tree with the known bugs can make such pages."""
 
+import os
 from pathlib import Path
 
 from handout.problem import Problem
@@ -15,6 +16,8 @@ def open_exercises(call: Call) -> None:
     workspace, line = call.workspace, call.line
     pages = workspace.framework / "handout/practice"
     if workspace.kind in (Kind.CHECKOUT, Kind.SOURCE):
+        if workspace.kind is Kind.SOURCE:  # a package without exercises has set this variable for its releases
+            os.environ.pop("LAB_NO_PRACTICE", None)
         provide_packages(workspace, line.command._replace(needs_compiler=True))
         become(python_module(workspace.framework, ["tools.practice", "practice", *line.words]))
     if workspace.kind is Kind.CLONE and workspace.installer is not None:

@@ -30,9 +30,8 @@ def of_grading(workspace: Workspace, line: CommandLine) -> list[str]:
 
 
 def of_export(workspace: Workspace, line: CommandLine) -> list[str]:
-    stored = _stored_stages(Path(line.value("OUT_DIR")))
-    # Without any grade, the tool says what is wrong with the folder. It needs some lab to start.
-    return _labs_of(workspace, stored if stored != [] else workspace.labs[0].stages)
+    grades = Path(line.value("OUT_DIR"))
+    return _labs_of(workspace, _stored_stages(grades)) if grades.is_dir() else []  # then the tool asks for a folder
 
 
 def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:

@@ -26,8 +26,7 @@ _LONG_AGO = "946684800 +0000"
 def run_in_source(staff: Path, workspace: Workspace, line: CommandLine) -> NoReturn:
     source = _source_of(staff)
     # A package without exercises was made with LAB_NO_PRACTICE, so its releases have none either.
-    makes_exercises = line.row.function.endswith(":open_exercises")
-    if not (staff / "practice").is_dir() and not makes_exercises:
+    if not (staff / "practice").is_dir():
         os.environ["LAB_NO_PRACTICE"] = "1"
     os.environ["RAFTLAB_SECRETS"] = str(staff)  # the sandbox hides this folder
     become(["bash", source / "lab", *typed_words(workspace, line)])
