@@ -51,6 +51,8 @@ def draw_tree(seed):
         top = chance.choice(["raft/", "raft/", "raft/", "kvraft/", "", "notes/", "backup/raft/"])
         text = chance.choice(["int Helper{}() {{ return 0; }}", "int main() {{ return {}; }}", "TEST(Mine, Case{}) {{}}"])
         files.setdefault(top + chance.choice(FOLDERS) + chance.choice(STEMS) + chance.choice(SUFFIXES), text.format(number) + "\n")
+    if chance.random() < 0.3:
+        files[f"raft/{chance.choice(['old', 'timers'])}/raft.cc"] = "void OldCopy() {}\n"
     return files
 
 

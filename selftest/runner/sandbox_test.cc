@@ -84,11 +84,9 @@ TEST_P(SandboxTest, HasItsEnvironmentAndFolderAlone) {
 TEST_P(SandboxTest, HasNoDescriptorOfOurs) {
   std::filesystem::create_directories(folder_);
   const int secret = open(folder_.c_str(), O_RDONLY | O_DIRECTORY);  // without O_CLOEXEC
-  spec_.proc = true;
-  EXPECT_EQ(Run("for i in {3..99}; do [[ -e /proc/self/fd/$i && $i != 255 ]] && echo $i; done; "
-                "true")
-                .output,
-            "");
+  const std::string list = absl::StrCat("print qq($_ ) for grep { syscall(", SYS_fcntl, ", $_, ",
+                                        F_GETFD, ") >= 0 } 2..99");
+  EXPECT_EQ(Run(absl::StrCat("perl -e '", list, "'")).output, "2 ");
   close(secret);
 }
 
