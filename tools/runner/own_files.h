@@ -4,7 +4,7 @@
 // needs only paths, so it serves a folder, an archive and a commit alike.
 //
 // At home, handout/own_files.py gives the same answer without a compiler. `./lab submit` compares the
-// two on its own zip, and selftest/grading/same_files_test.py compares them on drawn trees.
+// two on its own zip.
 
 #ifndef RAFTLAB_RUNNER_OWN_FILES_H_
 #define RAFTLAB_RUNNER_OWN_FILES_H_

@@ -10,9 +10,10 @@ from handout.commit import LONG_AGO, Commit
 from handout.cut import given_of
 from handout.files import MANIFEST, Files
 from handout.labs import Lab, labs_until, load_labs
-from handout.marks import without_marked
+from handout.marks import with_marked, without_marked
 from handout.tree import Edition, tree_of
 from handout.update import RECEIPT
+from tools.launcher.table import TABLE
 
 _FOLDER = "tools/install/folder"
 # That package imports the modules of handout/ that cut and merge skeletons, or read a course.
@@ -65,6 +66,8 @@ def shared_files(sources: Sources, guided: Files, bare: Files) -> Files:
     # The program of a stage boots only the servers that the student has by then.
     files |= {f"{_FOLDER}/programs/{stage}.cc": without_marked("LAB_STAFF", path, given_of(lab, stage)[path])
               for lab in sources.labs for stage in lab.stages for path in [f"{lab.folder}/program.cc"]}
+    # Unlike a handout, the package knows the commands of the staff, and hands them on.
+    files[TABLE] = with_marked("LAB_STAFF", TABLE, sources.read([TABLE])[TABLE])
     return files | sources.read([path for path in sources.paths if re.fullmatch(f"{_FOLDER}/.*|{_MODULES}", path)])
 
 
