@@ -9,7 +9,7 @@ import unittest
 
 from sample_case import ROOT, STAFF_TOOL, SampleCase, files_of
 
-FORMATS = (1, 2, 3, 4, 5, 6)
+FORMATS = (1, 2, 3, 4, 5, 6, 7)
 
 
 def grades_in(folder):
@@ -85,6 +85,17 @@ class GradesTest(SampleCase):
                     self.assertEqual(findings_of(grade), findings_of(stored[name]))
                     if number >= 3:
                         self.assertEqual(history_of(grade), history_of(stored[name]))
+
+    def test_reviews_cover_the_same_doubts(self):
+        # In the sample of format 7, ada and eve are reviewed. Bob has got a new doubt after his review.
+        for number, settled in ((6, {"ada": [], "bob": [], "eve": ["1A"]}), (7, {"ada": ["1A"], "bob": [], "eve": ["1A", "1B"]})):
+            with self.subTest(format=number):
+                folder = self.unpack(f"grades-{number}")
+                statuses = stage_points(folder / "grades.csv", ["status"])
+                for _ in range(2):  # the second time reads what the first has written
+                    self.expect(0, STAFF_TOOL, "export", "all", folder)
+                    self.assertEqual({name: grade["settled"] for name, grade in grades_in(folder).items()}, settled)
+                    self.assertEqual(stage_points(folder / "grades.csv", ["status"]), statuses)
 
     def test_other_exports_only_read(self):
         for number in FORMATS:
