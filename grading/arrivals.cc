@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "grading/regrade.h"
 #include "grading/submissions/downloads.h"
 #include "grading/submissions/unpack.h"
 #include "grading/tables/times.h"
@@ -32,6 +33,10 @@ absl::Status AddPath(const std::string& path, const GradeOptions& options,
                      const std::vector<std::string>& editable,
                      std::vector<SubmissionPath>* submissions, Remarks* remarks) {
   const std::string& out = options.out;
+  if (const std::vector<SubmissionPath> stored = StoredSubmissionsAt(path, out); !stored.empty()) {
+    submissions->insert(submissions->end(), stored.begin(), stored.end());
+    return absl::OkStatus();
+  }
   // The parts of a plan need their files until the last one is graded.
   const auto unpacked = UnpackDownload(
       path, out + (options.plan ? "/downloads/.plan" : "/downloads"), editable, remarks);

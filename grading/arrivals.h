@@ -16,8 +16,8 @@
 
 namespace grading {
 
-// A path may be a submission, a folder of them, a platform's download, or Moodle's worksheet. A
-// download is unpacked in the folder of the grades. The remarks are stored there, too.
+// A path may be a submission, a folder of them, a platform's download, Moodle's worksheet, or the
+// stored submissions (regrade.h). A download is unpacked in the folder of the grades. The remarks are stored there, too.
 absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& options,
                                                          const std::vector<Lab>& labs);
 

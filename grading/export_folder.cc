@@ -11,6 +11,7 @@
 #include "grading/course_site.h"
 #include "grading/reports/anonymous.h"
 #include "grading/reports/export.h"
+#include "grading/reports/grade_view.h"
 #include "grading/reports/similarity.h"
 #include "grading/term/term.h"
 #include "runner/results/terminal.h"
@@ -51,7 +52,7 @@ absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades) {
   if (!anonymizer.ok()) return anonymizer.status();
   anonymizer->Hide(&grades);
   for (const Grade& grade : grades.grades) {
-    if (grade.sheet.stages.empty()) continue;  // nothing handed in
+    if (!HasReport(grade)) continue;
     if (absl::Status status = WriteGrade(grade, options.out); !status.ok()) return status;
   }
   const absl::Status written = WriteClassReports(grades, options.out, {});

@@ -11,6 +11,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "grading/regrade.h"
 #include "runner/results/terminal.h"
 #include "runner/system/process.h"
 
@@ -20,7 +21,8 @@ namespace {
 constexpr absl::Duration kLook = absl::Milliseconds(100);
 constexpr int kAttempts = 2;  // for each submission
 
-// Sends a line to the parent process: "files DONE of ALL", "runs DONE LEFT", "kept" or "fault WHY".
+// Sends a line to the parent process: "files DONE of ALL", "runs DONE LEFT", "kept", "remark TEXT"
+// or "fault WHY".
 void Tell(const std::string& line) {
   const std::string text = line + "\n";
   // If the parent no longer reads, it is about to end this process.
@@ -31,9 +33,12 @@ void Tell(const std::string& line) {
 int GradeHere(GradingPlan plan, const SubmissionPath& from, const std::string& out,
               const Site& site, const Sandbox& sandbox) {
   plan.on_compile = [](int done, int all) { Tell(absl::StrCat("files ", done, " of ", all)); };
+  const OnRun on_run = [](int done, int left) { Tell(absl::StrCat("runs ", done, " ", left)); };
+  Remarks remarks;
   const absl::StatusOr<bool> ran =
-      GradeSubmission(plan, from, out, site, sandbox,
-                      [](int done, int left) { Tell(absl::StrCat("runs ", done, " ", left)); });
+      IsStored(from, out) ? RegradeStored(plan, from.name, out, site, sandbox, on_run, &remarks)
+                          : GradeSubmission(plan, from, out, site, sandbox, on_run);
+  for (const std::string& remark : remarks) Tell("remark " + remark);
   if (!ran.ok()) Tell(absl::StrCat("fault ", ran.status().message()));
   if (ran.ok() && !*ran) Tell("kept");
   return ran.ok() ? kPassed : kFault;
@@ -49,6 +54,7 @@ struct Grading {
   int done = 0;
   int left = 0;
   bool kept = false;
+  Remarks remarks;
   std::string fault;
 };
 
@@ -59,6 +65,7 @@ void ReadLines(Grading* grading) {
         absl::StrSplit(grading->unread.substr(0, end), absl::MaxSplits(' ', 1));
     if (words[0] == "kept") grading->kept = true;
     if (words[0] == "fault" && words.size() == 2) grading->fault = words[1];
+    if (words[0] == "remark" && words.size() == 2) grading->remarks.push_back(words[1]);
     if (words[0] == "files" && words.size() == 2) grading->compiled = words[1];
     if (words[0] != "runs" || words.size() != 2) continue;
     grading->compiled.clear();
@@ -81,7 +88,7 @@ class ClassRun {
         runs_each_(static_cast<int>(plan.catalog.tests.size()) * plan.seed_count),
         bar_(static_cast<int>(submissions.size()) * runs_each_) {}
 
-  absl::StatusOr<std::set<std::string>> Run() {
+  absl::StatusOr<GradedClass> Run() {
     while (next_ < submissions_.size() || !gradings_.empty()) {
       if (InterruptSignal() != 0) {
         for (Grading& grading : gradings_) grading.process.Terminate();
@@ -93,7 +100,7 @@ class ClassRun {
       if (absl::Status status = Listen(); !status.ok()) return status;
       ShowProgress();
     }
-    return kept_;
+    return graded_;
   }
 
  private:
@@ -129,11 +136,20 @@ class ClassRun {
     if (!end.empty()) {
       const std::string why =
           grading->fault.empty() ? absl::StrCat("its grading process ", end, ".") : grading->fault;
-      absl::Status status = WriteFault(plan_, *grading->from, why, out_);
-      if (!status.ok()) return status;
+      if (absl::Status status = RecordFault(*grading->from, why); !status.ok()) return status;
     }
-    if (grading->kept) kept_.insert(grading->from->name);
+    if (grading->kept) graded_.kept.insert(grading->from->name);
+    graded_.remarks.insert(graded_.remarks.end(), grading->remarks.begin(), grading->remarks.end());
     ++finished_;
+    return absl::OkStatus();
+  }
+
+  absl::Status RecordFault(const SubmissionPath& from, const std::string& why) {
+    if (!IsStored(from, out_)) return WriteFault(plan_, from, why, out_);
+    // The stored results stay as they are, so the next grading finds them outdated again.
+    graded_.has_fault = true;
+    graded_.remarks.push_back(
+        absl::StrCat("The stored files of ", from.name, " were not graded again: ", why));
     return absl::OkStatus();
   }
 
@@ -158,7 +174,7 @@ class ClassRun {
   const Sandbox& sandbox_;
   const int runs_each_;
   ProgressBar bar_;
-  std::set<std::string> kept_;
+  GradedClass graded_;
   size_t next_ = 0;
   size_t finished_ = 0;
   std::vector<Grading> gradings_;
@@ -166,10 +182,10 @@ class ClassRun {
 
 }  // namespace
 
-absl::StatusOr<std::set<std::string>> GradeClass(const GradingPlan& plan,
-                                                 const std::vector<SubmissionPath>& submissions,
-                                                 int at_once, const std::string& out,
-                                                 const Site& site, const Sandbox& sandbox) {
+absl::StatusOr<GradedClass> GradeClass(const GradingPlan& plan,
+                                       const std::vector<SubmissionPath>& submissions, int at_once,
+                                       const std::string& out, const Site& site,
+                                       const Sandbox& sandbox) {
   return ClassRun(plan, submissions, at_once, out, site, sandbox).Run();
 }
 

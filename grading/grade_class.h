@@ -15,13 +15,19 @@
 
 namespace grading {
 
+struct GradedClass {
+  std::set<std::string> kept;  // the submissions that needed no run
+  Remarks remarks;             // about stored files that could not be graded again
+  bool has_fault = false;      // the framework or the machine was the cause of such a remark
+};
+
 // Grades all submissions, and stores each result in `out` as soon as it is known. Shows a progress
-// bar. Returns the names of the submissions that needed no run, or Cancelled after an interrupt.
-// Otherwise every submission gets results, even if they only report a framework fault.
-absl::StatusOr<std::set<std::string>> GradeClass(const GradingPlan& plan,
-                                                 const std::vector<SubmissionPath>& submissions,
-                                                 int at_once, const std::string& out,
-                                                 const Site& site, const Sandbox& sandbox);
+// bar. Returns Cancelled after an interrupt. Otherwise every new submission gets results, even if
+// they only report a framework fault. A submission may also be a stored one (regrade.h).
+absl::StatusOr<GradedClass> GradeClass(const GradingPlan& plan,
+                                       const std::vector<SubmissionPath>& submissions, int at_once,
+                                       const std::string& out, const Site& site,
+                                       const Sandbox& sandbox);
 
 }  // namespace grading
 

@@ -20,6 +20,7 @@
 #include "grading/grade_class.h"
 #include "grading/make_plan.h"
 #include "grading/parts.h"
+#include "grading/regrade.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/grade_view.h"
 #include "grading/term/folder_lock.h"
@@ -63,12 +64,14 @@ std::string LineOf(const Grade& grade, bool kept, int width) {
     absl::StrAppendFormat(&line, "  %s %5s", stage.stage.name,
                           stage.possible > 0 ? PointsWithDecimals(stage.points) : "-");
   }
+  for (const std::string& stage : ExcusedStages(grade))
+    absl::StrAppend(&line, "  ", stage, " excused");
   for (const StageScore& stage : grade.sheet.stages) {
     const std::string late = LatenessOf(grade, stage.stage.name);
     if (!late.empty()) absl::StrAppend(&line, "  ", stage.stage.name, " ", late);
   }
   if (NeedsALook(grade)) {
-    line += "  needs a look";
+    line += "  needs a look in " + absl::StrJoin(StagesToLookAt(grade), ", ");
   } else if (const auto warnings = std::ranges::count(grade.findings, Finding::Severity::kWarning,
                                                       &Finding::severity)) {
     absl::StrAppend(&line, "  ", Plural(warnings, "finding"));
@@ -121,12 +124,12 @@ absl::StatusOr<std::vector<SubmissionPath>> NextCommits(
   const std::string& out = prepared.options.out;
   std::map<std::string, SubmissionPath> repositories;
   for (const SubmissionPath& from : submissions) {
+    if (IsStored(from, out)) continue;  // it has no history
     const auto results = ReadResults(out, from.name);
     if (!results.ok()) return results.status();
-    for (const Grade& result : *results) {
-      const auto is_commit = [](const Arrival& it) { return !it.ref.empty(); };
-      if (std::ranges::any_of(result.origins[0].arrivals, is_commit))
-        repositories[from.name] = from;
+    for (const StoredResult& result : *results) {
+      const auto is_commit = [](const Receipt& it) { return !it.ref.empty(); };
+      if (std::ranges::any_of(result.receipts, is_commit)) repositories[from.name] = from;
     }
   }
   std::vector<SubmissionPath> next;
@@ -151,11 +154,50 @@ absl::StatusOr<std::vector<SubmissionPath>> NextCommits(
   return next;
 }
 
-// Grades the submissions, and then the earlier commits that their grades need. Returns the names
-// that needed no run.
-absl::StatusOr<NameSet> GradeAll(const Prepared& prepared,
-                                 const std::vector<SubmissionPath>& submissions, const Site& site,
-                                 const Sandbox& sandbox) {
+// The stored submissions that have further versions of these submissions' students, in the stages of
+// the plan. At Gradescope, each version has another name.
+absl::StatusOr<std::vector<SubmissionPath>> OtherVersions(
+    const Prepared& prepared, const std::vector<SubmissionPath>& submissions) {
+  const std::string& out = prepared.options.out;
+  if (prepared.options.part > 0) {  // other parts may be writing the results of all other names
+    if (IsStored(submissions.front(), out)) return std::vector<SubmissionPath>();
+    return std::vector{StoredSubmission(submissions.front().name, out)};
+  }
+  const absl::StatusOr<Store> store = ReadStore(out);
+  if (!store.ok()) return store.status();
+  Term term = CountTerm(prepared.catalog, prepared.tables, *store);
+  std::set<size_t> students;
+  for (const SubmissionPath& from : submissions) {
+    const std::vector<size_t>& senders = term.students_of[from.name];
+    students.insert(senders.begin(), senders.end());
+  }
+  std::map<std::pair<size_t, std::string>, std::vector<std::string>> versions;  // by student, stage
+  for (const StoredResult& result : store->results) {
+    if (std::ranges::count(prepared.plan.catalog.stages, result.stage(), &Stage::name) == 0)
+      continue;
+    for (const size_t student : term.students_of[result.submission]) {
+      if (students.contains(student))
+        versions[{student, result.stage()}].push_back(result.submission);
+    }
+  }
+  NameSet names;
+  for (const auto& [key, of_student] : versions) {
+    if (of_student.size() > 1) names.insert(of_student.begin(), of_student.end());
+  }
+  // A regrade of stored files has taken all versions of its name already.
+  for (const SubmissionPath& from : submissions) {
+    if (IsStored(from, out)) names.erase(from.name);
+  }
+  std::vector<SubmissionPath> stored;
+  for (const std::string& name : names) stored.push_back(StoredSubmission(name, out));
+  return stored;
+}
+
+// Grades the submissions, then the stored versions that compete with them, and then the earlier
+// commits that their grades need.
+absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
+                                     const std::vector<SubmissionPath>& submissions,
+                                     const Site& site, const Sandbox& sandbox) {
   const GradeOptions& options = prepared.options;
   Print(Protection(sandbox) + "\n");
   // All temporary files are below this folder and are deleted with it, even if the grading of a
@@ -166,22 +208,31 @@ absl::StatusOr<NameSet> GradeAll(const Prepared& prepared,
   const auto jobs = ParseJobs(options.campaign.jobs);
   if (!jobs.ok()) return jobs.status();
   CatchInterrupts();
-  NameSet kept;
-  for (const SubmissionPath& from : submissions) kept.insert(from.name);
-  std::set<NeededCommit> tried;
-  absl::StatusOr<std::vector<SubmissionPath>> next = submissions;
-  for (; next.ok() && !next->empty(); next = NextCommits(prepared, submissions, &tried)) {
-    const int at_once = std::min(*jobs, static_cast<int>(next->size()));
+  GradedClass all;
+  for (const SubmissionPath& from : submissions) all.kept.insert(from.name);
+  const auto grade = [&](const absl::StatusOr<std::vector<SubmissionPath>>& round) {
+    if (!round.ok() || round->empty()) return round.status();
+    const int at_once = std::min(*jobs, static_cast<int>(round->size()));
     GradingPlan plan = prepared.plan;
     plan.jobs = std::max(1, *jobs / at_once);
-    const auto unrun = GradeClass(plan, *next, at_once, options.out, site, sandbox);
-    if (!unrun.ok()) return unrun.status();
-    for (const SubmissionPath& from : *next) {
-      if (!unrun->contains(from.name)) kept.erase(from.name);
+    const auto graded = GradeClass(plan, *round, at_once, options.out, site, sandbox);
+    if (!graded.ok()) return graded.status();
+    for (const SubmissionPath& from : *round) {
+      if (!graded->kept.contains(from.name)) all.kept.erase(from.name);
     }
+    all.remarks.insert(all.remarks.end(), graded->remarks.begin(), graded->remarks.end());
+    all.has_fault |= graded->has_fault;
+    return absl::OkStatus();
+  };
+  absl::Status status = grade(submissions);
+  if (status.ok()) status = grade(OtherVersions(prepared, submissions));
+  std::set<NeededCommit> tried;
+  while (status.ok()) {
+    const auto commits = NextCommits(prepared, submissions, &tried);
+    if (commits.ok() && commits->empty()) return all;
+    status = grade(commits);
   }
-  if (!next.ok()) return next.status();
-  return kept;
+  return status;
 }
 
 // Counts all grades of the folder, and writes the reports.
@@ -293,9 +344,9 @@ absl::StatusOr<std::vector<SubmissionPath>> FindAll(const Prepared& prepared) {
   return std::vector<SubmissionPath>{*std::move(part)};
 }
 
-// A new row of a table is about the files that count now, and not about those that come next.
+// A new row of a table is about the files and results that count now, and not about the next ones.
 absl::Status KeepDecisions(const Prepared& prepared) {
-  if (std::ranges::none_of(prepared.tables.rules, &Rule::is_decision)) return absl::OkStatus();
+  if (std::ranges::all_of(prepared.tables.rules, &Rule::is_late_term)) return absl::OkStatus();
   return WriteDecisions(prepared.options.out,
                         CountTerm(prepared.catalog, prepared.tables, prepared.store).decisions);
 }
@@ -304,25 +355,27 @@ int GradeAndReport(const Prepared& prepared, const std::vector<SubmissionPath>& 
                    const Site& site, const Sandbox& sandbox) {
   const GradeOptions& options = prepared.options;
   const absl::Time start = absl::Now();
-  const absl::StatusOr<NameSet> kept = GradeAll(prepared, submissions, site, sandbox);
-  if (absl::IsCancelled(kept.status())) {
+  const absl::StatusOr<GradedClass> graded = GradeAll(prepared, submissions, site, sandbox);
+  if (absl::IsCancelled(graded.status())) {
     Print("Interrupted. Type the same command again to go on from here.\n");
     return kInterrupted + InterruptSignal();
   }
-  if (!kept.ok()) return Complain(kept.status());
+  if (!graded.ok()) return Complain(graded.status());
+  for (const std::string& remark : graded->remarks) Print(PlainText(remark) + "\n");
   if (options.part > 0) {
+    if (graded->has_fault) return kFault;  // the part stays to be done
     Print(absl::StrCat(submissions[0].name, " is graded; --merge counts the points.\n"));
     const absl::Status removed = RemovePart(options.out, options.part);
     return removed.ok() ? kPassed : Complain(removed);
   }
   const absl::StatusOr<Term> term = Finish(prepared);
   if (!term.ok()) return Complain(term.status());
-  Print(LinesOf(*term, submissions, *kept));
+  Print(LinesOf(*term, submissions, graded->kept));
   PrintBalance(*term);
   Print(absl::StrFormat("%d graded in %.0f s: see %s\n", submissions.size(),
                         absl::ToDoubleSeconds(absl::Now() - start),
                         (std::filesystem::path(options.out) / "grades.html").string()));
-  return ExitCodeOf(term->grades);
+  return graded->has_fault ? kFault : ExitCodeOf(term->grades);
 }
 
 int GradeInFolder(const GradeOptions& given, const Site& site) {

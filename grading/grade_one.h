@@ -52,15 +52,16 @@ std::string SeedKey(const GradingPlan& plan, const std::string& course_key,
 // Does one of the stages need a Raft below its services?
 bool RunsOnRaft(const Catalog& catalog);
 
-// Stores a result for each stage of the plan and of `from` (term/store.h). A stored result stays if its runs would
-// end as before. Returns false if all stay. `on_run` is called with the number of runs that have
-// ended, and of those that are still to come at most.
+// Is called with the number of runs that have ended, and of those that are still to come at most.
+using OnRun = std::function<void(int done, int left)>;
+
+// Stores a result for each stage of the plan and of `from` (term/store.h). A stored result stays if
+// its runs would end as before. Returns false if all stay.
 //
 // An error is Cancelled after an interrupt, or a sentence about a fault of the framework.
 absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPath& from,
                                      const std::string& out_dir, const Site& site,
-                                     const Sandbox& sandbox,
-                                     const std::function<void(int done, int left)>& on_run);
+                                     const Sandbox& sandbox, const OnRun& on_run);
 
 // Stores the results after a framework fault. No points are possible, so the student loses none.
 absl::Status WriteFault(const GradingPlan& plan, const SubmissionPath& from, const std::string& why,

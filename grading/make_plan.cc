@@ -98,9 +98,9 @@ absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, Store* stor
   grades->seed_policy = "keyed";
   grades->seed_commitment = KeyCommitment(*key);
   const uint64_t first_of_course = DeriveSeeds(*key, 1)[0];
-  for (const Grade& result : store->results) {
-    if (std::ranges::count(result.results.seeds, first_of_course) == 0) continue;
-    plan->early_stages.insert(result.origins[0].stage);
+  for (const StoredResult& result : store->results) {
+    if (std::ranges::count(result.runs.seeds, first_of_course) == 0) continue;
+    plan->early_stages.insert(result.stage());
   }
   for (const Stage& stage : plan->catalog.stages) {
     const SeedProof proof = {stage.name, KeyCommitment(SeedKey(*plan, *key, stage.name))};

@@ -37,6 +37,7 @@ Balance BalanceOf(const ClassGrades& grades) {
   for (const std::string& stage : grades.stages) {
     const auto absent = std::ranges::count_if(graded, [&](const Grade* grade) {
       const StageScore* score = StageOf(*grade, stage);
+      if (IsExcused(*grade, stage)) return false;
       return score == nullptr || score->tests.empty();
     });
     if (absent > 0) balance.absent_in_stage.emplace_back(stage, absent);

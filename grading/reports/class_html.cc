@@ -45,6 +45,7 @@ std::string Value(std::optional<double> percent) { return percent ? Number(*perc
 // The stage's points, and a strip with a coloured mark for each test.
 std::string StageCell(const Grade& grade, const std::string& name) {
   const StageScore* stage = StageOf(grade, name);
+  if (IsExcused(grade, name)) return Cell("", "excused", Align::kRight);
   if (stage == nullptr) return Cell("", "\u2013", Align::kRight);
   std::string strip = "<span class=\"strip\" aria-hidden=\"true\">";
   for (const TestView& test : TestsOf(grade, *stage)) {
@@ -56,6 +57,13 @@ std::string StageCell(const Grade& grade, const std::string& name) {
               absl::StrCat(PercentText(StagePercent(*stage)), strip, "</span>",
                            late.empty() ? "" : Element("small", "class=\"part\"", late)),
               Align::kRight);
+}
+
+std::string StatusCell(const Grade& grade) {
+  const std::string stages = absl::StrJoin(StagesToLookAt(grade), ", ");
+  const std::string where =
+      stages.empty() ? "" : " " + Element("span", "class=\"soft\"", "in " + stages);
+  return Cell(StatusOf(grade), Badge(StatusOf(grade)) + where, Align::kLeft);
 }
 
 std::string FindingsCell(const Grade& grade) {
@@ -100,14 +108,14 @@ std::string SubmissionRow(const ClassGrades& grades, const Grade& grade) {
       XmlEscape(
           FilterText(grade, absl::StrCat(who, " ", student.sis_login_id, " ", student.email))),
       "\"><th scope=\"row\" data-v=\"", name, "\">",
-      grade.sheet.stages.empty()
+      !HasReport(grade)
           ? name
           : absl::StrCat("<a href=\"submissions/", name, "/report.html\">", name, "</a>"),
       who.empty() ? "" : "<br>" + Element("span", "class=\"soft\"", who), "</th>");
   for (const std::string& stage : grades.stages) row += StageCell(grade, stage);
   const std::optional<double> total = TotalPercent(grade);
   absl::StrAppend(&row, Cell(Value(total), "<b>" + PercentText(total) + "</b>", Align::kRight),
-                  Cell(StatusOf(grade), Badge(StatusOf(grade)), Align::kLeft), FindingsCell(grade));
+                  StatusCell(grade), FindingsCell(grade));
   return row + "</tr>\n";
 }
 
@@ -314,12 +322,20 @@ std::string BalanceSection(const ClassGrades& grades) {
   return text + "</section>\n";
 }
 
-// The versions that have graded the class, as the end of a line.
-std::string Versions(const ClassGrades& grades) {
-  std::set<std::string> versions;
-  for (const Grade& grade : grades.grades) versions.insert(grade.framework);
-  versions.erase("");
-  return versions.empty() ? "" : "; Raftlab " + absl::StrJoin(versions, " and ");
+// A line for each version of Raftlab, with the stages that it has graded.
+std::string VersionsText(const ClassGrades& grades) {
+  std::map<std::string, std::set<std::string>> stages;  // by version
+  for (const Grade& grade : grades.grades) {
+    for (const std::string& stage : grades.stages) stages[FrameworkOf(grade, stage)].insert(stage);
+  }
+  stages.erase("");
+  std::string text;
+  for (const auto& [version, names] : stages) {
+    const std::string line =
+        absl::StrCat(absl::StrJoin(names, ", "), ": graded by Raftlab ", version);
+    text += Element("p", "class=\"soft\"", line) + "\n";
+  }
+  return text;
 }
 
 // "2A: 20 seeds a test, the same for all". Empty if no test of the stage has run.
@@ -349,7 +365,8 @@ std::string Head(const ClassGrades& grades) {
   }
   std::string text =
       absl::StrCat("<header>\n", Element("h1", "", "Grades: " + absl::StrJoin(grades.stages, ", ")),
-                   "\n<p class=\"soft\">", XmlEscape(seeds), XmlEscape(Versions(grades)), "</p>\n");
+                   "\n<p class=\"soft\">", XmlEscape(seeds), "</p>\n");
+  text += VersionsText(grades);
   for (const std::string& stage : grades.stages) text += SeedsText(grades, stage);
   if (const auto open = std::ranges::count_if(grades.grades, NeedsALook); open > 0) {
     absl::StrAppend(&text, "<p><a href=\"#filter=needs%20a%20look\">", Plural(open, "grade"),

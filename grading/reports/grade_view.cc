@@ -9,9 +9,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "grading/tables/text.h"
+#include "runner/results/causes.h"
 #include "runner/results/report_text.h"
 #include "runner/system/plain_text.h"
 #include "sim/rules.h"
@@ -60,6 +63,83 @@ std::string FirstErrorLine(const std::string& output) {
   return absl::StrCat(" ", output.substr(begin, length), ".");
 }
 
+// One reason why a grade is not final.
+struct Look {
+  std::vector<std::string> stages;
+  std::string why;
+};
+
+bool IsSettled(const Grade& grade, const std::string& stage) {
+  return std::ranges::count(grade.settled, stage) > 0;
+}
+
+void AddLooksOfFindings(const Grade& grade, std::vector<Look>* looks) {
+  for (const Finding& finding : grade.findings) {
+    if (!AsksForALook(finding)) continue;
+    Look look = {finding.stages, finding.text.substr(0, kLongestReason)};
+    std::erase_if(look.stages, [&](const std::string& stage) { return IsSettled(grade, stage); });
+    if (look.stages.empty() && !finding.stages.empty()) continue;
+    if (finding.kind == "build") look.why += FirstErrorLine(grade.build.output);
+    looks->push_back(std::move(look));
+  }
+}
+
+void AddLooksOfRuns(const Grade& grade, const StageScore& stage, std::vector<Look>* looks) {
+  std::vector<std::string> open, faulty, slow;
+  const Run* unloaded = nullptr;
+  for (const TestScore& test : stage.tests) {
+    const TestResult* result = ResultOf(grade, test.test);
+    if (!test.graded) open.push_back(test.test);
+    if (result == nullptr) continue;
+    const Run* const loss = result->FirstLoss();
+    if (loss != nullptr && loss->rule.id == sim::run_rules::kLoads.id) unloaded = loss;
+    if (HasLostByTheClock(*result)) slow.push_back(test.test);
+    if (test.graded && result->Count(Verdict::kFrameworkFault) > 0) faulty.push_back(test.test);
+  }
+  const auto add = [&](const std::string& why) { looks->push_back({{stage.stage.name}, why}); };
+  if (unloaded != nullptr) {
+    add("A server could not be loaded: " + unloaded->message.substr(0, kLongestReason));
+  }
+  if (!slow.empty()) {
+    add("The real time ran out in " + SomeOf(slow, 3) + ". If the machine was busy, grade again.");
+  }
+  if (!open.empty()) add("The points of " + SomeOf(open, 3) + " are open.");
+  if (!faulty.empty()) add("The framework failed in " + SomeOf(faulty, 3) + ".");
+}
+
+std::vector<Look> LooksOf(const Grade& grade) {
+  std::vector<Look> looks;
+  AddLooksOfFindings(grade, &looks);
+  if (grade.results.fault.empty()) {
+    for (const StageScore& stage : grade.sheet.stages) {
+      if (!IsSettled(grade, stage.stage.name)) AddLooksOfRuns(grade, stage, &looks);
+    }
+  } else if (looks.empty()) {
+    looks.push_back({.why = "The framework gave up: " + grade.results.fault});
+    for (const StageScore& stage : grade.sheet.stages) {
+      if (stage.possible == 0) looks.back().stages.push_back(stage.stage.name);
+    }
+  }
+  return looks;
+}
+
+// The rules that the runs of a stage's hidden tests have broken. A rule's sentence is on the lab's
+// page, so it gives nothing of the tests away. The message of a failure would.
+std::string RulesBrokenInHiddenTests(const Grade& grade, const StageScore& stage) {
+  std::vector<TestResult> hidden;
+  for (const TestScore& score : stage.tests) {
+    const TestResult* result = ResultOf(grade, score.test);
+    if (score.hidden && result != nullptr) hidden.push_back(*result);
+  }
+  std::set<std::string> sentences;
+  for (const Cause& cause : FindCauses(hidden)) {
+    const sim::BrokenRule& rule = cause.first().rule;
+    sentences.insert(rule.id.empty() ? absl::StrCat("A run failed: ", cause.name(), ".")
+                                     : absl::StrCat("Broken rule ", rule.id, ": ", rule.sentence));
+  }
+  return absl::StrJoin(sentences, " ");
+}
+
 }  // namespace
 
 std::vector<TestView> TestsOf(const Grade& grade, const StageScore& stage) {
@@ -86,6 +166,46 @@ const Origin* OriginOf(const Grade& grade, std::string_view stage) {
   return found == grade.origins.end() ? nullptr : &*found;
 }
 
+std::vector<Finding> FindingsOfStage(std::vector<Finding> findings, const std::string& stage) {
+  std::erase_if(findings, [&](const Finding& it) {
+    return !it.stages.empty() && std::ranges::count(it.stages, stage) == 0;
+  });
+  for (Finding& finding : findings) finding.stages = {stage};
+  return findings;
+}
+
+std::string JoinFrameworks(const std::map<std::string, std::string>& by_stage) {
+  std::set<std::string> versions;
+  for (const auto& [stage, version] : by_stage) versions.insert(version);
+  if (versions.size() == 1) return *versions.begin();
+  return absl::StrJoin(by_stage, "; ", absl::PairFormatter(": "));
+}
+
+std::string FrameworkOf(const Grade& grade, const std::string& stage) {
+  const StageScore* score = StageOf(grade, stage);
+  if (score == nullptr || score->tests.empty()) return "";
+  for (absl::string_view part : absl::StrSplit(grade.framework, "; ")) {
+    if (absl::ConsumePrefix(&part, stage + ": ")) return std::string(part);
+  }
+  return grade.framework;
+}
+
+std::vector<std::string> ExcusedStages(const Grade& grade) {
+  std::vector<std::string> stages;
+  for (const Finding& it : grade.findings) {
+    if (it.kind == kExcused) stages.insert(stages.end(), it.stages.begin(), it.stages.end());
+  }
+  return stages;
+}
+
+bool IsExcused(const Grade& grade, const std::string& stage) {
+  return std::ranges::count(ExcusedStages(grade), stage) > 0;
+}
+
+bool HasReport(const Grade& grade) {
+  return !grade.sheet.stages.empty() || !ExcusedStages(grade).empty();
+}
+
 std::string FailureReport(const TestView& test, size_t most) {
   if (test.shown == nullptr) return "";
   const Run& run = *test.shown;
@@ -110,10 +230,11 @@ std::optional<double> TotalPercent(const Grade& grade) {
 }
 
 bool AsksForALook(const Finding& finding) {
-  static const auto* const kinds = new std::set<std::string>{
-      kAmbiguous,      kUncommitted,  kSkeleton,    kLateWithoutTime, kOtherTests,
-      kUnclearStudent, kDoubtfulDate, kOtherBranch, kUngradedCommit,  kDraft,
-      kOldDecision,    kImplausible,  kOurSolution, kUnbuiltCommit};
+  static const auto* const kinds =
+      new std::set<std::string>{kAmbiguous,      kUncommitted,    kSkeleton,     kLateWithoutTime,
+                                kOtherTests,     kUnclearStudent, kDoubtfulDate, kOtherBranch,
+                                kUngradedCommit, kDraft,          kOldDecision,  kImplausible,
+                                kOurSolution,    kUnbuiltCommit,  kOlderTests,   kUnequalTests};
   return finding.severity == Finding::Severity::kError || kinds->contains(finding.kind);
 }
 
@@ -125,50 +246,22 @@ bool HasLostByTheClock(const TestResult& test) {
 }
 
 std::vector<std::string> ReasonsToLook(const Grade& grade) {
-  const auto is_settled = [&](const std::string& stage) {
-    return std::ranges::count(grade.settled, stage) > 0;
-  };
   std::vector<std::string> reasons;
-  for (const Finding& finding : grade.findings) {
-    const bool is_decided =
-        !finding.stages.empty() && std::ranges::all_of(finding.stages, is_settled);
-    if (!AsksForALook(finding) || is_decided) continue;
-    reasons.push_back(finding.text.substr(0, kLongestReason));
-    if (finding.kind == "build") reasons.back() += FirstErrorLine(grade.build.output);
+  for (const auto& [stages, why] : LooksOf(grade)) {
+    const bool names_its_stage = stages.size() == 1 && why.starts_with(stages.front() + " ");
+    const bool needs_stages = !stages.empty() && !names_its_stage;
+    reasons.push_back(needs_stages ? absl::StrCat(absl::StrJoin(stages, ", "), ": ", why) : why);
   }
-  if (!grade.results.fault.empty()) {
-    if (reasons.empty()) reasons.push_back("The framework gave up: " + grade.results.fault);
-    return reasons;
-  }
-  std::vector<std::string> open, faulty, slow;
-  const Run* unloaded = nullptr;
-  for (const StageScore& stage : grade.sheet.stages) {
-    if (is_settled(stage.stage.name)) continue;
-    for (const TestScore& test : stage.tests) {
-      const TestResult* result = ResultOf(grade, test.test);
-      const Run* const loss = result != nullptr ? result->FirstLoss() : nullptr;
-      if (loss != nullptr && loss->rule.id == sim::run_rules::kLoads.id) unloaded = loss;
-      if (result != nullptr && HasLostByTheClock(*result)) slow.push_back(test.test);
-      if (!test.graded) {
-        open.push_back(test.test);
-      } else if (result != nullptr && result->Count(Verdict::kFrameworkFault) > 0) {
-        faulty.push_back(test.test);
-      }
-    }
-  }
-  if (unloaded != nullptr)
-    reasons.push_back("A server could not be loaded: " +
-                      unloaded->message.substr(0, kLongestReason));
-  if (!slow.empty()) {
-    reasons.push_back("The real time ran out in " + SomeOf(slow, 3) +
-                      ". If the machine was busy, grade again.");
-  }
-  if (!open.empty()) reasons.push_back("The points of " + SomeOf(open, 3) + " are open.");
-  if (!faulty.empty()) reasons.push_back("The framework failed in " + SomeOf(faulty, 3) + ".");
   return reasons;
 }
 
-bool NeedsALook(const Grade& grade) { return !ReasonsToLook(grade).empty(); }
+bool NeedsALook(const Grade& grade) { return !LooksOf(grade).empty(); }
+
+std::vector<std::string> StagesToLookAt(const Grade& grade) {
+  std::set<std::string> stages;
+  for (const Look& look : LooksOf(grade)) stages.insert(look.stages.begin(), look.stages.end());
+  return {stages.begin(), stages.end()};
+}
 
 std::string LatenessOf(const Grade& grade, std::string_view stage) {
   const Origin* origin = OriginOf(grade, stage);
@@ -190,7 +283,9 @@ Grade ForStudents(const Grade& grade) {
   Grade shown = grade;
   std::vector<std::pair<std::string, std::string>> names;  // hidden tests and their replacements
   for (StageScore& stage : shown.sheet.stages) {
-    TestScore sum = {.test = absl::StrCat("hidden tests of ", stage.stage.name), .hidden = true};
+    TestScore sum = {.test = absl::StrCat("hidden tests of ", stage.stage.name),
+                     .title = RulesBrokenInHiddenTests(grade, stage),
+                     .hidden = true};
     std::erase_if(stage.tests, [&](const TestScore& score) {
       if (!score.hidden) return false;
       names.emplace_back(score.test, "a hidden test");

@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_GRADING_REPORTS_GRADE_VIEW_H_
 #define RAFTLAB_GRADING_REPORTS_GRADE_VIEW_H_
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -42,6 +43,24 @@ std::string FailureReport(const TestView& test, size_t most);
 // The origin of the stage with this name, or nullptr.
 const Origin* OriginOf(const Grade& grade, std::string_view stage);
 
+// The findings that concern the stage, each naming only that stage. A finding without stages
+// concerns all.
+std::vector<Finding> FindingsOfStage(std::vector<Finding> findings, const std::string& stage);
+
+// Grade::framework for these versions of Raftlab, by stage. It is the version itself if all stages
+// have the same one, and otherwise "2A: VERSION; 2B: VERSION".
+std::string JoinFrameworks(const std::map<std::string, std::string>& by_stage);
+// The version of Raftlab that has graded the stage. Empty if none has.
+std::string FrameworkOf(const Grade& grade, const std::string& stage);
+
+// A stage from which the student is excused is not in the sheet. A note of this kind names it.
+inline constexpr char kExcused[] = "excused";
+std::vector<std::string> ExcusedStages(const Grade& grade);
+bool IsExcused(const Grade& grade, const std::string& stage);
+
+// False for a student of the roster who has neither points nor an excuse.
+bool HasReport(const Grade& grade);
+
 // 0 to 100. Nothing if the framework could not grade the stage.
 std::optional<double> StagePercent(const StageScore& stage);
 
@@ -54,6 +73,8 @@ inline constexpr char kUncommitted[] = "uncommitted";
 inline constexpr char kSkeleton[] = "skeleton";
 inline constexpr char kLateWithoutTime[] = "late-without-time";
 inline constexpr char kOtherTests[] = "other-tests";
+inline constexpr char kOlderTests[] = "older-tests";
+inline constexpr char kUnequalTests[] = "unequal-tests";
 inline constexpr char kUnclearStudent[] = "unclear-student";
 inline constexpr char kDoubtfulDate[] = "doubtful-date";
 inline constexpr char kOtherBranch[] = "other-branch";
@@ -69,9 +90,10 @@ bool AsksForALook(const Finding& finding);
 bool HasLostByTheClock(const TestResult& test);
 
 // A person must decide about points or grade again before the grade is final. Each reason is a
-// sentence.
+// sentence that begins with its stages: "2A, 2B: raft/raft.cc is missing."
 std::vector<std::string> ReasonsToLook(const Grade& grade);
 bool NeedsALook(const Grade& grade);
+std::vector<std::string> StagesToLookAt(const Grade& grade);
 
 // "2 days late", or "late" if only the platform says so. Empty for a punctual stage.
 std::string LatenessOf(const Grade& grade, std::string_view stage);
@@ -82,7 +104,7 @@ bool HasHandedIn(const Grade& grade);
 std::string NameOf(const Grade& grade);
 
 // The grade as its student may see it. All hidden tests of a stage become one line, and their names
-// appear nowhere.
+// appear nowhere. The title of that line has the rules that the submission has broken in them.
 Grade ForStudents(const Grade& grade);
 
 // The state of the grade in a few words: "graded", "needs a look", "build failed", "nothing to

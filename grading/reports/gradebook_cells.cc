@@ -34,6 +34,20 @@ void AddPoints(const GradebookCell& cell, std::optional<double> points, std::opt
   row->Points(points);
 }
 
+void AddExcuseForCanvas(const GradebookCell& cell, CsvRow* row, Remarks* remarks) {
+  if (!KeyOf(cell.old).empty() && KeyOf(cell.old) != "ex") {
+    remarks->push_back(absl::StrCat(cell.place, ": EX replaces the grade ", Quoted(cell.old), "."));
+  }
+  row->Text(kExcusedCell);
+}
+
+void AddExcuseForMoodle(const GradebookCell& cell, CsvRow* row, Remarks* remarks) {
+  remarks->push_back(absl::StrCat(
+      cell.place,
+      " is excused. Tick \"Exclude\" for this grade in the single view of Moodle's gradebook."));
+  row->Verbatim(cell.old);
+}
+
 void AddComment(const GradebookCell& cell, const std::optional<std::string>& comment, CsvRow* row,
                 Remarks* remarks) {
   if (!comment) {

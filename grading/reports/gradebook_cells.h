@@ -24,6 +24,14 @@ struct GradebookCell {
 void AddPoints(const GradebookCell& cell, std::optional<double> points, std::optional<double> most,
                CsvRow* row, Remarks* remarks);
 
+// Canvas's word for an excused student. The plain table uses it too.
+inline constexpr char kExcusedCell[] = "EX";
+void AddExcuseForCanvas(const GradebookCell& cell, CsvRow* row, Remarks* remarks);
+
+// At Moodle a teacher excludes a grade with a checkbox, and a cell of an import is only a grade. So
+// the cell stays, and a remark asks for that step.
+void AddExcuseForMoodle(const GradebookCell& cell, CsvRow* row, Remarks* remarks);
+
 void AddComment(const GradebookCell& cell, const std::optional<std::string>& comment, CsvRow* row,
                 Remarks* remarks);
 

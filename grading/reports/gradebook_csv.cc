@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "grading/reports/csv_row.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook_cells.h"
@@ -76,18 +77,28 @@ std::string PlainCsv(const ClassGrades& grades) {
   for (const std::string& stage : grades.stages) header.push_back(stage);
   for (const std::string& lab : LabsOf(grades)) header.push_back("lab " + lab);
   header.insert(header.end(), {"total", "errors", "warnings", "digest"});
+  header.insert(header.end(), {"student", "login", "sid", "id", "email", "section", "look"});
   std::string text = CsvHeader(header);
   for (const Grade& grade : grades.grades) {
     CsvRow row;
     row.Text(grade.submission).Text(StatusOf(grade));
-    for (const std::string& stage : grades.stages) row.Points(StageColumn(grade, stage));
+    for (const std::string& stage : grades.stages) {
+      if (IsExcused(grade, stage)) {
+        row.Text(kExcusedCell);
+      } else {
+        row.Points(StageColumn(grade, stage));
+      }
+    }
     for (const std::string& lab : LabsOf(grades)) row.Points(LabCell(grade, lab));
     row.Points(TotalPercent(grade));
     for (const auto severity : {Finding::Severity::kError, Finding::Severity::kWarning}) {
       row.Points(
           static_cast<double>(std::ranges::count(grade.findings, severity, &Finding::severity)));
     }
-    text += row.Text(grade.digest).str();
+    const Student& student = grade.student;
+    row.Text(grade.digest).Text(student.student).Text(student.sis_login_id);
+    row.Text(student.sis_user_id).Text(student.id).Text(student.email).Text(student.section);
+    text += row.Text(absl::StrJoin(StagesToLookAt(grade), " ")).str();
   }
   return text;
 }
@@ -109,8 +120,12 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& colu
     row.Text(student.sis_login_id).Text(student.section);
     for (size_t i = 0; i < columns.size(); ++i) {
       const std::string& stage = grades.stages[i];
-      AddPoints(CellOf(columns[i].cells, grade, stage), PointsIn(columns[i], grade, stage),
-                /*most=*/std::nullopt, &row, remarks);
+      const GradebookCell cell = CellOf(columns[i].cells, grade, stage);
+      if (IsExcused(grade, stage)) {
+        AddExcuseForCanvas(cell, &row, remarks);
+      } else {
+        AddPoints(cell, PointsIn(columns[i], grade, stage), /*most=*/std::nullopt, &row, remarks);
+      }
     }
     text += row.str();
   }
@@ -145,9 +160,16 @@ std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& colu
     for (size_t i = 0; i < columns.size(); ++i) {
       const std::string& stage = grades.stages[i];
       const std::optional<double> points = PointsIn(columns[i], grade, stage);
-      AddPoints(CellOf(columns[i].cells, grade, stage), points, columns[i].possible, &row, remarks);
+      const GradebookCell cell = CellOf(columns[i].cells, grade, stage);
+      const bool is_excused = IsExcused(grade, stage);
+      if (is_excused) {
+        AddExcuseForMoodle(cell, &row, remarks);
+      } else {
+        AddPoints(cell, points, columns[i].possible, &row, remarks);
+      }
       AddComment(CellOf(columns[i].comments, grade, stage),
-                 points ? std::optional(Feedback(grade, stage)) : std::nullopt, &row, remarks);
+                 points || is_excused ? std::optional(Feedback(grade, stage)) : std::nullopt, &row,
+                 remarks);
     }
     text += row.str();
   }
@@ -155,6 +177,7 @@ std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& colu
 }
 
 std::string Feedback(const Grade& whole, const std::string& stage) {
+  if (IsExcused(whole, stage)) return stage + ": excused";
   const Grade grade = ForStudents(whole);
   std::string text;
   const std::string status = OutcomeOf(grade);
@@ -170,6 +193,8 @@ std::string Feedback(const Grade& whole, const std::string& stage) {
     absl::StrAppend(&tests, "\n", test.score->test, ": ", test.verdict, ", ",
                     PointsText(*test.score));
     if (!test.replay.empty()) absl::StrAppend(&tests, "; ", test.replay);
+    const bool has_rules = test.score->hidden && !test.score->title.empty();
+    if (has_rules) absl::StrAppend(&tests, "; ", test.score->title);
   }
   return CutText(PlainText(text), kMostFeedback) + LostPointsText(grade, *score) +
          CutText(PlainText(tests), kMostFeedback);

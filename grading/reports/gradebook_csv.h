@@ -15,7 +15,8 @@
 
 namespace grading {
 
-// For any program: one row per student with status, stages, labs, total, findings and digest.
+// For any program: one row per student with status, stages, labs, total, findings and digest,
+// then the roster's facts about the student, and the stages that need a look.
 std::string PlainCsv(const ClassGrades& grades);
 
 // For Canvas's import of grades: Student,ID,SIS User ID,SIS Login ID,Section, then the stages, and

@@ -56,6 +56,7 @@ std::string PointsOf(const Grade& grade) {
     text +=
         stage.possible > 0 ? LostPointsText(grade, stage) : stage.stage.name + ": not graded yet\n";
   }
+  for (const std::string& stage : ExcusedStages(grade)) text += stage + ": excused\n";
   return text;
 }
 
@@ -88,8 +89,9 @@ std::string AddressOf(const Grade& grade, const std::string& domain) {
 
 // `headers` are those about the sender and the receiver.
 std::string MessageFor(const Grade& grade, const std::string& headers) {
-  std::vector<std::string> stages;
+  std::vector<std::string> stages = ExcusedStages(grade);
   for (const StageScore& stage : grade.sheet.stages) stages.push_back(stage.stage.name);
+  std::ranges::sort(stages);
   const std::string text =
       absl::StrCat("These are your grades:\n\n", PointsOf(ForStudents(grade)),
                    "\nThe attached page explains each lost point. Open it in a browser.\n");
@@ -124,7 +126,7 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
   std::vector<std::string> without_address;
   int number = 0;
   for (const Grade& grade : grades.grades) {
-    if (grade.sheet.stages.empty()) continue;
+    if (!HasReport(grade)) continue;
     const std::string address = AddressOf(grade, options.domain);
     if (!IsAddress(address)) {
       without_address.push_back(grade.submission);

@@ -40,7 +40,8 @@ std::string Dump(const Json& json, int indent) {
 }
 
 std::string TitleOf(const TestScore& score) {
-  return score.title.empty() ? score.test : absl::StrCat(score.test, ": ", score.title);
+  return score.title.empty() || score.hidden ? score.test
+                                             : absl::StrCat(score.test, ": ", score.title);
 }
 
 // The report of each rule of conduct. No test's row may have that report.
@@ -75,13 +76,19 @@ std::string Summary(const Grade& grade) {
 
 std::string TestText(const TestView& test, size_t most) {
   if (test.shown != nullptr) return FailureReport(test, most);
-  if (test.score->hidden) return "These tests are published after the course.\n";
+  if (test.score->hidden) {
+    const std::string& rules = test.score->title;
+    return absl::StrCat(CutText(rules, most), rules.empty() ? "" : "\n",
+                        "These tests are published after the course.\n");
+  }
   if (test.passed()) return absl::StrCat("passed with ", Plural(test.runs, "seed"), "\n");
   return absl::StrCat(test.verdict, "\n");
 }
 
 // The verdict and the message of the failure, cut to a short text.
 std::string Hint(const TestView& test) {
+  if (test.score->hidden && !test.score->title.empty())
+    return CutText(test.score->title, kMostOfAHint);
   if (test.shown == nullptr) return test.verdict;
   const std::string message = PlainText(test.shown->message);
   return CutText(absl::StrCat(test.verdict, ": ", message), kMostOfAHint);

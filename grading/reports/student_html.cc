@@ -55,6 +55,7 @@ std::string Head(const Grade& grade) {
                                                                      Number(stage.possible))
                                                       : "not graded");
   }
+  for (const std::string& stage : ExcusedStages(grade)) text += Card(stage, "excused");
   return text + "</div>\n</header>\n";
 }
 
@@ -90,6 +91,9 @@ std::string StageSection(const Grade& grade, const StageScore& stage) {
   }
   if (origin != nullptr && !origin->commit.empty()) {
     text += Element("p", "class=\"soft\"", "Commit: " + origin->commit) + "\n";
+  }
+  if (const std::string version = FrameworkOf(grade, stage.stage.name); !version.empty()) {
+    text += Element("p", "class=\"soft\"", "Graded by Raftlab " + version) + "\n";
   }
   const bool ran = std::ranges::any_of(
       stage.tests, [](const TestScore& test) { return test.hidden || test.tally != Tally{}; });
@@ -293,12 +297,11 @@ std::string_view RaftText(const Grade& grade) {
 }
 
 std::string Provenance(const Grade& grade) {
-  std::string text =
-      absl::StrCat("<section>\n<h2>Graded with</h2>\n<dl>\n", Fact("Submission", grade.submission),
-                   Fact("SHA-256 of the files", grade.digest), Fact("Raftlab", grade.framework),
-                   Fact("Compiler", grade.compiler), Fact("Raft below services", RaftText(grade)),
-                   Fact("Strategy", grade.results.strategy),
-                   Fact("Seeds of each test", absl::StrCat(grade.results.seeds.size())), "</dl>\n");
+  std::string text = absl::StrCat(
+      "<section>\n<h2>Graded with</h2>\n<dl>\n", Fact("Submission", grade.submission),
+      Fact("SHA-256 of the files", grade.digest), Fact("Compiler", grade.compiler),
+      Fact("Raft below services", RaftText(grade)), Fact("Strategy", grade.results.strategy),
+      Fact("Seeds of each test", absl::StrCat(grade.results.seeds.size())), "</dl>\n");
   if (!grade.files.empty()) {
     text += "<details><summary>Files taken</summary>\n<ul>\n";
     for (const TakenFile& file : grade.files) {

@@ -32,6 +32,7 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
     const auto found = by_id.find(row[ids]);
     const StageScore* score = found == by_id.end() ? nullptr : StageOf(*found->second, stage);
     const bool is_graded = score != nullptr && score->possible > 0;
+    const bool is_excused = found != by_id.end() && IsExcused(*found->second, stage);
     const double maximum = ParseNumber(row[maxima]).value_or(0);
     if (is_graded && maximum <= 0) {
       return absl::InvalidArgumentError(
@@ -40,14 +41,20 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
     }
     CsvRow filled;
     for (size_t i = 0; i < row.saved.size(); ++i) {
-      if (!is_graded || (i != points && i != feedback)) {
+      const bool is_ours = i == points || i == feedback;
+      if (!is_ours || !(is_graded || is_excused)) {
         filled.Verbatim(row.saved[i]);
         continue;
       }
       const Grade& grade = *found->second;
       const GradebookCell cell = {absl::StrCat(NameOf(grade), " in ", stage), row.saved[i]};
-      if (i == points) AddPoints(cell, score->points * maximum / 100, maximum, &filled, remarks);
-      if (i == feedback) AddComment(cell, Feedback(grade, stage), &filled, remarks);
+      if (i == feedback) {
+        AddComment(cell, Feedback(grade, stage), &filled, remarks);
+      } else if (is_excused) {
+        AddExcuseForMoodle(cell, &filled, remarks);
+      } else {
+        AddPoints(cell, score->points * maximum / 100, maximum, &filled, remarks);
+      }
     }
     text += filled.str();
   }

@@ -3,123 +3,181 @@
 #include "grading/term/attempts.h"
 
 #include <algorithm>
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <string>
 #include <tuple>
 #include <utility>
-
-#include "grading/term/arrival_set.h"
 
 namespace grading {
 namespace {
 
-// A student chooses an older hand-in after the newer one has come.
-std::pair<int64_t, bool> MomentOf(const Arrival& it) {
-  return {std::max(it.time, it.chosen), it.chosen != 0};
+// The moment at which a hand-in became the student's current one. A student makes an older hand-in
+// active after the newer one has come, so at the same time the chosen one is the later one.
+std::pair<std::optional<UnixTime>, bool> MomentOf(const Receipt& it) {
+  return {std::max(it.time, it.chosen), it.chosen.has_value()};
+}
+
+// ---- The order of two attempts. The first of these comparisons that is not equal decides. ----
+
+std::weak_ordering ByMoment(const Attempt& a, const Attempt& b) {
+  return MomentOf(a.receipt) <=> MomentOf(b.receipt);
+}
+
+std::weak_ordering ByRankOrNumber(const Attempt& a, const Attempt& b) {
+  const Receipt &x = a.receipt, &y = b.receipt;
+  if (x.rank && y.rank) return x.rank <=> y.rank;
+  if (x.rank) return std::weak_ordering::less;
+  if (y.rank) return std::weak_ordering::greater;
+  return x.number <=> y.number;
+}
+
+std::weak_ordering ByAssignment(const Attempt& a, const Attempt& b) {
+  return a.receipt.assignment <=> b.receipt.assignment;
+}
+
+// A row "handed in" may have given some attempts a time. Those that still have none come last.
+std::weak_ordering ByKnownTime(const Attempt& a, const Attempt& b) {
+  return a.time.value_or(INT64_MAX) <=> b.time.value_or(INT64_MAX);
+}
+
+// No fact shows the order. The better attempt comes last, and the other fields only make the order
+// independent of the gradings.
+bool PrecedesWithoutFacts(const Attempt& a, const Attempt& b) {
+  const double points_a = a.result->score.points, points_b = b.result->score.points;
+  if (points_a != points_b) return points_a < points_b;
+  const auto identity = [](const Attempt& it) {
+    return std::tie(it.result->submission, it.result->digest, it.receipt.late, it.receipt.draft);
+  };
+  return identity(a) < identity(b);
 }
 
 void SortAttempts(std::vector<Attempt>* attempts) {
-  const bool have_times =
-      std::ranges::all_of(*attempts, [](const Attempt& it) { return it.arrival.time != 0; });
-  std::ranges::sort(*attempts, {}, [&](const Attempt& it) {
-    const Arrival& arrival = it.arrival;
-    return std::tuple(MomentOf(have_times ? arrival : Arrival()), !arrival.converted,
-                      arrival.number, arrival.assignment, it.time == 0, it.time,
-                      it.result->sheet.stages[0].points, it.origin().submission, it.origin().files,
-                      arrival.late, arrival.draft);
+  std::vector comparisons = {ByRankOrNumber, ByAssignment, ByKnownTime};
+  // A comparison of only some attempts by their moments would not be transitive.
+  const auto has_moment = [](const Attempt& it) { return it.receipt.time.has_value(); };
+  if (std::ranges::all_of(*attempts, has_moment)) comparisons.insert(comparisons.begin(), ByMoment);
+  std::ranges::sort(*attempts, [&](const Attempt& a, const Attempt& b) {
+    for (const auto compare : comparisons) {
+      if (const std::weak_ordering order = compare(a, b); std::is_neq(order)) {
+        return std::is_lt(order);
+      }
+    }
+    return PrecedesWithoutFacts(a, b);
   });
 }
 
-// Adds the commits that are not graded. A repository serves for the assignment of its first grading.
+// ---- Repositories. ----
+
+// The graded commit whose receipt has the newest history. If one commit was graded twice, today's
+// policy marks the newer receipt.
+Attempt TipOf(const std::vector<Attempt>& commits) {
+  return *std::ranges::max_element(commits, {}, [](const Attempt& it) {
+    const Receipt& receipt = it.receipt;
+    return std::tuple(!receipt.history.empty(), receipt.time, receipt.number,
+                      receipt.policy == LatePolicy(), receipt.assignment);
+  });
+}
+
+// Returns the graded commits of one branch or tag, and all other commits of its history. They get
+// the assignment of the first grading, because a repository serves for all later ones too.
+std::vector<Attempt> WholeHistory(std::vector<Attempt> commits) {
+  const Attempt tip = TipOf(commits);
+  const std::vector<Commit>& history = tip.receipt.history;
+  std::string assignment = tip.receipt.assignment;
+  for (const Attempt& it : commits) assignment = std::min(assignment, it.receipt.assignment);
+  for (const Commit& commit : history) {
+    const auto is_it = [&](const Attempt& it) { return it.receipt.commit == commit.id; };
+    if (std::ranges::any_of(commits, is_it)) continue;
+    const Receipt receipt = {.time = UnlessZero(commit.time),
+                             .number = UnlessZero(commit.number),
+                             .commit = commit.id,
+                             .ref = tip.receipt.ref};
+    commits.push_back(
+        {.result = tip.result, .receipt = receipt, .is_graded = false, .time = receipt.time});
+  }
+  for (Attempt& it : commits) {
+    const auto known = std::ranges::find(history, it.receipt.commit, &Commit::id);
+    // Nothing follows a graded commit that a rebase has removed.
+    it.dates = known != history.end() ? *known : Commit{.followed = INT32_MAX};
+    it.receipt.assignment = assignment;
+    it.receipt.doubts = tip.receipt.doubts;
+    it.receipt.history.clear();
+  }
+  return commits;
+}
+
+// Adds the commits that are not graded.
 void AddHistories(std::vector<Attempt>* attempts) {
-  std::map<std::pair<std::string, std::string>, std::vector<Attempt>> by_ref;
+  using BySubmissionAnd = std::map<std::pair<std::string, std::string>, std::vector<Attempt>>;
+  BySubmissionAnd by_ref;
   for (const Attempt& it : *attempts) {
-    if (it.is_commit()) by_ref[{it.origin().submission, it.arrival.ref}].push_back(it);
+    if (it.is_commit()) by_ref[{it.result->submission, it.receipt.ref}].push_back(it);
   }
   std::erase_if(*attempts, [](const Attempt& it) { return it.is_commit(); });
-  std::map<std::pair<std::string, std::string>, std::vector<Attempt>> by_assignment;
-  for (auto& [key, commits] : by_ref) {
-    const Attempt last = *std::ranges::max_element(commits, {}, [](const Attempt& it) {
-      const Arrival& arrival = it.arrival;
-      return std::tuple(!arrival.history.empty(), arrival.time, arrival.number,
-                        !arrival.is_of_format_6, arrival.assignment);
-    });
-    for (const Commit& commit : last.arrival.history) {
-      const auto is_it = [&](const Attempt& it) { return it.arrival.commit == commit.id; };
-      if (std::ranges::any_of(commits, is_it)) continue;
-      commits.push_back({.result = last.result,
-                         .arrival = {.assignment = last.arrival.assignment,
-                                     .time = commit.time,
-                                     .number = commit.number,
-                                     .commit = commit.id,
-                                     .ref = key.second},
-                         .is_graded = false,
-                         .time = commit.time});
-    }
-    std::string first = last.arrival.assignment;
-    for (const Attempt& it : commits) first = std::min(first, it.arrival.assignment);
-    std::vector<Attempt>& kept = by_assignment[{key.first, first}];
+  BySubmissionAnd by_assignment;
+  for (const auto& [key, graded] : by_ref) {
+    const std::vector<Attempt> commits = WholeHistory(graded);
+    std::vector<Attempt>& kept = by_assignment[{key.first, commits.front().receipt.assignment}];
     // A named branch or tag replaces HEAD, which comes first here.
-    std::erase_if(kept, [](const Attempt& it) { return it.arrival.ref == "HEAD"; });
-    for (Attempt& it : commits) {
-      const std::vector<Commit>& history = last.arrival.history;
-      const auto known = std::ranges::find(history, it.arrival.commit, &Commit::id);
-      // Nothing follows a graded commit that a rebase has removed.
-      it.dates = known != history.end() ? *known : Commit{.followed = INT32_MAX};
-      it.arrival.assignment = first;
-      it.arrival.doubts = last.arrival.doubts;
-      it.arrival.history.clear();
-      kept.push_back(std::move(it));
-    }
+    std::erase_if(kept, [](const Attempt& it) { return it.receipt.ref == "HEAD"; });
+    kept.insert(kept.end(), commits.begin(), commits.end());
   }
   for (const auto& [key, kept] : by_assignment) {
     attempts->insert(attempts->end(), kept.begin(), kept.end());
   }
 }
 
+// ---- Facts that only all attempts together show. ----
+
 // If a hand-in is still active after a newer one has come, the student has chosen it.
 void MarkChoices(std::vector<Attempt>* attempts) {
-  std::ranges::sort(*attempts, {}, [](const Attempt& it) { return it.arrival.active.last_upload; });
+  std::ranges::sort(*attempts, {}, [](const Attempt& it) {
+    return it.receipt.active ? it.receipt.active->last_upload : 0;
+  });
   for (Attempt& attempt : *attempts) {
-    Arrival& it = attempt.arrival;
+    Receipt& it = attempt.receipt;
     const auto is_passed_over = [&](const Attempt& other) {
-      return AreInOneExport(attempt, other) && MomentOf(it) < MomentOf(other.arrival) &&
-             MomentOf(other.arrival).first < it.active.last_upload;
+      if (!AreInOneExport(attempt, other)) return false;
+      const auto moment = MomentOf(other.receipt);
+      return MomentOf(it) < moment && moment.first < it.active->last_upload;
     };
-    if (std::ranges::any_of(*attempts, is_passed_over)) it.chosen = it.active.last_upload;
+    if (std::ranges::any_of(*attempts, is_passed_over)) it.chosen = it.active->last_upload;
   }
 }
 
 void MarkLaterAssignments(const LateTerms& terms, std::vector<Attempt>* attempts) {
-  std::string first = attempts->front().arrival.assignment;
+  std::string first = attempts->front().receipt.assignment;
   for (const Attempt& it : *attempts) {
     // The repository of a later assignment may begin with an old commit of its template.
-    if (it.is_commit()) first = std::min(first, it.arrival.assignment);
+    if (it.is_commit()) first = std::min(first, it.receipt.assignment);
   }
-  const std::optional<int64_t> deadline = terms.DeadlineOf(first);
+  const std::optional<UnixTime> deadline = terms.DeadlineOf(first);
   for (Attempt& attempt : *attempts) {
-    const std::string& assignment = attempt.arrival.assignment;
-    attempt.is_for_later =
-        assignment > first && !(deadline && deadline == terms.DeadlineOf(assignment));
+    const std::string& assignment = attempt.receipt.assignment;
+    const bool is_due_with_first = deadline && deadline == terms.DeadlineOf(assignment);
+    attempt.is_for_later = assignment > first && !is_due_with_first;
   }
 }
 
 // A new row is about the stage's own assignment, and most likely about a time that was missing.
-const Grade* MeantByNewRow(const std::vector<Attempt>& attempts) {
-  return std::ranges::max_element(attempts, {},
-                                  [](const Attempt& it) {
-                                    return std::tuple(it.is_graded, !it.is_for_later, it.time == 0,
-                                                      it.arrival.late, &it);
-                                  })
-      ->result;
+const StoredResult* MeantByNewRow(const std::vector<Attempt>& attempts) {
+  const auto likelihood = [](const Attempt& it) {
+    return std::tuple(it.is_graded, !it.is_for_later, !it.time, it.receipt.late, &it);
+  };
+  return std::ranges::max_element(attempts, {}, likelihood)->result;
 }
 
+// The rows that know their files come first, so that a new row takes a time that is still missing.
 void UseWrittenTimes(const LateTerms& terms, std::vector<Attempt>* attempts) {
   for (const bool is_new : {false, true}) {
-    const Grade* meant = MeantByNewRow(*attempts);
+    const StoredResult* meant = MeantByNewRow(*attempts);
     for (const Rule* rule : terms.handed_in) {
-      if (rule->stage != meant->origins[0].stage || rule->files.empty() != is_new) continue;
+      if (rule->stage != meant->stage() || rule->files.empty() != is_new) continue;
       for (Attempt& it : *attempts) {
         const bool is_meant =
-            is_new ? it.origin().files == meant->origins[0].files : rule->IsAbout(it.result);
+            is_new ? it.result->digest == meant->digest : rule->IsAbout(it.result);
         if (!it.is_graded || !is_meant) continue;
         it.time = rule->time;
         it.written = rule;
@@ -130,16 +188,11 @@ void UseWrittenTimes(const LateTerms& terms, std::vector<Attempt>* attempts) {
 
 }  // namespace
 
-std::optional<int64_t> LateTerms::DeadlineOf(const std::string& stage) const {
-  const auto found = deadlines.find(stage);
-  return found == deadlines.end() ? std::nullopt : std::optional(found->second);
-}
-
-std::vector<Attempt> AttemptsOf(const std::vector<Grade>& results, const LateTerms& terms) {
+std::vector<Attempt> AttemptsOf(const std::vector<StoredResult>& results, const LateTerms& terms) {
   std::vector<Attempt> attempts;
-  for (const Grade& result : results) {
-    for (const Arrival& arrival : ArrivalsOf(result.origins[0])) {
-      attempts.push_back({.result = &result, .arrival = arrival, .time = arrival.time});
+  for (const StoredResult& result : results) {
+    for (const Receipt& receipt : result.receipts) {
+      attempts.push_back({.result = &result, .receipt = receipt, .time = receipt.time});
     }
   }
   AddHistories(&attempts);
@@ -147,29 +200,32 @@ std::vector<Attempt> AttemptsOf(const std::vector<Grade>& results, const LateTer
   SortAttempts(&attempts);
   MarkLaterAssignments(terms, &attempts);
   UseWrittenTimes(terms, &attempts);
-  SortAttempts(&attempts);
+  SortAttempts(&attempts);  // the written times may change the order
   return attempts;
 }
 
-bool AreAllOld(const std::vector<Grade>& results) {
-  return std::ranges::all_of(results, [](const Grade& result) {
-    return std::ranges::all_of(result.origins[0].arrivals,
-                               [](const Arrival& it) { return it.converted || it.is_of_format_6; });
-  });
+LatePolicy PolicyOf(const std::vector<StoredResult>& results) {
+  const LatePolicy first = results.front().receipts.front().policy;
+  for (const StoredResult& result : results) {
+    for (const Receipt& receipt : result.receipts) {
+      if (receipt.policy != first) return {};
+    }
+  }
+  return first;
 }
 
 bool AreInOneExport(const Attempt& a, const Attempt& b) {
-  return a.arrival.active.last_upload != 0 && b.arrival.active.last_upload != 0 &&
-         a.arrival.assignment == b.arrival.assignment &&
-         a.arrival.active.assignment == b.arrival.active.assignment;
+  const Receipt &x = a.receipt, &y = b.receipt;
+  if (!x.active || !y.active) return false;
+  return x.assignment == y.assignment && x.active->assignment == y.active->assignment;
 }
 
 bool IsKnownToFollow(const Attempt& later, const Attempt& earlier) {
-  const Arrival &a = earlier.arrival, &b = later.arrival;
-  if (b.converted) return true;
-  if (a.time != 0 && b.time != 0) return MomentOf(a) < MomentOf(b);
-  if (a.converted) return b.time != 0 || b.number != 0;
-  return a.number != 0 && a.number < b.number;
+  const Receipt &a = earlier.receipt, &b = later.receipt;
+  if (b.rank) return true;
+  if (a.time && b.time) return MomentOf(a) < MomentOf(b);
+  if (a.rank) return b.time || b.number;
+  return a.number && a.number < b.number;
 }
 
 }  // namespace grading

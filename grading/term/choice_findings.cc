@@ -7,16 +7,19 @@
 #include <set>
 #include <string>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "absl/time/civil_time.h"
-#include "absl/time/time.h"
+#include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/submissions/file_names.h"
+#include "grading/tables/text.h"
 #include "grading/tables/times.h"
-#include "grading/term/lateness.h"
 
 namespace grading {
 namespace {
+
+constexpr auto kNote = Finding::Severity::kNote;
+constexpr auto kWarning = Finding::Severity::kWarning;
 
 // A hand-in so many days from its deadline suggests a wrong year.
 constexpr int kImplausibleDays = 150;
@@ -25,133 +28,199 @@ std::string DaysText(double days) {
   return days == 1 ? "1 day" : absl::StrCat(Number(days), " days");
 }
 
+// "(commit 0123456789ab, files 3fa81c09d2e4, 2026-10-01 20:00)"
+std::string VersionText(const Rated& it) {
+  const std::string &commit = it.receipt.commit, &digest = it.result->digest;
+  return absl::StrCat("(", commit.empty() ? "" : "commit " + commit.substr(0, 12) + ", ",
+                      digest.empty() ? "no files" : "files " + digest.substr(0, 12),
+                      it.time ? ", " + TimeText(*it.time) : "", ")");
+}
+
 // Folders with a name such as "lab2" may be those of two students.
 bool MayBeTwoStudents(const Rated& a, const Rated& b) {
-  if (a.origin().submission != b.origin().submission) {
-    return a.arrival.assignment == b.arrival.assignment && (a.time == 0 || b.time == 0);
+  if (a.result->submission != b.result->submission) {
+    const bool have_times = a.time && b.time;
+    return a.receipt.assignment == b.receipt.assignment && !have_times;
   }
+  if (!a.result->owners.empty() || a.result->source == b.result->source) return false;
   std::set<std::string> labs;
   for (const TakenFile& file : a.result->files) labs.insert(ParentOf(file.path));
-  return a.result->owners.empty() && a.result->source != b.result->source &&
-         !MayNameAStudent(a.origin().submission, labs);
+  return !MayNameAStudent(a.result->submission, labs);
+}
+
+bool IsUnbuiltSuccessor(const Rated& other, const Rated& chosen) {
+  if (!other.is_commit() || other.result->build.ok) return false;
+  return other.days == chosen.days && other.time > chosen.time;
+}
+
+bool MayBeActiveAgain(const Rated& other, const Rated& chosen) {
+  if (!AreInOneExport(other, chosen) || other.points() == chosen.points()) return false;
+  return &other < &chosen && other.receipt.active->file_date > chosen.receipt.active->file_date;
+}
+
+// Have only the points decided between two uploads to one assignment?
+bool IsUnorderedRival(const Rated& other, const Rated& chosen) {
+  const bool has_order =
+      &other < &chosen ? IsKnownToFollow(chosen, other) : IsKnownToFollow(other, chosen);
+  if (has_order || other.points() == chosen.points()) return false;
+  return other.receipt.assignment == chosen.receipt.assignment;
 }
 
 // Says why another submission does not count.
-Finding PassedOver(const Rated& other, const Rated& chosen) {
-  const Origin& origin = other.origin();
-  const std::string text = absl::StrCat(
-      "Another submission of ", origin.stage, " (",
-      other.arrival.commit.empty() ? "" : "commit " + other.arrival.commit.substr(0, 12) + ", ",
-      origin.files.empty() ? "no files" : "files " + origin.files.substr(0, 12),
-      other.time == 0 ? "" : ", " + TimeText(other.time), ") earns ", Number(other.points()),
-      " points", other.days > 0 ? " after " + DaysText(other.days) + " of lateness" : "");
-  if (other.is_unclear && other.points() > chosen.points()) {
-    return {Finding::Severity::kWarning, kLateWithoutTime,
+Notice PassedOver(const Rated& other, const Rated& chosen) {
+  // A review was made for the other version's points, so it ends when they change.
+  const std::string facts = absl::StrCat(FilesWord(other.result), " ", Number(other.points()));
+  const std::string text =
+      absl::StrCat("Another submission of ", other.result->stage(), " ", VersionText(other),
+                   " earns ", Number(other.points()), " points",
+                   other.days > 0 ? " after " + DaysText(other.days) + " of lateness" : "");
+  const bool is_better = other.points() > chosen.points();
+  if (other.is_unclear && is_better) {
+    return {kWarning, kLateWithoutTime, facts,
             text + ". It may be late, and its time is unknown, so it does not count yet."};
   }
-  if (other.is_ours && other.points() > chosen.points()) {
-    return {Finding::Severity::kWarning, kOurSolution,
+  if (other.is_ours && is_better) {
+    return {kWarning, kOurSolution, facts,
             text + ". It has most of our solution, so it does not count."};
   }
-  if (other.is_commit() && !other.result->build.ok && other.days == chosen.days &&
-      other.time > chosen.time) {
-    return {Finding::Severity::kWarning, kUnbuiltCommit,
+  if (IsUnbuiltSuccessor(other, chosen)) {
+    return {kWarning, kUnbuiltCommit, facts,
             text + ". It does not build, so an earlier commit counts."};
   }
-  if (AreInOneExport(other, chosen) && &other < &chosen && other.points() != chosen.points() &&
-      other.arrival.active.file_date > chosen.arrival.active.file_date) {
-    return {Finding::Severity::kWarning, kAmbiguous,
+  if (MayBeActiveAgain(other, chosen)) {
+    return {kWarning, kAmbiguous, facts,
             text +
                 ", and does not count. But its export seems newer: has the student made it active "
                 "again?"};
   }
   if (MayBeTwoStudents(other, chosen)) {
-    return {Finding::Severity::kWarning, kAmbiguous,
+    return {kWarning, kAmbiguous, facts,
             text + ", and does not count. Only a name says that both are of one student."};
   }
-  const bool has_order =
-      &other < &chosen ? IsKnownToFollow(chosen, other) : IsKnownToFollow(other, chosen);
-  const bool is_rival = !has_order && other.arrival.assignment == chosen.arrival.assignment &&
-                        other.points() != chosen.points();
-  return {Finding::Severity::kNote, is_rival ? kNoOrder : "other-submission",
+  return {kNote, IsUnorderedRival(other, chosen) ? kNoOrder : "other-submission", facts,
           text + ", and does not count."};
 }
 
-std::vector<Finding> FindingsOfTime(const Rated& chosen, std::optional<int64_t> deadline) {
-  const std::string& stage = chosen.origin().stage;
-  if (chosen.time == 0 && chosen.arrival.late) {
-    return {{Finding::Severity::kWarning, kLateWithoutTime,
-             absl::StrCat("The platform says that ", stage,
-                          " is late, but not when it was handed in: write the time into "
-                          "deadlines.csv.")}};
-  }
-  if (!deadline || chosen.result->files.empty()) return {};
-  if (chosen.time == 0) {
-    return {{Finding::Severity::kNote, kNoTime,
-             absl::StrCat("The time of the submission is unknown, so ", stage,
-                          " counts as punctual.")}};
-  }
-  if (std::abs(chosen.time - *deadline) / (int64_t{24} * 60 * 60) < kImplausibleDays) return {};
-  return {
-      {Finding::Severity::kWarning, kImplausible,
-       absl::StrCat(stage, " was handed in at ", TimeText(chosen.time), ", and its deadline is ",
-                    TimeText(*deadline), ". Is one of these dates wrong?")}};
+// A finding has no field for facts. Those of a repository's finding are the dates and commits that it
+// names, which no rewording changes.
+Notice NoticeOfRepository(const Finding& finding) {
+  std::vector<std::string> numbers = WordsIn(finding.text);
+  std::erase_if(numbers,
+                [](const std::string& word) { return !absl::ascii_isdigit(word.front()); });
+  return {finding.severity, finding.kind, "repository " + absl::StrJoin(numbers, " "),
+          finding.text};
 }
 
-std::vector<Finding> FindingsOfChoice(const std::vector<Rated>& all, const Rated& chosen) {
-  std::vector<Finding> findings = chosen.arrival.doubts;
+void ExplainVersions(const std::vector<Rated>& all, const Rated& chosen,
+                     std::vector<Notice>* notices) {
   bool is_draft = true;
-  std::set<std::string> seen = {chosen.origin().files};
+  std::set<std::string> seen = {chosen.result->digest};
   for (const Rated& other : all) {
-    if (other.origin().files == chosen.origin().files) is_draft &= other.arrival.draft;
-    if (!other.is_fault() && seen.insert(other.origin().files).second) {
-      findings.push_back(PassedOver(other, chosen));
+    if (other.result->digest == chosen.result->digest) is_draft &= other.receipt.draft;
+    if (!other.result->is_fault() && seen.insert(other.result->digest).second) {
+      notices->push_back(PassedOver(other, chosen));
     }
   }
   if (chosen.is_ours) {
-    findings.push_back(
-        {Finding::Severity::kWarning, kOurSolution,
+    notices->push_back(
+        {kWarning, kOurSolution, "",
          "The files are late, and have most of our solution. Was it published by then?"});
   }
   if (is_draft) {
-    findings.push_back({Finding::Severity::kWarning, kDraft,
+    notices->push_back({kWarning, kDraft, "",
                         "The platform says that the files are a draft, and were not submitted."});
   }
-  return findings;
+}
+
+std::optional<Notice> ExplainTime(const Rated& chosen, std::optional<UnixTime> deadline) {
+  const std::string& stage = chosen.result->stage();
+  if (!chosen.time && chosen.receipt.late) {
+    return Notice{kWarning, kLateWithoutTime, "",
+                  absl::StrCat("The platform says that ", stage,
+                               " is late, but not when it was handed in: write the time into "
+                               "deadlines.csv.")};
+  }
+  if (!deadline || chosen.result->files.empty()) return std::nullopt;
+  if (!chosen.time) {
+    return Notice{
+        kNote, kNoTime, "",
+        absl::StrCat("The time of the submission is unknown, so ", stage, " counts as punctual.")};
+  }
+  const int64_t days = std::abs(*chosen.time - *deadline) / (int64_t{24} * 60 * 60);
+  if (days < kImplausibleDays) return std::nullopt;
+  return Notice{
+      kWarning, kImplausible, absl::StrCat(*chosen.time, " ", *deadline),
+      absl::StrCat(stage, " was handed in at ", TimeText(*chosen.time), ", and its deadline is ",
+                   TimeText(*deadline), ". Is one of these dates wrong?")};
 }
 
 // A rebase gives old work a new date. So does `git commit --amend`, which may add new work.
-std::vector<Finding> FindingsOfRebase(const std::vector<Attempt>& all, const Rated& chosen,
-                                      const Due& due) {
+std::optional<Notice> ExplainRebase(const std::vector<Attempt>& all, const Rated& chosen,
+                                    const Due& due) {
   const auto rewritten = std::find_if(all.rbegin(), all.rend(), [&](const Attempt& it) {
+    if (it.dates.authored == 0) return false;
     const double days = due.LateDays(it.dates.authored);
-    return it.dates.authored != 0 && days < due.LateDays(it.time) &&
-           (days < chosen.days || (days == 0 && chosen.earned() < 100));
+    const bool could_earn_more = days < chosen.days || (days == 0 && chosen.earned() < 100);
+    return days < due.LateDays(it.time) && could_earn_more;
   });
-  if (rewritten == all.rend() || chosen.written != nullptr) return {};
-  return {{Finding::Severity::kWarning, kDoubtfulDate,
-           absl::StrCat("The commit ", rewritten->arrival.commit.substr(0, 12),
-                        " was first made at ", TimeText(rewritten->dates.authored),
-                        ". It was rewritten at ", TimeText(rewritten->time),
-                        ", as by a rebase, and counts with this later date.")}};
+  if (rewritten == all.rend() || chosen.written != nullptr) return std::nullopt;
+  const std::string& commit = rewritten->receipt.commit;
+  return Notice{kWarning, kDoubtfulDate, commit,
+                absl::StrCat("The commit ", commit.substr(0, 12), " was first made at ",
+                             TimeText(rewritten->dates.authored), ". It was rewritten at ",
+                             TimeText(*rewritten->time),
+                             ", as by a rebase, and counts with this later date.")};
+}
+
+// With all points on time, other files could not earn more. So they need no look.
+void DismissOtherFiles(std::vector<Notice>* notices) {
+  const std::set<std::string> kinds = {kOtherBranch, kUncommitted, kUnbuiltCommit};
+  for (Notice& it : *notices) {
+    if (kinds.contains(it.kind)) it = {.kind = "other-files", .text = it.text};
+  }
 }
 
 }  // namespace
 
-std::vector<Finding> ExplainChoice(const std::vector<Attempt>& all,
-                                   const std::vector<Rated>& graded, const Rated& chosen,
-                                   const Due& due) {
-  std::vector<Finding> findings = FindingsOfChoice(graded, chosen);
-  for (const auto& more :
-       {FindingsOfTime(chosen, due.deadline), FindingsOfRebase(all, chosen, due)}) {
-    findings.insert(findings.end(), more.begin(), more.end());
+std::vector<Notice> ExplainChoice(const std::vector<Attempt>& all, const std::vector<Rated>& graded,
+                                  const Rated& chosen, const Due& due, const LateTerms& terms) {
+  std::vector<Notice> notices;
+  for (const Finding& doubt : chosen.receipt.doubts) notices.push_back(NoticeOfRepository(doubt));
+  ExplainVersions(graded, chosen, &notices);
+  if (const auto notice = ExplainTime(chosen, due.deadline)) notices.push_back(*notice);
+  if (const auto notice = ExplainRebase(all, chosen, due)) notices.push_back(*notice);
+  if (chosen.points() >= 100 && chosen.days == 0) DismissOtherFiles(&notices);
+  const std::string& stage = chosen.result->stage();
+  if (terms.deadlines.contains(stage) && due.deadline != terms.DeadlineOf(stage)) {
+    notices.push_back({kNote, "extension", "",
+                       absl::StrCat("The platform has extended the deadline of ", stage, " to ",
+                                    TimeText(*due.deadline), ".")});
   }
-  if (chosen.points() < 100 || chosen.days > 0) return findings;
-  for (Finding& it : findings) {  // other files could not earn more
-    if (it.kind == kOtherBranch || it.kind == kUncommitted || it.kind == kUnbuiltCommit)
-      it = {.kind = "other-files", .text = it.text};
-  }
-  return findings;
+  return notices;
+}
+
+void QuestionComparison(const Rated& rival, const Rated& chosen, std::vector<Notice>* notices) {
+  const StoredResult &other = *rival.result, &counted = *chosen.result;
+  // No test has decided about a result without files, or about a fault.
+  if (other.digest.empty() || counted.digest.empty()) return;
+  if (other.is_fault() || counted.is_fault()) return;
+  if (HaveSameTests(other, counted)) return;
+  const bool could_win = rival.most_points() > chosen.points();
+  if (other.graded < counted.graded && !could_win) return;
+  const std::string facts = absl::StrCat(other.digest, " ", other.judge, " ", counted.judge);
+  if (std::ranges::count(*notices, facts, &Notice::facts) > 0) return;  // it was handed in twice
+  notices->push_back(
+      {kWarning, kUnequalTests, facts,
+       absl::StrCat("Another submission of ", other.stage(), " ", VersionText(rival),
+                    " was graded with other tests or seeds, so its points cannot be compared. ",
+                    kRegradeAdvice)});
+}
+
+Notice UngradedCommit(const Rated& commit) {
+  return {kWarning, kUngradedCommit, commit.receipt.commit,
+          absl::StrCat("The commit ", commit.receipt.commit.substr(0, 12), " of ",
+                       TimeText(commit.dates.time), " may count for ", commit.result->stage(),
+                       ", but is not graded. Grade the repository again.")};
 }
 
 Change LateChange(const Rated& attempt) {

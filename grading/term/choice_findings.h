@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Explains the choice of an attempt (lateness.h), and asks for a look if it may be wrong.
+// Explains the choice of an attempt (choice.h), and asks for a look if it may be wrong.
 
 #ifndef RAFTLAB_GRADING_TERM_CHOICE_FINDINGS_H_
 #define RAFTLAB_GRADING_TERM_CHOICE_FINDINGS_H_
@@ -8,14 +8,26 @@
 #include <vector>
 
 #include "grading/term/rating.h"
+#include "grading/term/student_grade.h"
 
 namespace grading {
 
+// The kinds of notices for a stage that has a deadline but no time, and for versions in an unknown
+// order.
+inline constexpr char kNoTime[] = "no-time";
+inline constexpr char kNoOrder[] = "no-order";
+
 // `graded` are the attempts that have competed, and `all` also has each commit of the history.
 // REQUIRES: `chosen` is an element of `graded`.
-std::vector<Finding> ExplainChoice(const std::vector<Attempt>& all,
-                                   const std::vector<Rated>& graded, const Rated& chosen,
-                                   const Due& due);
+std::vector<Notice> ExplainChoice(const std::vector<Attempt>& all, const std::vector<Rated>& graded,
+                                  const Rated& chosen, const Due& due, const LateTerms& terms);
+
+// Points are comparable only under the same tests. Adds a doubt if the two attempts had different
+// tests, and the newer tests could change the grade.
+void QuestionComparison(const Rated& rival, const Rated& chosen, std::vector<Notice>* notices);
+
+// The doubt about a commit that might count.
+Notice UngradedCommit(const Rated& commit);
 
 Change LateChange(const Rated& attempt);
 

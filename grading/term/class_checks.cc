@@ -5,89 +5,138 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/old_formats.h"
 #include "grading/students/owners.h"
-#include "grading/tables/text.h"
-#include "grading/term/lateness.h"
+#include "grading/submissions/crypto.h"
+#include "grading/tables/times.h"
+#include "grading/term/choice_findings.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {
 
-// The origin of a stage whose tests have run, or null.
-const Origin* RunOrigin(const Grade& grade, const std::string& stage) {
-  const auto origin = std::ranges::find(grade.origins, stage, &Origin::stage);
-  const auto has_runs = [&](const TestResult& result) { return result.test.stage == stage; };
-  const bool ran =
-      origin != grade.origins.end() && std::ranges::any_of(grade.results.tests, has_runs);
-  return ran ? &*origin : nullptr;
-}
+// One student's grade in the stage that is checked.
+struct Entrant {
+  const StudentGrade* student;
+  StageGrade* grade;
 
-bool HasFinding(const Grade& grade, const char* kind, const std::string& stage) {
-  return std::ranges::any_of(grade.findings, [&](const Finding& it) {
-    return it.kind == kind && std::ranges::count(it.stages, stage) > 0;
-  });
-}
-
-bool LacksTime(const Finding& finding, const std::string& stage) {
-  return finding.kind == kNoTime && std::ranges::count(finding.stages, stage) > 0;
-}
-
-// Marks each grade whose `fact` about the runs differs from that of most grades.
-template <typename Fact>
-void MarkMinority(const std::string& stage, Fact Origin::*fact, const std::string& what,
-                  ClassGrades* grades) {
-  std::map<Fact, std::pair<int, int64_t>> uses;  // how often, and when last
-  for (const Grade& grade : grades->grades) {
-    const Origin* origin = RunOrigin(grade, stage);
-    if (origin == nullptr) continue;
-    auto& [count, last] = uses[origin->*fact];
-    ++count;
-    last = std::max(last, origin->graded);
+  const StoredResult& result() const { return *grade->result(); }
+  bool Has(const char* kind) const {
+    return std::ranges::count(grade->notices, kind, &Notice::kind) > 0;
   }
-  if (uses.size() < 2) return;
-  const Fact usual =
-      std::ranges::max_element(uses, {}, [](const auto& it) { return it.second; })->first;
-  for (Grade& grade : grades->grades) {
-    const Origin* origin = RunOrigin(grade, stage);
-    if (origin == nullptr || origin->*fact == usual) continue;
-    // The first formats gave each submission its own seeds.
-    if (origin->judge == kUnknownJudge && what == "seeds") continue;
-    grade.findings.push_back(
-        {Finding::Severity::kWarning,
-         kOtherTests,
-         absl::StrCat(stage, " was graded with other ", what,
+};
+using Entrants = std::vector<Entrant>;
+
+// A word that is equal for two results exactly if they had the same tests, or the same seeds.
+using Condition = std::string (*)(const StoredResult&);
+
+std::string TestsWord(const StoredResult& result) {
+  std::set<std::string> names;  // a course may have restored a dropped test, with the same judge
+  for (const TestScore& test : result.score.tests) names.insert(test.test);
+  return absl::StrCat(result.judge, " ", Sha256Hex(absl::StrJoin(names, " ")));
+}
+
+std::string SeedsWord(const StoredResult& result) {
+  return Sha256Hex(absl::StrJoin(result.runs.seeds, " "));
+}
+
+// The most frequent word. Of two equally frequent ones, that of the later grading wins.
+std::string UsualWord(const Entrants& entrants, Condition word_of) {
+  std::map<std::string, std::pair<int, std::optional<UnixTime>>> uses;
+  for (const Entrant& it : entrants) {
+    auto& [count, last] = uses[word_of(it.result())];
+    ++count;
+    last = std::max(last, it.result().graded);
+  }
+  return std::ranges::max_element(uses, {}, [](const auto& it) { return it.second; })->first;
+}
+
+void MarkMinority(const Entrants& entrants, Condition word_of, const std::string& what) {
+  const std::string usual = UsualWord(entrants, word_of);
+  for (const Entrant& it : entrants) {
+    const std::string own = word_of(it.result());
+    if (own == usual) continue;
+    // An unknown judge gave each submission its own seeds.
+    if (word_of == SeedsWord && it.result().judge == kUnknownJudge) continue;
+    it.grade->notices.push_back(
+        {Finding::Severity::kWarning, kOtherTests, absl::StrCat(own, " ", usual),
+         absl::StrCat(it.grade->name(), " was graded with other ", what,
                       " than for the rest of the class. Grade the whole class again, so that all "
                       "have the same ",
-                      what, "."),
-         {stage}});
+                      what, ".")});
   }
 }
 
-void QuestionTheStage(const std::string& stage, ClassGrades* grades) {
+// After the repair of a test, a download may have only a few students. The others are then the
+// majority, but the old test may have cost them points.
+void MarkLossesInOlderTests(const Entrants& entrants) {
+  const StoredResult& newest =
+      std::ranges::max(entrants, {}, [](const Entrant& it) { return it.result().graded; }).result();
+  const std::string newest_tests = TestsWord(newest), usual = UsualWord(entrants, TestsWord);
+  if (newest_tests == usual) return;
+  for (const Entrant& it : entrants) {
+    const StoredResult& result = it.result();
+    const bool is_older = TestsWord(result) == usual && result.graded < newest.graded;
+    if (!is_older || result.score.points >= 100) continue;
+    it.grade->notices.push_back(
+        {Finding::Severity::kWarning, kOlderTests, newest_tests,
+         absl::StrCat(result.stage(), " has lost points in tests that have changed since. ",
+                      kRegradeAdvice)});
+  }
+}
+
+void CompareConditions(Entrants entrants) {
+  std::erase_if(entrants, [](const Entrant& it) { return it.result().runs.tests.empty(); });
+  if (entrants.empty()) return;
+  MarkMinority(entrants, TestsWord, "tests");
+  MarkMinority(entrants, SeedsWord, "seeds");
+  MarkLossesInOlderTests(entrants);
+}
+
+// Canvas's mark for lateness is about the later assignment, so it says nothing about this stage.
+void MarkLaterArrivals(const Entrants& entrants, const Assignments& assignments) {
+  std::set<std::string> all;
+  for (const Entrant& it : entrants) all.insert(it.grade->version->receipt.assignment);
+  for (const Entrant& it : entrants) {
+    const std::string& assignment = it.grade->version->receipt.assignment;
+    if (assignments.AreJoined(assignment, *all.begin())) continue;
+    if (!IsFromCanvas(it.result().owners)) continue;
+    for (Notice& notice : it.grade->notices) {
+      if (notice.kind != kNoTime) continue;
+      notice = {Finding::Severity::kWarning, kLateWithoutTime, assignment,
+                absl::StrCat(it.grade->name(), " came only together with ", assignment,
+                             ", so it may be late: write the time into deadlines.csv.")};
+    }
+  }
+}
+
+bool IsLate(const CountedVersion& version) {
+  return version.time ? version.late_days > 0 : version.receipt.late;
+}
+
+void QuestionPoints(const std::string& stage, const Entrants& entrants, Remarks* remarks) {
   constexpr size_t kSmallestClass = 3;
   size_t graded = 0, late = 0, zeros = 0;
   std::vector<std::string> above, unordered;
-  for (const Grade& grade : grades->grades) {
-    const StageScore* score = StageOf(grade, stage);
-    if (score == nullptr || score->possible == 0) continue;
-    if (score->points > 100.005) {
-      above.push_back(absl::StrCat(grade.submission, " (", Number(score->points), ")"));
+  for (const Entrant& it : entrants) {
+    const StageScore& score = it.grade->score;
+    if (score.possible == 0) continue;
+    if (score.points > 100.005) {
+      above.push_back(absl::StrCat(it.student->name, " (", Number(score.points), ")"));
     }
-    if (HasFinding(grade, kNoOrder, stage)) unordered.push_back(grade.submission);
-    if (score->tests.empty()) continue;
+    if (it.Has(kNoOrder)) unordered.push_back(it.student->name);
+    if (!it.grade->version) continue;
     ++graded;
-    late += LatenessOf(grade, stage).empty() ? 0 : 1;
-    zeros += score->points == 0 ? 1 : 0;
+    late += IsLate(*it.grade->version) ? 1 : 0;
+    zeros += score.points == 0 ? 1 : 0;
   }
   const auto remark = [&](bool holds, const auto&... words) {
-    if (holds) grades->remarks.push_back(absl::StrCat(words...));
+    if (holds) remarks->push_back(absl::StrCat(words...));
   };
   remark(!above.empty(), "More than 100 points in ", stage, ": ", SomeOf(above, 5), ".");
   remark(!unordered.empty(), "No time says which version of ", stage,
@@ -99,39 +148,17 @@ void QuestionTheStage(const std::string& stage, ClassGrades* grades) {
          ". Is it the right download, and the right stage?");
 }
 
-// Canvas's mark for lateness is about the later assignment, so it says nothing about this stage.
-void MarkLaterArrivals(const std::string& stage, ClassGrades* grades) {
-  std::set<std::string> assignments;
-  for (const Grade& grade : grades->grades) {
-    const auto origin = std::ranges::find(grade.origins, stage, &Origin::stage);
-    if (origin != grade.origins.end()) assignments.insert(origin->assignment);
-  }
-  for (Grade& grade : grades->grades) {
-    const auto origin = std::ranges::find(grade.origins, stage, &Origin::stage);
-    if (origin == grade.origins.end() || origin->assignment == *assignments.begin()) continue;
-    for (Finding& finding : grade.findings) {
-      if (!LacksTime(finding, stage) || !IsFromCanvas(grade.owners)) continue;
-      finding = {Finding::Severity::kWarning,
-                 kLateWithoutTime,
-                 absl::StrCat(stage, " came only together with ", origin->assignment,
-                              ", so it may be late: write the time into deadlines.csv."),
-                 {stage}};
-    }
-  }
-}
-
-void RemarkOnTimes(const std::string& stage, ClassGrades* grades) {
+void RemarkOnTimes(const std::string& stage, const Entrants& entrants, Remarks* remarks) {
   std::vector<std::string> of_canvas, others;
-  for (const Grade& grade : grades->grades) {
-    if (!HasFinding(grade, kNoTime, stage)) continue;
-    (IsFromCanvas(grade.owners) ? of_canvas : others).push_back(grade.submission);
+  for (const Entrant& it : entrants) {
+    if (!it.Has(kNoTime)) continue;
+    (IsFromCanvas(it.result().owners) ? of_canvas : others).push_back(it.student->name);
   }
   const auto remark = [&](const std::vector<std::string>& names, const std::string& more) {
     if (names.empty()) return;
-    grades->remarks.push_back(absl::StrCat(stage, " has a deadline, but the time is missing for ",
-                                           Plural(static_cast<int64_t>(names.size()), "submission"),
-                                           ": ", SomeOf(names, 5),
-                                           ". Without a time, a submission is punctual. ", more));
+    remarks->push_back(absl::StrCat(stage, " has a deadline, but the time is missing for ",
+                                    Plural(std::ssize(names), "submission"), ": ", SomeOf(names, 5),
+                                    ". Without a time, a submission is punctual. ", more));
   };
   remark(of_canvas, "Canvas gives no times, and has not marked these as late.");
   remark(others, absl::StrCat("Grade again and name Moodle's grading worksheet after the download, "
@@ -139,23 +166,53 @@ void RemarkOnTimes(const std::string& stage, ClassGrades* grades) {
                               stage, "\" into deadlines.csv."));
 }
 
-}  // namespace
-
-void CheckClass(ClassGrades* grades) {
-  for (const std::string& stage : grades->stages) {
-    MarkMinority(stage, &Origin::judge, "tests", grades);
-    MarkMinority(stage, &Origin::seeds, "seeds", grades);
-    QuestionTheStage(stage, grades);
-    MarkLaterArrivals(stage, grades);
-    RemarkOnTimes(stage, grades);
+// An extension for one member is often meant for the whole team.
+void RemarkOnTeams(const std::string& stage, const Entrants& entrants, Remarks* remarks) {
+  std::map<std::string, Entrants> teams;  // by submission
+  for (const Entrant& it : entrants) teams[it.result().submission].push_back(it);
+  for (const auto& [team, members] : teams) {
+    std::set<std::optional<UnixTime>> deadlines;
+    std::vector<std::string> names;
+    for (const auto& [student, grade] : members) {
+      deadlines.insert(grade->deadline);
+      const std::string& full_name = student->student.student;
+      names.push_back(absl::StrCat(full_name.empty() ? student->name : full_name, " (",
+                                   grade->deadline ? TimeText(*grade->deadline) : "none", ")"));
+    }
+    if (deadlines.size() == 1) continue;
+    remarks->push_back(absl::StrCat(
+        "The members of ", team, " have different deadlines for ", stage, ": ", SomeOf(names, 5),
+        ". A row of deadlines.csv that names ", team, " holds for all of them."));
   }
 }
 
-void MarkUnclearStudent(Grade* grade) {
-  Finding finding = {Finding::Severity::kWarning, kUnclearStudent,
-                     "The submission fits more than one student, so it is not given to any."};
-  for (const Origin& origin : grade->origins) finding.stages.push_back(origin.stage);
-  grade->findings.push_back(std::move(finding));
+}  // namespace
+
+Remarks CheckStage(const std::string& stage, const Assignments& assignments,
+                   std::vector<StudentGrade>* grades) {
+  Entrants all, with_files;
+  for (StudentGrade& student : *grades) {
+    StageGrade* const grade = student.Find(stage);
+    if (grade == nullptr) continue;
+    all.push_back({&student, grade});
+    if (grade->version) with_files.push_back(all.back());
+  }
+  CompareConditions(with_files);
+  MarkLaterArrivals(with_files, assignments);
+  Remarks remarks;
+  QuestionPoints(stage, all, &remarks);
+  RemarkOnTimes(stage, with_files, &remarks);
+  RemarkOnTeams(stage, with_files, &remarks);
+  return remarks;
+}
+
+void MarkUnclearStudent(StudentGrade* grade) {
+  for (StageGrade& stage : grade->stages) {
+    if (!stage.version) continue;
+    stage.notices.push_back(
+        {Finding::Severity::kWarning, kUnclearStudent, "",
+         "The submission fits more than one student, so it is not given to any."});
+  }
 }
 
 }  // namespace grading

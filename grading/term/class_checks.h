@@ -1,20 +1,26 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Findings and remarks that only the whole class can show.
+// Doubts and remarks that only the whole class can show.
 
 #ifndef RAFTLAB_GRADING_TERM_CLASS_CHECKS_H_
 #define RAFTLAB_GRADING_TERM_CLASS_CHECKS_H_
 
-#include "runner/results/grade.h"
+#include <string>
+#include <vector>
+
+#include "grading/tables/text.h"
+#include "grading/term/rules.h"
+#include "grading/term/student_grade.h"
 
 namespace grading {
 
-// Marks each grade that was made with other tests or seeds than most of the class. Adds remarks about
-// missing times and implausible results.
-void CheckClass(ClassGrades* grades);
+// Asks for a look at each grade that was made with other tests or seeds than the rest of the class.
+// Returns remarks about implausible results, missing times, and teams with several deadlines.
+Remarks CheckStage(const std::string& stage, const Assignments& assignments,
+                   std::vector<StudentGrade>* grades);
 
 // Asks for a look at a grade whose submission fits several students.
-void MarkUnclearStudent(Grade* grade);
+void MarkUnclearStudent(StudentGrade* grade);
 
 }  // namespace grading
 

@@ -1,7 +1,10 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Turns the stored results of one student into a grade: today's weights of the tests, late days,
-// and adjustments by hand.
+// Turns the stored results of one student into a grade, in these steps:
+//
+//   1. Count the points of each result with today's weights of the tests.
+//   2. Choose the version of each stage, and subtract its late days (choice.h, free_days.h).
+//   3. Apply the rows that people have written (adjustments.h).
 
 #ifndef RAFTLAB_GRADING_TERM_COUNTING_H_
 #define RAFTLAB_GRADING_TERM_COUNTING_H_
@@ -10,32 +13,35 @@
 #include <string>
 #include <vector>
 
-#include "absl/time/time.h"
-#include "grading/term/lateness.h"
+#include "grading/term/choice.h"
+#include "grading/term/decisions.h"
 #include "grading/term/rules.h"
-#include "grading/term/store.h"
+#include "grading/term/student_grade.h"
 #include "runner/catalog.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
-// The facts that the counting finds beside the grades.
-struct CountingNotes {
-  const Decisions& stored;
+// What the counts of all students share: the facts about the class, and what they find beside the
+// grades.
+struct ClassCount {
+  const Catalog& catalog;
+  std::set<std::string> graded;  // the stages that anybody has results for
+  Assignments assignments;
+  Ledger ledger;
   std::set<std::string> remarks;  // about rules without effect
-  Decisions decisions;            // the stored and the new ones
   std::set<NeededCommit> commits;
 };
 
-// `results` have one stage each (store.h). `rules` are those for everybody and those for this
-// student, in the order of their rows. `graded` has the stages that anybody has results for.
-Grade CountStudent(const Catalog& catalog, const std::set<std::string>& graded,
-                   std::vector<Grade> results, const std::vector<const Rule*>& rules,
-                   CountingNotes* notes);
+// The inputs of one student's grade.
+struct StudentFacts {
+  std::vector<StoredResult> results;
+  std::vector<const Rule*> rules;  // for everybody and for the student, in the order of their rows
+  const Grade* last_report = nullptr;  // what a person has seen who wrote a new row; may be null
+};
 
-// Adds the stages whose points or files have changed to the grade's history, with the reason.
-// Returns a line for each change of earlier points: "ada 2A: from 100 to 80 (REASON)".
-std::vector<std::string> Remember(absl::Time now, Grade* grade);
+// Returns the stages and the excuses of the grade. No stage is settled yet.
+StudentGrade CountStudent(StudentFacts facts, ClassCount* count);
 
 }  // namespace grading
 

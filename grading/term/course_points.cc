@@ -20,8 +20,9 @@ void AddCourseScore(const Course& course, const std::vector<std::string>& graded
   for (const std::string& name : graded) {
     const CourseStage* stage = course.FindStage(name);
     const StageScore* score = StageOf(*grade, name);
+    if (stage == nullptr || IsExcused(*grade, name)) continue;
     // A fault of the framework costs nothing.
-    if (stage == nullptr || (score != nullptr && score->possible == 0)) continue;
+    if (score != nullptr && score->possible == 0) continue;
     possible += stage->share;
     if (score != nullptr) earned += stage->share * score->points;
   }

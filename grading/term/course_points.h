@@ -11,8 +11,8 @@
 namespace grading {
 
 // Adds the score kWholeCourse to each grade, and the remarks about the course. The score weighs the
-// class's graded stages by their shares. A stage that a student has not handed in counts as 0.
-// Without a course, nothing changes.
+// class's graded stages by their shares. A stage that a student has not handed in counts as 0,
+// unless the student is excused from it. Without a course, nothing changes.
 void CountCourse(const Catalog& catalog, ClassGrades* grades);
 
 }  // namespace grading

@@ -10,44 +10,59 @@ namespace grading {
 namespace {
 
 // A platform's extension is for its own assignment, and for the stages that are due with it.
-std::optional<int64_t> ExtendedDeadline(const std::vector<Attempt>& attempts,
-                                        const LateTerms& terms) {
-  const std::optional<int64_t> usual = terms.DeadlineOf(attempts[0].origin().stage);
-  std::optional<int64_t> deadline = usual;
+std::optional<UnixTime> ExtendedDeadline(const std::string& stage,
+                                         const std::vector<Attempt>& attempts,
+                                         const LateTerms& terms) {
+  const std::optional<UnixTime> usual = terms.DeadlineOf(stage);
+  if (!usual) return std::nullopt;
+  std::optional<UnixTime> deadline = usual;
   for (const Attempt& it : attempts) {
-    if (!usual || it.is_for_later) continue;
-    if (terms.DeadlineOf(it.arrival.assignment).value_or(*usual) > *usual) continue;
-    deadline = std::max(*deadline, it.arrival.extension);
+    if (it.is_for_later || terms.DeadlineOf(it.receipt.assignment) > usual) continue;
+    deadline = std::max(deadline, it.receipt.extension);
   }
   return deadline;
 }
 
 // The same files keep their first time.
-int64_t FirstTime(const std::vector<Attempt>& attempts, const Attempt& attempt) {
-  int64_t time = attempt.time;
+std::optional<UnixTime> FirstTime(const std::vector<Attempt>& attempts, const Attempt& attempt) {
+  std::optional<UnixTime> time = attempt.time;
+  if (!attempt.is_graded || attempt.result->digest.empty()) return time;
   for (const Attempt& it : attempts) {
-    const bool is_same = it.is_graded && attempt.is_graded && !it.origin().files.empty() &&
-                         it.origin().files == attempt.origin().files;
-    if (is_same && it.time != 0) time = std::min(time, it.time);
+    const bool has_same_files = it.is_graded && it.result->digest == attempt.result->digest;
+    if (has_same_files && it.time) time = std::min(time, it.time);
   }
   return time;
 }
 
+// Is there a sign that an attempt without a time is late?
+bool MayBeLate(const Attempt& it, const Due& due, bool follows_late) {
+  // Without a deadline, only the platform's mark is left, and ranks have settled the order already.
+  if (!due.deadline) return it.receipt.late && !it.receipt.rank;
+  if (it.receipt.late || it.is_for_later) return true;
+  // Canvas numbers its uploads, and its mark has the last word: the student may have an extension.
+  return follows_late && !it.receipt.number;
+}
+
 }  // namespace
 
-double Due::LateDays(int64_t time) const {
-  if (!deadline || time <= *deadline) return 0;
-  const auto civil = [this](int64_t unix_time) {
+double Due::LateDays(std::optional<UnixTime> time) const {
+  if (!deadline || time <= deadline) return 0;
+  const auto civil = [this](UnixTime unix_time) {
     return absl::ToCivilSecond(absl::FromUnixSeconds(unix_time), zone);
   };
-  const auto seconds = static_cast<double>(civil(time) - civil(*deadline));
+  const auto seconds = static_cast<double>(civil(*time) - civil(*deadline));
   return std::max(1.0, std::ceil(seconds / (24 * 60 * 60)));
 }
 
-Due DueOf(const std::vector<Attempt>& attempts, const LateTerms& terms) {
-  const std::string& stage = attempts[0].origin().stage;
-  Due due = {.deadline = ExtendedDeadline(attempts, terms)};
+bool Due::IsClosed(std::optional<UnixTime> time) const {
+  return last_day && time > std::max(last_day, deadline);
+}
+
+Due DueOf(const std::vector<Attempt>& attempts, const LateTerms& terms, const LatePolicy& policy) {
+  const std::string& stage = attempts.front().result->stage();
+  Due due = {.deadline = ExtendedDeadline(stage, attempts, terms)};
   if (terms.zones.contains(stage)) due.zone = terms.zones.at(stage);
+  if (!policy.uses_zone_of_deadline) due.zone = absl::LocalTimeZone();
   if (terms.last_days.contains(stage)) due.last_day = terms.last_days.at(stage);
   if (!due.deadline) due.deadline = due.last_day;
   return due;
@@ -61,18 +76,17 @@ std::vector<Rated> Rate(const std::vector<Attempt>& attempts, const Due& due,
     Rated& it = rated.emplace_back(Rated{attempt});
     it.is_after = due.LateDays(it.time) > 0;
     it.time = FirstTime(attempts, attempt);
-    // Canvas's mark has the last word about an upload: the student may have got an extension.
-    const bool has_mark = it.arrival.number != 0 && !it.arrival.converted;
-    const bool is_late = it.arrival.late && (due.deadline || !it.arrival.converted);
-    it.is_unclear = it.time == 0 && (is_late || (due.deadline && it.is_for_later) ||
-                                     (follows_late && due.deadline && !has_mark));
+    it.is_unclear = !it.time && MayBeLate(it, due, follows_late);
     it.days = due.LateDays(it.time);
     it.is_closed = due.IsClosed(it.time);
-    it.is_ours = it.days > 0 && !it.is_closed && it.arrival.has_our_solution;
-    // A small gain for an old stage must not use up the free days of the new one.
-    it.free_days = it.is_for_later || it.is_closed ? 0 : std::min(it.days, terms.free_days);
-    it.percent =
-        it.is_closed ? 100 : std::min(100.0, (it.days - it.free_days) * terms.percent_a_day);
+    if (it.is_closed) {
+      it.percent = 100;
+    } else {
+      it.is_ours = it.days > 0 && it.receipt.has_our_solution;
+      // A small gain for an old stage must not use up the free days of the new one.
+      if (!it.is_for_later) it.free_days = std::min(it.days, terms.free_days);
+      it.percent = std::min(100.0, (it.days - it.free_days) * terms.percent_a_day);
+    }
     follows_late |= it.is_after || it.is_unclear;
   }
   return rated;

@@ -5,7 +5,6 @@
 #ifndef RAFTLAB_GRADING_TERM_RATING_H_
 #define RAFTLAB_GRADING_TERM_RATING_H_
 
-#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -14,18 +13,20 @@
 
 namespace grading {
 
-// The dates of a stage for one student, as Unix times.
+// The dates of a stage for one student.
 struct Due {
-  std::optional<int64_t> deadline;
-  std::optional<int64_t> last_day;
+  std::optional<UnixTime> deadline;
+  std::optional<UnixTime> last_day;
   absl::TimeZone zone;
 
-  // Begun days. They follow the clock on the wall, so the change to summer time adds none.
-  double LateDays(int64_t time) const;
-  bool IsClosed(int64_t time) const { return last_day && time > last_day && time > deadline; }
+  // Begun days. They follow the clock on the wall, so the change to summer time adds none. An
+  // unknown time has no late days.
+  double LateDays(std::optional<UnixTime> time) const;
+  // Is the time after the last day, and after the student's own deadline?
+  bool IsClosed(std::optional<UnixTime> time) const;
 };
 
-Due DueOf(const std::vector<Attempt>& attempts, const LateTerms& terms);
+Due DueOf(const std::vector<Attempt>& attempts, const LateTerms& terms, const LatePolicy& policy);
 
 // An attempt with its cost.
 struct Rated : Attempt {
@@ -37,8 +38,10 @@ struct Rated : Attempt {
   double free_days = 0;
   double percent = 0;  // that the late days cost
 
-  double earned() const { return is_graded ? result->sheet.stages[0].points : 100; }
+  // A commit that is not graded might earn all points.
+  double earned() const { return is_graded ? result->score.points : 100; }
   double points() const { return earned() * (100 - percent) / 100; }
+  double most_points() const { return 100 - percent; }
 };
 
 std::vector<Rated> Rate(const std::vector<Attempt>& attempts, const Due& due,

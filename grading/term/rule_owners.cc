@@ -27,20 +27,6 @@ std::string HintFor(const std::string& who, const People& people,
   return NearestHint(who, words);
 }
 
-void RemarkOnTheWhole(const std::vector<Rule>& rules, Remarks* remarks) {
-  const auto has = [&](Rule::Kind kind) {
-    return std::ranges::count(rules, kind, &Rule::kind) > 0;
-  };
-  if (has(Rule::Kind::kDeadline) && !has(Rule::Kind::kPercentADay)) {
-    remarks->emplace_back("deadlines.csv has no row \"percent a day\", so late days cost nothing.");
-  }
-  if (!has(Rule::Kind::kDeadline) &&
-      (has(Rule::Kind::kPercentADay) || has(Rule::Kind::kFreeDays))) {
-    remarks->emplace_back(
-        "deadlines.csv has no deadline, so its rules for late days are not used.");
-  }
-}
-
 }  // namespace
 
 std::vector<std::vector<const Rule*>> RulesOfPeople(const std::vector<Rule>& rules,
@@ -85,7 +71,6 @@ std::vector<std::vector<const Rule*>> RulesOfPeople(const std::vector<Rule>& rul
     }
     for (const size_t person : persons) of_people[person].push_back(&rule);
   }
-  RemarkOnTheWhole(rules, remarks);
   return of_people;
 }
 

@@ -6,12 +6,14 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "grading/tables/numbers.h"
 #include "grading/tables/table.h"
@@ -22,6 +24,11 @@ namespace grading {
 namespace {
 
 Titles WhoTitles() { return {"submission", "student", "who", "login", "email", "id", "name"}; }
+
+bool JoinsStages(const Rule& rule) {
+  const bool is_deadline_of_class = rule.kind == Rule::Kind::kDeadline && rule.who.empty();
+  return is_deadline_of_class && rule.stages_of_row.size() > 1;
+}
 
 // A column that matters is never ignored because of a misspelt title.
 absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& form, size_t needed,
@@ -70,12 +77,37 @@ absl::StatusOr<std::string> ParseStage(const std::vector<Stage>& stages, const s
       absl::StrCat("no stage is called ", shown, absl::StripSuffix(NearestHint(text, names), ".")));
 }
 
-// Reads "+5", "-10", "20%", "set 80" or "ok".
+// Reads one stage, or several as in "2A+2B". The result is sorted.
+absl::StatusOr<std::vector<std::string>> ParseStages(const std::vector<Stage>& stages,
+                                                     const std::string& text) {
+  std::set<std::string> names;
+  for (const absl::string_view part : absl::StrSplit(text, '+')) {
+    const absl::StatusOr<std::string> name = ParseStage(stages, Trimmed(std::string(part)));
+    if (!name.ok()) return name.status();
+    names.insert(*name);
+  }
+  return std::vector<std::string>(names.begin(), names.end());
+}
+
+// Adds a rule for each stage that the row names, or one rule if it is about the whole term.
+void AddRules(Rule rule, std::vector<Rule>* rules) {
+  if (rule.stages_of_row.empty()) rules->push_back(rule);
+  for (const std::string& stage : rule.stages_of_row) {
+    rule.stage = stage;
+    rules->push_back(rule);
+  }
+}
+
+// Reads "+5", "-10", "20%", "set 80", "ok" or "excused".
 bool ParsePoints(const std::string& cell, Rule* rule) {
   const std::string folded = Folded(cell);
   absl::string_view text = folded;
   if (text == "ok") {
     rule->kind = Rule::Kind::kAccept;
+    return true;
+  }
+  if (text == "excused" || text == "ex") {
+    rule->kind = Rule::Kind::kExcuse;
     return true;
   }
   for (const char* word : {"set to", "set", "="}) {
@@ -120,21 +152,30 @@ absl::Status ReadAdjustments(const std::vector<Stage>& stages, const std::string
   const ColumnNumber who = table->Find(form.columns[0]), stage = table->Find(form.columns[1]);
   const ColumnNumber points = table->Find(form.columns[2]), comment = table->Find(comments);
   for (const TableRow& row : table->rows) {
-    const auto name = ParseStage(stages, row[stage]);
-    if (!name.ok()) return WrongRow(*table, row, std::string(name.status().message()));
-    Rule rule = {
-        .place = table->PlaceOf(row), .who = row[who], .stage = *name, .comment = row[comment]};
+    const auto names = ParseStages(stages, row[stage]);
+    if (!names.ok()) return WrongRow(*table, row, std::string(names.status().message()));
+    Rule rule = {.place = table->PlaceOf(row),
+                 .who = row[who],
+                 .stages_of_row = *names,
+                 .comment = row[comment]};
     if (!ParsePoints(row[points], &rule)) {
-      return WrongRow(
-          *table, row,
-          "write the points as in -10 (or +10), -20% (of the earned points), set 80 or ok");
+      return WrongRow(*table, row,
+                      "write the points as in -10 (or +10), -20% (of the earned points), set 80, "
+                      "ok or excused");
+    }
+    if (rule.kind == Rule::Kind::kExcuse && rule.who.empty()) {
+      return WrongRow(*table, row, "name the student who is excused");
+    }
+    const bool changes_points = rule.is_adjustment() && rule.kind != Rule::Kind::kAccept;
+    if (changes_points && names->size() > 1) {
+      return WrongRow(*table, row, "points belong to one stage, so write a row for each stage");
     }
     if (IsSplitNumber(*table, rule.comment)) {
       return WrongRow(*table, row, "a decimal comma has split the points; write them as in 2.5");
     }
     if (absl::Status status = ParseFiles(*table, row, &rule); !status.ok()) return status;
-    if (rule.comment.empty()) rule.comment = "changed by hand";
-    rules->push_back(std::move(rule));
+    if (rule.comment.empty() && rule.is_adjustment()) rule.comment = "changed by hand";
+    AddRules(std::move(rule), rules);
   }
   return absl::OkStatus();
 }
@@ -149,17 +190,21 @@ absl::Status ParseDeadline(const std::vector<Stage>& stages, const std::string& 
     if (rule->number >= 0) return absl::OkStatus();
     return absl::InvalidArgumentError("the value is a number from 0 on");
   }
-  absl::string_view rest = key;
+  // A key has no '+', so only the part up to the first stage becomes one.
+  const size_t plus = std::min(what.find('+'), what.size());
+  const std::string first = KeyOf(what.substr(0, plus));
+  absl::string_view rest = first;
   rule->kind = Rule::Kind::kDeadline;
   if (absl::ConsumePrefix(&rest, "handedin")) rule->kind = Rule::Kind::kHandedIn;
   if (absl::ConsumePrefix(&rest, "lastday")) rule->kind = Rule::Kind::kLastDay;
-  const auto stage = ParseStage(stages, rest == key ? what : absl::AsciiStrToUpper(rest));
-  if (!stage.ok()) {
+  const auto names =
+      ParseStages(stages, rest == first ? what : absl::AsciiStrToUpper(rest) + what.substr(plus));
+  if (!names.ok()) {
     return absl::InvalidArgumentError(absl::StrCat(
-        stage.status().message(),
-        R"(; a row is about a stage, "percent a day", "free days", "last day 2A" or "handed in 2A")"));
+        names.status().message(),
+        R"(; a row is about a stage, "2A+2B", "percent a day", "free days", "last day 2A" or "handed in 2A")"));
   }
-  rule->stage = *stage;
+  rule->stages_of_row = *names;
   if (rule->kind == Rule::Kind::kHandedIn && rule->who.empty()) {
     return absl::InvalidArgumentError("name the submission that was handed in then");
   }
@@ -190,7 +235,7 @@ absl::Status ReadDeadlines(const std::vector<Stage>& stages, const std::string& 
     Rule rule = {.place = table->PlaceOf(row), .who = row[who]};
     const absl::Status status = ParseDeadline(stages, row[what], row[value], order, &rule);
     if (!status.ok()) return WrongRow(*table, row, std::string(status.message()));
-    if (rule.stage.empty() && IsSplitNumber(*table, row[table->Find(form.columns[3])])) {
+    if (rule.stages_of_row.empty() && IsSplitNumber(*table, row[table->Find(form.columns[3])])) {
       return WrongRow(*table, row, "a decimal comma has split the value; write it as in 2.5");
     }
     if (absl::Status files = ParseFiles(*table, row, &rule); !files.ok()) return files;
@@ -202,19 +247,33 @@ absl::Status ReadDeadlines(const std::vector<Stage>& stages, const std::string& 
       remarks->push_back(absl::StrCat(rule.place, ": the deadline ", TimeText(rule.time),
                                       " is the beginning of that day. Write 23:59 for its end."));
     }
-    rules->push_back(std::move(rule));
+    AddRules(std::move(rule), rules);
+  }
+  return absl::OkStatus();
+}
+
+// A stage of two assignments would have two deadlines.
+absl::Status CheckAssignments(const std::vector<Rule>& rules) {
+  const Assignments assignments(rules);
+  for (const Rule& rule : rules) {
+    if (!JoinsStages(rule)) continue;
+    const std::vector<std::string> joined = assignments.StagesWith(rule.stage);
+    if (joined == rule.stages_of_row) continue;
+    return absl::InvalidArgumentError(absl::StrCat(
+        rule.place, ": ", rule.stage, " is in the assignments ", absl::StrJoin(joined, "+"),
+        " and ", absl::StrJoin(rule.stages_of_row, "+"), ", but a stage can be in only one."));
   }
   return absl::OkStatus();
 }
 
 }  // namespace
 
-std::string FilesWord(const Grade* result) {
+std::string FilesWord(const StoredResult* result) {
   if (result == nullptr) return "nothing";
-  return result->origins[0].files.empty() ? "none" : result->origins[0].files;
+  return result->digest.empty() ? "none" : result->digest;
 }
 
-bool Rule::IsAbout(const Grade* result) const {
+bool Rule::IsAbout(const StoredResult* result) const {
   return std::ranges::any_of(
       files, [&](const std::string& word) { return FilesWord(result).starts_with(word); });
 }
@@ -224,11 +283,27 @@ std::string Rule::Key() const {
                       " ", copies, " ", comment);
 }
 
+std::string Rule::NotUsed(const std::string& why) const {
+  return absl::StrCat(place, " is not used, because ", why, ".");
+}
+
+Assignments::Assignments(const std::vector<Rule>& rules) {
+  for (const Rule& rule : rules) {
+    if (JoinsStages(rule)) joined_.emplace(rule.stage, rule.stages_of_row);
+  }
+}
+
+std::vector<std::string> Assignments::StagesWith(const std::string& stage) const {
+  const auto found = joined_.find(stage);
+  return found == joined_.end() ? std::vector{stage} : found->second;
+}
+
 absl::StatusOr<std::vector<Rule>> ReadRules(const std::vector<Stage>& stages,
                                             const std::string& out_dir, Remarks* remarks) {
   std::vector<Rule> rules;
   absl::Status status = ReadAdjustments(stages, out_dir, &rules, remarks);
   if (status.ok()) status = ReadDeadlines(stages, out_dir, &rules, remarks);
+  if (status.ok()) status = CheckAssignments(rules);
   if (!status.ok()) return status;
   std::map<std::string, int> seen;
   for (Rule& rule : rules) rule.copies = seen[rule.Key()]++;

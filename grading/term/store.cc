@@ -10,7 +10,8 @@
 #include "absl/strings/str_cat.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
-#include "grading/term/adoption.h"
+#include "grading/term/decisions_document.h"
+#include "grading/term/result_document.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -33,33 +34,20 @@ struct StoredRemarks {
 };
 BOOST_DESCRIBE_STRUCT(StoredRemarks, (), (downloads))
 
-constexpr char kDecisionsSchema[] = "raftlab-decisions-1";
+constexpr char kDecisionsFile[] = "received/decisions.json";
 
-struct StoredDecision {
-  std::string row;
-  std::vector<std::string> files;
-};
-BOOST_DESCRIBE_STRUCT(StoredDecision, (), (row, files))
-
-struct StoredDecisions {
-  std::vector<StoredDecision> decisions;
-};
-BOOST_DESCRIBE_STRUCT(StoredDecisions, (), (decisions))
-
-std::string DecisionsPath(const std::string& out_dir) {
-  return out_dir + "/received/decisions.json";
-}
-
-absl::Status ReadDecisions(const std::string& out_dir, Decisions* decisions) {
-  const auto text = ReadTextFile(DecisionsPath(out_dir));
+// REQUIRES: the store has its students.
+absl::Status ReadDecisions(const std::string& out_dir, Store* store) {
+  const std::string path = absl::StrCat(out_dir, "/", kDecisionsFile);
+  const auto text = ReadTextFile(path);
   if (!text.ok()) return absl::OkStatus();
-  const auto stored = labgob::ReadDocument<StoredDecisions>(kDecisionsSchema, *text);
-  if (!stored.ok()) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        DecisionsPath(out_dir), " cannot be read: ", stored.status().message(), "; restore it."));
+  absl::StatusOr<Decisions> decisions = DecisionsFromJson(*text, store->students);
+  if (!decisions.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(path, " cannot be read: ", decisions.status().message(),
+                     "; restore it, or use the Raftlab that wrote it."));
   }
-  for (const auto& [row, files] : stored->decisions)
-    (*decisions)[row] = {files.begin(), files.end()};
+  store->decisions = *std::move(decisions);
   return absl::OkStatus();
 }
 
@@ -90,18 +78,21 @@ absl::Status CannotWrite(const std::string& path, const std::error_code& error) 
 
 absl::Status ReadStudents(const std::string& out_dir, Store* store) {
   std::set<std::string> stored;
-  for (const Grade& result : store->results) stored.insert(FolderOf(out_dir, result.origins[0]));
+  for (const StoredResult& result : store->results) stored.insert(FolderOf(out_dir, result));
   for (const std::string& name : FoldersIn(out_dir + "/submissions")) {
     absl::StatusOr<Grade> grade = ReadGrade(out_dir, name);
     if (absl::IsNotFound(grade.status())) continue;
     if (!grade.ok()) return grade.status();
-    const std::vector<Grade> own = ResultsInside(*grade);
+    const std::vector<StoredResult> own = ResultsInside(*grade);
     if (!own.empty()) store->unconverted.push_back(name);
-    for (const Grade& result : own) {
-      if (!stored.contains(FolderOf(out_dir, result.origins[0]))) store->results.push_back(result);
+    for (const StoredResult& result : own) {
+      if (!stored.contains(FolderOf(out_dir, result))) store->results.push_back(result);
     }
-    store->students[name] = {
-        .origins = grade->origins, .sheet = grade->sheet, .history = grade->history};
+    store->students[name] = {.origins = grade->origins,
+                             .findings = grade->findings,
+                             .sheet = grade->sheet,
+                             .settled = grade->settled,
+                             .history = grade->history};
   }
   return absl::OkStatus();
 }
@@ -110,7 +101,7 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
 absl::Status KeepOriginal(const std::string& out_dir, const std::string& path) {
   const auto text = ReadTextFile(absl::StrCat(out_dir, "/", path));
   const std::string format = text.ok() ? EarlierFormatOf(*text) : "";
-  if (format.empty()) return absl::OkStatus();
+  if (format.empty() || format == kDecisionsSchema) return absl::OkStatus();
   std::string copy = absl::StrCat(out_dir, "/originals/", format, "/", path);
   while (fs::exists(copy) && ReadTextFile(copy) != text) copy += "+";
   const absl::Status status = MakeFolder("--out", fs::path(copy).parent_path());
@@ -123,12 +114,12 @@ absl::Status ConvertStudent(const std::string& out_dir, const std::string& name)
   if (!grade.ok()) return grade.status();
   absl::Status status;
   std::vector<Origin> origins;
-  for (const Grade& result : ResultsInside(*grade)) {
-    origins.push_back(result.origins[0]);
-    const std::string home = FolderOf(out_dir, origins.back());
+  for (const StoredResult& result : ResultsInside(*grade)) {
+    origins.push_back(DocumentOf(result).origins.front());
+    origins.back().arrivals.clear();
+    const std::string home = FolderOf(out_dir, result);
     if (!status.ok() || fs::exists(home + "/grade.json")) continue;
-    const std::string files =
-        absl::StrCat(FolderOf(out_dir, name), "/files/", origins.back().stage);
+    const std::string files = absl::StrCat(FolderOf(out_dir, name), "/files/", result.stage());
     if (fs::exists(files)) status = LinkFiles(files, home + "/files");
     if (status.ok()) status = WriteResult(out_dir, result, "");
   }
@@ -138,6 +129,18 @@ absl::Status ConvertStudent(const std::string& out_dir, const std::string& name)
 
 }  // namespace
 
+std::string ReceivedFolder(const std::string& out_dir) { return out_dir + "/received"; }
+
+std::string FolderOf(const std::string& out_dir, const StoredResult& result) {
+  return FolderOf(
+      out_dir,
+      Origin{.stage = result.stage(), .files = result.digest, .submission = result.submission});
+}
+
+std::set<std::string> StoredNames(const std::string& out_dir) {
+  return FoldersIn(ReceivedFolder(out_dir));
+}
+
 absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
   Store store;
   if (fs::exists(out_dir + "/grades.json")) {
@@ -146,13 +149,13 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
     store.settings = *std::move(settings);
     store.settings.grades.clear();
   }
-  for (const std::string& submission : FoldersIn(out_dir + "/received")) {
-    absl::StatusOr<std::vector<Grade>> results = ReadResults(out_dir, submission);
+  for (const std::string& submission : StoredNames(out_dir)) {
+    absl::StatusOr<std::vector<StoredResult>> results = ReadResults(out_dir, submission);
     if (!results.ok()) return results.status();
     std::ranges::move(*results, std::back_inserter(store.results));
   }
   if (absl::Status status = ReadStudents(out_dir, &store); !status.ok()) return status;
-  if (absl::Status status = ReadDecisions(out_dir, &store.decisions); !status.ok()) return status;
+  if (absl::Status status = ReadDecisions(out_dir, &store); !status.ok()) return status;
   const absl::StatusOr<StoredRemarks> remarks = ReadRemarks(out_dir);
   if (!remarks.ok()) return remarks.status();
   for (const DownloadRemarks& about : remarks->downloads) {
@@ -163,6 +166,9 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
 
 absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
   absl::Status status = KeepOriginal(out_dir, "grades.json");
+  if (status.ok()) status = KeepOriginal(out_dir, kDecisionsFile);
+  // The conversion of the decisions needs the reports, which the command will soon replace.
+  if (status.ok()) status = WriteDecisions(out_dir, store.decisions);
   for (const auto& [name, student] : store.students) {
     if (status.ok())
       status = KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json"));
@@ -173,18 +179,18 @@ absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
   return status;
 }
 
-absl::StatusOr<std::vector<Grade>> ReadResults(const std::string& out_dir,
-                                               const std::string& submission) {
-  const std::string folder = absl::StrCat(out_dir, "/received/", submission);
-  std::vector<Grade> results;
+absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
+                                                      const std::string& submission) {
+  const std::string folder = absl::StrCat(ReceivedFolder(out_dir), "/", submission);
+  std::vector<StoredResult> results;
   for (const std::string& name : FoldersIn(folder)) {
     const std::string home = absl::StrCat(folder, "/", name);
-    absl::StatusOr<Grade> result =
+    const absl::StatusOr<Grade> document =
         ReadGradeFile(home + "/grade.json", "remove its folder, and grade that submission again.");
-    if (absl::IsNotFound(result.status())) continue;  // its grading was interrupted
-    if (!result.ok()) return result.status();
-    if (result->origins.size() != 1 || result->sheet.stages.size() != 1 ||
-        FolderOf(out_dir, result->origins[0]) != home) {
+    if (absl::IsNotFound(document.status())) continue;  // its grading was interrupted
+    if (!document.ok()) return document.status();
+    std::optional<StoredResult> result = ResultIn(*document);
+    if (!result || FolderOf(out_dir, *result) != home) {
       return absl::InvalidArgumentError(absl::StrCat(
           home, " has the results of another submission or stage; give it its old name again."));
     }
@@ -193,9 +199,9 @@ absl::StatusOr<std::vector<Grade>> ReadResults(const std::string& out_dir,
   return results;
 }
 
-absl::Status WriteResult(const std::string& out_dir, const Grade& result,
+absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
                          const std::string& files) {
-  const fs::path home = FolderOf(out_dir, result.origins[0]);
+  const fs::path home = FolderOf(out_dir, result);
   if (absl::Status status = MakeFolder("--out", home); !status.ok()) return status;
   for (const TakenFile& file : files.empty() ? std::vector<TakenFile>() : result.files) {
     const fs::path to = home / "files" / file.path;
@@ -204,12 +210,12 @@ absl::Status WriteResult(const std::string& out_dir, const Grade& result,
     fs::copy_file(fs::path(files) / file.path, to, fs::copy_options::overwrite_existing, error);
     if (error) return CannotWrite(to, error);
   }
-  return WriteReport(home / "grade.json", GradeJson(result));
+  return WriteReport(home / "grade.json", GradeJson(DocumentOf(result)));
 }
 
-void RemoveResult(const std::string& out_dir, const Grade& result) {
+void RemoveResult(const std::string& out_dir, const StoredResult& result) {
   std::error_code ignored;
-  fs::remove_all(FolderOf(out_dir, result.origins[0]), ignored);
+  fs::remove_all(FolderOf(out_dir, result), ignored);
 }
 
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,
@@ -220,20 +226,16 @@ absl::Status WriteRemarks(const std::string& out_dir, const std::string& downloa
       stored->downloads, [&](const DownloadRemarks& it) { return it.download == download; });
   if (removed == 0 && remarks.empty()) return absl::OkStatus();
   if (!remarks.empty()) stored->downloads.push_back({download, remarks});
-  const absl::Status status = MakeFolder("--out", out_dir + "/received");
+  const absl::Status status = MakeFolder("--out", ReceivedFolder(out_dir));
   if (!status.ok()) return status;
   return WriteReport(RemarksPath(out_dir), labgob::WriteDocument(kRemarksSchema, *stored));
 }
 
 absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisions) {
   if (decisions.empty()) return absl::OkStatus();
-  StoredDecisions stored;
-  for (const auto& [row, files] : decisions) {
-    stored.decisions.push_back({row, {files.begin(), files.end()}});
-  }
-  const absl::Status status = MakeFolder("--out", out_dir + "/received");
+  const absl::Status status = MakeFolder("--out", ReceivedFolder(out_dir));
   if (!status.ok()) return status;
-  return WriteReport(DecisionsPath(out_dir), labgob::WriteDocument(kDecisionsSchema, stored));
+  return WriteReport(absl::StrCat(out_dir, "/", kDecisionsFile), DecisionsJson(decisions));
 }
 
 absl::Status LinkFiles(const std::string& from, const std::string& to) {

@@ -5,13 +5,12 @@
 //   received/SUBMISSION/STAGE-DIGEST/grade.json   a result: the runs of these files in this stage
 //   received/SUBMISSION/STAGE-DIGEST/files/       the files
 //   received/remarks.json                         the entries of downloads that were not graded
-//   received/decisions.json                       the files that each row of a table was made for
-//   submissions/STUDENT/grade.json                only its history; the rest is counted anew
+//   received/decisions.json                       what each row of a table was written for
+//   submissions/STUDENT/grade.json                the last report, with its history
 //   grades.json                                   only the seeds and the strategy
 //   originals/FORMAT/                             documents of earlier formats, as they were
 //
-// A result knows no student, no deadline and no adjustment. Earlier formats had no received/, and
-// kept their results in submissions/.
+// Earlier formats had no received/, and kept their results in submissions/.
 
 #ifndef RAFTLAB_GRADING_TERM_STORE_H_
 #define RAFTLAB_GRADING_TERM_STORE_H_
@@ -24,22 +23,24 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/tables/text.h"
+#include "grading/term/decisions.h"
+#include "grading/term/stored_result.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
-// Rule::files by Rule::Key() (rules.h). Under a longer key, an "ok" or a "set" also has the doubts
-// that it has decided.
-using Decisions = std::map<std::string, std::set<std::string>>;
-
 struct Store {
-  ClassGrades settings;                   // without grades
-  std::vector<Grade> results;             // each has one stage, with its origin and arrivals
-  std::map<std::string, Grade> students;  // as last written, with only origins, points and history
+  ClassGrades settings;  // without grades
+  std::vector<StoredResult> results;
+  std::map<std::string, Grade> students;  // their last reports, without the runs
   Decisions decisions;
   Remarks remarks;                       // about all downloads
   std::vector<std::string> unconverted;  // students whose results are still in submissions/
 };
+
+// The folder with the results of all submissions, and the folder of one result.
+std::string ReceivedFolder(const std::string& out_dir);
+std::string FolderOf(const std::string& out_dir, const StoredResult& result);
 
 // Reads everything and changes nothing. An empty store if the folder does not exist. A document of
 // an unknown format is an error.
@@ -49,13 +50,17 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir);
 // It may be repeated after an interruption.
 absl::Status ConvertStore(const std::string& out_dir, const Store& store);
 
+// The names of the submissions that have results.
+std::set<std::string> StoredNames(const std::string& out_dir);
+
 // The results of one submission.
-absl::StatusOr<std::vector<Grade>> ReadResults(const std::string& out_dir,
-                                               const std::string& submission);
+absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
+                                                      const std::string& submission);
 
 // `files` is the folder that has the result's files. If it is empty, the stored files stay.
-absl::Status WriteResult(const std::string& out_dir, const Grade& result, const std::string& files);
-void RemoveResult(const std::string& out_dir, const Grade& result);
+absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
+                         const std::string& files);
+void RemoveResult(const std::string& out_dir, const StoredResult& result);
 
 // Replaces the remarks about the download with this name.
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,

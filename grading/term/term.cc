@@ -6,11 +6,13 @@
 #include <atomic>
 #include <filesystem>
 #include <iterator>
+#include <numeric>
 #include <set>
 #include <thread>
 #include <tuple>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
@@ -22,10 +24,13 @@
 #include "grading/students/people.h"
 #include "grading/students/roster.h"
 #include "grading/tables/times.h"
+#include "grading/term/adjustments.h"
 #include "grading/term/class_checks.h"
 #include "grading/term/counting.h"
 #include "grading/term/course_points.h"
+#include "grading/term/late_terms.h"
 #include "grading/term/names.h"
+#include "grading/term/report.h"
 #include "grading/term/rule_owners.h"
 #include "grading/term/way_of_counting.h"
 #include "runner/system/plain_text.h"
@@ -35,36 +40,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The results by stage and name. A team at Gradescope can change its members, and so the
-// name of its submission. Then only the result with the last members stays.
-std::vector<const Grade*> CurrentResults(const Store& store) {
-  std::vector<const Grade*> results;
-  for (const Grade& result : store.results) results.push_back(&result);
-  std::ranges::stable_sort(results, {}, [](const Grade* it) { return it->origins[0].graded; });
-  const auto key = [](const Grade* result) {
-    const Origin& origin = result->origins[0];
-    const std::string own_name = GradescopesName(origin.submission);
-    return std::tuple(own_name.empty() ? origin.submission : own_name, origin.stage, origin.files,
-                      origin.handed_in);
-  };
-  std::map<decltype(key(nullptr)), const Grade*> last;
-  for (const Grade* result : results) last[key(result)] = result;
-  std::erase_if(results, [&](const Grade* it) {
-    return it->origins[0].handed_in != 0 && last.at(key(it)) != it;
-  });
-  std::ranges::sort(results, {}, [](const Grade* it) {
-    return std::tie(it->origins[0].stage, it->origins[0].submission, it->origins[0].files);
-  });
-  return results;
-}
-
-SignedSubmission Signed(const Grade* result) {
-  return {.name = result->origins[0].submission,
-          .stage = result->origins[0].stage,
-          .senders = SendersOf(result->owners),
-          .has_namesake = result->has_namesake,
-          .is_repository = std::ranges::any_of(
-              result->origins[0].arrivals, [](const Arrival& it) { return !it.commit.empty(); })};
+SignedSubmission Signed(const StoredResult& result) {
+  const auto has_commit = [](const Receipt& it) { return !it.commit.empty(); };
+  return {.name = result.submission,
+          .stage = result.stage(),
+          .senders = SendersOf(result.owners),
+          .has_namesake = result.has_namesake,
+          .is_repository = std::ranges::any_of(result.receipts, has_commit)};
 }
 
 // A platform's new export lacks the column "submission", in which the grader has noted teams.
@@ -90,36 +72,73 @@ Roster WithKnownTeams(const TermTables& tables, const Roster& stored, Remarks* r
   return roster;
 }
 
-// Sorts the grades by name, with the students who have handed in nothing at the end.
-Term Sorted(std::vector<std::pair<Grade, const Person*>> counted) {
-  std::ranges::sort(counted, [](const auto& a, const auto& b) {
-    const bool a_absent = a.second->submissions.empty(), b_absent = b.second->submissions.empty();
-    return std::tie(a_absent, a.first.submission) < std::tie(b_absent, b.first.submission);
+// The positions of the persons by name, with those who have handed in nothing at the end.
+std::vector<size_t> OrderOfReports(const People& people, const std::vector<NamedPerson>& named) {
+  std::vector<size_t> order(named.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::sort(order, {}, [&](size_t i) {
+    return std::pair(people.all()[i].submissions.empty(), std::string_view(named[i].name));
   });
-  Term term;
-  for (auto& [grade, person] : counted) {
-    for (const std::string& submission : person->submissions) {
-      term.students_of[submission].push_back(term.grades.grades.size());
-    }
-    term.grades.grades.push_back(std::move(grade));
-  }
-  return term;
+  return order;
 }
 
-// The rules, each with the files that it was first used for.
-std::vector<Rule> WithTheirFiles(std::vector<Rule> rules, const Decisions& decisions) {
-  for (Rule& rule : rules) {
-    const auto known = decisions.find(rule.Key());
-    if (known == decisions.end() || !rule.files.empty()) continue;
-    rule.files = {known->second.begin(), known->second.end()};
+// Counts the grade of each person in the roster, and of each other person who has something to
+// report. Fills `term->students_of`, and returns the grades in that order.
+std::vector<StudentGrade> CountPeople(const People& people, const std::vector<NamedPerson>& named,
+                                      absl::FunctionRef<StudentFacts(size_t)> facts_of,
+                                      ClassCount* count, Term* term) {
+  std::vector<StudentGrade> grades;
+  for (const size_t i : OrderOfReports(people, named)) {
+    const Person& person = people.all()[i];
+    StudentGrade grade = CountStudent(facts_of(i), count);
+    const bool is_empty = grade.stages.empty() && grade.excuses.empty();
+    if (is_empty && !person.in_roster) continue;
+    grade.name = named[i].name;
+    grade.student = person.student;
+    if (person.in_roster) grade.roster_row = static_cast<int>(i);
+    if (person.is_doubtful) MarkUnclearStudent(&grade);
+    for (const std::string& it : person.submissions) term->students_of[it].push_back(grades.size());
+    grades.push_back(std::move(grade));
   }
-  return rules;
+  return grades;
+}
+
+// The graded stages, and those that have only points by hand.
+std::vector<std::string> StagesWithPoints(std::set<std::string> stages,
+                                          const std::vector<StudentGrade>& grades) {
+  for (const StudentGrade& grade : grades) {
+    for (const StageGrade& stage : grade.stages) stages.insert(stage.name());
+  }
+  return {stages.begin(), stages.end()};
+}
+
+// Adds the reports with their histories to the term, and a line for each change of points.
+void AddReports(const std::vector<StudentGrade>& grades, const std::vector<NamedPerson>& named,
+                Term* term) {
+  std::map<std::string, const NamedPerson*> by_name;
+  for (const NamedPerson& person : named) by_name[person.name] = &person;
+  const absl::Time now = absl::Now();
+  for (const StudentGrade& grade : grades) {
+    Grade& report = term->grades.grades.emplace_back(ReportOf(grade));
+    report.history = by_name.at(grade.name)->history;
+    std::ranges::move(Remember(now, &report), std::back_inserter(term->changes));
+  }
+}
+
+Remarks QuestionTimeZone(const std::vector<Rule>& rules, const std::string& zone_before) {
+  const bool has_deadlines = std::ranges::count(rules, Rule::Kind::kDeadline, &Rule::kind) > 0;
+  const bool has_changed = !zone_before.empty() && zone_before != ZoneText();
+  if (!has_deadlines || !has_changed) return {};
+  return {absl::StrCat("The deadlines were read in the time zone ", zone_before,
+                       " before, and now in ", ZoneText(),
+                       ". Late days may differ: set TZ, or write the zone into deadlines.csv.")};
 }
 
 // Adds a line for each stage that had points, and has none now.
 void AddLostGrades(const Store& store, Term* term) {
-  std::set<std::tuple<std::string, std::string>> graded;
+  std::set<std::tuple<std::string, std::string>> graded, excused;
   for (const Grade& grade : term->grades.grades) {
+    for (const std::string& stage : ExcusedStages(grade)) excused.emplace(grade.submission, stage);
     for (const StageScore& score : grade.sheet.stages) {
       if (score.possible > 0) graded.emplace(grade.submission, score.stage.name);
     }
@@ -131,7 +150,9 @@ void AddLostGrades(const Store& store, Term* term) {
       const Origin* origin = OriginOf(before, stage);
       const auto heirs = term->students_of.find(origin == nullptr ? "" : origin->submission);
       std::string why = "its submission or its row is gone";
-      if (heirs != term->students_of.end()) {
+      if (excused.contains({name, stage})) {
+        why = "excused";
+      } else if (heirs != term->students_of.end()) {
         const std::string& heir = term->grades.grades[heirs->second[0]].submission;
         why = heir == name ? "that stage is not graded now" : "its submission counts for " + heir;
       }
@@ -196,68 +217,57 @@ absl::StatusOr<TermTables> ReadTables(const std::vector<Stage>& stages, const st
 }
 
 Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store) {
-  const std::vector<const Grade*> results = CurrentResults(store);
+  Term term = {.grades = store.settings};
+  ClassGrades& reports = term.grades;
+  reports.remarks = store.remarks;
+  const auto add_remarks = [&](const auto& more) {
+    reports.remarks.insert(reports.remarks.end(), more.begin(), more.end());
+  };
+  add_remarks(tables.remarks);
+
+  // Who has handed in what, and whom does each row name?
+  ClassCount count = {.catalog = catalog,
+                      .assignments = Assignments(tables.rules),
+                      .ledger = Ledger(store.decisions)};
+  const std::vector<const StoredResult*> results = CurrentResults(store.results);
   std::vector<SignedSubmission> submissions;
-  std::set<std::string> stages;
-  for (const Grade* result : results) {
-    submissions.push_back(Signed(result));
-    stages.insert(submissions.back().stage);
+  for (const StoredResult* result : results) {
+    submissions.push_back(Signed(*result));
+    count.graded.insert(result->stage());
   }
-  Remarks remarks = tables.remarks;
-  const Roster roster = WithKnownTeams(tables, store.settings.roster, &remarks);
-  const People people(roster.students, tables.other_rows, submissions);
-  std::vector<NamedPerson> named = NamePeople(people, store.students);
-  const std::vector<Rule> rows = WithTheirFiles(tables.rules, store.decisions);
-  const std::vector<std::vector<const Rule*>> rules = RulesOfPeople(rows, people, named, &remarks);
-  CountingNotes notes = {.stored = store.decisions, .decisions = store.decisions};
-  std::vector<std::string> changes;
-  std::vector<std::pair<Grade, const Person*>> counted;
-  const absl::Time now = absl::Now();
-  for (size_t i = 0; i < named.size(); ++i) {
-    const Person& person = people.all()[i];
-    std::vector<Grade> own;
-    for (const size_t result : person.signed_ones) own.push_back(*results[result]);
-    Grade grade = CountStudent(catalog, stages, std::move(own), rules[i], &notes);
-    if (!person.in_roster && grade.sheet.stages.empty()) continue;
-    grade.submission = named[i].name;
-    grade.student = person.student;
-    grade.in_roster = person.in_roster;
-    grade.roster_row = person.in_roster ? static_cast<int>(i) : 0;
-    grade.history = std::move(named[i].history);
-    if (person.is_doubtful) MarkUnclearStudent(&grade);
-    std::ranges::move(Remember(now, &grade), std::back_inserter(changes));
-    counted.emplace_back(std::move(grade), &person);
+  reports.roster = WithKnownTeams(tables, store.settings.roster, &reports.remarks);
+  const People people(reports.roster.students, tables.other_rows, submissions);
+  const std::vector<NamedPerson> named = NamePeople(people, store.students);
+  const std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
+  const auto rules = RulesOfPeople(rows, people, named, &reports.remarks);
+  const auto facts_of = [&](size_t person) {
+    StudentFacts facts = {.rules = rules[person]};
+    for (const size_t i : people.all()[person].signed_ones) facts.results.push_back(*results[i]);
+    const auto last = store.students.find(named[person].name);
+    if (last != store.students.end()) facts.last_report = &last->second;
+    return facts;
+  };
+
+  // Each grade alone, and then the doubts that only the class shows. The reviews must see them all.
+  std::vector<StudentGrade> grades = CountPeople(people, named, facts_of, &count, &term);
+  add_remarks(QuestionDeadlines(rows, count.graded));
+  add_remarks(count.remarks);
+  add_remarks(people.remarks());
+  add_remarks(QuestionTimeZone(rows, store.settings.time_zone));
+  reports.stages = StagesWithPoints(count.graded, grades);
+  for (const std::string& stage : reports.stages) {
+    add_remarks(CheckStage(stage, count.assignments, &grades));
   }
-  Term term = Sorted(std::move(counted));
-  ClassGrades grades = store.settings;
-  grades.grades = std::move(term.grades.grades);
-  for (const Grade& grade : grades.grades) {
-    for (const StageScore& score : grade.sheet.stages) stages.insert(score.stage.name);
-  }
-  grades.stages = {stages.begin(), stages.end()};
-  grades.all_stages = catalog.stages;
-  grades.roster = roster;
-  grades.remarks = store.remarks;
-  for (const Remarks& more :
-       {remarks, Remarks(notes.remarks.begin(), notes.remarks.end()), people.remarks()}) {
-    grades.remarks.insert(grades.remarks.end(), more.begin(), more.end());
-  }
-  grades.time_zone = ZoneText();
-  const std::string& zone_before = store.settings.time_zone;
-  if (!zone_before.empty() && zone_before != grades.time_zone &&
-      std::ranges::count(tables.rules, Rule::Kind::kDeadline, &Rule::kind) > 0) {
-    grades.remarks.push_back(absl::StrCat(
-        "The deadlines were read in the time zone ", zone_before, " before, and now in ",
-        grades.time_zone, ". Late days may differ: set TZ, or write the zone into deadlines.csv."));
-  }
-  CheckClass(&grades);
-  CountCourse(catalog, &grades);
-  RemarkOnMixedCounting(&grades);
-  term.grades = std::move(grades);
-  term.decisions = std::move(notes.decisions);
-  term.commits = std::move(notes.commits);
-  term.changes = std::move(changes);
+  for (StudentGrade& grade : grades) Settle(&grade, &count.ledger);
+
+  reports.all_stages = catalog.stages;
+  reports.time_zone = ZoneText();
+  AddReports(grades, named, &term);
+  CountCourse(catalog, &reports);
+  RemarkOnMixedCounting(&reports);
   AddLostGrades(store, &term);
+  term.decisions = count.ledger.all();
+  term.commits = std::move(count.commits);
   return term;
 }
 
@@ -275,7 +285,7 @@ absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_di
   const auto work = [&] {
     for (size_t i = next++; i < written.size(); i = next++) {
       const Grade& grade = grades->grades[i];
-      if (!grade.sheet.stages.empty()) written[i] = WriteStudent(grade, store, out_dir);
+      if (HasReport(grade)) written[i] = WriteStudent(grade, store, out_dir);
     }
   };
   std::vector<std::jthread> workers(std::max(1U, std::thread::hardware_concurrency()));
@@ -284,7 +294,7 @@ absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_di
   std::set<std::string> names;
   for (size_t i = 0; i < written.size(); ++i) {
     if (!written[i].ok()) return written[i];
-    if (!grades->grades[i].sheet.stages.empty()) names.insert(grades->grades[i].submission);
+    if (HasReport(grades->grades[i])) names.insert(grades->grades[i].submission);
   }
   for (const auto& [name, before] : store.students) {
     if (!names.contains(name)) RemoveStudent(FolderOf(out_dir, name));

@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/reports/columns.h"
-#include "grading/term/lateness.h"
+#include "grading/term/choice.h"
 #include "grading/term/rules.h"
 #include "grading/term/store.h"
 #include "runner/catalog.h"

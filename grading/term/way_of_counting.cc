@@ -27,8 +27,8 @@ Way StoredWay(const Store& store, const std::string& stage) {
   const Countings& countings = store.settings.countings;
   if (std::ranges::count(countings, stage, &Counting::stage) > 0) return WayOf(countings, stage);
   // A folder of an earlier format shows the way only in its results.
-  for (const Grade& result : store.results) {
-    if (const StageScore* score = StageOf(result, stage)) return score->way;
+  for (const StoredResult& result : store.results) {
+    if (result.stage() == stage) return result.score.way;
   }
   return Way::kByShare;
 }

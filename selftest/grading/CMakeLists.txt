@@ -7,8 +7,9 @@ raftlab_unit_test(reports_test
 target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports")
 
 raftlab_unit_test(term_test
-  SOURCES tables_test.cc term_arrivals_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
-          term_rules_test.cc DEPS term)
+  SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
+          term_regrade_test.cc term_rules_test.cc DEPS term)
+target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 raftlab_unit_test(submissions_test
   SOURCES added_files_test.cc archive_test.cc crypto_test.cc intake_test.cc selection_test.cc skeletons_test.cc
@@ -29,6 +30,7 @@ raftlab_check(one_submission QUICK COMMAND ${here}/one_submission_test.sh ${tool
 raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(repositories COMMAND ${here}/repositories_test.sh ${tool})
+raftlab_check(regrade COMMAND ${here}/regrade_test.sh ${tool})
 raftlab_check(classroom50 NEEDS python3 COMMAND ${here}/classroom50_test.py)
 raftlab_check(own_files COMMAND ${here}/own_files_test.sh ${tool})
 raftlab_program(intake_list intake_list.cc grading)

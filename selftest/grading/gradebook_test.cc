@@ -195,7 +195,9 @@ TEST(GradebookTest, MoodlesWorksheetIsFilledIn) {
 }
 
 TEST(GradebookTest, AnEmptyClass) {
-  EXPECT_EQ(PlainCsv({}), "submission,status,total,errors,warnings,digest\r\n");
+  EXPECT_EQ(
+      PlainCsv({}),
+      "submission,status,total,errors,warnings,digest,student,login,sid,id,email,section,look\r\n");
 }
 
 TEST(GradebookTest, AnAbridgedClassIsEnough) {

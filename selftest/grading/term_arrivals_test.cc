@@ -28,11 +28,11 @@ class ArrivalsTest : public TermFixture {
   }
 
   // A result of 2A.
-  Grade& Arrive(const std::string& name, int points, Arrival arrival) {
-    if (arrival.assignment.empty()) arrival.assignment = "2A";
-    Grade& result = HandIn(name, "2A", points);
-    result.origins[0].files = absl::StrCat("abcdef", store_.results.size());
-    result.origins[0].arrivals = {std::move(arrival)};
+  StoredResult& Arrive(const std::string& name, int points, Receipt receipt) {
+    if (receipt.assignment.empty()) receipt.assignment = "2A";
+    StoredResult& result = HandIn(name, "2A", points);
+    result.digest = absl::StrCat("abcdef", store_.results.size());
+    result.receipts = {std::move(receipt)};
     return result;
   }
 };
@@ -57,11 +57,12 @@ TEST_F(ArrivalsTest, OnlyTheStudentsOwnChoiceLowersAPunctualGrade) {
 }
 
 TEST_F(ArrivalsTest, TheNewestExportOfGradescopeDecides) {
-  Arrive("sure", 60, {.time = October(1) - 9, .active = {.last_upload = October(4)}});
-  Arrive("sure", 100, {.time = October(1), .active = {.last_upload = October(1)}});
+  Arrive("sure", 60, {.time = October(1) - 9, .active = Sighting{.last_upload = October(4)}});
+  Arrive("sure", 100, {.time = October(1), .active = Sighting{.last_upload = October(1)}});
   Arrive("unsure", 60,
-         {.time = October(1) - 9, .active = {October(1) - 9, /*file_date=*/October(4)}});
-  Arrive("unsure", 100, {.time = October(1), .active = {October(1), /*file_date=*/October(2)}});
+         {.time = October(1) - 9, .active = Sighting{October(1) - 9, /*file_date=*/October(4)}});
+  Arrive("unsure", 100,
+         {.time = October(1), .active = Sighting{October(1), /*file_date=*/October(2)}});
   EXPECT_THAT(Rows(), ElementsAre("sure 2A=60", "unsure 2A=100 look"));
 }
 
@@ -137,7 +138,7 @@ TEST_F(ArrivalsTest, ImplausibleResultsAreQuestioned) {
 
 TEST_F(ArrivalsTest, OtherSeedsThanTheClassNeedALook) {
   for (const char* name : {"ada", "bob", "cy"}) Arrive(name, 100, {.time = October(1)});
-  store_.results[1].results.seeds = {7, 8, 9};
+  store_.results[1].runs.seeds = {7, 8, 9};
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100 look", "cy 2A=100"));
 }
 
@@ -164,6 +165,40 @@ TEST_F(ArrivalsTest, RostersOfOtherProgramsFindTheirStudents) {
         "#001,#adaq,,#\n#002,#bo-b,,#\n");
   EXPECT_EQ(Class().grades[0].student.sis_user_id, "001");
   EXPECT_EQ(Class().roster.columns[0].possible, 20);
+}
+
+TEST_F(ArrivalsTest, EachRowOfATeamNamesItsStudent) {
+  Write("roster.csv",
+        "student,login,sid,submission\nEli Fern,eli,75,team\nFay Sorrel,fay,76,team\n");
+  Arrive("team", 100, {.time = October(3)});
+  EXPECT_THAT(Class().remarks, IsEmpty());
+  Due("2A,eli,2026-10-05\n");
+  EXPECT_THAT(PlainCsv(Class()), testing::ContainsRegex("team,graded,100,[^\n]*,Eli Fern,eli,75,"));
+  EXPECT_THAT(PlainCsv(Class()),
+              testing::ContainsRegex("-fay,graded,80,[^\n]*,Fay Sorrel,fay,76,"));
+  EXPECT_THAT(Class().remarks,
+              ElementsAre(HasSubstr("The members of team have different deadlines for 2A")));
+}
+
+TEST_F(ArrivalsTest, EachExportHasItsWayToExcuse) {
+  Write("roster.csv", "Student,ID,Email,Lab 2A,Lab 2A - Max Points\nAda,1,a@x,12,20\n");
+  Write("sheet.csv",
+        "Identifier,Full name,Email address,Grade,Maximum Grade,Feedback comments\n"
+        "Participant 9,Ada,a@x,,20,\n");
+  Arrive("q_1", 60, {.number = 1}).owners = {"id 1"};
+  Write("adjustments.csv", "submission,stage,points\na@x,2A,excused\n");
+  const ClassGrades grades = Class();
+  Remarks remarks;
+  const std::vector<Column> columns = ChooseColumns(grades, {}, &remarks).value();
+  remarks.clear();
+  EXPECT_THAT(PlainCsv(grades), HasSubstr(",EX,"));
+  EXPECT_THAT(CanvasCsv(grades, columns, &remarks), HasSubstr("Ada,1,,,,EX\r"));
+  EXPECT_THAT(MoodleCsv(grades, columns, &remarks), HasSubstr(",a@x,12,2A: excused\r"));
+  const std::string sheet = folder_ / "sheet.csv";
+  EXPECT_THAT(MoodleWorksheet(Class(sheet), sheet, "2A", &remarks).value(),
+              HasSubstr("a@x,,20,2A: excused\r"));
+  EXPECT_THAT(remarks, ElementsAre("Ada in 2A: EX replaces the grade \"12\".",
+                                   HasSubstr("Tick \"Exclude\""), HasSubstr("Tick \"Exclude\"")));
 }
 
 TEST_F(ArrivalsTest, AnExportKeepsOrNamesWhatTheGradebookHas) {

@@ -17,7 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
 #include "grading/tables/times.h"
-#include "grading/term/stages.h"
+#include "grading/term/result_document.h"
 #include "grading/term/term.h"
 #include "selftest/grading/some_class.h"
 #include "selftest/runner/folder_fixture.h"
@@ -28,24 +28,37 @@ class TermFixture : public FolderFixture {
  protected:
   TermFixture() { setenv("TZ", "UTC", 1); }
 
-  // Stores a result of format 5, which has no arrivals. 2A earns 0, 40, 60 or 100 points, and 2B earns 0, 30, 70 or 100.
-  Grade& HandIn(const std::string& name, const std::string& stage, int points,
-                const std::string& time = "") {
+  // Stores a result of format 5, whose receipt has a rank. 2A earns 0, 40, 60 or 100 points, and 2B earns 0, 30, 70 or 100.
+  StoredResult& HandIn(const std::string& name, const std::string& stage, int points,
+                       const std::string& time = "") {
     const std::vector<Verdict> pass = {Verdict::kPass}, fail = {Verdict::kCrash};
     const std::vector<Verdict> large = points >= 60 ? pass : fail;
     const std::vector<Verdict> small = points == 100 || (points > 0 && points < 60) ? pass : fail;
-    Grade result = OnlyStage(MakeGrade(name, {large, small, large, small}), stage);
-    StageScore& score = result.sheet.stages[0];
-    score.way = Way::kByMistake;  // for round points
-    Recount(SomeTests(), result.results.tests, &score);
-    result.origins = {{.stage = stage,
-                       .files = absl::StrCat("files", store_.results.size()),
-                       .judge = "judge",
-                       .graded = static_cast<int64_t>(store_.results.size()),
-                       .handed_in = time.empty() ? 0 : ParseTime(time)->first_second,
-                       .submission = name,
-                       .assignment = stage}};
-    return store_.results.emplace_back(result);
+    Grade document = MakeGrade(name, {large, small, large, small});
+    document.sheet.stages = {*StageOf(document, stage)};
+    document.origins = {{.stage = stage,
+                         .files = absl::StrCat("files", store_.results.size()),
+                         .judge = "judge",
+                         .graded = ++clock_,
+                         .handed_in = time.empty() ? 0 : ParseTime(time)->first_second,
+                         .submission = name,
+                         .assignment = stage}};
+    StoredResult& result = store_.results.emplace_back(ResultIn(document).value());
+    result.score.way = Way::kByMistake;  // for round points
+    Recount(SomeTests(), result.runs.tests, &result.score);
+    return result;
+  }
+
+  // Gives a stored result the runs of another judge, which earn these points.
+  void Regrade(size_t index, const std::string& judge, int points) {
+    const StoredResult old = store_.results[index];
+    const StoredResult fresh = HandIn(old.submission, old.stage(), points);
+    store_.results.pop_back();
+    StoredResult& result = store_.results[index];
+    result.judge = judge;
+    result.graded = ++clock_;
+    result.runs = fresh.runs;
+    result.score = fresh.score;
   }
 
   Term CountOnly(const std::string& roster = "") {
@@ -59,7 +72,7 @@ class TermFixture : public FolderFixture {
     store_.decisions = term.decisions;
     store_.students.clear();
     for (const Grade& grade : term.grades.grades) {
-      if (!grade.sheet.stages.empty()) store_.students[grade.submission] = grade;
+      if (HasReport(grade)) store_.students[grade.submission] = grade;
     }
     return term;
   }
@@ -96,6 +109,7 @@ class TermFixture : public FolderFixture {
 
   Catalog catalog_ = {.stages = SomeStages(), .tests = SomeTests()};
   Store store_;
+  UnixTime clock_ = 0;  // of the gradings
 };
 
 }  // namespace grading

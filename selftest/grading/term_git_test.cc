@@ -49,20 +49,18 @@ class GitTermTest : public TermFixture {
   void GradeCommit(const std::string& id, const std::string& stage) {
     const Commit& commit = history_[std::stoul(id) - 1];
     const Work& work = works_[std::stoul(id) - 1];
-    std::erase_if(store_.results,
-                  [&](const Grade& it) { return it.origins[0].files == stage + id; });
+    std::erase_if(store_.results, [&](const StoredResult& it) { return it.digest == stage + id; });
     const int points = stage == "2A" ? work.of_2a : work.of_2b;
-    Grade& result = HandIn("ada", stage, work.builds ? points : 0);
+    StoredResult& result = HandIn("ada", stage, work.builds ? points : 0);
     result.build.ok = work.builds;
-    result.origins[0].files = stage + id;
-    result.origins[0].arrivals = {
-        {.assignment = "2B",
-         .time = commit.time,
-         .number = commit.number,
-         .commit = id,
-         .ref = "HEAD",
-         .history = &commit == &history_.back() ? history_ : std::vector<Commit>(),
-         .has_our_solution = work.is_ours && stage == "2A"}};
+    result.digest = stage + id;
+    result.receipts = {{.assignment = "2B",
+                        .time = commit.time,
+                        .number = commit.number,
+                        .commit = id,
+                        .ref = "HEAD",
+                        .history = &commit == &history_.back() ? history_ : std::vector<Commit>(),
+                        .has_our_solution = work.is_ours && stage == "2A"}};
   }
 
   // As `./lab grade` does.
@@ -123,7 +121,11 @@ TEST_F(GitTermTest, AFixOfAnOldStageLeavesTheFreeDaysToTheNextOne) {
   Add(40, {100, 0});
   Add(96 + 40, {100, 100});
   EXPECT_EQ(Row(), "ada 2A=80 2B=100");
-  for (Grade& result : store_.results) result.origins[0].arrivals[0].is_of_format_6 = true;
+  for (StoredResult& result : store_.results) {
+    Grade document = DocumentOf(result);
+    document.origins[0].arrivals[0].is_of_format_6 = true;
+    result = ResultIn(document).value();
+  }
   EXPECT_EQ(Rows()[0], "ada 2A=100 2B=80") << "a stored grade keeps its points";
 }
 
@@ -147,7 +149,7 @@ TEST_F(GitTermTest, TheZoneOfTheDeadlineCountsTheDays) {
 }
 
 TEST_F(GitTermTest, RealTimeDecidesNoGradeWithoutALook) {
-  HandIn("ada", "2A", 60).results.tests[1].runs[0].rule.id = "run.real-time";
+  HandIn("ada", "2A", 60).runs.tests[1].runs[0].rule.id = "run.real-time";
   EXPECT_TRUE(NeedsALook(GradeOf("ada")));
 }
 

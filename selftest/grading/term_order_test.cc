@@ -8,7 +8,6 @@
 #include <random>
 
 #include "grading/submissions/downloads.h"
-#include "grading/term/arrival_set.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {
@@ -43,6 +42,7 @@ class OrderTest : public TermFixture, public testing::WithParamInterface<Source>
 
   void MakeTerm(unsigned seed) {
     random_.seed(seed);
+    catalog_.tests = SomeTests();
     std::filesystem::remove_all(folder_);
     std::string roster = "Student,ID,SIS Login ID,Email\n";
     for (size_t i = 0; i < kNames.size(); ++i) {
@@ -98,19 +98,49 @@ class OrderTest : public TermFixture, public testing::WithParamInterface<Source>
       Write(absl::StrCat(day, "/", "submission_metadata.yml"), metadata);
   }
 
+  // The wrong judge fails a test of the versions with an even number, whatever their work.
+  int PointsOfFiles(const std::string& files) const {
+    const int points = Upload{.files = files}.points();
+    const bool is_hit = judge_ == "wrong" && (files[2] - '0') % 2 == 0;
+    return is_hit && points >= 60 ? points - 60 : points;
+  }
+
+  // As `./lab grade grades/received` does.
+  void RegradeStored() {
+    Count();
+    for (size_t i = 0; i < store_.results.size(); ++i) {
+      Regrade(i, judge_, PointsOfFiles(store_.results[i].digest));
+    }
+  }
+
+  // Changes the weight of a test, or drops one.
+  void ChangeTheCourse() {
+    catalog_.tests[0].points = std::array{10, 40, 90}[Draw(3)];
+    if (Draw(3) == 0) catalog_.tests.erase(catalog_.tests.begin() + static_cast<int>(Draw(2)));
+  }
+
+  // What the tests give now for the files that count, by a student's address.
+  std::map<std::string, std::string> PointsOfTests() {
+    std::map<std::string, std::string> points;
+    for (const Grade& grade : Class().grades) {
+      if (grade.origins.empty()) continue;
+      points[grade.student.email] = Number(BasisOf(grade.sheet.stages[0]).points);
+    }
+    return points;
+  }
+
   // Stores a result as grade_one.cc does.
   void Keep(const SubmissionPath& from, const std::string& files, const Arrival& git) {
-    Grade result = HandIn(from.name, "2A", Upload{.files = files}.points());
+    StoredResult result = HandIn(from.name, "2A", PointsOfFiles(files));
     store_.results.pop_back();
     result.owners = from.owners;
     result.has_namesake = from.has_namesake;
-    Origin& origin = result.origins[0];
-    origin.files = files;
-    origin.handed_in = from.handed_in;
-    origin.arrivals = {ArrivalOf(from, git, "2A")};
-    std::erase_if(store_.results, [&](const Grade& old) {
-      const bool is_same = old.submission == from.name && old.origins[0].files == files;
-      if (is_same) KeepArrivals(old, &result);
+    result.digest = files;
+    result.judge = judge_;
+    result.receipts = {ReceiptOf(from, git, "2A")};
+    std::erase_if(store_.results, [&](const StoredResult& old) {
+      const bool is_same = old.submission == from.name && old.digest == files;
+      if (is_same) KeepReceipts(old, &result);
       return is_same;
     });
     store_.results.push_back(std::move(result));
@@ -193,6 +223,7 @@ class OrderTest : public TermFixture, public testing::WithParamInterface<Source>
   std::mt19937 random_;
   std::array<std::vector<Upload>, kNames.size()> uploads_;
   int free_days_ = 0;
+  std::string judge_ = "right";
 };
 
 TEST_P(OrderTest, TheOrderOfGradingsDoesNotMatterAndNobodyGetsAnothersFiles) {
@@ -259,6 +290,78 @@ TEST_P(OrderTest, ADecisionNeedsALookExactlyIfOtherFilesCount) {
   }
   EXPECT_GT(looks, 5);
   EXPECT_GT(others, 5);
+}
+
+TEST_P(OrderTest, AWrongTestLeavesNoTraceWithoutALook) {
+  int mended = 0;
+  for (unsigned seed = 61; seed <= 65 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(absl::StrCat("seed ", seed));
+    MakeTerm(seed);
+    judge_ = "right";
+    const Outcome right = GradeAll(weekly_);
+    judge_ = "wrong";
+    GradeAll(weekly_);
+    judge_ = "right";
+    GradeDownload(weekly_.back());  // as if no stored files could be graded again
+    for (const auto& [student, now] : Now()) {
+      const bool is_right = std::get<0>(now) == std::get<0>(right.at(student));
+      EXPECT_TRUE(is_right || std::get<2>(now)) << student;
+      mended += is_right ? 0 : 1;
+    }
+    RegradeStored();
+    EXPECT_EQ(Now(), right);
+  }
+  // A repository has all versions, so its download alone mends the grade.
+  EXPECT_EQ(mended > 0, GetParam() != Source::kGit);
+}
+
+TEST_P(OrderTest, AChangeOfWeightsCountsAsIfItHadAlwaysHeld) {
+  for (unsigned seed = 81; seed <= 84 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(absl::StrCat("seed ", seed));
+    MakeTerm(seed);
+    GradeAll(weekly_);
+    ChangeTheCourse();
+    const Outcome changed = Now();
+    for (const auto& [student, always] : GradeAll(weekly_)) {
+      // Another commit may count now, which only a grading of the repository can show.
+      const bool lacks_a_commit = GetParam() == Source::kGit && std::get<2>(changed.at(student));
+      EXPECT_TRUE(lacks_a_commit || changed.at(student) == always) << student;
+    }
+  }
+}
+
+TEST_P(OrderTest, PointsByHandNeedALookIfTheTestsGiveOtherPoints) {
+  int changed = 0;
+  for (unsigned seed = 101; seed <= 106 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(absl::StrCat("seed ", seed));
+    MakeTerm(seed);
+    judge_ = "wrong";
+    GradeAll(weekly_);
+    const auto before = PointsOfTests();
+    std::string rows = "submission,stage,points\n,2A,+1\n";
+    if (seed % 3 != 0) {
+      rows = "submission,stage,points\n";
+      for (const auto& [student, points] : before) {
+        absl::StrAppend(&rows, student, ",2A,", std::array{"+5", "-5", "+10%", "set 70"}[Draw(4)],
+                        "\n");
+      }
+    }
+    Write("adjustments.csv", rows);
+    Count();
+    if (seed % 2 == 0) {
+      ChangeTheCourse();
+    } else {
+      judge_ = "right";
+      RegradeStored();
+    }
+    const Outcome now = Now();
+    for (const auto& [student, points] : PointsOfTests()) {
+      if (points == before.at(student)) continue;
+      ++changed;
+      EXPECT_TRUE(std::get<2>(now.at(student))) << student;
+    }
+  }
+  EXPECT_GT(changed, 5);
 }
 
 INSTANTIATE_TEST_SUITE_P(Sources, OrderTest,

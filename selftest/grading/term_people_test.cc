@@ -13,8 +13,9 @@ using ::testing::HasSubstr;
 
 class PeopleTest : public TermFixture {
  protected:
-  Grade& AtMoodle(const std::string& name, int number, const std::string& stage, int points) {
-    Grade& result = HandIn(SafeName(absl::StrCat(name, "_", number)), stage, points);
+  StoredResult& AtMoodle(const std::string& name, int number, const std::string& stage,
+                         int points) {
+    StoredResult& result = HandIn(SafeName(absl::StrCat(name, "_", number)), stage, points);
     result.owners = {"name " + name, absl::StrCat("participant ", number)};
     return result;
   }
@@ -100,11 +101,11 @@ TEST_F(PeopleTest, ATeamMayChangeItsMembers) {
 }
 
 TEST_F(PeopleTest, AMemberWhoLeavesAtGradescopeLosesTheTeamsSubmission) {
-  Grade& team = HandIn("Ada_Bob_submission_1", "2A", 100, "2026-10-01 12:00");
+  StoredResult& team = HandIn("Ada_Bob_submission_1", "2A", 100, "2026-10-01 12:00");
   team.owners = {"email ada@x.edu", "email bob@x.edu"};
-  Grade& alone = HandIn("Ada_submission_1", "2A", 100, "2026-10-01 12:00");
+  StoredResult& alone = HandIn("Ada_submission_1", "2A", 100, "2026-10-01 12:00");
   alone.owners = {"email ada@x.edu"};
-  alone.origins[0].files = "files0";
+  alone.digest = "files0";
   HandIn("Bob_submission_2", "2A", 40, "2026-10-01 11:00").owners = {"email bob@x.edu"};
   EXPECT_THAT(Rows(),
               ElementsAre("Ada_submission_1 ada@x.edu 2A=100", "Bob_submission_2 bob@x.edu 2A=40"));

@@ -108,7 +108,7 @@ class PropertyTest : public TermFixture {
     for (const SubmissionPath& one : found->submissions) {
       int points = 0;
       std::ifstream(one.loose.empty() ? one.path + "/raft.cc" : one.loose[0].path) >> points;
-      Grade& result = HandIn(one.name, stage, points);
+      StoredResult& result = HandIn(one.name, stage, points);
       result.owners = one.owners;
       result.has_namesake = one.has_namesake;
     }

@@ -56,10 +56,10 @@ TEST_F(RulesTest, OtherWeightsNeedNoOtherRuns) {
 }
 
 TEST_F(RulesTest, ADeletedTestDoesNotStopOtherChanges) {
-  Grade& result = HandIn("ada", "2A", 60);
-  TestScore deleted = result.sheet.stages[0].tests[0];
+  StoredResult& result = HandIn("ada", "2A", 60);
+  TestScore deleted = result.score.tests[0];
   deleted.test = "Raft2A.Deleted";
-  result.sheet.stages[0].tests.push_back(deleted);
+  result.score.tests.push_back(deleted);
   catalog_.tests[0].points = 10;
   EXPECT_THAT(PointsOf("ada"), ElementsAre(20));
   EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("Raft2A.Deleted is not in this tree")));
@@ -133,7 +133,7 @@ TEST_F(RulesTest, LateDaysCost) {
   }
   Write("deadlines.csv", "what,submission,value\n2A,,2026-10-01 23:59\n");
   EXPECT_THAT(PointsOf("ada"), ElementsAre(60, 100));
-  EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("so late days cost nothing")));
+  EXPECT_THAT(Class().remarks, Contains(HasSubstr("so late days cost nothing")));
   SetDeadlines();
   EXPECT_THAT(PointsOf("ada"), ElementsAre(48, 90)) << "2 days and 1 day, begun ones included";
   EXPECT_EQ(GradeOf("ada").sheet.stages[0].changes[0].why, "2 days late: 20% of the points");
@@ -151,7 +151,7 @@ TEST_F(RulesTest, LateDaysCost) {
 TEST_F(RulesTest, ALaterSubmissionNeverMakesAPunctualStageLate) {
   SetDeadlines("free days,,3\n");
   HandIn("ada", "2A", 60, "2026-10-01 12:00");
-  HandIn("ada", "2A", 100, "2026-10-10 12:00").origins[0].assignment = "2B";
+  HandIn("ada", "2A", 100, "2026-10-10 12:00").receipts[0].assignment = "2B";
   HandIn("ada", "2B", 100, "2026-10-10 12:00");
   const Grade ada = GradeOf("ada");
   EXPECT_THAT(PointsOf("ada"), ElementsAre(60, 100)) << "2B still has the free days";
@@ -162,8 +162,80 @@ TEST_F(RulesTest, ALaterSubmissionNeverMakesAPunctualStageLate) {
 TEST_F(RulesTest, AnExtensionPastTheNextDeadlineKeepsItsFreeDays) {
   SetDeadlines("free days,,3\n2A,ada,2026-10-10 23:59\n");
   HandIn("ada", "2A", 100, "2026-10-12 12:00");
-  HandIn("ada", "2A", 100, "2026-10-12 13:00").origins[0].assignment = "2B";
+  HandIn("ada", "2A", 100, "2026-10-12 13:00").receipts[0].assignment = "2B";
   EXPECT_THAT(PointsOf("ada"), ElementsAre(100));
+}
+
+TEST_F(RulesTest, TheStagesOfOneAssignmentUseTheSameFreeDays) {
+  for (const char* name : {"ada", "bob"}) {
+    HandIn(name, "2A", 100, "2026-10-10 12:00");
+    HandIn(name, "2B", 100, "2026-10-10 12:00");
+  }
+  const std::string head =
+      "what,submission,value\npercent a day,,10\nfree days,,2\nfree days,bob,1\n";
+  Write("deadlines.csv", head + "2A,,2026-10-08\n2B,,2026-10-08\n");
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=100 2B=80", "bob 2A=90 2B=80"));
+  EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("give them one row \"2A+2B\"")));
+  const std::string joined = head + "Lab 2a + 2B,,2026-10-08\n";
+  Write("deadlines.csv", joined);
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=100 2B=100", "bob 2A=90 2B=90"));
+  EXPECT_THAT(Class().remarks, IsEmpty());
+  Write("deadlines.csv", joined + "2B,bob,2026-10-09\n");
+  EXPECT_THAT(PointsOf("bob"), ElementsAre(100, 100)) << "an extension is for the whole assignment";
+  Write("deadlines.csv", joined + "last day 2A+2B,,2026-10-09\nhanded in 2A+2B,ada,2026-10-09\n");
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=100 2B=100", "bob 2A=0 2B=0"));
+  EXPECT_THAT(Class().remarks, IsEmpty());
+}
+
+TEST_F(RulesTest, AStageIsInOnlyOneAssignment) {
+  catalog_.stages.push_back({.name = "2C", .lab = "2"});
+  SetDeadlines("2A+2B,,2026-10-08\n2B+2C,,2026-10-09\n");
+  EXPECT_THAT(WhyNot(), HasSubstr("row 6: 2B is in the assignments 2A+2B and 2B+2C"));
+  SetDeadlines("2A+,,2026-10-08\n");
+  EXPECT_THAT(WhyNot(), HasSubstr("it names no stage"));
+  Adjust("ada,2A+2B,+5,\n");
+  EXPECT_THAT(WhyNot(), HasSubstr("write a row for each stage"));
+}
+
+TEST_F(RulesTest, AForgottenDeadlineIsSaid) {
+  Write("deadlines.csv", "what,submission,value\n2A,,2026-10-01\npercent a day,,10\n");
+  HandIn("ada", "2A", 100, "2026-10-01 12:00");
+  EXPECT_THAT(Class().remarks, IsEmpty()) << "2B is not graded yet";
+  HandIn("ada", "2B", 100, "2026-11-20 12:00");
+  EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("2B has no deadline")));
+}
+
+TEST_F(RulesTest, AnExcusedStageIsInNoTotalAndUsesNoFreeDays) {
+  catalog_.course.stages = {{.name = "2A", .share = 10}, {.name = "2B", .share = 30}};
+  SetDeadlines("free days,,2\n");
+  HandIn("ada", "2A", 0, "2026-10-03 12:00").findings = {
+      {Finding::Severity::kError, "build", "no"}};
+  HandIn("ada", "2B", 70, "2026-10-10 12:00");
+  HandIn("bob", "2A", 60, "2026-10-01 12:00");
+  Count();
+  Adjust("ada,2A,excused,ill\nbob,2B,EX,\nada,2A,+5,\n");
+  EXPECT_THAT(Count().changes, Contains("ada 2A: from 0 to no grade (excused)"));
+  EXPECT_THAT(Rows(), ElementsAre("ada 2B=70", "bob 2A=60"));
+  EXPECT_EQ(TotalPercent(GradeOf("ada")), 70);
+  EXPECT_EQ(TotalPercent(GradeOf("bob")), 60);
+  EXPECT_THAT(Class().remarks,
+              Contains(HasSubstr("row 4 is not used, because adjustments.csv, row 2 excuses")));
+  Adjust("bob,2A+2B,excused,\n");
+  Count();
+  Adjust("");
+  EXPECT_EQ(GradeOf("bob").history.size(), 1U) << "the history outlasts the excuse";
+  Adjust(",2A,excused,\n");
+  EXPECT_THAT(WhyNot(), HasSubstr("name the student who is excused"));
+}
+
+TEST_F(RulesTest, EachLookNamesItsStages) {
+  for (const char* stage : {"2A", "2B"}) {
+    HandIn("ada", stage, 0).findings = {{Finding::Severity::kError, "missing-file", "No file."}};
+  }
+  EXPECT_THAT(ReasonsToLook(GradeOf("ada")), ElementsAre("2A, 2B: No file."));
+  Adjust("ada,2A,ok,\n");
+  EXPECT_THAT(ReasonsToLook(GradeOf("ada")), ElementsAre("2B: No file."));
+  EXPECT_THAT(StagesToLookAt(GradeOf("ada")), ElementsAre("2B"));
 }
 
 TEST_F(RulesTest, AnotherTimeZoneIsSaid) {
@@ -187,7 +259,7 @@ TEST_F(RulesTest, TheLastPunctualSubmissionCountsUnlessALateOneIsBetter) {
 TEST_F(RulesTest, AMissingTimeIsSaid) {
   SetDeadlines();
   HandIn("ada", "2A", 100);
-  HandIn("bob", "2A", 100).origins[0].late = true;
+  HandIn("bob", "2A", 100).receipts[0].late = true;
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100 look"));
   EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("the time is missing for 1 submission: ada")));
   SetDeadlines("handed in 2A,bob,2026-10-03 12:00\n");
@@ -197,13 +269,13 @@ TEST_F(RulesTest, AMissingTimeIsSaid) {
 TEST_F(RulesTest, ALaterAssignmentWithoutATimeDoesNotCountSilently) {
   SetDeadlines("handed in 2A,bob,2026-10-03 12:00\n");
   HandIn("ada", "2A", 60);
-  HandIn("bob", "2A", 100).origins[0].late = true;
+  HandIn("bob", "2A", 100).receipts[0].late = true;
   HandIn("cy", "2A", 100);
-  HandIn("ada", "2A", 100).origins[0].assignment = "2B";
-  HandIn("bob", "2A", 100).origins[0].assignment = "2B";
-  HandIn("cy", "2A", 0).origins[0].assignment = "2B";
-  Grade& only_later = HandIn("di", "2A", 100);
-  only_later.origins[0].assignment = "2B";
+  HandIn("ada", "2A", 100).receipts[0].assignment = "2B";
+  HandIn("bob", "2A", 100).receipts[0].assignment = "2B";
+  HandIn("cy", "2A", 0).receipts[0].assignment = "2B";
+  StoredResult& only_later = HandIn("di", "2A", 100);
+  only_later.receipts[0].assignment = "2B";
   only_later.owners = {"id 4"};  // Canvas has not marked it, but that is about 2B
   EXPECT_THAT(Rows(),
               ElementsAre("ada 2A=60 look", "bob 2A=80 look", "cy 2A=100", "di 2A=100 look"));
@@ -220,7 +292,7 @@ TEST_F(RulesTest, APersonDecidesALook) {
 TEST_F(RulesTest, OtherTestsThanTheClassAreMarked) {
   HandIn("ada", "2A", 100);
   HandIn("bob", "2A", 100);
-  HandIn("cy", "2A", 100).origins[0].judge = "newer";
+  HandIn("cy", "2A", 100).judge = "newer";
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100", "cy 2A=100 look"));
   EXPECT_THAT(ReasonsToLook(GradeOf("cy")), Contains(HasSubstr("other tests")));
 }
@@ -233,7 +305,7 @@ TEST_F(RulesTest, EachChangeOfPointsHasAReason) {
   Class();
   catalog_.tests[0].points = 30;
   Class();
-  store_.results[0].origins[0].judge = "newer";
+  store_.results[0].judge = "newer";
   catalog_.tests[0].points = 31;
   Class();
   HandIn("ada", "2A", 60);

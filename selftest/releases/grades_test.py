@@ -97,6 +97,20 @@ class GradesTest(SampleCase):
                     self.assertEqual({name: grade["settled"] for name, grade in grades_in(folder).items()}, settled)
                     self.assertEqual(stage_points(folder / "grades.csv", ["status"]), statuses)
 
+    def test_an_old_decision_knows_its_result(self):
+        folder = self.unpack("grades-7")
+        original = (folder / "received/decisions.json").read_bytes()
+        for path in folder.glob("received/bob/1B-*/grade.json"):  # as after the repair of all tests that bob fails
+            result = json.loads(path.read_text())
+            result["results"]["tests"] = []
+            for test in result["sheet"]["stages"][0]["tests"]:
+                test["tally"].update(passed=2, failed=0, wrong_answers=0)
+            path.write_text(json.dumps(result))
+        self.expect(0, STAFF_TOOL, "export", "all", folder)
+        self.assertIn("row 3 was written when the tests gave 77.4 points in 1B, and now they give 100",
+                      (folder / "grades.html").read_text())
+        self.assertEqual((folder / "originals/raftlab-decisions-1/received/decisions.json").read_bytes(), original)
+
     def test_other_exports_only_read(self):
         for number in FORMATS:
             with self.subTest(format=number):

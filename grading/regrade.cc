@@ -1,0 +1,209 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/regrade.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "grading/reports/grade_view.h"
+#include "grading/stage_runs.h"
+#include "grading/students/owners.h"
+#include "grading/term/store.h"
+#include "runner/system/files.h"
+
+namespace grading {
+namespace {
+
+bool IsSameFolder(const std::string& a, const std::string& b) {
+  std::error_code ignored;
+  return std::filesystem::equivalent(a, b, ignored);
+}
+
+// Will the build or the runs make this finding again, if it still holds?
+bool IsOfGrading(const Finding& finding) {
+  static const auto* const kinds = new std::set<std::string>{
+      "build",   "later-stage",  "suspicious",  "stopped-early",  "budget",
+      "unusual", "refused-call", "open-points", "framework-fault"};
+  return kinds->contains(finding.kind);
+}
+
+// The stored result before its new runs.
+absl::StatusOr<StoredResult> Reopened(const GradingPlan& plan, const Stage& stage, const Site& site,
+                                      StoredResult result) {
+  std::erase_if(result.findings, IsOfGrading);
+  // On the reference's Raft, the student's own Raft is no part of the version.
+  const Sdk sdk = SdkOfStage(plan, stage, site);
+  const auto is_not_used = [&](const TakenFile& file) { return !IsStudents(sdk, file.path); };
+  if (!sdk.unseen.empty() && std::erase_if(result.files, is_not_used) > 0) {
+    result.digest = DigestOf(result.files);
+  }
+  BeginResult(plan, stage, &result);
+  if (absl::Status status = PlanRuns(plan, site, &result); !status.ok()) return status;
+  return result;
+}
+
+bool IsOutdated(const StoredResult& stored, const StoredResult& reopened,
+                const std::vector<Test>& tests) {
+  if (stored.judge != reopened.judge || !HasAllTests(stored, tests)) return true;
+  if (std::ranges::none_of(reopened.findings, AsksForALook)) return stored.plan != reopened.plan;
+  // The plan's digest covers the doubts of the intake, and these cannot be told from those of the
+  // linker. So the digests may differ although the runs would be the same.
+  if (stored.runs.seeds != reopened.runs.seeds) return true;
+  return stored.runs.strategy != reopened.runs.strategy || stored.score.way != reopened.score.way;
+}
+
+// Says why the taken files cannot stand for the stored version. Empty if they can.
+std::string WhyNotGradable(const GradingPlan& plan, const StoredResult& stored,
+                           const StoredResult& reopened, const Submission& taken) {
+  const auto is_taken = [&](const TakenFile& it) {
+    return std::ranges::count(taken.files, it) > 0;
+  };
+  if (!std::ranges::all_of(reopened.files, is_taken)) return "its files are missing or changed";
+  const Lab& lab = LabOf(plan.catalog.labs, reopened.score.stage.program);
+  const bool needs_own_raft = !plan.reference_raft && !lab.manifest.builds_on.empty();
+  if (needs_own_raft && stored.raft == "reference") return "it was stored without its Raft";
+  const bool is_complete = IsComplete(taken.files, plan.editable, stored.stage());
+  return stored.build.ok && !is_complete ? "today's lab needs further files" : "";
+}
+
+// The results of the submission, without those that another name has replaced. A new grading would
+// make such a result the last one again, and so bring back a team's earlier members.
+absl::StatusOr<std::vector<StoredResult>> ReadCurrentResults(const std::string& out_dir,
+                                                             const std::string& name) {
+  const std::string at_gradescope = GradescopesName(name);
+  std::vector<StoredResult> related;
+  for (const std::string& other : StoredNames(out_dir)) {
+    const bool is_renamed = !at_gradescope.empty() && GradescopesName(other) == at_gradescope;
+    if (other != name && !is_renamed) continue;
+    const auto results = ReadResults(out_dir, other);
+    if (!results.ok()) return results.status();
+    related.insert(related.end(), results->begin(), results->end());
+  }
+  std::vector<StoredResult> current;
+  for (const StoredResult* result : CurrentResults(related)) {
+    if (result->submission == name) current.push_back(*result);
+  }
+  return current;
+}
+
+// The outdated results of one set of files. They need only one build.
+struct Version {
+  std::map<std::string, const StoredResult*> stored;  // by stage
+  OpenResults open;
+};
+
+class Regrade {
+ public:
+  Regrade(const GradingPlan& plan, const std::string& out_dir, const Site& site,
+          const Sandbox& sandbox, const OnRun& on_run, Remarks* remarks)
+      : plan_(plan),
+        out_dir_(out_dir),
+        site_(site),
+        sandbox_(sandbox),
+        on_run_(on_run),
+        remarks_(remarks) {}
+
+  absl::StatusOr<bool> Run(const std::string& name) {
+    const auto results = ReadCurrentResults(out_dir_, name);
+    if (!results.ok()) return results.status();
+    std::map<std::string, Version> versions;  // by digest
+    for (const StoredResult& stored : *results) {
+      const auto stage = std::ranges::find(plan_.catalog.stages, stored.stage(), &Stage::name);
+      if (stage == plan_.catalog.stages.end() || stored.files.empty()) continue;
+      absl::StatusOr<StoredResult> reopened = Reopened(plan_, *stage, site_, stored);
+      if (!reopened.ok()) return reopened.status();
+      if (!IsOutdated(stored, *reopened, plan_.catalog.tests)) continue;
+      versions[stored.digest].stored[stage->name] = &stored;
+      versions[stored.digest].open[stage->name] = *std::move(reopened);
+    }
+    bool has_run = false;
+    for (auto& [digest, version] : versions) {
+      if (absl::Status status = GradeVersion(&version); !status.ok()) return status;
+      has_run |= !version.open.empty();
+    }
+    return has_run;
+  }
+
+ private:
+  absl::Status GradeVersion(Version* version) {
+    const auto scratch = ScratchFolder::Make();
+    if (!scratch.ok()) return scratch.status();
+    const StoredResult& first = *version->stored.begin()->second;
+    const SubmissionPath from = {first.submission, FolderOf(out_dir_, first) + "/files"};
+    absl::StatusOr<Submission> taken = Submission();
+    if (std::filesystem::exists(from.path)) {
+      taken = TakeSubmission(from, plan_.editable, sandbox_, scratch->path());
+    }
+    if (!taken.ok()) return taken.status();
+    for (const auto& [stage, stored] : version->stored) {
+      const std::string why = WhyNotGradable(plan_, *stored, version->open.at(stage), *taken);
+      if (why.empty()) continue;
+      version->open.erase(stage);
+      remarks_->push_back(absl::StrCat(FolderOf(out_dir_, *stored),
+                                       " is not graded again, because ", why,
+                                       ". Grade the download that has this version."));
+    }
+    const auto builds = BuildLabs(plan_, *taken, scratch->path(), site_, sandbox_, version->open);
+    if (!builds.ok()) return builds.status();
+    absl::Status status = RunTests(plan_, *builds, site_, on_run_, &version->open);
+    for (auto& [stage, result] : version->open) {
+      if (status.ok()) status = Replace(*version->stored.at(stage), scratch->path(), &result);
+    }
+    return status;
+  }
+
+  // `files` is the folder that has the result's files.
+  absl::Status Replace(const StoredResult& stored, const std::string& files, StoredResult* result) {
+    if (result->digest == stored.digest) return WriteResult(out_dir_, *result, "");
+    // The result moves. Versions that differed only in their Raft become one.
+    const auto others = ReadResults(out_dir_, stored.submission);
+    if (!others.ok()) return others.status();
+    for (const StoredResult& other : *others) {
+      if (other.stage() == result->stage() && other.digest == result->digest)
+        KeepReceipts(other, result);
+    }
+    const absl::Status status = WriteResult(out_dir_, *result, files);
+    if (status.ok()) RemoveResult(out_dir_, stored);
+    return status;
+  }
+
+  const GradingPlan& plan_;
+  const std::string& out_dir_;
+  const Site& site_;
+  const Sandbox& sandbox_;
+  const OnRun& on_run_;
+  Remarks* remarks_;
+};
+
+}  // namespace
+
+SubmissionPath StoredSubmission(const std::string& name, const std::string& out_dir) {
+  return {name, std::filesystem::absolute(ReceivedFolder(out_dir)) / name};
+}
+
+bool IsStored(const SubmissionPath& from, const std::string& out_dir) {
+  return IsSameFolder(from.path, StoredSubmission(from.name, out_dir).path);
+}
+
+std::vector<SubmissionPath> StoredSubmissionsAt(const std::string& path,
+                                                const std::string& out_dir) {
+  const bool wants_all = IsSameFolder(path, ReceivedFolder(out_dir));
+  std::vector<SubmissionPath> found;
+  for (const std::string& name : StoredNames(out_dir)) {
+    SubmissionPath stored = StoredSubmission(name, out_dir);
+    if (wants_all || IsSameFolder(path, stored.path)) found.push_back(std::move(stored));
+  }
+  return found;
+}
+
+absl::StatusOr<bool> RegradeStored(const GradingPlan& plan, const std::string& name,
+                                   const std::string& out_dir, const Site& site,
+                                   const Sandbox& sandbox, const OnRun& on_run, Remarks* remarks) {
+  return Regrade(plan, out_dir, site, sandbox, on_run, remarks).Run(name);
+}
+
+}  // namespace grading

@@ -1,0 +1,205 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/term/adjustments.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "grading/reports/grade_view.h"
+
+namespace grading {
+namespace {
+
+using Kind = Rule::Kind;
+
+// More points than this suggest "80" in place of "set 80".
+constexpr double kImplausiblePoints = 125;
+
+// ---- Does a row still fit? ----
+
+Notice OtherFilesCount(const Rule& rule, const StoredResult* counted) {
+  return {Finding::Severity::kWarning, kOldDecision, rule.Key(),
+          absl::StrCat(rule.place, " was written for other files of ", rule.stage,
+                       ". Remove the row, or write ", FilesWord(counted).substr(0, 12),
+                       " into its column \"files\".")};
+}
+
+// Returns false if the row was written for other files than those that count.
+bool CheckFiles(const Rule& rule, StageGrade* stage, Ledger* ledger) {
+  if (!rule.is_decision()) return true;
+  const StoredResult* counted = stage->result();
+  if (rule.files.empty()) {
+    // Only "set" says something about a stage without files. Other rows wait for them.
+    if (counted != nullptr || rule.kind == Kind::kSet)
+      ledger->RecordFiles(rule, FilesWord(counted));
+    return true;
+  }
+  if (counted == nullptr || rule.IsAbout(counted)) return true;
+  stage->notices.push_back(OtherFilesCount(rule, counted));
+  return false;
+}
+
+// The basis that the writer of a new row has seen. The weights may have changed since the last
+// report, and an export that only reads records no row.
+Basis SeenBasis(const StoredResult& version, const Grade* last_report) {
+  if (last_report == nullptr) return BasisOf(version.score);
+  const Origin* origin = OriginOf(*last_report, version.stage());
+  const StageScore* score = StageOf(*last_report, version.stage());
+  if (origin == nullptr || score == nullptr) return BasisOf(version.score);
+  const bool shows_version = origin->files == version.digest && score->possible > 0;
+  return BasisOf(shows_version ? *score : version.score);
+}
+
+Notice OtherResultsCount(const Rule& rule, const Basis& then, const Basis& now) {
+  const std::string change =
+      Number(then.points) == Number(now.points)
+          ? absl::StrCat(" was written when other tests of ", rule.stage, " lost points. ")
+          : absl::StrCat(" was written when the tests gave ", Number(then.points), " points in ",
+                         rule.stage, ", and now they give ", Number(now.points), ". ");
+  // An "ok" changes no points. It only stops covering the doubts, which then ask for a look.
+  if (rule.kind == Kind::kAccept) {
+    return {
+        .kind = "old-review",
+        .text = absl::StrCat(rule.place, change, "So it no longer marks the grade as reviewed.")};
+  }
+  return {Finding::Severity::kWarning, kOldDecision, absl::StrCat(rule.Key(), " ", now.points),
+          absl::StrCat(rule.place, change, "Remove the row, or change its comment to confirm it.")};
+}
+
+// Returns false if the tests gave something else when the row was written. Points by hand often make
+// up for a wrong test, and would be given twice after its repair.
+bool CheckBasis(const Rule& rule, const StudentFacts& facts, StageGrade* stage, Ledger* ledger) {
+  // A penalty in percent makes up for nothing, and follows the new points by itself.
+  if (rule.kind == Kind::kAddPercent && rule.number < 0) return true;
+  std::vector<const StoredResult*> versions;
+  if (stage->result() != nullptr) versions.push_back(stage->result());
+  // A row for everybody has no files, so it would not notice that another version counts now.
+  for (const StoredResult& it : facts.results) {
+    const bool is_of_stage = it.stage() == rule.stage && !it.is_fault();
+    if (is_of_stage && rule.who.empty()) versions.push_back(&it);
+  }
+  bool fits = true;
+  for (const StoredResult* version : versions) {
+    const Basis then = ledger->BasisFor(rule, *version, SeenBasis(*version, facts.last_report));
+    const Basis now = BasisOf(version->score);
+    if (then == now) continue;
+    if (fits) stage->notices.push_back(OtherResultsCount(rule, then, now));
+    fits = false;
+  }
+  return fits;
+}
+
+// ---- The points. ----
+
+// The stage that an adjustment changes. A student who has not handed it in gets one without tests.
+// Null if the adjustment has no effect.
+StageGrade* AdjustedStage(const Rule& rule, StudentGrade* grade, ClassCount* count) {
+  const auto not_used = [&](const std::string& why) {
+    count->remarks.insert(rule.NotUsed(why));
+    return nullptr;
+  };
+  StageGrade* const stage = grade->Find(rule.stage);
+  const bool is_graded = count->graded.contains(rule.stage);
+  if (rule.who.empty()) {  // only for those who have handed in the stage
+    if (!is_graded) return not_used(rule.stage + " is not graded yet");
+    const bool has_points = stage != nullptr && stage->version && !stage->result()->is_fault();
+    return has_points ? stage : nullptr;
+  }
+  if (stage != nullptr) {
+    return stage->score.possible > 0 ? stage : not_used("the framework could not grade that stage");
+  }
+  if (!is_graded && rule.kind != Kind::kSet) return not_used(rule.stage + " is not graded yet");
+  if (rule.kind == Kind::kAddPercent || rule.kind == Kind::kAccept) {
+    return not_used(absl::StrCat(rule.who, " has handed in nothing for ", rule.stage));
+  }
+  const Stage& about = *std::ranges::find(count->catalog.stages, rule.stage, &Stage::name);
+  return &grade->stages.emplace_back(StageGrade{.score = {.stage = about, .possible = 100}});
+}
+
+// REQUIRES: `score->points` are still those of the tests.
+void AddChange(const Rule& rule, StageScore* score) {
+  if (rule.kind == Kind::kAccept) return;
+  double points = rule.number;
+  if (rule.kind == Kind::kAddPercent) points *= score->points / 100;
+  if (rule.kind == Kind::kSet) {
+    for (const Change& change : score->changes) points -= change.points;
+    points -= score->points;
+  }
+  score->changes.push_back({rule.comment, points});
+}
+
+void AddUp(StageGrade* stage) {
+  StageScore& score = stage->score;
+  for (const Change& change : score.changes) score.points += change.points;
+  score.points = std::max(0.0, score.points);
+  if (score.points <= kImplausiblePoints) return;
+  stage->notices.push_back({Finding::Severity::kWarning, kImplausible, Number(score.points),
+                            absl::StrCat(stage->name(), " has ", Number(score.points),
+                                         " of 100 points. In adjustments.csv, \"80\" adds points, "
+                                         "and \"set 80\" replaces them.")});
+}
+
+void CheckWrittenTime(const Rule& rule, const Choice& choice, const LateTerms& terms,
+                      StageGrade* stage, ClassCount* count) {
+  if (!terms.deadlines.contains(rule.stage)) {
+    count->remarks.insert(
+        absl::StrCat(rule.place, " costs nothing, because ", rule.stage, " has no deadline."));
+  }
+  const auto found = choice.written.find(&rule);
+  if (found == choice.written.end()) {
+    count->remarks.insert(rule.NotUsed("another row replaces it, or its files are not there"));
+  } else if (rule.files.empty()) {
+    count->ledger.RecordFiles(rule, found->second);
+  }
+  const bool has_own_time = std::ranges::any_of(
+      choice.written, [&](const auto& it) { return it.second == FilesWord(choice.result); });
+  if (!has_own_time && !rule.files.empty()) {
+    stage->notices.push_back(OtherFilesCount(rule, choice.result));
+  }
+}
+
+}  // namespace
+
+void CheckWrittenTimes(const std::vector<Choice>& choices, const LateTerms& terms,
+                       StudentGrade* grade, ClassCount* count) {
+  for (const Rule* rule : terms.handed_in) {
+    const auto choice = std::ranges::find(choices, rule->stage,
+                                          [](const Choice& it) { return it.result->stage(); });
+    if (choice == choices.end()) {
+      count->remarks.insert(
+          rule->NotUsed(absl::StrCat(rule->who, " has no submission of ", rule->stage)));
+    } else if (!choice->result->is_fault()) {
+      CheckWrittenTime(*rule, *choice, terms, grade->Find(rule->stage), count);
+    }
+  }
+}
+
+void Adjust(const StudentFacts& facts, StudentGrade* grade, ClassCount* count) {
+  for (const Rule* rule : facts.rules) {
+    StageGrade* const stage = rule->is_adjustment() ? AdjustedStage(*rule, grade, count) : nullptr;
+    if (stage == nullptr) continue;
+    AddChange(*rule, &stage->score);
+    // A row that is older than the stage's first grading waits for the files.
+    if (count->graded.contains(rule->stage)) {
+      if (!CheckFiles(*rule, stage, &count->ledger)) continue;
+      if (!CheckBasis(*rule, facts, stage, &count->ledger)) continue;
+    }
+    if (rule->is_review()) stage->reviews.push_back(rule);
+  }
+  for (StageGrade& stage : grade->stages) AddUp(&stage);
+}
+
+void Settle(StudentGrade* grade, Ledger* ledger) {
+  for (StageGrade& stage : grade->stages) {
+    std::vector<Doubt> doubts;
+    for (const Notice& it : stage.notices) {
+      if (AsksForALook({it.severity, it.kind})) doubts.push_back({it.kind, it.facts});
+    }
+    for (const Rule* review : stage.reviews) {
+      stage.is_settled |= !stage.version || ledger->Covers(*review, stage.result()->digest, doubts);
+    }
+  }
+}
+
+}  // namespace grading

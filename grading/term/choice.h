@@ -1,0 +1,56 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Chooses the version that counts for a stage, and counts its late days.
+//
+// The choice is a short list of named rules. Some rules leave attempts out, and the others say which
+// of two attempts is preferred. docs/deadlines.md has a worked example for each rule, and
+// selftest/grading/term_examples_test.cc runs these examples.
+
+#ifndef RAFTLAB_GRADING_TERM_CHOICE_H_
+#define RAFTLAB_GRADING_TERM_CHOICE_H_
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "grading/term/late_terms.h"
+#include "grading/term/stored_result.h"
+#include "grading/term/student_grade.h"
+
+namespace grading {
+
+// A commit on which a student's grade depends.
+struct NeededCommit {
+  std::string submission;
+  std::string commit;
+  std::string stage;
+
+  auto operator<=>(const NeededCommit&) const = default;
+};
+
+struct Choice {
+  const StoredResult* result = nullptr;  // one of those that have competed
+  Receipt receipt;
+  std::optional<UnixTime> time;
+  std::optional<UnixTime> deadline;  // with the platform's extension
+  double late_days = 0;
+  std::optional<Change> penalty;
+  std::vector<Notice> notices;                 // about the choice
+  std::map<const Rule*, std::string> written;  // the files that each row "handed in" has found
+  // The graded commits that compete, and one that would win if it earned all points.
+  std::vector<NeededCommit> commits;
+  double points = 0;            // after the late days
+  double free_days = 0;         // that it uses
+  double fewest_free_days = 0;  // that it would use for the first attempt
+};
+
+// REQUIRES: `results` is not empty, and has the counted results of one student in one stage.
+Choice ChooseVersion(const std::vector<StoredResult>& results, const LateTerms& terms);
+
+// The names of the rules, in the order in which they apply.
+std::vector<std::string> NamesOfChoiceRules();
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_CHOICE_H_

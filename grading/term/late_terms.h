@@ -1,0 +1,42 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The rows of deadlines.csv as they hold for one student.
+
+#ifndef RAFTLAB_GRADING_TERM_LATE_TERMS_H_
+#define RAFTLAB_GRADING_TERM_LATE_TERMS_H_
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/time/time.h"
+#include "grading/term/rules.h"
+#include "grading/term/stored_result.h"
+
+namespace grading {
+
+struct LateTerms {
+  std::map<std::string, UnixTime> deadlines;    // the last second, by stage
+  std::map<std::string, UnixTime> last_days;    // the same; later work earns nothing
+  std::map<std::string, absl::TimeZone> zones;  // of the deadlines
+  Assignments assignments;
+  std::vector<const Rule*> handed_in;  // times that people have written
+  double percent_a_day = 0;
+  double free_days = 0;  // that are left
+
+  std::optional<UnixTime> DeadlineOf(const std::string& stage) const;
+};
+
+// `rules` are those for everybody and those for the student, in the order of their rows. A student's
+// own rule replaces that for everybody, and a later row replaces an earlier one.
+LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assignments,
+                  std::set<std::string>* remarks);
+
+// Remarks on rows that seem to be missing. `graded` has the stages that anybody has results for.
+Remarks QuestionDeadlines(const std::vector<Rule>& rules, const std::set<std::string>& graded);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_LATE_TERMS_H_

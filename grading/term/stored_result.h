@@ -1,0 +1,116 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A stored result has the runs of one version of a submission in one stage. It knows no student, no
+// deadline and no adjustment.
+//
+// A result has a receipt for each time that its files were handed in. A download that comes again
+// only adds to this set, so the order of the gradings leaves no trace.
+
+#ifndef RAFTLAB_GRADING_TERM_STORED_RESULT_H_
+#define RAFTLAB_GRADING_TERM_STORED_RESULT_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "grading/submissions/submissions.h"
+#include "runner/results/grade.h"
+
+namespace grading {
+
+using UnixTime = int64_t;
+
+// The parts of the late policy that are not the same for all stored results. A result keeps the
+// policy under which it was graded, so an upgrade changes no points.
+struct LatePolicy {
+  bool uses_zone_of_deadline = true;  // to count late days; otherwise the machine's zone is used
+  bool grades_each_side_of_merge = true;
+  int most_retreats = 5;  // earlier commits that are tried in place of one that does not build
+  bool spares_free_days = true;  // a further version gets free days only if the total gains
+
+  bool operator==(const LatePolicy&) const = default;
+};
+
+// What a download or a repository says about one hand-in.
+struct Receipt {
+  std::string assignment;  // the last of the stages that were graded together
+  std::optional<UnixTime> time;
+  // Grows with each hand-in: Canvas's number of the upload, or the place of a commit in its history.
+  std::optional<int64_t> number;
+  // Some receipts have a rank in place of a number. They follow each other in the order of their
+  // ranks, whatever their assignments are, and they precede all receipts without a rank.
+  std::optional<int64_t> rank;
+  bool late = false;   // the platform says so
+  bool draft = false;  // the student has not confirmed it
+  // The time of a newer hand-in, if the student has made this one active in its place.
+  std::optional<UnixTime> chosen;
+  std::optional<UnixTime> extension;  // the student's own deadline at the platform
+  std::string commit;
+  std::string ref;              // "HEAD", a branch or a tag, if the dates of its commits count
+  std::vector<Commit> history;  // of `ref`, if `commit` was its last one
+  std::vector<Finding> doubts;  // about the repository
+  std::optional<Sighting> active;
+  bool has_our_solution = false;  // the files have most of our code for this stage
+  LatePolicy policy;
+
+  bool operator==(const Receipt&) const = default;
+};
+
+struct StoredResult {
+  // Who has handed it in, and when.
+  std::string submission;           // its name in the download
+  std::string source;               // the path that it was read from
+  std::vector<std::string> owners;  // students/owners.h
+  bool has_namesake = false;        // another student in its download has the same name
+  std::vector<Receipt> receipts;    // at least one
+
+  // The version.
+  std::vector<TakenFile> files;  // those that the stage needs
+  std::string digest;            // of `files`; empty if there are none
+  std::string upload_digest;     // of all files that were taken, also for other stages
+
+  // How it was graded. The tests run again only if `digest`, `judge` or `plan` has changed.
+  std::string judge;  // judge_version.h
+  std::string plan;   // SHA-256 over the compiler, the Raft below the services, seeds, schedules
+  std::optional<UnixTime> graded;
+  std::string framework;  // Raftlab's version and commit
+  std::string compiler;
+  std::string raft;  // the Raft below the services: "own", "reference", or empty
+
+  // The outcome.
+  std::vector<Finding> findings;
+  BuildOutcome build;
+  Results runs;
+  StageScore score;  // without changes
+
+  const std::string& stage() const { return score.stage.name; }
+  // The framework could not grade it, so nobody knows its points.
+  bool is_fault() const { return score.possible == 0; }
+
+  bool operator==(const StoredResult&) const = default;
+};
+
+// The stored documents and the readers of downloads write 0 for an unknown time or number.
+inline std::optional<int64_t> UnlessZero(int64_t number) {
+  return number == 0 ? std::nullopt : std::optional(number);
+}
+
+// The receipt that a download shows. `git` has the commit of the files, if there is one. A student
+// can set its date, so that date counts only if no platform has taken the files.
+Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git, const std::string& assignment);
+
+// Adds the receipts and the senders of `stored`, an earlier result of the same files, to `result`.
+void KeepReceipts(const StoredResult& stored, StoredResult* result);
+
+// The results that still count, by stage and name. A team at Gradescope can change its members, and
+// so the name of its submission. Then only the result that was graded last stays.
+std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>& all);
+
+// Can the points of two results of one stage be compared? They need the same judge, tests, seeds,
+// schedules and scoring policy.
+bool HaveSameTests(const StoredResult& a, const StoredResult& b);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_STORED_RESULT_H_

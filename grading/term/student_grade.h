@@ -1,0 +1,78 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The grade of one student. It is counted anew by each command, from stored results
+// (stored_result.h) and tables, and is never stored itself. report.h turns it into a report.
+
+#ifndef RAFTLAB_GRADING_TERM_STUDENT_GRADE_H_
+#define RAFTLAB_GRADING_TERM_STUDENT_GRADE_H_
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "grading/term/rules.h"
+#include "grading/term/stored_result.h"
+#include "runner/results/grade.h"
+
+namespace grading {
+
+// A finding about one stage of a grade.
+struct Notice {
+  Finding::Severity severity = Finding::Severity::kNote;
+  std::string kind;
+  // Tells it from other notices of its kind. A review covers a kind with its facts (decisions.h), so
+  // other facts need a new review, and another wording of `text` does not.
+  std::string facts;
+  std::string text;
+};
+
+// Ends the text of each doubt that the stored files can remove.
+inline constexpr char kRegradeAdvice[] =
+    "To grade the stored files again, give the folder received/ to ./lab grade.";
+
+// The version that counts for a stage.
+struct CountedVersion {
+  StoredResult result;  // with today's weights
+  Receipt receipt;      // of the hand-in that counts
+  std::optional<UnixTime> time;
+  double late_days = 0;
+};
+
+struct StageGrade {
+  StageScore score;                       // with the changes for lateness and by hand
+  std::optional<CountedVersion> version;  // nothing if all points were given by hand
+  std::optional<UnixTime> deadline;       // the student's own
+  std::vector<Notice> notices;            // those of the result, too
+  std::vector<const Rule*> reviews;  // the rows "ok" and "set" that were written for this result
+  bool is_settled = false;           // a person has reviewed all its doubts
+
+  const std::string& name() const { return score.stage.name; }
+  // The result that counts, or null.
+  const StoredResult* result() const { return version ? &version->result : nullptr; }
+};
+
+// A stage that does not count for this student.
+struct Excuse {
+  std::string stage;
+  std::string reason;
+};
+
+struct StudentGrade {
+  std::string name;  // of the student's folder
+  Student student;
+  std::optional<int> roster_row;   // the place among the roster's students
+  std::vector<StageGrade> stages;  // by name
+  std::vector<Excuse> excuses;     // these stages are not among `stages`
+
+  // Null if the student has no points in the stage.
+  StageGrade* Find(const std::string& stage) {
+    for (StageGrade& it : stages) {
+      if (it.name() == stage) return &it;
+    }
+    return nullptr;
+  }
+};
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_STUDENT_GRADE_H_

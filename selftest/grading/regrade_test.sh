@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# Part of Raftlab, under the MIT License (see LICENSE).
+#
+#   regrade_test.sh TOOL
+#
+# A grading also grades the stored versions of its students again, if other tests have judged them.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit 1
+tool=$1
+export TZ=UTC
+. selftest/checks.sh
+grades=$work/grades
+
+grade() { exits 0 "$tool" grade "$@" --stages 1A --seeds 1..1 --out "$grades"; }
+row() { grep '^cyd,' "$grades/grades.csv" | cut -d, -f 2-3; }
+
+for day in monday wednesday; do
+  mkdir -p "$work/$day/cyd" && cp -r kvserver "$work/$day/cyd"
+  echo "// $day" >>"$work/$day/cyd/kvserver/server.cc"
+done
+cp kvserver/server.cc "$work/monday/cyd/kvserver/server (1).cc"
+mkdir "$grades" && printf 'what,submission,value\n1A,,2026-10-01\npercent a day,,10\n' >"$grades/deadlines.csv"
+grade "$work/monday" --collected '2026-10-01 20:00'
+monday=$(echo "$grades"/received/cyd/1A-*)
+findings=$(jq -c .findings "$monday/grade.json")
+[[ $findings != '[]' ]] || fail "the second server.cc has no finding"
+
+# Turns the stored result into that of a judge with a wrong test. A real one would cost minutes of compiling.
+misjudge() {
+  jq '.origins[0].judge = "wrong" | .sheet.stages[0].tests[0].tally |= (.passed = 0 | .failed = 1)' "$monday/grade.json" >"$work/wrong"
+  mv "$work/wrong" "$monday/grade.json"
+}
+
+misjudge
+exits 0 "$tool" export all "$grades"
+printf 'submission,stage,points,comment\ncyd,1A,+5,a wrong test\n' >"$grades/adjustments.csv"
+grade "$work/wednesday" --collected '2026-10-03 20:00'
+is 'the punctual version' "$(row)" 'needs a look,105'
+matches 'row 2 was written when the tests gave [0-9.]+ points in 1A, and now they give 100'
+is 'the findings about the upload' "$(jq -c .findings "$monday/grade.json")" "$findings"
+rm "$grades/adjustments.csv"
+grade "$grades/received"
+matches '^cyd  1A 100.0'
+grade "$grades/received/cyd"
+says '(as before)'
+
+# Files that are not those of the result are never graded in its name.
+misjudge
+rm "$monday/files/kvserver/clerk.cc"
+grade "$grades/received"
+says 'is not graded again, because its files are missing or changed'
+says 'was graded with other tests or seeds'
+is 'the judge' "$(jq -r '.origins[0].judge' "$monday/grade.json")" wrong
+
+finish
