@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The grade of one submission, and the grades of a class. Interrupted gradings and all exporters
-// (HTML, CSV, JUnit, Gradescope, ...) start from these structs. grade_json.h describes their JSON.
+// The report of one student's grade, and the reports of a class. All exporters (HTML, CSV, JUnit,
+// Gradescope, ...) start from these structs. grade_json.h describes their JSON.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_GRADE_H_
 #define RAFTLAB_RUNNER_RESULTS_GRADE_H_
@@ -162,16 +162,17 @@ struct Student {
 BOOST_DESCRIBE_STRUCT(Student, (),
                       (submission, student, id, sis_user_id, sis_login_id, section, email))
 
-// The grade of one student, or the results of one submission in one stage (grading/term/store.h).
-// A student's stages may come from different submissions. Then the fields from `source` to `raft`,
-// `files` and `build` are of the last one.
+// The report of one student's grade (grading/term/report.h). Its JSON is also the file format of a
+// stored result (grading/term/result_document.h). A student's stages may come from different
+// submissions. Then `source`, `owners`, `digest`, `compiler`, `raft`, `files` and `build` are of the
+// last one.
 struct Grade {
   std::string submission;           // unique in the class: the name of the student's first one
   std::string source;               // the path it was read from
   std::vector<std::string> owners;  // as the platform says: "id 4321", "email a@b.edu"
   bool has_namesake = false;        // another student in its download has the same name
   std::string digest;               // SHA-256 over the taken files; empty if there are none
-  std::string framework;            // the project's version and commit
+  std::string framework;            // Raftlab's version; see FrameworkOf() in grade_view.h
   std::string compiler;             // "g++ 12.2.0"
   std::string raft;                 // the Raft below the services: "own", "reference", or empty
   std::vector<Origin> origins;
