@@ -235,8 +235,9 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
                                                                  : FolderLock::Use::kShared);
   const absl::StatusOr<Store> store = ReadGradedStore(options.out_dir);
   if (!store.ok()) return store.status();
-  const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
+  absl::StatusOr<Catalog> catalog = LoadCatalog(site);
   if (!catalog.ok()) return catalog.status();
+  if (absl::Status status = AddUnbuiltStages(site, &*catalog); !status.ok()) return status;
   const auto tables = ReadTables(catalog->stages, options.out_dir, options.roster);
   if (!tables.ok()) return tables.status();
   Term term = CountTerm(*catalog, *tables, *store);

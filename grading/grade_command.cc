@@ -320,6 +320,7 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   prepared->catalog = *std::move(catalog);
   const absl::Status planned = MakePlan(options, site, prepared->catalog, &prepared->plan);
   if (!planned.ok()) return planned;
+  if (absl::Status status = AddUnbuiltStages(site, &prepared->catalog); !status.ok()) return status;
   if (has_plan && *version != VersionOf(prepared->plan)) {
     return absl::FailedPreconditionError(
         "the plan was made with other tests or another compiler, so the grades could differ: make "

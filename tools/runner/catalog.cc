@@ -159,6 +159,12 @@ absl::StatusOr<Catalog> SelectStages(const Catalog& all, const std::string& want
   }
   return selected;
 }
+
+absl::Status AddUnbuiltStages(const Site& site, Catalog* catalog) {
+  absl::StatusOr<std::vector<Stage>> stages = LoadStages(site);
+  if (stages.ok()) catalog->stages = *std::move(stages);
+  return stages.status();
+}
 // LAB_STAFF end
 
 absl::StatusOr<std::vector<Stage>> LoadStages(const Site& site) {

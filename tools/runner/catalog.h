@@ -59,6 +59,10 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site);
 // LAB_STAFF begin
 // The stages in `wanted` ("2A,2B") and their tests. An empty string selects all stages.
 absl::StatusOr<Catalog> SelectStages(const Catalog& all, const std::string& wanted);
+
+// The launcher builds only the labs that have grades, but a table of deadlines may name later stages.
+// So the catalog of a grades folder gets all stages. Those of the other labs have no tests in it.
+absl::Status AddUnbuiltStages(const Site& site, Catalog* catalog);
 // LAB_STAFF end
 absl::StatusOr<std::vector<Stage>> LoadStages(const Site& site);
 absl::StatusOr<std::vector<UsualCost>> LoadCosts(const Site& site);
