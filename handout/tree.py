@@ -115,6 +115,7 @@ def _manifest_of(lab: Lab, text: str, stages: list[str]) -> str:
     manifest = json.loads(text.removeprefix("\ufeff"))
     last = [stage for stage in lab.stages if stage in stages][-1:] or lab.stages
     manifest |= {"builds_on": lab.builds_on_in(last[0]), "given": lab.given, "optional": [],
+                 "core": [stage for stage in lab.core if stage in stages],
                  "stages": [stage for stage in manifest["stages"] if stage["name"] in stages]}
     return json.dumps(manifest, indent=2, ensure_ascii=False) + "\n"
 
