@@ -121,7 +121,7 @@ def _labs_of(workspace: Workspace, line: CommandLine) -> list[str]:
 def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str]) -> list[str]:
     """Builds the targets, sets the variables that programs read (tools/runner/catalog.h), and returns the command."""
     command = line.command
-    targets = list(dict.fromkeys(target.format(lab=lab) for target in command.targets for lab in labs))
+    targets = [target.format(lab=lab) for target in command.targets for lab in (labs if "{lab}" in target else [""])]
     path, *words = command.program.format(command=command.name).split() or [""]
     if command.preset and not workspace.chosen_preset:  # the program itself is built already with the usual one
         program = workspace.provide([], path).program
