@@ -4,6 +4,10 @@
 // each source. Grading does the same for a student's files, so a missing #include has no effect
 // in either place. Each source still includes the headers that it uses.
 
+#ifdef RAFTLAB_SOFT_ASSERT  // only in the code of a lab
+#include "sim/soft_assert.h"
+#endif
+
 #include <algorithm>
 #include <cstdint>
 #include <deque>

@@ -67,6 +67,8 @@ if(NOT LAB_SANITIZE MATCHES undefined)
 endif()
 # An index out of range ends the run there, in every build (sim/world/signals.cc).
 set(raftlab_code_definitions -D_GLIBCXX_ASSERTIONS)
+# In a lab's code, assert is evaluated, and a failure is a warning (sim/soft_assert.h).
+set(raftlab_assert_options -UNDEBUG -DRAFTLAB_SOFT_ASSERT)
 # Fields that {.name = ...} leaves out have their defaults.
 target_compile_options(raftlab_flags INTERFACE -Wall -Wextra -Wno-missing-field-initializers ${raftlab_code_options})
 # LAB_STAFF begin
@@ -121,7 +123,10 @@ endfunction()
 raftlab_precompile(raftlab_precompiled)
 if(PROJECT_IS_TOP_LEVEL)  # another project gets no lab
   raftlab_precompile(solutions_precompiled)
-  target_compile_options(solutions_precompiled PRIVATE ${raftlab_race_options})
+  target_compile_options(solutions_precompiled PRIVATE ${raftlab_race_options} ${raftlab_assert_options})
+  raftlab_precompile(unwatched_precompiled)  # for ./lab test --coverage
+  target_compile_options(unwatched_precompiled PRIVATE ${raftlab_assert_options})
+  set_target_properties(unwatched_precompiled PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
 # raftlab_link(TARGET targets...): the target and its users in this project get our flags. Other projects keep their own.
@@ -143,7 +148,8 @@ endfunction()
 
 # raftlab_watch(TARGET): the race detector sees the target's code. Its options must come after our other flags.
 function(raftlab_watch target)
-  target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:raftlab_flags,INTERFACE_COMPILE_OPTIONS> ${raftlab_race_options})
+  target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:raftlab_flags,INTERFACE_COMPILE_OPTIONS> ${raftlab_race_options}
+                         ${raftlab_assert_options})
   target_precompile_headers(${target} REUSE_FROM solutions_precompiled)
 endfunction()
 

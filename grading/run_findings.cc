@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "runner/system/plain_text.h"
+#include "sim/warning_kinds.h"
 
 namespace grading {
 namespace {
@@ -26,6 +26,38 @@ std::string WhyLeftOut(const TestResult& result) {
   return "there was no time";
 }
 
+// The first refused system call in the test's runs, or null.
+const std::string* RefusalIn(const TestResult& result) {
+  for (const Run& run : result.runs) {
+    for (const std::string& warning : run.warnings) {
+      if (warning.starts_with(sim::kRefusalWarning)) return &warning;
+    }
+  }
+  return nullptr;
+}
+
+// The solution may be correct on a real machine, so a person must decide. An error asks for that look.
+void AddLossByRefusal(const StageScore& stage, const Results& results,
+                      std::vector<Finding>* findings) {
+  const std::string* refusal = nullptr;
+  double weight = 0;  // of the tests that have both a loss and a refusal
+  for (const TestResult& result : results.tests) {
+    const auto score = std::ranges::find(stage.tests, result.test.name, &TestScore::test);
+    if (score == stage.tests.end() || result.losses() == 0 || RefusalIn(result) == nullptr)
+      continue;
+    weight += score->weight;
+    if (refusal == nullptr) refusal = RefusalIn(result);
+  }
+  const double half = stage.possible / 2;
+  if (stage.points >= half || weight <= half) return;
+  findings->push_back({.severity = Finding::Severity::kError,
+                       .kind = "lost-by-refusal",
+                       .text = absl::StrCat("Stage ", stage.stage.name,
+                                            " has lost most of its points in tests in which ",
+                                            PlainText(*refusal), "."),
+                       .stages = {stage.stage.name}});
+}
+
 }  // namespace
 
 void AddRemarks(const Results& results, std::vector<Finding>* findings) {
@@ -40,7 +72,7 @@ void AddRemarks(const Results& results, std::vector<Finding>* findings) {
     for (const Run& run : result.runs) {
       for (const std::string& note : run.notes) add("unusual", note, run);
       for (const std::string& warning : run.warnings) {
-        if (absl::StrContains(warning, "asked the operating system")) {
+        if (warning.starts_with(sim::kRefusalWarning)) {
           add("refused-call", warning, run);
         }
       }
@@ -50,6 +82,7 @@ void AddRemarks(const Results& results, std::vector<Finding>* findings) {
 
 void AddOpenPoints(const ScoreSheet& sheet, const Results& results,
                    std::vector<Finding>* findings) {
+  for (const StageScore& stage : sheet.stages) AddLossByRefusal(stage, results, findings);
   for (const TestResult& result : results.tests) {
     for (const StageScore& stage : sheet.stages) {
       const auto score = std::ranges::find(stage.tests, result.test.name, &TestScore::test);

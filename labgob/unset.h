@@ -14,6 +14,13 @@ namespace labgob {
 // The heap of sim/ fills new blocks with the first byte. g++ and clang fill local variables with the others.
 inline constexpr uint8_t kFillBytes[] = {0x5a, 0xfe, 0xaa};
 
+// The other compiler's pattern is an ordinary number, such as the mask 0xAAAAAAAA.
+#ifdef __clang__
+constexpr uint8_t kFillOfLocals = kFillBytes[2];
+#else
+constexpr uint8_t kFillOfLocals = kFillBytes[1];
+#endif
+
 template <class T>
 [[gnu::always_inline]] inline bool IsUnset(const T& value) {
   if constexpr (std::is_same_v<T, bool>) {
@@ -22,8 +29,7 @@ template <class T>
     using Bits = std::conditional_t<sizeof(T) == 4, uint32_t, uint64_t>;
     constexpr Bits kOnes = ~Bits{0} / 0xff;
     const auto bits = std::bit_cast<Bits>(value);
-    return bits == kOnes * kFillBytes[0] || bits == kOnes * kFillBytes[1] ||
-           bits == kOnes * kFillBytes[2];
+    return bits == kOnes * kFillBytes[0] || bits == kOnes * kFillOfLocals;
   } else {
     return false;
   }

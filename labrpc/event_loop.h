@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // For a protocol that is written with callbacks: one-way messages, ticks, and requests of clients.
-// The callbacks run one at a time, so the protocol needs no lock. A callback must not wait.
+// The callbacks run one at a time, so the protocol needs no lock. A callback must not wait. All
+// callbacks run as the thread that has constructed the loop, with its id and its thread_local variables.
 //
 //   loop_.On<Vote>("Vote", [this](int from, const Vote& vote) { ... });
 //   loop_.Every(absl::Milliseconds(10), [this] { loop_.Send(1, "Vote", Vote{...}); });
@@ -24,6 +25,7 @@
 #include "sim/machine.h"
 #include "sim/mutex.h"
 #include "sim/sim.h"
+#include "sim/thread_identity.h"
 
 namespace labrpc {
 
@@ -38,6 +40,7 @@ class EventLoop {
   void On(std::string_view method, Function receive) {
     service_.Handle<Letter<Message>>(method, [this, receive](const Letter<Message>& letter) {
       const sim::MutexLock lock(&mu_);
+      const sim::ThreadIdentity::Scope as_owner(&owner_);
       receive(letter.from, letter.message);
       return true;
     });
@@ -50,10 +53,13 @@ class EventLoop {
     service_.Handle<Args>(method, [this, receive](const Args& args) {
       const auto call = std::make_shared<OpenCall<Reply>>();
       const sim::MutexLock lock(&mu_);
-      receive(args, std::function<void(Reply)>([call](Reply reply) {
-                if (!call->reply.has_value()) call->reply = std::move(reply);
-                call->answered.WakeAll();
-              }));
+      {
+        const sim::ThreadIdentity::Scope as_owner(&owner_);
+        receive(args, std::function<void(Reply)>([call](Reply reply) {
+                  if (!call->reply.has_value()) call->reply = std::move(reply);
+                  call->answered.WakeAll();
+                }));
+      }
       while (!call->reply.has_value()) call->answered.Wait(&mu_);
       return *call->reply;
     });
@@ -65,6 +71,7 @@ class EventLoop {
       while (true) {
         sim::SleepFor(period);
         const sim::MutexLock lock(&mu_);
+        const sim::ThreadIdentity::Scope as_owner(&owner_);
         tick();
       }
     });
@@ -98,6 +105,7 @@ class EventLoop {
   const std::string name_;
   Service service_;
   sim::Mutex mu_;
+  sim::ThreadIdentity owner_;
 };
 
 }  // namespace labrpc

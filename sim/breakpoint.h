@@ -21,6 +21,7 @@ struct Breakpoint {
 
   NodeId node = kJudge;
   Nanos at = kNever;
+  bool stops_at_asserts = false;
 };
 
 inline Breakpoint g_breakpoint;

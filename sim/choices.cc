@@ -114,6 +114,8 @@ bool Choices::Chance(uint64_t times, uint64_t out_of, const char* site) {
   return Choose(out_of, site) >= out_of - times;
 }
 
+uint64_t Choices::Peek() const { return Mix(state_[1], state_[2]); }
+
 uint64_t Choices::Bits(const char* site) {
   if (replay_ != nullptr) {
     return Remember(0, replayed_ < replay_->size() ? (*replay_)[replayed_++].value : 0, site);

@@ -75,6 +75,9 @@ class Choices {
   // Returns 64 random bits, for generators that need raw words.
   uint64_t Bits(const char* site);
 
+  // Returns 64 bits that follow from the seed. This is no draw, so all later choices stay the same.
+  uint64_t Peek() const;
+
  private:
   uint64_t NextWord();
   uint64_t Remember(uint64_t n, uint64_t value, const char* site);

@@ -41,6 +41,8 @@ struct Failure {
   Diagnosis diagnosis = {};         // if it is empty, a Diagnoser may add one (world/diagnoser.h)
   bool may_be_memory_error = false;
   std::vector<Origin> misuse = {};  // of an isolated server (races/misuse.h)
+  std::vector<std::string> warnings =
+      {};  // of an isolated server; the failure has cut their step short
 };
 
 // A failure with the rule and its verdict. REQUIRES: the rule is a constant of a table.

@@ -25,6 +25,7 @@
 #include "sim/rules.h"
 #include "sim/system_random.h"
 #include "sim/threads/places.h"
+#include "sim/threads/thread.h"
 
 namespace sim {
 namespace {
@@ -51,10 +52,35 @@ bool IsCpuClock(clockid_t clock) {
 
 bool HasVirtualClocks() { return g_in_world || AgeOfLoading().has_value(); }
 
+// A test may measure its real CPU time. That of a server must follow from the seed.
+bool IsVirtual(clockid_t clock) {
+  return IsCpuClock(clock) ? threads::IsOnNode() || AgeOfLoading().has_value() : HasVirtualClocks();
+}
+
+// How far the standard clocks of this machine are ahead. Programs seed generators from a clock, and
+// expect different numbers on machines that boot together. So the machine's number sets both the
+// microseconds and the last digits. The skew is less than the 50 us of the fastest message, so no
+// message seems to arrive before it was sent.
+Nanos ClockSkew() {
+  if (!threads::IsOnNode()) return 0;
+  const Nanos node = Machine::Current()->id();
+  const auto random = static_cast<Nanos>(threads::OwnProcess().random_bits % 30);
+  return node % 7 * 7'000 + random * 100 + node % 100;
+}
+
+// The value of the clock at the beginning of the run.
+Nanos StartOf(clockid_t clock) {
+  if (IsWallClock(clock)) return kEpochSeconds * kSecond;
+  if (!IsCpuClock(clock)) return kBootSeconds * kSecond;
+  if (!threads::IsOnNode()) return kSecond;
+  return static_cast<Nanos>(threads::OwnProcess().random_bits % kSecond) + kSecond;
+}
+
 timespec VirtualTimespec(clockid_t clock) {
+  threads::BeforeClockRead();
   NoteLookAtClock();
-  const Nanos start = (IsWallClock(clock) ? kEpochSeconds : kBootSeconds) * kSecond;
-  const Nanos now = start + VirtualNow() - AgeOfLoading().value_or(0) % start;
+  const Nanos start = StartOf(clock);
+  const Nanos now = start + VirtualNow() + ClockSkew() - AgeOfLoading().value_or(0) % start;
   timespec result;
   result.tv_sec = now / kSecond;
   result.tv_nsec = now % kSecond;
@@ -73,6 +99,11 @@ bool InFiber() { return g_in_world && CurrentFiber() != nullptr; }
 // The judge's own fibers may wait for the files of isolated servers.
 bool IsWaitOfProgram(bool has_files) {
   return InFiber() && (!has_files || Machine::Current()->id() != kJudge);
+}
+
+bool HasFiles(int count, const fd_set* reads, const fd_set* writes, const fd_set* errors) {
+  const bool has_sets = reads != nullptr || writes != nullptr || errors != nullptr;
+  return count > 0 && has_sets;
 }
 
 // A wait for no file is a sleep.
@@ -118,10 +149,17 @@ void SetWorldTime(Nanos now) { g_world_time = now; }
 extern "C" {
 
 int clock_gettime(clockid_t clock, timespec* out) noexcept {
-  if (!sim::HasVirtualClocks() || sim::IsCpuClock(clock))
-    return SIM_REAL(clock_gettime)(clock, out);
+  if (!sim::IsVirtual(clock)) return SIM_REAL(clock_gettime)(clock, out);
   *out = sim::VirtualTimespec(clock);
   return 0;
+}
+
+// glibc's version calls clock_gettime directly, where no replacement applies. It is weak, so that a
+// solution may still have a variable with this name.
+[[gnu::weak]] clock_t clock() noexcept {
+  timespec used;
+  clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
+  return used.tv_sec * CLOCKS_PER_SEC + used.tv_nsec / (sim::kSecond / CLOCKS_PER_SEC);
 }
 
 #if __GLIBC_PREREQ(2, 31)
@@ -184,13 +222,23 @@ int poll(pollfd* files, nfds_t count, int millis) {
 }
 
 int select(int count, fd_set* reads, fd_set* writes, fd_set* errors, timeval* timeout) {
-  const bool has_files = count > 0 && (reads != nullptr || writes != nullptr || errors != nullptr);
+  const bool has_files = sim::HasFiles(count, reads, writes, errors);
   if (!sim::IsWaitOfProgram(has_files))
     return SIM_REAL(select)(count, reads, writes, errors, timeout);
   return sim::WaitForFiles("select()", has_files,
                            timeout == nullptr
                                ? absl::InfiniteDuration()
                                : absl::DurationFromTimeval(std::exchange(*timeout, {})));
+}
+
+int pselect(int count, fd_set* reads, fd_set* writes, fd_set* errors, const timespec* timeout,
+            const sigset_t* signals) {
+  const bool has_files = sim::HasFiles(count, reads, writes, errors);
+  if (!sim::IsWaitOfProgram(has_files))
+    return SIM_REAL(pselect)(count, reads, writes, errors, timeout, signals);
+  return sim::WaitForFiles(
+      "pselect()", has_files,
+      timeout == nullptr ? absl::InfiniteDuration() : absl::DurationFromTimespec(*timeout));
 }
 
 int epoll_wait(int poller, epoll_event* events, int most, int millis) {

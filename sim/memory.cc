@@ -11,6 +11,7 @@
 
 #include "sim/races/detector.h"
 #include "sim/races/lifetimes.h"
+#include "sim/real.h"
 
 #if defined(__SANITIZE_ADDRESS__)  // AddressSanitizer has its own heap and finds more errors
 
@@ -110,6 +111,8 @@ size_t SizeOf(const void* block) { return g_size_of_run[OffsetOf(block) / kRunBy
 
 size_t BytesOf(const void* block) { return kSizes[SizeOf(block)]; }
 
+size_t BytesInLibc(void* block) { return SIM_REAL(malloc_usable_size)(block); }
+
 // Returns true if the block was in use before.
 bool ToggleLive(const void* block) {
   const size_t unit = OffsetOf(block) / kUnit;
@@ -155,7 +158,7 @@ void Free(void* block) {
 
 void FreeLarge(void* block) {
   if (races::g_looks_closely && races::IsWatchedFiber() && block != nullptr) {
-    const size_t bytes = malloc_usable_size(block);
+    const size_t bytes = BytesInLibc(block);
     block = races::NoteFree(std::memset(block, kFreedByte, bytes), bytes, /*is_small=*/false);
   }
   __libc_free(block);
@@ -163,7 +166,7 @@ void FreeLarge(void* block) {
 
 void ForgetAccesses(void* block) {
   if (!races::g_has_history) return;
-  races::Forget(block, IsOurs(block) ? BytesOf(block) : malloc_usable_size(block));
+  races::Forget(block, malloc_usable_size(block));
 }
 
 int64_t IfLarge(size_t bytes) {
@@ -172,7 +175,7 @@ int64_t IfLarge(size_t bytes) {
 
 // Counts a block of libc that is new (+1) or about to be freed (-1), and returns the block.
 void* Count(int sign, void* block) {
-  if (g_guarded) g_large_bytes += sign * IfLarge(malloc_usable_size(block));
+  if (g_guarded) g_large_bytes += sign * IfLarge(BytesInLibc(block));
   return block;
 }
 
@@ -196,6 +199,7 @@ void RunWhenHeapIsFree(void (*action)()) {
 }
 
 void GuardMemory() {
+  BytesInLibc(nullptr);  // the first call uses dlsym, which must not happen inside of malloc
   g_guarded = true;
   mallopt(M_PERTURB, kFreedByte);
   if (g_heap != nullptr) return;
@@ -230,6 +234,10 @@ void free(void* block) noexcept {
   const sim::Change change;
   sim::ForgetAccesses(block);
   sim::IsOurs(block) ? sim::Free(block) : sim::FreeLarge(sim::Count(-1, block));
+}
+
+size_t malloc_usable_size(void* block) noexcept {
+  return sim::IsOurs(block) ? sim::BytesOf(block) : sim::BytesInLibc(block);
 }
 
 void* realloc(void* block, size_t bytes) noexcept {

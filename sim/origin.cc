@@ -9,7 +9,6 @@
 #include "sim/scheduler.h"
 
 namespace sim {
-namespace {
 
 const Frame& FrameOf(const void* return_address) {
   static auto* const known = new std::map<const void*, Frame>;  // dladdr is slow
@@ -23,8 +22,6 @@ const Frame& FrameOf(const void* return_address) {
   }
   return frame->second;
 }
-
-}  // namespace
 
 // Code without frame pointers gives wrong addresses, which name no line.
 [[gnu::noinline, gnu::no_sanitize_address]] Trail TrailOf(const Fiber& fiber) {

@@ -16,6 +16,9 @@ namespace sim {
 // The callers of this function. REQUIRES: `fiber` is the calling fiber.
 Trail TrailOf(const Fiber& fiber);
 
+// The module and the offset of the call that returns to this address.
+const Frame& FrameOf(const void* return_address);
+
 Origin OriginOf(const std::string& fiber, const Trail& trail, const void* started_by);
 
 // The origin of the calling fiber, at this call. REQUIRES: a fiber calls it.

@@ -59,6 +59,7 @@ class Algorithm final : public boost::fibers::algo::algorithm {
 
 struct Scheduler {
   Scheduler() {
+    // Boost.Fiber keeps the running context in a private thread_local variable, which no switch may copy.
     threads::Storage::ShareChangesOf([]() -> const void* { return context::active(); });
     algorithm = new Algorithm;
     context::active()->get_scheduler()->set_algo(algorithm);
@@ -161,7 +162,7 @@ void RunBodies(Fiber* fiber) {
     fiber->machine->AtWindow(Windows::Kind::kStart, {});
     fiber->body();
     fiber->body = nullptr;  // on this fiber, because captured values may wait in a destructor
-    fiber->thread->storage->RunDestructors();
+    threads::EndThread();
     fiber->machine->FinishCurrent();
   }
 }

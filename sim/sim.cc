@@ -8,6 +8,7 @@
 #include "sim/clock.h"
 #include "sim/entry.h"
 #include "sim/machine.h"
+#include "sim/threads/waits.h"
 
 namespace sim {
 namespace {
@@ -34,7 +35,7 @@ void Yield() {
   Here().Yield();
 }
 
-absl::Time Now() { return WorldEpoch() + absl::Nanoseconds(Here().clock()); }
+absl::Time Now() { return absl::FromUnixNanos(internal::ReadUnixNanos()); }
 
 void SleepFor(absl::Duration duration, const char* file, int line) {
   const Entry entry;
@@ -76,6 +77,11 @@ void LogLine(Topic topic, std::string line) {
 }
 
 Nanos NowNanos() { return Here().clock(); }
+
+int64_t ReadUnixNanos() {
+  threads::BeforeClockRead();
+  return absl::ToUnixNanos(WorldEpoch()) + Here().clock();
+}
 
 }  // namespace internal
 }  // namespace sim

@@ -33,8 +33,17 @@ void Go(std::string name, std::function<void()> body);
 // Lets other ready fibers run.
 void Yield();
 
+namespace internal {
+int64_t ReadUnixNanos();
+}
+
 // Returns virtual time. It is the same for every node, and only differences have a meaning.
-absl::Time Now();
+//
+// g++ hides the write in `field = Now();` from the race detector, unless the call is inlined. With
+// gnu_inline, this body only serves for inlining, and the symbol stays in sim.cc.
+[[gnu::gnu_inline]] extern inline absl::Time Now() {
+  return absl::FromUnixNanos(internal::ReadUnixNanos());
+}
 
 // Waits for `duration` of virtual time. Other fibers run in the meantime.
 void SleepFor(absl::Duration duration, const char* file = __builtin_FILE(),

@@ -12,6 +12,8 @@
 #include <unistd.h>
 #include <utility>
 
+#include "absl/base/config.h"
+#include "absl/types/span.h"
 #include "sim/clock.h"
 #include "sim/machine.h"
 
@@ -161,3 +163,39 @@ unsigned int std::random_device::_M_getval() {
   unsigned int value = 0;
   return getrandom(&value, sizeof(value), 0) == static_cast<ssize_t>(sizeof(value)) ? value : 0;
 }
+
+// absl::BitGen takes its seed from a pool of the whole process. Machines in one process would share that
+// pool, and conda-forge's Abseil fills it from /dev/urandom. These internal functions of Abseil give each
+// machine its own numbers instead (threads/README.md).
+namespace absl {
+ABSL_NAMESPACE_BEGIN
+namespace random_internal {
+
+// Newer versions.
+void GetEntropyFromRandenPool(void* buffer, size_t length) { arc4random_buf(buffer, length); }
+
+// Older versions. Their header forbids a specialisation, so this file declares the class itself.
+template <class Word>
+class RandenPool {
+ public:
+  static void Fill(Span<Word> words);
+};
+template <>
+void RandenPool<uint8_t>::Fill(Span<uint8_t> words) {
+  arc4random_buf(words.data(), words.size());
+}
+template <>
+void RandenPool<uint32_t>::Fill(Span<uint32_t> words) {
+  arc4random_buf(words.data(), words.size() * sizeof(uint32_t));
+}
+
+// For the salt of a seed sequence. It is weak, because a static Abseil has it in an object that is
+// needed for other functions. That version calls getentropy.
+[[gnu::weak]] bool ReadSeedMaterialFromOSEntropy(Span<uint32_t> words) {
+  arc4random_buf(words.data(), words.size() * sizeof(uint32_t));
+  return true;
+}
+
+}  // namespace random_internal
+ABSL_NAMESPACE_END
+}  // namespace absl

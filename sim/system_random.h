@@ -22,7 +22,7 @@ void EndLoading();
 // The time by which the clocks are behind the start of a run. Empty unless a program is loading.
 std::optional<Nanos> AgeOfLoading();
 
-// All machines have the same clocks. So srand() ignores its argument right after this call.
+// All machines have nearly the same clocks. So srand() ignores its argument right after this call.
 void NoteLookAtClock();
 // The machine begins a life, without the effect of any srand().
 void ForgetSeedOf(const Machine* machine);

@@ -55,7 +55,7 @@ add_custom_command(OUTPUT ${included} COMMAND ${find_included} DEPENDS ${include
 add_custom_target(included_by_tests ALL DEPENDS ${included})
 
 # raftlab_set_apart(TEST...): compiles two kinds of test files alone. A hidden test must stay out of the students'
-# package. A test that a student has added to a handout earns no points.
+# package. A test that a student has added to a handout earns no points, and sets has_own_tests.
 function(raftlab_set_apart)
   set(manifest ${PROJECT_SOURCE_DIR}/MANIFEST.sha256)
   if(EXISTS ${manifest})
@@ -69,18 +69,25 @@ function(raftlab_set_apart)
     elseif(given AND place EQUAL -1)
       set_source_files_properties(${file} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                                                      COMPILE_OPTIONS -includetests/harness/own_tests.h)
+      set(has_own_tests ON PARENT_SCOPE)
     endif()
   endforeach()
 endfunction()
 
 # cmake/lab_targets.cmake needs these two.
 function(raftlab_unwatched_code name lab)
-  raftlab_objects(${name} SOURCES ${ARGN} DEPS ${lab})
+  add_library(${name} OBJECT ${ARGN})
+  raftlab_link(${name} ${lab})
+  target_compile_options(${name} PRIVATE ${raftlab_assert_options})
+  target_precompile_headers(${name} REUSE_FROM unwatched_precompiled)
 endfunction()
 function(raftlab_test_program name lab host)
   add_executable(${name} $<TARGET_OBJECTS:${host}>)
   if(host STREQUAL remote_host)
     target_link_libraries(${name} PRIVATE sim_isolation ${lab}_test_objects)
+    if(has_own_tests)  # they may call the student's classes
+      target_link_libraries(${name} PRIVATE ${lab})
+    endif()
   else()
     target_sources(${name} PRIVATE ${raftlab_explain})
     target_link_libraries(${name} PRIVATE ${ARGN} ${lab}_test_objects ${lab})

@@ -19,6 +19,11 @@ class LibraryProgramsTest(SampleCase):
             self.build(project)
             self.assertIn("register.one-copy", self.expect(1, project / "build/register_tests", "--seeds", "200"))
             self.assertIn("PASSED  ] 1 test", self.expect(0, project / "build/calls_tests"))
+        threads = self.unpack("library-threads-7d3ec6a7")
+        self.build(threads)
+        said = self.expect(0, threads / "build/user_tests", "--seed", "1", "--gtest_death_test_style=threadsafe")
+        self.assertIn("PASSED  ] 9 tests", said)
+        self.assertNotIn("warning:", said)
         self.build(project, "-DRAFTLAB_DIRECT_CALLS=ON")
         self.assertIn("Call has another meaning", self.expect(1, project / "build/calls_tests"))
 

@@ -212,13 +212,38 @@ TEST(Clocks, AbseilsDoesNotMoveByItself) {
 TEST(Clocks, TheDateIsTheSameInEveryRun) {
   const auto date = [] {
     Print(absl::FormatTime(sim::Now(), absl::UTCTimeZone()));
-    Print(absl::FormatTime(absl::Now(), absl::UTCTimeZone()));
+    Print(absl::FormatTime("%FT%H:%M:%E3S", absl::Now(), absl::UTCTimeZone()));
     Print(absl::StrCat(time(nullptr)));
   };
   const std::string first = OutputOf(date, 1);
   EXPECT_THAT(first, HasSubstr("2001-09-09T01:46:40"));
   EXPECT_THAT(first, HasSubstr("1000000000"));
   EXPECT_EQ(OutputOf(date, 2), first);
+}
+
+TEST(Clocks, MachinesThatBootTogetherDifferByLessThanAMessageTakes) {
+  constexpr int kNodes = 7;
+  const RunResult result = RunAndExpectPass({
+      .nodes = kNodes,
+      .program =
+          [](const BootImage& image) {
+            Report(absl::StrCat("skew", image.node),
+                   absl::ToInt64Microseconds(absl::Now() - sim::Now()));
+            Report(absl::StrCat("steady", image.node),
+                   std::chrono::steady_clock::now().time_since_epoch().count());
+            Report(absl::StrCat("cpu", image.node), clock());
+          },
+  });
+  for (const char* clock : {"skew", "steady", "cpu"}) {
+    std::set<int64_t> values;
+    for (int node = 0; node < kNodes; ++node)
+      values.insert(result.stats.at(absl::StrCat(clock, node)));
+    EXPECT_EQ(std::ssize(values), kNodes) << clock;
+  }
+  for (int node = 0; node < kNodes; ++node) {
+    EXPECT_THAT(result.stats.at(absl::StrCat("skew", node)),
+                ::testing::AllOf(::testing::Ge(0), ::testing::Lt(50)));
+  }
 }
 
 TEST(Clocks, StandardSleepsTakeVirtualTime) {

@@ -60,6 +60,17 @@ TEST(Exits, PrintingAGigabyteIsStopped) {
   EXPECT_EQ(result.output.size(), size_t{64} << 10);
 }
 
+TEST(Exits, AFullLogFileIsOnlyAWarning) {
+  const RunResult result = RunStudent([] {
+    FILE* const log = std::tmpfile();
+    std::fseek(log, kOutputLimitBytes, SEEK_SET);
+    std::fputs("one more line", log);
+    std::fclose(log);
+  });
+  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
+  EXPECT_THAT(result.warnings, ::testing::ElementsAre(HasSubstr("has reached 16 MiB")));
+}
+
 // ---- Shared memory. ----
 
 TEST(SharedMemory, WakingAnotherNodesFiberIsNamed) {

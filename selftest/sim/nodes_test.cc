@@ -162,7 +162,21 @@ const std::map<std::string, Program>& Programs() {
            while (true) much.push_back(new char[size_t{64} << 20]);
          }},
         {"flood", Flood}, {"open", [] { Said("open", open("/etc/passwd", O_RDONLY)); }},
-        {"write file", [] { Said("write file", open("/tmp/x", O_WRONLY | O_CREAT, 0600)); }},
+        {"write file",
+         [] { Said("write file", open("/tmp/x", O_WRONLY | O_CREAT | O_EXCL, 0600)); }},
+        {"log",
+         [] {
+           const int file = open("/no/such/folder/log", O_RDWR | O_CREAT, 0600);
+           char byte = 0;
+           Say(absl::StrCat("wrote ", write(file, "x", 1)));
+           lseek(file, 0, SEEK_SET);
+           Say(absl::StrCat("read ", read(file, &byte, 1)));
+         }},
+        {"crash after refusal",
+         [] {
+           FILE* const file = std::fopen("/dev/null", "r");
+           Say(std::to_string(UseNullPointer(reinterpret_cast<int*>(file))));
+         }},
         {"socket", [] { Said("socket", socket(AF_INET, SOCK_STREAM, 0)); }},
         {"fork", [] { Said("fork", fork()); }},
         {"spawn",

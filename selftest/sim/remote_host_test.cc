@@ -170,6 +170,18 @@ TEST_F(RemoteNodes, TheSystemIsRefusedWithAWarning) {
   }
 }
 
+TEST_F(RemoteNodes, ALogGoesNowhere) {
+  const RunResult result = Run("log");
+  EXPECT_THAT(result.output, testing::AllOf(HasSubstr("wrote 1"), HasSubstr("read 0")));
+  EXPECT_THAT(result.warnings, testing::IsEmpty());
+}
+
+TEST_F(RemoteNodes, ACrashNamesTheRefusalOfItsStep) {
+  const RunResult result = Run("crash after refusal");
+  EXPECT_EQ(VerdictName(result.verdict), "crash");
+  EXPECT_THAT(result.message, HasSubstr("\"openat\" at selftest/sim/nodes_test.cc:"));
+}
+
 #if defined(__x86_64__)
 TEST_F(RemoteNodes, TheCycleCounterIsSwitchedOff) {
   const RunResult result = Run("cycle counter");

@@ -16,6 +16,8 @@ namespace standard {
 struct Program {
   void (*body)();
   std::string report;  // a pattern for its report; empty: each seed passes without a warning
+  std::string assumption =
+      "";  // about another library; if the program goes wrong, it no longer holds
 };
 using Programs = std::map<std::string, Program>;
 
@@ -31,6 +33,11 @@ inline void Twice(const std::function<void()>& body) { Together(body, body); }
 #define PROGRAM(name, report)                                                             \
   void name();                                                                            \
   const bool k##name = standard_programs()->emplace(#name, Program{name, report}).second; \
+  void name()
+#define ASSUMPTION(name, report, sentence)                                         \
+  void name();                                                                     \
+  const bool k##name =                                                             \
+      standard_programs()->emplace(#name, Program{name, report, sentence}).second; \
   void name()
 #define WANT(condition) SIM_REQUIRE(condition, "wrong result: " #condition)
 

@@ -1,11 +1,15 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
+#include <cstdlib>
 #include <dlfcn.h>
+#include <fstream>
 #include <set>
+#include <sstream>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "selftest/standard/programs.h"
@@ -66,9 +70,19 @@ std::string ReportOf(const sim::RunResult& result) {
                        " ");
 }
 
+// The beginning of each message about a program.
+std::string TitleOf(const std::string& name, const Program& program) {
+  if (program.assumption.empty()) return name;
+  return absl::StrCat("Raftlab assumes that ", program.assumption,
+                      ", and this no longer holds. sim/threads/README.md explains ", name);
+}
+
 class Standard : public testing::Test {
  protected:
-  void SetUp() override { ASSERT_TRUE(sim::StartNodeHost({NODE_HOST, PROGRAMS}).ok()); }
+  void SetUp() override {
+    setenv("TZ", "UTC", 1);  // as in tests/harness/local_host.cc
+    ASSERT_TRUE(sim::StartNodeHost({NODE_HOST, PROGRAMS}).ok());
+  }
   void TearDown() override { sim::StopNodeHost(); }
 };
 
@@ -86,11 +100,13 @@ TEST_F(Standard, RightProgramsPassInTheSameWayInBothModes) {
         const bool is_clean = result.verdict == sim::Verdict::kPass && result.races.empty() &&
                               result.warnings.empty();
         EXPECT_TRUE(is_clean && result.stats.size() == 2)
-            << name << ", seed " << seed << ", way " << way << ": " << ReportOf(result);
+            << TitleOf(name, program) << ", seed " << seed << ", way " << way << ": "
+            << ReportOf(result);
         ends.insert(result.stats);
       }
       // Machines in one process share a static variable.
-      EXPECT_EQ(ends.size(), name == "FirstUses" ? 2U : 1U) << name << ", seed " << seed;
+      EXPECT_EQ(ends.size(), name == "FirstUses" ? 2U : 1U)
+          << TitleOf(name, program) << ", seed " << seed;
     }
   }
 }
@@ -101,7 +117,8 @@ TEST_F(Standard, WrongProgramsAreNamedInBothModes) {
     for (const bool is_isolated : {false, true}) {
       const std::string report =
           ReportOf(RunProgram(name, is_isolated, {.verbose = true, .finds_races = true}));
-      EXPECT_THAT(report, testing::ContainsRegex(program.report)) << name << is_isolated;
+      EXPECT_THAT(report, testing::ContainsRegex(program.report))
+          << TitleOf(name, program) << (is_isolated ? ", isolated" : "");
       EXPECT_THAT(report, testing::Not(testing::ContainsRegex("code:|_M_run"))) << name;
     }
   }
@@ -111,6 +128,15 @@ TEST_F(Standard, AMisuseInAPassingRunIsAWarning) {
   const sim::RunResult result = RunProgram("LocalOfAnEndedFiber", true, {.finds_races = true});
   EXPECT_EQ(result.verdict, sim::Verdict::kPass);
   EXPECT_THAT(result.warnings, testing::ElementsAre(testing::StartsWith("mistake of C++: ")));
+}
+
+TEST(Assumptions, ThePageExplainsEach) {
+  std::stringstream page;
+  page << std::ifstream(ASSUMPTIONS_PAGE).rdbuf();
+  for (const auto& [name, program] : All()) {
+    const bool is_listed = page.str().find("| `" + name + "` |") != std::string::npos;
+    EXPECT_EQ(is_listed, !program.assumption.empty()) << name;
+  }
 }
 
 TEST(Marks, OtherTextStays) {

@@ -7,7 +7,6 @@
 #include <shared_mutex>
 #include <thread>
 
-#include "absl/synchronization/mutex.h"
 #include "labrpc/labrpc.h"
 #include "selftest/standard/programs.h"
 #include "sim/channel.h"
@@ -77,12 +76,6 @@ PROGRAM(JoinUnderLock, "deadlock.*waits to join a thread at " HERE) {
 
 PROGRAM(Cancel, "no pthread_cancel.*" HERE) { pthread_cancel(pthread_self()); }
 
-PROGRAM(AbseilWaits, "wait inside of absl::Mutex.*" HERE) {
-  absl::Mutex mutex;
-  const absl::MutexLock lock(&mutex);
-  absl::CondVar().Wait(&mutex);
-}
-
 // ---- Memory. ----
 
 [[gnu::noinline]] void StartCounting() {
@@ -116,11 +109,6 @@ PROGRAM(SmallBlock, "reads freed memory: " HERE ".*freed here: " HERE ".*wrong r
   ReadAfterGrowth(4);
 }
 PROGRAM(LargeBlock, "reads freed memory: " HERE ".*freed here: " HERE) { ReadAfterGrowth(4000); }
-
-PROGRAM(EraseInALoop, "moves an iterator in freed memory: " HERE) {
-  std::set<int> numbers = {1, 2, 3};
-  for (const int number : numbers) numbers.erase(number);
-}
 
 PROGRAM(DamagedStack, "\"program\" on node 0 used a null pointer") {
   static_cast<volatile uintptr_t*>(__builtin_frame_address(0))[1] = 8;  // the return address

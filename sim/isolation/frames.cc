@@ -344,6 +344,7 @@ void WriteFailed(const Failure& failure, std::string* out) {
   PutBacktrace(failure.backtrace, &writer);
   writer.Number(static_cast<uint8_t>(failure.may_be_memory_error));
   PutOrigins(failure.misuse, &writer);
+  if (!failure.warnings.empty()) writer.Texts(failure.warnings);
 }
 
 absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
@@ -356,6 +357,8 @@ absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
   failure->backtrace = TakeBacktrace(&reader);
   failure->may_be_memory_error = reader.Bool();
   failure->misuse = TakeOrigins(&reader);
+  if (!reader.AtEnd().ok()) failure->warnings = reader.Texts();
+  CutLines(&failure->warnings);
   if (!verdict.has_value()) return absl::InvalidArgumentError("a failure has no known verdict");
   failure->verdict = *verdict;
   return reader.AtEnd();

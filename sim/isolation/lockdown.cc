@@ -3,31 +3,39 @@
 #include "sim/isolation/lockdown.h"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <execinfo.h>
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <linux/seccomp.h>
+#include <optional>
 #include <seccomp.h>
+#include <span>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <ucontext.h>
 #include <unistd.h>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
 #include "sim/isolation/node_control.h"
 #include "sim/isolation/old_systems.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
+#include "sim/threads/places.h"
+#include "sim/warning_kinds.h"
 #include "sim/world/run.h"
 
 namespace sim {
@@ -37,13 +45,17 @@ namespace {
 constexpr rlim_t kMostMemoryBytes =
     (rlim_t{1} << 30) +
     run_rules::kResources.count(3) * ((run_rules::kNoCrash.count() << 10) + kGuardBytes);
-constexpr int kSystemCalls = 1024;
 constexpr int64_t kNodeProcessId = 2;
 
-// Written by the signal handler, read between steps.
-bool g_any_refused = false;
-bool g_refused[kSystemCalls];
-bool g_told[kSystemCalls];
+// The first refusal of a system call. The signal handler writes it, so it needs no heap.
+struct Refusal {
+  int call;
+  std::array<void*, 32> callers;
+};
+std::array<Refusal, 64> g_refusals;
+size_t g_refusal_count = 0;
+size_t g_told_refusals = 0;
+size_t g_host_modules = 0;
 
 [[noreturn]] void Die(const char* what) {
   std::fprintf(stderr, "node host: %s\n", what);
@@ -125,7 +137,8 @@ void AllowRunning(Filter* filter) {
   filter->Allow({SCMP_SYS(brk), SCMP_SYS(munmap), SCMP_SYS(mremap), SCMP_SYS(mprotect),
                  SCMP_SYS(madvise), SCMP_SYS(rt_sigaction), SCMP_SYS(rt_sigreturn),
                  SCMP_SYS(sigaltstack), SCMP_SYS(getrusage), SCMP_SYS(sched_yield),
-                 SCMP_SYS(restart_syscall), SCMP_SYS(close)});
+                 SCMP_SYS(restart_syscall)});
+  filter->AllowIf(SCMP_SYS(close), {AtMost(0, kDiscardedFile - 1)});
   // The process may read its own CPU time, but no clock that it shares with other servers.
   for (const uint64_t clock : {CLOCK_PROCESS_CPUTIME_ID, CLOCK_THREAD_CPUTIME_ID}) {
     filter->AllowIf(SCMP_SYS(clock_gettime), {Is(0, clock)});
@@ -144,6 +157,25 @@ void AllowRunning(Filter* filter) {
   filter->Deny(ENOTTY, SCMP_SYS(ioctl));
   filter->Deny(ENOSYS, SCMP_SYS(getrandom));
   filter->Deny(ENOSYS, kClone3Call);  // some C libraries try it before clone
+}
+
+// The calls of a debug log, apart from those that OnRefusedCall answers. The "error" 0 is a success
+// without any effect.
+void DiscardFiles(Filter* filter) {
+  for (const int call : {SCMP_SYS(writev), SCMP_SYS(lseek)})
+    filter->AllowIf(call, {Is(0, kDiscardedFile)});
+  for (const int call : {SCMP_SYS(close), SCMP_SYS(fsync), SCMP_SYS(fdatasync), SCMP_SYS(ftruncate),
+                         SCMP_SYS(fchmod), SCMP_SYS(flock)}) {
+    filter->Deny(0, call, {Is(0, kDiscardedFile)});
+  }
+  for (const int call : {SCMP_SYS(mkdir), SCMP_SYS(mkdirat), SCMP_SYS(rename), SCMP_SYS(renameat),
+                         SCMP_SYS(renameat2)}) {
+    filter->Deny(0, call);
+  }
+  for (const int call : {SCMP_SYS(statx), SCMP_SYS(access), SCMP_SYS(faccessat), SCMP_SYS(unlink),
+                         SCMP_SYS(unlinkat), SCMP_SYS(rmdir)}) {
+    filter->Deny(ENOENT, call);
+  }
 }
 
 bool IsOneOf(int call, std::initializer_list<long> calls) {
@@ -205,6 +237,55 @@ int64_t ChangeSignalMask(const mcontext_t& machine, sigset_t* mask) {
   return 0;
 }
 
+// Emulates stat. std::filesystem::create_directories looks for a folder to begin with, so a few exist.
+// The argument with the number `path_argument` is the path, and the next one gets the result.
+int64_t DescribePath(const mcontext_t& machine, size_t path_argument) {
+  const std::string_view path = reinterpret_cast<const char*>(ArgumentOf(machine, path_argument));
+  const bool exists = path == "/" || path == "." || path == "/tmp";
+  if (!exists) return -ENOENT;
+  auto* const about = reinterpret_cast<struct stat*>(ArgumentOf(machine, path_argument + 1));
+  *about = {};
+  about->st_mode = S_IFDIR | S_IRWXU;
+  return 0;
+}
+
+// The result of a call that belongs to a discarded file, or nothing for any other call.
+std::optional<int64_t> ResultForDiscardedFile(int call, const mcontext_t& machine) {
+  if (call == SYS_newfstatat) return DescribePath(machine, 1);
+  if (IsOneOf(call, {SCMP_SYS(stat), SCMP_SYS(lstat)})) return DescribePath(machine, 0);
+  if (call == SYS_openat) {
+    // O_EXCL asks whether another process came first, and a debug log has no such question.
+    const uint64_t flags = ArgumentOf(machine, 2);
+    const bool is_log = (flags & O_ACCMODE) != O_RDONLY && (flags & O_EXCL) == 0;
+    return is_log ? std::optional<int64_t>(kDiscardedFile) : std::nullopt;
+  }
+  if (static_cast<int>(ArgumentOf(machine, 0)) != kDiscardedFile) return std::nullopt;
+  const auto second = static_cast<int>(ArgumentOf(machine, 1));
+  if (call == SYS_fcntl) return second == F_GETFL ? O_RDWR : 0;
+  // freopen() of the standard output: the text is still printed.
+  const bool is_dup = call == SCMP_SYS(dup2) || call == SYS_dup3;
+  return is_dup ? std::optional<int64_t>(second) : std::nullopt;
+}
+
+void NoteRefusal(int call) {
+  const std::span noted = std::span(g_refusals).first(g_refusal_count);
+  if (noted.size() == g_refusals.size() || std::ranges::count(noted, call, &Refusal::call) > 0)
+    return;
+  Refusal& refusal = g_refusals[g_refusal_count++];
+  refusal.call = call;
+  backtrace(refusal.callers.data(), static_cast<int>(refusal.callers.size()));
+}
+
+// " at MARK", or "" if the server's code is not among the callers. That code is the module that was
+// loaded after all modules of the node host.
+std::string PlaceOf(const Refusal& refusal) {
+  const std::vector<threads::Module>& modules = threads::FindModules();
+  if (modules.size() <= g_host_modules) return "";
+  const std::string mark = threads::MarkOf(refusal.callers, modules[g_host_modules]);
+  return mark == threads::kMarkBegin ? ""
+                                     : absl::StrCat(" at ", mark, std::string(threads::kMarkEnd));
+}
+
 void OnRefusedCall(int, siginfo_t* info, void* context) {
   const int call = info->si_syscall;
   auto* interrupted = static_cast<ucontext_t*>(context);
@@ -222,7 +303,9 @@ void OnRefusedCall(int, siginfo_t* info, void* context) {
   if (IsOneOf(call, {SYS_kill, SYS_tkill, SYS_tgkill})) {
     FailForEnding("sent a signal (abort(), or a failed assertion?)");
   }
-  if (call >= 0 && call < kSystemCalls) g_refused[call] = g_any_refused = true;
+  if (const auto result = ResultForDiscardedFile(call, interrupted->uc_mcontext))
+    return SetResult(*result, &interrupted->uc_mcontext);
+  NoteRefusal(call);
   SetResult(-EPERM, &interrupted->uc_mcontext);
 }
 
@@ -234,10 +317,12 @@ void SetLimit(__rlimit_resource resource, rlim_t soft, rlim_t hard) {
 }  // namespace
 
 Lockdown MakeLockdown() {
+  g_host_modules = threads::FindModules().size();
   Lockdown lockdown;
   {
     Filter filter(SCMP_ACT_TRAP);
     AllowRunning(&filter);
+    DiscardFiles(&filter);
     filter.Allow({SCMP_SYS(pread64), kCloseRangeCall, SCMP_SYS(fstat)});
     filter.AllowIf(SCMP_SYS(newfstatat), {Masked(3, AT_EMPTY_PATH, AT_EMPTY_PATH)});
     filter.AllowIf(SCMP_SYS(prctl), {Is(0, PR_SET_SECCOMP)});
@@ -252,13 +337,17 @@ Lockdown MakeLockdown() {
     filter.Refuse(SCMP_SYS(prctl), {Is(0, PR_SET_SECCOMP)});
     // The timestamps of a pipe are a clock that all servers share. The C library makes these calls
     // before it first prints, but works without them.
-    for (const int call : {SCMP_SYS(fstat), SCMP_SYS(newfstatat)}) filter.Deny(EPERM, call);
+    filter.Deny(EPERM, SCMP_SYS(fstat));
+    filter.Deny(EPERM, SCMP_SYS(newfstatat), {Masked(3, AT_EMPTY_PATH, AT_EMPTY_PATH)});
     lockdown.running = filter.Program();
   }
   return lockdown;
 }
 
 void LimitProcess() {
+  const int null = open("/dev/null", O_RDWR);
+  if (null < 0 || dup2(null, kDiscardedFile) < 0) Die("cannot open /dev/null");
+  close(null);
   SetLimit(RLIMIT_CORE, 0, 0);
   SetLimit(RLIMIT_CPU, kCpuLimitSeconds, kCpuLimitSeconds + 5);
   SetLimit(RLIMIT_AS, kMostMemoryBytes, kMostMemoryBytes);
@@ -284,16 +373,13 @@ void PutInForce(const std::vector<sock_filter>& filter) {
 
 std::vector<std::string> TakeRefusals() {
   std::vector<std::string> sentences;
-  if (!g_any_refused) return sentences;
-  g_any_refused = false;
-  for (int call = 0; call < kSystemCalls; ++call) {
-    if (!g_refused[call] || g_told[call]) continue;
-    g_told[call] = true;
-    char* name = seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, call);
+  while (g_told_refusals < g_refusal_count) {
+    const Refusal& refusal = g_refusals[g_told_refusals++];
+    char* name = seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, refusal.call);
     sentences.push_back(absl::StrFormat(
-        "a server asked the operating system for \"%s\", and was refused: it has its messages, its "
-        "Persister and its memory, and nothing else",
-        name != nullptr ? name : "an unknown call"));
+        "%s\"%s\"%s, and was refused: it has its messages, its Persister and its memory, and "
+        "nothing else",
+        kRefusalWarning, name != nullptr ? name : "an unknown call", PlaceOf(refusal)));
     std::free(name);
   }
   return sentences;

@@ -4,6 +4,9 @@
 // system calls, and cannot be removed. Refused calls are noted for the report. Only the node host's
 // programs use this.
 //
+// A server may keep a debug log. So a file that it opens for writing is /dev/null, nearly all paths seem
+// not to exist, and changes of folders seem to succeed. None of these calls reaches a file system.
+//
 // A hostile server can still
 //
 // - use the time and memory that it is allowed (memory_watch.h, RunOptions);
@@ -30,13 +33,18 @@ Lockdown MakeLockdown();
 
 inline constexpr int kMostFiles = 16;  // the loader opens one at a time
 
+// The descriptor of all files that a server writes. The limit of descriptors lies below it, so a server
+// that has closed it cannot put another file in its place.
+inline constexpr int kDiscardedFile = kMostFiles;
+
 // Limits time, memory and files, and forbids new privileges. Makes refused calls fail with EPERM
 // and leave a note. REQUIRES: a node's process, before any of the student's code.
 void LimitProcess();
 // Puts one of the filters above in force. It stays until the process ends.
 void PutInForce(const std::vector<sock_filter>& filter);
 
-// Returns a sentence for each newly refused system call, once per call and process.
+// Returns a sentence for each newly refused system call, once per call and process. It has the
+// place of the call as a mark (threads/places.h).
 std::vector<std::string> TakeRefusals();
 
 }  // namespace sim

@@ -10,6 +10,8 @@
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
+#include <ctime>
 #include <fcntl.h>
 #include <poll.h>
 #include <string>
@@ -191,6 +193,9 @@ int main(int argc, char** argv) {
   }
   // The first backtrace loads a library, which a node's process could not do.
   sim::CaptureBacktrace();
+  // A server cannot read the files of time zones. With this zone, neither glibc nor Abseil needs one later.
+  setenv("TZ", "UTC", 1);
+  tzset();
   // Prepared once, for all lives.
   sim::GuardMemory();
   sim::PrepareFibers(sim::kPreparedFibers);

@@ -14,9 +14,9 @@
 #include "absl/strings/str_cat.h"
 #include "sim/check.h"
 #include "sim/clock.h"
+#include "sim/failed_asserts.h"
 #include "sim/isolation/frames.h"
 #include "sim/isolation/node_control.h"
-#include "sim/isolation/old_systems.h"
 #include "sim/machine.h"
 #include "sim/races/misuse.h"
 #include "sim/rules.h"
@@ -50,6 +50,14 @@ void SendFrame(std::string_view bytes) {
   std::fflush(stdout);
   std::string frame;
   failure.misuse = races::ToldMisuse();
+  failure.warnings = FailedAsserts();
+  // A program seldom expects a refusal. So a failure in the same step is most likely its result.
+  const std::vector<std::string> refusals = TakeRefusals();
+  failure.warnings.insert(failure.warnings.end(), refusals.begin(), refusals.end());
+  if (!refusals.empty()) {
+    absl::StrAppend(&failure.message, failure.message.ends_with('?') ? "" : ".", " Just before, ",
+                    refusals.back());
+  }
   WriteFailed(failure, &frame);
   SendFrame(frame);
   WaitForTheEnd();
@@ -160,7 +168,7 @@ void LiveAsNode(const std::string& library, const Lockdown& lockdown) {
   ProgramFunction* program = LoadProgram(library);
   EndLoading();
   // The library may have opened files that reveal the system's clocks or counters.
-  CloseFrom(kFramesOut + 1, Closing::kNow, kMostFiles);
+  for (int file = kFramesOut + 1; file < kMostFiles; ++file) close(file);
   PutInForce(lockdown.running);
 
   Node node(boot, program);

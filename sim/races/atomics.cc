@@ -8,6 +8,7 @@
 #include "sim/race_hooks.h"
 #include "sim/races/detector.h"
 #include "sim/races/lifetimes.h"
+#include "sim/races/shared_statics.h"
 #include "sim/threads/waits.h"
 
 namespace sim::races {
@@ -35,14 +36,16 @@ T ValueAt(T* at) {
   }
 }
 
-void CheckAtomic(const void* at) {
-  if (g_checked != nullptr) CheckAlive(at, "uses");
+void CheckAtomic(const void* at, bool is_write) {
+  if (g_checked == nullptr) return;
+  CheckAlive(at, "uses");
+  NoteIfStatic(at, is_write);
 }
 
 // Each atomic operation orders its callers, whatever its memory order.
 template <class T>
 T Load(T* at) {
-  CheckAtomic(at);
+  CheckAtomic(at, /*is_write=*/false);
   if (g_has_history) Acquire(at);
   return ValueAt(at);
 }
@@ -50,7 +53,7 @@ T Load(T* at) {
 // Replaces the value by `change(value)`, and returns the old one.
 template <class T, class Function>
 T Store(T* at, Function change) {
-  CheckAtomic(at);
+  CheckAtomic(at, /*is_write=*/true);
   if (g_has_history) Release(at);
   while (true) {
     const T old = ValueAt(at);

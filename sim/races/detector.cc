@@ -9,14 +9,10 @@
 #include <utility>
 
 #include "sim/choices.h"
+#include "sim/races/lifetimes.h"
+#include "sim/races/shared_statics.h"
 #include "sim/races/sites.h"
 #include "sim/scheduler.h"
-
-#if __has_include(<sys/single_threaded.h>)
-#include <sys/single_threaded.h>
-
-#include "sim/races/lifetimes.h"
-#endif
 
 namespace sim::races {
 
@@ -164,9 +160,6 @@ void TouchWord(const Actor& self, uintptr_t word, uint8_t bytes, bool is_write, 
 
 Life* BeginLife() {
   static uint32_t lives = 0;
-#if __has_include(<sys/single_threaded.h>)
-  __libc_single_threaded = 0;  // or std::shared_ptr would count without atomics
-#endif
   g_has_history = true;
   return new Life{.id = ++lives % kLives};
 }
@@ -219,7 +212,10 @@ bool HasNewsOf(const Fiber& parent) {
 }
 
 void Touch(const void* address, size_t bytes, bool is_write, const void* code) {
-  if (g_looks_closely && bytes > 0) CheckAlive(address, is_write ? "writes" : "reads");
+  if (g_looks_closely && bytes > 0) {
+    CheckAlive(address, is_write ? "writes" : "reads");
+    NoteIfStatic(address, is_write);
+  }
   if (g_watched == nullptr) return;
   if (--g_watched->accesses_left == 0) return Ignore(0);
   Loop& loop = g_loops[reinterpret_cast<uintptr_t>(code) % kLoops];

@@ -62,5 +62,18 @@ void __sim_absl_unlock_shared(absl::Mutex* mutex) ABSL_NO_THREAD_SAFETY_ANALYSIS
   GiveOurs(mutex);
 }
 
+// With a sanitizer or without NDEBUG, newer headers leave Mutex::Dtor to the library. A library that was
+// built with NDEBUG, as conda-forge's is, does not have it. There, the function does nothing.
+void __sim_absl_destroy(absl::Mutex* /*mutex*/) {}
+
 }  // extern "C"
+
+// A symbol has the length of Abseil's namespace, as in sim/race_hooks.h.
+#if ABSL_OPTION_USE_INLINE_NAMESPACE
+#define SIM_DTOR \
+  "_ZN4absl\\length\\()" ABSL_INTERNAL_TOKEN_STR(ABSL_OPTION_INLINE_NAMESPACE_NAME) "5Mutex4DtorE" \
+                                                                                    "v"
+asm(".irp length, 7, 8, 12\n.weak " SIM_DTOR "\n.set " SIM_DTOR ", __sim_absl_destroy\n.endr");
+#endif
+
 }  // namespace sim::threads

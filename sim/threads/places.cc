@@ -35,18 +35,19 @@ Callers CallersByUnwinding(const Fiber& self) {
   return callers;
 }
 
-std::string MarkOf(const Callers& callers, const Module& program) {
+}  // namespace
+
+std::string MarkOf(std::span<const void* const> callers, const Module& program) {
   std::string offsets;
+  size_t frames = 0;
   for (const void* const caller : callers) {
     // The byte before a return address belongs to the line of the call.
     const uintptr_t offset = reinterpret_cast<uintptr_t>(caller) - 1 - program.begin;
-    if (program.Has(caller))
+    if (program.Has(caller) && ++frames <= kFramesInMark)
       absl::StrAppend(&offsets, offsets.empty() ? "" : ".", absl::Hex(offset));
   }
   return std::string(kMarkBegin) + offsets;
 }
-
-}  // namespace
 
 Place PlaceOfCaller() {
   static auto* const marks = new std::unordered_map<uint64_t, std::string>;

@@ -8,15 +8,21 @@
 #define RAFTLAB_SIM_THREADS_PLACES_H_
 
 #include <cstddef>
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "sim/fiber.h"
+#include "sim/threads/modules.h"
 
 namespace sim::threads {
 
 inline constexpr std::string_view kMarkBegin = "code:";
 inline constexpr std::string_view kMarkEnd = ":1";
 inline constexpr size_t kFramesInMark = 8;
+
+// The mark of those return addresses that lie in `program`, without kMarkEnd.
+std::string MarkOf(std::span<const void* const> callers, const Module& program);
 
 // REQUIRES: the calling fiber has an Entry.
 Place PlaceOfCaller();

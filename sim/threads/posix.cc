@@ -5,9 +5,11 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <sched.h>
 #include <sys/syscall.h>
 #include <system_error>
 #include <thread>
+#include <unistd.h>
 
 #include "absl/cleanup/cleanup.h"
 #include "sim/check.h"
@@ -73,6 +75,35 @@ clockid_t ClockOf(Time time) {
   return time->tv_sec < absl::ToUnixSeconds(WorldEpoch()) / 2 ? CLOCK_MONOTONIC : CLOCK_REALTIME;
 }
 
+bool HasVirtualProcessors() { return InWorld() || AgeOfLoading().has_value(); }
+
+int GetProcessors(size_t bytes, cpu_set_t* set) {
+  CPU_ZERO_S(bytes, set);
+  for (int processor = 0; processor < kProcessors; ++processor) CPU_SET_S(processor, bytes, set);
+  return 0;
+}
+
+// Only the calling thread learns the address of its stack. All stacks have the same size.
+int GetAttributes(pthread_t id, pthread_attr_t* attributes) {
+  if (const int error = pthread_attr_init(attributes)) return error;
+  if (id != Self()->thread->id) return pthread_attr_setstacksize(attributes, StackBytes());
+  return pthread_attr_setstack(attributes, Self()->stack, StackBytes());
+}
+
+// The signal 0 only asks whether the thread exists.
+int SendSignal(int number) {
+  SIM_REQUIRE(number == 0,
+              "a run has no pthread_kill(); docs/world.md lists the limits of threads");
+  return 0;
+}
+
+// Without pthread_cond_clockwait, libstdc++ converts a deadline to the system's clock. For
+// steady_clock::time_point::max(), this sum overflows to a date in the 18th century. No program means it.
+Nanos DeadlineOfCondition(Time time) {
+  const bool has_overflowed = time->tv_sec > -9'000'000'000 && time->tv_sec < -8'000'000'000;
+  return has_overflowed ? kNever : DeadlineAt(ClockOf(time), time);
+}
+
 int SetName(pthread_t id, const char* name) {
   if (id == Self()->thread->id) Self()->name = std::string_view(name).substr(0, kLongestName);
   return 0;
@@ -127,10 +158,25 @@ SIM_REPLACE(pthread_tryjoin_np, (pthread_t id, void** result), (id, result),
             Join(id, result, kOnlyTry))
 SIM_REPLACE(pthread_timedjoin_np, (pthread_t id, void** result, Time time), (id, result, time),
             Join(id, result, DeadlineAt(CLOCK_REALTIME, time)))
+SIM_REPLACE(pthread_clockjoin_np, (pthread_t id, void** result, clockid_t clock, Time time),
+            (id, result, clock, time), Join(id, result, DeadlineAt(clock, time)))
 SIM_REPLACE(pthread_detach, (pthread_t id), (id), Detach(id))
 SIM_REPLACE_IF(Self() != nullptr, pthread_t, pthread_self, (), (), Self()->thread->id)
 SIM_REPLACE(sched_yield, (), (), YieldThread(), 0)
-SIM_REPLACE_IF(InWorld() || AgeOfLoading().has_value(), int, get_nprocs, (), (), kProcessors)
+SIM_REPLACE_IF(HasVirtualProcessors(), int, get_nprocs, (), (), kProcessors)
+SIM_REPLACE_IF(HasVirtualProcessors(), int, get_nprocs_conf, (), (), kProcessors)
+// The judge needs the real answers, to stay on the processor of its isolated servers.
+SIM_REPLACE_IF(IsOnNode(), int, sched_getcpu, (), (), 0)
+SIM_REPLACE_IF(IsOnNode(), int, sched_getaffinity, (pid_t id, size_t bytes, cpu_set_t* set),
+               (id, bytes, set), GetProcessors(bytes, set))
+
+// A sanitizer calls this before it is ready. So other questions go straight to glibc, without dlsym.
+extern "C" long __sysconf(int name) noexcept;  // NOLINT(bugprone-reserved-identifier)
+[[gnu::no_sanitize_address]] long OurSysconf(int name) asm("sysconf");
+long OurSysconf(int name) {
+  const bool counts_processors = name == _SC_NPROCESSORS_ONLN || name == _SC_NPROCESSORS_CONF;
+  return counts_processors && HasVirtualProcessors() ? kProcessors : __sysconf(name);
+}
 
 // libc would take the id of a thread for an address.
 SIM_REPLACE(pthread_setname_np, (pthread_t id, const char* name), (id, name), SetName(id, name))
@@ -141,11 +187,14 @@ SIM_REPLACE(pthread_getschedparam, (pthread_t id, int* policy, sched_param* prio
 SIM_IGNORE(pthread_setschedparam)
 SIM_IGNORE(pthread_setschedprio)
 SIM_IGNORE(pthread_setaffinity_np)
-SIM_REFUSE(pthread_getaffinity_np)
-SIM_REFUSE(pthread_getattr_np)
-SIM_REFUSE(pthread_getcpuclockid)
+SIM_REPLACE(pthread_getaffinity_np, (pthread_t id, size_t bytes, cpu_set_t* set), (id, bytes, set),
+            GetProcessors(bytes, set))
+SIM_REPLACE(pthread_getattr_np, (pthread_t id, pthread_attr_t* attributes), (id, attributes),
+            GetAttributes(id, attributes))
+SIM_REPLACE(pthread_getcpuclockid, (pthread_t id, clockid_t* clock), (id, clock),
+            *clock = CLOCK_THREAD_CPUTIME_ID, 0)
+SIM_REPLACE(pthread_kill, (pthread_t id, int number), (id, number), SendSignal(number))
 SIM_REFUSE(pthread_cancel)
-SIM_REFUSE(pthread_kill)
 SIM_REFUSE(pthread_sigqueue)
 
 // These would block or start a real thread.
@@ -173,7 +222,7 @@ SIM_REPLACE(pthread_cond_wait, (pthread_cond_t * condition, pthread_mutex_t* mut
             (condition, mutex), Lock::At(mutex).Wait(&ConditionAt(condition), kNever))
 SIM_REPLACE(pthread_cond_timedwait, (pthread_cond_t * condition, pthread_mutex_t* mutex, Time time),
             (condition, mutex, time),
-            Lock::At(mutex).Wait(&ConditionAt(condition), DeadlineAt(ClockOf(time), time)))
+            Lock::At(mutex).Wait(&ConditionAt(condition), DeadlineOfCondition(time)))
 SIM_REPLACE(pthread_cond_clockwait,
             (pthread_cond_t * condition, pthread_mutex_t* mutex, clockid_t clock, Time time),
             (condition, mutex, clock, time),
@@ -232,7 +281,13 @@ SIM_REPLACE(pthread_setspecific, (pthread_key_t key, const void* value), (key, v
 
 SIM_DEFINE(int, pthread_key_create, (pthread_key_t * key, Destructor destroy)) {
   const int error = SIM_REAL(pthread_key_create)(key, destroy);
-  if (error == 0) Storage::SetKeyDestructor(*key, destroy);
+  if (error == 0) Storage::NoteNewKey(*key, destroy);
+  return error;
+}
+
+SIM_DEFINE(int, pthread_key_delete, (pthread_key_t key)) {
+  const int error = SIM_REAL(pthread_key_delete)(key);
+  if (error == 0) Storage::NoteDeletedKey(key);
   return error;
 }
 

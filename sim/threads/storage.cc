@@ -9,6 +9,7 @@
 #include <set>
 #include <span>
 
+#include "sim/check.h"
 #include "sim/races/detector.h"
 #include "sim/real.h"
 #include "sim/threads/modules.h"
@@ -26,7 +27,12 @@ struct Layout {
 };
 
 Layout* g_layout = nullptr;
-Destructor g_key_destructors[PTHREAD_KEYS_MAX];
+
+struct Key {
+  Destructor destroy;
+  int generation;  // the number of deletions
+};
+Key g_keys[PTHREAD_KEYS_MAX];
 
 }  // namespace
 
@@ -47,6 +53,9 @@ void Storage::ShareChangesOf(const void* (*set_up)()) {
       if (now[at] != before[at]) g_layout->kept.insert(now + at);
     }
   }
+  SIM_CHECK(!g_layout->shared.empty(),
+            "this Boost.Fiber keeps its running context in no thread_local variable; see "
+            "sim/threads/README.md");
 }
 
 void Storage::AddModules() {
@@ -64,13 +73,15 @@ void Storage::AddModules() {
   }
 }
 
-void Storage::SetKeyDestructor(pthread_key_t key, Destructor destroy) {
-  g_key_destructors[key] = destroy;
+void Storage::NoteNewKey(pthread_key_t key, Destructor destroy) { g_keys[key].destroy = destroy; }
+
+void Storage::NoteDeletedKey(pthread_key_t key) {
+  g_keys[key].destroy = nullptr;
+  ++g_keys[key].generation;
 }
 
 void Storage::Reset() {
   bytes_ = g_layout->first_values;
-  error_ = 0;
   keys_.clear();
   destructors_.clear();
 }
@@ -85,7 +96,7 @@ bool Storage::HasChanged() const {
 }
 
 void Storage::SwitchTo(Storage* next) {
-  error_ = errno;
+  if (next == this) return;
   for (Storage* const each : {this, next}) {
     if (each->bytes_.size() < g_layout->first_values.size())
       each->bytes_.append(g_layout->first_values, each->bytes_.size());
@@ -98,19 +109,24 @@ void Storage::SwitchTo(Storage* next) {
     at += piece.size();
     if (races::g_has_history) races::Forget(piece.data(), piece.size());
   }
-  if (races::g_has_history) races::Forget(&errno, sizeof(errno));
-  errno = next->error_;
+}
+
+void Storage::DropDeletedKeys() {
+  std::erase_if(keys_,
+                [](const KeyValue& it) { return it.generation != g_keys[it.key].generation; });
 }
 
 void Storage::SwapKeys() {
-  for (auto& [key, value] : keys_)
+  DropDeletedKeys();
+  for (auto& [key, generation, value] : keys_)
     SIM_REAL(pthread_setspecific)(key, std::exchange(value, pthread_getspecific(key)));
 }
 
 int Storage::SetKey(pthread_key_t key, const void* value) {
   if (key >= PTHREAD_KEYS_MAX) return EINVAL;
-  if (std::ranges::none_of(keys_, [key](const auto& entry) { return entry.first == key; }))
-    keys_.emplace_back(key, pthread_getspecific(key));
+  DropDeletedKeys();
+  if (std::ranges::count(keys_, key, &KeyValue::key) == 0)
+    keys_.push_back({key, g_keys[key].generation, pthread_getspecific(key)});
   return SIM_REAL(pthread_setspecific)(key, value);
 }
 
@@ -120,11 +136,12 @@ void Storage::RunDestructors() {
     destructors_.pop_back();
     destroy(object);
   }
+  DropDeletedKeys();
   for (size_t i = 0; i < keys_.size(); ++i) {  // a destructor may add keys
-    const pthread_key_t key = keys_[i].first;
+    const pthread_key_t key = keys_[i].key;
     void* const value = pthread_getspecific(key);
     SetKey(key, nullptr);
-    if (value != nullptr && g_key_destructors[key] != nullptr) g_key_destructors[key](value);
+    if (value != nullptr && g_keys[key].destroy != nullptr) g_keys[key].destroy(value);
   }
 }
 

@@ -8,6 +8,7 @@
 #include "sim/clock.h"
 #include "sim/entry.h"
 #include "sim/races/detector.h"
+#include "sim/real.h"
 #include "sim/threads/places.h"
 
 #if __has_include(<sys/single_threaded.h>)
@@ -23,7 +24,7 @@ struct ThreadExit {
 };
 
 Process* g_judge = nullptr;
-Storage* g_outside = nullptr;
+Thread* g_outside = nullptr;  // the real thread, which runs the loop that steps the machines
 
 void RunThread(void* (*body)(void*), void* argument) {
   void* result = nullptr;
@@ -32,7 +33,7 @@ void RunThread(void* (*body)(void*), void* argument) {
   } catch (const ThreadExit& exit) {
     result = exit.result;
   }
-  Self()->thread->storage->RunDestructors();
+  EndThread();
   const races::Unwatched unwatched;
   const auto found = OwnProcess().joinable.find(Self()->thread->id);
   if (found == OwnProcess().joinable.end()) return;
@@ -43,20 +44,26 @@ void RunThread(void* (*body)(void*), void* argument) {
   joinable.ended.WakeAll();
 }
 
-// Returns the storage that the calling fiber had.
-std::unique_ptr<Storage> ExchangeStorage(std::unique_ptr<Storage> next) {
-  std::unique_ptr<Storage>& storage = CurrentFiber()->thread->storage;
+}  // namespace
+
+std::shared_ptr<Storage> ExchangeStorage(std::shared_ptr<Storage> next) {
+  std::shared_ptr<Storage>& storage = CurrentFiber()->thread->storage;
   storage->SwitchTo(next.get());
   return std::exchange(storage, std::move(next));
 }
 
-}  // namespace
-
 Process* BeginProcess(Machine* machine, const void* program) {
   Storage::AddModules();
-  if (g_outside == nullptr) g_outside = new Storage;
+#if __has_include(<sys/single_threaded.h>)
+  // While glibc's flag is set, libstdc++ counts references without atomics, and std::stop_callback wakes
+  // no waiter. Fibers are threads, whether or not the program has called pthread_create.
+  __libc_single_threaded = 0;
+#endif
+  if (g_outside == nullptr)
+    g_outside = new Thread{.id = SIM_REAL(pthread_self)(), .storage = std::make_shared<Storage>()};
   auto* const process =
       new Process{.program = *ModuleOf(program != nullptr ? program : &g_outside),
+                  .random_bits = machine->random().Peek(),
                   .last_id = static_cast<pthread_t>(machine->id() - kJudge) << 32};
   if (machine->id() == kJudge) g_judge = process;
   if (HasEarlyThread()) {
@@ -74,16 +81,32 @@ void EndProcess(Process* process) {
 
 void BeginThread(Fiber* fiber) {
   if (fiber->thread == nullptr) fiber->thread = new Thread;
-  fiber->thread->id = ++fiber->machine->process()->last_id;
-  fiber->thread->storage->Reset();
-  fiber->thread->spinning = {};
+  Thread& thread = *fiber->thread;
+  thread.id = ++fiber->machine->process()->last_id;
+  thread.saved_errno = 0;
+  thread.spinning = {};
+  const bool runs_the_test = fiber->machine->id() == kJudge && thread.id == 1;
+  if (runs_the_test) {
+    thread.id = g_outside->id;
+    thread.storage = g_outside->storage;
+    return;
+  }
+  if (thread.storage.use_count() != 1) thread.storage = std::make_shared<Storage>();
+  thread.storage->Reset();
+}
+
+void EndThread() {
+  const std::shared_ptr<Storage>& storage = CurrentFiber()->thread->storage;
+  if (storage.use_count() == 1) storage->RunDestructors();
 }
 
 void SwitchStorage(Fiber* from, Fiber* to) {
-  const auto storage_of = [](Fiber* fiber) {
-    return fiber != nullptr ? fiber->thread->storage.get() : g_outside;
-  };
-  storage_of(from)->SwitchTo(storage_of(to));
+  Thread& leaving = from != nullptr ? *from->thread : *g_outside;
+  const Thread& entering = to != nullptr ? *to->thread : *g_outside;
+  leaving.saved_errno = errno;
+  leaving.storage->SwitchTo(entering.storage.get());
+  if (races::g_has_history) races::Forget(&errno, sizeof(errno));
+  errno = entering.saved_errno;
 }
 
 PooledThread::PooledThread() {
@@ -98,11 +121,13 @@ PooledThread::PooledThread() {
 PooledThread::~PooledThread() {
   const races::Unwatched unwatched;
   if (!CurrentFiber()->thread->storage->HasChanged()) return;
-  if (own_ == nullptr) own_ = std::make_unique<Storage>();
+  if (own_ == nullptr) own_ = std::make_shared<Storage>();
   races::Release(OwnProcess().pool.emplace_back(ExchangeStorage(std::move(own_))).get());
 }
 
 Fiber* Self() { return InWorld() ? CurrentFiber() : nullptr; }
+
+bool IsOnNode() { return Self() != nullptr && Self()->machine->id() != kJudge; }
 
 Process& OwnProcess() {
   if (CurrentFiber() != nullptr) return *CurrentFiber()->machine->process();
@@ -111,9 +136,6 @@ Process& OwnProcess() {
 }
 
 int Create(pthread_t* id, const pthread_attr_t* attributes, void* (*body)(void*), void* argument) {
-#if __has_include(<sys/single_threaded.h>)
-  __libc_single_threaded = 0;  // std::stop_callback asks
-#endif
   Self()->machine->Go(
       "thread of " + PlaceOfCaller().ToString(), [=] { RunThread(body, argument); },
       Self()->entry->return_address);

@@ -33,7 +33,8 @@ struct Joinable {
 
 // One life of one machine. No table by address is ever iterated.
 struct Process {
-  Module program;  // has the server's code
+  Module program;            // has the server's code
+  uint64_t random_bits = 0;  // from the run's seed, for values that differ between real processes
   pthread_t last_id = 0;
   std::map<pthread_t, Joinable> joinable;
   std::unordered_map<const void*, Lock> locks;
@@ -41,13 +42,15 @@ struct Process {
   std::unordered_map<const void*, WaitQueue> queues;
   std::unordered_map<const void*, Barrier> barriers;
   std::vector<Sleeper*> sleepers;
-  std::vector<std::unique_ptr<Storage>> pool;
+  std::vector<std::shared_ptr<Storage>> pool;
 };
 
 // The part of a Fiber that only this folder needs.
 struct Thread {
   pthread_t id = 0;
-  std::unique_ptr<Storage> storage = std::make_unique<Storage>();
+  std::shared_ptr<Storage>
+      storage;  // has several owners only through a ThreadIdentity, or in a test
+  int saved_errno = 0;
   Spinning spinning;
 };
 
@@ -57,7 +60,12 @@ struct Thread {
 Process* BeginProcess(Machine* machine, const void* program);
 // REQUIRES: its fibers are abandoned.
 void EndProcess(Process* process);
+// The first fiber of the judge runs the test. It continues the real thread, with its id and variables.
 void BeginThread(Fiber* fiber);
+// Destroys the thread_local variables of the calling fiber, unless another owner still needs them.
+void EndThread();
+// Gives the calling fiber other thread_local variables, and returns those that it had.
+std::shared_ptr<Storage> ExchangeStorage(std::shared_ptr<Storage> next);
 // Null stands for the loop that steps the machines.
 void SwitchStorage(Fiber* from, Fiber* to);
 
@@ -71,13 +79,15 @@ class PooledThread {
   PooledThread& operator=(const PooledThread&) = delete;
 
  private:
-  std::unique_ptr<Storage> own_;
+  std::shared_ptr<Storage> own_;
 };
 
 // --- For the replaced functions. They return 0, or the error of POSIX. ---
 
 // The fiber that runs. Null outside of a world, where the real functions apply.
 Fiber* Self();
+// True on the fiber of a server or of a client, and false on a fiber of the test.
+bool IsOnNode();
 // The process of that fiber. A test's callback runs on no fiber, and belongs to the judge's process.
 Process& OwnProcess();
 

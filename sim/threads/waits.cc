@@ -22,6 +22,8 @@ namespace {
 constexpr Nanos kSpinPause = 1'000'000;
 constexpr int kLooksOfASpin = 200'000;  // far more than a computation needs in one turn
 constexpr int kLooksBetweenPauses = 1'000;
+constexpr int kLooksOfAClockRead =
+    20;  // loops on the clock are common, and must not make runs slow
 constexpr int kYieldsOfASpin = 64;
 
 // Machines in one process share static variables. This pointer needs no guard, which would need it.
@@ -34,6 +36,19 @@ Nanos DeadlineIn(absl::Duration left) {
 void PauseSpin() {
   Machine& machine = *Self()->machine;
   machine.SleepUntil(machine.clock() + kSpinPause, WaitKind::kSleep, PlaceOfCaller());
+}
+
+// Pauses the calling fiber if it has looked too often while the clock stood still.
+[[gnu::always_inline]] inline void CountLooks(const Fiber& self, int looks) {
+  Spinning& spinning = self.thread->spinning;
+  if (spinning.looked_at != self.machine->clock()) spinning.looks = 0;
+  spinning.looks += looks;
+  if (spinning.looks >= kLooksOfASpin) {
+    const Entry entry;
+    PauseSpin();
+    spinning.looks -= kLooksBetweenPauses;
+  }
+  spinning.looked_at = self.machine->clock();
 }
 
 int WithErrno(int error) {
@@ -94,16 +109,17 @@ int Await(WaitQueue* queue, WaitKind kind, Nanos deadline) {
 void BeforeLook(const void* atomic, size_t bytes) {
   const Fiber* const self = Self();
   if (self == nullptr || self->entry != nullptr) return;
+  CountLooks(*self, 1);
   Spinning& spinning = self->thread->spinning;
-  if (spinning.looked_at != self->machine->clock()) spinning.looks = 0;
-  if (++spinning.looks == kLooksOfASpin) {
-    const Entry entry;
-    PauseSpin();
-    spinning.looks -= kLooksBetweenPauses;
-  }
-  spinning.looked_at = self->machine->clock();
   spinning.last = {atomic, bytes};
   std::memcpy(&spinning.last.value, atomic, bytes);
+}
+
+void BeforeClockRead() {
+  if (!IsOnNode()) return;  // an oracle may run on the test's fiber, and must not wait
+  const Fiber& self = *Self();
+  const bool is_in_library = self.entry != nullptr || self.native_locks > 0;
+  if (!is_in_library) CountLooks(self, kLooksOfAClockRead);
 }
 
 void YieldThread() {

@@ -39,6 +39,7 @@ struct Spinning {
   int yields = 0;  // in a row
 };
 void BeforeLook(const void* atomic, size_t bytes);
+void BeforeClockRead();
 void YieldThread();
 
 // A thread in a futex.

@@ -14,6 +14,7 @@
 
 #include "sim/border.h"
 #include "sim/world/acts.h"
+#include "sim/world/equal_timeouts.h"
 #include "sim/world/trace.h"
 #include "viewer/recording.h"
 
@@ -30,6 +31,8 @@ class Evidence {
   std::vector<std::string> remarks;
   std::vector<std::string> notes;
   std::function<void(viewer::Recording&)> add_last_rows;
+
+  EqualTimeouts equal_timeouts;  // only in a run with a log
 
   // Each of these also writes a line of the trace. A repeated sentence or race is kept once.
   void AddWarning(Trace& trace, Nanos at, NodeId node, const std::string& sentence);

@@ -3,6 +3,7 @@
 #include "sim/world/report.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string_view>
@@ -15,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/races/misuse.h"
+#include "sim/warning_kinds.h"
 #include "sim/world/own_code.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
@@ -180,7 +182,12 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   const bool is_grave = races::IsGrave(result.misuse);
   Lines warnings = result.warnings;
   std::erase(warnings, misuse);
+  Lines causes;
+  std::ranges::copy_if(warnings, std::back_inserter(causes), MayExplainFailure);
+  std::erase_if(warnings, MayExplainFailure);
   std::vector<Section> sections = {
+      {"this came before the failure, and may be its cause",
+       WrappedNotes(absl::StrJoin(causes, "\n")), 6},
       {is_grave ? "mend this first, because it may be the cause of all below"
                 : "this may be the cause",
        WrappedNotes(misuse), 12},

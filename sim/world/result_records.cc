@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "sim/failed_asserts.h"
 #include "sim/races/misuse.h"
 #include "sim/world/fiber_lists.h"
 #include "sim/world/impossible_values.h"
@@ -52,6 +53,10 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
   result->states = world.DescribeStates();
   if (failure.verdict != Verdict::kDeadlock)
     std::ranges::move(LongLockWaits(world), std::back_inserter(result->detail));
+  if (failure.verdict == Verdict::kLiveness) {
+    if (const auto sentence = world.evidence().equal_timeouts.Describe(world.now()))
+      result->diagnosis.seen.insert(result->diagnosis.seen.begin(), *sentence);
+  }
   if (failure.verdict == Verdict::kLiveness && failure.detail.empty())
     result->fibers = FibersToBlame(world, failure.diagnosis);
   result->is_about_saves = failure.rule != nullptr && failure.rule->subject == Rule::kAboutSaves;
@@ -109,6 +114,13 @@ std::vector<Origin> MisuseOf(const World& world, const Failure& failure) {
   return races::IsGrave(world.misuse().origins) || late.empty() ? world.misuse().origins : late;
 }
 
+// A failure inside of a step loses the step's outputs, and with them the warnings that may explain it.
+void AddLostWarnings(const std::vector<std::string>& lost, std::vector<std::string>* warnings) {
+  for (const std::string& warning : lost) {
+    if (std::ranges::count(*warnings, warning) == 0) warnings->push_back(warning);
+  }
+}
+
 // All texts that may name a place or a fiber.
 std::vector<std::string*> TextsOf(RunResult* result) {
   std::vector<std::string*> texts = {&result->message, &result->diagnosis.step, &result->recording};
@@ -158,6 +170,9 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
     result.races = world->races();
     result.last_lines = world->trace().LastLines();
     result.warnings = world->warnings();
+    AddLostWarnings(failure.warnings, &result.warnings);
+    if (Machine::Current() != nullptr && Machine::Current()->id() != kJudge)
+      AddLostWarnings(FailedAsserts(), &result.warnings);
     result.remarks = world->remarks();
     result.hash = world->trace().hash();
     result.events = world->trace().events();

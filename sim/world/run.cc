@@ -300,6 +300,7 @@ void RunHere(const RunOptions& options, const RunBody& body) {
     return 1;
   });
   child.Debug(/*stops_at_failure=*/HasDebugger() && !AimAtLastAct(options, body));
+  g_breakpoint.stops_at_asserts = HasDebugger();
   child.Run(body);
 }
 

@@ -2,6 +2,7 @@
 
 #include "sim/world/signals.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <cstring>
 #include <cxxabi.h>
@@ -16,6 +17,7 @@
 #include <sys/resource.h>
 #include <sys/time.h>
 #include <ucontext.h>
+#include <unistd.h>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -177,7 +179,18 @@ void CatchCrash(int number) {
   sigaction(number, &action, nullptr);
 }
 
+// The limit holds for each file. A debug log grows over many runs, so it may be full without a mistake.
+// Then only its write fails.
 void OnOutputLimit(int) {
+  const bool is_printed = std::max(lseek(STDOUT_FILENO, 0, SEEK_CUR),
+                                   lseek(STDERR_FILENO, 0, SEEK_CUR)) >= kOutputLimitBytes;
+  if (!is_printed && g_node_waits == nullptr && threads::IsOnNode()) {
+    Machine::Current()->Warn(
+        absl::StrFormat("a file of your server has reached %d MiB, so nothing more is written to "
+                        "it. Delete the file",
+                        kOutputLimitBytes >> 20));
+    return;
+  }
   FailHere(run_rules::kInterface,
            absl::StrFormat("%s printed more than %d MiB; use sim::Log, which costs nothing until a "
                            "run is replayed",

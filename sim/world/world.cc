@@ -152,7 +152,9 @@ void World::StepNode(NodeId id) {
   Node& node = at(id);
   const NodeInStep in_step(id);
   if (recording() != nullptr) recording()->BeginStep(id);
+  const bool is_timeout = node.inbox.empty();
   StepResult result = host_->Step(id, now_, std::exchange(node.inbox, {}));
+  if (is_timeout && trace_.verbose()) evidence_.equal_timeouts.NoteTimeout(id, now_, result);
   if (after_step_) after_step_(id);
   if (result.clock - now_ >= kLongestStep) BusyTimes()[id] += result.clock - now_;
   node.busy_until = result.clock;

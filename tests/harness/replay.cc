@@ -15,10 +15,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "sim/warning_kinds.h"
 #include "sim/world/overtime.h"
 #include "sim/world/own_code.h"
 #include "sim/world/report.h"
 #include "sim/world/run.h"
+#include "sim/world/shared_variables.h"
 #include "tests/harness/picture.h"
 #include "tests/harness/registry.h"
 #include "tests/harness/runner.h"
@@ -43,6 +45,7 @@ struct Request {
   bool fork = true;
   bool check_determinism = false;
   bool explain = false;
+  bool lists_shared_variables = false;  // for tools/runner/grader_check.h
 };
 
 // An error message, or nullopt if there is no error.
@@ -144,6 +147,8 @@ Complaint ReadRequest(const std::vector<std::string>& arguments, Request* reques
       request->fork = false;
     } else if (arguments[i] == "--check-determinism") {
       request->check_determinism = true;
+    } else if (arguments[i] == "--shared-variables") {
+      request->lists_shared_variables = true;
     } else if (arguments[i] == "--overtime") {
       sim::AllowOvertime();
     } else if (i + 1 == arguments.size()) {
@@ -188,6 +193,12 @@ int CheckDeterminism(const Request& request) {
   return 1;
 }
 
+int ListSharedVariables(const Request& request) {
+  for (const std::string& line : sim::FindSharedVariables(request.options, BodyOf(*request.test)))
+    std::cout << line << "\n";
+  return 0;
+}
+
 // Ctrl-C also reaches the child process, which ends. This process then reports the interruption.
 pid_t g_own_process = 0;
 volatile sig_atomic_t g_interrupted = 0;
@@ -215,6 +226,7 @@ int Replay(const std::vector<std::string>& arguments) {
     return 2;
   }
   if (request.check_determinism) return CheckDeterminism(request);
+  if (request.lists_shared_variables) return ListSharedVariables(request);
   if (request.explain) return ExplainRun(request);
 
   sim::RunOptions& options = request.options;
@@ -245,6 +257,9 @@ int Replay(const std::vector<std::string>& arguments) {
     std::cout << "This run has played no scenario, so --deviate has changed nothing.\n";
   }
   if (result.verdict == sim::Verdict::kPass) {
+    for (const std::string& warning : result.warnings) {
+      if (sim::MayExplainFailure(warning)) std::cout << "warning: " << warning << "\n";
+    }
     if (!result.misuse.empty())
       std::cout << "warning: " << sim::DescribeMisuse(result.misuse) << "\n";
     for (const sim::Race& race : result.races)

@@ -112,8 +112,9 @@ BOOST_DESCRIBE_STRUCT(Run, (),
 struct Answer {
   int64_t id = -1;  // the job's
   Run run;
+  bool has_restart = false;  // of a machine, in this run
 };
-BOOST_DESCRIBE_STRUCT(Answer, (), (id, run))
+BOOST_DESCRIBE_STRUCT(Answer, (), (id, run, has_restart))
 
 }  // namespace tests
 

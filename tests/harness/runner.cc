@@ -3,7 +3,9 @@
 #include "tests/harness/runner.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
+#include <functional>
 #include <iostream>
 #include <map>
 #include <set>
@@ -23,6 +25,7 @@
 #include "gtest/gtest-spi.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
+#include "sim/warning_kinds.h"
 #include "sim/world/own_code.h"
 #include "sim/world/report.h"
 #include "sim/world/signals.h"
@@ -270,7 +273,8 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   second.cpu_micros = first.cpu_micros;
   second.real_micros = first.real_micros;
   // The caller shows each warning once, for all runs together.
-  std::vector<std::string> warnings = std::exchange(second.warnings, {});
+  std::vector<std::string> warnings = second.warnings;
+  std::erase_if(second.warnings, std::not_fn(sim::MayExplainFailure));
   const std::string misuse = sim::DescribeMisuse(second.misuse);
   if (!misuse.empty() && std::ranges::count(warnings, misuse) == 0) warnings.push_back(misuse);
   sim::RunOptions replay = options;
@@ -352,7 +356,7 @@ void AddToGoogleTest(const LabTest& test, const Seeds& seeds) {
 // Runs as a GoogleTest program, with GoogleTest's flags and the flags for seeds.
 int RunGoogleTest(std::vector<std::string> words) {
   Seeds seeds{.counts_failures = std::erase(words, "--count") > 0};
-  std::vector<char*> argv = {const_cast<char*>("tests")};
+  std::vector<char*> argv = {program_invocation_name};  // a threadsafe death test starts it again
   for (std::string& word : words) argv.push_back(word.data());
   argv.push_back(nullptr);
   int argc = static_cast<int>(argv.size()) - 1;

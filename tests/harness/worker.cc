@@ -223,7 +223,10 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
                                               .ids = whole.situations,
                                               .step = run.result.diagnosis.step});
     }
-    Answer answer = {.id = started.job.id, .run = RecordOf(started, run)};
+    Answer answer = {
+        .id = started.job.id,
+        .run = RecordOf(started, run),
+        .has_restart = std::ranges::count(whole.situations, sim::faults::kRestart.id) > 0};
     if (!whole.slips.empty() && run.result.rule == whole.slips.front().rule) {
       AddRest(started, whole, &answer.run);
     }

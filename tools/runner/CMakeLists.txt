@@ -9,8 +9,8 @@ target_link_libraries(command_line INTERFACE campaign CLI11::CLI11)
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
-list(APPEND commands guide.cc isolation.cc last_runs.cc linking.cc sdk.cc steps.cc submit_trial.cc system/run_limited.cc system/sandbox.cc)
-list(APPEND commands system/namespace_filter.cc)
+list(APPEND commands grader_check.cc guide.cc isolation.cc last_runs.cc linking.cc sdk.cc steps.cc submit_trial.cc
+     system/namespace_filter.cc system/run_limited.cc system/sandbox.cc)
 file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
 list(REMOVE_ITEM sources ${commands} command_line.cc tool.cc subcommands.cc main.cc)
 raftlab_library(campaign SOURCES ${sources}
@@ -26,7 +26,7 @@ target_compile_definitions(runner PRIVATE RAFTLAB_GCOV="${RAFTLAB_GCOV}")
 # The grader and ./lab submit compile students' files as their own release build does. They use the compiler that the
 # server's program is built with, so that both speak the same C++.
 separate_arguments(options UNIX_COMMAND "-std=c++${CMAKE_CXX_STANDARD} ${CMAKE_CXX_FLAGS_RELEASE}")
-list(APPEND options ${raftlab_code_options} ${raftlab_code_definitions})
+list(APPEND options ${raftlab_code_options} ${raftlab_code_definitions} ${raftlab_assert_options})
 set(raftlab_unwatched_options ${options} PARENT_SCOPE)
 list(APPEND options ${raftlab_race_options})
 set(raftlab_students_options ${options} PARENT_SCOPE)

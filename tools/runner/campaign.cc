@@ -34,18 +34,19 @@ class LiveTable {
         strategy_(campaign.strategy),
         prints_table_(campaign.prints_table),
         prints_reports_(campaign.prints_reports),
+        may_print_(campaign.may_print),
         table_(campaign.tests, UseColour()),
         bar_(static_cast<int>(campaign.tests.size() * seeds_)) {
     for (const Test& test : campaign.tests) {
       index_[test.name] = results_.size();
       results_.push_back({.test = test, .runs = {}});
     }
-    if (prints_table_) Print(table_.Header());
+    if (!may_print_) Open();
   }
 
   void Add(Run run) {
     ++done_;
-    if (IsFailure(run.verdict) && failed_++ == 0 && prints_reports_) {
+    if (IsFailure(run.verdict) && failed_++ == 0 && prints_reports_ && Open()) {
       bar_.Clear();
       Print(FirstFailureText(run, strategy_, UseColour()));
     }
@@ -76,6 +77,15 @@ class LiveTable {
   }
 
  private:
+  // Begins the output, at the first call. Returns false if the campaign must be silent.
+  bool Open() {
+    if (is_open_.has_value()) return *is_open_;
+    bar_.Clear();
+    is_open_ = !may_print_ || may_print_(nullptr);
+    if (*is_open_ && prints_table_) Print(table_.Header());
+    return *is_open_;
+  }
+
   bool IsComplete(const TestResult& result) const {
     return result.runs.size() == seeds_ || stuck_.contains(result.test.name);
   }
@@ -83,7 +93,7 @@ class LiveTable {
   void PrintNext() {
     TestResult& result = results_[next_++];
     std::ranges::sort(result.runs, {}, &Run::seed);
-    if (result.runs.empty() || !prints_table_) return;
+    if (result.runs.empty() || !prints_table_ || !Open()) return;
     bar_.Clear();
     Print(table_.Row(result));
   }
@@ -92,6 +102,8 @@ class LiveTable {
   const std::string strategy_;
   const bool prints_table_;
   const bool prints_reports_;
+  const std::function<bool(const Results*)> may_print_;
+  std::optional<bool> is_open_;
   const TestTable table_;
   ProgressBar bar_;
   std::vector<TestResult> results_;
@@ -225,8 +237,10 @@ absl::Status RunPools(const Campaign& campaign, const Site& site,
     const auto named = campaign.launches.find(program);
     const Launch launch =
         named != campaign.launches.end() ? named->second : Launch{site.ProgramPath(program)};
-    PoolOptions options = {
-        .program = launch.path, .arguments = launch.arguments, .jobs = campaign.jobs};
+    PoolOptions options = {.program = launch.path,
+                           .arguments = launch.arguments,
+                           .jobs = campaign.jobs,
+                           .on_answer = campaign.on_answer};
     if (campaign.go_on) options.wanted = [&campaign](size_t) { return campaign.go_on(); };
     Pool pool(std::move(options), JobsOf(campaign, program), count, idle);
     const absl::Status status = pool.Run();
@@ -266,7 +280,8 @@ Results RunCampaign(const Campaign& campaign, const Site& site) {
   results.interrupted_by = absl::IsCancelled(status) ? InterruptSignal() : 0;
   if (!status.ok() && results.interrupted_by == 0) results.fault = std::string(status.message());
   if (campaign.annotate) campaign.annotate(&results);
-  if (campaign.prints_reports) PrintReports(results);
+  const bool may_print = !campaign.may_print || campaign.may_print(&results);
+  if (campaign.prints_reports && may_print) PrintReports(results);
   if (!results.fault.empty()) Complain(status);
   return results;
 }

@@ -63,6 +63,10 @@ struct Campaign {
   bool stops_at_failure = false;  // the results then lack the tests that have not run
   // If set, may change the results before their reports are printed.
   std::function<void(Results*)> annotate;
+  std::function<void(const Job&, const tests::Answer&)> on_answer;  // as in PoolOptions
+  // If set, is asked before the first line of the table, with null, and before the reports. After the
+  // answer false, the campaign prints nothing more.
+  std::function<bool(const Results*)> may_print;
   bool prints_table = true;    // a row for each test
   bool prints_reports = true;  // the failures, the warnings and the summary
 

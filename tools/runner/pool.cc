@@ -149,6 +149,7 @@ absl::Status Pool::TakeLine(const std::string& line) {
     Retry(job, fault, std::move(run), &waiting_);
     return absl::OkStatus();
   }
+  if (options_.on_answer) options_.on_answer(jobs_[job], *answer);
   run.faults = std::move(progress_[job].faults);
   done_(std::move(run));
   return absl::OkStatus();

@@ -32,6 +32,8 @@ struct PoolOptions {
   absl::Duration silence = absl::Minutes(5);
   // If set, decides whether to run a job, at the moment when there is room for the job.
   std::function<bool(size_t)> wanted;
+  // If set, sees each job with its answer, unless that is a framework fault.
+  std::function<void(const Job&, const tests::Answer&)> on_answer;
 };
 
 class Pool {

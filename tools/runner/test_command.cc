@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
+#include <functional>
 #include <optional>
 #include <set>
 #include <unistd.h>
@@ -11,6 +12,7 @@
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
 #include "runner/coverage/coverage.h"
+#include "runner/grader_check.h"
 #include "runner/guide.h"
 #include "runner/isolation.h"
 #include "runner/last_runs.h"
@@ -97,9 +99,26 @@ void Remember(const Site& site, const Results& results, const Run* shown, const 
   WriteLastRuns(site, last);
 }
 
-}  // namespace
+enum class CheckTime { kNever, kBeforeResults, kAfterResults };
 
-int TestCommand(const CampaignOptions& options, const Site& site) {
+// `./lab watch` sets the variable, because its results must not wait for the check.
+CheckTime TimeOfGraderCheck(const CampaignOptions& options) {
+  const char* const variable = std::getenv("RAFTLAB_GRADER_CHECK");
+  const std::string_view wish = variable != nullptr ? variable : "";
+  if (options.isolated || options.coverage || wish == "never") return CheckTime::kNever;
+  return wish == "after" ? CheckTime::kAfterResults : CheckTime::kBeforeResults;
+}
+
+// The run whose report comes first, or null if no test has failed.
+const Run* ReportedRun(const Results& results, const ScoreSheet& sheet,
+                       const std::optional<MissingStep>& missing, bool is_short) {
+  if (const Run* run = missing.has_value() ? FailureOfStep(*missing, results) : nullptr) return run;
+  if (results.failed_tests() == 0) return nullptr;
+  return is_short ? &RunToMendFirst(results, sheet) : &FindCauses(results).front().first();
+}
+
+// Returns the exit code, or nothing if the grader gets other results.
+std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site) {
   absl::StatusOr<Campaign> campaign = MakeCampaign("test", options, kDefaultSeeds);
   if (!campaign.ok()) return Complain(campaign.status());
   const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
@@ -139,16 +158,31 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
     missing = guide->Find(WholeStages(*catalog, *campaign, *results), *results);
     if (missing.has_value()) BlameStep(*missing, results);
   };
-  const Results results = RunCampaign(*campaign, site);
-
   std::map<std::string, double> hidden;
   for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
-  const ScoreSheet sheet =
-      OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings);
-  const Run* shown = missing.has_value() ? FailureOfStep(*missing, results) : nullptr;
-  const bool is_unfinished = shown != nullptr;
-  if (shown == nullptr && results.failed_tests() > 0)
-    shown = is_short ? &RunToMendFirst(results, sheet) : &FindCauses(results).front().first();
+  const auto sheet_of = [&](const Results& results) {
+    return OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings);
+  };
+  GraderCheck check(site, *campaign);
+  const CheckTime check_time = TimeOfGraderCheck(options);
+  if (check_time != CheckTime::kNever)
+    campaign->on_answer = std::bind_front(&GraderCheck::Note, &check);
+  if (check_time == CheckTime::kBeforeResults) {
+    campaign->may_print = [&](const Results* results) {
+      if (results == nullptr) {
+        check.CheckEarly();
+      } else {
+        check.Check(ReportedRun(*results, sheet_of(*results), missing, is_short));
+      }
+      return !check.differs();
+    };
+  }
+  const Results results = RunCampaign(*campaign, site);
+  if (check.differs()) return std::nullopt;
+
+  const ScoreSheet sheet = sheet_of(results);
+  const Run* const shown = ReportedRun(results, sheet, missing, is_short);
+  const bool is_unfinished = missing.has_value() && FailureOfStep(*missing, results) != nullptr;
   if (is_short && shown != nullptr && results.interrupted_by == 0 && results.fault.empty()) {
     Print(is_unfinished ? UnfinishedScreenText(results, sheet, *shown, UseColour())
                         : ScreenText(results, sheet, UseColour()));
@@ -163,6 +197,8 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
   const std::vector<Stage> whole = WholeStages(*catalog, *campaign, results);
   Print(is_unfinished ? StepText(*missing) : NextCommandText(site, whole, results));
   Remember(site, results, shown, sheet, whole, digests);
+  if (check_time == CheckTime::kAfterResults) check.Check(shown);
+  if (check.differs()) return std::nullopt;
   NameSuspect(results, site);
   const absl::Status written = files->Write(results, catalog->stages, nullptr);
   if (!written.ok()) return Complain(written);
@@ -172,6 +208,15 @@ int TestCommand(const CampaignOptions& options, const Site& site) {
     if (!printed.ok()) return Complain(printed);
   }
   return ExitCodeOf(results);
+}
+
+}  // namespace
+
+int TestCommand(const CampaignOptions& options, const Site& site) {
+  if (const std::optional<int> code = RunAndReport(options, site)) return *code;
+  CampaignOptions as_grader = options;
+  as_grader.isolated = true;
+  return RunAndReport(as_grader, site).value_or(kFault);
 }
 
 }  // namespace grading

@@ -1,0 +1,45 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/failed_asserts.h"
+
+#include <csignal>
+#include <cstdio>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/breakpoint.h"
+#include "sim/machine.h"
+#include "sim/threads/thread.h"
+#include "sim/warning_kinds.h"
+
+namespace sim {
+namespace {
+
+std::vector<std::string>& AssertWarnings() {
+  static auto* const warnings = new std::vector<std::string>;
+  return *warnings;
+}
+
+}  // namespace
+
+void NoteFailedAssert(const char* condition, const char* file, int line) {
+  const races::Unwatched unwatched;
+  static auto* const known = new std::set<std::pair<std::string_view, int>>;
+  if (!known->emplace(file, line).second) return;
+  const std::string warning =
+      absl::StrCat(kAssertWarning, "assert(", condition, ") at ", Place{file, line}.ToString(),
+                   " was false. The server went on");
+  const bool is_on_node = threads::IsOnNode();
+  if (!is_on_node || g_breakpoint.stops_at_asserts) std::fprintf(stderr, "%s\n", warning.c_str());
+  if (is_on_node) {
+    AssertWarnings().push_back(warning);
+    Machine::Current()->Warn(warning);
+  }
+  if (g_breakpoint.stops_at_asserts) std::raise(SIGTRAP);
+}
+
+const std::vector<std::string>& FailedAsserts() { return AssertWarnings(); }
+
+}  // namespace sim

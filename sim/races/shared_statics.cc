@@ -1,0 +1,69 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/races/shared_statics.h"
+
+#include <cstdint>
+#include <execinfo.h>
+#include <sys/mman.h>
+#include <unordered_map>
+
+#include "sim/check.h"
+#include "sim/race_hooks.h"
+#include "sim/threads/thread.h"
+
+// The linker's bounds of the program's writable variables. Constants and virtual tables lie before them.
+extern "C" [[gnu::weak]] char data_start[];
+extern "C" [[gnu::weak]] char end_of_data[] asm("_end");
+
+namespace sim::races {
+namespace {
+
+// In memory that parent and child share.
+struct SharedRecords {
+  size_t count;
+  std::array<SharedWord, 8192> words;
+};
+SharedRecords* g_shared_records = nullptr;
+
+// What the child knows about a word.
+struct WordUse {
+  uint64_t first_user = 0;
+  bool is_recorded = false;
+  SharedWord unrecorded = {};
+  SharedWord* word = &unrecorded;
+};
+
+}  // namespace
+
+void RecordSharedWords() {
+  void* const memory = mmap(nullptr, sizeof(SharedRecords), PROT_READ | PROT_WRITE,
+                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  SIM_CHECK(memory != MAP_FAILED, "no memory for the records of shared variables");
+  g_shared_records = static_cast<SharedRecords*>(memory);
+}
+
+std::span<const SharedWord> SharedWords() {
+  return std::span(g_shared_records->words).first(g_shared_records->count);
+}
+
+void NoteIfStatic(const void* address, bool is_write) {
+  if (g_shared_records == nullptr) return;
+  if (address < data_start || address >= end_of_data) return;
+  const Unwatched unwatched;
+  static auto* const uses = new std::unordered_map<const void*, WordUse>;
+  const uint64_t user = threads::OwnProcess().random_bits;  // differs in each incarnation
+  const auto [entry, is_new] = uses->try_emplace(address);
+  WordUse& use = entry->second;
+  if (is_new) use.first_user = user;
+  if (is_new || (is_write && !use.word->is_written)) {
+    *use.word = {.address = address, .is_written = is_write, .callers = {}};
+    backtrace(use.word->callers.data(), static_cast<int>(use.word->callers.size()));
+  }
+  const bool has_room = g_shared_records->count < g_shared_records->words.size();
+  if (user == use.first_user || use.is_recorded || !has_room) return;
+  use.is_recorded = true;
+  use.word = &g_shared_records->words[g_shared_records->count++];
+  *use.word = use.unrecorded;
+}
+
+}  // namespace sim::races

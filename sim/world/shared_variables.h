@@ -1,0 +1,22 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Names the variables behind the records of races/shared_statics.h.
+
+#ifndef RAFTLAB_SIM_WORLD_SHARED_VARIABLES_H_
+#define RAFTLAB_SIM_WORLD_SHARED_VARIABLES_H_
+
+#include <string>
+#include <vector>
+
+#include "sim/world/run.h"
+
+namespace sim {
+
+// Makes the run, and returns a line for each of the first variables that its servers share:
+// "raft::Raft::Draw()::generator, changed at raft/election.cc:36". If the servers change any of them,
+// those that they only read stay out. Needs binutils' nm. REQUIRES: the servers are part of this program.
+std::vector<std::string> FindSharedVariables(RunOptions options, const RunBody& body);
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_SHARED_VARIABLES_H_

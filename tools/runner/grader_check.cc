@@ -1,0 +1,256 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/grader_check.h"
+
+#include <algorithm>
+#include <tuple>
+#include <unistd.h>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "runner/own_tests.h"
+#include "runner/pool.h"
+#include "runner/results/terminal.h"
+#include "runner/system/plain_text.h"
+#include "runner/system/process.h"
+#include "sim/rules.h"
+#include "sim/warning_kinds.h"
+#include "sim/world/warning_key.h"
+#include "sim/world/wrap.h"
+
+namespace grading {
+namespace {
+
+// An isolated event costs several times as much CPU. So the repeats of a stage get only this part of its events.
+constexpr uint64_t kEventsForOneRepeated = 200;
+constexpr size_t kMostRepeatsOfAStage = 6;
+// A longer failure would delay the first report.
+constexpr uint64_t kMostEarlyEvents = 5'000;
+
+bool HasPassed(const Run& run) { return run.verdict == Verdict::kPass; }
+
+// Both a tree and a student's folder keep their preset's option in CMake's cache.
+bool HasSanitizer(const Site& site) {
+  const std::string cache = ReadTextFile(site.build + "/CMakeCache.txt").value_or("");
+  const size_t entry = cache.find("\nLAB_SANITIZE:");
+  if (entry == std::string::npos) return false;
+  return cache[cache.find('\n', entry + 1) - 1] != '=';
+}
+
+bool AreSame(const Run& home, const Run& isolated) {
+  if (home.verdict != isolated.verdict || home.LastVerdict() != isolated.LastVerdict())
+    return false;
+  // These runs have no hash that a repeat must find again.
+  const bool ends_anywhere =
+      home.verdict == Verdict::kNondeterministic || home.rule.id == sim::run_rules::kRealTime.id;
+  return ends_anywhere || home.hash == isolated.hash;
+}
+
+// "passes", or "fails (crash)".
+std::string OutcomeOf(const Run& run) {
+  if (HasPassed(run)) return "passes";
+  if (run.verdict == Verdict::kSkip) return "is skipped";
+  return absl::StrCat("fails (", std::string(VerdictName(run.verdict)), ")");
+}
+
+std::string DifferenceOf(const Run& home, const Run& isolated) {
+  const std::string name = absl::StrCat(home.test, " with seed ", home.seed);
+  if (home.verdict == isolated.verdict)
+    return absl::StrCat(name, " ", OutcomeOf(home),
+                        " in both ways, but takes another course at the grader.");
+  return absl::StrCat(name, " ", OutcomeOf(home), " with all servers in one process, but ",
+                      OutcomeOf(isolated), " at the grader.");
+}
+
+std::vector<std::string> WarningsOf(const Run& run, const char* kind) {
+  std::vector<std::string> found = run.warnings;
+  std::erase_if(found, [kind](const std::string& text) { return !text.starts_with(kind); });
+  return found;
+}
+
+// Lets the test program repeat the job, and name the variables that its servers share. Returns "" for none.
+std::string SharedVariablesText(const std::string& program, const Job& job) {
+  std::vector<std::string> command = {program, "--replay", job.test, "--shared-variables"};
+  command.insert(command.end(), {"--seed", absl::StrCat(job.seed), "--strategy", job.strategy});
+  if (!job.stop_at.empty()) command.insert(command.end(), {"--stop-at", job.stop_at});
+  const std::string variables = OutputOf(command, absl::Minutes(1)).value_or("");
+  if (variables.empty()) return "";
+  std::string text = sim::Wrapped(
+      "In one process, all servers share a global or static variable, and it survives a crash. At "
+      "the grader, each "
+      "boot gets a new one. Make it a member of your server:",
+      "");
+  for (const absl::string_view line : absl::StrSplit(variables, '\n', absl::SkipEmpty()))
+    absl::StrAppend(&text, "  ", line, "\n");
+  return text;
+}
+
+}  // namespace
+
+void GraderCheck::Note(const Job& job, const tests::Answer& answer) {
+  // The passing runs come from the first seed, so that the choice does not depend on the order of answers.
+  if (HasPassed(answer.run) && job.seed != campaign_.seeds.front()) return;
+  const Test& test = *std::ranges::find(campaign_.tests, job.test, &Test::name);
+  if (test.stage == kOwnStage) return;  // no grader runs a student's own tests
+  runs_.push_back(
+      {.test = &test, .job = job, .run = answer.run, .has_restart = answer.has_restart});
+}
+
+void GraderCheck::CheckEarly() {
+  const auto failure =
+      std::ranges::find_if(runs_, [](const HomeRun& it) { return IsFailure(it.run.verdict); });
+  if (failure == runs_.end()) return Repeat(nullptr);
+  const bool is_slow =
+      failure->run.events > kMostEarlyEvents || failure->run.verdict == Verdict::kHang;
+  if (!is_slow) Repeat(&*failure);
+}
+
+void GraderCheck::Check(const Run* reported) {
+  const auto failure = std::ranges::find_if(runs_, [reported](const HomeRun& it) {
+    return reported != nullptr && it.job.test == reported->test && it.job.seed == reported->seed;
+  });
+  Repeat(failure != runs_.end() ? &*failure : nullptr);
+}
+
+// Runs in which several servers meet come first, because they can share a variable. Then short runs do.
+std::vector<GraderCheck::HomeRun*> GraderCheck::PassingRunsOf(const std::string& stage) {
+  std::vector<HomeRun*> passing;
+  for (HomeRun& it : runs_) {
+    if (it.test->stage == stage && HasPassed(it.run)) passing.push_back(&it);
+  }
+  std::ranges::sort(passing, {}, [](const HomeRun* it) {
+    return std::tuple(it->run.servers == 1 || it->run.rpcs == 0, it->run.events, it->job.test);
+  });
+  return passing;
+}
+
+void GraderCheck::ChoosePassingRuns(const std::string& stage, std::vector<HomeRun*>* chosen) {
+  const std::vector<HomeRun*> passing = PassingRunsOf(stage);
+  if (passing.empty()) return;
+  const auto choose = [chosen](HomeRun* it) {
+    if (!std::exchange(it->is_chosen, true)) chosen->push_back(it);
+  };
+  const bool was_sampled = std::ranges::any_of(passing, &HomeRun::is_chosen);
+  const bool had_restart = std::ranges::any_of(
+      passing, [](const HomeRun* it) { return it->is_chosen && it->has_restart; });
+  const auto restart = std::ranges::find_if(passing, &HomeRun::has_restart);
+  if (restart != passing.end() && !had_restart) choose(*restart);
+  if (was_sampled) return;
+  choose(passing.front());
+
+  uint64_t all_events = 0;
+  for (const HomeRun* it : passing) all_events += it->run.events * campaign_.seeds.size();
+  uint64_t events = 0;
+  for (size_t i = 0; i < std::min(passing.size(), kMostRepeatsOfAStage); ++i) {
+    events += passing[i]->run.events;
+    if (events <= all_events / kEventsForOneRepeated) choose(passing[i]);
+  }
+}
+
+void GraderCheck::Repeat(HomeRun* failure) {
+  if (differs_ || has_given_up_ || InterruptSignal() != 0) return;
+  std::vector<HomeRun*> chosen;
+  if (failure != nullptr && !std::exchange(failure->is_chosen, true)) chosen.push_back(failure);
+  std::set<std::string> stages;
+  for (const Test& test : campaign_.tests) {
+    if (stages.insert(test.stage).second) ChoosePassingRuns(test.stage, &chosen);
+  }
+  for (const std::string& program : ProgramsOf(campaign_.tests)) {
+    const absl::Status status = RepeatIn(program, chosen);
+    has_given_up_ = !status.ok();
+    if (has_given_up_ && !absl::IsCancelled(status))
+      Print(absl::StrCat("Not checked whether the grader gets the same results: ",
+                         PlainText(std::string(status.message())), "\n"));
+    if (has_given_up_ || differs_) return;
+  }
+}
+
+absl::Status GraderCheck::Isolate(const std::string& program) {
+  if (isolations_.contains(program)) return absl::OkStatus();
+  if (HasSanitizer(site_)) return absl::UnavailableError("this build has a sanitizer.");
+  for (const std::string& path :
+       {site_.JudgePath(program), site_.ServersPath(program), site_.NodeHostPath()}) {
+    if (access(path.c_str(), F_OK) != 0)
+      return absl::NotFoundError("the programs for isolated servers are not built.");
+  }
+  // Without bubblewrap, the processes and their filter are still those of the grader.
+  absl::StatusOr<Isolation> isolation =
+      Isolation::Make(site_, FindSandbox().sandbox, site_.ServersPath(program));
+  if (isolation.ok()) isolations_.emplace(program, *std::move(isolation));
+  return isolation.status();
+}
+
+absl::Status GraderCheck::RepeatIn(const std::string& program,
+                                   const std::vector<HomeRun*>& chosen) {
+  std::vector<const HomeRun*> homes;
+  std::vector<Job> jobs;
+  for (const HomeRun* home : chosen) {
+    if (home->test->program != program) continue;
+    homes.push_back(home);
+    jobs.push_back(home->job);
+    if (!home->job.race_is_rule) jobs.back().finds_races = false;  // the detector changes no run
+  }
+  if (jobs.empty()) return absl::OkStatus();
+  if (absl::Status status = Isolate(program); !status.ok()) return status;
+
+  const Launch judge = JudgeOf(site_, program, isolations_.at(program));
+  std::vector<Run> repeats;
+  Pool pool(
+      {.program = judge.path,
+       .arguments = judge.arguments,
+       .jobs = campaign_.jobs,
+       .attempts = 1,
+       .most_worker_ends = 1},
+      std::move(jobs), [&repeats](Run run) { repeats.push_back(std::move(run)); }, [] {});
+  const absl::Status status = pool.Run();
+  if (absl::IsCancelled(status)) return status;
+  if (!status.ok()) return absl::UnavailableError("isolated servers do not start on this machine.");
+  for (const HomeRun* home : homes) {
+    const Run& repeat = *std::ranges::find_if(repeats, [home](const Run& it) {
+      return it.test == home->job.test && it.seed == home->job.seed;
+    });
+    if (repeat.verdict == Verdict::kFrameworkFault)
+      return absl::UnavailableError(repeat.message + ".");
+    Compare(*home, repeat);
+    if (differs_) break;
+  }
+  return absl::OkStatus();
+}
+
+void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
+  differs_ = !AreSame(home.run, isolated);
+  if (differs_) {
+    Print(absl::StrCat(
+        Paint(Verdict::kContract,
+              "==== Your servers run differently at the grader ====", UseColour()),
+        "\n", sim::Wrapped(DifferenceOf(home.run, isolated), ""),
+        PlainText(CausesOf(home, isolated)),
+        "So all tests now run in the grader's way, which is slower. These results count:\n\n"));
+    return;
+  }
+  // The refusal has not changed this run, but it may change another one.
+  for (const std::string& refusal : WarningsOf(isolated, sim::kRefusalWarning)) {
+    if (told_refusals_.insert(refusal).second)
+      Print(sim::Wrapped(PlainText("warning: at the grader, " + refusal), "") + "\n");
+  }
+}
+
+std::string GraderCheck::CausesOf(const HomeRun& home, const Run& isolated) const {
+  std::string text;
+  for (const std::string& refusal : WarningsOf(isolated, sim::kRefusalWarning))
+    text += sim::Wrapped(absl::StrCat("At the grader, ", refusal, "."), "");
+  // After a refusal, a program may go on in the same way. Then the cause is another one.
+  if (!text.empty() && IsFailure(isolated.verdict)) return text;
+  const std::vector<std::string> misuses = WarningsOf(home.run, sim::kMisuseWarning);
+  if (!misuses.empty()) return absl::StrCat(text, "The likely cause is a ", misuses.front(), "\n");
+  text += SharedVariablesText(site_.ProgramPath(home.test->program), home.job);
+  if (!text.empty()) return text;
+  return sim::Wrapped(
+      "We have not found the cause. Look for code that depends on an address, on the order of a "
+      "hash table, on "
+      "getpid(), on an environment variable or on a file.",
+      "");
+}
+
+}  // namespace grading

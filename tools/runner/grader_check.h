@@ -1,0 +1,66 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// `./lab test` runs all servers in one process, because that is fast. The grader gives each server its own
+// locked-down process. This check repeats a few runs in the grader's way, and compares verdicts and hashes.
+// It prints nothing if they agree. Otherwise it names the cause.
+
+#ifndef RAFTLAB_RUNNER_GRADER_CHECK_H_
+#define RAFTLAB_RUNNER_GRADER_CHECK_H_
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "runner/campaign.h"
+#include "runner/catalog.h"
+#include "runner/isolation.h"
+
+namespace grading {
+
+class GraderCheck {
+ public:
+  // REQUIRES: both outlive the check.
+  GraderCheck(const Site& site, const Campaign& campaign) : site_(site), campaign_(campaign) {}
+
+  // Call this for each run of the campaign.
+  void Note(const Job& job, const tests::Answer& answer);
+
+  // Both repeat some of the runs that were noted so far, but no run twice. The first function is for a
+  // campaign that is about to show its first results: it skips a failure that would be slow to repeat.
+  // `reported` may be null.
+  void CheckEarly();
+  void Check(const Run* reported);
+
+  bool differs() const { return differs_; }
+
+ private:
+  struct HomeRun {
+    const Test* test;
+    Job job;
+    Run run;
+    bool has_restart;
+    bool is_chosen = false;
+  };
+
+  std::vector<HomeRun*> PassingRunsOf(const std::string& stage);
+  void ChoosePassingRuns(const std::string& stage, std::vector<HomeRun*>* chosen);
+  void Repeat(HomeRun* failure);
+  absl::Status RepeatIn(const std::string& program, const std::vector<HomeRun*>& chosen);
+  absl::Status Isolate(const std::string& program);
+  void Compare(const HomeRun& home, const Run& isolated);
+  std::string CausesOf(const HomeRun& home, const Run& isolated) const;
+
+  const Site& site_;
+  const Campaign& campaign_;
+  std::vector<HomeRun> runs_;
+  std::map<std::string, Isolation> isolations_;  // by program
+  std::set<std::string> told_refusals_;
+  bool differs_ = false;
+  bool has_given_up_ = false;
+};
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_GRADER_CHECK_H_
