@@ -2,6 +2,7 @@
 
 #include "sim/scheduler.h"
 
+#include <cxxabi.h>
 #include <memory>
 #include <sys/mman.h>
 #include <vector>
@@ -57,6 +58,12 @@ class Algorithm final : public boost::fibers::algo::algorithm {
   context* last_awakened = nullptr;
 };
 
+// The exceptions in flight, as the Itanium C++ ABI lays them out (section 2.2.2).
+struct ExceptionState {
+  void* caught;
+  unsigned uncaught;
+};
+
 struct Scheduler {
   Scheduler() {
     // Boost.Fiber keeps the running context in a private thread_local variable, which no switch may copy.
@@ -67,6 +74,7 @@ struct Scheduler {
   }
   Algorithm* algorithm = nullptr;
   context* main = nullptr;
+  ExceptionState* exceptions = reinterpret_cast<ExceptionState*>(abi::__cxa_get_globals());
   Fiber* current = nullptr;
   uint64_t switches = 0;
   std::vector<Fiber*> idle;          // their contexts wait for a next body
@@ -240,12 +248,16 @@ void SwitchTo(Fiber* next) {
   ++scheduler.switches;
   Fiber* const self = std::exchange(scheduler.current, next);
   if (races::g_has_history && self != nullptr) races::NoteWait(self, __builtin_frame_address(0));
+  // Newer versions of Boost.Context save and restore the exceptions at a switch. They would save those
+  // of `next`, which SwitchStorage has already put in place. So this fiber restores its own afterwards.
+  const ExceptionState own_exceptions = *scheduler.exceptions;
   threads::SwitchStorage(self, next);
   races::Enter(next);
   scheduler.algorithm->next =
       next != nullptr ? static_cast<context*>(next->context) : scheduler.main;
   LeaveStack(self, next);
   context::active()->suspend();
+  *scheduler.exceptions = own_exceptions;
   EnterStack(self);
 }
 

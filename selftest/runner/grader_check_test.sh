@@ -47,6 +47,10 @@ says '1A: 100.0 of 100.0'
 says "$differs"
 RAFTLAB_GRADER_CHECK=never exits 0 "$tool" test 1A --seeds 1
 
+touch "$work/build/libkvserver.a"  # newer than the servers
+exits 0 "$tool" test 1A --seeds 1
+says_first 'the programs for isolated servers are not built'
+
 printf '\nLAB_SANITIZE:STRING=address\n' >"$work/build/CMakeCache.txt"
 exits 0 "$tool" test 1A --seeds 1
 [[ $(grep -c 'Not checked .* sanitizer' "$work/said") == 1 ]] || fail "no single line about the sanitizer"

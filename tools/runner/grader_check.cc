@@ -3,8 +3,8 @@
 #include "runner/grader_check.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <tuple>
-#include <unistd.h>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -36,6 +36,23 @@ bool HasSanitizer(const Site& site) {
   const size_t entry = cache.find("\nLAB_SANITIZE:");
   if (entry == std::string::npos) return false;
   return cache[cache.find('\n', entry + 1) - 1] != '=';
+}
+
+// ./lab builds the programs for isolated servers. Somebody who starts the tool by hand may have built only
+// the test program. Old servers would then seem to differ, and their points would be shown.
+bool IsBuilt(const Site& site, const Lab& lab, const std::string& program) {
+  namespace fs = std::filesystem;
+  for (const std::string& path :
+       {site.JudgePath(program), site.ServersPath(program), site.NodeHostPath()}) {
+    if (!fs::exists(path)) return false;
+  }
+  std::vector<std::string> folders = lab.manifest.builds_on;
+  folders.push_back(lab.folder);
+  const fs::file_time_type linked = fs::last_write_time(site.ServersPath(program));
+  return std::ranges::none_of(folders, [&](const std::string& folder) {
+    const std::string archive = absl::StrCat(site.build, "/lib", folder, ".a");
+    return fs::exists(archive) && fs::last_write_time(archive) > linked;
+  });
 }
 
 bool AreSame(const Run& home, const Run& isolated) {
@@ -169,11 +186,8 @@ void GraderCheck::Repeat(HomeRun* failure) {
 absl::Status GraderCheck::Isolate(const std::string& program) {
   if (isolations_.contains(program)) return absl::OkStatus();
   if (HasSanitizer(site_)) return absl::UnavailableError("this build has a sanitizer.");
-  for (const std::string& path :
-       {site_.JudgePath(program), site_.ServersPath(program), site_.NodeHostPath()}) {
-    if (access(path.c_str(), F_OK) != 0)
-      return absl::NotFoundError("the programs for isolated servers are not built.");
-  }
+  if (!IsBuilt(site_, LabOf(catalog_.labs, program), program))
+    return absl::NotFoundError("the programs for isolated servers are not built.");
   // Without bubblewrap, the processes and their filter are still those of the grader.
   absl::StatusOr<Isolation> isolation =
       Isolation::Make(site_, FindSandbox().sandbox, site_.ServersPath(program));

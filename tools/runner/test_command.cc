@@ -163,7 +163,7 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   const auto sheet_of = [&](const Results& results) {
     return OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings);
   };
-  GraderCheck check(site, *campaign);
+  GraderCheck check(site, *catalog, *campaign);
   const CheckTime check_time = TimeOfGraderCheck(options);
   if (check_time != CheckTime::kNever)
     campaign->on_answer = std::bind_front(&GraderCheck::Note, &check);
