@@ -30,7 +30,8 @@ function(raftlab_add_test_programs lab)
   set_source_files_properties(${PROJECT_BINARY_DIR}/${lab}/joined.o PROPERTIES GENERATED ON)
   set_target_properties(${lab}_alone PROPERTIES LINKER_LANGUAGE CXX RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
   target_link_libraries(${lab}_alone PRIVATE -s -Wl,--defsym=main=raftlab_program raftlab::labrpc)
-  set_target_properties(${lab}_alone PROPERTIES CXX_LINKER_LAUNCHER "bash;${CMAKE_CURRENT_FUNCTION_LIST_DIR}/link_alone.sh")
+  set_target_properties(${lab}_alone PROPERTIES
+                        CXX_LINKER_LAUNCHER "bash;${CMAKE_CURRENT_FUNCTION_LIST_DIR}/../tools/runner/link_alone.sh")
   add_dependencies(${lab}_alone ${lab}_joined)
   add_dependencies(${lab}_tests ${lab}_alone)
 

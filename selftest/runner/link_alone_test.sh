@@ -3,9 +3,9 @@
 #
 #   link_alone_test.sh COMPILER
 #
-# cmake/link_alone.sh names a library that a server may not link, and leaves other errors to the linker.
+# tools/runner/link_alone.sh names a library that a server may not link, and leaves other errors to the linker.
 set -uo pipefail
-compiler=$1 script=$(cd "$(dirname "$0")/../.." && pwd)/cmake/link_alone.sh
+compiler=$1 script=$(cd "$(dirname "$0")/../.." && pwd)/tools/runner/link_alone.sh
 # shellcheck source=selftest/checks.sh
 . "$(dirname "$0")/../checks.sh"
 

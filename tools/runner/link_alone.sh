@@ -3,8 +3,8 @@
 #
 #   link_alone.sh COMPILER ARGUMENT...
 #
-# Links a lab's code with only the libraries of a server (lab_targets.cmake). If the code needs another library, the
-# linker prints hundreds of lines. This script prints one sentence instead. Other errors stay as they are.
+# Links a lab's code with only the libraries of a server (cmake/lab_targets.cmake). If the code needs another library,
+# the linker prints hundreds of lines. This script prints one sentence instead. Other errors stay as they are.
 set -uo pipefail
 shopt -s nullglob
 
