@@ -68,19 +68,24 @@ Nanos ClockSkew() {
   return node % 7 * 7'000 + random * 100 + node % 100;
 }
 
-// The value of the clock at the beginning of the run.
-Nanos StartOf(clockid_t clock) {
-  if (IsWallClock(clock)) return kEpochSeconds * kSecond;
-  if (!IsCpuClock(clock)) return kBootSeconds * kSecond;
-  if (!threads::IsOnNode()) return kSecond;
-  return static_cast<Nanos>(threads::OwnProcess().random_bits % kSecond) + kSecond;
+// As on a real machine, this clock stands still during a sleep. It starts at a value from the seed.
+Nanos VirtualCpuTime() {
+  if (!threads::IsOnNode()) return AgeOfLoading().value_or(0) % kSecond;
+  threads::Process& process = threads::OwnProcess();
+  process.cpu_time += kTurnCost;
+  return static_cast<Nanos>(process.random_bits % kSecond) + process.cpu_time;
+}
+
+Nanos VirtualTimeOf(clockid_t clock) {
+  if (IsCpuClock(clock)) return VirtualCpuTime();
+  const Nanos start = (IsWallClock(clock) ? kEpochSeconds : kBootSeconds) * kSecond;
+  return start + VirtualNow() + ClockSkew() - AgeOfLoading().value_or(0) % start;
 }
 
 timespec VirtualTimespec(clockid_t clock) {
   threads::BeforeClockRead();
   NoteLookAtClock();
-  const Nanos start = StartOf(clock);
-  const Nanos now = start + VirtualNow() + ClockSkew() - AgeOfLoading().value_or(0) % start;
+  const Nanos now = VirtualTimeOf(clock);
   timespec result;
   result.tv_sec = now / kSecond;
   result.tv_nsec = now % kSecond;

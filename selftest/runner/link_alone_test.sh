@@ -10,6 +10,7 @@ compiler=$1 script=$(cd "$(dirname "$0")/../.." && pwd)/tools/runner/link_alone.
 . "$(dirname "$0")/../checks.sh"
 
 # link_caller_of FUNCTION
+# shellcheck disable=SC2317  # `exits` calls it
 link_caller_of() {
   echo "extern \"C\" int $1(); int main() { return $1(); }" >"$work/main.cc"
   bash "$script" "$compiler" "$work/main.cc" -o "$work/main"

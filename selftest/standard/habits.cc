@@ -82,6 +82,12 @@ PROGRAM(LoopsOnTheClock, "") {
   while (std::clock() < end) continue;
 }
 
+PROGRAM(ASleepUsesNoCpuTime, "") {
+  const clock_t before = std::clock();
+  Nap(500);
+  WANT(std::clock() - before < CLOCKS_PER_SEC / 1000);
+}
+
 PROGRAM(SleepsWithPselect, "") {
   const absl::Time began = sim::Now();
   const timespec duration = {.tv_sec = 0, .tv_nsec = 100'000'000};

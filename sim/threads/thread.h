@@ -35,6 +35,7 @@ struct Joinable {
 struct Process {
   Module program;            // has the server's code
   uint64_t random_bits = 0;  // from the run's seed, for values that differ between real processes
+  Nanos cpu_time = 0;        // what clock() shows: the time of spins, and a little for each read
   pthread_t last_id = 0;
   std::map<pthread_t, Joinable> joinable;
   std::unordered_map<const void*, Lock> locks;

@@ -35,6 +35,7 @@ Nanos DeadlineIn(absl::Duration left) {
 
 void PauseSpin() {
   Machine& machine = *Self()->machine;
+  OwnProcess().cpu_time += kSpinPause;
   machine.SleepUntil(machine.clock() + kSpinPause, WaitKind::kSleep, PlaceOfCaller());
 }
 
