@@ -191,8 +191,9 @@ absl::Status GraderCheck::Isolate(const std::string& program) {
   // Without bubblewrap, the processes and their filter are still those of the grader.
   absl::StatusOr<Isolation> isolation =
       Isolation::Make(site_, FindSandbox().sandbox, site_.ServersPath(program));
-  if (isolation.ok()) isolations_.emplace(program, *std::move(isolation));
-  return isolation.status();
+  if (!isolation.ok()) return isolation.status();
+  isolations_.emplace(program, *std::move(isolation));
+  return absl::OkStatus();
 }
 
 absl::Status GraderCheck::RepeatIn(const std::string& program,
