@@ -38,12 +38,15 @@ int64_t ReadUnixNanos();
 }
 
 // Returns virtual time. It is the same for every node, and only differences have a meaning.
-//
+#ifdef __clang__
+absl::Time Now();
+#else
 // g++ hides the write in `field = Now();` from the race detector, unless the call is inlined. With
 // gnu_inline, this body only serves for inlining, and the symbol stays in sim.cc.
 [[gnu::gnu_inline]] extern inline absl::Time Now() {
   return absl::FromUnixNanos(internal::ReadUnixNanos());
 }
+#endif
 
 // Waits for `duration` of virtual time. Other fibers run in the meantime.
 void SleepFor(absl::Duration duration, const char* file = __builtin_FILE(),
