@@ -17,12 +17,13 @@ constexpr size_t kMostNames = 20;  // in one finding
 
 using Names = std::set<std::string>;
 
-// Functions and variables of the C library that no Raft uses, not even through the C++ library.
+// Functions and variables of the C library that no Raft uses, not even through the C++ library. Those of
+// a debug log, getenv and exit are ordinary habits, so they are not here.
 constexpr char kSystem[] =
     "fork vfork clone execve execv execvp execl execlp system popen kill raise socket "
-    "connect mmap mmap64 munmap mprotect exit _exit _Exit quick_exit ptrace dlopen dlsym "
-    "dl_iterate_phdr environ __environ getenv secure_getenv setenv open open64 openat fopen "
-    "fopen64 read write pread pwrite readlink opendir sigaction signal prctl dup2 sendmsg recvmsg "
+    "connect mmap mmap64 munmap mprotect _exit _Exit quick_exit ptrace dlopen dlsym "
+    "dl_iterate_phdr environ __environ setenv openat "
+    "read pread pwrite readlink opendir sigaction signal prctl dup2 sendmsg recvmsg "
     "send recv process_vm_readv process_vm_writev memfd_create longjmp __longjmp_chk";
 constexpr char kInstructions[] = "asm __asm __asm__ __rdtsc __rdtscp __builtin_ia32_rdtsc";
 

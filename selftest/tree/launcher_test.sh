@@ -183,13 +183,15 @@ builds() {
   lab "${@:2}"
   [[ $(xargs <"$work/built") == "$1" ]] || fail "./lab ${*:2} did not build $1"
 }
-builds 'raftlab raft_tests' test 2a --seeds 3
+builds 'raftlab raft_tests raft_judge raft_server node_host' test 2a --seeds 3
+builds 'raftlab raft_tests' --preset asan test 2A
 builds 'raftlab kvraft_tests' list 3
-builds 'raftlab raft_tests kvraft_tests' test 2A --seed 1 3B
-builds 'raftlab raft_tests kvraft_tests' test 2A backup
-builds 'raftlab raft_tests kvraft_tests' test --seeds 2
-builds 'raftlab raft_tests kvraft_tests' test --json after2A.json
-builds 'raftlab raft_tests' test --json 3B 2A
+both_labs='raftlab raft_tests kvraft_tests raft_judge kvraft_judge raft_server kvraft_server node_host'
+builds "$both_labs" test 2A --seed 1 3B
+builds "$both_labs" test 2A backup
+builds "$both_labs" test --seeds 2
+builds "$both_labs" test --json after2A.json
+builds 'raftlab raft_tests raft_judge raft_server node_host' test --json 3B 2A
 builds 'raftlab raft_tests' replay --seed 3 Raft2B.Backup
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' build --isolated 3
 builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
@@ -203,7 +205,7 @@ builds 'raftlab_serve raft_server' serve --lab=2
 builds 'raftlab_staff raft_tests raft_tests_loaded raft_server' mutants E02 --quick
 builds '' status
 echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup"}}' >"$root/build/last.json"
-builds 'raftlab kvraft_tests' test --failed
+builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' test --failed
 builds 'raftlab raft_tests' replay
 
 # A grading needs the labs of its stages, and those that its folder has already.

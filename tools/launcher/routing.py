@@ -121,7 +121,8 @@ def _labs_of(workspace: Workspace, line: CommandLine) -> list[str]:
 def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str]) -> list[str]:
     """Builds the targets, sets the variables that programs read (tools/runner/catalog.h), and returns the command."""
     command = line.command
-    targets = [target.format(lab=lab) for target in command.targets for lab in (labs if "{lab}" in target else [""])]
+    patterns = dict.fromkeys([*command.targets, *([] if workspace.has_sanitizer else command.unsanitized_targets)])
+    targets = [pattern.format(lab=lab) for pattern in patterns for lab in (labs if "{lab}" in pattern else [""])]
     path, *words = command.program.format(command=command.name).split() or [""]
     if command.preset and not workspace.chosen_preset:  # the program itself is built already with the usual one
         program = workspace.provide([], path).program

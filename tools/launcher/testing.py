@@ -44,7 +44,7 @@ def submit(call: Call) -> None:
 
 def _provide_both_ways(workspace: Workspace, lab: str) -> bool:
     """Builds the tests for the run's own process and for isolated servers. Returns whether that was possible."""
-    if workspace.preset.endswith("san"):  # isolated servers have no sanitizer
+    if workspace.has_sanitizer:  # isolated servers have no sanitizer
         return False
     servers = [] if workspace.preset == RELEASE else [f"{lab}_server"]  # otherwise the tool builds them from its copy
     try:

@@ -66,12 +66,14 @@ class Watch:
             last = read_last_runs(self._workspace.root)
             failure = last["reported"]
             if failure["test"] in last["failed"]:
-                return [failure["test"], "--seed", str(failure["seed"]), "--strategy", failure["strategy"]]
+                isolated = ["--isolated"] if failure.get("isolated") else []
+                return [failure["test"], "--seed", str(failure["seed"]), "--strategy", failure["strategy"], *isolated]
         return []
 
     def _test(self, arguments: list[str], is_quiet: bool = False) -> int:
         workspace = self._workspace
-        settings = {"RAFTLAB_FOLDER": str(self._work), "LAB_PRESET": workspace.chosen_preset}
+        settings = {"RAFTLAB_FOLDER": str(self._work), "LAB_PRESET": workspace.chosen_preset,
+                    "RAFTLAB_GRADER_CHECK": "never" if is_quiet else "after"}  # no result waits for that check
         with subprocess.Popen(["bash", workspace.framework / "lab", "test", *arguments], start_new_session=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL if is_quiet else None,
                               env=os.environ | settings) as test:
@@ -88,7 +90,7 @@ class Watch:
 def watch(call: Call) -> int:
     workspace = call.workspace
     if workspace.supply is not None:  # a save must not interrupt the first build of the framework
-        workspace.supply(workspace, [f"{lab}_tests" for lab in call.labs], "raftlab")
+        workspace.supply(workspace, ["node_host", *(f"{lab}_tests" for lab in call.labs)], "raftlab")
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     watcher = Watch(workspace)

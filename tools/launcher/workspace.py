@@ -71,6 +71,10 @@ class Workspace(NamedTuple):
         return self.chosen_preset or RELEASE
 
     @property
+    def has_sanitizer(self) -> bool:
+        return self.preset.endswith("san")
+
+    @property
     def is_folder(self) -> bool:
         return self.kind in (Kind.PACKAGE, Kind.CLONE)
 

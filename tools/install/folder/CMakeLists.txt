@@ -121,6 +121,10 @@ function(raftlab_test_program name lab host)
   # The lab's own archive comes first, because other labs may use the same names.
   set(support "${archives}")
   list(FILTER support INCLUDE REGEX "/lib${lab}_test_support[.]a$")
+  # Only a student's own tests make the judge need the student's code. Without them, no edit links the judge again.
+  if(host STREQUAL remote_host AND NOT ${lab}_own_objects)
+    set(${lab}_libraries)
+  endif()
   target_link_libraries(${name} PRIVATE -Wl,--whole-archive ${whole} -Wl,--no-whole-archive
     -Wl,--start-group ${${lab}_libraries} ${support} ${archives} -Wl,--end-group ${framework})
 endfunction()

@@ -82,7 +82,7 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
     workspace = workspace._replace(root=view)
     for name in line.values.get(command.labs, []):
         _check_received(workspace, record, name)
-    if workspace.preset.endswith("san") and any(target.endswith("_server") for target in command.targets):
+    if workspace.has_sanitizer and any(target.endswith("_server") for target in command.targets):
         raise Problem("the installed Raftlab has sanitizers only for servers in the test's own process, "
                       "so not for serve, wordcount or --isolated.")
     if not (folder / COURSE).exists() and (note := note_on_electives(record.stage)):
