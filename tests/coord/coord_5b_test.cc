@@ -15,6 +15,7 @@
 #include "tests/coord/steps.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
+#include "tests/raft/crossings.h"
 
 namespace tests {
 namespace {
@@ -83,7 +84,7 @@ LAB_TEST(Coord5B, Gone, 14, "The nodes of a lost client go together") {
   const absl::Time heard = sim::Now();
   cluster.Do(0, Set(CoordCluster::HomeOf(0), cluster.NewText()));
   cluster.Crash(0);
-  AwaitEmptyHome(cluster, 1, 0, kTimeout);
+  AwaitEmptyHome(cluster, 1, 0, kTimeout, /*has_no_faults=*/true);
   if (sim::Now() - heard > kTimeout) return;
   cluster.Fail(
       coord_rules::kSessionTimeout,
@@ -232,6 +233,24 @@ LAB_TEST(Coord5B, Windows, 3, "An input arrives between two critical sections") 
     cluster.DoSometime(client, {Ephemeral(Create("/e", cluster.NewText())), Delete("/e")});
   });
   cluster.Close(2);
+}
+
+LAB_TEST(Coord5B, LostProposal, 3, "A leader loses the end of a session, and leads again") {
+  // The other leaders are gone before their own timeout for the session.
+  constexpr absl::Duration kTimeout = absl::Seconds(5);
+  CoordCluster cluster(world, {.servers = 3,
+                               .clients = 2,
+                               .session_timeout = kTimeout,
+                               .other_timeouts = {{1, kLongerThanAnyRun}}});
+  MoveIn(cluster, 0);
+  cluster.Crash(0);
+  sim::SleepFor(kTimeout - absl::Seconds(1));
+  const auto propose = [](int /*leader*/) { SleepMillis(1500); };
+  LoseProposal(cluster.servers(), propose, [&cluster](const std::vector<int>& majority) {
+    cluster.ConnectClient(1, majority);
+    cluster.Do(1, Set("/", cluster.NewText()));
+  });
+  AwaitEmptyHome(cluster, 1, 0, kTimeout);
 }
 
 }  // namespace

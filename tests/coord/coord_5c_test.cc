@@ -30,6 +30,19 @@ using coord::Watched;
 
 LAB_TEST(Coord5C, Events, 20, "Which change causes which event") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2});
+  cluster.Do(0, {Watched(Exists("/first")), Watched(Children("/"))});
+  cluster.Do(1, Create("/first", cluster.NewText()));
+  cluster.Do(0, Sync());
+  const auto has_heard = [&] { return cluster.HasHeard(0, "/first") || cluster.HasHeard(0, "/"); };
+  // An event that is only late breaks another rule.
+  const absl::Time end = sim::Now() + 2 * coord_rules::kEventSoon.time();
+  while (!has_heard() && sim::Now() < end) SleepMillis(100);
+  if (!has_heard()) {
+    cluster.Fail(coord_rules::kSendsEvents,
+                 "the test has seen no event. Client 0 watches \"/first\" and the children of "
+                 "\"/\". Client 1 has made that node, and client 0's Sync has returned since",
+                 coord_diagnosis::OfClients({0}));
+  }
   for (const Operation& read : {Get("/a"), Exists("/a"), Children("/a")}) {
     // The first ones meet no node.
     const std::vector<Operation> writes = {Create("/a", cluster.NewText()),

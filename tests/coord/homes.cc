@@ -9,6 +9,22 @@
 #include "tests/coord/rules.h"
 
 namespace tests {
+namespace {
+
+void CheckEndsAtAll(CoordCluster& cluster, int reader, int client) {
+  const absl::Time end = sim::Now() + coord_rules::kEndsSessions.time();
+  for (; sim::Now() < end; SleepMillis(500)) {
+    if (NodesAtHome(cluster, reader, client) == 0) return;
+  }
+  cluster.Fail(
+      coord_rules::kEndsSessions,
+      absl::StrFormat("the test has seen no session end. The ephemeral nodes of the silent "
+                      "client %d should have gone %s ago, and are still there",
+                      client, coord_rules::kEndsSessions.Shown()),
+      coord_diagnosis::OfClients({client}));
+}
+
+}  // namespace
 
 absl::Duration LongestSilence(absl::Duration timeout) {
   return coord_rules::kSessionEnds.count() * timeout + coord_rules::kSessionEnds.time(1);
@@ -29,12 +45,14 @@ size_t NodesAtHome(CoordCluster& cluster, int reader, int client) {
   return cluster.Do(reader, {coord::Sync(), read})[1].children.size();
 }
 
-void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout) {
+void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout,
+                    bool has_no_faults) {
   const absl::Duration limit = LongestSilence(timeout);
   const absl::Time end = sim::Now() + limit;
   while (true) {
     const bool is_late = sim::Now() > end;  // an earlier question may show an earlier tree
     if (NodesAtHome(cluster, reader, client) == 0) return;
+    if (is_late && has_no_faults) CheckEndsAtAll(cluster, reader, client);
     if (is_late) {
       cluster.Fail(coord_rules::kSessionEnds,
                    absl::StrFormat("client %d has been silent for %s, and its ephemeral nodes are "

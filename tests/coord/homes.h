@@ -20,8 +20,10 @@ coord::Operation NewEphemeral(CoordCluster& cluster, int client);
 // Makes the client's home, with some ephemeral nodes in it.
 void MoveIn(CoordCluster& cluster, int client, int nodes = 1);
 size_t NodesAtHome(CoordCluster& cluster, int reader, int client);
-// Waits until all nodes of the silent client are gone. `timeout` is that of its session.
-void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout);
+// Waits until all nodes of the silent client are gone. `timeout` is that of its session. If the test
+// `has_no_faults`, a failure also tells whether the session ends late or never.
+void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout,
+                    bool has_no_faults = false);
 
 }  // namespace tests
 

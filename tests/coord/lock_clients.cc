@@ -261,7 +261,8 @@ void LockClients::CheckKeeps(int client) {
 void LockClients::CheckAlone(int client) {
   for (int other = 0; other < clients_; ++other) {
     if (other == client || !Holds(other) || !Holds(client)) continue;
-    cluster_.Fail(coord_rules::kOneHolder,
+    const bool never_waits = turns_ == 2 && !may_end_ && !has_faults_;
+    cluster_.Fail(never_waits ? coord_rules::kQueuesClients : coord_rules::kOneHolder,
                   absl::StrFormat("client %d has got the lock while client %d held it: for "
                                   "both, Holds() was true",
                                   client, other),

@@ -14,6 +14,7 @@
 #include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
+#include "tests/raft/crossings.h"
 
 namespace tests {
 namespace {
@@ -165,6 +166,26 @@ LAB_TEST(Kv3A, Windows, 3, "An input arrives between two critical sections") {
 LAB_TEST(Kv3A, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   KvCluster cluster(world, {.servers = 1, .clients = 2});
   CrossOnKey(cluster, cluster.servers(), /*text_size=*/0, /*plays=*/8);
+}
+
+LAB_TEST(Kv3A, LostProposal, 2, "A leader loses the entry of a write, and leads again") {
+  KvCluster cluster(world, {.servers = 3, .clients = 2});
+  for (const int client : {0, 1}) cluster.Append(client, "k", cluster.NewText());
+  std::shared_ptr<const KvClients::Pending> append;
+  const auto propose = [&](int leader) {
+    cluster.ConnectClient(1, {leader});
+    append = cluster.Begin(1, OperationKind::kAppend, "k", cluster.NewText());
+    SleepMillis(200);
+    cluster.ConnectClient(1, {});  // no other leader may do the write
+  };
+  LoseProposal(cluster.servers(), propose, [&cluster](const std::vector<int>& majority) {
+    cluster.ConnectClient(0, majority);
+    cluster.Append(0, "k", cluster.NewText());
+  });
+  cluster.ConnectClientToAll(1);
+  cluster.AwaitDone(*append, kvraft_rules::kProgress,
+                    "the server that has lost its entry has a majority again");
+  cluster.Get(0, "k");
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
+#include "tests/raft/crossings.h"
 
 namespace tests {
 namespace {
@@ -78,6 +79,7 @@ LAB_TEST(Kv3B, CrashAfterSnapshot, 3, "A busy server crashes right after a snaps
   servers.RestartAndConnect(0);
   cluster.Get(0, "k");
   cluster.CheckHistory();
+  cluster.CheckMakesSnapshots();
 }
 
 constexpr int64_t kLimit = 1000;
@@ -111,6 +113,7 @@ LAB_TEST(Kv3B, AnyValues, 3, "Empty values and any bytes in the snapshot of anot
   cluster.Put(0, "filler", cluster.NewText());
   UseOnly(cluster, {1, 2});
   cluster.ReadAllKeys(1);
+  cluster.CheckMakesSnapshots();
   cluster.RestartAndReadOnSomeSeeds();
 }
 
@@ -132,6 +135,13 @@ LAB_TEST(Kv3B, SnapshotOverRequest, 3, "Requests wait at a server that gets a sn
   for (const int client : {1, 2}) cluster.ConnectClientToAll(client);
   cluster.AwaitDone(*append, kvraft_rules::kProgressSoon, "all servers are connected again");
   cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all servers are connected again");
+  cluster.Get(0, "k");
+  cluster.CheckMakesSnapshots();
+  // The deposed leader leads again, and must answer from the snapshot that it has got.
+  ForceLeader(servers, leader, [&cluster](const std::vector<int>& majority) {
+    cluster.ConnectClient(0, majority);
+    cluster.Put(0, "filler", cluster.NewText());
+  });
   cluster.Get(0, "k");
   cluster.RestartAndReadOnSomeSeeds();
 }

@@ -51,6 +51,12 @@ LAB_TEST(Kv3B, SnapshotRPC, 12, "A server that was away gets a snapshot") {
   cluster.CheckValue(1, "1", numbers[1]);
   cluster.CheckValue(1, "49", numbers[49]);
 
+  // n1 lacks the last writes. So n2 must lead, and answer from the snapshot that it has got.
+  servers.Partition({1, 2});
+  for (const int client : {0, 1}) cluster.ConnectClient(client, {1, 2});
+  cluster.CheckValue(1, "1", numbers[1]);
+  cluster.CheckValue(1, "25", numbers[25]);
+
   servers.HealAll();
   for (const int client : {0, 1}) cluster.ConnectClientToAll(client);
   const std::string e = put("e");
@@ -129,6 +135,7 @@ LAB_TEST(Kv3B, Swarm, 12, "Snapshots under changing faults") { RunKvSwarm(world,
 LAB_TEST(Kv3B, Windows, 3, "An input arrives between two critical sections") {
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
   SweepKey(cluster, cluster.servers(), 12);
+  cluster.CheckMakesSnapshots();
   cluster.CheckLogSizes();
   cluster.RestartAndReadOnSomeSeeds();
 }

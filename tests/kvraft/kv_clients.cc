@@ -158,8 +158,11 @@ void KvClients::CheckReplicated(size_t operation) {
 
 void KvClients::FailForLostWrite(size_t operation) {
   const KvOperation& done = history_[operation];
+  const bool uses_log =
+      std::ranges::any_of(CarriedOutBy(static_cast<int>(done.client)),
+                          [](const Cluster* servers) { return servers->last_committed() > 0; });
   FailFor(
-      kvraft_rules::kWriteCommitted, operation,
+      uses_log ? kvraft_rules::kWriteCommitted : kvraft_rules::kUsesLog, operation,
       absl::StrFormat(
           "client %d's %s returned at %.3f s, but no committed entry of the servers' log held its "
           "text: a crash would lose it",

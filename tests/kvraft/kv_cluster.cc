@@ -152,6 +152,22 @@ void KvCluster::CheckLogSizes() {
   servers_.CheckCompacts(options_.max_raft_state);
 }
 
+void KvCluster::CheckMakesSnapshots() {
+  // These writes are twice as large as the largest allowed state.
+  constexpr int kWrites = 2 * raft_rules::kServiceCompacts.count();
+  const int64_t limit = options_.max_raft_state;
+  if (limit == 0) return;
+  for (int write = 0; write < kWrites && !servers_.HasSavedSnapshot(); ++write) {
+    Put(0, "filler", NewText(static_cast<size_t>(limit)));
+  }
+  const int64_t size = servers_.LogSize();
+  if (servers_.HasSavedSnapshot() || size <= raft_rules::kServiceCompacts.count() * limit) return;
+  servers_.Fail(kvraft_rules::kMakesSnapshots,
+                absl::StrFormat("the test has seen no snapshot. The limit is %d bytes, and writes "
+                                "have made a server's Raft save %d bytes",
+                                limit, size));
+}
+
 void KvCluster::CheckSnapshotSizes(int64_t most) {
   for (int server = 0; server < servers_.size(); ++server) {
     const size_t size = servers_.world().disk(server).snapshot.size();

@@ -67,6 +67,9 @@ class KvCluster : public KvClients {
   // Checks that no saved Raft state exceeds eight times `max_raft_state`. If that is 0, checks that
   // there are no snapshots.
   void CheckLogSizes();
+  // Ends a test of snapshots. If no server has one yet, client 0 writes until the limit demands one.
+  // REQUIRES: client 0 reaches a connected majority, and has no open operation.
+  void CheckMakesSnapshots();
   // Checks that no server has a snapshot of more than `most` bytes.
   void CheckSnapshotSizes(int64_t most);
 

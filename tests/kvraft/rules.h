@@ -11,6 +11,7 @@
 namespace tests::kvraft_rules {
 
 using sim::Conduct;
+using sim::OwnWork;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -28,6 +29,10 @@ inline constexpr Rule kWriteCommitted{"kv.write-committed", kSafety, "3A", "Raft
     "A write returns only after an entry with its unchanged text is committed.", {}, {},
     "The server's wait for its entry: another command may be at that index. Then the command that "
     "it builds, and the clerk's check of a reply."};
+inline constexpr OwnWork kUsesLog{"kv.write-committed.never", kSafety, "3A", "Raft paper, 8",
+    "The service uses Raft's log: no write returns before any entry at all is committed.", {}, {},
+    "The server's handler of a write: it must give a command to Raft::Start(), and wait until that "
+    "entry is applied."};
 inline constexpr Rule kNeedsMajority{"kv.needs-majority", kSafety, "3A", "Raft paper, 8",
     "No operation returns or takes effect while its servers lack a majority. The clerk retries "
     "without a limit.", {}, {},
@@ -67,6 +72,12 @@ inline constexpr Conduct kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this 
     "it has at most {0} bytes.", {500}, {},
     "The state that the service gives to Raft::Snapshot(), and the data that each command adds to "
     "it."};
+inline constexpr OwnWork kMakesSnapshots{
+    "raft.service-compacts.on-writes", kBudget, "3B", "Raft paper, 7",
+    "The service makes snapshots: writes do not fill the log far beyond its limit without a "
+    "single one.", {}, {},
+    "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
+    "limit."};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

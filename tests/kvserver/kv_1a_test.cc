@@ -59,6 +59,15 @@ LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") 
   constexpr int kRounds = 20;
   KvService service(world,
                     {.clients = 3 + static_cast<int>(world.choices("test").Choose(4, "clients"))});
+  // First one client after the other, so that a missing check differs from a missing lock.
+  service.Put(0, "first", service.NewText(), 0);
+  const bool takes_old = service.Put(1, "first", service.NewText(), 0) == Outcome::kOk;
+  const bool takes_future = service.Put(2, "first", service.NewText(), 7) == Outcome::kOk;
+  if (takes_old && takes_future) {
+    service.Fail(kvserver_rules::kChecksVersions,
+                 "the test has seen no check of versions. After a key's first Put, a Put with "
+                 "version 0 and a Put with version 7 both returned kOk");
+  }
   service.LetRequestsArriveTogether();
   for (uint64_t version = 0; version < kRounds; ++version) {
     int written = 0;

@@ -32,6 +32,8 @@ constexpr sim::NodeId kServer = 0;
 // other clients get the lock first.
 constexpr absl::Duration kLongestOperation = kvserver_rules::kProgress.time();
 constexpr absl::Duration kLongestWork = kvserver_rules::kProgress.time(1);
+// A few calls on a good network take less time. A client that returns sooner has not waited.
+constexpr absl::Duration kShortestWait = absl::Milliseconds(10);
 
 bool IsPutOf(int client, const labrpc::Call& call) {
   return call.from == KvService::NodeOf(client) && absl::EndsWith(call.method, ".Put");
@@ -49,6 +51,7 @@ KvService::KvService(sim::World& world, const Options& options)
       log_(world),
       situations_(options.clients),
       answers_(Index(options.clients)),
+      puts_sent_(Index(options.clients)),
       last_puts_(Index(options.clients)) {
   machines_.Add({.first = kServer, .count = 1});
   machines_.SetWatch([this](const labrpc::Call& call) {
@@ -58,6 +61,7 @@ KvService::KvService(sim::World& world, const Options& options)
     situations_.Observe(client, call, IsPutOf(client, call), world_.now());
     if (call.state == Message::kReplied) ++answers_[Index(client)];
     if (call.state == Message::kRequestSent && IsPutOf(client, call)) {
+      ++puts_sent_[Index(client)];
       last_puts_[Index(client)] = call;
     }
   });
@@ -95,6 +99,7 @@ void KvService::EachClient(const std::function<void(int client)>& work) {
 kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArgs& args,
                                           const std::string& name) {
   const int64_t answers_before = answers_[Index(client)];
+  const int64_t puts_before = puts_sent_[Index(client)];
   Log(client, name);
   const size_t number = work_.size();
   work_.push_back({absl::StrCat("client ", client, "'s ", name), NodeOf(client), world_.now()});
@@ -122,7 +127,10 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
   situations_.Returns(client, reply->error, world_.now());
   if (LastPut(client).id != put_before) finished_puts_.push_back(LastPut(client));
   if (answers_[Index(client)] == answers_before) {
-    Fail(kvserver_rules::kAsksServer,
+    const bool gave_up_at_once = args.kind == kvserver::OperationKind::kPut &&
+                                 puts_sent_[Index(client)] == puts_before + 1 &&
+                                 !sim::IsOfLaterStage(kvserver_rules::kCallsAgain);
+    Fail(gave_up_at_once ? kvserver_rules::kCallsAgain : kvserver_rules::kAsksServer,
          absl::StrFormat("client %d's %s has returned without an answer from the server", client,
                          name),
          DescribeWork(log_, {work_[number]}));
@@ -148,6 +156,7 @@ KvService::Result KvService::RunInHistory(int client, const VersionedKvInput& in
   history_.push_back({.client = client, .input = input, .call_ns = world_.now()});
   const bool is_put = input.kind == VersionedKvInput::Kind::kPut;
   const std::string name = model.Call(input);
+  const int64_t puts_before = puts_sent_[Index(client)];
   const kvserver::OperateReply reply =
       Operate(client,
               {.kind = is_put ? kvserver::OperationKind::kPut : kvserver::OperationKind::kGet,
@@ -155,6 +164,7 @@ KvService::Result KvService::RunInHistory(int client, const VersionedKvInput& in
                .value = input.value,
                .version = static_cast<int64_t>(input.version)},
               name);
+  if (puts_sent_[Index(client)] > puts_before + 1) repeated_puts_.push_back(index);
   Operation& done = history_[index];
   done.output.outcome = static_cast<Outcome>(reply.error);
   if (!is_put && reply.error == kvserver::Error::kOk) {
@@ -184,7 +194,7 @@ void KvService::CheckGet(int client, const std::string& key, const Result& wante
   const VersionedKvModel model;
   const VersionedKvInput input{.kind = VersionedKvInput::Kind::kGet, .key = key};
   sim::Watch([&] {
-    Fail(kvserver_rules::kAnswers,
+    Fail(RuleOfWrongAnswer(),
          absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
                          model.Result(input, got), model.Result(input, wanted)));
   });
@@ -199,11 +209,32 @@ void KvService::CheckPut(int client, const std::string& key, const std::string& 
       .kind = VersionedKvInput::Kind::kPut, .key = key, .value = value, .version = version};
   sim::Watch([&] {
     const bool is_doubt = got == Outcome::kMaybe && !sim::IsOfLaterStage(kvserver_rules::kMaybe);
-    Fail(is_doubt ? kvserver_rules::kMaybe : kvserver_rules::kAnswers,
+    Fail(is_doubt ? kvserver_rules::kMaybe : RuleOfWrongAnswer(),
          absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
                          model.Result(input, {.outcome = got}),
                          model.Result(input, {.outcome = wanted})));
   });
+}
+
+// A wrong retry shows in the tests with one client and in those with many. Both name the same rule,
+// because each rule takes its own share of the points.
+const sim::Rule& KvService::RuleOfWrongAnswer() const {
+  return repeated_puts_.empty() ? kvserver_rules::kAnswers : RuleOfWrongHistory();
+}
+
+const sim::Rule& KvService::RuleOfWrongHistory() const {
+  auto with_doubts = history_;
+  bool has_denial = false;
+  for (const size_t number : repeated_puts_) {
+    Outcome& outcome = with_doubts[number].output.outcome;
+    if (outcome != Outcome::kVersion) continue;
+    outcome = Outcome::kMaybe;
+    has_denial = true;
+  }
+  if (!has_denial) return kvserver_rules::kLinearizable;
+  const linearizability::Report report = linearizability::Check(VersionedKvModel(), with_doubts);
+  const bool doubt_explains_all = report.verdict == linearizability::Verdict::kLegal;
+  return doubt_explains_all ? kvserver_rules::kMaybe : kvserver_rules::kLinearizable;
 }
 
 void KvService::CheckHistory() {
@@ -220,7 +251,7 @@ void KvService::CheckHistory() {
       return it.node == NodeOf(static_cast<int>(operation.client)) && it.began == operation.call_ns;
     }));
   }
-  Fail(kvserver_rules::kLinearizable,
+  Fail(RuleOfWrongHistory(),
        absl::StrFormat("no single table can give these answers, one operation after the other: %s",
                        report.explanation),
        DescribeWork(log_, witness));
@@ -228,11 +259,15 @@ void KvService::CheckHistory() {
 
 void KvService::Acquire(int client, const std::string& lock) {
   const std::string name = absl::StrFormat("Acquire(%s)", Quoted(lock));
+  const absl::Time began = sim::Now();
+  const bool meets_first_holder = holders_.contains(lock) && !has_released_;
   Operate(client, {.kind = kvserver::OperationKind::kAcquire, .key = lock}, name);
   LogReturn(client, name, "returned");
   const auto [holder, is_free] = holders_.emplace(lock, client);
   if (is_free) return;
-  Fail(kvserver_rules::kOneHolder,
+  const bool never_waits =
+      meets_first_holder && network().reliable() && sim::Now() - began < kShortestWait;
+  Fail(never_waits ? kvserver_rules::kWaitsForLock : kvserver_rules::kOneHolder,
        absl::StrFormat("client %d's %s has returned, but client %d holds the lock", client, name,
                        holder->second),
        DescribeWork(log_, {LastWorkOf(holder->second), LastWorkOf(client)}));
@@ -241,6 +276,7 @@ void KvService::Acquire(int client, const std::string& lock) {
 void KvService::Release(int client, const std::string& lock) {
   const std::string name = absl::StrFormat("Release(%s)", Quoted(lock));
   holders_.erase(lock);
+  has_released_ = true;
   Operate(client, {.kind = kvserver::OperationKind::kRelease, .key = lock}, name);
   LogReturn(client, name, "returned");
 }

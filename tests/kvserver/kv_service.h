@@ -103,6 +103,9 @@ class KvService {
                                  const std::string& name);
   // REQUIRES: the client has had an operation.
   const ClientWork& LastWorkOf(int client) const;
+  // The rule for a result that differs from the wanted one, and for a history that is not linearizable.
+  const sim::Rule& RuleOfWrongAnswer() const;
+  const sim::Rule& RuleOfWrongHistory() const;
   void Log(int client, const std::string& line);
   void LogReturn(int client, const std::string& name, const std::string& result);
 
@@ -112,7 +115,10 @@ class KvService {
   CallJournal log_;
   std::vector<ClientWork> work_;  // each operation, also those of the lock
   ServiceWatch situations_;
-  std::vector<int64_t> answers_;  // replies that have reached each client
+  std::vector<int64_t> answers_;       // replies that have reached each client
+  std::vector<int64_t> puts_sent_;     // requests of each client
+  std::vector<size_t> repeated_puts_;  // in the history: the Puts with several requests
+  bool has_released_ = false;          // any client, any lock
   std::vector<labrpc::Call> last_puts_;
   std::vector<labrpc::Call> finished_puts_;
   linearizability::HistoryOf<Operation> history_;

@@ -3,6 +3,8 @@
 #include "tests/mapreduce/job_cluster.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -118,6 +120,7 @@ bool JobCluster::Await(const std::function<bool()>& condition) {
 
 void JobCluster::AwaitEnd() {
   Await([] { return false; });
+  if (!job_->HasFault() && job_->has_good_network) CheckTasksAreShared();
 }
 
 void JobCluster::RunFor(absl::Duration duration) {
@@ -150,6 +153,26 @@ void JobCluster::CheckParallelWork() {
     return absl::Nanoseconds(world().options().limit - world().now()) < absl::Seconds(1);
   });
   OnStep({});
+  CheckTasksAreShared();  // the crash came after the map tasks
+}
+
+// A timeout that is too short repeats some tasks. Only a job that nobody divides repeats all of them on
+// all workers.
+void JobCluster::CheckTasksAreShared() {
+  const int maps = job_->workload.shape().maps;
+  std::map<sim::NodeId, std::set<int>> maps_by_worker;
+  for (const Attempt& attempt : job_->attempts) {
+    if (attempt.task.kind == Task::kMap) maps_by_worker[attempt.worker].insert(attempt.task.number);
+  }
+  const auto has_run_all = [maps](const auto& worker) { return std::ssize(worker.second) == maps; };
+  if (maps < 2 || maps_by_worker.size() < 2) return;
+  if (!std::ranges::all_of(maps_by_worker, has_run_all)) return;
+  const bool is_about_faults = !sim::IsOfLaterStage(mapreduce_rules::kReassignsTasks);
+  Fail(is_about_faults ? mapreduce_rules::kReassignsTasks : mapreduce_rules::kSharesTasks,
+       absl::StrFormat(
+           "the test has seen no task that belongs to one worker. Each of %d workers has "
+           "run all %d map tasks, though no worker had failed",
+           maps_by_worker.size(), maps));
 }
 
 void JobCluster::Tick() {

@@ -74,6 +74,8 @@ class JobCluster : public BasicCluster {
   // Lets a short time pass, and checks the rules about time.
   void Tick();
   void CheckPolling();
+  // Fails the run if all workers have run all map tasks. REQUIRES: no fault has met a map task.
+  void CheckTasksAreShared();
 
   const Options options_;
   std::unique_ptr<JobState> job_;

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
@@ -121,6 +122,21 @@ void CheckTakeOver(JobCluster& cluster, Task task, size_t attempt) {
   cluster.Fail(std::move(failure));
 }
 
+// A coordinator that gives a running task to any idle worker survives each crash without a timeout.
+void CheckWaitsForTimeout(JobCluster& cluster, Task task) {
+  const std::vector<const Attempt*> attempts = cluster.job().AttemptsAt(task);
+  if (attempts.size() < 2) return;
+  const absl::Duration timeout = cluster.job().workload.shape().timeout;
+  const absl::Duration waited = absl::Nanoseconds(attempts[1]->began - attempts[0]->began);
+  if (waited >= timeout * mapreduce_rules::kReassignsTasks.count() / 100) return;
+  cluster.Fail(mapreduce_rules::kReassignsTasks,
+               absl::StrFormat("the test has seen no timeout. n%d began %s at %s, and n%d began it "
+                               "again at %s. No worker has failed, and the job's timeout is %s",
+                               attempts[0]->worker, task.Name(), shown::Time(attempts[0]->began),
+                               attempts[1]->worker, shown::Time(attempts[1]->began),
+                               absl::FormatDuration(timeout)));
+}
+
 LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not given away before its timeout") {
   sim::Enforce(mapreduce_rules::kKeepWork);
   JobCluster cluster(world, {.workers = 2, .checks_final_files = true});
@@ -134,6 +150,7 @@ LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not given away before its timeout"
   patient.SetTime({Task::kReduce, 1}, absl::Seconds(17));
   cluster.Begin(patient);
   cluster.AwaitEnd();
+  CheckWaitsForTimeout(cluster, {Task::kReduce, 1});
 }
 
 LAB_TEST(JobMB, TakeOver, 12, "An idle worker takes over the task of a crashed worker") {

@@ -10,6 +10,7 @@
 namespace tests::mapreduce_rules {
 
 using sim::Conduct;
+using sim::OwnWork;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -32,6 +33,9 @@ inline constexpr Rule kWork{"mapreduce.work", kContract, "MA", "this lab",
 inline constexpr Conduct kOnce{"mapreduce.once", kBudget, "MA", "this lab",
     "Without a fault, Map runs once for each input file, and Reduce once for each key.", {}, {},
     "The coordinator's note that a task has begun, and its timeout."};
+inline constexpr OwnWork kSharesTasks{"mapreduce.once.never", kBudget, "MA", "MapReduce paper, 3.1",
+    "The workers share the tasks: without a fault, they do not all run every map task.", {}, {},
+    "The coordinator's choice of the next task, and its note that a task has begun."};
 inline constexpr Rule kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduce paper, 3.1",
     "Without a fault, no worker is idle for {0} while a task could begin. A reduce task could "
     "begin when all calls of Map have returned.", {absl::Seconds(3)}, {},
@@ -75,6 +79,12 @@ inline constexpr Conduct kKeepWork{"mapreduce.keep-work", kBudget, "MB", "this l
     "On a good network, the workers that have never crashed or paused run each task at most once, "
     "all together.", {}, {},
     "The coordinator's timeout for a task, and its handling of a late report."};
+inline constexpr OwnWork kReassignsTasks{
+    "mapreduce.keep-work.never", kBudget, "MB", "MapReduce paper, 3.3",
+    "Tasks have an owner and a timeout. Without a fault, the workers do not all run every map "
+    "task, and no task is given away within the first {0} percent of its timeout.", {10}, {},
+    "The coordinator's choice of the next task: it must give each task to one worker, and give it "
+    "away only after its timeout."};
 // clang-format on
 
 }  // namespace tests::mapreduce_rules

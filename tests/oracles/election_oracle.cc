@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
+#include "sim/world/excuses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -24,8 +25,9 @@ void ElectionOracle::Asked(NodeId voter, NodeId candidate, int64_t term, Moment 
 // votedFor is persistent state, saved before a vote leaves. The server decides for a candidate only
 // after the candidate's first request, so the save must come after that request, too. But a candidate
 // has voted for itself before it asks.
-Moment ElectionOracle::Granted(NodeId voter, NodeId candidate, int64_t term, Moment now) {
-  CheckVotesOnce(term, voter, candidate, now);
+Moment ElectionOracle::Granted(NodeId voter, NodeId candidate, int64_t term, Moment now,
+                               bool is_old_term) {
+  CheckVotesOnce(term, voter, candidate, now, is_old_term);
   const auto asked = asked_at_.find({voter, term, candidate});
   SIM_CHECK(asked != asked_at_.end(), "a server sent a vote without a request");
   if (voter == candidate || !saves_.NothingSince(voter, asked->second.event)) return asked->second;
@@ -39,12 +41,22 @@ Moment ElectionOracle::Granted(NodeId voter, NodeId candidate, int64_t term, Mom
   return asked->second;
 }
 
-void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate, Moment now) {
+void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate, Moment now,
+                                    bool is_old_term) {
   const int life = world_.incarnation(voter);
   const auto [it, inserted] = ballots_.try_emplace({voter, term}, Ballot{candidate, life, now});
   const Ballot& first = it->second;
   if (inserted || first.candidate == candidate) return;
   further_votes_.insert({voter, term, candidate});
+  // No server remembers its votes of earlier terms. So the mistake is neither in votedFor nor on the disk.
+  if (is_old_term) {
+    return FailForMessage(
+        raft_rules::kOldTerm, {first.at},
+        absl::StrFormat(
+            "n%d voted for n%d in term %d at %.3f s. Now, at %.3f s, it is in a later "
+            "term, and grants n%d a vote in that old term (Figure 2, RequestVote, rule 1)",
+            voter, first.candidate, term, Seconds(first.at), Seconds(now), candidate));
+  }
   const bool restarted = first.life != life;
   // The winner's majority still stands, so this vote cannot make a second leader.
   const bool is_harmless = LeaderOf(term).value_or(first.candidate) != first.candidate;
@@ -110,7 +122,9 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
   }
   const MembersOracle::Share share = members_.ShareOf(votes, term, node);
   if (share.is_majority()) return;
-  FailForMessage(raft_rules::kMajorityVote, {},
+  // Without any election, no test can go on to its own subject.
+  sim::Enforce(raft_rules::kHoldsElections);
+  FailForMessage(ballots_.empty() ? raft_rules::kHoldsElections : raft_rules::kMajorityVote, {},
                  absl::StrFormat(
                      "n%d %s term %d, but at most %d of the %d %s, itself included, had given it "
                      "a vote in that term by %.3f s%s; a candidate becomes leader with the votes "

@@ -32,7 +32,9 @@ class ElectionOracle {
   void Asked(sim::NodeId voter, sim::NodeId candidate, int64_t term, Moment now);
   // A vote leaves. Returns the moment when the candidate's first request for it arrived. The voter
   // may have decided since then, and may repeat its vote for every later copy of the request.
-  Moment Granted(sim::NodeId voter, sim::NodeId candidate, int64_t term, Moment now);
+  // `is_old_term` says that the voter is in a later term by now.
+  Moment Granted(sim::NodeId voter, sim::NodeId candidate, int64_t term, Moment now,
+                 bool is_old_term = false);
   // An AppendEntries or InstallSnapshot leaves. True if it is the leader's first in this term.
   bool Led(const labrpc::Call& call, int64_t term, Moment now);
 
@@ -63,7 +65,8 @@ class ElectionOracle {
     Moment at;
   };
   // Checks that a server votes for at most one candidate in a term, even after a crash.
-  void CheckVotesOnce(int64_t term, sim::NodeId voter, sim::NodeId candidate, Moment now);
+  void CheckVotesOnce(int64_t term, sim::NodeId voter, sim::NodeId candidate, Moment now,
+                      bool is_old_term = false);
   bool HasVoted(sim::NodeId voter, int64_t term, sim::NodeId candidate) const;
 
   sim::World& world_;

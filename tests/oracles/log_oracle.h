@@ -52,6 +52,8 @@ class LogOracle {
   // The term of the entry at `index` in the log that has an entry at `end`; 0 if unknown.
   // REQUIRES: index <= end.index.
   int64_t TermAt(int64_t index, Position end) const;
+  // True if some AppendEntries has carried an entry.
+  bool has_seen_entry() const { return !entries_.empty(); }
 
  private:
   struct Entry {

@@ -247,7 +247,8 @@ void MessageOracles::VoteGranted(const Call& call, const Request& request, Momen
             call.to, call.from, vote.term, Seconds(now), request.term.how, request.term.term,
             Seconds(request.term.at)));
   }
-  const Moment asked = elections_.Granted(call.to, call.from, vote.term, now);
+  const bool is_old_term = reader_.VoteReply(call.reply).term > vote.term;
+  const Moment asked = elections_.Granted(call.to, call.from, vote.term, now, is_old_term);
   promises_.Granted(call.to, call.from, vote, asked, now);
 }
 

@@ -120,6 +120,8 @@ class MessageOracles {
 
   // No server can have committed an entry after this index.
   int64_t MayBeCommittedThrough() const { return commits_.MayBeCommittedThrough(); }
+  // True if some AppendEntries has carried an entry.
+  bool has_seen_entry() const { return logs_.has_seen_entry(); }
 
   // Describes the first reply with an older term than its request; empty if there was none.
   const std::string& old_reply() const { return terms_.old_reply(); }

@@ -40,6 +40,11 @@ inline constexpr Rule kMajorityVote{"raft.majority-vote", kSafety, "2A", "Raft p
     "counts once.", {}, {},
     "The handling of replies to RequestVote: which replies it counts, and how many make a "
     "majority. Each election must begin a new count."};
+inline constexpr OwnWork kHoldsElections{
+    "raft.majority-vote.never", kSafety, "2A", "Raft paper, 5.2",
+    "Servers hold an election: nobody leads before any server has asked for a vote.", {}, {},
+    "The start of an election: a candidate asks all others, and leads only when their replies "
+    "make a majority. Then the role that GetState() returns."};
 inline constexpr Conduct kLeadOwnTerm{"raft.lead-own-term", kSafety, "2A", "Raft paper, 5.1",
     "A server acts as leader only in a term in which it stood for election. The first election "
     "begins term 1.", {}, {},
@@ -70,6 +75,11 @@ inline constexpr Rule kSameTerm{"raft.same-term", kLiveness, "2A", "Raft paper, 
 inline constexpr Rule kLeaderStays{"raft.leader-stays", kLiveness, "2A", "Raft paper, 5.6",
     "A leader keeps its term while a majority hears it and nothing else fails.", {}, {},
     "The terms that GetState() and Start() return. Then each place that ends the role of leader."};
+inline constexpr OwnWork kSendsHeartbeats{
+    "raft.leader-stays.never", kLiveness, "2A", "Raft paper, 5.2",
+    "Leaders send heartbeats: a leader does not lose its term before any AppendEntries was sent.",
+    {}, {},
+    "The moment at which a server becomes leader: it must start the loop of heartbeats."};
 inline constexpr Conduct kTimerReset{"raft.timer-reset", kLiveness, "2A", "Raft paper, Figure 2",
     "Each request of the current leader resets the election timer, even a refused request. A "
     "candidate of that term becomes a follower.", {}, {},
@@ -96,6 +106,10 @@ inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper,
     "{2} in all.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}, {},
     "The way of an entry: Start(), the handler of AppendEntries, the handling of its reply, the "
     "commit rule, and the fiber that applies entries."};
+inline constexpr OwnWork kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
+    "A leader sends the entries of its log to its followers.", {}, {},
+    "The leader's request: it must carry the entries from nextIndex on. Then Start(), which must "
+    "append the entry."};
 inline constexpr Rule kCatchUp{"raft.catch-up", kLiveness, "2B", "Raft paper, 5.3",
     "A connected server applies a committed entry within {0}.", {absl::Seconds(30)}, {},
     "The leader's nextIndex for a follower that is behind, and the follower's commit index."};
@@ -234,7 +248,13 @@ inline constexpr Conduct kSaveVote{"raft.save-vote", kSafety, "2C", "Raft paper,
 inline constexpr Conduct kSaveEntries{"raft.save-entries", kSafety, "2C", "Raft paper, Figure 2",
     "A follower saves entries before it acknowledges them. A leader saves an entry before it "
     "counts itself for that entry.", {}, Rule::kAboutSaves,
-    "The handler of AppendEntries, and the leader's appending of an entry: both must save the log."};
+    "The handler of AppendEntries, and the leader's appending of an entry: both must save the log. "
+    "If they do, the handler has taken a new entry for one that it has: check its indices."};
+inline constexpr OwnWork kSavesState{"raft.save-entries.never", kSafety, "2C", "Raft paper, Figure 2",
+    "Servers save their state: when an entry is committed, some server has called Save().", {},
+    Rule::kAboutSaves,
+    "The saving of the term, the vote and the log, after each change. Then the reading of the "
+    "saved state at boot."};
 
 inline constexpr Rule kSnapshotOrder{"raft.snapshot-order", kContract, "2D", "Raft paper, 7",
     "A service gets no snapshot that is older than its last applied index.", {}, {},
@@ -275,8 +295,17 @@ inline constexpr Conduct kLogSize{"raft.log-size", kBudget, "2D", "this lab",
     {2'000, 10}, {},
     "Snapshot(): it must remove the covered entries from the log, and save the shorter log."};
 inline constexpr Rule kSavesSnapshots{"raft.log-size.no-snapshot", kBudget, "2D", "this lab",
-    "A server saves the snapshots of its service. Without them, no test of snapshots can pass.",
+    "A server saves the snapshots of its service, with a shorter log. Without them, no test of "
+    "snapshots can pass.",
     {}, {}, "Snapshot(): it must save the snapshot together with the shorter log."};
+inline constexpr OwnWork kCompacts{"raft.log-size.never", kBudget, "2D", "Raft paper, 7",
+    "Servers compact their logs: the saved state does not grow through hundreds of entries "
+    "without ever becoming shorter.", {}, {},
+    "Snapshot(): it must remove the covered entries from the log, and save the shorter log."};
+inline constexpr Rule kSendsSnapshot{"raft.agreement.no-install", kLiveness, "2D", "Raft paper, 7",
+    "A leader sends InstallSnapshot to a follower that has missed hundreds of entries.", {}, {},
+    "The leader's choice between InstallSnapshot and AppendEntries. Then Snapshot(), which must "
+    "drop the covered entries from the memory, too."};
 inline constexpr Conduct kFewInstalls{"raft.few-installs", kBudget, "2D", "this lab",
     "While nothing fails, at most one InstallSnapshot is sent for every {0} entries.", {3}, {},
     "The leader's choice between InstallSnapshot and AppendEntries, and its nextIndex after a "
@@ -293,6 +322,10 @@ inline constexpr Conduct kPreVoteFirst{"raft.pre-vote-first", kSafety, "2E", "di
     "The handling of replies to PreVote: which replies it counts. Each round must begin a new "
     "count, and the election timer must start a round first. Then the handler of AppendEntries: it "
     "must note that a leader was heard."};
+inline constexpr OwnWork kAsksForPreVotes{
+    "raft.pre-vote-first.never", kSafety, "2E", "dissertation, 9.6",
+    "Servers use PreVote: no election begins before any server has sent one.", {}, {},
+    "The election timer: it must start a round of PreVote, and not an election."};
 inline constexpr Conduct kPreVoteKeepsTerm{
     "raft.pre-vote-keeps-term", kSafety, "2E", "dissertation, 9.6",
     "A PreVote does not change the receiver's term.", {}, {},
@@ -380,6 +413,10 @@ inline constexpr Rule kChangeEnds{"raft.change-ends", kLiveness, "2F", "disserta
     "applied as kNoop, with the members.", {absl::Seconds(20)}, {},
     "The conditions under which a leader begins a change, and the servers to which it sends "
     "entries."};
+inline constexpr OwnWork kBeginsChanges{
+    "raft.change-ends.never", kLiveness, "2F", "dissertation, 4.1",
+    "Leaders change the members: ChangeMembers() does not refuse every change.", {}, {},
+    "ChangeMembers(): its conditions for a change, and the entry that it appends."};
 inline constexpr Rule kSenselessChange{"raft.senseless-change", kContract, "2F", "raft/raft.h",
     "ChangeMembers() returns index 0 if it is asked to add a member, to promote a server that is "
     "no learner, or to remove a server that is no member.", {}, {},
@@ -415,6 +452,10 @@ inline constexpr Rule kJointPhaseEnds{"raft.joint-phase-ends", kLiveness, "2G", 
     "Any leader ends a joint phase without being asked, within {0}.", {absl::Seconds(10)}, {},
     "The step that ends a joint phase. It must run after each new commit index, and for a new "
     "leader."};
+inline constexpr OwnWork kBeginsJointPhases{
+    "raft.change-ends.no-joint-phase", kLiveness, "2G", "Raft paper, 6",
+    "Leaders begin joint phases: ReplaceVoters() does not refuse every set of voters.", {}, {},
+    "ReplaceVoters(): its conditions for a change, and the joint members that it appends."};
 
 inline constexpr Rule kReadId{"raft.read-id", kContract, "2H", "raft/apply.h",
     "The answer to a read carries the id that StartRead() received on that server.", {}, {},

@@ -34,6 +34,7 @@ SteadyOracle::Server& SteadyOracle::Of(NodeId node) {
 
 bool SteadyOracle::Moved(const Call& call, Moment now) {
   if (call.method == "Raft.PreVote") {
+    has_seen_pre_vote_ = true;
     if (call.state == Call::State::kRequestSent) reader_.PreVote(call.args);  // checks its form
     if (call.state == Call::State::kHandling) arrived_[call.id] = now;
     if (call.state == Call::State::kReplySent) PreVoteAnswered(call, now);
@@ -167,7 +168,7 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
                         candidate, term, Seconds(now)));
   }
   FailForMessage(
-      raft_rules::kPreVoteFirst, {},
+      has_seen_pre_vote_ ? raft_rules::kPreVoteFirst : raft_rules::kAsksForPreVotes, {},
       absl::StrFormat(
           "n%d began term %d and asked for votes at %.3f s, but only %d of the %d %s, "
           "itself included, had given it a yes for that term that still counts. A server first "

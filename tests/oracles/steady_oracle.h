@@ -106,6 +106,7 @@ class SteadyOracle {
   // How far each server has got the log of the leader of that term. A log survives a crash.
   PerServer<Entry> received_;
   std::map<uint64_t, Moment> arrived_;  // PreVotes without a reply, by call id
+  bool has_seen_pre_vote_ = false;
 };
 
 }  // namespace tests

@@ -59,6 +59,7 @@ void PaxosOracle::Moved(const Call& call) {
 void PaxosOracle::Check(const Call& call) {
   const Moment now = Now();
   if (call.method == "Paxos.Prepare") {
+    has_seen_prepare_ = true;
     const auto args = ReadMessage<paxos::PrepareArgs>(call.args);
     last_slot_ = args.slot;
     if (call.state == Call::State::kRequestSent) Use(call.from, args.slot, args.ballot, now);
@@ -207,8 +208,9 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
     return CountUpTo(round, limit) + (asks_itself && own <= limit) >= majority();
   };
   if (!round.had_majority.has_value()) {
+    const bool skips_phase_1 = !has_seen_prepare_ && slot.rounds.size() > 1;
     return FailForMessage(
-        paxos_rules::kPromisesFirst, {round.began},
+        skips_phase_1 ? paxos_rules::kRunsPhase1 : paxos_rules::kPromisesFirst, {round.began},
         absl::StrFormat("n%d proposes %s with ballot %s, but it has promises of only %d of "
                         "%d servers for this ballot. Phase 2 begins when a majority has "
                         "promised it (section 2.2)",

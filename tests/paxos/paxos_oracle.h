@@ -197,6 +197,7 @@ class PaxosOracle {
   sim::World& world_;
   const int servers_;
   bool is_silent_ = false;
+  bool has_seen_prepare_ = false;
   std::set<std::string> own_methods_;  // the servers' RPCs besides those of paxos/messages.h
   uint64_t events_ = 1;
   Saves saves_;

@@ -58,6 +58,11 @@ LAB_TEST(PaxosPB, Restart, 12, "A chosen value survives a power cut") {
     const int proposer = static_cast<int>(cluster.chance().Choose(3, "proposer"));
     cluster.Start(proposer, slot);
     cluster.AwaitDecision(slot, {cluster.servers().After(proposer)});
+    if (cluster.servers().LogSize() == 0 && !cluster.servers().HasSavedSnapshot()) {
+      cluster.servers().Fail(
+          paxos_rules::kSavesPromises,
+          "the test has seen no save. A value is chosen, and all disks are empty");
+    }
     CrashAll(cluster);
     cluster.Start(cluster.servers().After(proposer), slot);
     cluster.AwaitDecision(slot, {cluster.servers().After(proposer)});

@@ -56,7 +56,7 @@ LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands
   }
   if (prepares > 0) {
     cluster.Fail(
-        paxos_rules::kPrepareOnce,
+        prepares >= kCommands ? paxos_rules::kKeepsBallot : paxos_rules::kPrepareOnce,
         absl::StrFormat("%d Prepares for %d commands, though nothing failed. A leader runs "
                         "phase 1 once for all slots, and then only phase 2 (section 3)",
                         prepares, kCommands));

@@ -11,6 +11,7 @@
 namespace tests::paxos_rules {
 
 using sim::Conduct;
+using sim::OwnWork;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -30,6 +31,11 @@ inline constexpr Conduct kPromisesFirst{
     "paxos.promises-first", kSafety, "PA", "Paxos Made Simple, 2.2",
     "A proposer begins phase 2 only after a majority has promised its ballot.", {}, {},
     "The proposer's count of the promises: which replies it counts, and how many make a majority."};
+inline constexpr OwnWork kRunsPhase1{
+    "paxos.promises-first.never", kSafety, "PA", "Paxos Made Simple, 2.2",
+    "Proposers run phase 1: two ballots do not compete for a slot before any Prepare was sent.",
+    {}, {},
+    "The proposer's loop: it must ask for promises before it proposes a value."};
 inline constexpr Conduct kHighestBallot{
     "paxos.highest-ballot", kSafety, "PA", "Paxos Made Simple, 2.2",
     "Of all proposals that the promises name, the one with the highest ballot gives the value. "
@@ -84,6 +90,11 @@ inline constexpr Conduct kSaveFirst{"paxos.save-first", kSafety, "PB", "Paxos Ma
     {}, Rule::kAboutSaves,
     "The handlers of Prepare and Accept: each must save before it returns. Then the saved state, "
     "and its reading at boot."};
+inline constexpr OwnWork kSavesPromises{
+    "paxos.save-first.never", kSafety, "PB", "Paxos Made Simple, 2.5",
+    "Acceptors save their state: when a value is chosen, some server has called Save().",
+    {}, Rule::kAboutSaves,
+    "The handlers of Prepare and Accept: each must save before it returns."};
 inline constexpr Rule kKeepSlots{"paxos.keep-slots", kSafety, "PB", "this lab",
     "A server forgets a slot only after all services have called Done() for it.", {}, {},
     "The computation of Min(): it is the lowest of all servers' marks. Then Done(), and the marks "
@@ -108,6 +119,10 @@ inline constexpr Rule kFillHoles{"paxos.fill-holes", kLiveness, "PC", "Paxos Mad
 inline constexpr Conduct kPrepareOnce{"paxos.prepare-once", kBudget, "PC", "Paxos Made Simple, 3",
     "A leader sends no further Prepare while nothing fails.", {}, {},
     "The leader's timer, and each place that ends its role."};
+inline constexpr OwnWork kKeepsBallot{
+    "paxos.prepare-once.never", kBudget, "PC", "Paxos Made Simple, 3",
+    "A leader keeps its ballot: it does not send a Prepare for each command.", {}, {},
+    "Start(): a leader proposes a command with phase 2 alone."};
 inline constexpr Conduct kCommandCalls{"paxos.command-calls", kBudget, "PC", "this lab",
     "A leader makes at most {0} calls to each other server for a command, and {1} more each "
     "second.", {2, 30}, {},

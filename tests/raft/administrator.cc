@@ -9,6 +9,16 @@
 #include "tests/raft/scenarios.h"
 
 namespace tests {
+namespace {
+
+// If the leaders have refused every change of this kind, the work of its stage is missing.
+const sim::Rule& RuleOfLateChange(const Cluster& cluster, bool replaces) {
+  if (replaces && !cluster.has_begun_replacement()) return raft_rules::kBeginsJointPhases;
+  if (!replaces && !cluster.has_begun_change()) return raft_rules::kBeginsChanges;
+  return raft_rules::kChangeEnds;
+}
+
+}  // namespace
 
 using raft::Change;
 
@@ -50,12 +60,12 @@ bool Administrator::AskAnyone(const Question& question) {
 }
 
 void Administrator::Insist(const std::function<bool()>& ask, const std::function<bool()>& is_done,
-                           const std::string& what) {
+                           const std::string& what, bool replaces) {
   const absl::Time end = sim::Now() + raft_rules::kChangeEnds.time();
   while (!is_done()) {
     if (sim::Now() > end) {
       cluster_.Fail(
-          raft_rules::kChangeEnds,
+          RuleOfLateChange(cluster_, replaces),
           absl::StrFormat("the test has tried for %s to %s, but the committed members are "
                           "still %s",
                           raft_rules::kChangeEnds.Shown(), what,
@@ -152,7 +162,8 @@ raft::StartReply Administrator::BeginReplacingAt(int leader, const std::set<int>
 
 void Administrator::Replace(const std::set<int>& voters) {
   Insist([&] { return AskToReplace(voters); }, [&] { return AreAlone(voters); },
-         absl::StrFormat("replace all voters by {%s}", absl::StrJoin(voters, " ")));
+         absl::StrFormat("replace all voters by {%s}", absl::StrJoin(voters, " ")),
+         /*replaces=*/true);
 }
 
 void Administrator::AwaitVoters(const std::set<int>& voters) {

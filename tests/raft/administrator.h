@@ -73,8 +73,9 @@ class Administrator {
   using Question = std::function<std::optional<raft::StartReply>(int server)>;
   bool AskAnyone(const Question& question);
   // Asks again until `is_done`. Fails after 20 s; `what` completes "the test has tried for 20 s to".
+  // `replaces` says that `ask` calls ReplaceVoters().
   void Insist(const std::function<bool()>& ask, const std::function<bool()>& is_done,
-              const std::string& what);
+              const std::string& what, bool replaces = false);
   // `insist` asks until the change is committed.
   raft::StartReply Begin(int leader, const Question& question, const std::function<void()>& insist);
   bool IsDone(raft::Change change, int server) const;

@@ -108,18 +108,21 @@ void Cluster::HandleOutput(int server, sim::Output& output) {
   }
   if (output.kind == sim::Output::Kind::kPersist) {
     messages_.Persisted(NodeOf(server));
+    NoteSave(server);
     if (options_.service_event) options_.service_event(server, "save", "");
   }
 }
 
 void Cluster::HandleMessage(const labrpc::Call& call) {
   installs_ += IsRequest(call, kInstallSnapshot);
+  if (IsRequest(call, kAppendEntries)) has_sent_heartbeat_ = true;
   if (messages_.other_rules() == nullptr) {
     digest_->Moved(call, messages_.reader(), world().now());
     if (!options_.service_config.has_value()) situations_->Moved(call, messages_.reader());
   }
   if (!runs_raft() || options_.service_states) calls_.Observe(call);
   messages_.Moved(call);
+  if (messages_.has_seen_entry()) has_sent_entry_ = true;
   if (options_.echoes && options_.slowest_save > absl::ZeroDuration()) Echo(call);
   if (options_.service_message) options_.service_message(call);
 }
@@ -210,6 +213,7 @@ void Cluster::Boot(int server) {
     world().Boot(node, size(), *options_.service_config);
     return messages_.Booted(node);
   }
+  CheckSomethingIsSaved(server);
   applies_.Booted(node, CheckSnapshotOnDisk(server));
   digest_->Booted(node, applies_.last_applied(node), world().now());
   situations_->Booted(node);
@@ -279,16 +283,21 @@ std::optional<raft::StartReply> Cluster::ChangeMembers(int server, raft::Change 
   constexpr const char* kChanges[] = {"add", "promote", "remove"};
   sim::Log(sim::Topic::kTest, "ask %s to %s %s", NameOf(server),
            kChanges[static_cast<size_t>(change)], NameOf(about));
-  return AskForChange(server, "ChangeMembers",
-                      labgob::Encode(raft::ChangeArgs{.change = change, .server = about}),
-                      ChangeBy(change, about));
+  const auto reply = AskForChange(
+      server, "ChangeMembers", labgob::Encode(raft::ChangeArgs{.change = change, .server = about}),
+      ChangeBy(change, about));
+  if (reply.has_value() && reply->index > 0) has_begun_change_ = true;
+  return reply;
 }
 
 std::optional<raft::StartReply> Cluster::ReplaceVoters(int server, const std::set<int>& voters) {
   sim::Log(sim::Topic::kTest, "ask %s to replace all voters by {%s}", NameOf(server),
            absl::StrJoin(voters, " "));
-  return AskForChange(server, "ReplaceVoters", labgob::Encode(raft::ReplaceArgs{.voters = voters}),
-                      ReplacementBy(voters));
+  const auto reply =
+      AskForChange(server, "ReplaceVoters", labgob::Encode(raft::ReplaceArgs{.voters = voters}),
+                   ReplacementBy(voters));
+  if (reply.has_value() && reply->index > 0) has_begun_replacement_ = true;
+  return reply;
 }
 
 std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::string& method,

@@ -98,6 +98,11 @@ class Cluster : public BasicCluster {
   std::string NewCommand();
   // The number of InstallSnapshot requests so far.
   int64_t installs() const { return installs_; }
+  // True if some server has sent an AppendEntries.
+  bool has_sent_heartbeat() const { return has_sent_heartbeat_; }
+  // True if ChangeMembers(), or ReplaceVoters(), has returned an index on some server.
+  bool has_begun_change() const { return has_begun_change_; }
+  bool has_begun_replacement() const { return has_begun_replacement_; }
 
   // --- Faults, besides those of BasicCluster. ---
 
@@ -152,6 +157,8 @@ class Cluster : public BasicCluster {
   }
   // The size in bytes of the largest Raft state on a server's disk.
   int64_t LogSize();
+  // True if some server's disk has a snapshot.
+  bool HasSavedSnapshot();
   // Finds the leader and the first blocked step in the messages so far. Asks no server, so no time
   // passes. A failure without a diagnosis gets the blocked step by itself.
   RaftHealth Health() const;
@@ -195,6 +202,12 @@ class Cluster : public BasicCluster {
   // Commits enough commands for several snapshots, if the service makes any. One must then be saved.
   // REQUIRES: all servers are up and connected.
   void AwaitSavedSnapshot();
+  // These two end a test of snapshots, which must not pass if its subject has never happened. If the
+  // run has not shown the work yet, they end all faults and held messages, and make the work
+  // necessary. The first demands that a saved log has become shorter. The second also demands that
+  // a leader has sent its snapshot. Both do nothing if the service makes no snapshots.
+  void CheckCompaction();
+  void CheckInstallation();
   // Ends a test with faults. Calls HealMajority, and the majority must agree on a new command. The
   // other servers stay disconnected.
   void AwaitProgressOfMajority();
@@ -209,6 +222,11 @@ class Cluster : public BasicCluster {
   struct Spared {
     sim::Nanos until = 0;
     int64_t calls = 0;
+  };
+
+  struct LastSave {
+    size_t state_bytes = 0;
+    std::string snapshot;
   };
 
   static Setup SetupOf(const Options& options);
@@ -244,7 +262,12 @@ class Cluster : public BasicCluster {
                                   absl::Duration waited, const std::vector<int64_t>& indices);
   void CheckRpcBudget();
   void CheckSnapshotIsSaved();
-  bool HasSavedSnapshot();
+  void NoteSave(int server);
+  // Fails the run if a server restarts after a commit, and no server has ever saved anything.
+  void CheckSomethingIsSaved(int server);
+  void EndFaultsAndSchedule();
+  // Commits more entries than a compacted log may hold, or fewer if `is_enough` says so.
+  void CommitLongLog(int servers, const std::function<bool()>& is_enough);
   diagnosis::Scene SceneNow() const;
   std::optional<sim::Diagnosis> Diagnose(const sim::Failure& failure,
                                          std::optional<sim::NodeId> in_step) const;
@@ -258,6 +281,14 @@ class Cluster : public BasicCluster {
   int stalls_at_snapshot_ = -1;
   std::function<void()> end_stall_;
   int64_t installs_ = 0;
+  // The work that the run has shown so far. StartOver() keeps it.
+  bool has_sent_heartbeat_ = false;
+  bool has_sent_entry_ = false;
+  bool has_saved_ = false;
+  bool has_compacted_ = false;
+  bool has_begun_change_ = false;
+  bool has_begun_replacement_ = false;
+  std::vector<LastSave> last_saves_ = std::vector<LastSave>(Index(size()));
   PerServer<std::optional<labrpc::Call>> last_appends_{servers_};  // only with `echoes`
   // From GetState, in the server's current life.
   std::vector<int64_t> newest_term_ = std::vector<int64_t>(Index(size()), 0);

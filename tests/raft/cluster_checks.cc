@@ -177,8 +177,10 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
       break;
     }
   }
+  const bool has_followers = size() > 1 && runs_raft() && !has_founders();
+  const bool never_replicates = has_followers && !indices.empty() && !has_sent_entry_;
   sim::Failure failure = sim::FailureOf(
-      raft_rules::kAgreement,
+      never_replicates ? raft_rules::kSendsEntries : raft_rules::kAgreement,
       absl::StrFormat("no agreement on %s after %.1f s: wanted %d servers to apply it, got %s. %s",
                       Shown(command), absl::ToDoubleSeconds(waited), agreement.expected,
                       have.empty() ? "none" : absl::StrJoin(have, ", "),

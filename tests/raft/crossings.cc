@@ -258,4 +258,62 @@ void Crossings::CrossOldRequests() {
   RepeatOldRequests(kAfterElection);
 }
 
+void CrossFirstEntries(Cluster& cluster) {
+  if (!cluster.runs_raft()) return;
+  labrpc::Network& network = cluster.network();
+  network.Hold({});
+  network.SetLongDelays(false);
+  cluster.StartOver();
+  cluster.HealAll();
+  std::map<sim::NodeId, Call> first_requests;  // by follower
+  network.Hold([&first_requests](const Call& call) {
+    if (IsRequest(call, kAppendEntries) && !ReadAppendRequest(call).entries.empty()) {
+      first_requests.try_emplace(call.to, call);
+    }
+    return false;
+  });
+  const auto commit = [&cluster](int servers) {
+    return cluster.AwaitAgreement(cluster.NewCommand(), {.expected = servers, .retry = true});
+  };
+  const int64_t first_snapshot = raft_rules::kLogSize.count(1) - 1;
+  while (commit(cluster.size()) < first_snapshot) {
+  }
+  network.Hold({});
+  const int follower = cluster.After(cluster.AwaitOneLeader());
+  const auto first = first_requests.find(cluster.NodeOf(follower));
+  if (first == first_requests.end()) return;
+  sim::Log(sim::Topic::kTest, "a copy of the first entries reaches n%d", first->first);
+  network.Repeat(first->second);
+  SleepMillis(5);
+  // Two entries arrive together. A follower that takes the first one for known still saves the
+  // second one. So the mistake shows as a wrong entry, and not as a missing save.
+  cluster.Disconnect(follower);
+  for (int entry = 0; entry < 2; ++entry) commit(cluster.size() - 1);
+  cluster.Connect(follower);
+  commit(cluster.size());
+}
+
+// ---- Lost proposals. ----
+
+int ForceLeader(Cluster& servers, int server, const WriteAt& write) {
+  const int helper = servers.After(server);
+  const int behind = servers.After(server, 2);
+  servers.Partition({server, helper});
+  write({server, helper});
+  // A crash ends the calls to the helper. In a partition, they could wait there for ever.
+  servers.Crash(helper);
+  servers.Partition({});
+  write({server, behind});
+  return helper;
+}
+
+int LoseProposal(Cluster& servers, const std::function<void(int leader)>& propose,
+                 const WriteAt& write) {
+  const int leader = servers.AwaitOneLeader();
+  servers.Partition({leader});
+  propose(leader);
+  write({servers.After(leader), servers.After(leader, 2)});
+  return ForceLeader(servers, leader, write);
+}
+
 }  // namespace tests

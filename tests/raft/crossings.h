@@ -5,6 +5,7 @@
 //
 //   each window (sim/windows.h)   with each kind of input that waits for its server, and then a restart
 //   each kind of old request      after a snapshot, a restart and an election
+//   a lost proposal of a service  with a second term of office of the same server
 //
 // The situations "pair.*" count the pairs that a run reaches.
 
@@ -72,6 +73,24 @@ class Crossings {
   std::deque<Kind> backlog_;
   std::vector<labrpc::Call> old_requests_;  // in the order of sending
 };
+
+// Ends a test of 2D with new servers. A copy of the first AppendEntries, whose prevLogIndex is 0,
+// reaches a follower whose log is empty after a snapshot. Then the next entries arrive.
+// REQUIRES: three servers, whose service makes snapshots.
+void CrossFirstEntries(Cluster& cluster);
+
+// Lets a client that reaches only these servers commit an entry, and waits for it.
+using WriteAt = std::function<void(const std::vector<int>& servers)>;
+
+// Leaves `server` with one other server, whose log is shorter. So a Raft must elect `server`. The
+// third server stays down, and its number is returned. REQUIRES: three servers, which are up.
+int ForceLeader(Cluster& servers, int server, const WriteAt& write);
+
+// The leader loses its followers, and `propose` lets its service propose an entry. Another leader
+// overwrites that entry. Then the first server leads again, with all its memory, so its service must
+// not take the lost proposal for done. Ends like ForceLeader(), and has the same requirement.
+int LoseProposal(Cluster& servers, const std::function<void(int leader)>& propose,
+                 const WriteAt& write);
 
 }  // namespace tests
 

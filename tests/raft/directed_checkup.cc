@@ -100,6 +100,7 @@ void Director::GiveUp(std::string_view what) {
   }
   if (!is_plain_raft) Skip(why);
   if (cluster_.has_commands() && cluster_.size() >= 3) CheckNewLeaderRepairs(cluster_);
+  cluster_.CheckInstallation();  // missing work is a failure, and no reason to skip
   cluster_.AwaitSavedSnapshot();
   cluster_.CheckReplyTerms();
   cluster_.StartOver();

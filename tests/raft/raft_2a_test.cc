@@ -43,7 +43,7 @@ LAB_TEST(Raft2A, LeaderStays, 4, "A leader stays while nothing fails") {
     const int64_t now = cluster.CheckTerms();
     if (now == term) continue;
     cluster.Fail(
-        raft_rules::kLeaderStays,
+        cluster.has_sent_heartbeat() ? raft_rules::kLeaderStays : raft_rules::kSendsHeartbeats,
         absl::StrFormat(
             "n%d led term %d, nothing failed, and %d s later the servers are in term %d. Several "
             "heartbeats must come within the shortest election timeout, and each must reset the "

@@ -3,8 +3,10 @@
 // Lab 2C: a vote lasts for the whole term, even across a crash. Figure 2, votedFor; section 5.2.
 
 #include <optional>
+#include <vector>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -89,12 +91,13 @@ bool AskAgain(Cluster& cluster, Director& director, int64_t term) {
     return false;
   }
   if (!ReadVoteReply(*reply).vote_granted) return true;
-  cluster.Fail(
+  cluster.FailUnlessExcused(
       raft_rules::kSaveVote,
       absl::StrFormat(
           "n%d voted for n%d in term %d, crashed, and now votes for n%d in the same term; votedFor "
           "is persistent state: restore it before the server answers any request (Figure 2)",
           kVoter, kFirst, term, kSecond));
+  return true;
 }
 
 // Another way, for candidates that drop a late pre-vote. Both requests are there before the vote.
@@ -117,8 +120,38 @@ bool AskWithCopies(Cluster& cluster, Director& director) {
   return true;
 }
 
+// Returns the run's first breach of this rule of conduct or of one of its cases, if any.
+std::optional<sim::Slip> BreachOf(const sim::Rule& rule) {
+  for (const sim::Slip& slip : sim::Slips()) {
+    if (sim::WithoutCase(slip.rule.id) == rule.id) return slip;
+  }
+  return std::nullopt;
+}
+
+// A voter and a candidate each get a second request in their term, and nobody crashes.
+bool VotesTwiceWithoutCrash(Cluster& cluster, Director& director) {
+  director.Heal();
+  cluster.StartOver();
+  cluster.Pause(kVoter);
+  const std::vector<labrpc::Call> requests =
+      director.HoldRivalRequests(kVoter, 0, absl::Seconds(10));
+  cluster.Resume(kVoter);
+  for (const labrpc::Call& request : requests) director.Deliver(request);
+  director.Heal();
+  cluster.network().Repeat(director.SplitVote());
+  SleepMillis(30);  // the oracles check the replies
+  return BreachOf(raft_rules::kOneVote).has_value();
+}
+
+// Fails the run if a vote was not kept over a crash. But a server that votes twice anyway has a
+// mistake of stage 2A, which must not cost these tests, too.
+void CheckVotesWereSaved(Cluster& cluster, Director& director) {
+  const std::optional<sim::Slip> breach = BreachOf(raft_rules::kSaveVote);
+  if (!breach.has_value() || VotesTwiceWithoutCrash(cluster, director)) return;
+  cluster.Fail(raft_rules::kSaveVote, breach->message);
+}
+
 LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
-  sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a voter restarts between two candidates of one term");
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -126,6 +159,7 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
   for (int k = 1; k <= 4; ++k) {
     const std::optional<int64_t> term = VoteAndCrash(cluster, director, k);
     if (!term.has_value() || !AskAgain(cluster, director, *term)) continue;
+    CheckVotesWereSaved(cluster, director);
     director.Heal();
     cluster.HealAll();
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -133,11 +167,11 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
   }
   cluster.CancelCrash();
   director.Retry([&] { return AskWithCopies(cluster, director); });
+  CheckVotesWereSaved(cluster, director);
   director.MaybeRestartAll();
 }
 
 LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlasts a crash") {
-  sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a candidate restarts during a split vote");
   const labrpc::Call request = director.SplitVote();
@@ -148,13 +182,13 @@ LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlast
     cluster.network().RepeatAfterRestart(request);
     SleepMillis(30);
   }
+  CheckVotesWereSaved(cluster, director);
   director.MaybeRestartAll();
 }
 
 // A server has voted, and crashes at its first save for the next term. The disk must then have the
 // new term or the old vote.
 LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next term") {
-  sim::Enforce(raft_rules::kSaveVote);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a voter crashes at its first save for the next term");
   for (int round = 0; round < 4 && director.HasTimeForRound(); ++round) {
@@ -171,6 +205,7 @@ LAB_TEST(Raft2C, VoteAndTermTogether, 2, "A crash between a vote and the next te
     SleepMillis(30);  // the oracles check the reply
     director.Heal();
   }
+  CheckVotesWereSaved(cluster, director);
   director.MaybeRestartAll();
 }
 

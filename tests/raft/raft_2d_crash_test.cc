@@ -27,6 +27,7 @@ LAB_TEST(Raft2D, CrashSweepSnapshot, 7, "Servers crash around a snapshot") {
   };
   sweep.RunOnTwo("leader's Snapshot()", "follower's Snapshot()",
                  {.before = before, .scenario = scenario});
+  cluster.CheckCompaction();
 }
 
 LAB_TEST(Raft2D, CrashSweepInstall, 7, "Servers crash around the installation of a snapshot") {
@@ -65,6 +66,7 @@ LAB_TEST(Raft2D, CrashSweepInstall, 7, "Servers crash around the installation of
        .scenario = scenario,
        .most = 10},
   });
+  cluster.CheckInstallation();
 }
 
 }  // namespace

@@ -103,6 +103,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     return true;
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a reply to a snapshot") {
@@ -128,6 +129,7 @@ LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a rep
     return true;
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not reset the timer") {
@@ -159,6 +161,7 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
                                  ReadInstallRequest(snapshot).term));
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 // The leader gets no reply to its snapshot, so it sends the snapshot again and again. If it also sends
@@ -200,6 +203,7 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
                                  follower, leader, term));
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 // One follower is cut off and needs a snapshot. The other follower must still hear of the leader.
@@ -224,6 +228,7 @@ LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,
                         "heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
                         leader, term, present, absent));
   }
+  cluster.CheckInstallation();
 }
 
 // A server votes for one of two candidates, and gets a snapshot from the winner. Then the request of
@@ -264,6 +269,7 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     return true;
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
@@ -287,6 +293,7 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
     });
   }
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 // A follower's service is busy with its own snapshot. Meanwhile its Raft gets a newer one, and
@@ -357,6 +364,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
   }
   OvertakeBusyService(cluster, director);
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 // The leader's service has made a snapshot. Its Raft gets this snapshot at the moment when it sends
@@ -386,6 +394,7 @@ LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it
     });
   }
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 // Each service decides when to make a snapshot. Here the follower has made one. The leader has its
@@ -418,6 +427,7 @@ LAB_TEST(Raft2D, EntriesBeforeTheSnapshot, 3, "Entries from before the snapshot"
     return true;
   });
   director.MaybeRestartAll();
+  cluster.CheckCompaction();
 }
 
 }  // namespace

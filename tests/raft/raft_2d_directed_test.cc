@@ -11,6 +11,7 @@
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/crossings.h"
 #include "tests/raft/directed.h"
 
 namespace tests {
@@ -176,6 +177,7 @@ LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that 
   director.Forget();
   KeepsWhatFollows(cluster, director, /*in_new_term=*/true);
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 LAB_TEST(Raft2D, AppliedTerms, 1, "The service gets a snapshot with the term of its last entry") {
@@ -186,6 +188,7 @@ LAB_TEST(Raft2D, AppliedTerms, 1, "The service gets a snapshot with the term of 
     return director.CheckAppliedTerms(/*entries=*/11);
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 // Waits until `follower` has a snapshot of `leader`. It gets no entries, because they would change
@@ -239,6 +242,7 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
                         follower, index, leader, raft_rules::kInstallApplies.Shown()));
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contradicts it") {
@@ -279,6 +283,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     return true;
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
 }
 
 LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapshot") {
@@ -329,6 +334,8 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
     return true;
   });
   director.MaybeRestartAll();
+  cluster.CheckInstallation();
+  CrossFirstEntries(cluster);
 }
 
 LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is compacted") {
@@ -367,6 +374,7 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
     return true;
   });
   director.MaybeRestartAll();
+  cluster.CheckCompaction();
 }
 
 }  // namespace

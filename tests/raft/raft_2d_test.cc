@@ -75,7 +75,12 @@ void SnapshotAndInstall(sim::World& world, Fault fault, bool reliable) {
       leader = cluster.AwaitOneLeader();
     }
   }
-  if (fault == Fault::kNone) CheckInstalls(cluster);
+  if (fault == Fault::kNone) {
+    CheckInstalls(cluster);
+    return cluster.CheckCompaction();
+  }
+  cluster.CheckInstallation();
+  if (!reliable) CrossFirstEntries(cluster);  // such a network also repeats requests
 }
 
 LAB_TEST(Raft2D, SnapshotBasic, 7, "Snapshots without failures") {
@@ -126,6 +131,7 @@ LAB_TEST(Raft2D, SnapshotAllCrash, 7, "All servers crash and restart") {
                           before, after));
     }
   }
+  cluster.CheckCompaction();
 }
 
 LAB_TEST(Raft2D, SnapshotInit, 6, "A snapshot survives more than one restart") {
@@ -141,6 +147,7 @@ LAB_TEST(Raft2D, SnapshotInit, 6, "A snapshot survives more than one restart") {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   RestartAll(cluster);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  cluster.CheckCompaction();
 }
 
 LAB_TEST(Raft2D, Swarm, 8, "Snapshots under changing faults") {
@@ -156,12 +163,14 @@ LAB_TEST(Raft2D, Windows, 3, "An input arrives between two critical sections") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
   Sweep(cluster).Run({scenarios.LateFollower(15)});
+  cluster.CheckInstallation();
   cluster.AwaitSavedSnapshot();
 }
 
 LAB_TEST(Raft2D, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Crossings(cluster, Commands(cluster), {.crashes = true, .snapshots = true}).Run(4);
+  cluster.CheckInstallation();
   cluster.AwaitSavedSnapshot();
 }
 

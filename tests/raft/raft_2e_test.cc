@@ -29,6 +29,7 @@ std::vector<int> MinorityWithout(const Cluster& cluster, int leader) {
 
 LAB_TEST(Raft2E, QuietReturn, 6, "A server that was away deposes nobody") {
   sim::Enforce(raft_rules::kPreVoteFirst);
+  sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = ThreeOrFive(world), .steady = true});
   const Reign reign = AwaitCalm(cluster);
   const std::vector<int> away = MinorityWithout(cluster, reign.leader);
@@ -49,6 +50,7 @@ LAB_TEST(Raft2E, QuietReturn, 6, "A server that was away deposes nobody") {
 LAB_TEST(Raft2E, PartialPartition, 8, "A leader and one follower do not reach each other") {
   sim::Enforce(raft_rules::kPreVoteKeepsTerm);
   sim::Enforce(raft_rules::kPreVoteFirst);
+  sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = 3, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   const int apart = cluster.After(reign.leader);

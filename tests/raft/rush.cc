@@ -68,6 +68,7 @@ void RunRush(sim::World& world, const Rush& rush) {
   cluster.AwaitOneLeader();
   if (!rush.commands) return;
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
+  cluster.CheckCompaction();
 }
 
 }  // namespace tests

@@ -47,6 +47,7 @@ void RunSwarm(sim::World& world, const Swarm& swarm) {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = majority, .retry = true});
   cluster.HealAll();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
+  cluster.CheckCompaction();
 }
 
 }  // namespace tests

@@ -30,6 +30,10 @@ class OwnerOracle {
   void Returns(int client, const std::string& key, sim::Nanos at);
   // The group that has carried out the client's last operation, if the messages show it.
   std::optional<shardkv::Gid> AnswerOf(int client) const;
+  // True if the client has sent a request to the group for its last operation.
+  bool HasAsked(int client, shardkv::Gid gid) const {
+    return asking_.contains(client) && asking_.at(client).since.contains(gid);
+  }
   // A message between a client and a server of a group leaves or arrives.
   void Moved(int client, shardkv::Gid gid, const labrpc::Call& call);
 

@@ -12,6 +12,7 @@
 namespace tests::shardkv_rules {
 
 using sim::Conduct;
+using sim::OwnWork;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -26,6 +27,10 @@ inline constexpr Conduct kBalance{"shard.balance", kContract, "4A", "this lab",
 inline constexpr Rule kHasOwner{"shard.balance.no-owner", kContract, "4A", "this lab",
     "Each shard is at one of the groups. Without groups, it is at kNobody.", {}, {},
     "The division of the shards after a Join or Leave: the shards of a group that has left."};
+inline constexpr OwnWork kDividesShards{"shard.balance.never", kContract, "4A", "this lab",
+    "The controller divides the shards: with several groups, one group does not keep all shards "
+    "in every configuration.", {}, {},
+    "The division of the shards after a Join: a new group must get shards of the others."};
 inline constexpr Conduct kFewestMoves{"shard.fewest-moves", kContract, "4A", "this lab",
     "A Join or Leave moves as few shards as possible.", {}, {},
     "The division of the shards: which groups keep one shard more than the others."};
@@ -78,6 +83,10 @@ inline constexpr Rule kMoveEnds{"shard.move-ends", kLiveness, "4B", "this lab",
     "ever.", {absl::Seconds(10)}, {},
     "The loop that moves shards, the handler that it calls, and the entries that record each step "
     "of a move."};
+inline constexpr OwnWork kMovesShards{"shard.move-ends.never", kLiveness, "4B", "this lab",
+    "Shards move: a group serves the keys of groups that have left and are switched off.", {}, {},
+    "The loop that asks for the next configuration, and the loop that moves shards. Then the "
+    "clerk, which must ask for the newest configuration."};
 inline constexpr Rule kCatchUp{"shard.catch-up", kLiveness, "4B", "this lab",
     "After many changes in a row or random faults, all operations return within {0}.",
     {absl::Seconds(60)}, {},
@@ -106,6 +115,12 @@ inline constexpr Rule kSerializable{"shard.serializable", kLinearizability, "4C"
     "its call and its return.", {}, {},
     "The prepare step, with its locks and its reads. Then the decision, and the step that finishes "
     "a transaction in each group. Each must ignore a duplicate."};
+inline constexpr OwnWork kCommitsAtomically{
+    "shard.serializable.never", kLinearizability, "4C", "this lab",
+    "Groups decide together: without any fault or rival, a transaction that one group refuses "
+    "changes nothing in another group.", {}, {},
+    "The prepare step: it may write nothing before the decision. Then the coordinator, which "
+    "needs a yes of every group."};
 inline constexpr Rule kTransactionProgress{
     "shard.transaction-progress", kLiveness, "4C", "this lab",
     "A transaction returns within {0} while the groups that it needs are up and connected.",
@@ -134,6 +149,11 @@ inline constexpr Rule kLeaveUnderLoad{"shard.leave-under-load", kLiveness, "4D",
     "A group that leaves gives its shards away within {1}, even if clients never pause. After "
     "that, all open transactions return within {0}.", {absl::Seconds(10), absl::Seconds(3)}, {},
     "The prepare step: it must refuse new transactions while a configuration waits."};
+inline constexpr OwnWork kMovesWithTransactions{
+    "shard.leave-under-load.never", kLiveness, "4D", "this lab",
+    "Shards still move in a service with transactions. Otherwise no transaction ever meets a move.",
+    {}, {},
+    "The condition for adopting the next configuration. Then the loop that moves shards."};
 inline constexpr Rule kNoStarvation{"shard.no-starvation", kLiveness, "4D", "this lab",
     "A transaction returns within {0}, even if younger transactions need its keys all the time.",
     {absl::Seconds(20)}, {},

@@ -3,6 +3,7 @@
 // Lab 4A: the shard controller. These are MIT's tests. The tests of minimal transfers differ: they
 // look at the groups that exist.
 
+#include <algorithm>
 #include <functional>
 #include <string>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
+#include "tests/raft/crossings.h"
 #include "tests/raft/scenarios.h"
 #include "tests/shardkv/config_oracle.h"
 #include "tests/shardkv/rules.h"
@@ -23,7 +25,22 @@ namespace {
 using shardkv::Groups;
 using shardkv::kNobody;
 
+bool HasOneOwner(const Config& config) {
+  return std::ranges::adjacent_find(config.shards, std::not_equal_to()) == config.shards.end();
+}
+
+// True if several groups have joined, and no configuration so far has had two owners.
+bool IsNeverDivided(ShardCluster& cluster, const Config& config) {
+  if (config.groups.size() < 2 || !HasOneOwner(config)) return false;
+  if (!config.groups.contains(config.shards.front())) return false;  // nobody has the shards
+  for (int64_t number = 1; number < config.number; ++number) {
+    if (!HasOneOwner(cluster.Query(number))) return false;
+  }
+  return true;
+}
+
 void ReportDivision(ShardCluster& cluster, const Config& config, const std::string& mistake) {
+  if (IsNeverDivided(cluster, config)) cluster.Fail(shardkv_rules::kDividesShards, mistake);
   const sim::Rule& rule = RuleOfWrongDivision(config);
   if (!sim::Excuse(rule, mistake)) cluster.Fail(rule, mistake);
 }
@@ -324,6 +341,38 @@ LAB_TEST(Shard4A, Windows, 3, "An input arrives between two critical sections") 
     while (joining > 0) SleepMillis(5);
   };
   SweepService(cluster.controller(), {join, finish}, 12);
+  CheckGroups(cluster, wanted);
+}
+
+LAB_TEST(Shard4A, LostProposal, 2, "A leader loses the entry of a Join, and leads again") {
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
+  Groups wanted = kBoth;
+  cluster.JoinGids(kOne, 1);
+  bool has_joined = false;
+  const auto propose = [&](int leader) {
+    cluster.ConnectControl(1, {leader});
+    sim::Go("client", [&] {
+      cluster.Control(1, {.kind = shardkv::ControlKind::kJoin, .groups = kTwo});
+      has_joined = true;
+    });
+    SleepMillis(200);
+    cluster.ConnectControl(1, {});  // no other leader may do the Join
+  };
+  LoseProposal(cluster.controller(), propose, [&](const std::vector<int>& majority) {
+    const Gid gid = 100 + std::ssize(wanted);
+    wanted[gid] = {0};
+    cluster.ConnectControl(0, majority);
+    cluster.JoinGids({{gid, {0}}});
+  });
+  cluster.ConnectControl(1, {0, 1, 2});
+  const absl::Time end = sim::Now() + shardkv_rules::kControlProgress.time();
+  while (!has_joined && sim::Now() < end) SleepMillis(5);
+  if (!has_joined) {
+    cluster.FailForLateControl(
+        shardkv_rules::kControlProgress,
+        "a Join has not returned after " + shardkv_rules::kControlProgress.Shown() +
+            ", though the server that has lost its entry has a majority again");
+  }
   CheckGroups(cluster, wanted);
 }
 

@@ -2,10 +2,15 @@
 //
 // Lab 4B: a crash at every moment of a move.
 
+#include <functional>
+#include <memory>
 #include <string>
+#include <vector>
 
+#include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/rules.h"
+#include "tests/raft/crossings.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
@@ -57,6 +62,7 @@ void SweepMoves(sim::World& world, bool old_owner_crashes) {
   }
   keys.CheckAndAppend();
   keys.Check();
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, CrashSweepOldOwner, 2, "The leader that gives a shard crashes") {
@@ -117,6 +123,85 @@ LAB_TEST(Shard4B, DeposedInMove, 2, "A leader is deposed in the middle of a move
   MoveKey(cluster, key, 1 - owner);
   SleepMillis(300);
   cluster.Get(kMain, key);
+  CheckShardsMove(cluster);
+}
+
+// The leader of `group` proposes its next step in the move of the key's shard, and loses the entry. The
+// other servers of the group reach only the clients meanwhile, so no other leader takes that step.
+// `begin` lets the step become due. Returns the server that is down afterwards.
+int LoseStepOfMove(ShardCluster& cluster, int group, const std::string& staying_key,
+                   const std::function<void(int leader)>& begin) {
+  Cluster& servers = cluster.group(group);
+  const auto propose = [&](int leader) {
+    for (const int steps : {1, 2})
+      cluster.SetOutsideLinks(group, servers.After(leader, steps), false);
+    begin(leader);
+    SleepMillis(500);
+  };
+  // A group need not serve during a move to pass this test, so the write may stay open.
+  std::shared_ptr<const KvClients::Pending> append;
+  const auto write = [&](const std::vector<int>& majority) {
+    servers.ConnectClient(cluster.NodeOf(1), majority);
+    if (append == nullptr || append->done) {
+      append = cluster.Begin(1, OperationKind::kAppend, staying_key, cluster.NewText());
+    }
+    WaitForStep([&] { return append->done; }, 50);
+  };
+  const int down = LoseProposal(servers, propose, write);
+  cluster.ConnectGroup(group);
+  cluster.NewClerk(1);
+  return down;
+}
+
+// Fails the run if the key's new owner does not serve it. A new clerk asks only that group.
+void AwaitMove(ShardCluster& cluster, int group, const std::string& key) {
+  const Config config = cluster.Query();
+  cluster.NewClerk(kMain);
+  const auto get = cluster.Begin(kMain, OperationKind::kGet, key);
+  const absl::Time end = sim::Now() + kvraft_rules::kProgress.time();
+  while (!get->done && sim::Now() < end) SleepMillis(20);
+  if (get->done) return;
+  std::string because = absl::StrFormat(
+      "group %d has a majority. Its leader has lost an entry in an earlier term, and must "
+      "propose it again",
+      ShardCluster::GidOf(group));
+  const int64_t adopted = cluster.LastAdopted(group);
+  if (adopted > 0 && adopted < config.number) {
+    absl::StrAppendFormat(&because,
+                          ". The group has stopped adopting configurations: its last one is %d, "
+                          "and the controller has %d",
+                          adopted, config.number);
+  }
+  cluster.FailForOpen(because);
+}
+
+// The lost entry is the next configuration, then the arrival of a shard, and then its deletion.
+LAB_TEST(Shard4B, LostProposal, 2, "A leader loses a step of a move, and leads again") {
+  ShardCluster cluster(world, {.groups = 2, .clients = 2, .controllers = 1});
+  cluster.Join({0, 1});
+  const std::string key = KeysOf(cluster, 0).front();
+  const std::string staying_key = KeysOf(cluster, 0).back();
+  Cluster& servers = cluster.group(0);
+  cluster.Append(kMain, key, cluster.NewText());
+  cluster.Append(1, staying_key, cluster.NewText());
+
+  int down = LoseStepOfMove(cluster, 0, staying_key, [&](int) { MoveKey(cluster, key, 1); });
+  AwaitMove(cluster, 0, key);
+  for (const int new_owner : {0, 1}) {
+    servers.RestartAndConnect(down);
+    SleepMillis(1000);  // until the last move has ended
+    // Both groups adopt the configuration, but the move cannot begin.
+    cluster.SetLinks(0, 1, false);
+    MoveKey(cluster, key, new_owner);
+    SleepMillis(500);
+    down = LoseStepOfMove(cluster, 0, staying_key,
+                          [&](int leader) { cluster.SetOutsideLinks(0, leader, true); });
+    AwaitMove(cluster, 0, key);
+  }
+  // A deletion that is never done again shows only in the next move.
+  MoveKey(cluster, key, 0);
+  AwaitMove(cluster, 0, key);
+  CheckShardsMove(cluster);
 }
 
 }  // namespace

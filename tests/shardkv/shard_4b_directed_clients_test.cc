@@ -61,6 +61,7 @@ LAB_TEST(Shard4B, OnceAcrossMoves, 2, "A write is done once, even across moves")
     keys.Check(key);
   }
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // A group remembers the latest writes of each client. When a shard moves in, it brings older
@@ -94,6 +95,7 @@ LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "A new shard does not erase newer reco
     keys.Check(moves);
   }
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // ---- The controller. ----
@@ -179,6 +181,7 @@ LAB_TEST(Shard4B, RivalMoves, 1, "One shard is moved to different groups at once
   }
   workers.Stop(shardkv_rules::kCatchUp);
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // ---- Shards that do not move. ----
@@ -215,6 +218,7 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
   cluster.RestartGroup(0);
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // ---- Shards that have moved. ----
@@ -274,6 +278,7 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
   }
   check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 }  // namespace

@@ -50,6 +50,7 @@ LAB_TEST(Shard4B, ComesBack, 2, "A shard that comes back") {
   }
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // A shard goes from group 0 to group 1, back again, and then to group 2. The first move is slow, so
@@ -85,6 +86,7 @@ LAB_TEST(Shard4B, AheadOfTheOwner, 1, "A group is ahead of the shard's old owner
   SleepMillis(3000);
   cluster.CheckValue(kMain, key, before + text);
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // Moves the key's shard away from `owner`, and waits for a held call between the two groups. Returns
@@ -185,6 +187,7 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A leader that leads again") {
   }
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // A leader is paused in the middle of a Get. On resume it learns at once that the Get was
@@ -221,6 +224,7 @@ LAB_TEST(Shard4B, GetAcrossMove, 2, "A Get during the move of its shard") {
     cluster.CheckHistory();
   }
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // A group that sends requests during a change loses power. Its requests arrive several changes
@@ -252,6 +256,7 @@ LAB_TEST(Shard4B, LateQuestions, 1, "Requests that come much later") {
   keys.CheckAndAppend();
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // Half of the messages between the groups are late by different times, while shards move. They
@@ -283,6 +288,7 @@ LAB_TEST(Shard4B, LateAnyway, 1, "Messages between groups in any order") {
   keys.CheckAndAppend();
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 }  // namespace

@@ -38,6 +38,7 @@ LAB_TEST(Shard4B, AnyValues, 1, "Empty values, equal values, and values with any
   SleepMillis(500);
   cluster.ReadAllKeys(1);
   cluster.RestartAndReadOnSomeSeeds(1);
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, ManyKeys, 1, "A shard with many keys moves") {
@@ -51,6 +52,7 @@ LAB_TEST(Shard4B, ManyKeys, 1, "A shard with many keys moves") {
   SleepMillis(700);
   cluster.ReadAllKeys(kMain);
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // A group of one server leads again after its restart, so it takes every old request.
@@ -71,6 +73,7 @@ LAB_TEST(Shard4B, RepeatedAfterRestart, 2, "Old requests arrive after moves and 
     cluster.RestartAndRepeatRequests(cluster.group(round == 0 ? 1 - group : group));
     cluster.Get(kMain, key);
   }
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader answers no Get") {

@@ -74,6 +74,7 @@ LAB_TEST(Shard4B, RestartInTheMiddle, 2, "Both groups restart in the middle of a
   }
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // The old owner does not learn of the new configuration and serves the shard as before. This is
@@ -100,6 +101,7 @@ LAB_TEST(Shard4B, SlowOldOwner, 1, "Late writes to the old owner move, too") {
     owner = 1 - owner;
   }
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // Shards move in both directions, and change faster than they can move.
@@ -120,6 +122,7 @@ LAB_TEST(Shard4B, BackAndForth, 1, "Two groups give each other shards") {
   }
   workers.Stop(shardkv_rules::kCatchUp);
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // A group is down while several changes give it shards and take them away again. The other groups
@@ -154,6 +157,7 @@ LAB_TEST(Shard4B, AwayForLong, 1, "A group that was away for several configurati
   keys.CheckAndAppend();
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // Groups of one, three and five servers.
@@ -181,6 +185,7 @@ LAB_TEST(Shard4B, AnySize, 1, "Groups of any size") {
   cluster.RestartAndRepeatRequests(cluster.group(0));
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // ---- Shards without an owner. ----
@@ -226,6 +231,7 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
   keys.CheckAndAppend();
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
+  CheckShardsMove(cluster);
 }
 
 // ---- Misled clients. ----

@@ -213,6 +213,7 @@ class Run {
     cluster_.controller().HealAll();
     GatherAtOne();
     cluster_.ReadAllKeys(kMain);
+    CheckShardsMove(cluster_);
   }
 
   // Heals a majority and crashes the other servers.

@@ -87,6 +87,7 @@ LAB_TEST(Shard4B, Snapshot, 5, "Groups restart from snapshots, with their shards
   for (int group = 0; group < 3; ++group) cluster.CrashGroup(group);
   for (int group = 0; group < 3; ++group) cluster.RestartGroup(group);
   keys.Check();
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, MissChange, 5, "Servers that were down for several configurations") {
@@ -117,6 +118,7 @@ LAB_TEST(Shard4B, MissChange, 5, "Servers that were down for several configurati
   keys.CheckAndAppend();
   restart(1);
   keys.Check();
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, Concurrent1, 5, "Clients write while shards move and groups crash") {
@@ -146,6 +148,7 @@ LAB_TEST(Shard4B, Concurrent1, 5, "Clients write while shards move and groups cr
   SleepMillis(1000);
   trouble.reset();
   workers.Stop();
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, Concurrent2, 5, "All shards move again and again") {
@@ -174,6 +177,7 @@ LAB_TEST(Shard4B, Concurrent2, 5, "All shards move again and again") {
   SleepMillis(2000);
   trouble.reset();
   workers.Stop();
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, Concurrent3, 5, "All groups crash while configurations change") {
@@ -199,6 +203,7 @@ LAB_TEST(Shard4B, Concurrent3, 5, "All groups crash while configurations change"
   SleepMillis(2000);
   trouble.reset();
   workers.Stop();
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, Unreliable1, 4, "Shards move on an unreliable network") {
@@ -212,6 +217,7 @@ LAB_TEST(Shard4B, Unreliable1, 4, "Shards move on an unreliable network") {
   cluster.Join({0});
   cluster.Leave({1});
   for (int round = 0; round < 2; ++round) keys.Check();
+  CheckShardsMove(cluster);
 }
 
 // The body of Unreliable2 and Unreliable3.
@@ -235,6 +241,7 @@ void RunUnreliable(sim::World& world, bool shared_keys) {
   cluster.network().SetReliable(true);
   trouble.reset();
   workers.Stop();
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, Unreliable2, 5, "Clients write while messages are lost") {
@@ -278,6 +285,7 @@ LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
                                  stored, kMost));
   }
   keys.Check();
+  CheckShardsMove(cluster);
 }
 
 // Reads and writes each key that the group has in this configuration.
@@ -302,6 +310,7 @@ LAB_TEST(Shard4B, Challenge2Unaffected, 4, "Shards that do not move are served a
   cluster.Leave({0});
   SleepMillis(1000);
   UseKeysOf(cluster, config, 1);
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, Challenge2Partial, 4, "A shard that has arrived is served at once") {
@@ -316,6 +325,7 @@ LAB_TEST(Shard4B, Challenge2Partial, 4, "A shard that has arrived is served at o
   cluster.Leave({0, 2});
   SleepMillis(1000);
   UseKeysOf(cluster, config, 2 - down);
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") {
@@ -325,6 +335,7 @@ LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") 
   cluster.Join({1});
   cluster.Leave({0});
   cluster.Get(0, "k");
+  CheckShardsMove(cluster);
 }
 
 LAB_TEST(Shard4B, Crossings, 1, "Inputs arrive at bad moments, and old requests come again") {
@@ -335,6 +346,7 @@ LAB_TEST(Shard4B, Crossings, 1, "Inputs arrive at bad moments, and old requests 
   cluster.Join({1});
   cluster.Leave({0});
   cluster.Get(0, "k");
+  CheckShardsMove(cluster);
 }
 
 }  // namespace

@@ -54,6 +54,17 @@ LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes at two groups, and anoth
   two.transactions.Run(0, {Get(two.x), Append(two.x, two.cluster.NewText())});
   two.cluster.RestartGroup(1);
   two.transactions.CheckAll(0);
+
+  // The first group could do its step, but the check at the second group does not hold.
+  const std::string refused = two.cluster.NewText();
+  const Steps steps = {Put(two.x, refused), Check(two.y, two.cluster.NewText())};
+  const bool is_refused = two.transactions.Run(0, steps).refused_by.has_value();
+  if (is_refused && two.transactions.Run(0, {Get(two.x)}).seen == std::vector{refused}) {
+    two.transactions.Fail(shardkv_rules::kCommitsAtomically,
+                          "the test has seen no common decision of two groups. Group 101 has "
+                          "refused a transaction, but group 100 has carried out its Put");
+  }
+  two.transactions.CheckHistory();
 }
 
 LAB_TEST(Shard4C, AllOrNothing, 2, "Nobody sees one half of a transaction") {

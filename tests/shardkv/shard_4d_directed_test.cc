@@ -8,6 +8,7 @@
 #include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
 #include "tests/shardkv/group_mail.h"
+#include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_workload.h"
 #include "tests/shardkv/transaction_service.h"
 
@@ -53,7 +54,10 @@ class InterruptedMove {
     service_.transactions.AwaitClient(1, kAllUpAgain);
   }
 
-  void CheckAll() { service_.transactions.CheckAll(0); }
+  void CheckAll() {
+    service_.transactions.CheckAll(0);
+    CheckShardsMove(cluster_, shardkv_rules::kMovesWithTransactions);
+  }
 
  private:
   bool Chance(uint64_t part, uint64_t of, const char* site) {

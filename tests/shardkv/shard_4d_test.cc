@@ -81,6 +81,7 @@ LAB_TEST(Shard4D, Moves, 2, "Shards move while clients work") {
   }
   moving.transactions.End(shardkv_rules::kTransactionProgress, kNoMoreMoves);
   moving.transactions.CheckAll(0);
+  CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
 LAB_TEST(Shard4D, GroupLeaves, 2, "A group leaves and loses power, and clients never pause") {
@@ -116,6 +117,7 @@ LAB_TEST(Shard4D, DeadGroup, 2, "A shard leaves a group that waits for a dead on
   moving.cluster.RestartGroup(2);
   moving.transactions.End(shardkv_rules::kTransactionsEnd, kNoMoreMoves);
   moving.transactions.CheckAll(0);
+  CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
 LAB_TEST(Shard4D, UnheardAnswer, 4, "The coordinator loses its shards before the client hears it") {
@@ -136,6 +138,7 @@ LAB_TEST(Shard4D, UnheardAnswer, 4, "The coordinator loses its shards before the
     moving.transactions.AwaitClient(1, "it hears all servers again");
   }
   moving.transactions.CheckAll(0);
+  CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
 LAB_TEST(Shard4D, LateMessages, 2, "Messages arrive again when the shards have moved") {
@@ -154,6 +157,7 @@ LAB_TEST(Shard4D, LateMessages, 2, "Messages arrive again when the shards have m
     moving.transactions.End(shardkv_rules::kTransactionProgress, kNoMoreMoves);
   }
   moving.transactions.CheckAll(0);
+  CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
 LAB_TEST(Shard4D, Elder, 5, "One client needs all keys, and others need few") {
@@ -246,6 +250,7 @@ LAB_TEST(Shard4D, Windows, 3, "An input arrives between two critical sections") 
              .allows = AllKinds}},
            12);
   moving.transactions.CheckAll(0);
+  CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
 }  // namespace

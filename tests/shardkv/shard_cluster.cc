@@ -425,6 +425,29 @@ bool ShardCluster::IsCallToFurtherGroup(const labrpc::Call& call) const {
 void ShardCluster::Returns(int client, const std::string& key) {
   owners_.Returns(client, key, controller_->world().now());
   EndSteps(client, false);
+  const auto is_own = [client](const auto& operation) { return operation.client == client; };
+  const std::string& text = std::find_if(history().rbegin(), history().rend(), is_own)->input.value;
+  for (int other = 0; other < groups() && !text.empty(); ++other) {
+    // The log of a group that was asked may have the text in a request that the group has refused.
+    if (owners_.HasAsked(client, GidOf(other))) continue;
+    writes_.push_back(
+        {.text = text, .group = other, .last_committed = group(other).last_committed()});
+  }
+}
+
+bool ShardCluster::HasSeenMove() const {
+  return std::ranges::any_of(writes_, [this](const Elsewhere& write) {
+    return groups_[static_cast<size_t>(write.group)]->IndexOf(write.text) > write.last_committed;
+  });
+}
+
+int64_t ShardCluster::LastAdopted(int group) const {
+  int64_t last = 0;
+  for (const GroupHistory::Event& event : past_.events()) {
+    const bool is_adoption = event.kind == GroupHistory::Event::Kind::kAdoption;
+    if (is_adoption && GroupOf(event.node) == group) last = std::max(last, event.number);
+  }
+  return last;
 }
 
 // The group that answered comes first. Another group may have committed the write, if the shard has

@@ -132,6 +132,11 @@ class ShardCluster : public KvClients {
   // The bytes on the disk of one server, or on the disks of all groups.
   int64_t StoredBytes(int group, int server);
   int64_t StoredBytes();
+  // True if the text of a write has entered the log of another group, after the write had returned.
+  // Only a move brings it there. A solution may move its data in another form, so false proves nothing.
+  bool HasSeenMove() const;
+  // The newest configuration that a server of the group has reported to adopt; 0 if there is none.
+  int64_t LastAdopted(int group) const;
 
   // --- Reports. ---
 
@@ -156,6 +161,13 @@ class ShardCluster : public KvClients {
   bool IsCallToFurtherGroup(const labrpc::Call& call) const;
 
  private:
+  // A write that has returned, and a group that its clerk has not asked.
+  struct Elsewhere {
+    std::string text;
+    int group = 0;
+    int64_t last_committed = 0;  // in that group, when the write returned
+  };
+
   static int SizeOf(const Options& options, int group);
   static int MachinesOf(const Options& options);
   bool IsMisled() const { return options_.misled > 0; }
@@ -215,6 +227,7 @@ class ShardCluster : public KvClients {
   shardkv::ControlArgs last_change_;
   std::vector<ClientWork> controls_;  // also the Queries
   ShardWatch situations_;
+  std::vector<Elsewhere> writes_;
   std::map<sim::NodeId, int> first_groups_;  // of each clerk since BeginSteps()
   Machines machines_;
   std::unique_ptr<Cluster> controller_;

@@ -24,6 +24,40 @@ KvMix DrawMixForMoves(sim::Choices& chance, bool shares_keys) {
   return mix;
 }
 
+void EndAllFaults(ShardCluster& cluster) {
+  labrpc::Network& network = cluster.network();
+  network.Hold({});
+  for (const labrpc::Call& call : network.Held()) network.Lose(call.id);
+  network.SetLongDelays(false);
+  cluster.controller().HealAll();
+  for (int group = 0; group < cluster.groups(); ++group) {
+    cluster.group(group).HealAll();
+    cluster.ConnectGroup(group);
+  }
+}
+
+// Lets all groups but `heir` leave, and returns them.
+std::vector<int> LeaveAllTo(ShardCluster& cluster, int heir) {
+  const Config config = cluster.Query();
+  if (!config.groups.contains(ShardCluster::GidOf(heir))) cluster.Join({heir});
+  std::vector<int> others;
+  std::vector<int> leaving;
+  for (int group = 0; group < cluster.groups(); ++group) {
+    if (group == heir) continue;
+    others.push_back(group);
+    if (config.groups.contains(ShardCluster::GidOf(group))) leaving.push_back(group);
+  }
+  if (!leaving.empty()) cluster.Leave(leaving);
+  return others;
+}
+
+// Returns false if the condition does not hold within the limit.
+bool HoldsWithin(absl::Duration limit, const std::function<bool()>& condition) {
+  const absl::Time end = sim::Now() + limit;
+  while (!condition() && sim::Now() < end) SleepMillis(100);
+  return condition();
+}
+
 }  // namespace
 
 std::string KeyOf(int number) {
@@ -60,6 +94,45 @@ std::vector<std::string> KeysOf(ShardCluster& cluster, int group) {
 
 void MoveKey(ShardCluster& cluster, const std::string& key, int group) {
   cluster.Move(ShardOf(key), ShardCluster::GidOf(group));
+}
+
+void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule) {
+  if (cluster.HasSeenMove()) return;
+  // The groups may still be many configurations behind. So one late move is no proof.
+  constexpr int kTries = 3;
+  constexpr absl::Duration kTimeForGet = absl::Seconds(5);
+  const absl::Duration time_for_try =
+      shardkv_rules::kMoveEnds.time() + kTimeForGet + kvraft_rules::kProgress.time();
+  const sim::World& world = cluster.controller().world();
+  const auto has_time = [&] {
+    return absl::Nanoseconds(world.options().limit - world.now()) > time_for_try;
+  };
+  if (!has_time()) return;
+  sim::Log(sim::Topic::kTest, "no move of a shard has been seen so far; one more follows");
+  EndAllFaults(cluster);
+  const std::string key = KeyOf(0) + "moves";
+  const std::string text = cluster.NewText();
+  cluster.Put(kMain, key, text);
+  // The heir must not be the group that has served the write, whatever the controller says.
+  int heir = (OwnerOf(cluster, key) + 1) % cluster.groups();
+  if (cluster.group(heir).IndexOf(text) > 0) heir = (heir + 1) % cluster.groups();
+  const std::vector<int> others = LeaveAllTo(cluster, heir);
+  for (int tries = 0; tries < kTries; ++tries) {
+    if (!has_time()) return;
+    if (HoldsWithin(shardkv_rules::kMoveEnds.time(), [&] { return cluster.HasSeenMove(); })) return;
+    for (const int group : others) cluster.CrashGroup(group);
+    const auto get = cluster.Begin(kMain, OperationKind::kGet, key);
+    const bool is_served = HoldsWithin(kTimeForGet, [&] { return get->done; });
+    for (const int group : others) cluster.RestartGroup(group);
+    cluster.AwaitDone(*get, kvraft_rules::kProgress, "all groups are up and connected");
+    if (is_served) return;
+  }
+  cluster.Fail(
+      rule, absl::StrFormat("the test has seen no shard move. All groups but %d have left "
+                            "the configuration more than %s ago. But the key \"%s\" is "
+                            "served only while those groups are switched on",
+                            ShardCluster::GidOf(heir),
+                            absl::FormatDuration(kTries * shardkv_rules::kMoveEnds.time()), key));
 }
 
 void SleepUpTo(ShardCluster& cluster, uint64_t millis) {

@@ -166,6 +166,9 @@ void RunHeldReadLocks(sim::World& world, const std::vector<WithReadLock>& rounds
   GroupMail mail(service.cluster, GroupMail::Senders::kAll);
   for (const WithReadLock event : rounds) RunHeldReadLock(service, mail, event);
   service.transactions.CheckHistory();
+  if (std::ranges::count(rounds, WithReadLock::kMove) > 0) {
+    CheckShardsMove(service.cluster, shardkv_rules::kMovesWithTransactions);
+  }
 }
 
 void RunTransactionSwarm(sim::World& world, const TransactionSwarm& swarm) {
@@ -203,6 +206,7 @@ void RunTransactionSwarm(sim::World& world, const TransactionSwarm& swarm) {
   for (int group = 0; group < swarm.groups; ++group) cluster.group(group).HealAll();
   service.transactions.End(shardkv_rules::kTransactionsRecover, kAllUpAgain);
   service.transactions.CheckAll(0);
+  if (swarm.moves_shards) CheckShardsMove(cluster, shardkv_rules::kMovesWithTransactions);
 }
 
 }  // namespace tests

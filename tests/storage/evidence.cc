@@ -184,8 +184,14 @@ void FailForRefusal(const Evidence& evidence, const std::string& error) {
 void FailForContents(const Evidence& evidence, const LogModel& model,
                      const storage::Contents& contents) {
   const Mistake mistake = model.FindMistake(contents);
+  const storage::Contents& promised = model.promised();
+  const bool has_only_entries = contents.term == 0 && contents.snapshot_index == 0 &&
+                                !contents.entries.empty() && contents.entries == promised.entries;
+  const bool disk_was_sound = evidence.damage.empty() && evidence.errors.empty();
+  const bool stores_no_vote =
+      has_only_entries && promised.term > 0 && disk_was_sound && promised.snapshot_index == 0;
   sim::Failure failure =
-      sim::FailureOf(RuleOf(mistake, evidence),
+      sim::FailureOf(stores_no_vote ? storage_rules::kKeepsVotes : RuleOf(mistake, evidence),
                      absl::StrFormat("Open() on n%d has %s", evidence.node, mistake.words));
   failure.diagnosis = {.seen = {"Open() returned " + InWords(contents) + ".",
                                 "The log had promised " + InWords(model.promised()) + "."},

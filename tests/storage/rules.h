@@ -52,6 +52,10 @@ inline constexpr Rule kTogether{"storage.together", kSafety, "SB", "Raft paper, 
     "Term and vote change together. A snapshot and its index change together, and the entries "
     "begin right behind it.", {}, Rule::kAboutSaves,
     "The records for the term, the vote and the snapshot, and the order of their writes."};
+inline constexpr OwnWork kKeepsVotes{"storage.durable.no-vote", kSafety, "SB", "Raft paper, Figure 2",
+    "The log stores term and vote at all: Open() does not return all flushed entries without any "
+    "term.", {}, Rule::kAboutSaves,
+    "SaveTermAndVote(), the record that Flush() writes for it, and its reading in Open()."};
 inline constexpr Rule kAfterError{"storage.after-error", kSafety, "SB", "this lab",
     "After an error of the disk, Flush() and Open() succeed only if their result is durable.",
     {}, Rule::kAboutSaves,
@@ -72,6 +76,7 @@ inline constexpr sim::SharedRule kShared[] = {
     {"SC", raft_rules::kAgreement}, {"SC", raft_rules::kSameEntry},
     {"SC", raft_rules::kSaveVote},  {"SC", raft_rules::kStartIndex},
     {"SC", raft_rules::kLogSize},   {"SC", raft_rules::kFewInstalls},
+    {"SC", raft_rules::kOneVote},
 };
 #endif
 

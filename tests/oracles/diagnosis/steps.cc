@@ -182,7 +182,8 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
 }
 
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step) {
-  if (rule.id == kOneLeader.id || rule.id == kMajorityVote.id || rule.id == kLeadOwnTerm.id) {
+  if (rule.id == kOneLeader.id || sim::WithoutCase(rule.id) == kMajorityVote.id ||
+      rule.id == kLeadOwnTerm.id) {
     if (Found found = ExplainFalseLeader(scene)) return found;
     if (Found found = FindElectionInTermZero(scene)) return found;
     if (Found found = in_step.has_value() ? std::nullopt : ExplainMereClaim(scene)) return found;
@@ -223,7 +224,7 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
     if (act.has_value()) found.servers.push_back(act->other);
   }
   if (found.step.empty() && scene.members.has_value() &&
-      (rule.id == kPreVoteFirst.id || rule.id == kMajorityVote.id)) {
+      (rule.id == kPreVoteFirst.id || sim::WithoutCase(rule.id) == kMajorityVote.id)) {
     found.seen = {
         "The members can change in this test. The judge counts the latest voters in the "
         "candidate's log."};

@@ -1,0 +1,108 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Cluster's checks that the servers do the work of their stage at all. Without them, a Raft that never
+// compacts would pass each test of snapshots: nothing can go wrong in work that is left out.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+
+#include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
+#include "tests/oracles/rules.h"
+#include "tests/raft/cluster.h"
+
+namespace tests {
+namespace {
+
+// A command has at least 9 bytes. So no log with all these commands is below raft_rules::kLogSize.
+constexpr int kBursts = 12;
+constexpr int kCommandsInBurst = 25;
+
+}  // namespace
+
+void Cluster::NoteSave(int server) {
+  has_saved_ = true;
+  if (!options_.snapshots || has_compacted_) return;
+  // A conflict also shortens the log, but it brings no new snapshot.
+  const sim::Disk& disk = world().disk(NodeOf(server));
+  LastSave& last = last_saves_[Index(server)];
+  const bool has_new_snapshot = !disk.snapshot.empty() && disk.snapshot != last.snapshot;
+  has_compacted_ = has_new_snapshot && disk.state.size() < last.state_bytes;
+  last = {.state_bytes = disk.state.size(), .snapshot = disk.snapshot};
+}
+
+void Cluster::CheckSomethingIsSaved(int server) {
+  if (has_saved_ || last_committed() == 0 || !runs_raft()) return;
+  if (sim::IsOfLaterStage(raft_rules::kSavesState)) return;
+  Fail(
+      raft_rules::kSavesState,
+      absl::StrFormat("%s restarts with an empty disk, though index %d is committed. No server has "
+                      "saved anything so far",
+                      NameOf(server), last_committed()));
+}
+
+void Cluster::EndFaultsAndSchedule() {
+  network().Hold({});
+  for (const labrpc::Call& call : network().Held()) network().Lose(call.id);
+  network().SetLongDelays(false);
+  EndPausesAtSnapshots();
+  PauseAtSnapshot(-1);
+  EndStall();
+  HealAll();
+}
+
+void Cluster::CommitLongLog(int servers, const std::function<bool()>& is_enough) {
+  const int64_t goal = last_committed() + int64_t{kBursts} * kCommandsInBurst;
+  while (last_committed() < goal && !is_enough()) {
+    for (int i = 1; i < kCommandsInBurst; ++i) StartAnywhere(NewCommand());
+    AwaitAgreement(NewCommand(), {.expected = servers, .retry = true});
+  }
+}
+
+void Cluster::CheckCompaction() {
+  if (!options_.snapshots || has_compacted_) return;
+  sim::Log(sim::Topic::kTest, "no log has been compacted so far; more commands follow");
+  EndFaultsAndSchedule();
+  CommitLongLog(size(), [this] { return has_compacted_; });
+  if (has_compacted_) return;
+  // A Raft may shorten its log in another save than that of the snapshot. Then the size decides.
+  size_t smallest = world().disk(NodeOf(0)).state.size();
+  for (int server = 1; server < size(); ++server) {
+    smallest = std::min(smallest, world().disk(NodeOf(server)).state.size());
+  }
+  if (static_cast<int64_t>(smallest) < raft_rules::kLogSize.count()) return;
+  // Compaction is the main task of stage 2D, but not of another protocol that runs these tests.
+  Fail(
+      runs_raft() ? raft_rules::kCompacts : raft_rules::kSavesSnapshots,
+      absl::StrFormat("the test has seen no compaction. The services have made a snapshot every %d "
+                      "entries, up to index %d, but no snapshot has made a saved log shorter: the "
+                      "smallest saved state has %d bytes",
+                      raft_rules::kLogSize.count(1), last_committed(), smallest));
+}
+
+void Cluster::CheckInstallation() {
+  CheckCompaction();
+  // A leader whose service makes no snapshots has none to send.
+  const bool all_have_snapshots = options_.snapshots && options_.never_snapshots < 0;
+  const auto is_sent = [this] { return installs_ > 0; };
+  if (!all_have_snapshots || !runs_raft() || size() < 3 || is_sent()) return;
+  sim::Log(sim::Topic::kTest, "no snapshot has been sent so far; a follower falls far behind");
+  EndFaultsAndSchedule();
+  const int follower = After(AwaitOneLeader());
+  const int64_t before = last_committed();
+  Disconnect(follower);
+  CommitLongLog(size() - 1, is_sent);
+  Connect(follower);
+  const absl::Time end = sim::Now() + raft_rules::kAgreement.time();
+  while (!is_sent() && sim::Now() < end) SleepMillis(20);
+  if (is_sent()) return;
+  Fail(
+      raft_rules::kSendsSnapshot,
+      absl::StrFormat("the test has seen no InstallSnapshot. %s has missed %d entries, which "
+                      "snapshots have replaced, and has been connected again for %s",
+                      NameOf(follower), last_committed() - before, raft_rules::kAgreement.Shown()));
+}
+
+}  // namespace tests
