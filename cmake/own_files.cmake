@@ -1,4 +1,4 @@
-# The student's sources in a build. A student's folder gets the lists from its view, and uses only the second function.
+# The student's sources in a build. A student's folder gets the lists from its view, and does not use the first function.
 # handout/own_files.py has the rule.
 
 # raftlab_find_own_sources(LAB FOLDER): sets LAB_sources and LAB_optional_sources to the student's sources in FOLDER, in
@@ -18,14 +18,17 @@ function(raftlab_find_own_sources lab folder)
   set(${lab}_optional_sources ${optional} ${test} PARENT_SCOPE)  # a tree runs only the tests in tests/
 endfunction()
 
-# raftlab_add_optional_sources(TARGET SOURCE...): the library also gets these sources, after its others. If one of them does
-# not compile, the build goes on without it.
-function(raftlab_add_optional_sources target)
-  if(NOT ARGN)
-    return()
-  endif()
-  target_sources(${target} PRIVATE ${ARGN})
-  set_source_files_properties(${ARGN} PROPERTIES COMPILE_DEFINITIONS RAFTLAB_OPTIONAL_SOURCE)
+# raftlab_compile_leniently(TARGET): for the code of a lab; compile_or_skip.sh explains it.
+function(raftlab_compile_leniently target)
   set(launcher bash "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/compile_or_skip.sh" ${CMAKE_CXX_COMPILER_LAUNCHER})
   set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER "${launcher}")
+endfunction()
+
+# raftlab_add_optional_sources(TARGET SOURCE...): the lab's library also gets these sources, after its others. If one of them
+# does not compile, the build goes on without it.
+function(raftlab_add_optional_sources target)
+  if(ARGN)
+    target_sources(${target} PRIVATE ${ARGN})
+    set_source_files_properties(${ARGN} PROPERTIES COMPILE_DEFINITIONS RAFTLAB_OPTIONAL_SOURCE)
+  endif()
 endfunction()

@@ -101,8 +101,17 @@ absl::StatusOr<Compilation> SandboxedCompiler::Compile(const std::string& source
                    {"-DLAB_SOLUTION=1", "-fdiagnostics-color=never", "-MD",
                     absl::StrCat("-ffile-prefix-map=", sandbox_.PathOf(spec_, kSources), "="), "-c",
                     source, "-o", InObjects(stem + ".o")});
-  absl::StatusOr<Compilation> result = Run(std::move(arguments));
+  const int stopped_before = stopped_runs_;
+  absl::StatusOr<Compilation> result = Run(arguments);
   if (!result.ok()) return result;
+  // A unit of several sources, which lies in no folder, gets no second try: they are then compiled alone.
+  const bool is_single = absl::StrContains(source, '/');
+  if (!result->ok() && is_single && stopped_runs_ == stopped_before) {
+    for (const std::string& option : OptionsWithoutAsserts()) arguments.push_back(option);
+    absl::StatusOr<Compilation> second = Run(std::move(arguments));
+    if (!second.ok()) return second;
+    if (second->ok()) result = std::move(second);
+  }
   if (result->ok()) {
     absl::StatusOr<LimitedRun> listing = RunTool({"nm", "--format=posix", InObjects(stem + ".o")});
     if (!listing.ok()) return listing.status();

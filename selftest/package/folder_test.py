@@ -26,6 +26,8 @@ class FolderTest(InstalledCase):
     def test_a_small_folder_gives_the_run_of_the_checkout(self):
         folder = self.start("1A")
         self.solve(folder, "1A")
+        with open(folder / "kvserver/server.cc", "a") as source:  # earlier releases never compiled an assertion
+            source.write("#include <cassert>\nvoid Check() { assert(renamed_long_ago > 0); }\n")
         # An active conda environment has an Abseil of its own, which does not fit the system's compiler.
         conda = self.work / "conda"
         write_files(conda, {"conda-meta/history": "", "bin/tool": "", "lib/cmake/absl/abslConfig.cmake": "message(FATAL_ERROR conda)"})

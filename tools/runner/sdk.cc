@@ -151,6 +151,10 @@ std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& sourc
   return options;
 }
 
+std::vector<std::string> OptionsWithoutAsserts() {
+  return {"-include", "sim/without_asserts.h", "-Wfatal-errors"};
+}
+
 std::vector<std::string> LinkerOptions() {
   return {"-shared", "-fno-use-linker-plugin", "-Wl,-z,noexecstack",
           absl::StrCat("-Wl,--version-script=", kExports)};

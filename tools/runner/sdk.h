@@ -64,6 +64,8 @@ std::string CompilerOptions();
 // The options with which a source finds its headers, in a copy of the tree. Its path begins with its
 // lab's folder. So `#include <log.h>` finds raft/log.h, unless the system has such a header.
 std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source);
+// For a second try after a source has not compiled; sim/without_asserts.h has the reason.
+std::vector<std::string> OptionsWithoutAsserts();
 // The options that link objects to the servers' library, in the same place.
 std::vector<std::string> LinkerOptions();
 

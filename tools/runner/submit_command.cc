@@ -145,9 +145,14 @@ class CopyCompiler {
     // LAB_STAFF begin
     command.emplace_back("-DLAB_SOLUTION=1");
     // LAB_STAFF end
-    const auto build = RunIn(copy_, command);
+    auto build = RunIn(copy_, command);
     if (!build.ok()) return build.status();
     outputs_[source] = build->output.substr(0, 4000);
+    if (!build->ok()) {
+      std::ranges::copy(OptionsWithoutAsserts(), std::back_inserter(command));
+      build = RunIn(copy_, command);
+      if (!build.ok()) return build.status();
+    }
     if (!build->ok()) return std::nullopt;
     read_[source] = ParseDependencies(TextOfFile(absl::StrCat(copy_, "/", source, ".d")));
     const auto listing = RunIn(copy_, {"nm", "--format=posix", source + ".o"});

@@ -88,6 +88,7 @@ endif()
 function(folder_library name kind lab)
   cmake_parse_arguments(ARG UNWATCHED "" "" ${ARGN})
   add_library(${name} ${kind} ${ARG_UNPARSED_ARGUMENTS})
+  raftlab_compile_leniently(${name})
   target_compile_options(${name} PRIVATE "-iquote${share}/${lab}")
   foreach(each ${lab} ${${lab}_builds_on})  # for #include <log.h>
     target_compile_options(${name} PRIVATE "-idirafter${folder}/${each}")
