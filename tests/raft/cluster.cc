@@ -213,7 +213,6 @@ void Cluster::Boot(int server) {
     world().Boot(node, size(), *options_.service_config);
     return messages_.Booted(node);
   }
-  CheckSomethingIsSaved(server);
   applies_.Booted(node, CheckSnapshotOnDisk(server));
   digest_->Booted(node, applies_.last_applied(node), world().now());
   situations_->Booted(node);

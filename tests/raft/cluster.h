@@ -202,6 +202,8 @@ class Cluster : public BasicCluster {
   // Commits enough commands for several snapshots, if the service makes any. One must then be saved.
   // REQUIRES: all servers are up and connected.
   void AwaitSavedSnapshot();
+  // Fails the run if all disks are empty. REQUIRES: an entry is committed.
+  void CheckSomethingIsSaved();
   // These two end a test of snapshots, which must not pass if its subject has never happened. If the
   // run has not shown the work yet, they end all faults and held messages, and make the work
   // necessary. The first demands that a saved log has become shorter. The second also demands that
@@ -263,8 +265,6 @@ class Cluster : public BasicCluster {
   void CheckRpcBudget();
   void CheckSnapshotIsSaved();
   void NoteSave(int server);
-  // Fails the run if a server restarts after a commit, and no server has ever saved anything.
-  void CheckSomethingIsSaved(int server);
   void EndFaultsAndSchedule();
   // Commits more entries than a compacted log may hold, or fewer if `is_enough` says so.
   void CommitLongLog(int servers, const std::function<bool()>& is_enough);
@@ -284,7 +284,6 @@ class Cluster : public BasicCluster {
   // The work that the run has shown so far. StartOver() keeps it.
   bool has_sent_heartbeat_ = false;
   bool has_sent_entry_ = false;
-  bool has_saved_ = false;
   bool has_compacted_ = false;
   bool has_begun_change_ = false;
   bool has_begun_replacement_ = false;

@@ -9,7 +9,6 @@
 #include <functional>
 
 #include "absl/strings/str_format.h"
-#include "sim/world/excuses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 
@@ -23,7 +22,6 @@ constexpr int kCommandsInBurst = 25;
 }  // namespace
 
 void Cluster::NoteSave(int server) {
-  has_saved_ = true;
   if (!options_.snapshots || has_compacted_) return;
   // A conflict also shortens the log, but it brings no new snapshot.
   const sim::Disk& disk = world().disk(NodeOf(server));
@@ -33,14 +31,11 @@ void Cluster::NoteSave(int server) {
   last = {.state_bytes = disk.state.size(), .snapshot = disk.snapshot};
 }
 
-void Cluster::CheckSomethingIsSaved(int server) {
-  if (has_saved_ || last_committed() == 0 || !runs_raft()) return;
-  if (sim::IsOfLaterStage(raft_rules::kSavesState)) return;
-  Fail(
-      raft_rules::kSavesState,
-      absl::StrFormat("%s restarts with an empty disk, though index %d is committed. No server has "
-                      "saved anything so far",
-                      NameOf(server), last_committed()));
+void Cluster::CheckSomethingIsSaved() {
+  if (LogSize() > 0 || HasSavedSnapshot()) return;
+  Fail(raft_rules::kSavesState,
+       absl::StrFormat("the test has seen no save. Index %d is committed, and all disks are empty",
+                       last_committed()));
 }
 
 void Cluster::EndFaultsAndSchedule() {

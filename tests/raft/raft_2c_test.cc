@@ -23,6 +23,7 @@ namespace {
 LAB_TEST(Raft2C, Persist1, 7, "Basic persistence") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitAgreement("11", {.expected = 3, .retry = true});
+  cluster.CheckSomethingIsSaved();
 
   for (int server = 0; server < 3; ++server) cluster.Restart(server);
   for (int server = 0; server < 3; ++server) cluster.Connect(server);
