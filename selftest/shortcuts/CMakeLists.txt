@@ -4,4 +4,6 @@ raftlab_check(shortcuts LONG NEEDS python3 bwrap COMMAND python3 -B ${CMAKE_CURR
 set(ablations python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ablations_test.py)
 raftlab_check(ablations_fit NEEDS python3 COMMAND ${ablations})
 raftlab_check(one_ablation NEEDS python3 bwrap COMMAND ${ablations} ${tool} MB_*)
-raftlab_check(ablations LONG NEEDS python3 bwrap COMMAND ${ablations} ${tool} --bugs 20)
+raftlab_check(ablations LONG NEEDS python3 bwrap COMMAND ${ablations} ${tool})
+# Grading hundreds of known bugs takes hours.
+raftlab_check(ablations_and_bugs SOAK NEEDS python3 bwrap COMMAND ${ablations} ${tool} --bugs 20)
