@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """    same_files_test.py INTAKE_LIST
 
-Draws students' trees from seeds. Each must give the same list of files at home, after `--from`, from a zip and from git.
+Draws students' trees from seeds. Each must give the same files at home, after `--from`, from a zip and from git.
 """
 
 import contextlib
@@ -27,16 +27,19 @@ TREES = 40
 RAFT, KVRAFT = lab_in("raft"), lab_in("kvraft")
 SKELETON = skeleton_of(RAFT, "2D") | skeleton_of(KVRAFT, "3A")
 # Most names resemble a listed or a given file, because that is where a grader may be tempted to guess.
-STEMS = ["election", "Election", "raft", "raft_log", "raft (1)", "raft_old", "messages", "messages-1", "commit", "snapshot2",
-         "clerk", "kv_server", "apply", "options", "program", "timer", "main", "my log", "zähler", "a;b", ".hidden", "x" * 200]
+STEMS = ["election", "Election", "raft", "raft_log", "raft (1)", "raft_old", "messages", "messages-1", "commit",
+         "snapshot2", "clerk", "kv_server", "apply", "options", "program", "timer", "main", "my log", "zähler", "a;b",
+         ".hidden", "x" * 200]
 FOLDERS = ["", "", "", "", "timers/", "src/", "include/", "util/deep/", "old/", "my tools/", "build/", "sim/", "raft/",
-           "kvraft/", ".git-old/", "cmake-build-debug/", "CMakeFiles/", "node_modules/", "a/b/c/d/e/f/g/h/", "a/b/c/d/e/f/g/h/i/"]
+           "kvraft/", ".git-old/", "cmake-build-debug/", "CMakeFiles/", "node_modules/", "a/b/c/d/e/f/g/h/",
+           "a/b/c/d/e/f/g/h/i/"]
+TEXTS = ["int Helper{}() {{ return 0; }}\n", "int main() {{ return {}; }}\n", "TEST(Mine, Case{}) {{}}\n"]
 SUFFIXES = [*SOURCE_SUFFIXES, *HEADER_SUFFIXES, ".cc", ".cpp", ".h", ".md", ".cc~", ".cc.bak", ".o"]
 REQUIRED = {"raft/raft.h", "raft/raft.cc", "kvraft/clerk.h", "kvraft/kv_server.h", "kvraft/kv_server.cc"}
 
 
 def draw_tree(seed):
-    """Returns the files of a student's folder. Each has other code, because the grader takes an exact copy only once."""
+    """Returns a student's files. Each has other code, because the grader takes an exact copy only once."""
     chance = random.Random(seed)
     files = {}
     for number, (path, text) in enumerate(SKELETON.items()):
@@ -49,8 +52,8 @@ def draw_tree(seed):
         files[path] = text
     for number in range(chance.randrange(1, 14)):
         top = chance.choice(["raft/", "raft/", "raft/", "kvraft/", "", "notes/", "backup/raft/"])
-        text = chance.choice(["int Helper{}() {{ return 0; }}", "int main() {{ return {}; }}", "TEST(Mine, Case{}) {{}}"])
-        files.setdefault(top + chance.choice(FOLDERS) + chance.choice(STEMS) + chance.choice(SUFFIXES), text.format(number) + "\n")
+        text = chance.choice(TEXTS).format(number)
+        files.setdefault(top + chance.choice(FOLDERS) + chance.choice(STEMS) + chance.choice(SUFFIXES), text)
     if chance.random() < 0.3:
         files[f"raft/{chance.choice(['old', 'timers'])}/raft.cc"] = "void OldCopy() {}\n"
     return files
@@ -68,13 +71,14 @@ def pack(folder, paths, archive):
 
 def commit(folder):
     environment = os.environ | {"GIT_CONFIG_GLOBAL": os.devnull}
-    for words in (["init", "-q"], ["add", "-A"], ["-c", "user.name=a", "-c", "user.email=a@example.edu", "commit", "-qm", "work"]):
-        subprocess.run(["git", *words], cwd=folder, env=environment, check=True)
+    git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.edu"]
+    for words in (["init", "-q"], ["add", "-A"], ["commit", "-qm", "work"]):
+        subprocess.run([*git, *words], cwd=folder, env=environment, check=True)
 
 
 def intakes_of(submissions):
     """Returns the lines that the grader's intake prints for each submission."""
-    printed = subprocess.run([INTAKE_LIST, "3A", *submissions], stdout=subprocess.PIPE, check=True, encoding="utf-8").stdout
+    printed = subprocess.check_output([INTAKE_LIST, "3A", *submissions], encoding="utf-8")
     return [part.splitlines() for part in printed.split("end\n")[:-1]]
 
 

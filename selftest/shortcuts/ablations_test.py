@@ -52,7 +52,8 @@ def points_of_bugs(stage, count, tool):
     """Grades the same sample of the stage's known bugs each time."""
     lab = lab_of(stage, LABS)
     bugs = [path for path in mutants_of(lab)
-            if path.suffix == ".bug" and re.search(rf"^Stage: {stage}$", path.read_text(encoding="utf-8"), re.MULTILINE)]
+            if path.suffix == ".bug"
+            and re.search(rf"^Stage: {stage}$", path.read_text(encoding="utf-8"), re.MULTILINE)]
     for path in random.Random(stage).sample(bugs, min(count, len(bugs))):
         files = solution_of(path, lab, lab.reference()).files
         yield grade(path.stem, files, [stage], SEEDS, tool)[stage].earned

@@ -73,5 +73,6 @@ def grade(name: str, files: Files, stages: list[str], seeds: int, tool: str) -> 
         assert done.returncode in (0, 1), done.stdout + done.stderr
         result = json.loads((work / "grades/submissions" / name / "grade.json").read_text(encoding="utf-8"))
     assert result["build"]["ok"], f"{name} does not build:\n{result['build']['output']}"
-    return {stage["stage"]["name"]: Score(stage["points"], sum(it["weight"] for it in stage["tests"] if not it["graded"]))
+    return {stage["stage"]["name"]: Score(stage["points"],
+                                          sum(it["weight"] for it in stage["tests"] if not it["graded"]))
             for stage in result["sheet"]["stages"]}

@@ -22,7 +22,7 @@ class BuildFailed(Fault):
 
 
 def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: bool) -> Path:
-    """Waits for any other command that builds there. Prints nothing if nothing has changed. Returns the build folder."""
+    """Returns the build folder. Waits for any other build there, and prints nothing if nothing has changed."""
     folder = root / "build" / preset
     with hold(root, preset, f"builds in build/{preset}") as lock:
         if is_handout:

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""`./lab completion` prints a script for bash and zsh. For each Tab, that script calls `./lab completion -- WORD...`."""
+"""`./lab completion` prints a script for bash and zsh. For each Tab, it calls `./lab completion -- WORD...`."""
 
 import re
 from collections.abc import Iterator

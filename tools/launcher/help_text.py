@@ -29,7 +29,7 @@ def help_of(command: Command, launcher: str) -> str:
     usage += ["[OPTION...]"] if any(argument.is_option for argument in arguments) else []
     parts = [" ".join(["Usage: ./lab", command.name, *usage]) + "\n", command.about.rstrip() + "\n"]
     if arguments:
-        rows = [(argument.spelling if argument.is_option else argument.name, argument.meaning) for argument in arguments]
+        rows = [(it.spelling if it.is_option else it.name, it.meaning) for it in arguments]
         parts.append("Options:\n" + _two_columns(rows, indent=25))
     if command.notes:
         parts.append(command.notes.rstrip() + "\n")

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The launcher's side of the system's packages. The file `lab` installs them, and chooses between apt and conda-forge."""
+"""The launcher's side of the system's packages. The file `lab` installs them, from apt or from conda-forge."""
 
 import os
 import subprocess
@@ -60,7 +60,7 @@ def leave_conda() -> None:
 
 
 def install(call: Call) -> None:
-    """`./lab install`. The file `lab` does this without Python, because the recipe of a container has only that file."""
+    """`./lab install`. The file `lab` does this without Python, because a container's recipe has only that file."""
     if call.workspace.installer is None:
         say("Raftlab is installed already.")
     else:

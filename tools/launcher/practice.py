@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""`./lab practice`: opens the page with the exercises of a stage. Only a tree with the known bugs can make such pages."""
+"""`./lab practice`: opens the exercises of a stage. Only a tree with the known bugs can make their pages."""
 
 import os
 from pathlib import Path

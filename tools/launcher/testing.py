@@ -48,9 +48,10 @@ def _provide_both_ways(workspace: Workspace, lab: str) -> bool:
         return False
     servers = [] if workspace.preset == RELEASE else [f"{lab}_server"]  # otherwise the tool builds them from its copy
     try:
-        os.environ["RAFTLAB_BUILD"] = str(workspace.provide(["node_host", f"{lab}_judge", f"{lab}_tests", *servers]).build)
+        build = workspace.provide(["node_host", f"{lab}_judge", f"{lab}_tests", *servers]).build
     except BuildFailed:
         return False
+    os.environ["RAFTLAB_BUILD"] = str(build)
     return True
 
 

@@ -120,11 +120,13 @@ class Workspace(NamedTuple):
 def open_tree(root: Path, preset: str = "") -> Workspace:
     """Returns the workspace of a tree that has its own CMakeLists.txt."""
     if (root / MANIFEST).exists():
-        return Workspace(Kind.HANDOUT, root, root, root, [STUDENT], {}, installer=root, chosen_preset=preset)
+        return Workspace(Kind.HANDOUT, framework=root, root=root, work=root, audiences=[STUDENT], delegates={},
+                         installer=root, chosen_preset=preset)
     installed = root / "build/installed"  # tools/install/folder/staff.py makes it
     ready = installed if installed.is_dir() else None
-    return Workspace(Kind.SOURCE if ready else Kind.CHECKOUT, root, root, root, AUDIENCES, {LEARNER: _to_students_files},
-                     installer=None if ready else root, chosen_preset=preset, ready=ready)
+    return Workspace(Kind.SOURCE if ready else Kind.CHECKOUT, framework=root, root=root, work=root, audiences=AUDIENCES,
+                     delegates={LEARNER: _to_students_files}, installer=None if ready else root, chosen_preset=preset,
+                     ready=ready)
 
 
 def typed_words(workspace: Workspace, line: CommandLine) -> list[str]:

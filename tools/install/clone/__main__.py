@@ -50,7 +50,8 @@ def make_package() -> bool:
             return True
         shutil.rmtree(_PREFIX, ignore_errors=True)
         version = subprocess.check_output(["bash", f"{_CLONE}/lab", "--version"], text=True).split()[-1]
-        if subprocess.call([sys.executable, "-BEm", "tools.install.package", "clone", version, _PREFIX], cwd=_CLONE) != 0:
+        command = [sys.executable, "-BEm", "tools.install.package", "clone", version, _PREFIX]
+        if subprocess.call(command, cwd=_CLONE) != 0:
             return False
         with open(_STAMP, "wb"):
             return True

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Without a course, `next` takes the stages in the order of their names. That order leads from the core into electives."""
+"""Without a course, `next` takes the stages in the order of their names, which leads from the core into electives."""
 
 from handout.labs import load_labs, stages_of
 from tools.install.folder.record import RAFTLAB

@@ -187,7 +187,7 @@ def take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
 
 
 def _own_tests_in(earlier: Path, lab: Lab) -> Files:
-    """In a student's folder, all of tests/LAB/ is the student's. In a handout, that is what the manifest does not list."""
+    """In a student's folder, all of tests/LAB/ is the student's. In a handout, the files outside its manifest are."""
     if not (earlier / RECORD).exists() and not (earlier / MANIFEST).exists():
         return {}
     given = sums_in(read_text(earlier / MANIFEST)) if (earlier / MANIFEST).exists() else {}
@@ -198,8 +198,9 @@ def _own_tests_in(earlier: Path, lab: Lab) -> Files:
 def _name_the_rest(place: Path, copied: list[str]) -> None:
     rest = sorted(set(files_below(place)).difference(copied))
     if rest:
+        names = ", ".join(rest[:_MOST_NAMES])
         more = f" and {len(rest) - _MOST_NAMES} more" if len(rest) > _MOST_NAMES else ""
-        say(f"these files of {place} are no part of a solution, and were not copied: {', '.join(rest[:_MOST_NAMES])}{more}.")
+        say(f"these files of {place} are no part of a solution, and were not copied: {names}{more}.")
 
 
 def _note_received(earlier: Path, lab: Lab, files: Files, record: Record) -> None:

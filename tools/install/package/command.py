@@ -13,7 +13,7 @@ from handout.problem import Fault, Problem, say
 from tools.launcher.call import Call
 
 # The students' build needs the headers of these libraries, and their tool needs these programs.
-_FOR_STUDENTS = re.compile(r"g\+\+|cmake|ninja|python3|binutils|bubblewrap|libboost|libabsl|libg(test|mock)|nlohmann|zlib")
+_FOR_STUDENTS = re.compile(r"g\+\+|cmake|ninja|python3|binutils|bubblewrap|lib(boost|absl|gtest|gmock)|nlohmann|zlib")
 _PAGE_RENDERER = "cmark-gfm"  # for `raftlab read`; a recipe with --no-install-recommends must get it too
 
 
@@ -21,7 +21,8 @@ def make_packages(call: Call) -> None:
     has_staff = "--without-staff" not in call.line.values
     prefix = _prefix_of(call.line.value("--prefix")) if "--prefix" in call.line.values else None
     if prefix is None and not shutil.which("dpkg-query"):
-        raise Problem("this system has no Debian packages. Install into a folder instead: ./lab package --prefix ~/.local")
+        raise Problem("this system has no Debian packages. "
+                      "Install into a folder instead: ./lab package --prefix ~/.local")
     build = call.workspace.provide(["raftlab_package" if has_staff else "raftlab_student_package"]).build
     components = ["raftlab", "student", *(["staff"] if has_staff else [])]
     if prefix is None:
