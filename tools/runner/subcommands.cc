@@ -11,6 +11,7 @@
 #include "runner/commands.h"
 #include "runner/last_runs.h"
 #include "runner/results/terminal.h"
+#include "runner/system/process.h"
 
 namespace grading {
 namespace {
@@ -125,6 +126,12 @@ Action AddList(CLI::App* app) {
   return [names](const Site& site) { return ListCommand(*names, site); };
 }
 
+// The launcher answers this command without any build. Scripts of earlier releases may still ask here.
+Action AddStatus(CLI::App* app) {
+  app->add_subcommand("status");
+  return [](const Site& site) { return Complain(Exec({"bash", site.root + "/lab", "status"})); };
+}
+
 Action AddSubmit(CLI::App* app) {
   const auto options = std::make_shared<SubmitOptions>();
   CLI::App* submit = app->add_subcommand("submit");
@@ -147,7 +154,7 @@ Action AddBuild(CLI::App* app) {
 }  // namespace
 
 std::vector<AddSubcommand> StudentSubcommands() {
-  return {AddTest, AddReplay, AddExplain, AddSearch, AddList, AddSubmit, AddBuild};
+  return {AddTest, AddReplay, AddExplain, AddSearch, AddList, AddStatus, AddSubmit, AddBuild};
 }
 
 }  // namespace grading
