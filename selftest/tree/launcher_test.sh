@@ -204,7 +204,11 @@ builds 'raftlab_serve kvraft_server' serve
 builds 'raftlab_serve raft_server' serve --lab=2
 builds 'raftlab_staff raft_tests raft_tests_loaded raft_server' mutants E02 --quick
 builds '' status
-echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup"}}' >"$root/build/last.json"
+echo '{"failed": 3, "reported": null, "stages": [{"name": "2A"}]}' >"$root/build/last.json"  # a damaged cache
+lab status
+expect 0 $? '2A  Leader election' 'not tested'
+builds raftlab replay
+echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup", "strategy": "mix"}, "stages": []}' >"$root/build/last.json"
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' test --failed
 builds 'raftlab raft_tests' replay
 

@@ -12,6 +12,9 @@ from tools.launcher.command_line import CommandLine
 from tools.launcher.workspace import Workspace
 
 _SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
+# The part of build/last.json that the launcher reads.
+_LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
+              "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
 
 
 def labs_named(workspace: Workspace, names: Sequence[str]) -> list[str]:
@@ -54,10 +57,19 @@ def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
 def read_last_runs(root: Path) -> dict[str, Any]:
     """tools/runner/last_runs.h explains the file. It is a cache: if it cannot be read, nothing has run yet."""
     try:
-        last = json.loads((root / "build/last.json").read_bytes())
+        last: dict[str, Any] = json.loads((root / "build/last.json").read_bytes())
     except (OSError, ValueError):
         return {}
-    return last if isinstance(last, dict) else {}
+    return last if _has_shape(last, _LAST_RUNS) else {}
+
+
+def _has_shape(value: Any, shape: Any) -> bool:
+    """A shape is a type, a list with the shape of all its items, or a dict with the shapes of some keys."""
+    if isinstance(shape, dict):
+        return isinstance(value, dict) and all(_has_shape(value.get(key), inner) for key, inner in shape.items())
+    if isinstance(shape, list):
+        return isinstance(value, list) and all(_has_shape(item, shape[0]) for item in value)
+    return isinstance(value, shape)
 
 
 def _labs_of(name: str, labs: list[Manifest]) -> list[str]:

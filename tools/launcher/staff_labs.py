@@ -35,7 +35,7 @@ def of_export(workspace: Workspace, line: CommandLine) -> list[str]:
 
 
 def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:
-    """A known bug meets only the tests of its own lab. Patterns, variants and former numbers are left to the tool."""
+    """A known bug meets only the tests of its own lab. A pattern or a variant may stand for any lab."""
     names = line.values.get("NAMES", [])
     if any(option in line.values for option in ("--zoo", "--tests", "--generate")):
         return _labs_of(workspace, None)
@@ -54,7 +54,7 @@ def _homes_of_bug(workspace: Workspace, name: str) -> set[str]:
 
 
 def _labs_of(workspace: Workspace, stages: Iterable[str] | None) -> list[str]:
-    """A stage begins with the name of its lab. A course's own lab is built by the course, so it needs none of ours."""
+    """A stage begins with the name of its lab. If no stage is ours, as in a course's own lab, all labs count."""
     wanted = [stage.upper() for stage in stages or []]
     labs = [lab.folder for lab in workspace.labs if any(stage.startswith(lab.name) for stage in wanted)]
     return labs or [lab.folder for lab in workspace.labs]
