@@ -30,7 +30,8 @@ class FolderTest(InstalledCase):
             source.write("#include <cassert>\nvoid Check() { assert(renamed_long_ago > 0); }\n")
         # An active conda environment has an Abseil of its own, which does not fit the system's compiler.
         conda = self.work / "conda"
-        write_files(conda, {"conda-meta/history": "", "bin/tool": "", "lib/cmake/absl/abslConfig.cmake": "message(FATAL_ERROR conda)"})
+        write_files(conda, {"conda-meta/history": "", "bin/tool": "",
+                            "lib/cmake/absl/abslConfig.cmake": "message(FATAL_ERROR conda)"})
         self.run_in(folder / "kvserver", "env", f"PATH={conda}/bin:{self.environment['PATH']}",
                     "raftlab", "test", "--seeds", "1", "--json", "../../runs.json", says="1A: 100.0 of")
         self.assertLessEqual(len(contents_of(folder)), 25)

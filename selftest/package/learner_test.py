@@ -69,14 +69,21 @@ class LearnerTest(InstalledCase):
         self.assertFalse((self.folder / "build/release").exists())
         folder = self.work / "at a terminal"
         ours, theirs = pty.openpty()
-        subprocess.run([ROOT / "lab", "start", "1B", folder], stdin=theirs, stdout=theirs, stderr=theirs, env=self.environment,
-                       check=True)
+        subprocess.run([ROOT / "lab", "start", "1B", folder], stdin=theirs, stdout=theirs, stderr=theirs,
+                       env=self.environment, check=True)
         os.close(theirs)
         with open(ours, "rb", buffering=0) as terminal, contextlib.suppress(OSError):  # after the last line
             said = b""
             while part := terminal.read(4096):
                 said += part
         builder = int(re.search(rb"in the background, at low priority \(`kill -- -(\d+)`", said)[1])
+        while os.getpriority(os.PRIO_PROCESS, builder) != 19:
+            os.sched_yield()
+        # Other checks keep the machine busy, so that build would starve while it holds the lock.
+        try:
+            os.setpriority(os.PRIO_PGRP, builder, 0)
+        except PermissionError:
+            os.killpg(builder, signal.SIGTERM)
         self.solve(folder, "1B")
         self.assertIn("The next stage, 1C, is an elective. `./lab next 2A` follows the core.",
                       self.run_in(folder, "./lab", "test", "--seeds", "1", says="1B: 100.0 of"))
