@@ -239,8 +239,8 @@ function endsOf(message, isReply) {
   if (start < 0 || end < 0 || leave === undefined) return null;
   const down = end > start ? 1 : -1, x1 = toScreen(leave), y1 = laneY(start) + down * halfOf(from, leave);
   if (arrive !== undefined) return [x1, y1, toScreen(arrive), laneY(end) - down * (halfOf(to, arrive) + 1), false];
-  const part = Math.abs(end - start) > 1 ? 0.3 : 0.55;
-  return [x1, y1, x1 + 16 * Math.max(0.5, Math.min(1.4, ui.zoom)), y1 + (laneY(end) - y1) * part, true];
+  // It ends on the border before its receiver's lane. On any lane, the cross would read as that machine's loss.
+  return [x1, y1, x1 + 16 * Math.max(0.5, Math.min(1.4, ui.zoom)), laneY(end) - down * ui.laneHeight / 2, true];
 }
 
 const matters = (message, isReply) => Boolean(run.lines[isReply ? message.answered : message.sent]?.isHot);
@@ -254,6 +254,7 @@ function isShown(message, isReply) {
 // A message that has left just before the end of the run is not lost, unless its link is cut.
 const LONGEST_WAY = 0.03;  // seconds
 function isOnItsWay(message, isReply) {
+  if (message.awaitsPlayer) return true;  // in ./lab play, for as long as the player likes
   const [from, to, leave] = isReply ? [message.to, message.from, message.answered] : [message.from, message.to, message.sent];
   const isCut = run.machines[from].cuts.some((cut) => cut.from <= leave && leave < cut.to && cut.missing.includes(to));
   return message.lost === undefined && !isCut && run.lines.at(-1).time - run.lines[leave].time < LONGEST_WAY;
@@ -280,8 +281,10 @@ function drawMessage(g, message, isReply) {
   g.lineWidth = 1.8;
   if (ceases) cross(g, x2, y2, 3.5);
   if (!isReply && ui.zoom > 0.55) {  // the entries ride on their message, in the colours of their terms
+    // They stay near the sender, so that they lie on no other lane.
+    const part = Math.min(isLost ? 0.5 : 0.36, 0.35 * ui.laneHeight / Math.abs(y2 - y1));
     message.entries.forEach((term, k) => {
-      const part = isLost ? 0.5 : 0.36, x = x1 + (x2 - x1) * part + (k - (message.entries.length - 1) / 2) * 9, y = y1 + (y2 - y1) * part;
+      const x = x1 + (x2 - x1) * part + (k - (message.entries.length - 1) / 2) * 9, y = y1 + (y2 - y1) * part;
       g.fillStyle = termColour(term); g.strokeStyle = theme.paper; g.lineWidth = 1.5;
       g.beginPath(); g.rect(x - 4, y - 4, 8, 8); g.fill(); g.stroke();
     });

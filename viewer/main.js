@@ -11,6 +11,11 @@ const ui = {
   speaks: false,  // all messages have words, not only those of the story
 };
 const lanes = $("lanes"), overview = $("overview");
+// The page of ./lab play keeps the lanes, and replaces these two parts.
+const hooks = {
+  begin() {},  // when the run has been read
+  drawPanels() { showStates(); showService(); showLog(); showDetail(); },
+};
 
 // ---- Drawing. ----
 
@@ -60,7 +65,8 @@ function saveFigure() {
 
 function drawAll() {
   for (const [key, on] of [["c", ui.fold], ["h", ui.routine], ["r", ui.clock]]) document.querySelector(`[data-key="${key}"]`).classList.toggle("on", on);
-  draw(); showStates(); showService(); showLog(); showDetail();
+  draw();
+  hooks.drawPanels();
 }
 let isAsked = false;
 function refresh() {
@@ -279,9 +285,10 @@ const LEGEND = [
   ['<rect y="8" width="62" height="6" fill="#2f6fd0" opacity=".5"/>', `a follower. "Silent": ${SILENT_HELP}`],
   ['<path d="M2 11H54" stroke="#2f6fd0" stroke-width="2" stroke-dasharray="5 3"/><path d="m62 11-9-4v8z" fill="#2f6fd0"/>', "asks for a vote"],
   ['<path d="M2 11H54" stroke="#2f6fd0" stroke-width="2"/><path d="m62 11-9-4v8z" fill="#2f6fd0"/><rect x="22" y="6" width="10" height="10" fill="#d9821b"/>', "carries an entry of another term"],
-  ['<path d="M2 11H40M36 7l8 8m0-8-8 8" stroke="#2f6fd0" stroke-width="2"/>', "is lost"],
+  ['<path d="M2 11H40M36 7l8 8m0-8-8 8" stroke="#2f6fd0" stroke-width="2"/>', "is lost on its way to the next lane"],
   ['<rect x="4" y="2" width="18" height="18" rx="3" fill="#d9821b"/><circle cx="46" cy="11" r="5.5" fill="#d9821b"/>', "an entry comes into the log; an entry is applied"],
-  ['<rect x="4" y="2" width="18" height="16" rx="3" fill="#d9821b"/><rect x="35" y="3" width="18" height="14" rx="3" fill="none" stroke="#d9821b" stroke-width="2"/><path d="M8 21h10" stroke="currentColor" stroke-width="2"/>', "in a log: committed and applied; not committed"],
+  ['<rect x="4" y="2" width="18" height="16" rx="3" fill="#d9821b"/><rect x="35" y="3" width="18" height="14" rx="3" fill="none" stroke="#d9821b" stroke-width="2"/><path d="M8 21h10" stroke="currentColor" stroke-width="2"/>',
+    `in a log, with its term: committed and applied; not committed. S: in the snapshot. ${INFERRED_HELP}`],
 ];
 
 function showHelp() {
@@ -295,8 +302,9 @@ async function unpack(packed) {
   return new Response(text).text();
 }
 
-function takeRun(rows) {
-  run = readRun(rows);
+function takeRun(rows) { useRun(readRun(rows)); }
+function useRun(next) {
+  run = next;
   run.flags = findFlags();
   ui.lanes = run.machines;
   ui.list = run.told.map((it) => it.line);
@@ -322,6 +330,7 @@ async function begin() {
   addEventListener("resize", makeRoom);
   new ResizeObserver(() => { clampView(); drawAll(); }).observe(lanes);
   refresh();
+  hooks.begin();
   if (run.about.is_live) follow();
 }
 begin();

@@ -17,6 +17,7 @@
 #include "viewer/labels.js.h"
 #include "viewer/lanes.js.h"
 #include "viewer/live.js.h"
+#include "viewer/logs.js.h"
 #include "viewer/main.js.h"
 #include "viewer/page.css.h"
 #include "viewer/page.html.h"
@@ -66,7 +67,7 @@ std::string MakePage(const About& about, std::string_view recording) {
        {"{{script}}", absl::StrCat(embedded::run_js, embedded::facts_js, embedded::hindsight_js,
                                    embedded::scale_js, embedded::labels_js, embedded::lanes_js,
                                    embedded::flags_js, embedded::fact_lanes_js, embedded::svg_js,
-                                   embedded::panels_js, embedded::fact_panels_js,
+                                   embedded::logs_js, embedded::panels_js, embedded::fact_panels_js,
                                    embedded::figures_js, embedded::live_js, embedded::main_js)}});
 }
 

@@ -10,6 +10,7 @@
 //   labels.js   places words so that they do not overlap
 //   lanes.js    draws the machines over time; flags.js adds the failure, fact_lanes.js the facts
 //   svg.js      lets lanes.js write an SVG file, for a figure of a page
+//   logs.js     the logs of a cluster, with equal indices in one column
 //   panels.js   the states, the log, and the details beside the drawing; fact_panels.js adds facts
 //   figures.js  parts of a run as figures of the lab pages
 //   live.js     follows a cluster that still runs

@@ -18,25 +18,30 @@ function reveal(panel) {
 const isFlat = () => ui.laneHeight < 58;
 const boxRoom = () => Math.floor((Math.min($("states").clientWidth, 460) - 80) / 26);
 
-function entryHtml(entry, index, state) {
-  const colour = termColour(entry.term), isFirm = index <= state.commit;
-  const style = isFirm ? `background:${colour};border-color:${colour};color:${theme.onColour}` : `border-color:${colour};color:${colour}`;
-  const lost = entry.lost ? `an applied entry of term ${entry.lost} was here; ` : "";
-  return `<span class="entry ${index <= state.applied ? "applied" : ""} ${lost && "lost"}" style="${style}" title="${lost}index ${index}, ${entry.term ? `term ${entry.term}: ${escapeHtml(textOf(entry.text))}` : "which no message has shown"}">${entry.term || "?"}</span>`;
-}
-
 function roleHtml(state) {
   const colour = termColour(state.term), name = !state.up ? "power off" : state.paused ? "paused" : state.role;
   const look = !state.up ? "padding:0;color:var(--soft)" : state.role === "leader" ? `background:${colour};color:${theme.onColour}` : state.role === "candidate" ? `border-color:${colour};color:${colour}` : `color:${colour};padding:0`;
   return `<span class="role" style="${look}" ${name === "silent" ? `title="${SILENT_HELP}"` : ""}>${name}</span>`;
 }
 
-// The last entries of the log, after the indices of all others.
-function logHtml(log, state, room) {
-  const hidden = Math.max(state.snapshot, log.length > room ? log.length - room + 1 : 0);
-  const snapshot = state.snapshot && !isFlat() ? `snapshot ${state.snapshot}` : "", others = hidden > state.snapshot || !snapshot ? `…${hidden}` : "";
-  const before = hidden ? `<span class="more" title="the entries up to index ${hidden}">${snapshot} ${others}</span>` : "";
-  return `<div class="entries">${before + log.slice(hidden).map((entry, k) => entryHtml(entry, hidden + k + 1, state)).join("") || '<span class="more">empty log</span>'}</div>`;
+const hasLog = (machine) => !hasBoxes(machine) && machine.states.some((state) => state.term);
+
+// The grid of each cluster, by the cluster's name: its columns, and its first server in view.
+function chooseGrids() {
+  const count = !isFlat() ? boxRoom() + 1 : run.about.is_live ? 4 : Math.max(3, boxRoom() - 4);
+  const servers = ui.lanes.filter(hasLog), grids = new Map();
+  for (const name of new Set(servers.map((server) => server.group))) {
+    const members = servers.filter((server) => server.group === name);
+    grids.set(name, { columns: chooseColumns(members, ui.cursor, count), first: members[0], isOnTop: grids.size === 0 });
+  }
+  return grids;
+}
+
+// The indices of the top cluster stand above the lanes. A flat panel has no room for those of another cluster.
+function gridRowHtml(machine, { columns, first, isOnTop }) {
+  if (isOnTop) return logHtml(machine, ui.cursor, columns);
+  if (isFlat()) return `<span class="more">last index ${logAt(machine, ui.cursor).length}</span>`;
+  return `<div>${machine === first ? indicesHtml(columns) : ""}${logHtml(machine, ui.cursor, columns)}</div>`;
 }
 
 function shardsText(machine) {
@@ -50,14 +55,13 @@ function cutHtml(machine, state) {
   return `<span class="cut" title="${name}">${cut.isAlone || cut.isDeaf ? name : `reaches ${cut.reached.map(nodeName).join(" ")}`}</span>`;
 }
 
-function serverHtml(machine, state) {
+function serverHtml(machine, state, grid) {
   const log = logAt(machine, ui.cursor), shards = shardsText(machine), cut = cutHtml(machine, state);
-  const room = !isFlat() ? boxRoom() - (state.snapshot ? 3 : 0) : run.about.is_live ? 4 : Math.max(cut ? 2 : 3, boxRoom() - (cut ? 8 : 5));
   const vote = state.vote < 0 ? "no vote yet" : state.vote === machine.number ? "voted for itself" : `voted for ${nodeName(state.vote)}`;
-  const note = log.some((entry) => entry.lost) ? '<small class="alarm">lost an applied entry</small>' : cut || `<small>${vote}</small>`;
+  const note = log.some((entry) => entry.lost) ? '<small class="alarm">lost an applied entry</small>' : cut || `<small>${state.snapshot ? `snapshot ${state.snapshot}, ` : ""}${vote}</small>`;
   const head = `<p>${roleHtml(state)}<span>term ${state.term}</span>${note}</p>`;
   if (shards && isFlat() && !run.about.is_live) return `${head}<span class="more shards">${shards}</span>`;
-  return `${head}${shards && ui.laneHeight >= 84 ? `<small>${shards}</small>` : ""}${logHtml(log, state, room)}`;
+  return `${head}${shards && ui.laneHeight >= 84 ? `<small>${shards}</small>` : ""}${gridRowHtml(machine, grid)}`;
 }
 
 // A server that its lab describes. `keys` has the key in focus for each table of boxes.
@@ -77,22 +81,31 @@ function clientHtml(machine, state) {
   return isFlat() && ui.laneHeight < 38 ? `<p>${facts}${line}</p>` : `<p>${line}</p>${facts ? `<p>${facts}</p>` : isDone ? `<small>${order}</small>` : ""}`;
 }
 
-function panelHtml(machine, keys) {
+function panelHtml(machine, keys, grids) {
   const state = stateAt(machine, ui.cursor);
   if (machine.client !== null) return clientHtml(machine, state);
   if (hasBoxes(machine)) return boxedServerHtml(machine, state, keys);
-  if (machine.states.some((it) => it.term)) return serverHtml(machine, state);
+  if (hasLog(machine)) return serverHtml(machine, state, grids.get(machine.group));
   const words = !state.up ? "power off" : state.paused ? "paused" : machine.isCalled ? "runs; click to see its fibers" : machine.peers ? "no message yet" : "another client";
   return `<p>${factWordsHtml(machine) || `<span class="soft">${words}</span>`}</p>`;
 }
 
+function statesHeadHtml([grid]) {
+  const moment = `at ${timeOf(ui.cursor)} ${unit()}`;
+  if (ui.lanes.some(hasBoxes)) {
+    return `<p>${moment} · ${escapeHtml(tablesOf("boxes")[0].name.toLowerCase())}, inferred from messages</p>`;
+  }
+  if (!grid) return `<p>${moment}</p>`;
+  return `<p title="${INFERRED_HELP}">inferred ${moment} <i class="firm"></i>committed<i class="bar"></i>applied</p>
+    <div class="ruler ${isFlat() ? "flat" : ""}" style="top:${axisHeight()}px">${indicesHtml(grid.columns)}</div>`;
+}
+
 function showStates() {
-  const keys = tablesOf("boxes").map(keyInFocus);
-  const legend = ui.lanes.some(hasBoxes) ? `· ${escapeHtml(tablesOf("boxes")[0].name.toLowerCase())}, as messages show them`
-    : ui.lanes.some((machine) => machine.logs.length > 1) ? '<i class="firm"></i>committed<i></i>not yet<i class="bar"></i>applied' : "";
-  $("states").innerHTML = `<p>at ${timeOf(ui.cursor)} ${unit()} ${legend}</p>` + ui.lanes.map((machine, lane) => {
+  const keys = tablesOf("boxes").map(keyInFocus), grids = chooseGrids();
+  $("states").classList.toggle("wraps", ui.laneHeight >= 36);
+  $("states").innerHTML = statesHeadHtml(grids.values()) + ui.lanes.map((machine, lane) => {
     const looks = [run.lines[ui.cursor].machine === machine.number && "changed", isFlat() && "flat", (machine.client !== null || hasBoxes(machine)) && "lines"];
-    return `<div class="machine ${looks.filter(Boolean).join(" ")}" data-machine="${machine.number}" data-name="${nodeName(machine.number)}" style="top:${axisHeight() + lane * ui.laneHeight}px;height:${ui.laneHeight}px">${panelHtml(machine, keys)}${actionsHtml(machine)}</div>`;
+    return `<div class="machine ${looks.filter(Boolean).join(" ")}" data-machine="${machine.number}" data-name="${nodeName(machine.number)}" style="top:${axisHeight() + lane * ui.laneHeight}px;height:${ui.laneHeight}px">${panelHtml(machine, keys, grids)}${actionsHtml(machine)}</div>`;
   }).join("");
 }
 

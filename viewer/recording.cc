@@ -143,11 +143,12 @@ void Recording::Lost(uint64_t id, const char* why) {
 }
 
 void Recording::Request(uint64_t id, const char* kind, int64_t term,
-                        const std::vector<int64_t>& terms_of_entries) {
+                        const std::vector<int64_t>& terms_of_entries, std::string carried) {
   Message& message = messages_[id];
   message.kind = kind;
   message.term = term;
   message.entries = terms_of_entries.size();
+  message.carried = std::move(carried);
   const auto drawn = static_cast<std::ptrdiff_t>(std::min(kDrawnEntries, terms_of_entries.size()));
   Add("request", id, kind, term, terms_of_entries.size(),
       std::vector<int64_t>(terms_of_entries.begin(), terms_of_entries.begin() + drawn));

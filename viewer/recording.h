@@ -121,7 +121,8 @@ class Recording {
     int64_t reply_term = 0;
     bool yes = false;
     bool is_copy = false;
-    std::string reply;  // its text, if the kind is other
+    std::string reply;    // its text, if the kind is other
+    std::string carried;  // its entries: "entry 2 of term 1"
   };
   // The work of a machine at one moment, and the messages that it works on.
   struct Step {
@@ -154,9 +155,9 @@ class Recording {
   void Answered(uint64_t id, const std::string& reply);
   void Replied(uint64_t id);
   void Lost(uint64_t id, const char* why);
-  // Its meaning for Raft.
+  // Its meaning for Raft. `carried` describes its entries, for the story.
   void Request(uint64_t id, const char* kind, int64_t term,
-               const std::vector<int64_t>& terms_of_entries = {});
+               const std::vector<int64_t>& terms_of_entries = {}, std::string carried = "");
   void Reply(uint64_t id, int64_t term, bool yes);
 
   void Began(int machine, const std::string& operation, int64_t number);

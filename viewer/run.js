@@ -27,6 +27,7 @@ class Reader {
     this.run = {
       about, lines: [], machines: [], messages: new Map(), operations: [], bands: [],
       marks: [], order: [], witness: [], suspects: [], culprit: -1, story: new Set(), told: [], texts: [],
+      otherRows: [],
     };
     this.facts = new FactReader();
     this.links = [];  // changes: {line, from, to, on, the peers of both ends}
@@ -42,6 +43,9 @@ class Reader {
     const last = machine.state;
     if (last.line === this.at) Object.assign(last, values); else machine.states.push({ ...last, ...values, line: this.at });
   }
+
+  // A page that builds on this one, such as that of ./lab play, has rows of its own.
+  keepForOthers(kind, values) { this.run.otherRows.push({ kind, values, line: this.at }); }
 
   // ---- The run and its machines. ----
 
@@ -145,7 +149,9 @@ function readRun(text) {
   for (let from = end + 2, to; from < text.length; from = to + 1) {
     to = text.indexOf("\n", from + PART);
     if (to < 0) to = text.length;
-    for (const [kind, ...values] of JSON.parse(`[${text.slice(from, to - 1)}]`)) reader[kind](...values);
+    for (const [kind, ...values] of JSON.parse(`[${text.slice(from, to - 1)}]`)) {
+      if (kind in reader) reader[kind](...values); else reader.keepForOthers(kind, values);
+    }
   }
   const { run } = reader;
   run.fail = run.lines.findLastIndex((line) => line.topic === "FAIL");

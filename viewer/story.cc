@@ -19,8 +19,12 @@ constexpr size_t kMostCauses = 3;        // of each kind
 constexpr int64_t kLate = 100'000'000;   // a message that travels longer is told twice
 constexpr size_t kLongestSummary = 300;  // of a run that passed
 
-std::string Entries(size_t count) {
-  return count == 1 ? "an entry" : std::to_string(count) + " entries";
+std::string ContentOf(const Recording::Message& request) {
+  if (request.kind == "snapshot") return "a snapshot";
+  if (request.kind != "append") return request.method;
+  if (request.entries == 0) return "a heartbeat";
+  if (!request.carried.empty()) return request.carried;
+  return request.entries == 1 ? "an entry" : std::to_string(request.entries) + " entries";
 }
 
 class Teller {
@@ -50,7 +54,10 @@ class Teller {
       if (recording_.IsHot(i) && !IsArrival(i)) chain_.insert(i);
     }
     Story story{.lines = chain_};
-    for (const int64_t line : chain_) AddOtherEnd(line, &story.lines);
+    for (const int64_t line : chain_) {
+      AddOtherEnd(line, &story.lines);
+      AddDeliveredTwins(line, &story.lines);
+    }
     story.lines.insert(fail);
     story.told = Tell(chain_);
     Shorten([this](int64_t line) { return detours_.contains(line); }, &story.told);
@@ -254,6 +261,24 @@ class Teller {
     if (arrives >= 0) lines->insert(arrives);
   }
 
+  // A lost message alone would suggest that nobody got its entries. So the picture also shows the
+  // messages with the same entries that left with it, and arrived.
+  void AddDeliveredTwins(int64_t i, std::set<int64_t>* lines) const {
+    const Recording::Message* lost = MessageOf(i);
+    if (lost == nullptr || lost->entries == 0) return;
+    if (i != lost->sent || lost->arrived >= 0) return;
+    const auto same_moment = std::ranges::equal_range(recording_.lines(), recording_.line(i).at_ns,
+                                                      {}, &Recording::Line::at_ns);
+    for (const Recording::Line& line : same_moment) {
+      if (line.message == 0) continue;
+      const Recording::Message& other = recording_.message(line.message);
+      const bool is_twin = other.from == lost->from && other.carried == lost->carried;
+      if (!is_twin || other.arrived < 0) continue;
+      lines->insert({other.sent, other.arrived});
+      if (other.answered >= 0) lines->insert(other.answered);  // there the log takes the entries
+    }
+  }
+
   // Did the message of this arrival travel so long that other things happened in the meantime?
   bool IsLate(int64_t i) const {
     const Recording::Message& message = *MessageOf(i);
@@ -302,15 +327,12 @@ class Teller {
         return arrives ? to + " hears that " + from + " asks for votes" + in_term
                        : from + " asks " + to + " for its vote" + in_term;
       }
-      const std::string what = message.kind == "snapshot" ? "a snapshot"
-                               : message.kind == "other"  ? message.method
-                               : message.entries == 0     ? "a heartbeat"
-                                                          : Entries(message.entries);
-      const std::string with_term =
-          message.kind == "other" ? "" : " of term " + std::to_string(message.term);
-      return arrives ? to + " receives " + (message.is_copy ? "a copy of " : "") + what +
-                           with_term + " from " + from
-                     : from + " sends " + to + " " + what + with_term;
+      // The sender's term stands apart, because the entries may be of older terms (Figure 8).
+      const std::string when = message.term == 0 ? "" : "," + in_term;
+      const std::string what = ContentOf(message);
+      if (!arrives) return from + " sends " + to + " " + what + when;
+      return to + " receives " + (message.is_copy ? "a copy of " : "") + what + " from " + from +
+             when;
     }
     if (message.kind == "vote" && message.yes && i != message.answered) {
       return from + " receives " + to + "'s vote in term " + std::to_string(message.reply_term);

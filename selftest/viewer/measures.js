@@ -2,8 +2,8 @@
 //
 // Measures the picture of a run from the outside, for the tests of this folder.
 
-/* global ui, run, drawLanes, setSize, measure, choose, toScreen, GUTTER, goTo, drawAll */
-/* exported findOverlaps, isOffenceInView, textAt */
+/* global ui, run, drawLanes, setSize, measure, choose, toScreen, GUTTER, goTo, drawAll, endsOf, laneY */
+/* exported findOverlaps, isOffenceInView, textAt, countColumnsOf, findLostEnds */
 
 // The boxes of all texts that the lanes paint at this size, by the browser's own measure.
 function paintedTexts(width, height) {
@@ -38,6 +38,20 @@ function findOverlaps() {
 }
 
 const isOffenceInView = () => ui.cursor === run.offence && toScreen(ui.cursor) > GUTTER && toScreen(ui.cursor) < ui.width;
+
+// The number of places, from left to right, at which the logs and their row of numbers show this index.
+function countColumnsOf(index) {
+  const cells = [...document.querySelectorAll(`[data-index="${index}"]`)];
+  return new Set(cells.map((cell) => Math.round(cell.getBoundingClientRect().left))).size;
+}
+
+// Where the arrows of lost messages end.
+function findLostEnds() {
+  const arrows = [...run.messages.values()].flatMap((message) => [endsOf(message, false), endsOf(message, true)]);
+  const isOnLane = (y) => ui.lanes.some((_, lane) => Math.abs(y - laneY(lane)) < 0.4 * ui.laneHeight);
+  const lost = arrows.filter(Boolean).filter(([, , , , isLost]) => isLost);
+  return [...new Set(lost.map(([, , , y]) => isOnLane(y) ? "on a lane" : "between lanes"))].join();
+}
 
 // The words of an element when the reader has chosen this line.
 function textAt(line, selector) {

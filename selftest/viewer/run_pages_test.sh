@@ -68,6 +68,18 @@ for answer in cursor=true marks=2 list=true red=2 unfolded=true filtered=true; d
   has failure "data-${answer%=*}=\"${answer#*=}\""
 done
 
+# Figure 8: a leader sends an entry of an old term. Some of these messages are lost, and the logs differ in length.
+server=$("$staff" mutants --build-only R14_old_term_committed_by_counting) || fail "the known bug R14 was not built"
+draw figure8 Raft2B.Figure8StepByStep 1 "$build/grading/raft_tests_loaded" --server "$server"
+ask figure8 "say('story', textAt(ui.cursor, '#detail')); say('states', textAt(ui.cursor, '#states'));
+  say('columns', [1, 2].map(countColumnsOf)); say('lost', findLostEnds());
+  say('arrived', [...run.messages.values()].some((it) => it.count && it.to === 2 && run.story.has(it.arrived)))"
+said figure8 story '.*sends n[0-9] entry 2 of term 1, in term [2-9].*'
+said figure8 states 'inferred .*'
+said figure8 columns 1,1
+said figure8 lost 'between lanes'
+said figure8 arrived true
+
 # This leader hears nobody. It steps down, and no message with a newer term ever reaches it.
 draw deaf Raft2E.DeafLeader 1 "$build/tests/raft_tests"
 ask deaf "say('leaders', textAt(Infinity, '#states').split('leader').length - 1); say('end', textAt(Infinity, '#states'))"

@@ -3,6 +3,7 @@
 #include "tests/oracles/recorder.h"
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -20,6 +21,16 @@ using viewer::Change;
 std::string EntriesFrom(int64_t first, int64_t last) {
   return first == last ? absl::StrCat("entry ", last)
                        : absl::StrFormat("entries %d to %d", first, last);
+}
+
+// "entries 3 to 5 of terms 1 to 2". `first` is the index of the first one.
+std::string EntriesWithTerms(int64_t first, std::span<const SeenEntry> entries) {
+  if (entries.empty()) return "";
+  const int64_t oldest = entries.front().term;
+  const int64_t newest = entries.back().term;
+  return EntriesFrom(first, first + std::ssize(entries) - 1) +
+         (oldest == newest ? absl::StrCat(" of term ", newest)
+                           : absl::StrFormat(" of terms %d to %d", oldest, newest));
 }
 
 }  // namespace
@@ -62,7 +73,8 @@ void Recorder::RequestLeft(const Call& call) {
     term = append->term;
     std::vector<int64_t> terms;
     for (const SeenEntry& entry : append->entries) terms.push_back(entry.term);
-    recording()->Request(call.id, "append", term, terms);
+    recording()->Request(call.id, "append", term, terms,
+                         EntriesWithTerms(append->prev_log_index + 1, append->entries));
     Holds(node, append->prev_log_index, append->entries, logs_[node].changed_at);
     state.role = Role::kLeader;
     state.commit = std::max(state.commit, append->leader_commit);
@@ -121,6 +133,8 @@ void Recorder::Holds(NodeId node, int64_t before, const std::vector<SeenEntry>& 
     ++next;
   }
   if (next < entries.size()) {
+    std::string sentence = "adds " + EntriesWithTerms(static_cast<int64_t>(index) + 1,
+                                                      std::span(entries).subspan(next));
     const size_t keep = std::min(index, log.entries.size());
     const size_t dropped = log.entries.size() - keep;
     const Entries old(log.entries.begin() + static_cast<ptrdiff_t>(keep), log.entries.end());
@@ -136,9 +150,6 @@ void Recorder::Holds(NodeId node, int64_t before, const std::vector<SeenEntry>& 
     }
     Record(node, keep);
     const auto last = static_cast<int64_t>(log.entries.size());
-    std::string sentence =
-        absl::StrFormat("adds %s of term %d", EntriesFrom(static_cast<int64_t>(index) + 1, last),
-                        log.entries.back().term);
     if (dropped > 0)
       absl::StrAppend(&sentence, ", in place of ", dropped == 1 ? "another" : "others");
     recording()->Took(node, static_cast<int64_t>(index) + 1, last, log.entries.back().term,
