@@ -1,8 +1,9 @@
 # The programs of a lab. Both a tree and a student's folder (tools/install/folder/) get them from here. A tree compiles the
-# framework, and a folder takes it from the package. So each of them defines these two functions:
+# framework, and a folder takes it from the package. So each of them defines these functions:
 #
 #   raftlab_unwatched_code(NAME LAB SOURCE...)        objects of the lab's code that the race detector does not see
 #   raftlab_test_program(NAME LAB HOST OBJECT...)     the lab's tests, with local_host or remote_host, and these objects
+#   raftlab_link_player(NAME LAB)                     adds the player of scenarios to such a program
 
 # raftlab_add_servers(LAB LIBRARY...): links the target LAB_program with the objects that it needs from these archives or
 # targets. LAB_joined serves the run's own process (races.cmake). LAB_server is loaded by a host, which has the framework.
@@ -47,6 +48,24 @@ function(raftlab_add_test_programs lab)
 
   # ...and with each in a locked-down process, for grading: the judge has no line of a student's code.
   raftlab_test_program(${lab}_judge ${lab} remote_host)
+
+  if(EXISTS ${PROJECT_SOURCE_DIR}/tests/${lab}/play/lab.cc)
+    raftlab_add_twins(${lab})
+  endif()
+endfunction()
+
+# raftlab_add_twins(LAB): each test program once more, with the player of scenarios. Only a command with a scenario builds
+# them (tools/launcher/scenarios.py).
+function(raftlab_add_twins lab)
+  raftlab_test_program(${lab}_tests_play ${lab} local_host ${PROJECT_BINARY_DIR}/${lab}/joined.o)
+  add_dependencies(${lab}_tests_play ${lab}_alone)
+  raftlab_test_program(${lab}_tests_play_covered ${lab} local_host $<TARGET_OBJECTS:${lab}_covered>)
+  target_link_options(${lab}_tests_play_covered PRIVATE --coverage -Wl,-u,__gcov_dump)
+  raftlab_test_program(${lab}_judge_play ${lab} remote_host)
+  foreach(twin ${lab}_tests_play ${lab}_tests_play_covered ${lab}_judge_play)
+    raftlab_link_player(${twin} ${lab})
+    set_target_properties(${twin} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endforeach()
 endfunction()
 
 # raftlab_put_on_paxos(TARGET SCOPE): for this target, another raft/raft.h comes first.

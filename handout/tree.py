@@ -27,7 +27,7 @@ _EVERYWHERE = [r"CMakeLists\.txt|CMakePresets\.json|LICENSE|lab|\.clang-format|\
                r"handout/pages/(when-a-test-fails\.md|figures/failing-.*)",
                r"environment\.yml", *(re.escape(page) for page in STUDENT_PAGES)]
 _WITH_LAB = {"mapreduce": r"tools/wordcount/.*",
-             "raft": r"tests/oracles/.*",
+             "raft": r"tests/(oracles|play)/.*",
              "kvraft": r"tools/serve/((?!labs/).*|labs/(raft|clerks|kv_commands|stored_value)\.(cc|h))|handout/pages/serve\.md"}
 # These files would give away a lab. A course with that lab gets them only after the lab's last stage.
 _AFTER_LAB = {"storage": r"tools/serve/.*|handout/pages/serve\.md"}
@@ -90,7 +90,7 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
     wanted += ["tests/explain/.*"] if edition.has_explain else []
     for lab in labs:
         wanted += [rf"(tests/)?{re.escape(lab.folder)}/[^/]*|tools/serve/labs/{re.escape(lab.folder)}\.cc"]
-        wanted += [rf"tests/{re.escape(lab.folder)}/(diagnosis|situations)/[^/]*", _WITH_LAB.get(lab.folder, "")]
+        wanted += [rf"tests/{re.escape(lab.folder)}/(diagnosis|situations|play)/[^/]*", _WITH_LAB.get(lab.folder, "")]
     later = [re.escape(stage.lower()) + "(_.*)?" for stage in stages_of(commit.labs) if stage not in stages]
     unwanted = "|".join([rf".*_({'|'.join(['hidden', *later])})_test\.cc", *_held_back(commit.course, edition.stage)])
     return [path for path in commit.paths if re.fullmatch("|".join(wanted), path) and not re.fullmatch(unwanted, path)

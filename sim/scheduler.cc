@@ -77,6 +77,7 @@ struct Scheduler {
   ExceptionState* exceptions = reinterpret_cast<ExceptionState*>(abi::__cxa_get_globals());
   Fiber* current = nullptr;
   uint64_t switches = 0;
+  std::vector<Fiber*> all;
   std::vector<Fiber*> idle;          // their contexts wait for a next body
   std::vector<Fiber*> without_body;  // abandoned: only their stacks are used again
 };
@@ -213,6 +214,7 @@ Fiber* TakeFiber() {
   } else {
     fiber = new Fiber;
     fiber->stack = AllocateStack();
+    scheduler.all.push_back(fiber);
   }
   MakeContext(fiber);
   return fiber;
@@ -240,6 +242,14 @@ void AbandonFiber(Fiber* fiber) {
   // The captured values are lost, like all other data in the machine's memory.
   new (&fiber->body) std::function<void()>();
   TheScheduler().without_body.push_back(fiber);
+}
+
+void FreezeOtherFibers() {
+  const Fiber* const self = CurrentFiber();
+  for (Fiber* fiber : TheScheduler().all) {
+    // Timers and queues take a fiber with another epoch for one that has been woken already.
+    if (fiber != self && fiber->machine == self->machine) ++fiber->epoch;
+  }
 }
 
 void SwitchTo(Fiber* next) {

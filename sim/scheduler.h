@@ -30,6 +30,9 @@ Fiber* TakeFiber();
 void FinishCurrentFiber(Fiber* next);
 // Removes a suspended fiber without running its destructors. Its stack is used again.
 void AbandonFiber(Fiber* fiber);
+// No timer and no queue wakes the other fibers of the caller's machine any more. Their local variables
+// stay valid. REQUIRES: none of them is ready to run.
+void FreezeOtherFibers();
 // Suspends the caller and runs `next`. Null means the loop that steps the machines.
 void SwitchTo(Fiber* next);
 

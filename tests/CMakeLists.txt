@@ -33,6 +33,7 @@ raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim_isolation)
 if(TARGET raft)  # a handout of an earlier lab has none
   file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc oracles/diagnosis/*.cc oracles/situations/*.cc)
   raftlab_library(test_oracles SOURCES ${oracles} DEPS labrpc labgob sim)
+  include(play/player.cmake)
 endif()
 
 # LAB_STAFF begin

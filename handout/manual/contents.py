@@ -12,6 +12,7 @@ CONTENTS = {
         "docs/world.md": "The simulated world",
         "handout/pages/when-a-test-fails.md": "When a test fails",
         "docs/own-tests.md": "A test of your own",
+        "docs/scenarios.md": "Scenarios",
         "docs/handing-in.md": "Handing in",
         "handout/pages/serve.md": "Real servers",
     },

@@ -18,6 +18,7 @@
 #include "sim/races/misuse.h"
 #include "sim/warning_kinds.h"
 #include "sim/world/own_code.h"
+#include "sim/world/scripted_run.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
 
@@ -121,6 +122,13 @@ std::vector<std::string> LinesOf(const std::vector<ToldEvent>& story) {
   return lines;
 }
 
+std::string MomentOfEnd(const RunResult& result) {
+  const auto step = result.stats.find(kStepOfScenario);
+  if (step != result.stats.end()) return absl::StrCat("in step ", step->second);
+  return absl::StrFormat("at %.3f s of virtual time",
+                         static_cast<double>(result.virtual_time) / 1e9);
+}
+
 std::pair<std::string, std::string> Split(const std::string& message, bool at_semicolon) {
   int depth = 0;
   bool quoted = false;
@@ -167,10 +175,9 @@ std::string FormatWarnings(const std::vector<std::string>& warnings) {
 
 std::string FormatReport(const RunResult& result, const std::string& name,
                          const RunOptions& options, const std::string& replay) {
-  std::string out = absl::StrFormat("%s: %s, seed %d, %s schedule, at %.3f s of virtual time\n",
-                                    VerdictName(result.verdict), name, options.seed,
-                                    StrategyName(ResolveStrategy(options.strategy, options.seed)),
-                                    static_cast<double>(result.virtual_time) / 1e9);
+  std::string out = absl::StrFormat(
+      "%s: %s, seed %d, %s schedule, %s\n", VerdictName(result.verdict), name, options.seed,
+      StrategyName(ResolveStrategy(options.strategy, options.seed)), MomentOfEnd(result));
   const auto [event, rest] = SplitMessage(result.message);
   const BrokenRule& rule = result.rule;
   const bool has_story = !result.story.empty();

@@ -16,6 +16,7 @@
 #include "sim/world/impossible_values.h"
 #include "sim/world/marks.h"
 #include "sim/world/own_code.h"
+#include "sim/world/scripted_run.h"
 #include "sim/world/situation.h"
 #include "sim/world/symbolize.h"
 #include "viewer/story.h"
@@ -182,6 +183,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
     if (world->trace().whole_recording() != nullptr)
       AddStory(*world, options, failure.lines, &result);
   }
+  if (g_scripted_run.complete_result) g_scripted_run.complete_result(&result);
   return labgob::Encode(result);
 }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/rules.h"
 #include "sim/world/busy_time.h"
+#include "tests/cluster/live.h"
 
 namespace tests {
 namespace {
@@ -43,9 +44,13 @@ BasicCluster::BasicCluster(Machines& machines, int first_node, const Setup& setu
       paused_(Index(size()), false),
       pauses_(Index(size()), 0) {}
 
-BasicCluster::~BasicCluster() { world_.RemoveStates(this); }
+BasicCluster::~BasicCluster() {
+  g_live<BasicCluster> = nullptr;
+  world_.RemoveStates(this);
+}
 
 void BasicCluster::SwitchOn() {
+  g_live<BasicCluster> = this;
   world_.stats()["servers"] += size();
   world_.AddStates(this, [this] { return DescribeServers(); });
   if (viewer::Recording* recording = world_.recording()) {

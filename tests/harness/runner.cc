@@ -30,6 +30,7 @@
 #include "sim/world/report.h"
 #include "sim/world/signals.h"
 #include "tests/harness/host.h"
+#include "tests/harness/late_tests.h"
 #include "tests/harness/replay.h"
 #include "tests/harness/search.h"
 #include "tests/harness/worker.h"
@@ -114,6 +115,12 @@ void RunPlainTest(const std::string& name) {
   if (RUN_ALL_TESTS() != 0) sim::Fail(kAssertion, "GoogleTest says that the test has failed");
 }
 
+// By the name of the test.
+std::map<std::string, sim::RunBody>& LateBodies() {
+  static auto* bodies = new std::map<std::string, sim::RunBody>;
+  return *bodies;
+}
+
 }  // namespace
 
 std::vector<LabTest>& AllTests() {
@@ -143,7 +150,13 @@ bool Register(const std::string& suite, const std::string& name, const Worth& wo
   return true;
 }
 
+void RegisterLateTest(const std::string& name, const std::string& title, sim::RunBody body) {
+  AllTests().push_back({.about = {.name = name, .stage = "own", .title = title}});
+  LateBodies()[name] = std::move(body);
+}
+
 sim::RunBody BodyOf(const LabTest& test) {
+  if (LateBodies().contains(test.about.name)) return LateBodies().at(test.about.name);
   return [test](sim::World& world) {
     sim::SetStageOfTest(test.about.stage);
     const AssertionsFailTheRun assertions;

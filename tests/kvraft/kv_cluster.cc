@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
+#include "tests/cluster/live.h"
 #include "tests/kvraft/rules.h"
 
 namespace tests {
@@ -30,6 +31,7 @@ KvCluster::KvCluster(sim::World& world, const Options& options)
       servers_(machines_, 0, OptionsOfServers()) {
   machines_.SetWatch(std::bind_front(&KvCluster::HandleMessage, this));
   BeginHistory();
+  g_live<KvCluster> = this;
 }
 
 Cluster::Options KvCluster::OptionsOfServers() {
@@ -46,7 +48,10 @@ Cluster::Options KvCluster::OptionsOfServers() {
           .clients = options_.clients};
 }
 
-KvCluster::~KvCluster() { EndHistory(); }
+KvCluster::~KvCluster() {
+  g_live<KvCluster> = nullptr;
+  EndHistory();
+}
 
 // ---- Clients. ----
 

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "sim/world/scripted_run.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -49,7 +50,7 @@ MessageOracles::Server& MessageOracles::Of(NodeId node) {
   Server& server = servers_[node];
   const int life = world_.incarnation(node);
   if (server.life == life) return server;
-  server = {.life = life, .requests = {}, .leader_at = world_.now()};
+  server = {.life = life, .requests = {}, .leader_at = sim::MachineTime(node, world_.now())};
   promises_.Restarted(node);
   return server;
 }
@@ -129,14 +130,14 @@ void MessageOracles::RequestArrived(const Call& call, Moment now) {
   request.term = terms_.Least(call.to);
   elections_.Asked(call.to, call.from, request.asked(), now);
   if (request.append != nullptr) {
-    server.leader_at = now.at;
+    server.leader_at = sim::MachineTime(call.to, now.at);
     elections_.Heard(call, request.append->term, "AppendEntries", now);
     promises_.Arrived(call.to, *request.append, now);
     commits_.Arrived(call.to, call.from, *request.append, now);
   } else if (request.vote.has_value()) {
     elections_.Heard(call, request.vote->term, "RequestVote", now);
   } else {
-    server.leader_at = now.at;
+    server.leader_at = sim::MachineTime(call.to, now.at);
     promises_.Arrived(call.to, *request.snapshot, now);
     commits_.Arrived(call.to, *request.snapshot, now);
   }
@@ -257,7 +258,8 @@ bool MessageOracles::MayBelieveInLeader(NodeId node, int64_t term) const {
   if (elections_.MayHaveWon(term, node)) return true;
   // A candidate believes in no leader: its own election timer has run out.
   if (elections_.IsCandidateOf(term, node) && !elections_.LeaderOf(term).has_value()) return false;
-  return absl::Nanoseconds(world_.now() - servers_[node].leader_at) < kLongestBelief;
+  const sim::Nanos silence = sim::MachineTime(node, world_.now()) - servers_[node].leader_at;
+  return absl::Nanoseconds(silence) < kLongestBelief;
 }
 
 // ---- AppendEntries. ----

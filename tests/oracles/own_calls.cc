@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
+#include "sim/world/scripted_run.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -21,12 +22,13 @@ void FailForOwnCall(sim::NodeId leader, const std::string& method, const std::st
 }  // namespace
 
 void OwnCalls::Left(const labrpc::Call& call, int64_t term) {
+  const sim::Nanos now = sim::MachineTime(call.from, call.sent_at);
   std::optional<Calls>& calls = sent_[call.from];
   if (!calls.has_value() || calls->term != term) {
-    calls = {.leader = call.from, .term = term, .first = call.sent_at};
+    calls = {.leader = call.from, .term = term, .first = now};
   }
   calls->method = call.method;
-  calls->last = call.sent_at;
+  calls->last = now;
 }
 
 void OwnCalls::Arrived(const labrpc::Call& call, int64_t term) {

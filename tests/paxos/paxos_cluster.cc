@@ -11,6 +11,7 @@
 #include "labgob/labgob.h"
 #include "paxos/program.h"
 #include "sim/rules.h"
+#include "tests/cluster/live.h"
 #include "tests/paxos/rules.h"
 
 namespace tests {
@@ -32,9 +33,12 @@ PaxosCluster::PaxosCluster(sim::World& world, const Options& options)
            .service_event = [this](int server, const std::string& event,
                                    const std::string& bytes) { HandleEvent(server, event, bytes); },
            .service_states = [this] { return DescribeServers(); },
-           .service_message = [this](const labrpc::Call& call) { HandleMessage(call); }}) {}
+           .service_message = [this](const labrpc::Call& call) { HandleMessage(call); }}) {
+  g_live<PaxosCluster> = this;
+}
 
 PaxosCluster::~PaxosCluster() {
+  g_live<PaxosCluster> = nullptr;
   std::set<int64_t> decided;
   for (const auto& decisions : decisions_) {
     for (const auto& [slot, value] : decisions) decided.insert(slot);

@@ -7,6 +7,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "sim/world/scripted_run.h"
 #include "tests/paxos/rules.h"
 
 namespace tests {
@@ -122,8 +123,8 @@ PaxosOracle::Round& PaxosOracle::Use(NodeId proposer, int64_t slot, const Ballot
     round.proposer = proposer;
     round.began = now;
     const Kept* const kept = ForgottenBy(proposer, slot);
-    if (kept != nullptr &&
-        absl::Nanoseconds(now.at - kept->said.at) > paxos_rules::kRefuseForgotten.time()) {
+    if (kept != nullptr && absl::Nanoseconds(sim::MachineTime(proposer, now.at) - kept->said.at) >
+                               paxos_rules::kRefuseForgotten.time()) {
       FailForMessage(
           paxos_rules::kRefuseForgotten, {kept->said},
           absl::StrFormat("n%d begins ballot %s for slot %d, but its Min() returned %d at "

@@ -8,6 +8,7 @@ from typing import Any
 
 from handout.manifest import Manifest
 from handout.problem import Problem
+from tools.launcher import scenarios
 from tools.launcher.command_line import CommandLine
 from tools.launcher.workspace import Workspace
 
@@ -26,6 +27,8 @@ def labs_named(workspace: Workspace, names: Sequence[str]) -> list[str]:
 
 def labs_of_own_suite(workspace: Workspace, name: str) -> list[str]:
     """A student's own suite may have any name, also one that ends like a stage."""
+    if paths := scenarios.files_named(workspace, name):
+        return [scenarios.lab_of(workspace, paths[0])]
     suite = name.partition(".")[0]
     if len(suite) < 3 and not suite.isalpha():  # a lab or a stage, which needs no search
         return []
@@ -33,6 +36,14 @@ def labs_of_own_suite(workspace: Workspace, name: str) -> list[str]:
     tests = (workspace.work or workspace.root) / "tests"
     return [lab.folder for lab in workspace.labs
             if any(declaration in path.read_bytes() for path in (tests / lab.folder).glob("*.cc") if path.is_file())]
+
+
+def tests_named(workspace: Workspace, line: CommandLine) -> list[str]:
+    """Returns the names in the command line, or the last failures if a case of the row puts them in their place."""
+    if line.command.labs == line.row.labs:
+        return line.values.get(line.row.labs, [])
+    last = read_last_runs(workspace.root)
+    return [*last["failed"], last["reported"]["test"]] if last else []
 
 
 def of_failed_tests(workspace: Workspace, line: CommandLine) -> list[str]:

@@ -8,10 +8,11 @@ import signal
 from typing import Any
 
 from handout.problem import FAULT, INTERRUPTED, USAGE, Fault, Problem, say
+from tools.launcher import scenarios
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine, asks_for_help, hint_of_nearest, parse
 from tools.launcher.locks import TYPED
-from tools.launcher.needed_labs import labs_named
+from tools.launcher.needed_labs import labs_named, tests_named
 from tools.launcher.packages import provide_packages
 from tools.launcher.processes import python_module
 from tools.launcher.table import Command, Table, read_table
@@ -98,7 +99,11 @@ def _print_help(workspace: Workspace, table: Table, row: Command) -> int:
 
 def _run(workspace: Workspace, line: CommandLine) -> int:
     command = line.command
+    if command.plays_scenarios:
+        line = scenarios.with_test_names(workspace, line)
     labs = _labs_of(workspace, line)
+    if command.plays_scenarios:
+        scenarios.offer(workspace, labs, tests_named(workspace, line))
     provide_packages(workspace, command)
     if workspace.kind is Kind.HANDOUT:
         complete_update(workspace.root)
@@ -123,6 +128,7 @@ def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str]) -
     command = line.command
     patterns = dict.fromkeys([*command.targets, *([] if workspace.has_sanitizer else command.unsanitized_targets)])
     targets = [pattern.format(lab=lab) for pattern in patterns for lab in (labs if "{lab}" in pattern else [""])]
+    targets = [scenarios.twin_of(target) for target in targets]
     path, *words = command.program.format(command=command.name).split() or [""]
     if command.preset and not workspace.chosen_preset:  # the program itself is built already with the usual one
         program = workspace.provide([], path).program

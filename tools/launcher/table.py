@@ -78,6 +78,7 @@ class Command(NamedTuple):
     # The argument whose values name these labs, or "module:function" for a function of the workspace and the command
     # line. The default is all labs.
     labs: str = ""
+    plays_scenarios: bool = False  # .play files are among its tests (scenarios.py)
     preset: str = ""  # of the targets, unless the user has chosen one
     prints_replays: bool = False  # its replay commands name the user's preset
 

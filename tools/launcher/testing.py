@@ -10,6 +10,7 @@ from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.last_runs import digest_of_code
 from tools.launcher.processes import run_in_foreground
+from tools.launcher.scenarios import twin_of
 from tools.launcher.workspace import RELEASE, Workspace
 
 _FIRST_SIGNAL = 128  # as an exit code
@@ -58,6 +59,7 @@ def _provide_both_ways(workspace: Workspace, lab: str) -> bool:
 def _look_for_memory_error(workspace: Workspace, run: list[str]) -> None:
     say("AddressSanitizer now looks for a memory error in a run that failed. "
         "Its first build takes some minutes; Ctrl-C ends it.")
+    run = [twin_of(run[0]), *run[1:]]
     try:
         build = workspace._replace(chosen_preset="asan").provide(run[:1]).build
     except BuildFailed:

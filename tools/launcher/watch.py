@@ -11,6 +11,7 @@ from pathlib import Path
 
 from handout.files import CXX_SUFFIXES
 from handout.problem import FAILED, INTERRUPTED, USAGE
+from tools.launcher import scenarios
 from tools.launcher.call import Call
 from tools.launcher.needed_labs import read_last_runs
 from tools.launcher.workspace import Workspace
@@ -53,6 +54,8 @@ class Watch:
                 tests = (self._work / "tests" / lab.folder).glob("[!.]*")
                 for path in [*code, *(test for test in tests if test.suffix in CXX_SUFFIXES)]:
                     dates[path] = path.stat().st_mtime_ns
+        with contextlib.suppress(OSError):
+            dates |= {path: path.stat().st_mtime_ns for path in scenarios.own_files(self._workspace)}
         return dates
 
     def _look(self) -> None:

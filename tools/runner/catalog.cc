@@ -30,6 +30,11 @@ std::string FromEnvironment(const char* name, const char* otherwise) {
   return value != nullptr && *value != '\0' ? value : otherwise;
 }
 
+// If a lab has scenarios, the twins of its programs run (tools/launcher/scenarios.py).
+std::string SuffixOfTwin(const std::string& program) {
+  return std::getenv(("RAFTLAB_SCENARIOS_" + FolderOf(program)).c_str()) != nullptr ? "_play" : "";
+}
+
 absl::StatusOr<std::vector<Test>> ListTests(const Site& site, const std::string& program) {
   const std::string path = site.ProgramPath(program);
   if (access(path.c_str(), X_OK) != 0) {
@@ -60,7 +65,7 @@ bool Site::IsFolder() const { return access((root + "/folder.cmake").c_str(), F_
 std::string FolderOf(const std::string& program) { return program.substr(0, program.find('_')); }
 
 std::string Site::JudgePath(const std::string& program) const {
-  return absl::StrCat(build, "/tests/", FolderOf(program), "_judge");
+  return absl::StrCat(build, "/tests/", FolderOf(program), "_judge", SuffixOfTwin(program));
 }
 
 std::string Site::ServersPath(const std::string& program) const {
@@ -71,7 +76,7 @@ std::string Site::ServersPath(const std::string& program) const {
 std::string Site::NodeHostPath() const { return absl::StrCat(build, "/tests/node_host"); }
 
 std::string Site::ProgramPath(const std::string& program) const {
-  return absl::StrCat(build, "/tests/", program);
+  return absl::StrCat(build, "/tests/", program, SuffixOfTwin(program));
 }
 
 std::vector<Test> Catalog::RunnableTests() const {

@@ -10,6 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "runner/own_tests.h"
+#include "tests/harness/nearest.h"
 
 namespace grading {
 namespace {
@@ -62,41 +63,10 @@ std::string NearestTestName(const std::vector<Test>& tests, std::string_view wor
 
 }  // namespace
 
-int EditDistance(std::string_view a, std::string_view b) {
-  // row[j] is the distance between the first i characters of `a` and the first j of `b`.
-  std::vector<int> before_last(b.size() + 1);
-  std::vector<int> last(b.size() + 1);
-  std::vector<int> row(b.size() + 1);
-  for (size_t j = 0; j <= b.size(); ++j) last[j] = static_cast<int>(j);
-  for (size_t i = 1; i <= a.size(); ++i) {
-    row[0] = static_cast<int>(i);
-    for (size_t j = 1; j <= b.size(); ++j) {
-      const bool same = absl::ascii_tolower(static_cast<unsigned char>(a[i - 1])) ==
-                        absl::ascii_tolower(static_cast<unsigned char>(b[j - 1]));
-      row[j] = std::min({last[j] + 1, row[j - 1] + 1, last[j - 1] + (same ? 0 : 1)});
-      if (i > 1 && j > 1 && SameWord(a.substr(i - 1, 1), b.substr(j - 2, 1)) &&
-          SameWord(a.substr(i - 2, 1), b.substr(j - 1, 1))) {
-        row[j] = std::min(row[j], before_last[j - 2] + 1);
-      }
-    }
-    before_last.swap(last);
-    last.swap(row);
-  }
-  return last[b.size()];
-}
+int EditDistance(std::string_view a, std::string_view b) { return tests::EditDistance(a, b); }
 
 std::string Nearest(std::string_view word, const std::vector<std::string>& candidates) {
-  std::string nearest;
-  int least = 0;
-  for (const std::string& candidate : candidates) {
-    const int distance = EditDistance(word, candidate);
-    if (!nearest.empty() && distance >= least) continue;
-    nearest = candidate;
-    least = distance;
-  }
-  // A word with more than half of its letters wrong is a different word.
-  const size_t longer = std::max(word.size(), nearest.size());
-  return static_cast<size_t>(least) * 2 <= longer ? nearest : "";
+  return tests::NearestWord(word, candidates);
 }
 
 std::string NearestHint(std::string_view word, const std::vector<std::string>& candidates) {

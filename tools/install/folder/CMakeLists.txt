@@ -112,7 +112,13 @@ file(GLOB archives "${programs}/archives/*_test_support.a" "${programs}/archives
 set(framework "${programs}/archives/libsim_isolation.a" raftlab::test_cluster raftlab::linearizability)
 add_library(nothing OBJECT "${share}/cmake/precompiled.cc")  # CMake wants a source in each program
 
-# cmake/lab_targets.cmake needs these two.
+# cmake/lab_targets.cmake needs these three.
+function(raftlab_link_player name lab)
+  # The player comes first, because it needs parts of the other archives.
+  get_target_property(others ${name} LINK_LIBRARIES)
+  set_property(TARGET ${name} PROPERTY LINK_LIBRARIES
+               -Wl,--whole-archive "${programs}/archives/lib${lab}_play_archive.a" -Wl,--no-whole-archive ${others})
+endfunction()
 function(raftlab_unwatched_code name lab)
   folder_library(${name} OBJECT ${lab} UNWATCHED ${ARGN})
 endfunction()

@@ -13,6 +13,7 @@ from handout.problem import Fault, Problem
 from tools.install.folder.electives import note_on_electives
 from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, read_record
 from tools.install.folder.view import COURSE, own_tests, refresh, view_of, warn_of_unused_files
+from tools.launcher import scenarios
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine
 from tools.launcher.locks import TYPED
@@ -94,8 +95,9 @@ def _with_defaults(line: CommandLine, folder: Path, record: Record) -> CommandLi
     if not line.command.folder_defaults:
         return line
     lab = lab_of(record.stage, load_labs())
+    has_own_tests = own_tests(folder, lab) or scenarios.files_below(folder / "tests", [lab.folder])
     facts = {"stage": record.stage, "lab_name": lab.name, "folder": folder,
-             "own_tests": "own" if own_tests(folder, lab) else ""}
+             "own_tests": "own" if has_own_tests else ""}
     # The split comes first, because the folder's path may have spaces.
     return line.with_defaults({name: [value for word in words.split() if (value := word.format(**facts))]
                                for name, words in line.command.folder_defaults.items()})
@@ -118,6 +120,7 @@ def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: st
     if targets:
         needed += [f"{lab.folder}_for_folder" for lab in workspace.labs]
         needed += ["node_host"] if "node_host" in targets else []
+        needed += [f"{lab.folder}_play_archive" for lab in workspace.labs if scenarios.target(lab.folder) in targets]
     record = _PROGRAMS / "built"
     if set(needed) <= set(record.read_text().split() if record.exists() else []):
         return

@@ -1,0 +1,142 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The format of scenarios, the effect of their steps, and taking over a test's run (docs/scenarios.md)."""
+
+import re
+import unittest
+
+from handout.labs import ROOT
+from selftest.scenarios.player import Player, rows_of
+
+RAFT = Player("raft")
+MANUAL = (ROOT / "docs/scenarios.md").read_text()
+
+
+def waiting_after(*steps):
+    recording = RAFT.record("\n".join(steps))
+    assert rows_of(recording, "ending")[0][0] == "pass", rows_of(recording, "ending")
+    return sorted(name for *_, name in rows_of(recording, "waiting")[-1][1])
+
+
+class Format(unittest.TestCase):
+    def assert_failures(self, rule, cases):
+        for (text, words), run in zip(cases.items(), RAFT.run(list(cases))):
+            with self.subTest(text[:50]):
+                self.assertEqual(run["rule"]["id"], rule)
+                self.assertIn(words, run["message"])
+
+    def test_a_file_as_people_save_it_gives_the_same_run(self):
+        text = 'lab 2\nelect n0 by n1\nsubmit n0 "é#1"\ncut n2 | n0\nreplicate n0\nexpect applied "é#1" on n1\n'
+        runs = RAFT.run([text, text.replace("\n", "\r\n"), text.replace("\n", "\r"), text.encode("utf-8-sig"),
+                         text.encode("utf-16"), ("\ufeff" + text).encode("utf-16-be"), text.replace(" ", "\t"),
+                         text.replace(" ", "\u00a0"), text.upper().replace("É", "é"), text.strip(),
+                         text.replace("\n", '  # a "comment\n\n  '), text.replace(" | ", "|")])
+        self.assertEqual({(run["verdict"], run["hash"]) for run in runs}, {("pass", runs[0]["hash"])})
+
+    def test_a_mistake_gets_its_line_and_its_cause(self):
+        self.assert_failures("play.format", {
+            "crash n0\n\nelcet n0": ":3: there is no step `elcet`. Did you mean `elect`?",
+            "sevrers 5\nlab 2": ":1: there is no step `sevrers`. Did you mean `servers`?",
+            "expect laeder n0": "Did you mean `leader`?",
+            "option snapshot": "Did you mean `snapshots`?",
+            "from Raft2B.Bakup seed 1 at 1s": "Did you mean `Raft2B.Backup`?",
+            "from Raft2B.Backup seed 1": "write it like",
+            "play 2\nwarp n0": ":1: the file has version 2",
+            "lab 4": "no lab 4",
+            "crash n3": "There are: n0 n1 n2",
+            "elect n0 with n1": "Write `elect SERVER [by SERVER...]`",
+            "timeout": "a word is missing",
+            "timeout n0 n1": "`n1` is a word too many",
+            "deliver n0": "no direction",
+            'submit n0 "a': "closing quote",
+            'submit n0 ""': "cannot be empty",
+            "stop if leader n0": "a sentence in quotes",
+            "heal\nservers 5": ":2: `servers` belongs before the first step",
+            b"\0\1\xff": "plain text",
+            b"title caf\xe9\nhael": "Did you mean `heal`?"})
+
+    def test_the_limits(self):
+        self.assertEqual(RAFT.run(["servers 9\n" + "drop all\n" * 1000])[0]["verdict"], "pass")
+        self.assert_failures("play.format", {
+            "servers 10": "from 1 to 9", "run 61s": "at most 60s", "heal\n" * 1001: ":1001: a scenario has at most",
+            "#" * 300_000: "256 KiB", "submit n0 " + "x" * 1000: "at most 1000 bytes"})
+
+    def test_a_step_that_does_not_fit_fails_with_its_reason(self):
+        self.assert_failures("play.fit", {
+            "crash n0\n\ntimeout n0": "step 2 (s0.play:3: timeout n0) does not fit: n0 is down",
+            "submit n0 a": "does not lead",
+            "deliver n0>n1": "no message waits",
+            "timeout n0\ndrop n0>n1 RequestVot all": "Did you mean `RequestVote`?",
+            "cut n1\nelect n0 by n1": "n0 is cut off from n1",
+            "servers 5\nelect n0 by n1": "no majority",
+            "elect n0\nsubmit n0 a\nreplicate n0 to n1\nelect n2 by n1": "up to date",
+            "from Raft2A.InitialElection seed 1 at 100s": "ends before"})
+
+    def test_a_wrong_expectation_fails_with_the_fact(self):
+        self.assert_failures("play.expect", {
+            "expect leader n0": "n0 is in term 0, and does not lead",
+            "elect n0\nexpect not term n1 1": "n1 is in term 1",
+            "expect snapshot n0": "on no server",
+            "elect n0\nsubmit n0 a\nreplicate n0 to n1\nexpect applied a on n1 n2": '"a" is applied on n0 n1'})
+
+    def test_a_stop_is_no_pass(self):
+        [run] = RAFT.run(['stop if leader n0 "Too soon."\nelect n0\nstop if leader n0 "It leads."\nexpect leader n1'])
+        self.assertEqual(run["verdict"], "skip")
+        self.assertIn("It leads.", run["message"])
+
+    def test_the_manual_has_each_step_and_its_examples_pass(self):
+        for lab in ("raft", "kvraft", "paxos"):
+            [[rows]] = rows_of(Player(lab).record(""), "syntax")
+            self.assertGreater(len(rows), 15)
+            self.assertEqual([usage for _, usage, text in rows if f"| `{usage}` | {text} |" not in MANUAL], [])
+        examples = re.findall(r"```text\n(play 1\n.*?)```", MANUAL, re.DOTALL)
+        self.assertEqual([run["message"] for run in RAFT.run(examples)], ["", ""])
+
+
+class Steps(unittest.TestCase):
+    def test_only_the_named_clock_runs(self):
+        self.assertEqual(waiting_after(*["timeout n0", "drop all"] * 20, "expect term n0 20", "expect term n1 0"), [])
+
+    def test_single_messages(self):
+        to_n1, to_n2 = "n0>n1 RequestVote", "n0>n2 RequestVote"
+        for steps, waiting in (
+                (["deliver n0>n1"], [to_n2, "n1>n0 RequestVote reply"]),
+                (["drop n0>n1 Raft.requestvote", "expect term n1 0"], [to_n2]),
+                (["duplicate n0>n1", "expect term n1 1"], [to_n1, to_n2]),
+                (["timeout n0", "drop n0>n2 all"], [to_n1, to_n1 + " @2"]),
+                (["timeout n0", "deliver n0>n1 @2", "expect term n1 2", "drop all"], []),
+                (["hold n0>n1", "cut n1", "run 10ms", "settle", "drop all"], [to_n1]),
+                (["hold all", "release all", "settle", "expect leader n0"], []),
+                (["cut n0>n1", "cut n2>n0"], [to_n2]),
+                (["crash n0", "restart n1"], [to_n2]),
+                (["pause n1", "deliver n0>n1"], [to_n2]),
+                (["pause n1", "deliver n0>n1", "resume n1"], [to_n2, "n1>n0 RequestVote reply"])):
+            with self.subTest(steps):
+                self.assertEqual(waiting_after("timeout n0", *steps), waiting)
+
+    def test_a_single_server(self):
+        self.assertEqual(waiting_after("servers 1", "elect n0", "submit n0 a", "replicate n0", "expect applied a"), [])
+
+
+class Takeover(unittest.TestCase):
+    def test_the_run_is_the_tests_until_then_whatever_the_seed_and_the_test_stops(self):
+        moment = 1_500_000_000
+
+        def events(recording, is_wanted):
+            return [(line.nanos, line.machine, line.text) for line in recording.lines if is_wanted(line)]
+
+        def is_later_act_of_test(line):
+            return line.nanos > moment + 10_000_000 and line.topic in ("CMND", "CRSH", "NETW", "BOOT")
+
+        original = RAFT.tester.record("Raft2C.Persist1", 7)
+        taken = RAFT.record(f"from Raft2C.Persist1 seed 7 at {moment}ns\nrun 3s", seed=2)
+        before = events(original, lambda line: line.nanos <= moment)
+        self.assertGreater(len(before), 50)
+        self.assertEqual(events(taken, lambda line: line.nanos <= moment), before)
+        self.assertTrue(events(original, is_later_act_of_test))
+        self.assertEqual(events(taken, is_later_act_of_test), [])
+        self.assertEqual(rows_of(taken, "ending")[0][:2], ["pass", 1])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,75 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Tells the course of a scenario in the log, the report and the recording, and ends the run.
+//
+// It adds these rows to the recording (viewer/recording.h). Steps count from 1.
+//
+//   syntax     [kind, usage, help] for each step, goal and condition of the lab
+//   plan       title, and [line in the file, text, phase] for each step
+//   machines   number of servers, number of clients
+//   step       number: the step begins
+//   waiting    number of the step that has ended (0 before the first), and [id, is a reply, is held,
+//              name] for each message that waits
+//   ending     kind, step, line in the file, reason. A run that breaks a rule has no such row.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_TESTS_PLAY_NARRATOR_H_
+#define RAFTLAB_TESTS_PLAY_NARRATOR_H_
+
+#include <string>
+#include <vector>
+
+#include "sim/world/run.h"
+#include "sim/world/world.h"
+#include "tests/play/driver.h"
+#include "tests/play/grammar.h"
+#include "tests/play/script.h"
+
+namespace tests::play {
+
+class Narrator {
+ public:
+  // `file` is the scenario's name in reports.
+  Narrator(sim::World& world, const Script& script, std::string file);
+  Narrator(const Narrator&) = delete;
+  Narrator& operator=(const Narrator&) = delete;
+
+  void TellSyntax(const Vocabulary& vocabulary);
+  void TellPlan();
+  void TellMachines(const Roster& roster);
+  void BeginNextStep();
+  void TellWaiting(const Driver& driver);
+
+  // These end the run at once, without the last checks of a cluster. Those are about budgets and
+  // progress, which are in the scenario's hands.
+  [[noreturn]] void EndAsPassed();
+  [[noreturn]] void EndAsImpossible(const std::string& reason);
+  [[noreturn]] void EndAsUnexpected(const std::string& fact);
+  [[noreturn]] void EndAsMisfit(const absl::Status& why);
+  [[noreturn]] void EndAsUnreadable(int line, const absl::Status& why);
+
+ private:
+  template <class... Values>
+  void AddRow(const char* kind, const Values&... values) {
+    if (viewer::Recording* recording = world_.trace().whole_recording())
+      recording->Add(kind, values...);
+  }
+  void Log(const std::string& text);
+  int step() const { return static_cast<int>(beginnings_.size()); }
+  // The line of the current step, or else that of the takeover.
+  int Line() const;
+  // "step 13 (figure8.play:20: crash n0)"
+  std::string Place() const;
+  std::string WithStepsForTimes(const std::string& sentence) const;
+  void Complete(sim::RunResult* result) const;
+
+  sim::World& world_;
+  const Script& script_;
+  const std::string file_;
+  std::vector<sim::Nanos> beginnings_;  // of the steps so far
+};
+
+}  // namespace tests::play
+
+#endif  // RAFTLAB_TESTS_PLAY_NARRATOR_H_

@@ -1,0 +1,263 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/play/script.h"
+
+#include <algorithm>
+#include <fstream>
+#include <iconv.h>
+#include <iomanip>
+#include <sstream>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "sim/rules.h"
+#include "tests/harness/nearest.h"
+
+namespace tests::play {
+namespace {
+
+using absl::AsciiStrToLower;
+using absl::InvalidArgumentError;
+
+// iconv takes the byte order from the mark at the beginning.
+absl::StatusOr<std::string> FromUtf16(std::string bytes) {
+  std::string text(2 * bytes.size(), '\0');
+  char* in = bytes.data();
+  char* out = text.data();
+  size_t in_left = bytes.size();
+  size_t out_left = text.size();
+  iconv_t converter = iconv_open("UTF-8", "UTF-16");
+  if (reinterpret_cast<intptr_t>(converter) != -1) {
+    iconv(converter, &in, &in_left, &out, &out_left);
+    iconv_close(converter);
+  }
+  if (in_left > 0) return InvalidArgumentError("its UTF-16 cannot be decoded; save it as UTF-8");
+  text.resize(text.size() - out_left);
+  return text;
+}
+
+// Returns the text with plain line ends and spaces, however an editor has saved it.
+absl::StatusOr<std::string> ReadText(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return InvalidArgumentError("the file cannot be opened");
+  std::string bytes(kMostFileBytes + 1, '\0');
+  file.read(bytes.data(), std::ssize(bytes));
+  bytes.resize(static_cast<size_t>(file.gcount()));
+  if (bytes.size() > kMostFileBytes) {
+    return InvalidArgumentError(
+        absl::StrCat("a scenario has at most ", kMostFileBytes >> 10, " KiB"));
+  }
+  const bool is_utf16 = bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF");
+  absl::StatusOr<std::string> text = is_utf16 ? FromUtf16(bytes) : bytes;
+  if (!text.ok()) return text;
+  return absl::StrReplaceAll(
+      *text, {{"\uFEFF", ""}, {"\r\n", "\n"}, {"\r", "\n"}, {"\t", " "}, {"\u00A0", " "}});
+}
+
+// Fills in the text and the words. A bar is a word even without spaces around it.
+absl::Status SplitWords(const std::string& line, Step* step) {
+  size_t at = line.find_first_not_of(' ');
+  while (at < line.size() && line[at] != '#') {
+    std::string& word = step->words.emplace_back();
+    if (line[at] == '"') {
+      std::istringstream rest(line.substr(at));
+      if (!(rest >> std::quoted(word))) return InvalidArgumentError("a closing quote is missing");
+      at += static_cast<size_t>(rest.tellg());
+    } else {
+      word = line[at] == '|' ? "|" : line.substr(at, line.find_first_of(" |#", at) - at);
+      at += word.size();
+    }
+    step->text = line.substr(0, at);
+    at = line.find_first_not_of(' ', at);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ReadTakeoverField(const std::string& key, const std::string& value,
+                               Takeover* takeover) {
+  if (key == "seed") {
+    if (!absl::SimpleAtoi(value, &takeover->seed))
+      return InvalidArgumentError(value + " is no seed");
+  } else if (key == "at") {
+    const auto time = ParseTime(value, absl::Seconds(sim::run_rules::kLength.count()));
+    if (!time.ok()) return time.status();
+    takeover->at = *time;
+  } else if (key == "strategy") {
+    const auto strategy = sim::StrategyFromName(AsciiStrToLower(value));
+    if (!strategy.has_value()) return UnknownWord(key, value, {"mix", "random", "pct", "fifo"});
+    takeover->strategy = *strategy;
+  } else if (key == "deviate") {
+    takeover->deviations = value;
+  } else {
+    return UnknownWord("word", key, {"seed", "at", "strategy", "deviate"});
+  }
+  return absl::OkStatus();
+}
+
+class ScriptReader {
+ public:
+  ScriptReader(const Dialect& dialect, Script* script) : dialect_(dialect), script_(*script) {}
+
+  absl::Status ReadLine(int number, std::string line) {
+    absl::StripAsciiWhitespace(&line);
+    if (line.empty() || line.starts_with('#')) return absl::OkStatus();
+    if (std::ranges::any_of(line, absl::ascii_iscntrl)) {
+      return InvalidArgumentError("the line has a control character; a scenario is plain text");
+    }
+    if (line.size() > kMostLineBytes) {
+      return InvalidArgumentError(absl::StrCat("a line has at most ", kMostLineBytes, " bytes"));
+    }
+    const std::string keyword = AsciiStrToLower(line.substr(0, line.find(' ')));
+    if (keyword == "say" || keyword == "title") {  // prose may have quotes and a #
+      std::string& prose = keyword == "say" ? phase_ : script_.title;
+      prose = line.substr(keyword.size());
+      absl::StripAsciiWhitespace(&prose);
+      return absl::OkStatus();
+    }
+    Step step{.line = number, .phase = phase_};
+    if (absl::Status status = SplitWords(line, &step); !status.ok()) return status;
+    if (std::ranges::count(HeaderWords(), keyword) > 0) return ReadHeader(keyword, step);
+    if (script_.steps.size() == kMostSteps) {
+      return InvalidArgumentError(absl::StrCat("a scenario has at most ", kMostSteps, " steps"));
+    }
+    script_.steps.push_back(std::move(step));
+    return absl::OkStatus();
+  }
+
+ private:
+  absl::Status ReadHeader(const std::string& keyword, const Step& line) {
+    if (absl::Status status = CheckPlace(keyword); !status.ok()) return status;
+    if (keyword == "from") return ReadTakeover(line);
+    if (line.words.size() != 2) return InvalidArgumentError("`" + keyword + "` takes one word");
+    const std::string& value = line.words[1];
+    if (keyword == "play") return CheckVersion(value);
+    if (keyword == "lab") return ReadLab(absl::AsciiStrToUpper(value));
+    if (keyword == "option") return ReadOption(AsciiStrToLower(value));
+    if (keyword == "servers") return ReadCount(value, kMostServers, &script_.servers);
+    if (!dialect_.has_clients)
+      return InvalidArgumentError("lab " + dialect_.lab + " has no clients");
+    return ReadCount(value, kMostClients, &script_.clients);
+  }
+
+  absl::Status CheckPlace(const std::string& keyword) {
+    if (!script_.steps.empty()) {
+      return InvalidArgumentError("`" + keyword + "` belongs before the first step");
+    }
+    const bool is_repeated = !seen_.insert(keyword).second;
+    if (is_repeated && keyword != "option") {
+      return InvalidArgumentError("the header has `" + keyword + "` twice");
+    }
+    for (const std::string setting : {"servers", "clients", "option"}) {
+      if (seen_.contains("from") && seen_.contains(setting)) {
+        return InvalidArgumentError("with `from`, the test makes the cluster; delete `" + setting +
+                                    "`");
+      }
+    }
+    return absl::OkStatus();
+  }
+
+  static absl::Status CheckVersion(const std::string& version) {
+    if (version == absl::StrCat(kFormatVersion)) return absl::OkStatus();
+    return InvalidArgumentError(
+        absl::StrFormat("the file has version %s of the format, and this Raftlab reads version %d",
+                        version, kFormatVersion));
+  }
+
+  static absl::Status ReadCount(const std::string& word, int most, int* count) {
+    const absl::StatusOr<int> number = ParseNumber(word, 1, most);
+    if (number.ok()) *count = *number;
+    return number.status();
+  }
+
+  absl::Status ReadLab(const std::string& name) {
+    const bool is_stage = name.size() == 2 && absl::ascii_isupper(name[1]);
+    if ((is_stage ? name.substr(0, 1) : name) != dialect_.lab) {
+      return InvalidArgumentError("there is no lab " + name +
+                                  " with scenarios here; labs 2, 3 and P have them");
+    }
+    if (is_stage) script_.stage = name;
+    return absl::OkStatus();
+  }
+
+  absl::Status ReadOption(const std::string& option) {
+    if (std::ranges::count(dialect_.options, option) == 0) {
+      return UnknownWord("option", option, dialect_.options);
+    }
+    script_.options.insert(option);
+    return absl::OkStatus();
+  }
+
+  absl::Status ReadTakeover(const Step& line) {
+    const Words& words = line.words;
+    Takeover takeover{.line = line.line};
+    std::set<std::string> missing = {"seed", "at"};
+    for (size_t i = 2; i + 1 < words.size(); i += 2) {
+      const std::string key = AsciiStrToLower(words[i]);
+      if (absl::Status status = ReadTakeoverField(key, words[i + 1], &takeover); !status.ok())
+        return status;
+      missing.erase(key);
+    }
+    if (!missing.empty() || words.size() % 2 != 0) {
+      return InvalidArgumentError("write it like `from Raft2B.Backup seed 17 at 3.5s`");
+    }
+    takeover.test = words[1];
+    script_.takeover = std::move(takeover);
+    return absl::OkStatus();
+  }
+
+  const Dialect& dialect_;
+  Script& script_;
+  std::string phase_;
+  std::set<std::string> seen_;  // keywords of the header
+};
+
+}  // namespace
+
+Script ReadScript(const std::string& path, const Dialect& dialect) {
+  const absl::StatusOr<std::string> text = ReadText(path);
+  if (!text.ok()) return {.mistake = text.status()};
+  Script script;
+  ScriptReader reader(dialect, &script);
+  int number = 0;
+  for (const absl::string_view line : absl::StrSplit(*text, '\n')) {
+    script.mistake = reader.ReadLine(++number, std::string(line));
+    if (script.mistake.ok()) continue;
+    script.line_of_mistake = number;
+    break;
+  }
+  return script;
+}
+
+absl::StatusOr<int> ParseNumber(const std::string& word, int least, int most) {
+  int number = 0;
+  if (absl::SimpleAtoi(word, &number) && std::clamp(number, least, most) == number) return number;
+  return InvalidArgumentError(
+      absl::StrFormat("`%s` is no number from %d to %d", word, least, most));
+}
+
+absl::StatusOr<absl::Duration> ParseTime(const std::string& word, absl::Duration most) {
+  absl::Duration time;
+  const bool is_time = absl::ParseDuration(AsciiStrToLower(word), &time);
+  if (is_time && std::clamp(time, absl::ZeroDuration(), most) == time) return time;
+  return InvalidArgumentError(absl::StrFormat("`%s` is no time like 200ms or 1.5s, of at most %ds",
+                                              word, absl::ToInt64Seconds(most)));
+}
+
+absl::Status UnknownWord(const std::string& kind, const std::string& word, const Words& known) {
+  const std::string nearest = NearestWord(word, known);
+  const std::string hint = nearest.empty() ? "There are: " + absl::StrJoin(known, ", ")
+                                           : "Did you mean `" + nearest + "`?";
+  return InvalidArgumentError(absl::StrFormat("there is no %s `%s`. %s", kind, word, hint));
+}
+
+Words HeaderWords() {
+  return {"play", "lab", "title", "servers", "clients", "option", "from", "say"};
+}
+
+}  // namespace tests::play

@@ -1,0 +1,15 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Scenarios for lab 2.
+
+#include "tests/raft/play/raft_adapter.h"
+
+namespace tests::play {
+
+[[maybe_unused]] static const bool has_scenarios =
+    RegisterScenarios({.folder = "raft",
+                       .dialect = {.lab = "2", .options = {"snapshots", "steady", "symptoms"}},
+                       .boot = BootLog,
+                       .adapt = AdaptLog});
+
+}  // namespace tests::play
