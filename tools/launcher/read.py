@@ -11,12 +11,18 @@ from handout.problem import Fault, Problem, say
 from tools.launcher.call import Call
 from tools.launcher.processes import open_in_browser
 
+_HEADING = re.compile(r"<(h[1-6])>(.*?)</\1>")
 _HEAD = """<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{title}</title>
 <style>
 body {{ font: 17px/1.55 system-ui, sans-serif; max-width: 52em; margin: 2em auto; padding: 0 1em; color: #1d2330; }}
 img {{ max-width: 100%; }} pre {{ overflow-x: auto; padding: .8em; background: #f3f4f7; }} code {{ font-size: .88em; }}
 table {{ border-collapse: collapse; display: block; overflow-x: auto; }}
 td, th {{ border: 1px solid #d5d9e2; padding: .3em .6em; text-align: left; }}
+nav {{ font-size: .88em; padding: .6em 1em; background: #f3f4f7; }} nav a {{ display: block; text-decoration: none; }}
+nav div {{ columns: 16em; }} nav .h3 {{ padding-left: 1.2em; }}
+@media (min-width: 94em) {{
+  nav {{ position: fixed; top: 1em; left: 1em; width: 16em; max-height: 90vh; overflow-y: auto; }}
+}}
 .plain {{ white-space: pre-wrap; font: 14px/1.5 monospace; }}
 </style>
 """
@@ -25,18 +31,37 @@ td, th {{ border: 1px solid #d5d9e2; padding: .3em .6em; text-align: left; }}
 def as_html(markdown: str) -> str:
     markdown = re.sub(r"<!--.*?-->", "", re.sub(r"^<!--[^>\n]*-->\n", "", markdown, flags=re.MULTILINE))
     head = _HEAD.format(title=html.escape(markdown.partition("\n")[0].lstrip("# ")))
-    if not shutil.which("cmark-gfm"):  # the text stays as it is, but has its figures
-        text = re.sub(r"!\[([^]]*)\]\(([\w./-]+)\)", r'<img alt="\1" src="\2">', html.escape(markdown))
-        return f'{head}<div class="plain">{text}</div>'
+    if not shutil.which("cmark-gfm"):
+        return f'{head}<div class="plain">{_with_contents(_as_plain_text(markdown))}</div>'
     body = subprocess.run(["cmark-gfm", "--extension", "table"], input=markdown, stdout=subprocess.PIPE, encoding="utf-8",
                           check=True).stdout
-    body = re.sub(r'(href="[\w./-]+)\.md', r"\1.html", body)
-    return head + re.sub(r"<(h[1-6])>(.*?)(?=</\1>)", _with_anchor, body)
+    return head + _with_contents(re.sub(r'(href="[\w./-]+)\.md', r"\1.html", body))
 
 
-def _with_anchor(heading: re.Match[str]) -> str:
-    words = re.sub(r"<.*?>|&\w+;|[^\w -]", "", heading[2].lower())
-    return f'<{heading[1]} id="{words.replace(" ", "-")}">{heading[2]}'
+def _as_plain_text(markdown: str) -> str:
+    """Without a renderer the text stays as it is, but has its figures and headings."""
+    def as_heading(found: re.Match[str]) -> str:
+        if not found["marks"]:  # a block of code, in which # begins a comment
+            return found[0]
+        level = len(found["marks"])
+        return f"<h{level}>{found['title']}</h{level}>"
+
+    text = re.sub(r"!\[([^]]*)\]\(([\w./-]+)\)", r'<img alt="\1" src="\2">', html.escape(markdown))
+    return re.sub(r"(?ms)^```.*?^```|^(?P<marks>#{1,6}) (?P<title>[^\n]*)\n*", as_heading, text)
+
+
+def _with_contents(body: str) -> str:
+    """Gives each heading its anchor, and lists the sections below the title."""
+    links = [f'<a class="{tag}" href="#{_anchor_of(title)}">{re.sub("<.*?>", "", title)}</a>'
+             for tag, title in _HEADING.findall(body) if tag in ("h2", "h3")]
+    body = _HEADING.sub(lambda found: f'<{found[1]} id="{_anchor_of(found[2])}">{found[2]}</{found[1]}>', body)
+    if not links:
+        return body
+    return body.replace("</h1>", f"</h1><nav><b>Contents</b><div>{''.join(links)}</div></nav>", 1)
+
+
+def _anchor_of(title: str) -> str:
+    return re.sub(r"<.*?>|&#?\w+;|[^\w -]", "", title.lower()).replace(" ", "-")
 
 
 def write_pages(root: Path, out: Path) -> None:
