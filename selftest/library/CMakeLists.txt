@@ -12,6 +12,13 @@ raftlab_program(mended_example_tests ${CMAKE_CURRENT_BINARY_DIR}/mended_register
 target_include_directories(mended_example_tests PRIVATE ${example})
 set(example ${PROJECT_SOURCE_DIR}/examples/primary_backup)
 raftlab_program(primary_backup_tests "${example}/primary_backup.cc;${example}/primary_backup_test.cc" raftlab::harness)
+# The walk of docs/library.md: its program is the page's first block of C++.
+set(page ${PROJECT_SOURCE_DIR}/docs/library.md)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page})
+file(READ ${page} text)
+string(REGEX MATCH "```cpp\n([^`]*)```" text "${text}")
+file(CONFIGURE OUTPUT counter_test.cc @ONLY CONTENT "@CMAKE_MATCH_1@")
+raftlab_program(counter_tests ${CMAKE_CURRENT_BINARY_DIR}/counter_test.cc raftlab::harness)
 # Small servers and tests, of which many fail on purpose.
 add_executable(probes probes.cc)
 target_link_libraries(probes PRIVATE raftlab::harness)

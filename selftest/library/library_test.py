@@ -19,6 +19,9 @@ BUILD = Path(sys.argv[1]).resolve()
 LABS = [manifest.parent.name for manifest in ROOT.glob("*/lab.json")]
 SEEDS = "200"
 
+# The blocks of the manual's walk, by their language.
+WALK = dict(re.findall(r"```(\w+)\n(.*?)```", (ROOT / "docs/library.md").read_text().split("\n## ")[1], re.DOTALL))
+
 # A project with its own flags, and with targets that have the names of ours.
 PARENT = """cmake_minimum_required(VERSION 3.25)
 project(parent LANGUAGES CXX)
@@ -70,6 +73,21 @@ class Project(unittest.TestCase):
         hashes: list[str] = re.findall(r"hash ([0-9a-f]{16})", replayed)
         return hashes[0]
 
+    def begin_walk(self, prefix: Path) -> list[str]:
+        """Writes the walk's files, and types its first command, which configures. Returns the other commands."""
+        (self.work / "CMakeLists.txt").write_text(WALK["cmake"])
+        (self.work / "counter_test.cc").write_text(WALK["cpp"])
+        configure, *others = WALK["sh"].splitlines()
+        self.type("sh", "-c", configure.replace("$HOME/.local", shlex.quote(str(prefix))))
+        return others
+
+    def expect_report_of_walk(self, command: str) -> None:
+        report = self.type("sh", "-c", command, code=1)
+        quoted = [line.strip() for line in WALK["text"].splitlines() if line.strip() != "..."]
+        self.assertGreater(len(quoted), 3)
+        for line in quoted:
+            self.assertIn(line, report)
+
     def expect_same_bug_and_mend_it(self) -> None:
         program = self.work / "build/register_tests"
         self.build()
@@ -83,6 +101,12 @@ class Project(unittest.TestCase):
 class InTree(Project):
     def test_a_seed_finds_the_bug(self) -> None:
         self.expect_bug(BUILD / "selftest/library/example_tests")
+
+    def test_the_walk_of_the_manual_finds_its_bug(self) -> None:
+        """This build has compiled the walk's program already. The class Installed also types the build command."""
+        _, run = self.begin_walk(self.install_and_move())
+        shutil.copy(BUILD / "selftest/library/counter_tests", self.work / "build")
+        self.expect_report_of_walk(run)
 
     def test_the_mended_example_passes(self) -> None:
         self.assertIn("PASSED  ] 1 test", self.type(BUILD / "selftest/library/mended_example_tests", "--seeds", SEEDS))
@@ -206,6 +230,13 @@ class Installed(Project):
         source.write_text(source.read_text().replace("{ new Server(image); }", "{ std::abort(); }"))
         self.build()
         self.assertRegex(self.type("build/register_tests", code=1), r"/register\.cc:\d+\s+raftlab_program")
+
+    def test_the_walk_of_the_manual(self) -> None:
+        build, run = self.begin_walk(self.install_and_move())
+        self.type("sh", "-c", build)
+        self.expect_report_of_walk(run)
+        (self.work / "counter_test.cc").write_text(WALK["cpp"].replace("// if (", "if ("))
+        self.type("sh", "-c", f"{build} && {run}")
 
     def test_address_sanitizer(self) -> None:
         example = self.other_example()
