@@ -8,12 +8,10 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
+#include "runner/hopeless.h"
 
 namespace grading {
 namespace {
-
-// A test that never passes stops after this many seeds. A hang costs seconds, so one is enough.
-constexpr size_t kSeedsWithoutPass = 5;
 
 // Fewer seeds prove too little. These seeds run even after the budget, up to kLongestOvertime.
 constexpr size_t kLeastSeeds = 5;
@@ -89,11 +87,7 @@ void Rounds::Take(grading::Run run) {
 void Rounds::DropHopeless(const std::set<std::string>& stuck) {
   std::erase_if(campaign_.tests, [&](const Test& test) {
     const TestResult& result = results_[index_.at(test.name)];
-    const auto runs = result.runs.size();
-    const auto hangs = std::ranges::count(result.runs, Verdict::kHang, &grading::Run::LastVerdict);
-    const bool hopeless = result.losses() == static_cast<int>(runs) &&
-                          (runs >= kSeedsWithoutPass || stuck.contains(test.name) ||
-                           hangs == std::ssize(result.runs));
+    const bool hopeless = KeepsFailing(result) || stuck.contains(test.name);
     if (hopeless) dropped_.push_back(test.name);
     return hopeless;
   });

@@ -39,7 +39,7 @@ tool=$lab expect 0 'docs/points.md' grade --help
 
 # Failures.
 with FAKE_RULES='Raft2B.Backup:4:safety;Raft2B.Backup:7:liveness;Raft2B.Count:2:skip'
-expect 1 'failed so: Raft2B.Backup (1 of 10)' test 2B
+expect 1 'also failed with this rule: Raft2B.Backup (1 of 10)' test 2B
 expect 1 'replay it: ./lab replay Raft2B.Backup --seed 4 --strategy fifo' test 2B --strategy fifo
 expect 0 '9/9' test Count
 expect 0 'It counts neither for nor against you' test Count
@@ -49,6 +49,54 @@ expect 1 'contract' test Backup --junit "$work/junit.xml" --json "$work/results.
 grep -q $'\x1b' "$work/said" && fail "an escape reached the terminal"
 grep -q 'schema": "raftlab-results-2' "$work/results.json" || fail "no JSON"
 grep -q '<failure type="contract"' "$work/junit.xml" || fail "no JUnit"
+
+# Hopeless tests get no more seeds, unless the user has named the seeds.
+mkdir "$work/root/build"
+with FAKE_RULES='Raft2A.ReElection:*:safety'
+expect 1 '3 tests, 25 runs' test 2A
+says '1 test failed in each run, and got no more seeds'
+says '2A: 54.0 of'
+expect 1 '1 test, 5 runs' test --failed
+expect 1 '3 tests, 30 runs' test 2A --seeds 10
+says '2A: 54.0 of'
+with FAKE_RULES='*:5:pass;Raft2A.ReElection:*:safety'
+expect 1 '3 tests, 30 runs' test 2A
+with FAKE_RULES='Raft2A.ReElection:*:hang'
+expect 1 '3 tests, 21 runs' test 2A
+with FAKE_RULES='Raft2B.Count:*:pass;Raft2B.Backup:*:crash;*:*:safety'
+expect 1 '10 tests, 19 runs' test 2B
+expect 1 '10 tests, 100 runs' test 2B --seeds 10
+
+# A terminal gets the first report while a later run has not ended. Ctrl-C then repeats no report.
+with FAKE_RULES='Raft2A.InitialElection:1:safety;Raft2A.ReElection:1:mute'
+exits 0 timeout 60 python3 -c '
+import os, pty, sys
+def interrupt_at_report(terminal):
+    text = os.read(terminal, 1 << 16)
+    if b"wanted 1" in text:
+        os.write(terminal, b"\x03")
+    return text
+pty.spawn(sys.argv[1:], interrupt_at_report)' "$tool" test 2A --jobs 1 </dev/null
+says 'Interrupted: '
+[[ $(grep -c 'wanted 1' "$work/said") == 1 ]] || fail "the first report does not come once"
+with FAKE_RULES='Raft2A.ReElection:*:safety'
+exits 0 python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$tool" test 2A --jobs 1 </dev/null
+says 'Its report is above.'
+
+# A step that a run has shown is never missing again.
+mkdir -p "$work/root/handout/pages/steps" && touch "$work/root/MANIFEST.sha256"
+echo '[{"title": "leading", "text": ["Lead."], "passes": ["Raft2A.ReElection"], "reaches": [], "keeps": []}]' \
+  >"$work/root/handout/pages/steps/2A.json"
+expect 1 'Next: step 1, leading.' test 2A
+FAKE_RULES='' expect 0 '1 passed' test ReElection
+expect 1 'wanted 1' test 2A
+grep -q 'Next: step' "$work/said" && fail "a step that has passed is missing"
+# The folder of an earlier release has only its last points.
+FAKE_RULES='' expect 0 '2A: 100.0' test 2A
+rm "$work/root/build/seen_steps.txt"
+expect 1 'wanted 1' test 2A
+grep -q 'Next: step' "$work/said" && fail "a step is missing after full points"
+rm -r "$work/root"/{build,handout,MANIFEST.sha256}
 
 # Framework faults.
 with FAKE_RULES='Raft2A.ReElection:3:die'

@@ -159,7 +159,7 @@ int main(int argc, char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   const std::string first = arguments.empty() ? "" : arguments.front();
   if (first == "--list") return List();
-  if (first == "--worker") return Work(std::stoul(arguments.back()));
+  if (first == "--worker") return Work(std::stoul(arguments.at(2)));
   if (first == "--replay") {
     std::cout << absl::StrJoin(arguments, " ") << "\n";
     return VerdictOf(arguments[1], std::stoull(arguments[3])) == "pass" ? 0 : 1;

@@ -52,7 +52,7 @@ TEST(ScreenTest, ShowsTheFirstBrokenRuleOfThatRun) {
   result.runs.front().behind = BrokenBy("Raft2B.Effect", "2B", Verdict::kSafety, "logs").runs;
   result.runs.front().behind.front().test = "Raft2B.Cause";
   const std::string screen = ScreenOf({result});
-  EXPECT_THAT(screen, HasSubstr("Mend this first: votes, which comes before logs"));
+  EXPECT_THAT(screen, HasSubstr("Fix this first: votes, which comes before logs"));
   EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Cause"));
 }
 
@@ -92,6 +92,21 @@ TEST(StuckTestsTest, TwoThirdsOfAStageMustWaitInVainByOneRule) {
   EXPECT_THAT(StuckTests(FirstSeed(7, Verdict::kLiveness)), IsEmpty());
   EXPECT_THAT(StuckTests(FirstSeed(12, Verdict::kLiveness, /*rules=*/2)), IsEmpty());
   EXPECT_THAT(StuckTests(FirstSeed(12, Verdict::kSafety)), IsEmpty());
+}
+
+bool IsFlood(Verdict verdict, uint64_t events, int runs) {
+  FloodWatch watch({{.test = "Raft2A.One", .rpcs = 200}});
+  for (int i = 0; i < runs; ++i)
+    watch.Note({.test = "Raft2A.One", .verdict = verdict, .events = events});
+  return watch.has_flood();
+}
+
+TEST(FloodWatchTest, NeedsSeveralLongRunsAndABrokenBudget) {
+  EXPECT_TRUE(IsFlood(Verdict::kBudget, 50'000, 3));
+  EXPECT_FALSE(IsFlood(Verdict::kBudget, 50'000, 2));
+  EXPECT_FALSE(IsFlood(Verdict::kBudget, 5'000, 3));
+  EXPECT_FALSE(IsFlood(Verdict::kLiveness, 50'000, 3));
+  EXPECT_FALSE(IsFlood(kPass, 50'000, 3));
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ constexpr Verdict kStuck = Verdict::kLiveness;
 std::vector<PageStep> ThreeSteps() {
   return {{.title = "asking", .text = {"Write `Ask()`."}, .reaches = {"asks"}},
           {.title = "new terms", .text = {"Step down."}, .keeps = {"terms"}},
-          {.title = "leading", .text = {"Lead."}, .passes = {"Raft2A.Leads"}}};
+          {.title = "leading", .text = {"Lead."}, .passes = {"Raft2A.Leads"}, .keeps = {"elects"}}};
 }
 
 // 0 if all steps work.
@@ -28,7 +28,9 @@ size_t NextStep(const std::vector<Verdict>& verdicts, const std::set<std::string
   for (Run& run : results.tests.front().runs) {
     if (run.verdict != kPass) run.rule = {.id = rule, .stage = "2A"};
   }
-  return FindMissingStep("2A", ThreeSteps(), results, reached).value_or(MissingStep()).number;
+  return FindMissingStep("2A", ThreeSteps(), results, SeenSteps(ThreeSteps(), results, reached))
+      .value_or(MissingStep())
+      .number;
 }
 
 TEST(StepsTest, TheFirstStepWithoutItsSignsIsNext) {
@@ -39,23 +41,27 @@ TEST(StepsTest, TheFirstStepWithoutItsSignsIsNext) {
 
 TEST(StepsTest, AnotherDesignNeedNotReachTheSituations) { EXPECT_EQ(NextStep({kPass}, {}), 0); }
 
-TEST(StepsTest, ARareFailureIsNoMissingStep) { EXPECT_EQ(NextStep({kPass, kStuck, kPass}, {}), 0); }
+TEST(StepsTest, OnePassShowsTheStep) { EXPECT_EQ(NextStep({kStuck, kStuck, kPass}, {}), 0); }
+
+TEST(StepsTest, AFailureOfAnotherKindIsNoMissingStep) {
+  EXPECT_EQ(NextStep({kStuck}, {"asks"}, "same-entry"), 0);
+}
 
 TEST(StepsTest, TellsWhatWorks) {
   EXPECT_EQ(StepText({"2A", 1, ThreeSteps()[0]}),
-            "\n2A: No step works yet. Next: step 1, asking.\n  Write Ask().\n");
+            "\n2A: No step works yet. Next: step 1, asking.\n  Write Ask().\n"
+            "Follow the guess of a report only if you have written this step.\n");
   EXPECT_THAT(StepText({"2A", 4, ThreeSteps()[2]}),
               testing::HasSubstr("Steps 1 to 3 work. Next: step 4, leading."));
 }
 
-TEST(StepsTest, AMissingStepReplacesOnlyTheGuess) {
-  Results results = MakeResults({MakeResult("Raft2A.Leads", "2A", {kStuck})});
-  std::string& report = results.tests.front().runs.front().report;
-  report = "no leader\n  where to look:\n    Our guess: the\n    timer.\n  replay: here\n";
-  BlameStep({"2A", 3, ThreeSteps()[2]}, &results);
-  EXPECT_THAT(report, testing::StartsWith("no leader\n  where to look:\n    Step 3 of page 2A"));
-  EXPECT_THAT(report, testing::Not(testing::HasSubstr("timer")));
-  EXPECT_THAT(report, testing::EndsWith("\n  replay: here\n"));
+TEST(StepsTest, AMistakeInASeenStepBlamesNoLaterStep) {
+  const std::vector<PageStep> steps = {{.title = "one", .passes = {"Raft2A.One"}},
+                                       {.title = "two", .passes = {"Raft2A.Two"}}};
+  const Results results = MakeResults(
+      {MakeResult("Raft2A.One", "2A", {kStuck}), MakeResult("Raft2A.Two", "2A", {kStuck})});
+  EXPECT_TRUE(FindMissingStep("2A", steps, results, {}).has_value());
+  EXPECT_FALSE(FindMissingStep("2A", steps, results, {"one"}).has_value());
 }
 
 }  // namespace

@@ -7,3 +7,9 @@ raftlab_check(one_ablation NEEDS python3 bwrap COMMAND ${ablations} ${tool} MB_*
 raftlab_check(ablations LONG NEEDS python3 bwrap COMMAND ${ablations} ${tool})
 # Grading hundreds of known bugs takes hours.
 raftlab_check(ablations_and_bugs SOAK NEEDS python3 bwrap COMMAND ${ablations} ${tool} --bugs 20)
+
+set(next_step python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/next_step_test.py)
+raftlab_check(unwritten_steps_fit NEEDS python3 COMMAND ${next_step} --fit)
+if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab start uses that build
+  raftlab_check(next_step LONG NEEDS python3 COMMAND ${next_step})
+endif()

@@ -35,13 +35,22 @@ class StepsTest(unittest.TestCase):
     def test_each_step_has_signs_that_exist(self):
         tables = load_tables()
         for stage, steps in STEPS.items():
+            rules = [rule for each in lab_of(stage, LABS).stages if each <= stage for rule in tables.of_stage(each)]
             known = {"passes": {test["name"] for test in rows_of(stage, "--list") if test["stage"] == stage and not test["hidden"]},
                      "reaches": {situation["id"] for situation in rows_of(stage, "--list-situations")},
-                     "keeps": {rule.id for rule in tables.of_stage(stage)}}
+                     "keeps": {rule.id for rule in rules}}
             for step in steps:
                 with self.subTest(stage=stage, step=step["title"]):
-                    self.assertTrue(step["passes"] or step["reaches"], "an empty skeleton keeps most rules")
+                    self.assertTrue(step["keeps"], "each failure would look like this missing step")
                     self.assertEqual([name for kind in known for name in step[kind] if name not in known[kind]], [])
+
+    def test_each_step_names_files_of_the_skeleton(self):
+        for stage, steps in STEPS.items():
+            skeleton = skeleton_of(lab_of(stage, LABS), stage)
+            for step in steps:
+                files = re.findall(r"`([\w/]+\.(?:cc|h))`", " ".join(step["text"]))
+                self.assertTrue(files, step["title"])
+                self.assertEqual([path for path in files if path not in skeleton], [], stage)
 
     def test_each_empty_function_is_in_a_step(self):
         for stage, steps in STEPS.items():

@@ -9,6 +9,7 @@
 #include <iostream>
 #include <map>
 #include <poll.h>
+#include <set>
 #include <signal.h>
 #include <string>
 #include <sys/signalfd.h>
@@ -41,6 +42,7 @@ struct StartedJob {
   const LabTest* test = nullptr;
   sim::RunOptions options;
   sim::ChildRun run;
+  bool needs_report = true;  // known when the run has ended
 };
 
 void Print(const Answer& answer) { std::cout << labgob::ToLine(answer) << std::flush; }
@@ -54,6 +56,10 @@ void AnswerUnknown(int64_t id, const std::string& why) {
 }
 
 std::string Text(std::string_view view) { return std::string(view); }
+
+std::string PlaceOfFailure(const sim::RunResult& result) {
+  return result.backtrace.empty() ? "" : result.backtrace.front();
+}
 
 Run RecordOf(const StartedJob& started, const ConfirmedRun& run) {
   const sim::RunResult& result = run.result;
@@ -70,7 +76,7 @@ Run RecordOf(const StartedJob& started, const ConfirmedRun& run) {
           .verdict = result.verdict,
           .message = result.message,
           .rule = result.rule,
-          .place = result.backtrace.empty() ? "" : result.backtrace.front(),
+          .place = PlaceOfFailure(result),
           .may_be_memory_error = result.may_be_memory_error,
           .report = run.report,
           .hash = absl::StrFormat("%016x", result.hash),
@@ -99,12 +105,32 @@ sim::RunResult EndedBy(const sim::Slip& slip, const sim::RunResult& whole) {
           .real_micros = whole.real_micros};
 }
 
+// True if the run has failed, and each of its failures is among `reported`.
+bool IsReported(const Job& job, const sim::RunResult& whole,
+                const std::set<std::string>& reported) {
+  // Here the repeat also decides points: it may find a race, or show that the machine was only busy.
+  const bool may_be_accident = whole.by_real_clock || whole.verdict == sim::Verdict::kHang;
+  if (may_be_accident || job.race_is_rule) return false;
+  for (const sim::Slip& slip : whole.slips) {
+    if (!reported.contains(KeyOfFailure(job.test, slip.rule.id, ""))) return false;
+  }
+  if (whole.verdict == sim::Verdict::kPass) return !whole.slips.empty();
+  if (whole.rule.id.empty()) return false;
+  return reported.contains(KeyOfFailure(job.test, whole.rule.id, PlaceOfFailure(whole)));
+}
+
+ConfirmedRun ConfirmIfNeeded(const StartedJob& started, const sim::RunOptions& options,
+                             const sim::RunResult& result) {
+  if (!started.needs_report) return {.result = result};
+  return Confirm(*started.test, options, result);
+}
+
 // Confirms the first broken rule of the run, which may have gone on after that rule.
 ConfirmedRun ConfirmFirst(const StartedJob& started, const sim::RunResult& whole) {
-  if (whole.slips.empty()) return Confirm(*started.test, started.options, whole);
+  if (whole.slips.empty()) return ConfirmIfNeeded(started, started.options, whole);
   sim::RunOptions options = started.options;
   options.variation.stop_at.clear();
-  return Confirm(*started.test, options, EndedBy(whole.slips.front(), whole));
+  return ConfirmIfNeeded(started, options, EndedBy(whole.slips.front(), whole));
 }
 
 // Adds the rest of a run that went on after its first broken rule. Only its end gets a report,
@@ -127,7 +153,7 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
     first->behind.back().is_excused = true;
   }
   if (whole.verdict == sim::Verdict::kPass) return;
-  ConfirmedRun end = Confirm(*started.test, started.options, whole);
+  ConfirmedRun end = ConfirmIfNeeded(started, started.options, whole);
   if (end.result.verdict == sim::Verdict::kPass) return;
   end.stop_at = started.options.variation.stop_at;
   end.result.warnings.clear();
@@ -203,7 +229,8 @@ void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
 }
 
 // Answers every job whose first run has ended; does not wait. `reached` may be empty.
-void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* running) {
+void FinishEnded(const std::string& reached, const std::set<std::string>& reported,
+                 std::map<pid_t, StartedJob>* running) {
   while (true) {
     siginfo_t info{};
     if (waitid(P_ALL, 0, &info, WEXITED | WNOWAIT | WNOHANG) != 0 || info.si_pid == 0) return;
@@ -215,6 +242,7 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
     StartedJob started = std::move(it->second);
     running->erase(it);
     const sim::RunResult whole = started.run.Collect();
+    started.needs_report = !IsReported(started.job, whole, reported);
     const ConfirmedRun run = ConfirmFirst(started, whole);
     if (!reached.empty()) {
       std::ofstream(reached, std::ios::app)
@@ -296,6 +324,10 @@ int ServeJobs(const std::vector<std::string>& arguments) {
   }
   const auto file = std::find(arguments.begin(), arguments.end(), "--reached");
   const std::string reached = arguments.end() - file > 1 ? *(file + 1) : "";
+  std::set<std::string> reported;
+  for (size_t i = 1; i < arguments.size(); ++i) {
+    if (arguments[i - 1] == "--reported") reported.insert(arguments[i]);
+  }
   // A descriptor becomes readable when a child ends, so that one poll waits for children and jobs.
   sigset_t child_ended;
   sigemptyset(&child_ended);
@@ -313,7 +345,7 @@ int ServeJobs(const std::vector<std::string>& arguments) {
     signalfd_siginfo signal;
     while (read(children, &signal, sizeof(signal)) > 0) {
     }
-    FinishEnded(reached, &running);
+    FinishEnded(reached, reported, &running);
     if (wait[1].revents != 0) lines.Read();
   }
   return 0;

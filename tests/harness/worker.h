@@ -15,6 +15,13 @@ int ListTests();
 int ListSituations();
 int ServeJobs(const std::vector<std::string>& arguments);
 
+// With `--reported KEY`, which may come many times, the caller says that it has a report of this failure.
+// The worker does not repeat a run that has only such failures, so its answer has no report.
+inline std::string KeyOfFailure(const std::string& test, const std::string& rule,
+                                const std::string& place) {
+  return test + " " + rule + " " + place;
+}
+
 }  // namespace tests
 
 #endif  // RAFTLAB_TESTS_HARNESS_WORKER_H_

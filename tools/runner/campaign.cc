@@ -15,12 +15,14 @@
 #include "runner/names.h"
 #include "runner/pool.h"
 #include "runner/results/by_mistake.h"
+#include "runner/results/causes.h"
 #include "runner/results/json_report.h"
 #include "runner/results/junit_report.h"
 #include "runner/results/points.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
+#include "tests/harness/worker.h"
 
 namespace grading {
 namespace {
@@ -35,6 +37,7 @@ class LiveTable {
         prints_table_(campaign.prints_table),
         prints_reports_(campaign.prints_reports),
         may_print_(campaign.may_print),
+        print_first_failure_(campaign.print_first_failure),
         table_(campaign.tests, UseColour()),
         bar_(static_cast<int>(campaign.tests.size() * seeds_)) {
     for (const Test& test : campaign.tests) {
@@ -46,23 +49,21 @@ class LiveTable {
 
   void Add(Run run) {
     ++done_;
-    if (IsFailure(run.verdict) && failed_++ == 0 && prints_reports_ && Open()) {
-      bar_.Clear();
-      Print(FirstFailureText(run, strategy_, UseColour()));
-    }
+    if (IsFailure(run.verdict) && failed_++ == 0) PrintFirstFailure(run);
     TestResult& result = results_[index_.at(run.test)];
     result.runs.push_back(std::move(run));
     while (next_ < results_.size() && IsComplete(results_[next_])) PrintNext();
     Idle();
   }
 
-  // Call this after the first seed.
-  const std::set<std::string>& FindStuckTests() {
-    stuck_ = StuckTests(results_);
-    done_ += static_cast<int>(stuck_.size() * (seeds_ - 1));
-    return stuck_;
+  // The test gets no more runs.
+  void Stop(const std::string& test) {
+    if (!stopped_.insert(test).second) return;
+    done_ += static_cast<int>(seeds_ - results_[index_.at(test)].runs.size());
   }
 
+  bool is_stopped(const Test& test) const { return stopped_.contains(test.name); }
+  const std::vector<TestResult>& results() const { return results_; }
   bool has_failure() const { return failed_ > 0; }
 
   void Idle() {
@@ -86,8 +87,16 @@ class LiveTable {
     return *is_open_;
   }
 
+  void PrintFirstFailure(const Run& run) {
+    const bool is_wanted = prints_reports_ || print_first_failure_;
+    if (!is_wanted || !Open()) return;
+    bar_.Clear();
+    if (print_first_failure_) return print_first_failure_(run);
+    Print(FirstFailureText(run, strategy_, UseColour()));
+  }
+
   bool IsComplete(const TestResult& result) const {
-    return result.runs.size() == seeds_ || stuck_.contains(result.test.name);
+    return result.runs.size() == seeds_ || is_stopped(result.test);
   }
 
   void PrintNext() {
@@ -103,13 +112,14 @@ class LiveTable {
   const bool prints_table_;
   const bool prints_reports_;
   const std::function<bool(const Results*)> may_print_;
+  const std::function<void(const Run&)> print_first_failure_;
   std::optional<bool> is_open_;
   const TestTable table_;
   ProgressBar bar_;
   std::vector<TestResult> results_;
   std::map<std::string, size_t> index_;  // in results_, by test name
   size_t next_ = 0;                      // the first result without a row
-  std::set<std::string> stuck_;
+  std::set<std::string> stopped_;
   int done_ = 0;
   int failed_ = 0;
 };
@@ -138,25 +148,66 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
   return jobs;
 }
 
-}  // namespace
-
-std::set<std::string> StuckTests(const std::vector<TestResult>& results) {
-  constexpr size_t kFewestTests = 6;
-  std::map<std::string, size_t> tests;                                          // by stage
-  std::map<std::pair<std::string, std::string>, std::set<std::string>> waited;  // by stage and rule
-  for (const TestResult& result : results) {
-    ++tests[result.test.stage];
-    const Run* const loss = result.FirstLoss();
-    if (loss == nullptr || loss->verdict != Verdict::kLiveness) continue;
-    waited[{result.test.stage, loss->rule.id}].insert(result.test.name);
+// Tells the workers of a round which failures need no further report (tests/harness/worker.h).
+void NameReportedFailures(const std::vector<TestResult>& results, const Site& site,
+                          Campaign* round) {
+  for (const Cause& cause : FindCauses(results)) {
+    for (const Cause::In& in : cause.tests) {
+      const Test& test = in.test->test;
+      round->launches.try_emplace(test.program, Launch{site.ProgramPath(test.program)});
+      std::vector<std::string>& arguments = round->launches[test.program].arguments;
+      arguments.insert(
+          arguments.begin(),
+          {"--reported", tests::KeyOfFailure(test.name, in.first->rule.id, in.first->place)});
+    }
   }
-  std::set<std::string> stuck;
-  for (auto& [key, names] : waited) {
-    if (names.size() >= kFewestTests && 3 * names.size() >= 2 * tests[key.first])
-      stuck.merge(names);
-  }
-  return stuck;
 }
+
+// Runs the seeds at the places from `begin` to before `end`, for each test that is not stopped.
+absl::Status RunRound(const Campaign& campaign, const Site& site, size_t begin, size_t end,
+                      LiveTable* live) {
+  Campaign round = campaign;
+  std::erase_if(round.tests, [live](const Test& test) { return live->is_stopped(test); });
+  round.first_place = begin;
+  round.all_seeds = campaign.seeds.size();
+  round.seeds = {campaign.seeds.begin() + static_cast<ptrdiff_t>(begin),
+                 campaign.seeds.begin() + static_cast<ptrdiff_t>(end)};
+  if (campaign.stops_at_failure) round.go_on = [live] { return !live->has_failure(); };
+  if (!campaign.needs_all_reports) NameReportedFailures(live->results(), site, &round);
+  return RunPools(
+      round, site, [live](Run run) { live->Add(std::move(run)); }, [live] { live->Idle(); });
+}
+
+void StopHopelessTests(const Campaign& campaign, size_t seeds_done, LiveTable* live) {
+  if (seeds_done == 1) {
+    for (const std::string& test : StuckTests(live->results())) live->Stop(test);
+  }
+  if (!campaign.stops_hopeless_tests) return;
+  if (seeds_done == 1) {
+    for (const std::string& test : TestsOfBrokenStages(live->results())) live->Stop(test);
+  }
+  for (const TestResult& result : live->results()) {
+    if (KeepsFailing(result)) live->Stop(result.test.name);
+  }
+}
+
+// Tests are stopped only between rounds, so the results do not depend on the order in which runs end.
+absl::Status RunRounds(const Campaign& campaign, const Site& site, LiveTable* live) {
+  const size_t seeds = campaign.seeds.size();
+  size_t end = 1;
+  for (size_t begin = 0; begin < seeds;) {
+    if (absl::Status status = RunRound(campaign, site, begin, end, live); !status.ok())
+      return status;
+    StopHopelessTests(campaign, end, live);
+    const bool may_stop_more =
+        campaign.stops_hopeless_tests && std::ranges::any_of(live->results(), HasOnlyLosses);
+    begin = end;
+    end = may_stop_more && begin < kSeedsWithoutPass ? std::min(kSeedsWithoutPass, seeds) : seeds;
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
 
 void PrintReports(const Results& results) {
   Print(CausesText(results, UseColour()));
@@ -257,24 +308,9 @@ Results RunCampaign(const Campaign& campaign, const Site& site) {
   const absl::Time start = absl::Now();
   CatchInterrupts();
   LiveTable live(campaign);
-  const auto run = [&](const Campaign& part) {
-    return RunPools(
-        part, site, [&](Run done) { live.Add(std::move(done)); }, [&] { live.Idle(); });
-  };
-  Campaign part = campaign;
-  part.all_seeds = campaign.seeds.size();
-  part.seeds.resize(1);
-  if (campaign.stops_at_failure) part.go_on = [&live] { return !live.has_failure(); };
-  absl::Status status = run(part);
-  if (status.ok() && campaign.seeds.size() > 1) {
-    const std::set<std::string>& stuck = live.FindStuckTests();
-    std::erase_if(part.tests, [&stuck](const Test& test) { return stuck.contains(test.name); });
-    part.first_place = 1;
-    part.seeds = {campaign.seeds.begin() + 1, campaign.seeds.end()};
-    status = run(part);
-  }
+  const absl::Status status = RunRounds(campaign, site, &live);
   results.tests = live.Finish();
-  if (campaign.stops_at_failure)
+  if (campaign.stops_at_failure || (campaign.go_on && !campaign.go_on()))
     std::erase_if(results.tests, [](const TestResult& test) { return test.runs.empty(); });
   results.real_seconds = absl::ToDoubleSeconds(absl::Now() - start);
   results.interrupted_by = absl::IsCancelled(status) ? InterruptSignal() : 0;

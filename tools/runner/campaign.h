@@ -10,12 +10,12 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "runner/catalog.h"
+#include "runner/hopeless.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 #include "runner/system/output_file.h"
@@ -61,8 +61,15 @@ struct Campaign {
   // If set, a run starts only if this function returns true.
   std::function<bool()> go_on;
   bool stops_at_failure = false;  // the results then lack the tests that have not run
+  // Stuck tests never get a second seed. With this flag, the other rules of hopeless.h apply, too.
+  bool stops_hopeless_tests = false;
+  // A report costs several times as much as its run. Without this flag, a run may lack its report if
+  // the test has failed in the same way with an earlier seed.
+  bool needs_all_reports = true;
   // If set, may change the results before their reports are printed.
   std::function<void(Results*)> annotate;
+  // If set, prints the first failure while the other runs go on.
+  std::function<void(const Run&)> print_first_failure;
   std::function<void(const Job&, const tests::Answer&)> on_answer;  // as in PoolOptions
   // If set, is asked before the first line of the table, with null, and before the reports. After the
   // answer false, the campaign prints nothing more.
@@ -76,10 +83,6 @@ struct Campaign {
     race_is_rule = course.race_is_rule;
   }
 };
-
-// The tests that get no further seed, because the solution is stuck: with the first seed, they and most
-// other tests of their stage have waited in vain, by the same rule. REQUIRES: only that seed has run.
-std::set<std::string> StuckTests(const std::vector<TestResult>& results);
 
 // Checks the numbers and the name of the strategy. This does not need the test programs.
 absl::StatusOr<Campaign> MakeCampaign(const std::string& command, const CampaignOptions& options,

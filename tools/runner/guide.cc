@@ -3,10 +3,13 @@
 #include "runner/guide.h"
 
 #include <algorithm>
+#include <fstream>
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "runner/coverage/situations.h"
+#include "runner/last_runs.h"
 
 namespace grading {
 
@@ -19,6 +22,7 @@ absl::StatusOr<Guide> Guide::Make(const Site& site, const Catalog& catalog, Camp
     if (!steps->empty()) guide.steps_[stage.name] = *std::move(steps);
   }
   if (guide.steps_.empty()) return guide;
+  guide.Recall(site);
   auto folder = ScratchFolder::Make();
   if (!folder.ok()) return folder.status();
   guide.folder_.emplace(*std::move(folder));
@@ -32,13 +36,46 @@ absl::StatusOr<Guide> Guide::Make(const Site& site, const Catalog& catalog, Camp
   return guide;
 }
 
+void Guide::Recall(const Site& site) {
+  seen_file_ = site.root + "/build/seen_steps.txt";
+  for (const auto& [stage, steps] : steps_) seen_.try_emplace(stage);
+  std::ifstream file(seen_file_);
+  for (std::string stage, title; file >> stage && std::getline(file, title);)
+    seen_[stage].emplace(absl::StripAsciiWhitespace(title));
+  // Full points prove all steps, even if a release without that file has counted them.
+  for (const TestedStage& tested : ReadLastRuns(site).stages) {
+    if (tested.points < tested.possible || !steps_.contains(tested.name)) continue;
+    for (const PageStep& step : steps_.at(tested.name)) MarkSeen(tested.name, step.title);
+  }
+}
+
+void Guide::MarkSeen(const std::string& stage, const std::string& title) {
+  if (seen_[stage].insert(title).second)
+    std::ofstream(seen_file_, std::ios::app) << stage << " " << title << "\n";
+}
+
+void Guide::Note(const Results& results) {
+  std::map<std::string, std::string> stages;  // by test
+  for (const TestResult& result : results.tests) stages[result.test.name] = result.test.stage;
+  std::map<std::string, std::set<std::string>> reached;  // by stage
+  for (const auto& [program, file] : files_) {
+    const auto runs = ReadReachedRuns(file);
+    if (!runs.ok()) continue;  // an interrupt may have cut the last line
+    for (const tests::ReachedSituations& run : *runs)
+      reached[stages[run.test]].insert(run.ids.begin(), run.ids.end());
+  }
+  for (const auto& [stage, steps] : steps_) {
+    for (const std::string& title : SeenSteps(steps, results, reached[stage]))
+      MarkSeen(stage, title);
+  }
+}
+
 std::optional<MissingStep> Guide::Find(const std::vector<Stage>& stages,
                                        const Results& results) const {
   for (const Stage& stage : stages) {
     if (!steps_.contains(stage.name)) continue;
-    const auto reached = ReadReached(files_.at(stage.program));
-    auto missing = FindMissingStep(stage.name, steps_.at(stage.name), results,
-                                   reached.value_or(std::set<std::string>()));
+    auto missing =
+        FindMissingStep(stage.name, steps_.at(stage.name), results, seen_.at(stage.name));
     if (missing.has_value()) return missing;
   }
   return std::nullopt;

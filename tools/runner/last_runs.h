@@ -42,7 +42,7 @@ struct LastRuns {
   void Add(const Results& results, const Run* shown);
 
   std::vector<std::string> failed;  // tests that have failed when they last ran
-  std::string seeds;                // of the last command with a failure, as in "1..10"
+  std::string seeds;  // of the last command with a failure, as in "1..50"; empty for the default
   ReportedFailure reported;
   std::vector<TestedStage> stages;
 };

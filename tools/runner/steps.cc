@@ -10,53 +10,43 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "labgob/json.h"
-#include "runner/results/causes.h"
 #include "runner/results/points.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
-#include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
 
-// Null if the course has dropped the test.
-const TestResult* ResultOf(const std::string& test, const Results& results) {
-  const auto found = std::ranges::find(results.tests, test,
-                                       [](const TestResult& result) { return result.test.name; });
-  return found != results.tests.end() ? &*found : nullptr;
+bool IsTestOf(const PageStep& step, const TestResult& result) {
+  return std::ranges::count(step.passes, result.test.name) > 0;
 }
 
-bool MostlyFails(const TestResult* result) {
-  if (result == nullptr) return false;
-  const Tally tally = TallyOf(*result);
+bool MostlyFails(const TestResult& result) {
+  const Tally tally = TallyOf(result);
   return tally.failed > 0 && tally.failed >= tally.passed;
 }
 
-bool ShowsItsSigns(const PageStep& step, const std::string& stage, const Results& results,
-                   const std::set<std::string>& reached) {
-  for (const Cause& cause : FindCauses(results)) {
-    const auto is_of_stage = [&](const Cause::In& in) { return in.test->test.stage == stage; };
-    if (std::ranges::count(step.keeps, cause.name()) > 0 &&
-        std::ranges::any_of(cause.tests, is_of_stage)) {
-      return false;
-    }
+// The part of the run that fails as code without the step does, or null.
+const Run* SymptomIn(const Run& run, const PageStep& step) {
+  const bool is_typical = step.keeps.empty() || std::ranges::count(step.keeps, run.rule.id) > 0;
+  if (IsFailure(run.verdict) && is_typical) return &run;
+  for (const Run& later : run.behind) {
+    if (const Run* symptom = SymptomIn(later, step)) return symptom;
   }
-  return std::ranges::all_of(step.reaches, [&](const auto& id) { return reached.contains(id); }) &&
-         std::ranges::none_of(
-             step.passes, [&](const auto& test) { return MostlyFails(ResultOf(test, results)); });
+  return nullptr;
 }
 
-void ReplaceGuess(const std::string& text, Run* run) {
-  for (Run& later : run->behind) ReplaceGuess(text, &later);
-  const std::string title = absl::StrCat("\n  ", sim::kGuessTitle, ":\n");
-  std::string& report = run->report;
-  if (report.find(title) == std::string::npos) return;
-  const size_t begin = report.find(title) + title.size();
-  size_t end = begin;
-  while (report.compare(end, 4, "    ") == 0)
-    end = std::min(report.find('\n', end), report.size() - 1) + 1;
-  report.replace(begin, end - begin, text);
+const Run* FindSymptom(const PageStep& step, const std::string& stage, const Results& results) {
+  for (const TestResult& result : results.tests) {
+    const bool is_relevant =
+        step.passes.empty() ? result.test.stage == stage : IsTestOf(step, result);
+    if (!is_relevant) continue;
+    for (const Run& run : result.runs) {
+      if (const Run* symptom = SymptomIn(run, step)) return symptom;
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -72,46 +62,39 @@ absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const s
   return absl::InvalidArgumentError(absl::StrCat(path, ": ", steps.status().message()));
 }
 
+std::set<std::string> SeenSteps(const std::vector<PageStep>& steps, const Results& results,
+                                const std::set<std::string>& reached) {
+  std::set<std::string> seen;
+  bool is_next_seen = false;
+  for (auto step = steps.rbegin(); step != steps.rend(); ++step) {
+    const bool has_passed = std::ranges::any_of(results.tests, [&](const TestResult& result) {
+      return IsTestOf(*step, result) && TallyOf(result).passed > 0;
+    });
+    const bool has_reached = std::ranges::any_of(
+        step->reaches, [&](const std::string& id) { return reached.contains(id); });
+    const bool is_seen = has_reached || (step->passes.empty() ? is_next_seen : has_passed);
+    if (is_seen) seen.insert(step->title);
+    is_next_seen = is_seen;
+  }
+  return seen;
+}
+
 std::optional<MissingStep> FindMissingStep(const std::string& stage,
                                            const std::vector<PageStep>& steps,
                                            const Results& results,
-                                           const std::set<std::string>& reached) {
-  std::optional<MissingStep> missing;
-  bool next_works = true;
-  for (size_t number = steps.size(); number > 0; --number) {
+                                           const std::set<std::string>& seen) {
+  for (size_t number = 1; number <= steps.size(); ++number) {
     const PageStep& step = steps[number - 1];
-    next_works =
-        (step.passes.empty() && next_works) || ShowsItsSigns(step, stage, results, reached);
-    if (!next_works) missing = {stage, number, step};
+    const Run* const symptom =
+        seen.contains(step.title) ? nullptr : FindSymptom(step, stage, results);
+    if (symptom != nullptr)
+      return MissingStep{.stage = stage, .number = number, .step = step, .failure = symptom};
+    const bool has_mistake = std::ranges::any_of(results.tests, [&](const TestResult& result) {
+      return IsTestOf(step, result) && MostlyFails(result);
+    });
+    if (has_mistake) break;
   }
-  return missing;
-}
-
-const Run* FailureOfStep(const MissingStep& missing, const Results& results) {
-  for (const std::string& test : missing.step.passes) {
-    if (const TestResult* result = ResultOf(test, results); MostlyFails(result))
-      return result->FirstLoss();
-  }
-  for (const Cause& cause : FindCauses(results)) {
-    if (std::ranges::count(missing.step.keeps, cause.name()) > 0) return &cause.first();
-  }
-  for (const TestResult& result : results.tests) {
-    if (result.test.stage == missing.stage && result.losses() > 0) return result.FirstLoss();
-  }
-  return nullptr;
-}
-
-void BlameStep(const MissingStep& missing, Results* results) {
-  const std::string text = sim::Wrapped(
-      absl::StrFormat(
-          "Step %d of page %s does not work yet: %s. If you have written it, the replay "
-          "has our guess at the mistake.",
-          missing.number, missing.stage, missing.step.title),
-      "    ");
-  for (TestResult& result : results->tests) {
-    if (result.test.stage != missing.stage) continue;
-    for (Run& run : result.runs) ReplaceGuess(text, &run);
-  }
+  return std::nullopt;
 }
 
 std::string StepText(const MissingStep& missing) {
@@ -127,6 +110,7 @@ std::string StepText(const MissingStep& missing) {
                                      missing.number, missing.step.title);
   for (absl::string_view item : absl::StrSplit(items, '\n'))
     text += sim::Wrapped(std::string(item), "  ");
+  text += "Follow the guess of a report only if you have written this step.\n";
   return PlainText(text);
 }
 

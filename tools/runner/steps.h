@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The steps of a stage's page, for a guided skeleton. handout/pages/steps/STAGE.json is their table.
-// Steps give no points, and change no verdict.
+// Steps give no points, and change no verdict and no report.
 
 #ifndef RAFTLAB_RUNNER_STEPS_H_
 #define RAFTLAB_RUNNER_STEPS_H_
@@ -22,10 +22,14 @@ namespace grading {
 struct PageStep {
   std::string title;              // "voting"
   std::vector<std::string> text;  // the lines of its item on the page
-  // The signs that the step works. If a step names no test, it also works when the next one does.
-  std::vector<std::string> passes;   // tests that pass with most seeds
-  std::vector<std::string> reaches;  // situations that some run reaches
-  std::vector<std::string> keeps;    // rules that no run breaks
+  // The step is seen as soon as one run passes one of these tests, or reaches one of these situations.
+  // Each test fails without the step, and needs no later step. A step without tests is also seen with
+  // the next step, because some designs never reach its situations.
+  std::vector<std::string> passes;
+  std::vector<std::string> reaches;
+  // Code without the step breaks one of these rules, in the step's tests if it has any. Other failures
+  // are mistakes in written code. If the list is empty, each failure counts.
+  std::vector<std::string> keeps;
 };
 BOOST_DESCRIBE_STRUCT(PageStep, (), (title, text, passes, reaches, keeps))
 
@@ -33,24 +37,23 @@ struct MissingStep {
   std::string stage;
   size_t number = 0;  // from 1 on; all earlier steps work
   PageStep step;
+  const Run* failure = nullptr;  // shows that the step is missing; points into the results
 };
 
 // Empty if the tree has no steps for the stage.
 absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const std::string& stage);
 
-// The first step that does not work. `reached` has the ids of situations. REQUIRES: all tests of the
-// stage have run.
+// The titles of the steps whose behaviour these runs have shown. `reached` has the ids of their situations.
+std::set<std::string> SeenSteps(const std::vector<PageStep>& steps, const Results& results,
+                                const std::set<std::string>& reached);
+
+// The first step that is not in `seen`, and whose absence explains a failure. There is none if a test of
+// an earlier step fails, because that mistake may hide all later steps.
+// REQUIRES: all tests of the stage have run.
 std::optional<MissingStep> FindMissingStep(const std::string& stage,
                                            const std::vector<PageStep>& steps,
                                            const Results& results,
-                                           const std::set<std::string>& reached);
-
-// A failed run that shows the step best, or null.
-const Run* FailureOfStep(const MissingStep& missing, const Results& results);
-
-// Puts the step in place of each report's guess. The guess assumes a finished stage, and would blame
-// correct code.
-void BlameStep(const MissingStep& missing, Results* results);
+                                           const std::set<std::string>& seen);
 
 // "2A: Steps 1 to 3 work. Next: step 4, voting.", and the step's text.
 std::string StepText(const MissingStep& missing);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
-#include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <unistd.h>
@@ -14,6 +14,7 @@
 #include "runner/coverage/coverage.h"
 #include "runner/grader_check.h"
 #include "runner/guide.h"
+#include "runner/hopeless.h"
 #include "runner/isolation.h"
 #include "runner/last_runs.h"
 #include "runner/results/causes.h"
@@ -28,6 +29,9 @@ namespace grading {
 namespace {
 
 constexpr char kDefaultSeeds[] = "10";
+constexpr char kFloodText[] =
+    "Stopped early: your code floods the network, so the other runs would be slow.\n"
+    "Only the finished runs count below. For all points, add --seeds 1 or more.\n";
 
 bool MayHaveMemoryError(const Run& run) {
   return run.verdict == Verdict::kNondeterministic || run.may_be_memory_error;
@@ -60,11 +64,16 @@ absl::Status PrintCoverage(const Site& site, const Catalog& catalog, const Campa
   return text.status();
 }
 
+bool WasCutShort(const Campaign& campaign, const Results& results) {
+  if (results.interrupted_by != 0 || !results.fault.empty()) return true;
+  if (campaign.go_on && !campaign.go_on()) return true;
+  return campaign.stops_at_failure && results.failed_tests() > 0;
+}
+
 // The stages of which all tests have run to their end.
 std::vector<Stage> WholeStages(const Catalog& catalog, const Campaign& campaign,
                                const Results& results) {
-  const bool was_cut_short = results.interrupted_by != 0 || !results.fault.empty() ||
-                             (campaign.stops_at_failure && results.failed_tests() > 0);
+  const bool was_cut_short = WasCutShort(campaign, results);
   std::vector<Stage> whole;
   std::ranges::copy_if(catalog.stages, std::back_inserter(whole), [&](const Stage& stage) {
     return !was_cut_short && std::ranges::count(catalog.tests, stage.name, &Test::stage) ==
@@ -85,10 +94,13 @@ std::string NextCommandText(const Site& site, const std::vector<Stage>& whole,
 }
 
 // `digests` has DigestOfCode() from before the runs, by program.
-void Remember(const Site& site, const Results& results, const Run* shown, const ScoreSheet& sheet,
-              const std::vector<Stage>& whole, const std::map<std::string, std::string>& digests) {
+void Remember(const Site& site, const Campaign& campaign, const Results& results, const Run* shown,
+              const ScoreSheet& sheet, const std::vector<Stage>& whole,
+              const std::map<std::string, std::string>& digests) {
   LastRuns last = ReadLastRuns(site);
   last.Add(results, shown);
+  // `--failed` would take the default seeds for a wish, and run them all.
+  if (shown != nullptr && campaign.stops_hopeless_tests) last.seeds.clear();
   for (const StageScore& score : sheet.stages) {
     if (std::ranges::count(whole, score.stage.name, &Stage::name) == 0) continue;
     std::erase_if(last.stages,
@@ -109,12 +121,17 @@ CheckTime TimeOfGraderCheck(const CampaignOptions& options) {
   return wish == "after" ? CheckTime::kAfterResults : CheckTime::kBeforeResults;
 }
 
-// The run whose report comes first, or null if no test has failed.
+// The run that the student should look at first, or null if no test has failed. `early` is the failure
+// that a terminal has got during the runs, or null.
 const Run* ReportedRun(const Results& results, const ScoreSheet& sheet,
-                       const std::optional<MissingStep>& missing, bool is_short) {
-  if (const Run* run = missing.has_value() ? FailureOfStep(*missing, results) : nullptr) return run;
+                       const std::optional<MissingStep>& missing, const Run* early) {
   if (results.failed_tests() == 0) return nullptr;
-  return is_short ? &RunToMendFirst(results, sheet) : &FindCauses(results).front().first();
+  if (early == nullptr)
+    return missing.has_value() ? missing->failure : &FindCauses(results).front().first();
+  if (results.interrupted_by != 0) return early;
+  const Run* const chosen =
+      missing.has_value() ? missing->failure : &RunToMendFirst(results, sheet);
+  return IsReportedEarly(*chosen, early) ? early : chosen;
 }
 
 // Returns the exit code, or nothing if the grader gets other results.
@@ -144,7 +161,7 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   if (!files.ok()) return Complain(files.status());
   const auto costs = LoadCosts(site);
   if (!costs.ok()) return Complain(costs.status());
-  const absl::StatusOr<Guide> guide = Guide::Make(site, *catalog, &*campaign);
+  absl::StatusOr<Guide> guide = Guide::Make(site, *catalog, &*campaign);
   if (!guide.ok()) return Complain(guide.status());
   std::map<std::string, std::string> digests;
   for (const Stage& stage : catalog->stages)
@@ -153,10 +170,22 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   const bool is_short = !options.rows && isatty(STDOUT_FILENO) == 1;
   campaign->prints_table = campaign->prints_reports = !is_short;
   campaign->stops_at_failure = options.fail_fast;
+  // Somebody who names the seeds, or asks for coverage, wants to compare many runs.
+  const bool has_default_seeds = options.seeds.empty() && options.seed.empty();
+  const bool writes_reports = !options.json.empty() || !options.junit.empty();
+  campaign->stops_hopeless_tests = has_default_seeds && !options.coverage;
+  campaign->needs_all_reports = writes_reports || options.coverage;
+  std::unique_ptr<Run> early;
+  if (is_short) {
+    campaign->print_first_failure = [&early](const Run& run) {
+      Print(EarlyReportText(run, UseColour()));
+      early = std::make_unique<Run>(run);
+    };
+  }
   std::optional<MissingStep> missing;
-  campaign->annotate = [&](Results* results) {
+  campaign->annotate = [&](const Results* results) {
+    guide->Note(*results);
     missing = guide->Find(WholeStages(*catalog, *campaign, *results), *results);
-    if (missing.has_value()) BlameStep(*missing, results);
   };
   std::map<std::string, double> hidden;
   for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
@@ -165,14 +194,20 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   };
   GraderCheck check(site, *catalog, *campaign);
   const CheckTime check_time = TimeOfGraderCheck(options);
-  if (check_time != CheckTime::kNever)
-    campaign->on_answer = std::bind_front(&GraderCheck::Note, &check);
+  FloodWatch flood(*costs);
+  // A script that reads the files expects a result for each test.
+  if (campaign->stops_hopeless_tests && !writes_reports)
+    campaign->go_on = [&flood] { return !flood.has_flood(); };
+  campaign->on_answer = [&](const Job& job, const tests::Answer& answer) {
+    if (campaign->go_on) flood.Note(answer.run);
+    if (check_time != CheckTime::kNever) check.Note(job, answer);
+  };
   if (check_time == CheckTime::kBeforeResults) {
     campaign->may_print = [&](const Results* results) {
       if (results == nullptr) {
         check.CheckEarly();
       } else {
-        check.Check(ReportedRun(*results, sheet_of(*results), missing, is_short));
+        check.Check(ReportedRun(*results, sheet_of(*results), missing, early.get()));
       }
       return !check.differs();
     };
@@ -181,13 +216,20 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   if (check.differs()) return std::nullopt;
 
   const ScoreSheet sheet = sheet_of(results);
-  const Run* const shown = ReportedRun(results, sheet, missing, is_short);
-  const bool is_unfinished = missing.has_value() && FailureOfStep(*missing, results) != nullptr;
+  const Run* const shown = ReportedRun(results, sheet, missing, early.get());
+  const bool is_unfinished = missing.has_value();
+  if (flood.has_flood()) Print(kFloodText);
+  if (!WasCutShort(*campaign, results)) Print(StoppedTestsText(results));
   if (is_short && shown != nullptr && results.interrupted_by == 0 && results.fault.empty()) {
-    Print(is_unfinished ? UnfinishedScreenText(results, sheet, *shown, UseColour())
-                        : ScreenText(results, sheet, UseColour()));
+    Print(is_unfinished ? UnfinishedScreenText(results, sheet, *shown, UseColour(), early.get())
+                        : ScreenText(results, sheet, UseColour(), early.get()));
   } else {
-    if (is_short) PrintReports(results);
+    // After Ctrl-C, further reports would push the early one off the screen.
+    if (early != nullptr && results.interrupted_by != 0) {
+      Print(SummaryText(results));
+    } else if (is_short) {
+      PrintReports(results);
+    }
     if (!options.coverage && !options.isolated && CanBeCompared(results)) {
       Print("the lines of your code that come with the failures: add --coverage to this command\n");
     }
@@ -196,7 +238,7 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   }
   const std::vector<Stage> whole = WholeStages(*catalog, *campaign, results);
   Print(is_unfinished ? StepText(*missing) : NextCommandText(site, whole, results));
-  Remember(site, results, shown, sheet, whole, digests);
+  Remember(site, *campaign, results, shown, sheet, whole, digests);
   if (check_time == CheckTime::kAfterResults) check.Check(shown);
   if (check.differs()) return std::nullopt;
   NameSuspect(results, site);

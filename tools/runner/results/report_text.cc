@@ -101,7 +101,7 @@ std::string CausesText(const Results& results, bool colour) {
           absl::StrCat(in.test->test.name, " (", in.runs, " of ", in.test->runs.size(), ")"));
     }
     absl::StrAppend(&text, "\n", TitleOf(run, colour), "\n", absl::StripSuffix(shown, "\n"), "\n\n",
-                    Paragraph("failed so: " + absl::StrJoin(tests, ", ")),
+                    Paragraph("also failed with this rule: " + absl::StrJoin(tests, ", ")),
                     "replay it: ", ReplayLine(run, results.strategy), "\n");
   }
   for (const TestResult& test : results.tests) {
@@ -236,7 +236,8 @@ std::string SummaryText(const Results& results) {
     outcome.push_back(absl::StrCat(failed, " failed in ", Plural(failed_runs, "run")));
   }
   if (results.failed_tests() > failed) {
-    outcome.push_back(absl::StrCat(results.failed_tests() - failed, " with wrong conduct"));
+    outcome.push_back(
+        absl::StrCat(results.failed_tests() - failed, " broke a protocol rule (conduct)"));
   }
   if (skipped > 0) outcome.push_back(absl::StrCat(Plural(skipped, "run"), " skipped"));
   if (results.faulty_tests() > 0) {

@@ -19,7 +19,7 @@
 namespace grading {
 namespace {
 
-constexpr int64_t kMostLines = 80;
+constexpr int64_t kMostLines = 78;  // StoppedTestsText() may add two
 constexpr size_t kMostStageRows = 8;
 
 struct Mistake {
@@ -100,18 +100,30 @@ std::string RaceLine(const Results& results, const Run& shown) {
   return "";
 }
 
-std::string ReportOf(const Results& results, const Run& run, const std::string& title,
-                     bool colour) {
+std::string TitleLine(const Run& run, const std::string& title, bool colour) {
+  return Paint(run.verdict, absl::StrCat("==== ", PlainText(title), " ===="), colour) + "\n";
+}
+
+std::string ReportWithReplay(const Run& run, const std::string& strategy) {
+  std::string report = PlainText(run.report.empty() ? run.message + "\n" : run.report);
+  if (report.find("\n  replay: ") != std::string::npos) return report;
+  return absl::StrCat(report, "  replay: ", ReplayLine(run, strategy), "\n");
+}
+
+std::string ReportOf(const Results& results, const Run& chosen, const Run* early,
+                     const std::string& title, bool colour) {
+  const bool is_above = IsReportedEarly(chosen, early);
+  const Run& run = is_above ? *early : chosen;
+  const std::string report =
+      is_above ? absl::StrCat("Its report is above.\n  replay: ", ReplayLine(run, results.strategy),
+                              "\n")
+               : ReportWithReplay(run, results.strategy);
   // Another run may have seen the cause.
   const std::string misuse =
       run.report.find(sim::kMisuseWarning) == std::string::npos ? FirstMisuse(results) : "";
   return absl::StrCat(RaceLine(results, run),
                       misuse.empty() ? "" : "\nwarning: " + PlainText(misuse) + "\n", "\n",
-                      Paint(run.verdict, absl::StrCat("==== ", PlainText(title), " ===="), colour),
-                      "\n", PlainText(run.report.empty() ? run.message + "\n" : run.report),
-                      run.report.find("\n  replay: ") == std::string::npos
-                          ? "  replay: " + ReplayLine(run, results.strategy) + "\n"
-                          : "");
+                      TitleLine(run, title, colour), report);
 }
 
 }  // namespace
@@ -121,12 +133,35 @@ const Run& RunToMendFirst(const Results& results, const ScoreSheet& sheet) {
   return MistakesOf(causes, sheet).front().cause->beginning();
 }
 
-std::string UnfinishedScreenText(const Results& results, const ScoreSheet& sheet, const Run& shown,
-                                 bool colour) {
-  return StageRows(sheet) + ReportOf(results, shown, "This fails so far", colour);
+std::string EarlyReportText(const Run& run, bool colour) {
+  return absl::StrCat(TitleLine(run, "The first failure", colour),
+                      ReportWithReplay(run, run.strategy), "\n");
 }
 
-std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour) {
+bool IsReportedEarly(const Run& run, const Run* early) {
+  if (early == nullptr || run.place != early->place) return false;
+  return run.rule.id.empty() ? run.message == early->message : run.rule.id == early->rule.id;
+}
+
+std::string StoppedTestsText(const Results& results) {
+  const auto is_stopped = [&results](const TestResult& test) {
+    return test.runs.size() < results.seeds.size();
+  };
+  const auto first = std::ranges::find_if(results.tests, is_stopped);
+  if (first == results.tests.end()) return "";
+  return absl::StrCat(Plural(std::ranges::count_if(results.tests, is_stopped), "test"),
+                      " failed in each run, and got no more seeds. To run all seeds of a test:\n  ",
+                      tests::LabCommand(), " test ", first->test.name, " --seeds ",
+                      results.seeds.front(), "..", results.seeds.back(), "\n");
+}
+
+std::string UnfinishedScreenText(const Results& results, const ScoreSheet& sheet, const Run& shown,
+                                 bool colour, const Run* early) {
+  return StageRows(sheet) + ReportOf(results, shown, early, "This fails so far", colour);
+}
+
+std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour,
+                       const Run* early) {
   const std::vector<Cause> causes = FindCauses(results);
   const std::vector<Mistake> mistakes = MistakesOf(causes, sheet);
   const Mistake& dearest = mistakes.front();
@@ -134,7 +169,7 @@ std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool col
   const std::string name = &first == &dearest.cause->first()
                                ? dearest.name
                                : absl::StrCat(first.rule.id, ", which comes before ", dearest.name);
-  const std::string report = ReportOf(results, first, "Mend this first: " + name, colour);
+  const std::string report = ReportOf(results, first, early, "Fix this first: " + name, colour);
   const bool has_more = !WarningsText(results).empty() || results.faulty_tests() > 0;
   const std::string end =
       absl::StrCat("\nAdd --html run.html to a replay for a picture. Add --rows here for each test",
@@ -143,7 +178,8 @@ std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool col
       absl::StrFormat("%s\n%-26s %-30s %s\n", StageRows(sheet), "broken rule", "tests", "costs");
   std::string others = mistakes.size() > 1 ? "\nThe reports of the other mistakes:\n" : "";
   // One line is for the number of the mistakes that find no room, and one for the first replay.
-  const int64_t room = kMostLines - LinesIn(rules + report + others + end) - 2;
+  int64_t room = kMostLines - LinesIn(rules + report + others + end) - 2;
+  if (IsReportedEarly(first, early)) room -= LinesIn(EarlyReportText(*early, colour));
   const size_t shown =
       std::min(mistakes.size(), static_cast<size_t>(std::max<int64_t>(1, (room + 1) / 2)));
   for (size_t i = 0; i < shown; ++i) {
