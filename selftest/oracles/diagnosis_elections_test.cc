@@ -201,6 +201,17 @@ TEST_F(Elections, StartClaimsATermWithoutAnElection) {
   EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("=> Start() on n0"));
 }
 
+TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
+  Stand(0, 1, true);
+  Beat({}, {}, 1);
+  digest_.Booted(0, 0, now_);
+  EXPECT_THAT(Told(raft_rules::kLogMatching, 0), testing::Not(HasSubstr("constructor")));
+  Stand(0, 1, true);
+  Beat({}, {}, 1);
+  EXPECT_THAT(Told(raft_rules::kLogMatching, 0),
+              AllOf(HasSubstr("it has led term 1"), HasSubstr("=> The constructor")));
+}
+
 TEST_F(Elections, TheFirstLeaderAsksForNoVote) {
   Append(1, {});
   EXPECT_THAT(Told(raft_rules::kLeadOwnTerm), HasSubstr("its check for a cluster of one"));

@@ -22,6 +22,39 @@ std::optional<Act> ActOf(const Scene& scene, std::optional<NodeId> node) {
   return act.node == node && act.at == scene.now ? std::optional(act) : std::nullopt;
 }
 
+// True if the server has asked or answered in this election before `moment`.
+bool HasTakenPart(const Round& round, NodeId node, Nanos moment) {
+  if (round.rpc == Rpc::kPreVote) return false;
+  if (round.candidate == node) return round.began < moment;
+  const auto asked = round.asked.find(node);
+  if (asked == round.asked.end()) return false;
+  return asked->second.reply.yes && asked->second.replied < moment;
+}
+
+// A server that has lost its state counts the terms from the start. Its log then breaks rules that
+// would blame correct handlers.
+Found FindRepeatedTerm(const Scene& scene) {
+  for (const NodeId node : scene.Running()) {
+    const Life& life = scene.digest[node];
+    if (life.is_first || life.office.term == 0) continue;
+    for (const Round& round : scene.digest.rounds()) {
+      if (round.term < life.office.term || !HasTakenPart(round, node, life.booted)) continue;
+      Diagnosis found;
+      found.seen = {
+          StrFormat("n%d was already in term %d before its restart at %s. After the restart, it "
+                    "has led term %d, "
+                    "although each election needs a new term.",
+                    node, round.term, At(life.booted), life.office.term)};
+      found.step =
+          "The constructor, which must restore the saved state before anything runs. Then the code "
+          "that saves the term.";
+      found.servers = {node};
+      return found;
+    }
+  }
+  return std::nullopt;
+}
+
 // True if the server is handling a new snapshot, or has answered one within `span`.
 bool HasJustInstalled(const Scene& scene, const Life& life, Nanos span) {
   const Streak& open = life.unanswered[static_cast<size_t>(Rpc::kSnapshot)];
@@ -182,6 +215,9 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
 }
 
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step) {
+  if (rule.verdict == sim::Verdict::kSafety && rule.subject != sim::Rule::kAboutSaves) {
+    if (Found found = FindRepeatedTerm(scene)) return found;
+  }
   if (rule.id == kOneLeader.id || sim::WithoutCase(rule.id) == kMajorityVote.id ||
       rule.id == kLeadOwnTerm.id) {
     if (Found found = ExplainFalseLeader(scene)) return found;
