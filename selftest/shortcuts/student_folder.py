@@ -9,6 +9,7 @@ from pathlib import Path
 
 from grading.known_bugs.edits import Misfit, apply_edits
 from grading.known_bugs.solutions import write_files
+from handout.cxx import words_of
 from handout.labs import ROOT, Files, lab_of
 from selftest.shortcuts.shortcut import LABS, finished, read_header_and_edits
 
@@ -57,15 +58,24 @@ def named_step(output: str) -> int | None:
     return int(found[1]) if found else None
 
 
+def _names_in(files: Files) -> set[str]:
+    return {token for text in files.values() for token in words_of(text) if token.isidentifier()}
+
+
 def bugs_of_first_seed(stage: str) -> dict[str, Files]:
     """Returns the finished stage with each known bug that one of its tests finds with seed 1, by the bug's name."""
     solution = finished(stage, stage)
+    later_names = _names_in(lab_of(stage, LABS).reference()) - _names_in(solution)
     bugs = {}
     for path in sorted(ROOT.glob(f"tests/{lab_of(stage, LABS).folder}/known_bugs/*.bug")):
         text = path.read_text(encoding="utf-8")
         has_witness = re.search(rf"^Witness: \w+{stage}\.\w+ 1$", text, re.MULTILINE)
         if not has_witness or "\nBuilds on:" in text:
             continue
-        with contextlib.suppress(Misfit):  # the edit needs the code of a later stage
-            bugs[path.stem] = apply_edits(solution, read_header_and_edits(path)[1])
+        # An edit may use or change the code of a later stage.
+        edits = read_header_and_edits(path)[1]
+        if any(later_names.intersection(words_of(edit.text("+"))) for edit in edits):
+            continue
+        with contextlib.suppress(Misfit):
+            bugs[path.stem] = apply_edits(solution, edits)
     return bugs

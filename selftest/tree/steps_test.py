@@ -35,7 +35,8 @@ class StepsTest(unittest.TestCase):
     def test_each_step_has_signs_that_exist(self):
         tables = load_tables()
         for stage, steps in STEPS.items():
-            rules = [rule for each in lab_of(stage, LABS).stages if each <= stage for rule in tables.of_stage(each)]
+            so_far = ["all", *(each for each in lab_of(stage, LABS).stages if each <= stage)]
+            rules = [rule for each in so_far for rule in tables.of_stage(each)]
             known = {"passes": {test["name"] for test in rows_of(stage, "--list") if test["stage"] == stage and not test["hidden"]},
                      "reaches": {situation["id"] for situation in rows_of(stage, "--list-situations")},
                      "keeps": {rule.id for rule in rules}}
