@@ -12,12 +12,17 @@ function(raftlab_race_options result)
   else()
     list(APPEND options --param=tsan-instrument-func-entry-exit=0 -Wno-tsan -fno-gnu-unique)
   endif()
-  # An unset variable gets a pattern, which sim/races/misuse.cc recognises. g++ would lose it if it split a struct.
+  # An unset variable gets a pattern, which sim/races/uninitialised.h recognises. g++ would lose it if it split a struct.
   if(options AND NOT "${ARGN}" MATCHES "-fsanitize=[a-z,-]*undefined")
     list(APPEND options -ftrivial-auto-var-init=pattern -fsanitize=bool -fno-sanitize-undefined-trap-on-error)
     if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
       list(APPEND options -fno-tree-sra)
     endif()
+  endif()
+  # A large frame touches each of its pages in turn, so it cannot jump over the guard below a fiber's stack. Older
+  # versions of clang can do that only on x86.
+  if(options AND (CMAKE_CXX_COMPILER_ID STREQUAL GNU OR CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64))
+    list(APPEND options -fstack-clash-protection)
   endif()
   set(${result} ${options} PARENT_SCOPE)
 endfunction()

@@ -40,7 +40,7 @@ void CheckType(std::string_view bytes, const labgob::Type& type) {
     return;
   sim::races::TellMisuse(
       absl::StrFormat("expects the type %s, but the other side sends %s. So `%s` is lost, and `%s` "
-                      "keeps its first value",
+                      "keeps its initial value",
                       wanted.name, sent.name, OwnField(sent, wanted), OwnField(wanted, sent)));
 }
 

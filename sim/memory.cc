@@ -11,6 +11,7 @@
 
 #include "sim/races/detector.h"
 #include "sim/races/lifetimes.h"
+#include "sim/races/uninitialised.h"
 #include "sim/real.h"
 
 #if defined(__SANITIZE_ADDRESS__)  // AddressSanitizer has its own heap and finds more errors
@@ -217,8 +218,11 @@ extern "C" {
 
 void* malloc(size_t bytes) noexcept {
   const sim::Change change;
-  void* block = sim::Allocate(bytes, sim::kFreshByte);
-  return block != nullptr ? block : sim::Count(+1, __libc_malloc(bytes));
+  void* block = sim::Allocate(bytes, sim::races::g_heap_fill);
+  if (block != nullptr) return block;
+  block = sim::Count(+1, __libc_malloc(bytes));  // M_PERTURB has filled it with kFreshByte
+  if (sim::races::g_refills && block != nullptr) std::memset(block, sim::races::g_heap_fill, bytes);
+  return block;
 }
 
 void* calloc(size_t count, size_t bytes) noexcept {

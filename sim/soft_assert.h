@@ -11,6 +11,7 @@
 
 #include <cassert>
 
+#include "sim/checked_index.h"  // before any container
 #include "sim/failed_asserts.h"
 
 // glibc defines the macro anew at each #include, so no macro of ours would last. But its macro calls

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <future>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@
 
 #include "selftest/sim/scenario.h"
 #include "sim/check.h"
+#include "sim/mutex.h"
 #include "sim/sim.h"
 #include "sim/world/diagnoser.h"
 
@@ -111,6 +113,37 @@ TEST(Report, ADiagnoserKnowsTheNodeThatHasFailed) {
   }});
   EXPECT_EQ(result.diagnosis.step, "The boot.");
   EXPECT_THAT(result.diagnosis.servers, testing::ElementsAre(0));
+}
+
+TEST(Report, NoProgressShowsTheLongWaitsOfTheAccusedServer) {
+  const Scenario scenario{
+      .nodes = 2,
+      .program =
+          [](const BootImage&) {
+            Go("timer", [] {
+              std::promise<void> reply;
+              reply.get_future().get();
+            });
+            Go("applier", [] {
+              Mutex mutex;
+              const MutexLock lock(&mutex);
+              CondVar().Wait(&mutex);
+            });
+            Go("ticker", [] {
+              while (true) sim::SleepFor(absl::Milliseconds(100));
+            });
+          },
+      .test =
+          [](World& world) {
+            BootAll(world);
+            sim::SleepFor(absl::Seconds(5));
+            Fail({.verdict = Verdict::kLiveness, .diagnosis = {.servers = {1}}});
+          }};
+  const std::string report = FormatReport(RunScenario(scenario), "Raft2A.X", {}, "again");
+  EXPECT_THAT(report, HasSubstr("n1: \"timer\" waits for a future"));
+  EXPECT_THAT(report, HasSubstr("n1: \"applier\" waits for a condition variable"));
+  EXPECT_THAT(report, Not(HasSubstr("ticker")));
+  EXPECT_THAT(report, Not(HasSubstr("n0:")));
 }
 
 TEST(Report, AWarningAppearsOnce) {

@@ -1,5 +1,5 @@
 # Small programs in standard C++, right and wrong ones. They are compiled as a student's code is, and run in both modes.
-add_library(standard_programs MODULE programs.cc assumptions.cc habits.cc right_programs.cc wrong_programs.cc)
+add_library(standard_programs MODULE programs.cc assumptions.cc findings.cc habits.cc right_programs.cc wrong_programs.cc)
 target_link_libraries(standard_programs PRIVATE raftlab_flags)
 raftlab_watch(standard_programs)
 target_compile_options(standard_programs PRIVATE -w)  # the compiler sees some of the mistakes

@@ -168,6 +168,12 @@ ASSUMPTION(TreeFunctions, "moves an iterator in freed memory: " IN_ASSUMPTIONS,
   for (const auto& [number, value] : numbers) numbers.erase(number);
 }
 
+ASSUMPTION(SubscriptMacro, "std::vector::operator..: the index is -1, and the size is 3",
+           "std::vector checks an index with the macro __glibcxx_requires_subscript") {
+  const std::vector<int> log(3);
+  Nap(log[log.front() - 1]);
+}
+
 // ---- The compiler. ----
 
 ASSUMPTION(
@@ -186,6 +192,17 @@ ASSUMPTION(FillPattern, "the field Flags::count",
            "-ftrivial-auto-var-init=pattern fills a variable with the byte in labgob/unset.h") {
   Flags flags;
   labgob::Encode(flags);
+}
+
+#ifdef __clang__
+#define READS_UNSET ""
+#else
+#define READS_UNSET "an uninitialised value"
+#endif
+
+ASSUMPTION(FillWithoutHook, READS_UNSET, "g++ calls no write hook when it fills a local variable") {
+  Flags flags;
+  Twice([&] { WANT(flags.count != 0); });
 }
 
 // ---- Boost. ----

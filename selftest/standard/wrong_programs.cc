@@ -132,15 +132,15 @@ struct Count {
 };
 BOOST_DESCRIBE_STRUCT(Count, (), (term, votes))
 
-PROGRAM(UnsetBool, "a bool that was never set.*" HERE) {
+PROGRAM(UnsetBool, "an uninitialised bool.*" HERE) {
   const std::unique_ptr<Vote> vote(new Vote);
-  Twice([&] { Nap(vote->granted ? 1 : 2); });
+  Twice([&] { WANT(!vote->granted); });
 }
 
 #ifndef __clang__
-PROGRAM(UnsetNumber, "a value that was never set.*" HERE) {
+PROGRAM(UnsetNumber, "an uninitialised value.*" HERE) {
   Count count;
-  Twice([&] { Nap(count.votes > 0 ? 1 : 2); });
+  Twice([&] { WANT(count.votes > 0); });
 }
 #endif
 

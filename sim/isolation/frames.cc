@@ -128,6 +128,26 @@ StreamSeed TakeSeed(Reader* reader) {
   return seed;
 }
 
+void PutRefill(const races::Refill& refill, Writer* writer) {
+  writer->Number(refill.bytes);
+  writer->Number(refill.fills_heap);
+  for (const auto* instructions : {&refill.unless_assigned, &refill.always}) {
+    writer->Number(static_cast<uint32_t>(instructions->size()));
+    for (const uint64_t instruction : *instructions) writer->Number(instruction);
+  }
+}
+
+races::Refill TakeRefill(Reader* reader) {
+  races::Refill refill;
+  refill.bytes = reader->KindUpTo(races::Refill::Bytes::kOtherSign);
+  refill.fills_heap = reader->Bool();
+  for (auto* instructions : {&refill.unless_assigned, &refill.always}) {
+    instructions->resize(reader->Count(sizeof(uint64_t)));
+    for (uint64_t& instruction : *instructions) instruction = reader->Number<uint64_t>();
+  }
+  return refill;
+}
+
 void CutText(std::string* text) {
   if (text->size() > kMostTextBytes) {
     text->resize(kMostTextBytes);
@@ -221,6 +241,7 @@ void WriteBoot(const BootFrame& boot, std::string* out) {
   PutSeed(boot.random, &writer);
   writer.Number(boot.logging);
   writer.Number(boot.finds_races);
+  PutRefill(boot.refill, &writer);
 }
 
 absl::Status ReadBoot(std::string_view bytes, BootFrame* boot) {
@@ -236,6 +257,7 @@ absl::Status ReadBoot(std::string_view bytes, BootFrame* boot) {
   boot->random = TakeSeed(&reader);
   boot->logging = reader.Bool();
   boot->finds_races = reader.Bool();
+  boot->refill = TakeRefill(&reader);
   return reader.AtEnd();
 }
 

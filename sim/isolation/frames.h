@@ -25,6 +25,7 @@
 #include "sim/border.h"
 #include "sim/choices.h"
 #include "sim/failure.h"
+#include "sim/races/uninitialised.h"
 #include "sim/strategy.h"
 
 namespace sim {
@@ -46,6 +47,7 @@ struct BootFrame {
   StreamSeed random;
   bool logging = false;
   bool finds_races = false;
+  races::Refill refill = {};
 };
 
 // The beginning of every frame.

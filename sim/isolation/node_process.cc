@@ -112,6 +112,7 @@ class Node {
                  Choices(boot.random)) {
     machine_.set_logging(boot.logging);
     machine_.set_finds_races(boot.finds_races);
+    races::SetRefill(boot.refill);
     machine_.Boot(program, boot.image);
   }
 
@@ -162,6 +163,10 @@ void LiveAsNode(const std::string& library, const Lockdown& lockdown) {
   const FrameKind kind = frames.Next(&frame);
   Node::Check(kind == FrameKind::kBoot ? ReadBoot(frame, &boot)
                                        : absl::InvalidArgumentError("the first frame boots"));
+
+  // A report shows the last lines, so stdout must not fall behind the unbuffered stderr.
+  static char line[BUFSIZ];
+  if (boot.logging) setvbuf(stdout, line, _IOLBF, sizeof(line));
 
   PutInForce(lockdown.loading);
   BeginLoading(boot.random);

@@ -55,10 +55,13 @@ void CloseFile(int* file) {
   *file = -1;
 }
 
-std::string ReadFile(int file, off_t from, size_t most) {
+// Returns the last `most` bytes behind `*position`, and moves the position to the end of the file.
+std::string ReadNewEnd(int file, off_t* position, off_t most) {
   struct stat about {};
-  if (fstat(file, &about) != 0 || about.st_size <= from) return "";
-  std::string bytes(std::min(static_cast<size_t>(about.st_size - from), most), '\0');
+  if (fstat(file, &about) != 0 || about.st_size <= *position) return "";
+  const off_t from = std::max(*position, about.st_size - most);
+  *position = about.st_size;
+  std::string bytes(static_cast<size_t>(about.st_size - from), '\0');
   const ssize_t got = pread(file, bytes.data(), bytes.size(), from);
   bytes.resize(got > 0 ? static_cast<size_t>(got) : 0);
   return bytes;
@@ -150,7 +153,8 @@ void RemoteHost::Boot(const BootImage& image) {
              .schedule = SeedOfStream(options_.source.seed, LifeStream(image, "schedule")),
              .random = SeedOfStream(options_.source.seed, LifeStream(image, "random")),
              .logging = options_.logging,
-             .finds_races = options_.finds_races},
+             .finds_races = options_.finds_races,
+             .refill = races::CurrentRefill()},
             &out_);
   StepResult nothing;
   if (auto failure = Exchange(image.node, FrameKind::kDone)) {
@@ -173,10 +177,10 @@ void RemoteHost::PowerOff(NodeId node) {
 
 void RemoteHost::KeepPrinted(Process* process) {
   if (process->printed_file < 0) return;
-  const std::string text = ReadFile(process->printed_file, process->printed_read,
-                                    kMostPrintedBytes - process->printed.size());
-  process->printed += text;
-  process->printed_read += std::ssize(text);
+  printed_ += ReadNewEnd(process->printed_file, &process->printed_read, kMostPrintedBytes);
+  // Cutting only at twice the limit saves a copy in most steps.
+  if (printed_.size() > 2 * kMostPrintedBytes)
+    printed_.erase(0, printed_.size() - kMostPrintedBytes);
 }
 
 StepResult RemoteHost::Step(NodeId node, Nanos now, std::vector<Input> inputs) {
@@ -184,6 +188,8 @@ StepResult RemoteHost::Step(NodeId node, Nanos now, std::vector<Input> inputs) {
   WriteStep(now, inputs, &out_);
   CountAsSwitch();
   if (auto failure = Exchange(node, FrameKind::kDone)) Fail(*std::move(failure));
+  // A report shows the last lines of all servers, so it needs their order. Other runs save the system call.
+  if (options_.logging) KeepPrinted(&process(node));
   StepResult result;
   const absl::Status status = ReadDone(frame_, now, &result);
   if (!status.ok()) FailForForgery(node, status);
@@ -202,12 +208,8 @@ std::vector<std::string> RemoteHost::DescribeFibers(NodeId node, Nanos at_least)
 }
 
 std::string RemoteHost::TakePrinted() {
-  std::string text;
-  for (auto& [node, process] : processes_) {
-    KeepPrinted(&process);
-    text += std::exchange(process.printed, {});
-  }
-  return text;
+  for (auto& [node, process] : processes_) KeepPrinted(&process);
+  return std::exchange(printed_, {});
 }
 
 std::optional<Failure> RemoteHost::Exchange(NodeId node, FrameKind kind) {

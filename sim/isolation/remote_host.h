@@ -41,11 +41,10 @@ class RemoteHost final : public Host {
     int life = -1;  // the life pipe (node_control.h); closing it ends the process
     int printed_file = -1;
     int64_t printed_read = 0;  // bytes of that file
-    std::string printed;       // read, and not taken yet
   };
 
   Process& process(NodeId node) { return processes_[node]; }
-  static void KeepPrinted(Process* process);
+  void KeepPrinted(Process* process);
   // Sends out_ and waits for a frame of `kind`. The frame's body is then in frame_. Any other
   // answer is a failure of the node, which is then off.
   std::optional<Failure> Exchange(NodeId node, FrameKind kind);
@@ -65,6 +64,7 @@ class RemoteHost final : public Host {
   const int64_t began_;         // in RealMillis
   const int ended_for_memory_;  // EndedForMemory before this run
   std::map<NodeId, Process> processes_;
+  std::string printed_;  // the last text of all nodes
   std::string out_;
   std::string in_ = std::string(1 << 14, '\0');  // never shrinks, because growing clears memory
   size_t received_ = 0;                          // bytes of in_

@@ -9,9 +9,11 @@
 #include <utility>
 
 #include "sim/choices.h"
+#include "sim/races/assigned_patterns.h"
 #include "sim/races/lifetimes.h"
 #include "sim/races/shared_statics.h"
 #include "sim/races/sites.h"
+#include "sim/races/uninitialised.h"
 #include "sim/scheduler.h"
 
 namespace sim::races {
@@ -202,7 +204,8 @@ void Ignore(int step) {
   if (g_running != nullptr) g_running->ignoring += step;
   const bool is_seen = g_running != nullptr && g_running->ignoring == 0;
   g_watched = is_seen && g_running->accesses_left > 0 ? g_running : nullptr;
-  g_checked = is_seen && g_looks_closely ? g_running : g_watched;
+  const bool checks_each_access = g_looks_closely || g_refills;
+  g_checked = is_seen && checks_each_access ? g_running : g_watched;
 }
 
 bool IsWatchedFiber() { return g_running != nullptr; }
@@ -212,6 +215,8 @@ bool HasNewsOf(const Fiber& parent) {
 }
 
 void Touch(const void* address, size_t bytes, bool is_write, const void* code) {
+  if (g_refills)
+    return TrackAssignments(address, bytes, is_write);  // the first run has had the checks
   if (g_looks_closely && bytes > 0) {
     CheckAlive(address, is_write ? "writes" : "reads");
     NoteIfStatic(address, is_write);
@@ -235,6 +240,7 @@ void Touch(const void* address, size_t bytes, bool is_write, const void* code) {
 }
 
 void Forget(const void* block, size_t bytes) {
+  if (g_refills) return InspectLastWrite();
   const uintptr_t first = reinterpret_cast<uintptr_t>(block) / 8;
   const uintptr_t end = first + (bytes + 7) / 8;
   for (uintptr_t near = first - first % kNearWords; near < end; near += kNearWords) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bitset>
 #include <cstdint>
 #include <map>
 #include <utility>
@@ -43,8 +44,27 @@ namespace {
 struct FreedBlock {
   char* begin;
   size_t bytes;
-  Trail trail;
+  Trail trail;  // of the free
 };
+
+// The memory that has left a quarantine. Addresses that share a bit only lose their "freed here".
+class RecycledMemory {
+ public:
+  void Add(const FreedBlock& block) {
+    for (size_t offset = 0; offset < block.bytes; offset += kBytesPerBit)
+      bits_.set(BitOf(block.begin + offset));
+  }
+  bool Has(const void* address) const { return bits_.test(BitOf(address)); }
+
+ private:
+  static constexpr size_t kBytesPerBit = 16;  // the alignment of each block
+  static constexpr size_t kBits = size_t{1} << 24;
+  static size_t BitOf(const void* address) {
+    return reinterpret_cast<uintptr_t>(address) / kBytesPerBit % kBits;
+  }
+
+  std::bitset<kBits> bits_;
+} g_recycled;
 
 // The blocks that were freed last.
 template <size_t kSize>
@@ -52,7 +72,9 @@ class FreedBlocks {
  public:
   // Returns the block that makes room, or null.
   void* Add(const FreedBlock& block) {
-    return std::exchange(blocks_[count_++ % kSize], block).begin;
+    const FreedBlock oldest = std::exchange(blocks_[count_++ % kSize], block);
+    g_recycled.Add(oldest);
+    return oldest.begin;
   }
 
   const FreedBlock* Find(const void* address) const {
@@ -68,11 +90,13 @@ class FreedBlocks {
   size_t count_;
 };
 
+// Each class of sizes has its own quarantine, so that small blocks can stay long without much memory.
+constexpr size_t kLargestMediumBlock = 16 << 10;
 constexpr size_t kLargestRestingBlock = 512 << 10;
 
-FreedBlocks<16'384> g_small_blocks;
+FreedBlocks<65'536> g_small_blocks;
+FreedBlocks<1'024> g_medium_blocks;
 FreedBlocks<256> g_large_blocks;
-FreedBlocks<512> g_reusable_blocks;                                       // without a close look
 std::map<const void*, const Fiber*, std::greater<>>* g_stacks = nullptr;  // by their lowest address
 uint64_t g_stack_uses = 0;
 
@@ -137,10 +161,12 @@ Origin LastOwner(const Fiber& stack, const void* address) {
              LastOwner(stack, address));
 }
 
-[[gnu::noinline]] void TellFreed(const FreedBlock* block, const char* verb) {
+[[gnu::noinline]] void TellFreed(const FreedBlock* block, const void* address, const char* verb) {
   const Unwatched unwatched;
   if (block == nullptr)
     return TellMisuse(absl::StrCat(verb, " freed memory, or memory beside a container's elements"));
+  // The pointer may stem from an earlier block at this address. Then the last free is an innocent one.
+  if (g_recycled.Has(address)) return TellMisuse(absl::StrCat(verb, " freed memory"));
   TellMisuse(absl::StrCat(verb, " freed memory"),
              CauseAt(Trail(block->trail), "The memory was freed here"));
 }
@@ -152,8 +178,7 @@ void LookClosely() { g_looks_closely = true; }
 [[gnu::no_sanitize_address]] void CheckAlive(const void* address, const char* verb) {
   if (const SmallBlock block = SmallBlockAt(address); block != SmallBlock::kNone) {
     if (block == SmallBlock::kFree && SeeksMisuse())
-      TellFreed(g_looks_closely ? g_small_blocks.Find(address) : g_reusable_blocks.Find(address),
-                verb);
+      TellFreed(g_small_blocks.Find(address), address, verb);
     return;
   }
   if (const Fiber& self = *CurrentFiber(); IsOnStackOf(self, address)) {
@@ -169,7 +194,9 @@ void LookClosely() { g_looks_closely = true; }
       TellDeadLocal(stack, address, verb);
   } else if (g_looks_closely && *static_cast<const uint8_t*>(address) == kFreedByte &&
              SeeksMisuse()) {
-    if (const FreedBlock* const block = g_large_blocks.Find(address)) TellFreed(block, verb);
+    const FreedBlock* block = g_medium_blocks.Find(address);
+    if (block == nullptr) block = g_large_blocks.Find(address);
+    if (block != nullptr) TellFreed(block, address, verb);
   }
 }
 
@@ -206,11 +233,10 @@ void NoteEnd(Fiber* fiber) {
 bool IsStackShared(const Fiber& fiber) { return fiber.history->is_shared; }
 
 void* NoteFree(void* block, size_t bytes, bool is_small) {
-  if (!is_small && (!g_looks_closely || bytes > kLargestRestingBlock)) return block;
+  if (!g_looks_closely || bytes > kLargestRestingBlock) return block;
   const FreedBlock freed{static_cast<char*>(block), bytes, TrailOf(*CurrentFiber())};
-  if (g_looks_closely) return is_small ? g_small_blocks.Add(freed) : g_large_blocks.Add(freed);
-  g_reusable_blocks.Add(freed);
-  return block;
+  if (is_small) return g_small_blocks.Add(freed);
+  return bytes <= kLargestMediumBlock ? g_medium_blocks.Add(freed) : g_large_blocks.Add(freed);
 }
 
 }  // namespace sim::races

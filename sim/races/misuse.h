@@ -19,14 +19,17 @@ bool SeeksMisuse();
 // Emits an Output of the kind kMisuse. `what` follows the fiber's name, as in "reads freed memory".
 // `cause` may be another place, with a note of its own. REQUIRES: SeeksMisuse().
 void TellMisuse(const std::string& what, Origin cause = {});
-// The same for the use of an unset value, which is often harmless. A later TellMisuse replaces it.
-void TellUnset(const std::string& what);
 
-// The origins of that output, or none. A crash loses the outputs of its step.
-const std::vector<Origin>& ToldMisuse();
+// The origins of that output, or else the origin of the latest suspect (uninitialised.h), or none. A crash
+// loses the outputs of its step, so its report asks here.
+std::vector<Origin> ToldMisuse();
 
-// False for none, and for that of TellUnset.
-inline bool IsGrave(const std::vector<Origin>& misuse) { return misuse.size() > 1; }
+// A certain mistake has two origins: the use, and its cause, which may be empty. The read of an
+// uninitialised value has only the first.
+inline bool IsCertain(const std::vector<Origin>& misuse) {
+  constexpr size_t kUseAndCause = 2;
+  return misuse.size() == kUseAndCause;
+}
 
 }  // namespace sim::races
 

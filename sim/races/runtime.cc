@@ -9,10 +9,11 @@
 #include <set>
 
 #include "labgob/unset.h"
+#include "sim/memory.h"
 #include "sim/race_hooks.h"
 #include "sim/races/detector.h"
 #include "sim/races/lifetimes.h"
-#include "sim/races/misuse.h"
+#include "sim/races/uninitialised.h"
 
 namespace sim::races {
 namespace {
@@ -21,26 +22,28 @@ namespace {
   if (g_checked != nullptr) Touch(at, bytes, is_write, __builtin_return_address(0));
 }
 
-[[gnu::noinline]] void NoteUnset(const void* at, size_t bytes) {
-  TellUnset("reads a value that was never set. Give each variable and field a first value");
-  Note(at, bytes, /*is_write=*/false);
+template <size_t kBytes>
+bool HoldsFillPattern(const void* at) {
+  if constexpr (kBytes == 1) {
+    const uint8_t byte = *static_cast<const uint8_t*>(at);
+    return byte == kFreshByte || byte == labgob::kFillOfLocals;
+  }
+  if constexpr (kBytes == 4) return labgob::IsUnset(*static_cast<const uint32_t*>(at));
+  if constexpr (kBytes == 8) return labgob::IsUnset(*static_cast<const uint64_t*>(at));
+  return false;
 }
 
-// Clang also loads values that the source does not read, such as that of an empty std::optional.
-#ifdef __clang__
-constexpr bool kEachLoadIsARead = false;
-#else
-constexpr bool kEachLoadIsARead = true;
-#endif
+// Out of line, so that the hook needs no stack frame in a run without the detector.
+[[gnu::noinline]] void TouchPattern(void* at, size_t bytes, const void* code) {
+  Touch(at, bytes, /*is_write=*/false, code);
+  NotePatternRead(at, bytes, code);
+}
 
-// A shorter value may equal a fill pattern by chance.
 template <size_t kBytes>
-[[gnu::always_inline]] inline void NoteRead(const void* at) {
-  using Number = std::conditional_t<kBytes == 4, uint32_t, uint64_t>;
+[[gnu::always_inline]] inline void NoteRead(void* at) {
   if (g_checked == nullptr) return;
-  if (kEachLoadIsARead && kBytes == sizeof(Number) &&
-      labgob::IsUnset(*static_cast<const Number*>(at)))
-    return NoteUnset(at, kBytes);
+  g_has_just_read_pattern = false;
+  if (HoldsFillPattern<kBytes>(at)) return TouchPattern(at, kBytes, __builtin_return_address(0));
   Note(at, kBytes, /*is_write=*/false);
 }
 
@@ -82,14 +85,14 @@ void __tsan_mutex_pre_signal(void*, unsigned) {}
 void __tsan_mutex_post_signal(void*, unsigned) {}
 
 void* __tsan_memmove(void* to, const void* from, size_t bytes) {
-  Note(from, bytes, false);
   Note(to, bytes, true);
+  Note(from, bytes, false);
   return std::memmove(to, from, bytes);
 }
 
 void* __tsan_memcpy(void* to, const void* from, size_t bytes) {
-  Note(from, bytes, false);
   Note(to, bytes, true);
+  Note(from, bytes, false);
   return std::memmove(to, from, bytes);
 }
 

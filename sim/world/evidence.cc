@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/races/misuse.h"
+#include "sim/races/uninitialised.h"
 #include "viewer/facts.h"
 
 namespace sim {
@@ -58,9 +59,13 @@ void Evidence::AddRace(Trace& trace, NodeId node, Output& output) {
 }
 
 void Evidence::AddMisuse(Trace& trace, NodeId node, Output& output) {
-  const bool is_news = misuse.origins.empty() || (sim::races::IsGrave(output.origins) &&
-                                                  !sim::races::IsGrave(misuse.origins));
-  if (!is_news || output.origins.empty()) return;
+  if (output.origins.empty() || !misuse.origins.empty()) return;
+  if (!sim::races::IsCertain(output.origins)) {
+    using Kind = sim::races::Suspect::Kind;
+    if (output.id <= static_cast<uint64_t>(Kind::kBoolRegister))
+      sim::races::AddSuspect({static_cast<Kind>(output.id), std::move(output.origins.front())});
+    return;
+  }
   trace.Line(output.at, node, Topic::kWarn, output.origins[0].note);
   misuse = std::move(output);
 }

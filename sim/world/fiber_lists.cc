@@ -4,19 +4,43 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
+#include <numeric>
+#include <set>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 
 namespace sim {
+namespace {
+
+constexpr Nanos kLongFiberWait = 1'000'000'000;
+
+// The description of a fiber without the duration of its wait.
+std::string NameAndPlaceOf(const std::string& fiber) {
+  return fiber.substr(0, fiber.find(", for "));
+}
+
+std::vector<NodeId> AccusedNodes(const World& world, const Diagnosis& diagnosis) {
+  std::vector<NodeId> nodes = diagnosis.servers;
+  if (nodes.empty()) {
+    nodes.resize(static_cast<size_t>(world.node_count()));
+    std::iota(nodes.begin(), nodes.end(), 0);
+  }
+  std::erase_if(nodes, [&world](NodeId node) {
+    const bool exists = node >= 0 && node < world.node_count();
+    return !exists || !world.up(node);
+  });
+  return nodes;
+}
+
+}  // namespace
 
 std::vector<std::string> LongLockWaits(World& world) {
-  constexpr Nanos kLongLockWait = 1'000'000'000;
   std::vector<std::string> lines;
   for (NodeId node = 0; node < world.node_count(); ++node) {
     if (!world.up(node)) continue;
-    for (const std::string& line : world.DescribeFibers(node, kLongLockWait)) {
+    for (const std::string& line : world.DescribeFibers(node, kLongFiberWait)) {
       if (absl::StrContains(line, kWaitsForMutex))
         lines.push_back(absl::StrCat("n", node, ": ", line));
     }
@@ -25,26 +49,23 @@ std::vector<std::string> LongLockWaits(World& world) {
 }
 
 std::vector<std::string> FibersToBlame(World& world, const Diagnosis& diagnosis) {
-  constexpr size_t kMostPlaces = 10;
-  const NodeId node = diagnosis.servers.empty() ? kJudge : diagnosis.servers.front();
-  if (node < 0 || node >= world.node_count() || !world.up(node)) return {};
+  constexpr size_t kMostPlaces = 5;
+  const std::string told = absl::StrJoin(diagnosis.seen, " ");
+  std::set<std::string> places;
   std::vector<std::string> lines;
-  std::vector<int> others;
-  std::map<std::string, size_t> line_of;  // by the text before the time
-  for (const std::string& fiber : world.DescribeFibers(node)) {
-    const auto [known, is_new] =
-        line_of.emplace(fiber.substr(0, fiber.find(", for ")), lines.size());
-    if (is_new) {
-      lines.push_back(fiber);
-      others.push_back(0);
-    } else {
-      ++others[known->second];
+  for (const NodeId node : AccusedNodes(world, diagnosis)) {
+    std::vector<std::string> oldest_first;
+    for (const std::string& fiber : world.DescribeFibers(node, kLongFiberWait)) {
+      const std::string place = NameAndPlaceOf(fiber);
+      const bool is_shown_elsewhere =
+          absl::StrContains(fiber, kWaitsForMutex) || absl::StrContains(told, place);
+      if (!is_shown_elsewhere && places.insert(place).second)
+        oldest_first.push_back(absl::StrCat(world.evidence().NameOf(node), ": ", fiber));
     }
+    // The oldest waits are mostly those of idle fibers, such as an applier without entries.
+    lines.insert(lines.end(), oldest_first.rbegin(), oldest_first.rend());
   }
   lines.resize(std::min(lines.size(), kMostPlaces));
-  for (size_t i = 0; i < lines.size(); ++i) {
-    if (others[i] > 0) absl::StrAppend(&lines[i], " (and ", others[i], " like it)");
-  }
   return lines;
 }
 

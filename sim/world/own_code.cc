@@ -35,6 +35,12 @@ std::vector<Code> CodeOf(const std::vector<Origin>& origins) {
   return code;
 }
 
+// Such as "raft/raft.cc:120".
+std::string InnermostPlace(const Code& code) {
+  const std::string& line = code.lines.empty() ? code.start : code.lines.front();
+  return line.empty() ? "an unknown line" : line.substr(0, line.find(' ', line.find(':')));
+}
+
 }  // namespace
 
 std::vector<std::string> DescribeActs(const std::vector<Act>& acts) {
@@ -91,6 +97,16 @@ std::string DescribeMisuse(const std::vector<Origin>& misuse) {
     if (!code[i].start.empty()) absl::StrAppend(&text, "\n  in a fiber from ", code[i].start);
   }
   return text;
+}
+
+std::string DescribeRaceBriefly(const Race& race) {
+  const std::vector<Code> code = CodeOf(race.act.origins);
+  return absl::StrCat(kRaceWarning, "no lock orders ", InnermostPlace(code.front()), " and ",
+                      InnermostPlace(code.back()));
+}
+
+std::string DescribeHarmlessField(const Origin& origin) {
+  return absl::StrCat(InnermostPlace(CodeOf({origin}).front()), ": ", origin.note);
 }
 
 }  // namespace sim

@@ -20,6 +20,10 @@ std::string DescribeRace(const Race& race);
 // The same for a mistake of C++. Empty if there is none.
 std::string DescribeMisuse(const std::vector<Origin>& misuse);
 
+// One line each, for findings that have not changed the run.
+std::string DescribeRaceBriefly(const Race& race);
+std::string DescribeHarmlessField(const Origin& origin);
+
 }  // namespace sim
 
 #endif  // RAFTLAB_SIM_WORLD_OWN_CODE_H_

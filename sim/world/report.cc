@@ -30,14 +30,17 @@ using Lines = std::vector<std::string>;
 constexpr size_t kMostLines = 60;
 constexpr size_t kMostLinesOnScreen = 52;  // the tables of ./lab test share it
 constexpr size_t kMostEvents = 16;
+constexpr size_t kMostPinned = 8;
+constexpr size_t kMostPrintedLines = 10;
 constexpr size_t kMostColumns = 140;
 
 // A part of a report that may be shortened.
 struct Section {
   std::string title;
   Lines lines;
-  size_t fewest = 3;       // lines that stay
-  bool keeps_end = false;  // the last lines matter most
+  size_t fewest = 3;                  // lines that stay
+  bool keeps_end = false;             // the last lines matter most
+  std::set<std::string> pinned = {};  // with `keeps_end`, these lines go last
   size_t cut = 0;
 
   size_t size() const { return lines.size() + (lines.empty() || title.empty() ? 0 : 1); }
@@ -45,6 +48,10 @@ struct Section {
 };
 
 Lines LinesOf(const std::string& text) { return absl::StrSplit(text, '\n', absl::SkipEmpty()); }
+
+Lines LastOf(const Lines& lines, size_t most) {
+  return {lines.end() - static_cast<ptrdiff_t>(std::min(lines.size(), most)), lines.end()};
+}
 
 // Of many lines that differ only in their numbers, keeps the first.
 Lines Folded(const Lines& lines) {
@@ -61,6 +68,15 @@ Lines Folded(const Lines& lines) {
   return folded;
 }
 
+void CutOneLine(Section* section) {
+  Lines& lines = section->lines;
+  ++section->cut;
+  if (!section->keeps_end) return lines.pop_back();
+  const auto unpinned = std::ranges::find_if(
+      lines, [section](const std::string& line) { return !section->pinned.contains(line); });
+  lines.erase(unpinned != lines.end() ? unpinned : lines.begin());
+}
+
 // Takes lines from the longest sections, until the sections fit.
 void Fit(size_t most, std::vector<Section>* sections) {
   size_t size = 0;
@@ -68,8 +84,7 @@ void Fit(size_t most, std::vector<Section>* sections) {
   for (; size > most; --size) {
     Section& longest = *std::ranges::max_element(*sections, {}, &Section::spare);
     if (longest.spare() == 0) return;
-    longest.lines.erase(longest.keeps_end ? longest.lines.begin() : longest.lines.end() - 1);
-    ++longest.cut;
+    CutOneLine(&longest);
   }
 }
 
@@ -129,6 +144,45 @@ std::string MomentOfEnd(const RunResult& result) {
                          static_cast<double>(result.virtual_time) / 1e9);
 }
 
+// The story if the run has one, and otherwise its last events.
+Section EventsOf(const RunResult& result) {
+  if (result.story.empty())
+    return {.title = "the events before it",
+            .lines = Indented(LastOf(result.last_news, kMostEvents)),
+            .fewest = 0,
+            .keeps_end = true};
+  // A shortened story must still have the operations that the headline names.
+  std::vector<ToldEvent> accused;
+  std::ranges::copy_if(result.story, std::back_inserter(accused), &ToldEvent::is_accused);
+  const Lines pinned = Indented(LinesOf(accused));
+  return {.title = "how it came to this",
+          .lines = Indented(LinesOf(result.story)),
+          .fewest = std::min(pinned.size(), kMostPinned),
+          .keeps_end = true,
+          .pinned = {pinned.begin(), pinned.end()}};
+}
+
+Section PrintedBy(const RunResult& result) {
+  return {.title = "the program printed",
+          .lines = Indented(LastOf(LinesOf(result.output), kMostPrintedLines)),
+          .keeps_end = true};
+}
+
+// Fibers switch only at locks and waits, so a racing access reads and writes whole values, as it would
+// with a lock of its own. A race is therefore no better a lead than the diagnosis.
+Section SideFindingsOf(const RunResult& result) {
+  constexpr size_t kMostRaces = 2;
+  Lines lines;
+  for (const Race& race : result.races) {
+    if (lines.size() == kMostRaces) break;
+    lines.push_back(result.verdict == Verdict::kPass ? DescribeRace(race)
+                                                     : DescribeRaceBriefly(race));
+  }
+  for (const races::Suspect& field : result.suspects)
+    lines.push_back(DescribeHarmlessField(field.origin));
+  return {"also found, but probably not the cause", Indented(lines)};
+}
+
 std::pair<std::string, std::string> Split(const std::string& message, bool at_semicolon) {
   int depth = 0;
   bool quoted = false;
@@ -180,38 +234,36 @@ std::string FormatReport(const RunResult& result, const std::string& name,
       StrategyName(ResolveStrategy(options.strategy, options.seed)), MomentOfEnd(result));
   const auto [event, rest] = SplitMessage(result.message);
   const BrokenRule& rule = result.rule;
-  const bool has_story = !result.story.empty();
-  Lines events = has_story ? LinesOf(result.story) : result.last_news;
-  if (!has_story && events.size() > kMostEvents)
-    events.erase(events.begin(), events.end() - kMostEvents);
   // After a grave mistake of C++, a guess at the protocol would lead to correct code.
   const std::string misuse = DescribeMisuse(result.misuse);
-  const bool is_grave = races::IsGrave(result.misuse);
+  const bool is_grave = races::IsCertain(result.misuse);
   Lines warnings = result.warnings;
   std::erase(warnings, misuse);
+  for (const races::Suspect& field : result.suspects)
+    std::erase(warnings, DescribeHarmlessField(field.origin));
   Lines causes;
   std::ranges::copy_if(warnings, std::back_inserter(causes), MayExplainFailure);
   std::erase_if(warnings, MayExplainFailure);
   std::vector<Section> sections = {
       {"this came before the failure, and may be its cause",
        WrappedNotes(absl::StrJoin(causes, "\n")), 6},
-      {is_grave ? "mend this first, because it may be the cause of all below"
+      {is_grave ? "fix this first, because it may be the cause of all below"
                 : "this may be the cause",
        WrappedNotes(misuse), 12},
-      {"this run has a race, which may be the cause, so mend it first",
-       Indented({result.races.empty() || is_grave ? "" : DescribeRace(result.races.front())}), 11},
       {"", LinesOf(Wrapped(event, "  ") + Wrapped(rest, "  ")), 8},
       {"", Indented(Folded(result.detail))},
       {absl::StrCat("rule ", rule.id, " (", rule.source, ")"),
        LinesOf(Wrapped(rule.sentence, "    ")), 4},
       {"what the judge saw", FactsOf(result.diagnosis), 10},
+      {"fibers that have waited for long", WrappedNotes(absl::StrJoin(result.fibers, "\n")), 4},
       {"your code at these events", Indented(DescribeActs(result.acts)), 8},
       {"where it happened", Indented(Folded(result.backtrace))},
       {kGuessTitle, is_grave ? Lines() : HintOf(result.diagnosis), 4},
+      SideFindingsOf(result),
       {"the servers at that moment, as their messages show them", Indented(result.states), 1},
-      {has_story ? "how it came to this" : "the events before it", Indented(events), 0, true},
+      EventsOf(result),
       {"", LinesOf(FormatWarnings(warnings))},
-      {"the program printed", Indented({result.output.substr(0, 2000)})}};
+      PrintedBy(result)};
   Fit((TerminalColumns().has_value() ? kMostLinesOnScreen : kMostLines) - 2, &sections);
   for (const Section& section : sections) out += TextOf(section);
   absl::StrAppend(&out, "  replay: ", replay, "\n");

@@ -25,18 +25,22 @@ namespace sim {
 
 BOOST_DESCRIBE_STRUCT(Frame, (), (module, offset))
 BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at))
+namespace races {
+BOOST_DESCRIBE_STRUCT(Suspect, (), (kind, origin))
+}
 BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name))
 BOOST_DESCRIBE_STRUCT(Race, (), (key, act))
 BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash))
 BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts))
-BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence))
+BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence, is_accused))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
                       (verdict, message, rule, slips, diagnosis, may_be_memory_error,
                        is_about_saves, context, by_real_clock, detail, states, fibers, acts, races,
                        misuse, frames, last_news, backtrace, last_lines, warnings, remarks, output,
                        hash, events, virtual_time, cpu_micros, real_micros, queued_micros,
                        waited_micros, peak_kilobytes, stats, situations, next_deviations, tape,
-                       index, is_contradiction, is_about_operation, recording, story, seen))
+                       index, is_contradiction, is_about_operation, recording, story, seen,
+                       suspects))
 
 namespace {
 
@@ -58,7 +62,7 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
     if (const auto sentence = world.evidence().equal_timeouts.Describe(world.now()))
       result->diagnosis.seen.insert(result->diagnosis.seen.begin(), *sentence);
   }
-  if (failure.verdict == Verdict::kLiveness && failure.detail.empty())
+  if (failure.verdict == Verdict::kLiveness)
     result->fibers = FibersToBlame(world, failure.diagnosis);
   result->is_about_saves = failure.rule != nullptr && failure.rule->subject == Rule::kAboutSaves;
   result->acts = world.acts().Behind(failure);
@@ -70,6 +74,13 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
   // Before a crash, the calls of a log (lab S) matter.
   const bool with_disk = !failure.backtrace.empty() || result->is_about_saves;
   result->last_news = world.trace().LastNews(failure.diagnosis.servers, with_disk);
+}
+
+bool IsOfAccused(const viewer::Recording& recording, int64_t line) {
+  return std::ranges::any_of(recording.operations(), [line](const auto& operation) {
+    const bool has_line = operation.began == line || operation.returned == line;
+    return operation.is_accused && has_line;
+  });
 }
 
 void AddStory(World& world, const RunOptions& options, std::vector<int64_t> marks,
@@ -88,8 +99,8 @@ void AddStory(World& world, const RunOptions& options, std::vector<int64_t> mark
   const auto told = [&](const std::vector<viewer::Told>& lines) {
     std::vector<ToldEvent> events;
     for (const auto& [line, sentence] : lines) {
-      events.push_back(
-          {line, recording.line(line).at_ns, std::ranges::count(marks, line) > 0, sentence});
+      events.push_back({line, recording.line(line).at_ns, std::ranges::count(marks, line) > 0,
+                        sentence, IsOfAccused(recording, line)});
     }
     return events;
   };
@@ -110,9 +121,13 @@ void PointToMemoryError(RunResult* result) {
 }
 
 // A server that has crashed may know a misuse that has not reached the world.
-std::vector<Origin> MisuseOf(const World& world, const Failure& failure) {
-  const std::vector<Origin>& late = failure.misuse.empty() ? races::ToldMisuse() : failure.misuse;
-  return races::IsGrave(world.misuse().origins) || late.empty() ? world.misuse().origins : late;
+void AddMisuse(const World& world, const Failure& failure, RunResult* result) {
+  const std::vector<Origin> late = failure.misuse.empty() ? races::ToldMisuse() : failure.misuse;
+  result->misuse = world.misuse().origins;
+  if (result->misuse.empty() && races::IsCertain(late)) result->misuse = late;
+  if (!result->misuse.empty()) return;  // it may have caused the suspects
+  if (!late.empty()) races::AddSuspect({.origin = late.front()});
+  result->suspects = races::Suspects();
 }
 
 // A failure inside of a step loses the step's outputs, and with them the warnings that may explain it.
@@ -167,7 +182,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
       world->trace().Line(world->now(), kJudge, Topic::kFail, failure.message);
       AddEvidence(*world, failure, &result);
     }
-    result.misuse = MisuseOf(*world, failure);
+    AddMisuse(*world, failure, &result);
     result.races = world->races();
     result.last_lines = world->trace().LastLines();
     result.warnings = world->warnings();
@@ -192,10 +207,10 @@ RunResult ReadResult(std::string_view bytes) {
       RunResult{.message = "the result of the run cannot be read"});
   result.backtrace = Symbolize(result.frames, result.verdict == Verdict::kFrameworkFault);
   ReplaceMarks(TextsOf(&result));
-  if (result.misuse.empty()) {
-    PointToMemoryError(&result);
-  } else {
+  if (!result.misuse.empty()) {
     result.warnings.insert(result.warnings.begin(), DescribeMisuse(result.misuse));
+  } else if (std::ranges::none_of(result.suspects, &races::Suspect::is_field)) {
+    PointToMemoryError(&result);  // for a pattern in a message, a refill gives a better answer
   }
   return result;
 }

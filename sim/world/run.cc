@@ -30,6 +30,7 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/findings.h"
 #include "sim/world/known_failure.h"
 #include "sim/world/marks.h"
 #include "sim/world/overtime.h"
@@ -61,12 +62,13 @@ int64_t WaitedMicros(const RunResult& result) {
   return ready > 0 ? waited * result.cpu_micros / ready : waited;
 }
 
+// Of a longer file, returns the last `most` bytes.
 std::string ReadAll(int fd, size_t most) {
   std::string bytes;
   const off_t end = lseek(fd, 0, SEEK_END);
   if (end <= 0) return bytes;
   bytes.resize(std::min(static_cast<size_t>(end), most));
-  const ssize_t got = pread(fd, bytes.data(), bytes.size(), 0);
+  const ssize_t got = pread(fd, bytes.data(), bytes.size(), end - std::ssize(bytes));
   bytes.resize(got > 0 ? static_cast<size_t>(got) : 0);
   return bytes;
 }
@@ -193,10 +195,14 @@ bool HasDebugger() {
   return status >> word && word != "0";
 }
 
-// Runs once, and sets the breakpoint at the last act of the report. Returns false if there is none.
-bool AimAtLastAct(RunOptions options, const RunBody& body) {
+// A run in this process cannot be repeated afterwards. So a child runs first, and examines the findings.
+RunResult Rehearse(RunOptions options, const RunBody& body) {
   options.print_lines = false;
-  const RunResult result = RunInChild(options, body);
+  return RunInChild(options, body);
+}
+
+// Sets the breakpoint at the last act of the report. Returns false if there is none.
+bool AimAtLastAct(const RunResult& result) {
   if (result.acts.empty() || !result.frames.empty()) return false;
   g_breakpoint = {result.acts.back().node, result.acts.back().origins.front().at};
   return true;
@@ -211,6 +217,9 @@ bool AimAtLastAct(RunOptions options, const RunBody& body) {
     dup2(output_fd, STDOUT_FILENO);
     dup2(output_fd, STDERR_FILENO);
     SetLimit(RLIMIT_FSIZE, static_cast<rlim_t>(kOutputLimitBytes));
+    // A report shows the last lines, so stdout must not fall behind the unbuffered stderr.
+    static char line[BUFSIZ];
+    setvbuf(stdout, line, _IOLBF, sizeof(line));
   }
   if (options.cpu >= 0) KeepOnProcessor(options.cpu);
   SetLimit(RLIMIT_CORE, 0);
@@ -287,19 +296,24 @@ RunResult ChildRun::Collect() {
 }
 
 RunResult RunInChild(const RunOptions& options, const RunBody& body) {
-  return ChildRun::Start(options, body).Collect();
+  RunResult result = ChildRun::Start(options, body).Collect();
+  ExamineFindings(options, body, &result);
+  return result;
 }
 
 void RunHere(const RunOptions& options, const RunBody& body) {
   const int fd = memfd_create("raftlab-result", MFD_CLOEXEC);
-  Child child(options, fd, [fd, &options] {
+  const RunResult rehearsal = HasDebugger() ? Rehearse(options, body) : RunResult{};
+  Child child(options, fd, [fd, &options, &rehearsal] {
     RunResult result = ReadResult(ReadAll(fd, std::string::npos / 2));
+    if (result.misuse.empty()) result.misuse = rehearsal.misuse;
+    result.suspects = rehearsal.suspects;
     result.last_news.clear();  // already printed
     if (result.verdict == Verdict::kPass) return 0;
     std::fputs(FormatReport(result, "this run", options, "as you did").c_str(), stdout);
     return 1;
   });
-  child.Debug(/*stops_at_failure=*/HasDebugger() && !AimAtLastAct(options, body));
+  child.Debug(/*stops_at_failure=*/HasDebugger() && !AimAtLastAct(rehearsal));
   g_breakpoint.stops_at_asserts = HasDebugger();
   child.Run(body);
 }

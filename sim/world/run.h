@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sim/failure.h"
+#include "sim/races/uninitialised.h"
 #include "sim/rules.h"
 #include "sim/world/excuses.h"
 #include "sim/world/world.h"
@@ -47,6 +48,7 @@ struct ToldEvent {
   Nanos at = 0;
   bool is_mark = false;  // one of those that contradict each other
   std::string sentence;
+  bool is_accused = false;  // begins or ends an operation that the failure is about
 };
 
 struct RunResult {
@@ -61,7 +63,7 @@ struct RunResult {
   bool by_real_clock = false;        // as in Failure
   std::vector<std::string> detail;   // further lines
   std::vector<std::string> states;   // a table of the servers at the failure
-  std::vector<std::string> fibers;   // of the diagnosis's first node, if work has not ended
+  std::vector<std::string> fibers;   // that have waited for long, if work has not ended
   std::vector<Act> acts;             // whose code the report shows
   std::vector<Race> races;
   std::vector<Origin> misuse;           // a mistake of C++, and its cause; also among the warnings
@@ -71,7 +73,7 @@ struct RunResult {
   std::vector<std::string> last_lines;  // the last events of each node, if verbose
   std::vector<std::string> warnings;
   std::vector<std::string> remarks;  // notes for a grader; no rule is broken
-  std::string output;                // printed text, at most 64 KiB
+  std::string output;                // the end of the printed text, at most 64 KiB
   uint64_t hash = 0;
   uint64_t events = 0;
   Nanos virtual_time = 0;
@@ -92,6 +94,9 @@ struct RunResult {
   std::string recording;
   std::vector<ToldEvent> story;
   std::vector<ToldEvent> seen;  // between look_from and look_until, the most telling first
+  // Reads of a fill pattern. After ExamineFindings (findings.h), only the uninitialised fields that were
+  // sent or saved without changing the run.
+  std::vector<races::Suspect> suspects;
 };
 
 // Gives the result this rule and its verdict.
@@ -122,6 +127,7 @@ class ChildRun {
   int64_t started_micros_ = 0;
 };
 
+// With `finds_races`, this may repeat the run, to see whether an uninitialised value matters.
 RunResult RunInChild(const RunOptions& options, const RunBody& body);
 
 // Runs the body in this process, for a debugger. It stops at the student's code behind a failure. Then

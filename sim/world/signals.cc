@@ -21,6 +21,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/checked_index.h"
 #include "sim/clock.h"
 #include "sim/failure.h"
 #include "sim/limits.h"
@@ -29,6 +30,7 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/threads/thread.h"
+#include "sim/world/library_errors.h"
 #include "sim/world/run.h"
 
 #if defined(__SANITIZE_ADDRESS__)
@@ -143,8 +145,10 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   std::string what = absl::StrFormat("died of %s", strsignal(number));
   bool is_wild = false;  // the address is neither null nor near the stack
   if (number == SIGSEGV && InGuardPage(info->si_addr)) {
-    what = absl::StrFormat("overflowed its stack of %d KiB (does a function call itself for ever?)",
-                           StackBytes() >> 10);
+    what = absl::StrFormat(
+        "overflowed its stack of %d KiB (does a function have a large local array, or call itself "
+        "for ever?)",
+        StackBytes() >> 10);
   } else if (info->si_code == SI_KERNEL &&
              number != SIGTRAP) {  // x86 tells 0 for an impossible address
     what = absl::StrCat("followed a pointer with an impossible value. ", kMayBeMemoryError);
@@ -162,7 +166,8 @@ void OnCrash(int number, siginfo_t* info, void* context) {
     what = "divided an integer by zero";
   } else if (number == SIGILL || number == SIGTRAP) {  // -fsanitize=return, on x86 and on Arm
     what =
-        "ran into a trap of the compiler. Does the first function of the backtrace end without "
+        "executed a trap instruction (undefined behaviour). Does the first function of the "
+        "backtrace end without "
         "a return statement?";
   } else if (number == SIGABRT) {
     what = "called abort() (a failed assertion?)";
@@ -280,7 +285,8 @@ bool IsAboutSize(const std::exception& exception) {
     try {
       std::rethrow_exception(std::current_exception());
     } catch (const std::exception& exception) {
-      absl::StrAppend(&what, ": ", exception.what());
+      const std::optional<std::string> bad_index = DescribeOutOfRange(exception.what());
+      absl::StrAppend(&what, ": ", bad_index ? "it " + *bad_index : exception.what());
       is_about_size = IsAboutSize(exception);
       if (is_about_size) {
         absl::StrAppend(&what, ". ", kMayBeMemoryError,
@@ -297,20 +303,13 @@ bool IsAboutSize(const std::exception& exception) {
 // The standard library calls this when _GLIBCXX_ASSERTIONS finds an error, such as an index out of
 // range. The default function would print the message and abort, so the report would not have it.
 [[noreturn]] void FailAssertion(const char* function, const char* condition) {
-  std::string_view name = function;
-  name = name.substr(0, name.find(" [with"));
-  if (std::string_view(condition).find("_M_is_engaged") != std::string_view::npos) {
-    FailHere(run_rules::kNoCrash,
-             absl::StrCat(WhoRuns(),
-                          " used the value of an empty std::optional. Check has_value() "
-                          "first, also for the result of a call, which may get no reply"));
-  }
   FailHere(run_rules::kNoCrash,
-           absl::StrFormat("%s called %s where %s does not hold: an index out of "
-                           "range, or the front of an empty container? If the index is right, look "
-                           "at the code that fills the container, such as a constructor. If the "
-                           "index comes in a message, also look at the code that has chosen it",
-                           WhoRuns(), name, condition));
+           absl::StrCat(WhoRuns(), " ", DescribeLibraryAssertion(function, condition)));
+}
+
+void FailForIndex(const char* function, size_t index, size_t size) noexcept {
+  FailHere(run_rules::kNoCrash,
+           absl::StrCat(WhoRuns(), " ", DescribeBadIndex(function, index, size)));
 }
 
 namespace {

@@ -1,0 +1,159 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Which findings a program gets, and where its report has them. IN_FINDINGS stands for a line of this file.
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <deque>
+#include <memory>
+#include <vector>
+
+#include "labrpc/labrpc.h"
+#include "selftest/standard/programs.h"
+
+namespace standard {
+namespace {
+
+#define IN_FINDINGS "selftest/standard/findings.cc:[0-9]+"
+#define BEGINS_WITH "of virtual time "
+
+// Keeps the object in memory, and its value unknown to the optimiser.
+template <class T>
+T& Opaque(T& object) {
+  asm volatile("" : : "r"(&object) : "memory");
+  return object;
+}
+
+// ---- Correct code that reads a fill pattern. ----
+
+PROGRAM(VectorOfBools, "") {
+  std::vector<bool> pushed;
+  pushed.push_back(true);
+  std::vector<bool> resized;
+  resized.resize(3);
+  resized[1] = true;
+  std::vector<bool> assigned;
+  assigned.assign(5, false);
+  assigned[4] = true;
+  for (std::vector<bool> copy : {pushed, resized, assigned, {true, false, false}})
+    WANT(std::count(Opaque(copy).begin(), copy.end(), true) == 1);
+}
+
+struct BitFlags {
+  unsigned is_leader : 1;
+  unsigned has_voted : 1;
+  unsigned unused : 30;
+};
+
+// Both patterns end with these two bits, so the assignments leave the pattern whole.
+PROGRAM(BitFields, "") {
+  BitFlags local;
+  const std::unique_ptr<BitFlags> in_heap(new BitFlags);
+  for (BitFlags* flags : {&local, in_heap.get()}) {
+    flags->is_leader = 0;
+    flags->has_voted = 1;
+    WANT(Opaque(*flags).has_voted == 1 && flags->is_leader == 0);
+  }
+}
+
+struct PartlyUsed {
+  std::string command;
+  int client;
+  bool is_retry;
+};
+BOOST_DESCRIBE_STRUCT(PartlyUsed, (), (command, client, is_retry))
+
+PROGRAM(CopyWithUnusedFields, "") {
+  PartlyUsed request;
+  request.command = "put";
+  PartlyUsed copy = Opaque(request);
+  WANT(Opaque(copy).command == "put");
+}
+
+struct Magic {
+  uint32_t like_heap = 0x5a5a5a5a;
+  uint64_t like_locals = 0xfefefefefefefefe;
+};
+BOOST_DESCRIBE_STRUCT(Magic, (), (like_heap, like_locals))
+
+PROGRAM(ConstantsLikePatterns, "") {
+  static const Magic kStatic;
+  Magic local;
+  const auto copy = std::make_unique<Magic>(Opaque(local));
+  const Magic decoded = *labgob::Decode<Magic>(labgob::Encode(local));
+  for (const Magic* magic : std::array<const Magic*, 4>{&kStatic, &local, copy.get(), &decoded})
+    WANT(Opaque(*magic).like_heap == 0x5a5a5a5a && magic->like_locals == 0xfefefefefefefefe);
+}
+
+// ---- The place of a finding in the report. ----
+
+PROGRAM(HarmlessFindingsComeLast,
+        BEGINS_WITH "wrong result.*not the cause: data race: no lock orders " IN_FINDINGS
+                    " and " IN_FINDINGS " .*the field PartlyUsed::client") {
+  VectorOfBools();
+  CopyWithUnusedFields();
+  PartlyUsed request;
+  request.is_retry = false;
+  labgob::Encode(request);
+  int count = 0;
+  Twice([&] { ++count; });
+  Nap();
+  WANT(count == 3);
+}
+
+PROGRAM(FieldFromUnsetVariable, BEGINS_WITH "fix this first.*the field PartlyUsed::client") {
+  int client;
+  const PartlyUsed request{.client = client};  // NOLINT(clang-diagnostic-uninitialized)
+  WANT(labrpc::ClientEnd(sim::kJudge).Call<PartlyUsed>("Echo", request)->client == 0);
+}
+
+#ifndef __clang__
+PROGRAM(OneOfManySuspectsMatters,
+        BEGINS_WITH "this may be the cause: [^/]*uninitialised[^/]*" IN_FINDINGS
+                    " [a-z:]*OneOfManySuspectsMatters") {
+  VectorOfBools();
+  const std::unique_ptr<PartlyUsed> request(new PartlyUsed);
+  const bool is_first_client = Opaque(*request).client == 0;
+  CopyWithUnusedFields();
+  Nap();
+  WANT(is_first_client);
+}
+#endif
+
+// ---- The facts of a crash. ----
+
+PROGRAM(AtOutOfRange, "in std::deque::at: the index is 7, and the size is 2") {
+  Nap(std::deque<int>(2).at(7));
+}
+
+PROGRAM(BackOfNothing, "called std::vector::back on an empty container") {
+  Nap(std::vector<int>().back());
+}
+
+PROGRAM(LargeLocalArray, BEGINS_WITH "\"program\" on node 0 overflowed its stack.*" IN_FINDINGS
+                                     " [a-z:]*LargeLocalArray") {
+  char line[1 << 20];
+  Opaque(line);
+}
+
+PROGRAM(LastPrintedLines, "printed: line 9991 .* line 9999 FATAL ") {
+  for (int i = 0; i < 10'000; ++i) std::printf("line %d\n", i);
+  std::fputs("FATAL\n", stderr);
+  std::abort();
+}
+
+// The block leaves the quarantine, gets a new owner, and is freed again by an innocent line.
+PROGRAM(FreedTwiceOver, "reads freed memory: " IN_FINDINGS " [^T]*TwiceOver[^T]* wrong result") {
+  using Block = std::array<int, 40>;
+  auto owner = std::make_unique<Block>();
+  const Block* const stale = Opaque(owner).get();
+  do {
+    owner = std::make_unique<Block>();
+  } while (Opaque(owner).get() != stale);
+  owner.reset();
+  WANT(Opaque(stale)->back() == 0);
+}
+
+}  // namespace
+}  // namespace standard

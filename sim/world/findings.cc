@@ -1,0 +1,164 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/findings.h"
+
+#include <algorithm>
+#include <map>
+#include <span>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "sim/races/uninitialised.h"
+#include "sim/world/marks.h"
+#include "sim/world/own_code.h"
+
+namespace sim {
+namespace {
+
+using races::Refill;
+using races::Suspect;
+
+// The options of the same run, without its log, its picture and its tape.
+RunOptions QuietRepeatOf(RunOptions options) {
+  options.verbose = options.print_lines = options.record_run = options.record_tape = false;
+  return options;
+}
+
+// Repeats one run with different refills.
+class RefillTrials {
+ public:
+  RefillTrials(const RunOptions& options, const RunBody& body, const RunResult& original)
+      : options_(QuietRepeatOf(options)), body_(body), original_(original) {
+    // A repeat that outlasts the original has already shown its difference.
+    options_.variation.most_events = std::min(options_.variation.most_events, original.events);
+  }
+
+  RunResult Run(const Refill& refill) const {
+    const RunBody refilled = [&](World& world) {
+      races::SetRefill(refill);
+      body_(world);
+    };
+    return ChildRun::Start(options_, refilled).Collect();
+  }
+
+  // The hash would be too strict: it has each byte of each message, also of a field that nobody reads.
+  bool Differs(const RunResult& repeat) const {
+    const auto course = [](const RunResult& run) {
+      return std::tie(run.verdict, run.rule.id, run.events, run.virtual_time);
+    };
+    return course(repeat) != course(original_);
+  }
+
+  // Finds a suspect that changes the run, by bisection. A value is often copied before it is used, so
+  // later suspects are preferred. REQUIRES: all of them together change the run.
+  Suspect Bisect(Refill::Bytes bytes, std::span<const Suspect> suspects) const {
+    while (suspects.size() > 1) {
+      const size_t half = suspects.size() / 2;
+      Refill later{.bytes = bytes};
+      for (const Suspect& suspect : suspects.subspan(half))
+        later.always.push_back(suspect.instruction());
+      suspects = Differs(Run(later)) ? suspects.subspan(half) : suspects.first(half);
+    }
+    return suspects.front();
+  }
+
+ private:
+  RunOptions options_;
+  const RunBody& body_;
+  const RunResult& original_;
+};
+
+Refill RefillOfAll(Refill::Bytes bytes, const std::vector<Suspect>& suspects, bool has_failed) {
+  Refill refill{.bytes = bytes, .fills_heap = true};
+  for (const Suspect& suspect : suspects) {
+    // The optimiser turns `int index; reply.index = index;` into the assignment of a constant. In the
+    // message of a failed run, that mistake is far more likely than a real constant.
+    const bool distrusts_assignment = has_failed && suspect.kind == Suspect::Kind::kLocalField;
+    std::vector<uint64_t>& list = distrusts_assignment ? refill.always : refill.unless_assigned;
+    list.push_back(suspect.instruction());
+  }
+  return refill;
+}
+
+// A pattern that is still there after a refill is a value of the program.
+void DropConstants(const RunResult& repeat, std::vector<Suspect>* suspects) {
+  std::erase_if(*suspects, [&repeat](const Suspect& suspect) {
+    const auto again =
+        std::ranges::find(repeat.suspects, suspect.instruction(), &Suspect::instruction);
+    return again != repeat.suspects.end() && again->kind != Suspect::Kind::kBoolRegister;
+  });
+}
+
+// A correct solution has the same suspects in each run, and must not pay for them each time.
+bool IsWorthRefillsAfterPass(const std::vector<Suspect>& suspects) {
+  constexpr int kMostPassedRuns = 8;
+  static auto* const runs_with = new std::map<uint64_t, int>;
+  bool is_worth = false;
+  for (const Suspect& suspect : suspects) {
+    if (++(*runs_with)[suspect.instruction()] <= kMostPassedRuns) is_worth = true;
+  }
+  return is_worth;
+}
+
+void Blame(Suspect suspect, RunResult* result) {
+  ReplaceMarks({&suspect.origin.note});
+  result->misuse = {suspect.origin};
+  if (suspect.is_field()) result->misuse.emplace_back();  // see races::IsCertain
+  result->warnings.insert(result->warnings.begin(), DescribeMisuse(result->misuse));
+}
+
+void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* result) {
+  std::vector<Suspect> suspects = std::exchange(result->suspects, {});
+  const bool has_failed = result->verdict != Verdict::kPass && result->verdict != Verdict::kSkip;
+  if (!has_failed && !IsWorthRefillsAfterPass(suspects)) return;
+  // Such a run ends at another event each time, so a difference would prove nothing.
+  if (result->by_real_clock || result->rule.id == run_rules::kRealTime.id) return;
+
+  // Bisect prefers the end of the list, and a field's name says more than the receiver's read of it.
+  std::ranges::stable_sort(suspects, {}, &Suspect::is_field);
+  const RefillTrials trials(options, body, *result);
+  for (const Refill::Bytes bytes : {Refill::Bytes::kZero, Refill::Bytes::kOtherSign}) {
+    const RunResult repeat = trials.Run(RefillOfAll(bytes, suspects, has_failed));
+    DropConstants(repeat, &suspects);
+    if (suspects.empty()) return;
+    if (trials.Differs(repeat)) return Blame(trials.Bisect(bytes, suspects), result);
+  }
+  const auto untested = std::ranges::find(suspects, Suspect::Kind::kBoolRegister, &Suspect::kind);
+  if (untested != suspects.end()) return Blame(*untested, result);
+
+  const auto field = std::ranges::find_if(suspects, &Suspect::is_field);
+  if (field == suspects.end()) return;
+  ReplaceMarks({&field->origin.note});
+  result->suspects = {*field};
+  result->warnings.push_back(DescribeHarmlessField(field->origin));
+}
+
+// Only a run with a log has the quarantine that tells where memory was freed. A failed run gets such a
+// repeat anyway. For the warning of a passed run, one repeat serves all runs with the same use.
+void AddCauseOfMisuse(const RunOptions& options, const RunBody& body, RunResult* result) {
+  const bool has_cause = !result->misuse.back().frames.empty();
+  if (has_cause || options.verbose) return;
+  static auto* const with_causes = new std::map<std::string, std::vector<Origin>>;
+  const std::string warning = DescribeMisuse(result->misuse);
+  const auto [known, is_new] = with_causes->try_emplace(warning);
+  if (is_new) {
+    RunOptions with_log = QuietRepeatOf(options);
+    with_log.verbose = true;
+    known->second = ChildRun::Start(with_log, body).Collect().misuse;
+  }
+  if (known->second.empty()) return;
+  result->misuse = known->second;
+  std::ranges::replace(result->warnings, warning, DescribeMisuse(result->misuse));
+}
+
+}  // namespace
+
+void ExamineFindings(const RunOptions& options, const RunBody& body, RunResult* result) {
+  if (!result->suspects.empty()) return ExamineSuspects(options, body, result);
+  if (!result->misuse.empty() && result->verdict == Verdict::kPass)
+    AddCauseOfMisuse(options, body, result);
+}
+
+}  // namespace sim

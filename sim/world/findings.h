@@ -1,0 +1,22 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Decides which findings of the memory checks matter, by repeating the run. A report may only begin with a
+// finding that can have changed its run, and correct code must get none.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_WORLD_FINDINGS_H_
+#define RAFTLAB_SIM_WORLD_FINDINGS_H_
+
+#include "sim/world/run.h"
+
+namespace sim {
+
+// Repeats a run that has suspects with other bytes in uninitialised memory (races/uninitialised.h). If the
+// run then takes another course, the responsible suspect becomes the result's misuse. Harmless suspects
+// cost two repeats without a log, and a run without findings costs none. The verdict never changes.
+void ExamineFindings(const RunOptions& options, const RunBody& body, RunResult* result);
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_FINDINGS_H_

@@ -1,0 +1,26 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Puts the failed checks of libstdc++ into a student's words, without the library's internal names. Each
+// result continues a sentence that begins with the fiber.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_WORLD_LIBRARY_ERRORS_H_
+#define RAFTLAB_SIM_WORLD_LIBRARY_ERRORS_H_
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+namespace sim {
+
+// `function` is a __PRETTY_FUNCTION__, and `condition` the text of a failed assertion in that function.
+std::string DescribeBadIndex(const std::string& function, size_t index, size_t size);
+std::string DescribeLibraryAssertion(const std::string& function, const std::string& condition);
+
+// For the what() of a std::out_of_range, as from at(). Returns nothing unless it has an index and a size.
+std::optional<std::string> DescribeOutOfRange(const std::string& what);
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_LIBRARY_ERRORS_H_
