@@ -67,6 +67,16 @@ class Reports(unittest.TestCase):
         report = " ".join(self.witness_of("kvraft", "K01_no_duplicate")[-1].split())
         self.assertRegex(report, r"what the judge saw:.*client \d+'s .* called .*kvraft/clerk.cc:\d+")
 
+    def test_the_story_follows_the_write_of_the_headline_and_ends_at_the_read(self):
+        program = self.witness_of("kvraft", "K01_no_duplicate")[0]
+        for seed in range(1, 5):
+            [run] = runs_of(program, ["Kv3A.UnreliableOneKey"], seed)
+            story = re.findall(r"(?m)^ +\d+\.\d{3}s (.*)", run["report"].partition("how it came to this:")[2])
+            writes = [set(re.findall(r"Append\(.*?\)", text)) for text in (run["message"], " ".join(story))]
+            self.assertEqual(len(writes[0]), 1, run["report"])
+            self.assertEqual(*writes, run["report"])
+            self.assertIn("is done: Get", story[-1])
+
     def test_a_failure_in_a_sweep_names_its_deviation(self):
         report = " ".join(self.witness_of("kvraft", "K15_term")[-1].split())
         self.assertRegex(report, r"deviation: a fiber of n\d stops .* raft/\w+.cc:\d+")

@@ -41,6 +41,9 @@ void RecordOperation(sim::World& world, sim::NodeId node, const Model& model,
 inline void RecordOrder(const linearizability::Report& report, viewer::Recording& recording) {
   recording.Add("order", report.order);
   if (report.verdict != linearizability::Verdict::kIllegal) return;
+  // A history may have several faults. If the failure has named its operations, the story is about those.
+  if (std::ranges::any_of(recording.operations(), &viewer::Recording::Operation::is_accused))
+    return;
   // The explanation is about the witness. The first result without an order may be another one.
   const bool is_told =
       report.culprit.has_value() && std::ranges::count(report.witness, *report.culprit) > 0;

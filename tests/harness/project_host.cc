@@ -13,6 +13,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/border.h"
 #include "sim/limits.h"
+#include "sim/world/gdb_frames.h"
 #include "sim/world/symbolize.h"
 #include "tests/harness/host.h"
 #include "tests/harness/runner.h"
@@ -64,7 +65,8 @@ std::string QuotedProgram() {
 
 // Replaces this process by gdb, with the same arguments. Returns only if that fails.
 void BecomeDebugger(const std::vector<std::string>& arguments) {
-  std::vector<const char*> command = {"gdb", "-q", "--args", program_invocation_name, "--no-fork"};
+  std::vector<const char*> command = {
+      "gdb", "-q", "-ex", sim::kFoldFramesInGdb, "--args", program_invocation_name, "--no-fork"};
   for (const std::string& argument : arguments) command.push_back(argument.c_str());
   command.push_back(nullptr);
   execvp(command[0], const_cast<char* const*>(command.data()));

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -188,11 +189,18 @@ void KvClients::FailFor(const sim::Rule& rule, size_t operation, std::string mes
 }
 
 void KvClients::FailForValue(const sim::Rule& rule, std::string message) {
-  std::vector<size_t> on_key;
-  for (size_t i = 0; i < history_.size(); ++i) {
-    if (history_[i].input.key == history_.back().input.key) on_key.push_back(i);
+  // The report follows the last operation, and the writes whose texts the test quotes.
+  std::vector<size_t> named;
+  for (size_t i = 0; i + 1 < history_.size(); ++i) {
+    const KvInput& input = history_[i].input;
+    const bool writes_key = input.key == history_.back().input.key && !input.value.empty();
+    if (writes_key && absl::StrContains(message, linearizability::Quoted(input.value)))
+      named.push_back(i);
   }
-  FailWith(sim::FailureOf(rule, std::move(message)), on_key);
+  if (!history_.empty()) named.push_back(history_.size() - 1);
+  if (viewer::Recording* recording = world().recording())
+    recording->Accuse(std::ssize(history_) - 1, named);
+  FailWith(sim::FailureOf(rule, std::move(message)), named);
 }
 
 ClientWork KvClients::WorkOf(size_t number) const {

@@ -124,11 +124,19 @@ void Director::CheckTimers() {
     std::erase_if(waiting, stands);
   }
   if (waiting.empty()) return;
-  cluster_.Fail(rule,
-                absl::StrFormat("n%d has got no message for %s, but began no new election. Each "
-                                "follower and candidate needs a running timer, however it got this "
-                                "role (Figure 2, Rules for Followers and Rules for Candidates)",
-                                waiting.begin()->first, rule.Shown()));
+  const int server = waiting.begin()->first;
+  sim::Failure failure = sim::FailureOf(
+      rule, absl::StrFormat("n%d has got no message for %s, but began no new election. Each "
+                            "follower and candidate needs a running timer, however it got this "
+                            "role (Figure 2, Rules for Followers and Rules for Candidates)",
+                            server, rule.Shown()));
+  // The rule's own guess is about refused requests, but this server has got none.
+  failure.diagnosis = {
+      .step =
+          "The loop of the election timer: it must go on in each role, and must not wait for "
+          "replies. Then each change of role, which must leave the timer running.",
+      .servers = {cluster_.NodeOf(server)}};
+  cluster_.Fail(std::move(failure));
 }
 
 }  // namespace tests

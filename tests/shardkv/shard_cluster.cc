@@ -11,6 +11,7 @@
 #include "labgob/labgob.h"
 #include "sim/rules.h"
 #include "tests/raft/wire.h"
+#include "tests/shardkv/control_picture.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -191,6 +192,7 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
   situations_.ControlBegins(node);
   const size_t number = controls_.size();
   controls_.push_back({NameOf(args), node, world.now()});
+  RecordControlBegins(world, controls_);
   const auto answer = network().Ask(node, "Judge.Control", labgob::Encode(args), limit);
   if (answer.has_value() || limit == kLongerThanAnyRun) controls_[number].returned = world.now();
   if (!answer.has_value()) return std::nullopt;
@@ -202,7 +204,11 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
                          "shardkv/program.cc may send reports to the tests",
                          reply.status().message()));
   }
-  if (args.kind == ControlKind::kQuery && std::ssize(reply->config.shards) != options_.shards) {
+  const bool is_query = args.kind == ControlKind::kQuery;
+  RecordControlReturns(
+      world, controls_[number],
+      is_query ? absl::StrCat("returned configuration ", reply->config.number) : "returned");
+  if (is_query && std::ssize(reply->config.shards) != options_.shards) {
     const std::string message = absl::StrFormat(
         "a Query returned a configuration of %d shards; each configuration has %d, even if no "
         "group owns them",

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/cluster/shown.h"
+#include "tests/shardkv/control_picture.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_life.h"
@@ -92,6 +93,7 @@ void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
   sim::Diagnosis diagnosis;
   if (rule.stage == shardkv_rules::kQuery.stage) {
     diagnosis = DiagnoseResults(controls_);
+    if (rule.verdict == sim::Verdict::kLinearizability) SuspectLastControls(world(), controls_);
   } else {
     AddGroups(&diagnosis);
   }
