@@ -1,7 +1,9 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The atomic operations of a source that is compiled with -fsanitize=thread. They are really atomic,
-// because the same program may have real threads outside of a run.
+// With -fsanitize=thread, the compiler turns each operation of a std::atomic into a call of one of
+// these functions. They tell the race detector about the synchronisation, and then do the
+// operation. They are really atomic, because the same program may have real threads outside of a
+// run.
 
 #include <cstdint>
 
@@ -27,6 +29,8 @@ T SwapIf(T* at, T wanted, T value) {
 }
 #endif
 
+// A 128-bit load would need libatomic. A compare-and-swap that changes nothing reads the value,
+// too.
 template <class T>
 T ValueAt(T* at) {
   if constexpr (sizeof(T) > sizeof(uint64_t)) {
@@ -42,7 +46,8 @@ void CheckAtomic(const void* at, bool is_write) {
   NoteIfStatic(at, is_write);
 }
 
-// Each atomic operation orders its callers, whatever its memory order.
+// The detector treats each load as an acquire and each store as a release, whatever memory order
+// the program has asked for. So it misses the races that only a relaxed order causes.
 template <class T>
 T Load(T* at) {
   CheckAtomic(at, /*is_write=*/false);

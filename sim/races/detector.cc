@@ -18,26 +18,29 @@
 
 namespace sim::races {
 
-// Fibers share a slot if there are more of them.
+// The length of a vector clock. Each fiber owns one slot. If a machine has more fibers, some share
+// a slot, and races between those stay hidden.
 constexpr size_t kSlots = 64;
-// For each slot, the latest time that is known to be in the past. All times come from one counter.
+// A vector clock: for each slot, the latest logical time that happens before the clock's owner. All
+// logical times come from one counter, so a time also identifies its fiber.
 using Clock = std::array<int32_t, kSlots>;
 
 struct Life {
   uint32_t id = 0;
-  std::array<int, kSlots> users = {};
+  std::array<int, kSlots> users = {};  // the number of fibers in each slot
   size_t last_slot = 0;
-  std::map<const void*, Clock> objects = {};
+  std::map<const void*, Clock> objects = {};  // for each lock or atomic, the join of its releases
 };
 
+// The detector's state for one fiber.
 struct Actor {
   const Fiber* fiber = nullptr;
   Life* life = nullptr;
   size_t slot = 0;
   int32_t time = 0;
-  int32_t time_of_parent = 0;  // at its start
-  int ignoring = 0;
-  int accesses_left = 0;  // until its next synchronisation
+  int32_t time_of_parent = 0;  // the parent's time when it started this fiber
+  int ignoring = 0;            // the depth of nested Ignore(+1) calls
+  int accesses_left = 0;       // until its next synchronisation
   Clock clock = {};
 };
 
@@ -55,7 +58,8 @@ struct Access {
   bool is_write : 1;
 };
 
-// The last accesses to one word of memory, in one life.
+// The shadow of one 8-byte word: the last accesses to it in one incarnation. The cells form a
+// direct-mapped cache, so a word evicts any other word with the same index.
 struct Cell {
   uint64_t word : 45;
   uint64_t life : 19;
@@ -65,8 +69,9 @@ struct Cell {
 constexpr size_t kCells = size_t{1} << 15;
 constexpr uint32_t kLives = 1 << 19;
 
-// Each save of a Raft reads its whole log. So between two synchronisations, the first rounds of a loop
-// stand for the others, and the first accesses for all later ones.
+// The detector samples, because each save of a Raft reads its whole log. Between two
+// synchronisations of a fiber, it checks each instruction at most kMostRounds times, and at most
+// kMostAccesses accesses in all. A Loop counts the rounds of one instruction.
 struct Loop {
   int32_t time;
   int32_t rounds;
@@ -74,7 +79,7 @@ struct Loop {
 constexpr size_t kLoops = size_t{1} << 13;
 constexpr int32_t kMostRounds = 8;
 constexpr int kMostAccesses = 1024;
-constexpr int64_t kChecksWithoutRest = 300'000;
+constexpr int64_t kChecksOfALongRun = 300'000;
 constexpr size_t kNearWords = 64;
 
 Cell g_cells[kCells];
@@ -84,15 +89,29 @@ int64_t g_checks = 0;
 int32_t g_time = 0;
 Actor* g_running = nullptr;  // also while it is ignored
 
-void Tick(Actor* actor) {
-  actor->clock[actor->slot] = actor->time = ++g_time;
-  // A long run repeats itself. So most of its later critical sections are left out.
-  const bool rests = g_checks > kChecksWithoutRest && !actor->fiber->held.empty() &&
-                     Mix(static_cast<uint64_t>(g_time), 0) % 8 != 0;
-  actor->accesses_left = rests ? 0 : kMostAccesses;
-  Ignore(0);
+// Recomputes the two globals that the access hooks test.
+void UpdateHookState() {
+  const bool is_seen = g_running != nullptr && g_running->ignoring == 0;
+  Actor* const seen = is_seen ? g_running : nullptr;
+  const bool has_budget = is_seen && seen->accesses_left > 0;
+  g_watched = has_budget ? seen : nullptr;
+  const bool checks_each_access = g_looks_closely || g_refills;
+  g_checked = checks_each_access ? seen : g_watched;
 }
 
+// Advances the fiber's logical time after a synchronisation, and renews its budget of checked
+// accesses.
+void Tick(Actor* actor) {
+  actor->clock[actor->slot] = actor->time = ++g_time;
+  // A long run executes the same code again and again, so only one in eight of its later critical
+  // sections is checked. Code that holds no lock is the likelier culprit, and is always checked.
+  const bool is_sampled = g_checks > kChecksOfALongRun && !actor->fiber->held.empty();
+  const bool is_skipped = is_sampled && Mix(static_cast<uint64_t>(g_time), 0) % 8 != 0;
+  actor->accesses_left = is_skipped ? 0 : kMostAccesses;
+  UpdateHookState();
+}
+
+// These counts let Forget skip the parts of a large block that have no shadow.
 uint16_t& CellsNear(uintptr_t word) {
   return g_cells_near[word / kNearWords % std::size(g_cells_near)];
 }
@@ -107,7 +126,8 @@ void Join(const Clock& from, Clock* into) {
   for (size_t slot = 0; slot < kSlots; ++slot) (*into)[slot] = std::max((*into)[slot], known[slot]);
 }
 
-// A slot's new user seems to come after its last user. So a slot rests as long as possible.
+// A fiber that reuses a slot seems to happen after the slot's last owner, which hides their races.
+// So slots are handed out round-robin, to delay each reuse.
 size_t TakeSlot(Life* life) {
   for (size_t tries = 0; tries <= kSlots; ++tries) {
     life->last_slot = (life->last_slot + 1) % kSlots;
@@ -117,39 +137,51 @@ size_t TakeSlot(Life* life) {
   return life->last_slot;
 }
 
-// Compares the access with the cell's earlier ones, and takes the place of one of them.
+// Reports each earlier access in the cell that races with this one, and then stores this access in
+// the cell.
 void Check(const Actor& self, Access now, Cell* cell) {
   ++g_checks;
   Access* place = nullptr;
   for (Access& old : cell->accesses) {
     const bool is_ordered = old.time <= self.clock[old.slot];
-    if ((old.bytes & now.bytes) != 0 && (now.is_write || old.is_write) && !is_ordered) {
+    const bool overlaps = (old.bytes & now.bytes) != 0;
+    const bool has_write = now.is_write || old.is_write;
+    const bool conflicts = overlaps && has_write;
+    if (conflicts && !is_ordered) {
       Report({old.site, old.is_write}, {now.site, now.is_write});
       old.bytes = 0;
     }
-    if (is_ordered && (now.is_write || !old.is_write))
-      old.bytes &= static_cast<uint8_t>(~now.bytes);
+    // Whatever would race with the old access now races with this one, unless a read follows a write.
+    const bool is_as_strong = now.is_write || !old.is_write;
+    if (is_ordered && is_as_strong) old.bytes &= static_cast<uint8_t>(~now.bytes);
     if (old.bytes == 0) place = &old;
   }
-  // A write races with more accesses than a read does, so an old read goes first.
+  // If the cell is full, the oldest read is evicted first, because a write can race with more
+  // accesses.
   const auto worth = [](const Access& old) { return std::pair(bool{old.is_write}, old.time); };
-  *(place != nullptr ? place : &*std::ranges::min_element(cell->accesses, {}, worth)) = now;
+  if (place == nullptr) place = &*std::ranges::min_element(cell->accesses, {}, worth);
+  *place = now;
 }
 
-// `site` is 0 until a word of the access needs it.
+// Checks the part of an access that lies in one word. `bytes` is a mask. A site costs a backtrace,
+// so `*site` stays 0 until some word of the access has to be stored.
 void TouchWord(const Actor& self, uintptr_t word, uint8_t bytes, bool is_write, SiteId* site) {
   Cell& cell = g_cells[word % kCells];
   const bool is_known = cell.word == word && cell.life == self.life->id;
-  // Most accesses are to the fiber's own variables. They count only after another fiber's access.
-  if (!is_known && word * 8 - reinterpret_cast<uintptr_t>(self.fiber->stack) < StackBytes()) return;
+  // Most accesses go to the fiber's own stack, which is seldom shared. So a word of that stack gets
+  // a shadow only when another fiber touches it.
+  const bool is_on_own_stack =
+      word * 8 - reinterpret_cast<uintptr_t>(self.fiber->stack) < StackBytes();
+  if (!is_known && is_on_own_stack) return;
   if (!is_known) {
     Clear(&cell);
     cell = {.word = word, .life = self.life->id, .accesses = {}};
     ++CellsNear(word);
   }
   for (const Access& old : cell.accesses) {
-    if (old.time == self.time && (old.bytes & bytes) == bytes && (old.is_write || !is_write))
-      return;
+    const bool is_as_strong = old.is_write || !is_write;
+    const bool covers_access = (old.bytes & bytes) == bytes && is_as_strong;
+    if (old.time == self.time && covers_access) return;  // checked since the last synchronisation
   }
   if (*site == 0) *site = SiteHere(*self.fiber);
   const auto slot = static_cast<uint8_t>(self.slot);
@@ -196,16 +228,13 @@ void Finish(Fiber* fiber) {
 void Enter(const Fiber* fiber) {
   Actor* const actor = fiber != nullptr ? fiber->actor : nullptr;
   g_running = actor != nullptr && actor->life != nullptr ? actor : nullptr;
-  Ignore(0);
+  if (g_has_history) UpdateHookState();
 }
 
 void Ignore(int step) {
   if (!g_has_history) return;
   if (g_running != nullptr) g_running->ignoring += step;
-  const bool is_seen = g_running != nullptr && g_running->ignoring == 0;
-  g_watched = is_seen && g_running->accesses_left > 0 ? g_running : nullptr;
-  const bool checks_each_access = g_looks_closely || g_refills;
-  g_checked = is_seen && checks_each_access ? g_running : g_watched;
+  UpdateHookState();
 }
 
 bool IsWatchedFiber() { return g_running != nullptr; }
@@ -222,20 +251,24 @@ void Touch(const void* address, size_t bytes, bool is_write, const void* code) {
     NoteIfStatic(address, is_write);
   }
   if (g_watched == nullptr) return;
-  if (--g_watched->accesses_left == 0) return Ignore(0);
+  if (--g_watched->accesses_left == 0) return UpdateHookState();
   Loop& loop = g_loops[reinterpret_cast<uintptr_t>(code) % kLoops];
   if (loop.time != g_watched->time) loop = {.time = g_watched->time, .rounds = 0};
   if (loop.rounds == kMostRounds) return;
   ++loop.rounds;
   if (!g_looks_closely && bytes > 0) CheckAlive(address, is_write ? "writes" : "reads");
   SiteId site = 0;
-  // Of a large block, the beginning stands for the rest.
+  // Of a large access, such as a memcpy, only the first bytes are checked: a race on the block
+  // nearly always includes them.
   constexpr size_t kMostBytes = 128;
   auto at = reinterpret_cast<uintptr_t>(address);
-  for (const uintptr_t end = at + std::min(bytes, kMostBytes); at < end; at = (at | 7) + 1) {
-    const uintptr_t count = std::min(end, (at | 7) + 1) - at;
-    TouchWord(*g_watched, at / 8, static_cast<uint8_t>(((1U << count) - 1) << (at % 8)), is_write,
-              &site);
+  const uintptr_t end = at + std::min(bytes, kMostBytes);
+  while (at < end) {
+    const uintptr_t word = at / 8;
+    const uintptr_t count = std::min(end, (word + 1) * 8) - at;
+    const auto mask = static_cast<uint8_t>(((1U << count) - 1) << (at % 8));
+    TouchWord(*g_watched, word, mask, is_write, &site);
+    at += count;
   }
 }
 

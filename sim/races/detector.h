@@ -7,9 +7,9 @@
 // this detector. The compiler's own runtime does not fit: it wants malloc and the clocks, which sim/
 // replaces, and a fiber costs it 800 KiB.
 //
-// Each fiber has a vector clock. A table has the last accesses to each word. Clocks and table have fixed
-// sizes, so they forget. That can hide a race, but it never invents one. The detector draws no choice,
-// so a run is the same with it and without it.
+// Each fiber has a vector clock, and shadow memory keeps the last accesses to each word. Both have
+// fixed sizes, so they lose information. That can hide a race, but it never invents one. The
+// detector draws no random number, so a run is the same with it and without it.
 
 #ifndef RAFTLAB_SIM_RACES_DETECTOR_H_
 #define RAFTLAB_SIM_RACES_DETECTOR_H_
@@ -20,35 +20,43 @@
 
 namespace sim::races {
 
-// The detector's data about one life of one machine.
+// The detector's state for one incarnation of one machine, from its boot to its crash.
 struct Life;
 
 Life* BeginLife();
 void EndLife(Life* life);
 
-// The new fiber comes after the past of `parent`, which may be null. Without a life, it is not watched.
+// All that `parent` has done so far happens before the new fiber. `parent` may be null. If `life`
+// is null, the machine runs without the detector, and the fiber's accesses are ignored.
 void Start(Fiber* fiber, const Fiber* parent, Life* life);
 void Finish(Fiber* fiber);
 // Called at each switch. `fiber` is null outside of all fibers.
 void Enter(const Fiber* fiber);
 
-// The fiber that runs now, if it is watched.
+// The running fiber, if its accesses are checked for races at this moment. Otherwise null.
 extern Actor* g_watched;
-// The same for the checks of memory (lifetimes.h), which may see more accesses.
+// The running fiber, if the access hooks have any work for it. The race checks only sample the
+// accesses, but the memory checks (lifetimes.h, uninitialised.h) may need all of them. So this is
+// set whenever g_watched is, and sometimes longer.
 extern Actor* g_checked;
-// True if the running fiber belongs to a life, even while its accesses are ignored.
+// True if the running fiber's machine has the detector, even while the fiber's accesses are
+// ignored.
 bool IsWatchedFiber();
-// True if something orders the running fiber after `parent`, besides its start. REQUIRES: IsWatchedFiber().
+// True if the running fiber has synchronised with something that `parent` did after it started this
+// fiber. REQUIRES: IsWatchedFiber().
 bool HasNewsOf(const Fiber& parent);
-// True from the first life on.
+// True once any machine of this process has booted with the detector. Until then the shadow memory
+// is empty, and callers can skip all bookkeeping.
 extern bool g_has_history;
 
 // An access of the running fiber, at `code`. Emits an Output of the kind kRace if it races. REQUIRES: g_checked.
 void Touch(const void* address, size_t bytes, bool is_write, const void* code);
-// The block is freed, so its next user has nothing to do with its last one.
+// Clears the shadow memory of a freed block, so that its next owner does not seem to race with its
+// last one.
 void Forget(const void* block, size_t bytes);
 
-// Like Unwatched, for calls that are in no common scope. `step` is +1 or -1.
+// Begins (+1) or ends (-1) a stretch in which the running fiber's accesses are ignored. Stretches
+// may nest. Where both ends are in one scope, use Unwatched (race_hooks.h).
 void Ignore(int step);
 
 }  // namespace sim::races

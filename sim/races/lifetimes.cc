@@ -26,15 +26,16 @@ struct CallChain {
   std::array<const void*, 8> returns = {};
 };
 
+// Tells which part of a fiber's stack is alive, and which function a dead variable belonged to.
 struct StackHistory {
   uint64_t use = 0;             // each new fiber on this stack has another number
   const void* floor = nullptr;  // no variable lives below
   bool has_ended = false;
   bool is_shared = false;
-  std::array<CallChain, 4> waits = {};  // the last ones
+  std::array<CallChain, 4> waits = {};  // a ring with the call chains of the last waits
   size_t wait_count = 0;
   uint64_t use_of_parent = 0;
-  CallChain start = {};  // of the parent
+  CallChain start = {};  // the parent's call chain when it started this fiber
 };
 
 bool g_looks_closely = false;
@@ -66,11 +67,11 @@ class RecycledMemory {
   std::bitset<kBits> bits_;
 } g_recycled;
 
-// The blocks that were freed last.
+// A quarantine: a ring of the blocks that were freed last.
 template <size_t kSize>
 class FreedBlocks {
  public:
-  // Returns the block that makes room, or null.
+  // Returns the oldest block, which leaves the quarantine, or null while the ring has room.
   void* Add(const FreedBlock& block) {
     const FreedBlock oldest = std::exchange(blocks_[count_++ % kSize], block);
     g_recycled.Add(oldest);
@@ -92,7 +93,7 @@ class FreedBlocks {
 
 // Each class of sizes has its own quarantine, so that small blocks can stay long without much memory.
 constexpr size_t kLargestMediumBlock = 16 << 10;
-constexpr size_t kLargestRestingBlock = 512 << 10;
+constexpr size_t kLargestQuarantinedBlock = 512 << 10;
 
 FreedBlocks<65'536> g_small_blocks;
 FreedBlocks<1'024> g_medium_blocks;
@@ -109,7 +110,7 @@ uint64_t g_stack_uses = 0;
   return chain;
 }
 
-// The place in the chain of the function with this variable, or -1.
+// Returns the index of the function whose frame contains the address, or -1.
 int OwnerIn(const CallChain& chain, const void* address) {
   for (int i = 0; i + 1 < std::ssize(chain.frames); ++i) {
     if (chain.frames[i] < address && address < chain.frames[i + 1]) return i;
@@ -117,14 +118,17 @@ int OwnerIn(const CallChain& chain, const void* address) {
   return -1;
 }
 
-// The same for the frames in which the calling fiber was started.
+// OwnerIn for the call chain that the parent had when it started the calling fiber. Returns -1 if
+// `stack` is not that parent's.
 int OwnerAtStart(const Fiber& stack, const void* address) {
   const StackHistory& own = *CurrentFiber()->history;
   return own.use_of_parent == stack.history->use ? OwnerIn(own.start, address) : -1;
 }
 
-// A later call may cover the variable of a function that has returned. But a fiber that has heard
-// nothing from its parent since its start cannot know the variables of that call.
+// Detects a dead variable that looks alive, because a later call of the parent has reused its part
+// of the stack. A fiber that has not synchronised with its parent since its start can only have
+// pointers into the frames of that moment. If such a frame now has another return address, its
+// function has returned.
 [[gnu::no_sanitize_address]] bool IsCovered(const Fiber& stack, const void* address) {
   const int owner = OwnerAtStart(stack, address);
   if (owner < 0 || HasNewsOf(stack)) return false;
@@ -139,6 +143,7 @@ Origin CauseAt(const Trail& trail, const char* note) {
   return cause;
 }
 
+// The function to which a dead variable belonged, as far as the recorded call chains tell.
 Origin LastOwner(const Fiber& stack, const void* address) {
   if (const int owner = OwnerAtStart(stack, address); owner >= 0) {
     return CauseAt({CurrentFiber()->history->start.returns[owner]},
@@ -182,7 +187,7 @@ void LookClosely() { g_looks_closely = true; }
     return;
   }
   if (const Fiber& self = *CurrentFiber(); IsOnStackOf(self, address)) {
-    const void* const frame = __builtin_frame_address(0);  // a signal has another stack
+    const void* const frame = __builtin_frame_address(0);  // a signal handler has another stack
     if (address < frame && IsOnStackOf(self, frame)) TellDeadLocal(self, address, verb);
     return;
   }
@@ -192,8 +197,11 @@ void LookClosely() { g_looks_closely = true; }
     stack.history->is_shared = true;
     if (address < stack.history->floor || IsCovered(stack, address))
       TellDeadLocal(stack, address, verb);
-  } else if (g_looks_closely && *static_cast<const uint8_t*>(address) == kFreedByte &&
-             SeeksMisuse()) {
+    return;
+  }
+  // The search in the quarantines is linear, so only the pattern of freed memory starts it.
+  const bool looks_freed = g_looks_closely && *static_cast<const uint8_t*>(address) == kFreedByte;
+  if (looks_freed && SeeksMisuse()) {
     const FreedBlock* block = g_medium_blocks.Find(address);
     if (block == nullptr) block = g_large_blocks.Find(address);
     if (block != nullptr) TellFreed(block, address, verb);
@@ -233,7 +241,7 @@ void NoteEnd(Fiber* fiber) {
 bool IsStackShared(const Fiber& fiber) { return fiber.history->is_shared; }
 
 void* NoteFree(void* block, size_t bytes, bool is_small) {
-  if (!g_looks_closely || bytes > kLargestRestingBlock) return block;
+  if (!g_looks_closely || bytes > kLargestQuarantinedBlock) return block;
   const FreedBlock freed{static_cast<char*>(block), bytes, TrailOf(*CurrentFiber())};
   if (is_small) return g_small_blocks.Add(freed);
   return bytes <= kLargestMediumBlock ? g_medium_blocks.Add(freed) : g_large_blocks.Add(freed);

@@ -2,9 +2,10 @@
 //
 // Finds uses of freed memory, and of local variables whose function has returned.
 //
-// The heap knows its blocks in use (sim/memory.cc). Of a stack, only the part above the fiber's wait is in
-// use. Memory that has a new user looks alive. So in a run with a log, blocks and stacks rest before their
-// next use. Other runs reuse them as ever, so that no verdict depends on these checks.
+// The heap knows which blocks are allocated (sim/memory.cc). On the stack of a suspended fiber,
+// only the frames above its wait are alive. But memory that has a new owner looks alive again. So a
+// run with a log keeps freed blocks and finished stacks in quarantine before it reuses them. The
+// run that decides the verdict has no quarantine, so no verdict depends on these checks.
 
 #ifndef RAFTLAB_SIM_RACES_LIFETIMES_H_
 #define RAFTLAB_SIM_RACES_LIFETIMES_H_
@@ -15,18 +16,21 @@
 
 namespace sim::races {
 
-// From this call on, memory rests, and each access is checked.
+// From here on, freed blocks and stacks stay in quarantine, and every access is checked, not only a
+// sample.
 void LookClosely();
 extern bool g_looks_closely;
 
-// Tells a misuse if the memory has ended. `verb` is a word such as "reads". REQUIRES: IsWatchedFiber().
+// Reports a memory error (misuse.h) if the address is in a freed block, or in the frame of a
+// function that has returned. `verb` is a word such as "reads". REQUIRES: IsWatchedFiber().
 void CheckAlive(const void* address, const char* verb);
-// The same for a lock or another object that a program hands to the framework, on any fiber.
+// CheckAlive for a lock or another object that a program hands to the framework, whose own accesses
+// are not instrumented. Does nothing on a fiber without the detector.
 void CheckObject(const void* object);
 
 // --- Stacks. ---
 
-// `parent` is the calling fiber, or null.
+// A new fiber takes over its stack. `parent` is the calling fiber, or null.
 void NoteStart(Fiber* fiber, const Fiber* parent);
 // The calling fiber is about to be suspended in `frame`.
 void NoteWait(Fiber* fiber, const void* frame);
@@ -36,11 +40,13 @@ bool IsStackShared(const Fiber& fiber);
 
 // --- The heap. ---
 
-// Keeps the place at which the calling fiber frees the block. Returns the block that may be used again
-// now: this one, an older one of the same kind, or null. REQUIRES: IsWatchedFiber().
+// Puts a freed block into quarantine, with the backtrace of the free. Returns the block that the
+// heap may reuse now: this one if it gets no quarantine, an older one that it has evicted, or null.
+// REQUIRES: IsWatchedFiber().
 void* NoteFree(void* block, size_t bytes, bool is_small);
 
-// sim/memory.cc answers this.
+// The state of the block around an address, or kNone outside of our heap of small blocks.
+// sim/memory.cc has the definition.
 enum class SmallBlock { kNone, kInUse, kFree };
 SmallBlock SmallBlockAt(const void* address);
 

@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A misuse is a mistake of C++, such as a use of freed memory. It ends no run. But it explains a later
-// failure better than the broken rule does. Only runs with the race detector look for misuses.
+// A misuse is a mistake of C++, mostly a memory error such as a use after free. It ends no run, but
+// it explains a later failure better than the broken rule does. Only runs with the race detector
+// look for misuses.
 
 #ifndef RAFTLAB_SIM_RACES_MISUSE_H_
 #define RAFTLAB_SIM_RACES_MISUSE_H_
@@ -13,7 +14,8 @@
 
 namespace sim::races {
 
-// Whether the calling fiber should look. A process tells only its first misuse, which may cause others.
+// True if the calling fiber has the detector, and this process has reported no misuse yet. Only the
+// first one is reported, because it may cause the others.
 bool SeeksMisuse();
 
 // Emits an Output of the kind kMisuse. `what` follows the fiber's name, as in "reads freed memory".

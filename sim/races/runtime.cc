@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The functions that a source calls if it is compiled with -fsanitize=thread. g++ and clang agree on
-// their names. sim/race_hooks.h adds those that stand for functions of the system's libraries.
+// Our replacement for ThreadSanitizer's runtime. With -fsanitize=thread, g++ and clang call one of
+// these hooks before each memory access. The system's libraries are not instrumented, so
+// sim/race_hooks.h also redirects calls such as memcpy to this file.
 
 #include <cstddef>
 #include <cstdint>
@@ -107,7 +108,9 @@ int __tsan_memcmp(const void* one, const void* other, size_t bytes) {
   return std::memcmp(one, other, bytes);
 }
 
-// Each search in a std::map or std::set reads the root. So a change of the tree counts as its write.
+// libstdc++ rebalances a std::map or std::set in code that is not instrumented. Each lookup reads
+// the tree's header, so treating a change as a write of the header makes it race with any unordered
+// lookup.
 void __tsan_tree_insert(bool is_left, std::_Rb_tree_node_base* node,
                         std::_Rb_tree_node_base* parent, std::_Rb_tree_node_base* header) {
   Note(header, sizeof(*header), true);
@@ -129,7 +132,7 @@ void* __tsan_tree_previous(std::_Rb_tree_node_base* node) {
   return std::_Rb_tree_decrement(node);
 }
 
-// labgob calls this for a buffer that it uses again.
+// labgob calls this when it reuses a buffer, so that the buffer's users do not seem to race.
 void __tsan_forget(const void* block, size_t bytes) {
   if (g_has_history) Forget(block, bytes);
 }

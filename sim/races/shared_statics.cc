@@ -18,14 +18,16 @@ extern "C" [[gnu::weak]] char end_of_data[] asm("_end");
 namespace sim::races {
 namespace {
 
-// In memory that parent and child share.
+// These records are in a shared mapping, so that the parent process can read them even after the
+// run's process has crashed.
 struct SharedRecords {
   size_t count;
   std::array<SharedWord, 8192> words;
 };
 SharedRecords* g_shared_records = nullptr;
 
-// What the child knows about a word.
+// The run's private state for a word of a static variable. The word moves to the SharedRecords when
+// a second incarnation uses it.
 struct WordUse {
   uint64_t first_user = 0;
   bool is_recorded = false;
@@ -55,12 +57,14 @@ void NoteIfStatic(const void* address, bool is_write) {
   const auto [entry, is_new] = uses->try_emplace(address);
   WordUse& use = entry->second;
   if (is_new) use.first_user = user;
-  if (is_new || (is_write && !use.word->is_written)) {
+  const bool is_first_write = is_write && !use.word->is_written;
+  if (is_new || is_first_write) {
     *use.word = {.address = address, .is_written = is_write, .callers = {}};
     backtrace(use.word->callers.data(), static_cast<int>(use.word->callers.size()));
   }
   const bool has_room = g_shared_records->count < g_shared_records->words.size();
-  if (user == use.first_user || use.is_recorded || !has_room) return;
+  const bool is_newly_shared = user != use.first_user && !use.is_recorded;
+  if (!is_newly_shared || !has_room) return;
   use.is_recorded = true;
   use.word = &g_shared_records->words[g_shared_records->count++];
   *use.word = use.unrecorded;

@@ -24,7 +24,8 @@ void RecordSharedWords();
 // The records, also of a child that has crashed.
 std::span<const SharedWord> SharedWords();
 
-// For each access of a watched fiber.
+// Called for each instrumented access. Records the address if it is in a static variable that
+// another server or incarnation has used, too.
 void NoteIfStatic(const void* address, bool is_write);
 
 }  // namespace sim::races

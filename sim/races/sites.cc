@@ -47,8 +47,8 @@ uint64_t HashOf(const Fiber& self, const Trail& trail) {
 const Site& SiteOf(SiteId id) { return *g_sites[id].site; }
 
 std::string LocksOf(const Site& site) {
-  std::vector<std::string> locks(static_cast<size_t>(std::min(site.native_locks, 1)),
-                                 "a lock of the C++ library");
+  std::vector<std::string> locks;
+  if (site.native_locks > 0) locks.emplace_back("a lock of the C++ library");
   for (const HeldLock& held : site.held) {
     const char* const kind =
         held.is_shared ? "only a shared lock, taken at " : "the mutex locked at ";
@@ -84,7 +84,8 @@ SiteId SiteHere(const Fiber& self) {
 void Report(Side earlier, Side later) {
   if (earlier.site == 0 || later.site == 0) return;
   const Unwatched unwatched;
-  // One missing lock makes many pairs of accesses race. They all have the fiber with fewer locks.
+  // One missing lock makes many pairs of accesses race. To report that mistake once, races are
+  // deduplicated by the fiber that holds fewer locks, which is the likely culprit.
   const auto blame = [](Side side) {
     const Site& site = SiteOf(side.site);
     return std::tuple(site.held.size(), site.native_locks, site.fiber, site.started_by);

@@ -14,9 +14,11 @@ namespace sim::races {
 
 using SiteId = uint16_t;
 
+// Interns the current backtrace and locks, and returns their number, or 0 if the table is full.
 // REQUIRES: `self` is the calling fiber.
 SiteId SiteHere(const Fiber& self);
 
+// One of the two accesses of a race.
 struct Side {
   SiteId site = 0;
   bool is_write = false;

@@ -1,8 +1,9 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Abseil's locks use the cycle counter and tables of the whole process, so a run cannot wait inside of
-// them. A watched source calls these functions in their place (sim/race_hooks.h). They wait for a lock
-// of ours first, and then find Abseil's lock free. All other waits of Abseil are refused.
+// A contended absl::Mutex reads the cycle counter and uses tables of the whole process, so a fiber
+// must never wait inside of Abseil. Instrumented code calls these wrappers in place of Abseil's
+// functions (sim/race_hooks.h). A wrapper first takes a simulated lock for the same address, so
+// Abseil's own lock is always free. Abseil's other waits fail the run with an explanation.
 
 #include "absl/base/internal/thread_identity.h"
 #include "absl/synchronization/mutex.h"
@@ -15,7 +16,7 @@
 namespace sim::threads {
 namespace {
 
-// Returns false if the lock is busy.
+// Takes the simulated lock that guards `mutex`. Returns false if a try-lock finds it busy.
 [[gnu::always_inline]] inline bool TakeOurs(absl::Mutex* mutex, int (Lock::*take)(Nanos),
                                             Nanos deadline) {
   if (Self() == nullptr) return true;
@@ -26,8 +27,8 @@ namespace {
 
 void GiveOurs(absl::Mutex* mutex) {
   const races::Unwatched unwatched;
-  if (Self() != nullptr && Lock::At(mutex).is_mine())
-    Lock::At(mutex).Give();  // LockWhen takes only Abseil's
+  // LockWhen has no wrapper, so a fiber may hold Abseil's lock without the simulated one.
+  if (Self() != nullptr && Lock::At(mutex).is_mine()) Lock::At(mutex).Give();
 }
 
 }  // namespace
@@ -68,7 +69,9 @@ void __sim_absl_destroy(absl::Mutex* /*mutex*/) {}
 
 }  // extern "C"
 
-// A symbol has the length of Abseil's namespace, as in sim/race_hooks.h.
+// Makes Mutex::Dtor a weak alias of that function. A mangled name contains the length of Abseil's
+// inline namespace, which the preprocessor cannot compute. So there is an alias for each usual
+// length.
 #if ABSL_OPTION_USE_INLINE_NAMESPACE
 #define SIM_DTOR \
   "_ZN4absl\\length\\()" ABSL_INTERNAL_TOKEN_STR(ABSL_OPTION_INLINE_NAMESPACE_NAME) "5Mutex4DtorE" \

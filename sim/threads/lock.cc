@@ -15,15 +15,18 @@
 namespace sim::threads {
 namespace {
 
+// glibc keeps the type, such as PTHREAD_MUTEX_RECURSIVE, in the two low bits (README.md).
 int TypeOf(const pthread_mutex_t* mutex) { return mutex->__data.__kind & 3; }
 
-// A runtime never waits under its own locks. It may take more of them in a run with a log, so they must
-// draw no choice.
+// True for an internal mutex of libc or libstdc++. These libraries never wait while they hold one,
+// so it is always free. It must be no preemption point: a run with a log takes more such locks, and
+// would then draw other random numbers than the run that it repeats.
 bool IsOfRuntime(const pthread_mutex_t* mutex) {
   const Module* const owner = ModuleOf(mutex);
   return owner != nullptr && owner->is_runtime;
 }
 
+// A preemption point: the judge or the scheduling strategy may switch to another fiber here.
 void LetOthersRun(Windows::Kind kind, Place place) {
   Self()->machine->AtWindow(kind, place);
   Self()->machine->AtLock(place);
@@ -45,7 +48,8 @@ int Lock::Take(bool is_shared, Nanos deadline) {
   LetOthersRun(Windows::Kind::kLock, place);
   while (true) {
     if (deadline == kNever) mutex_.AwaitFree(Self(), place);
-    if (mutex_.holder() == nullptr && (is_shared || readers_.empty())) break;
+    const bool readers_allow = is_shared || readers_.empty();
+    if (mutex_.holder() == nullptr && readers_allow) break;
     if (const int error = AwaitChange(deadline, place)) return error;
   }
   if (!is_shared) {
@@ -55,7 +59,7 @@ int Lock::Take(bool is_shared, Nanos deadline) {
   }
   readers_.push_back(Self());
   Self()->held.push_back({.mutex = &mutex_, .place = place, .is_shared = true});
-  races::Acquire(&mutex_);  // readers do not order each other
+  races::Acquire(&mutex_);  // a reader happens after earlier writers, but not after readers
   mutex_.waiters_.WakeAll();
   return 0;
 }
@@ -102,9 +106,12 @@ int Lock::Wait(CondVar* condition, Nanos deadline) ABSL_NO_THREAD_SAFETY_ANALYSI
   const int depth = std::exchange(depth_, 0);
   changed_.WakeAll();
   const absl::Duration left = absl::Nanoseconds(deadline - Self()->machine->clock());
-  if (deadline == kNever) condition->Wait(&mutex_, place.file, place.line);
-  const bool is_woken =
-      deadline == kNever || condition->WaitFor(&mutex_, left, place.file, place.line);
+  bool is_woken = true;
+  if (deadline == kNever) {
+    condition->Wait(&mutex_, place.file, place.line);
+  } else {
+    is_woken = condition->WaitFor(&mutex_, left, place.file, place.line);
+  }
   depth_ = depth;
   return is_woken ? 0 : ETIMEDOUT;
 }
@@ -117,8 +124,8 @@ int LockMutex(pthread_mutex_t* mutex, Nanos deadline) {
   }
   Lock& lock = Lock::At(mutex);
   if (TypeOf(mutex) == PTHREAD_MUTEX_RECURSIVE && lock.is_mine()) return lock.TakeAgain();
-  if (TypeOf(mutex) == PTHREAD_MUTEX_ERRORCHECK && lock.is_mine() && deadline != kOnlyTry)
-    return EDEADLK;
+  const bool is_checked_relock = TypeOf(mutex) == PTHREAD_MUTEX_ERRORCHECK && lock.is_mine();
+  if (is_checked_relock && deadline != kOnlyTry) return EDEADLK;
   return lock.Take(deadline);
 }
 
@@ -129,7 +136,10 @@ int UnlockMutex(pthread_mutex_t* mutex) {
     return 0;
   }
   Lock& lock = Lock::At(mutex);
-  return TypeOf(mutex) == PTHREAD_MUTEX_NORMAL || lock.is_mine() ? lock.Give() : EPERM;
+  // POSIX leaves it undefined to unlock another thread's normal mutex. There, Give fails the run.
+  const bool checks_owner = TypeOf(mutex) != PTHREAD_MUTEX_NORMAL;
+  if (checks_owner && !lock.is_mine()) return EPERM;
+  return lock.Give();
 }
 
 CondVar& ConditionAt(const pthread_cond_t* condition) {

@@ -18,7 +18,9 @@ int AddModule(dl_phdr_info* info, size_t /*size*/, void* /*unused*/) {
   std::string_view name = info->dlpi_name;
   name.remove_prefix(name.rfind('/') + 1);
   name = name.substr(0, name.find('.'));
-  // These describe the real thread. The variables of libstdc++ have the exceptions in flight.
+  // The thread_local variables of these libraries describe the real thread, so all fibers share
+  // them. libstdc++ is not among them: its variables hold the exceptions in flight, which belong to
+  // a fiber.
   const bool is_shared =
       name == "libc" || name == "libasan" || name == "libubsan" || name == "libtsan";
   Module found{.begin = UINTPTR_MAX,

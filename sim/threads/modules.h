@@ -15,9 +15,10 @@ struct Module {
   uintptr_t begin = 0;
   uintptr_t end = 0;
   bool is_runtime = false;  // of C, of C++ or of a sanitizer
-  // Empty if all fibers share the module's thread_local variables.
+  // The module's thread-local storage (TLS) in the real thread. Empty if all fibers share these
+  // variables, so that no switch copies them.
   std::span<char> thread_locals = {};
-  std::span<const char> first_values = {};  // the remaining bytes begin as 0
+  std::span<const char> first_values = {};  // the initial TLS image; bytes beyond it are 0
 
   bool Has(const void* address) const {
     return reinterpret_cast<uintptr_t>(address) - begin < end - begin;

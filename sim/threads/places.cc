@@ -25,7 +25,8 @@ using Callers = std::array<const void*, kFramesInMark>;
   return callers;
 }
 
-// This is slower, but it passes the system's libraries, which have no frame pointers.
+// Unwinding is slower than following frame pointers, but it also gets through the system's
+// libraries, which have none.
 Callers CallersByUnwinding(const Fiber& self) {
   std::array<void*, 3 * kFramesInMark> all = {};
   backtrace(all.data(), all.size());

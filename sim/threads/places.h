@@ -1,8 +1,9 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A standard function is not told its caller's line, and a look-up is too slow for each run. So its
-// Place is a mark with addresses in the server's code, such as "code:1a2b.3c4d:1". A mark travels like
-// any other place, until a report replaces it by its line (world/marks.h).
+// A function such as std::mutex::lock does not know its caller's source line, and symbolising a
+// backtrace is too slow for each run. So its Place is a mark: the unsymbolised addresses of the
+// callers, such as "code:1a2b.3c4d:1". A mark has the form FILE:LINE and travels like any other
+// place, until a report replaces it by the real line (world/marks.h).
 
 #ifndef RAFTLAB_SIM_THREADS_PLACES_H_
 #define RAFTLAB_SIM_THREADS_PLACES_H_
@@ -24,7 +25,8 @@ inline constexpr size_t kFramesInMark = 8;
 // The mark of those return addresses that lie in `program`, without kMarkEnd.
 std::string MarkOf(std::span<const void* const> callers, const Module& program);
 
-// REQUIRES: the calling fiber has an Entry.
+// The mark of the program's call into the framework. REQUIRES: the calling fiber has an Entry
+// (sim/entry.h).
 Place PlaceOfCaller();
 
 }  // namespace sim::threads

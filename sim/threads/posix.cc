@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The table of replaced functions. Each has the name of a function in libc or libstdc++, and the linker
-// finds this definition first. Outside of a run, it calls the real function.
+// Interposes the thread functions of libc and libstdc++: each function here has the symbol of the
+// original, and the linker finds this definition first. Outside of a run, it forwards to the
+// original.
 
 #include <cerrno>
 #include <cstdio>
@@ -22,12 +23,14 @@
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types and lists
 
-// Only the linker sees the name, because the system's headers differ in their declarations.
+// Defines Our_NAME with the symbol NAME. A definition under the C++ name would have to match the
+// system's declaration, which differs between versions of glibc.
 #define SIM_DEFINE(Result, name, parameters) \
   Result Our_##name parameters asm(#name);   \
   Result Our_##name parameters
 
-// If `condition` holds, the function's result is the last argument.
+// Interposes `name`. If `condition` holds, the call returns the expression in the macro's last
+// arguments. Otherwise it forwards to the original.
 #define SIM_REPLACE_IF(condition, Result, name, parameters, arguments, ...) \
   SIM_DEFINE(Result, name, parameters) {                                    \
     if (!(condition)) return SIM_REAL_LIKE(Our_##name, name) arguments;     \
@@ -36,10 +39,11 @@
     return __VA_ARGS__;                                                     \
   }
 #define SIM_REPLACE(...) SIM_REPLACE_IF(Self() != nullptr, int, __VA_ARGS__)
-// These never wait, so a test's callback may call them, too.
+// For functions that never wait. They need no fiber, so a test's callback may call them, too.
 #define SIM_REPLACE_IN_WORLD(...) SIM_REPLACE_IF(InWorld(), int, __VA_ARGS__)
 
-// The four ways to wait for an `object`: for ever, not at all, and until a time of two kinds.
+// Interposes the four POSIX forms of a wait, as in pthread_mutex_lock, _trylock, _timedlock and
+// _clocklock.
 #define SIM_REPLACE_WAITS(prefix, verb, Type, wait)                                 \
   SIM_REPLACE(prefix##verb, (Type * object), (object), wait(object, kNever))        \
   SIM_REPLACE(prefix##try##verb, (Type * object), (object), wait(object, kOnlyTry)) \
@@ -48,7 +52,8 @@
   SIM_REPLACE(prefix##clock##verb, (Type * object, clockid_t clock, Time time),     \
               (object, clock, time), wait(object, DeadlineAt(clock, time)))
 
-// These take up to three words.
+// In a run, an ignored function succeeds without an effect, and a refused one fails the run. Three
+// integer parameters are enough to forward the arguments of each.
 #define SIM_IGNORE(name) SIM_REPLACE(name, (long a, long b, long c), (a, b, c), 0)
 #define SIM_REFUSE(name)                         \
   SIM_REPLACE(                                   \
@@ -70,7 +75,9 @@ int LockForWriting(const volatile void* lock, Nanos deadline) {
 }
 int LockForReading(const void* lock, Nanos deadline) { return Lock::At(lock).Share(deadline); }
 
-// A condition does not tell its clock. But the two virtual clocks are decades apart.
+// pthread_cond_timedwait uses the clock of the condition's attributes, which no public function
+// returns. But the virtual monotonic and real-time clocks are decades apart, so the deadline shows
+// its clock.
 clockid_t ClockOf(Time time) {
   return time->tv_sec < absl::ToUnixSeconds(WorldEpoch()) / 2 ? CLOCK_MONOTONIC : CLOCK_REALTIME;
 }
@@ -104,23 +111,34 @@ Nanos DeadlineOfCondition(Time time) {
   return has_overflowed ? kNever : DeadlineAt(ClockOf(time), time);
 }
 
+int InitBarrier(const void* barrier, unsigned size) {
+  OwnProcess().barriers[barrier].size = size;
+  return size > 0 ? 0 : EINVAL;
+}
+
 int SetName(pthread_t id, const char* name) {
   if (id == Self()->thread->id) Self()->name = std::string_view(name).substr(0, kLongestName);
   return 0;
 }
 
 int GetPriority(int* policy, sched_param* priority) {
-  RefuseWaitOfAbseil();  // Abseil asks before it waits
+  RefuseWaitOfAbseil();  // Abseil asks for the priority just before it blocks
   *policy = SCHED_OTHER;
   *priority = {};
   return 0;
 }
 
-// The initialisation of a static variable comes before each use, so the race detector ignores it.
+// __cxa_guard_acquire: returns 1 if the caller must initialise the function-local static. C++
+// orders that initialisation before each use, so the race detector ignores its accesses.
 int BeginStatic(const char* guard) {
   BeginFirstUse(guard);
-  *guard != 0 ? EndFirstUse(guard) : races::Ignore(+1);
-  return *guard != 0 ? 0 : 1;
+  const bool is_initialised = *guard != 0;
+  if (is_initialised) {
+    EndFirstUse(guard);
+    return 0;
+  }
+  races::Ignore(+1);
+  return 1;
 }
 
 void EndStatic(char* guard, char is_done) {
@@ -150,7 +168,8 @@ SIM_DEFINE(int, pthread_create,
 }
 
 SIM_DEFINE(void, pthread_exit, (void* result)) {
-  Self() != nullptr ? Exit(result) : SIM_REAL(pthread_exit)(result);
+  if (Self() != nullptr) Exit(result);
+  SIM_REAL(pthread_exit)(result);
 }
 
 SIM_REPLACE(pthread_join, (pthread_t id, void** result), (id, result), Join(id, result, kNever))
@@ -170,7 +189,8 @@ SIM_REPLACE_IF(IsOnNode(), int, sched_getcpu, (), (), 0)
 SIM_REPLACE_IF(IsOnNode(), int, sched_getaffinity, (pid_t id, size_t bytes, cpu_set_t* set),
                (id, bytes, set), GetProcessors(bytes, set))
 
-// A sanitizer calls this before it is ready. So other questions go straight to glibc, without dlsym.
+// A sanitizer calls sysconf during its own start, when dlsym is not safe yet. So this function
+// forwards to glibc's alias __sysconf.
 extern "C" long __sysconf(int name) noexcept;  // NOLINT(bugprone-reserved-identifier)
 [[gnu::no_sanitize_address]] long OurSysconf(int name) asm("sysconf");
 long OurSysconf(int name) {
@@ -178,7 +198,8 @@ long OurSysconf(int name) {
   return counts_processors && HasVirtualProcessors() ? kProcessors : __sysconf(name);
 }
 
-// libc would take the id of a thread for an address.
+// glibc treats a pthread_t as a pointer, and our ids are plain numbers. So each function that takes
+// an id must be interposed, or it would crash.
 SIM_REPLACE(pthread_setname_np, (pthread_t id, const char* name), (id, name), SetName(id, name))
 SIM_REPLACE(pthread_getname_np, (pthread_t id, char* name, size_t bytes), (id, name, bytes),
             std::snprintf(name, bytes, "thread"), 0)
@@ -239,23 +260,25 @@ SIM_REPLACE_IN_WORLD(pthread_cond_destroy, (pthread_cond_t * condition), (condit
 SIM_REPLACE_WAITS(sem_, wait, sem_t, TakeSemaphore)
 SIM_REPLACE_IN_WORLD(sem_post, (sem_t * semaphore), (semaphore), GiveSemaphore(semaphore))
 SIM_REPLACE(pthread_barrier_init, (void* barrier, const void* attributes, unsigned size),
-            (barrier, attributes, size),
-            (OwnProcess().barriers[barrier].size = size) > 0 ? 0 : EINVAL)
+            (barrier, attributes, size), InitBarrier(barrier, size))
 SIM_REPLACE(pthread_barrier_wait, (void* barrier), (barrier), PassBarrier(barrier))
 SIM_IGNORE(pthread_barrier_destroy)
 
-// A caller passes up to six words after the number.
+// libstdc++ reaches futexes through the variadic syscall(). Any other system call is forwarded,
+// with all six possible arguments.
 SIM_REPLACE_IF(number == SYS_futex && InWorld(), long, syscall,
                (long number, int* word, long operation, long value, Time time, long fifth,
                 long sixth),
                (number, word, operation, value, time, fifth, sixth),
                Futex(word, static_cast<int>(operation), static_cast<int>(value), time))
 
-// std::async runs its whole task in here.
+// std::async runs its whole task inside of pthread_once. So `function` may wait, and the race
+// detector must see it, which rules out SIM_REPLACE.
 SIM_DEFINE(int, pthread_once, (pthread_once_t * once, void (*function)())) {
   constexpr int kDone = 2;  // as in glibc
-  if (Self() == nullptr || (ModuleOf(once) != nullptr && ModuleOf(once)->is_runtime))
-    return SIM_REAL(pthread_once)(once, function);
+  if (Self() == nullptr) return SIM_REAL(pthread_once)(once, function);
+  const Module* const owner = ModuleOf(once);
+  if (owner != nullptr && owner->is_runtime) return SIM_REAL(pthread_once)(once, function);
   BeginFirstUse(once);
   const absl::Cleanup end = [once] { EndFirstUse(once); };
   races::Acquire(once);

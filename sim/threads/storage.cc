@@ -17,13 +17,13 @@
 namespace sim::threads {
 namespace {
 
-// The bytes that a switch copies.
+// The parts of the real thread's TLS that a switch copies.
 struct Layout {
-  std::set<const char*> shared;
-  std::set<const char*> kept;  // their first value is the present one
+  std::set<const char*> shared;  // bytes that no switch copies
+  std::set<const char*> kept;    // bytes whose initial value comes from ShareChangesOf
   size_t modules = 0;
   std::vector<std::span<char>> pieces;
-  std::string first_values;  // of all pieces
+  std::string first_values;  // the initial values of all pieces, concatenated
 };
 
 Layout* g_layout = nullptr;
@@ -65,7 +65,8 @@ void Storage::AddModules() {
     for (size_t at = 0; at < each.thread_locals.size(); ++at) {
       char* const byte = &each.thread_locals[at];
       if (g_layout->shared.contains(byte)) continue;
-      if (pieces.empty() || &pieces.back().back() + 1 != byte) pieces.emplace_back(byte, 0);
+      const bool extends_last_piece = !pieces.empty() && &pieces.back().back() + 1 == byte;
+      if (!extends_last_piece) pieces.emplace_back(byte, 0);
       pieces.back() = {pieces.back().data(), byte + 1};
       const char first = at < each.first_values.size() ? each.first_values[at] : '\0';
       g_layout->first_values += g_layout->kept.contains(byte) ? *byte : first;
@@ -116,6 +117,8 @@ void Storage::DropDeletedKeys() {
                 [](const KeyValue& it) { return it.generation != g_keys[it.key].generation; });
 }
 
+// Exchanges the stored value of each pthread key with the real thread's. The same swap loads a
+// storage and unloads it.
 void Storage::SwapKeys() {
   DropDeletedKeys();
   for (auto& [key, generation, value] : keys_)

@@ -1,7 +1,9 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The thread_local variables, exceptions and pthread keys of a fiber. The process has one real
-// thread, so each switch copies them out and in.
+// Thread-local storage (TLS) for fibers: thread_local variables, exceptions in flight and pthread
+// keys. The process has one real thread, and so one real TLS. Each switch saves it in the Storage
+// of the old fiber, and loads that of the new fiber. A Storage is "in use" while its values are
+// loaded.
 
 #ifndef RAFTLAB_SIM_THREADS_STORAGE_H_
 #define RAFTLAB_SIM_THREADS_STORAGE_H_
@@ -17,10 +19,10 @@ using Destructor = void (*)(void*);
 
 class Storage {
  public:
-  // All fibers begin with the changes of `set_up`, and share each pointer to its result. This serves
-  // Boost.Fiber, whose pointer to the running context is a private thread_local variable: its address
-  // can only be found by a search for its value (README.md).
-  // REQUIRES: no fiber exists yet.
+  // Calls `set_up`, and compares the TLS before and after. Each changed byte becomes the initial
+  // value for all fibers. Each word that equals the returned pointer is excluded from switches, so
+  // all fibers share it. This is for Boost.Fiber's pointer to the running context: that variable is
+  // private, so only a search for its value finds it (README.md). REQUIRES: no fiber exists yet.
   static void ShareChangesOf(const void* (*set_up)());
   // From now on, switches also copy the variables of newly loaded modules.
   static void AddModules();
@@ -28,7 +30,8 @@ class Storage {
   static void NoteNewKey(pthread_key_t key, Destructor destroy);
   static void NoteDeletedKey(pthread_key_t key);
 
-  // Gives all variables their first values. REQUIRES: the storage is not in use.
+  // Gives all variables their initial values, as in a new thread. REQUIRES: the storage is not in
+  // use.
   void Reset();
 
   // These require that the storage is in use.
@@ -42,7 +45,7 @@ class Storage {
   struct KeyValue {
     pthread_key_t key;
     int generation;
-    void* value;  // the one that is not in use
+    void* value;  // the fiber's value, or the real thread's while this storage is in use
   };
 
   void DropDeletedKeys();

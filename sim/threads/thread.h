@@ -3,8 +3,9 @@
 // Each fiber is a POSIX thread, and thereby a thread of the C++ library. posix.cc replaces the system's
 // functions by those of this folder.
 //
-// The state of a mutex or of another object is in a table of its machine, by its address. So a crash
-// frees all locks, and machines in one process never wait for each other.
+// The state of a mutex or condition is not in the program's object, but in a table of its machine,
+// keyed by the object's address. So a crash releases all locks, and machines in one process never
+// wait for each other, even on a global mutex.
 
 #ifndef RAFTLAB_SIM_THREADS_THREAD_H_
 #define RAFTLAB_SIM_THREADS_THREAD_H_
@@ -31,7 +32,8 @@ struct Joinable {
   WaitQueue ended;
 };
 
-// One life of one machine. No table by address is ever iterated.
+// The state that a real process would have, for one incarnation of one machine. Never iterate over
+// a table that is keyed by address, because the run would then depend on addresses.
 struct Process {
   Module program;            // has the server's code
   uint64_t random_bits = 0;  // from the run's seed, for values that differ between real processes
@@ -43,14 +45,14 @@ struct Process {
   std::unordered_map<const void*, WaitQueue> queues;
   std::unordered_map<const void*, Barrier> barriers;
   std::vector<Sleeper*> sleepers;
-  std::vector<std::shared_ptr<Storage>> pool;
+  std::vector<std::shared_ptr<Storage>> pool;  // see PooledThread
 };
 
 // The part of a Fiber that only this folder needs.
 struct Thread {
   pthread_t id = 0;
-  std::shared_ptr<Storage>
-      storage;  // has several owners only through a ThreadIdentity, or in a test
+  // Fibers with one ThreadIdentity share their storage, and the test's fiber shares the real thread's.
+  std::shared_ptr<Storage> storage;
   int saved_errno = 0;
   Spinning spinning;
 };
@@ -67,11 +69,13 @@ void BeginThread(Fiber* fiber);
 void EndThread();
 // Gives the calling fiber other thread_local variables, and returns those that it had.
 std::shared_ptr<Storage> ExchangeStorage(std::shared_ptr<Storage> next);
-// Null stands for the loop that steps the machines.
+// Switches thread-local storage and errno between two fibers. Null stands for the real thread,
+// which runs the world's event loop.
 void SwitchStorage(Fiber* from, Fiber* to);
 
-// While this object lives, the fiber has the thread_local variables of an earlier handler, like a thread
-// of a real server's pool. So a generator goes on, and does not give each request the same numbers.
+// Each RPC handler runs on a new fiber, but a real server would reuse the threads of a pool. While
+// this object lives, the fiber has the thread_local variables that an earlier handler has left.
+// Otherwise a thread_local random generator would give each request the same numbers.
 class PooledThread {
  public:
   PooledThread();
@@ -89,7 +93,8 @@ class PooledThread {
 Fiber* Self();
 // True on the fiber of a server or of a client, and false on a fiber of the test.
 bool IsOnNode();
-// The process of that fiber. A test's callback runs on no fiber, and belongs to the judge's process.
+// The Process of the running fiber. A test's callback runs on no fiber, and gets the judge's
+// Process.
 Process& OwnProcess();
 
 int Create(pthread_t* id, const pthread_attr_t* attributes, void* (*body)(void*), void* argument);

@@ -22,11 +22,13 @@ namespace {
 constexpr Nanos kSpinPause = 1'000'000;
 constexpr int kLooksOfASpin = 200'000;  // far more than a computation needs in one turn
 constexpr int kLooksBetweenPauses = 1'000;
-constexpr int kLooksOfAClockRead =
-    20;  // loops on the clock are common, and must not make runs slow
+// A read of the clock counts as several polls, because it is slower, and loops on the clock are common.
+constexpr int kLooksOfAClockRead = 20;
 constexpr int kYieldsOfASpin = 64;
 
-// Machines in one process share static variables. This pointer needs no guard, which would need it.
+// The fiber that is initialising each object. There is one table for all machines, because machines
+// in one process share static variables. It is a plain pointer, and no function-local static: the
+// initialisation guard of such a static would itself use this table.
 std::map<const void*, const Fiber*>* g_first_users = nullptr;
 
 Nanos DeadlineIn(absl::Duration left) {
@@ -39,7 +41,8 @@ void PauseSpin() {
   machine.SleepUntil(machine.clock() + kSpinPause, WaitKind::kSleep, PlaceOfCaller());
 }
 
-// Pauses the calling fiber if it has looked too often while the clock stood still.
+// Counts polls, and lets the fiber sleep if it has polled too often at one instant of virtual time.
+// If it goes on polling after the sleep, the next sleep comes much sooner.
 [[gnu::always_inline]] inline void CountLooks(const Fiber& self, int looks) {
   Spinning& spinning = self.thread->spinning;
   if (spinning.looked_at != self.machine->clock()) spinning.looks = 0;
@@ -57,22 +60,29 @@ int WithErrno(int error) {
   return error != 0 ? -1 : 0;
 }
 
+// True if the atomic variable still has the value that the fiber has read.
 bool IsStillTrue(const Look& look) {
   return look.at != nullptr && std::memcmp(look.at, &look.value, look.bytes) == 0;
 }
 
-// Atomics that are no int share a few static futexes in libstdc++, which picks one by their address. No
-// wake-up may depend on an address. So such a wait is for the variable on which it has just spun.
+// Returns the atomic for which the fiber really waits, or an empty Look if that is the futex word
+// itself. An atomic that is no int cannot be a futex, so libstdc++ hashes its address to one of a
+// few static futexes. Collisions cause spurious wake-ups, and would make the run depend on
+// addresses. The library spins on the atomic just before it sleeps, so the fiber's last load
+// identifies the atomic.
 Look AwaitedThrough(const int* word) {
   const Spinning spun = std::exchange(Self()->thread->spinning, {});
-  const bool is_shared = spun.yields > 0 && spun.last.at != word && ModuleOf(word) != nullptr;
-  return is_shared ? spun.last : Look{};
+  const bool has_spun_elsewhere = spun.yields > 0 && spun.last.at != word;
+  const bool is_proxy = has_spun_elsewhere && ModuleOf(word) != nullptr;
+  return is_proxy ? spun.last : Look{};
 }
 
 int SleepInFutex(const int* word, int value, Nanos deadline) {
   RefuseWaitOfAbseil();
   Sleeper sleeper{word, AwaitedThrough(word)};
-  if (sleeper.awaits.at != nullptr ? !IsStillTrue(sleeper.awaits) : *word != value) return EAGAIN;
+  const bool is_proxy = sleeper.awaits.at != nullptr;
+  const bool is_unchanged = is_proxy ? IsStillTrue(sleeper.awaits) : *word == value;
+  if (!is_unchanged) return EAGAIN;
   OwnProcess().sleepers.push_back(&sleeper);
   const int error = Await(&sleeper.queue, WaitKind::kSignal, deadline);
   std::erase(OwnProcess().sleepers, &sleeper);
@@ -82,9 +92,9 @@ int SleepInFutex(const int* word, int value, Nanos deadline) {
 int WakeInFutex(const int* word, int most) {
   int woken = 0;
   for (Sleeper* const sleeper : OwnProcess().sleepers) {
-    if (woken == most || sleeper->word != word || sleeper->queue.empty() ||
-        IsStillTrue(sleeper->awaits))
-      continue;
+    if (woken == most) break;
+    const bool sleeps_here = sleeper->word == word && !sleeper->queue.empty();
+    if (!sleeps_here || IsStillTrue(sleeper->awaits)) continue;
     sleeper->queue.WakeOne();
     ++woken;
   }
@@ -127,7 +137,11 @@ void YieldThread() {
   Machine& machine = *Self()->machine;
   Spinning& spinning = Self()->thread->spinning;
   if (machine.clock() - spinning.yielded_at >= kSpinPause) spinning.yields = 0;
-  ++spinning.yields > kYieldsOfASpin ? PauseSpin() : machine.Yield();
+  if (++spinning.yields > kYieldsOfASpin) {
+    PauseSpin();
+  } else {
+    machine.Yield();
+  }
   spinning.yielded_at = machine.clock();
 }
 
@@ -182,7 +196,7 @@ void BeginFirstUse(const void* object) {
     SIM_REQUIRE(user != Self(),
                 "the initialiser of a static variable, or the function of a call_once, needs its "
                 "own result");
-    // Another machine cannot wake this one.
+    // A fiber of another machine cannot wake this one, so in that case this fiber polls.
     Await(&OwnProcess().queues[object], WaitKind::kFirstUse,
           user->machine == Self()->machine ? kNever : Self()->machine->clock() + kSpinPause);
   }
