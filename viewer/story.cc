@@ -45,12 +45,14 @@ class Teller {
       accuses = true;
       AddOperation(operation);
     }
-    AddReigns(fail);
-    AddRolesAndRaces(fail);
+    // A history is often checked long after its wrong result. What came later explains nothing.
+    const int64_t end = accuses ? *chain_.rbegin() : fail;
+    AddReigns(end);
+    AddRolesAndRaces(end);
     if (marks_.empty() && !accuses) AddLastSteps(fail);
-    AddCauses(fail);
+    AddCauses(end);
     const size_t shortest = recording_.steps().empty() ? kLongestStory : kShortestStory;
-    for (int64_t i = fail - 1; i >= 0 && chain_.size() < shortest; --i) {
+    for (int64_t i = end - 1; i >= 0 && chain_.size() < shortest; --i) {
       if (recording_.IsHot(i) && !IsArrival(i)) chain_.insert(i);
     }
     Story story{.lines = chain_};
@@ -61,8 +63,12 @@ class Teller {
     story.lines.insert(fail);
     story.told = Tell(chain_);
     Shorten([this](int64_t line) { return detours_.contains(line); }, &story.told);
-    Shorten([this](int64_t line) { return !recording_.line(line).Has(Change::kOperation); },
-            &story.told);
+    Shorten(
+        [this](int64_t line) {
+          const Recording::Line& event = recording_.line(line);
+          return !event.Has(Change::kOperation) && !event.Has(Change::kReturned);
+        },
+        &story.told);
     Shorten([](int64_t) { return true; }, &story.told);
     return story;
   }
@@ -300,7 +306,9 @@ class Teller {
       const bool may_repeat = i == also_ || marks_.contains(i) || causes_.contains(i) ||
                               recording_.steps().empty() ||
                               (message != nullptr && message->kind == "other");  // a client's retry
-      if (said.insert(sentence).second || may_repeat) told.emplace_back(i, std::move(sentence));
+      // Two accused Gets of one client begin with the same sentence.
+      const bool is_new = said.insert(sentence).second || line.Has(Change::kOperation);
+      if (is_new || may_repeat) told.emplace_back(i, std::move(sentence));
     }
     return told;
   }

@@ -62,8 +62,10 @@ class LearnerTest(InstalledCase):
         self.solve(self.folder, "1A")
         server = self.folder / "kvserver/server.cc"
         server.write_text(re.sub(r"(Server::Get\(.*\{\n.*\n)", r"\1  return {};\n", server.read_text()))
-        self.assertRegex(self.lab("replay", "Kv1A.PutAndGet", "--seed", "1", "--gdb", typed="run\nquit\n"),
-                         r"breaks the rule:\n#\d+ .*kvserver::\w+::Get[^#]*kvserver/\w+\.cc:\d+")
+        output = self.lab("replay", "Kv1A.PutAndGet", "--seed", "1", "--gdb", typed="run\nbt\nquit\n")
+        self.assertRegex(output, r"framework and libraries: \d+ folded")
+        self.assertNotIn("boost::", output)
+        self.assertRegex(output, r"breaks the rule:\n#\d+ .*kvserver::\w+::Get[^#]*kvserver/\w+\.cc:\d+")
 
     def test_only_a_terminal_gets_the_first_build_in_the_background(self):
         self.assertFalse((self.folder / "build/release").exists())

@@ -44,6 +44,10 @@ struct PatternRead {
   uint8_t byte;
 } g_pattern_read;
 
+// Once the program has its own constant in a register, it may store it without any hook, as in a const
+// local variable. From then on, a refill cannot tell the compiler's pattern from that constant.
+bool g_has_loaded_constant = false;
+
 std::vector<Suspect>& SuspectList() {
   static auto* const suspects = new std::vector<Suspect>;
   return *suspects;
@@ -65,7 +69,7 @@ bool IsRefilled(const uint8_t* at, uint64_t instruction) {
   // The heap no longer writes its pattern, so this is a constant of the program.
   if (refill.fills_heap && *at == kFreshByte) return false;
   if (std::ranges::count(refill.always, instruction) > 0) return true;
-  return std::ranges::count(refill.unless_assigned, instruction) > 0 && !IsAssignedPattern(at);
+  return !g_has_loaded_constant && std::ranges::count(refill.unless_assigned, instruction) > 0;
 }
 
 // The backtrace without the frames of the hooks.
@@ -117,8 +121,10 @@ const Refill& CurrentRefill() { return TheRefill(); }
 
 void NotePatternRead(void* at, size_t bytes, const void* code) {
   const Unwatched unwatched;
-  if (threads::ModuleOf(at) != nullptr) return;  // a static variable is always initialised
   auto* const value = static_cast<uint8_t*>(at);
+  const bool is_local_pattern = bytes > 1 && *value == labgob::kFillOfLocals;
+  if (is_local_pattern && IsAssignedPattern(at)) g_has_loaded_constant = true;
+  if (threads::ModuleOf(at) != nullptr) return;  // a static variable is always initialised
   if (g_refills && IsRefilled(value, FrameOf(code).offset)) {
     std::memset(value, ByteInPlaceOf(*value), bytes);
     return;

@@ -50,7 +50,7 @@ struct Refill {
   Bytes bytes = Bytes::kUnchanged;
   // If true, new heap blocks get the other bytes. Otherwise the heap's pattern is replaced at reads, too.
   bool fills_heap = false;
-  // These instructions read the other bytes, unless the program itself has assigned the pattern.
+  // These instructions read the other bytes, unless the pattern is also a constant of the program.
   std::vector<uint64_t> unless_assigned = {};
   // These read them even then.
   std::vector<uint64_t> always = {};

@@ -76,7 +76,7 @@ std::string PlainName(const std::string& symbol) {
   int depth = 0;
   for (size_t i = is_stored ? kStoredLambda.size() : 0; i < name.size(); ++i) {
     const char c = name[i];
-    if (depth == 0 && !is_signature && absl::EndsWith(plain, "::operator")) return name;
+    if (depth == 0 && !is_signature && absl::EndsWith(plain, "::operator")) break;
     if (depth == 0 && !is_signature && c == '(') {
       return absl::StrCat(absl::StrContains(name.substr(i), "{lambda") ? "a lambda in " : "",
                           absl::StripAsciiWhitespace(plain), "()");
@@ -86,7 +86,7 @@ std::string PlainName(const std::string& symbol) {
     if (c == '>' || c == ')') --depth;
     if (depth == 0 && c == ',') is_signature = false;
   }
-  return name;
+  return is_stored ? "a lambda" : name;
 }
 
 using Address = std::pair<std::string, uint64_t>;  // module and offset

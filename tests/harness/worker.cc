@@ -24,6 +24,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "labgob/json.h"
+#include "sim/world/findings.h"
 #include "sim/world/own_code.h"
 #include "sim/world/processor.h"
 #include "sim/world/run.h"
@@ -241,7 +242,12 @@ void FinishEnded(const std::string& reached, const std::set<std::string>& report
     }
     StartedJob started = std::move(it->second);
     running->erase(it);
-    const sim::RunResult whole = started.run.Collect();
+    sim::RunResult whole = started.run.Collect();
+    if (whole.verdict == sim::Verdict::kPass) {
+      sim::ExamineFindings(started.options, BodyOf(*started.test), &whole);
+    } else {
+      whole.suspects.clear();  // the repeat for the report examines them
+    }
     started.needs_report = !IsReported(started.job, whole, reported);
     const ConfirmedRun run = ConfirmFirst(started, whole);
     if (!reached.empty()) {

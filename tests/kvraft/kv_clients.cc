@@ -41,6 +41,29 @@ void RecordKvOrder(const linearizability::KvHistory& history, viewer::Recording&
   RecordOrder(linearizability::CheckKv(history, {.wants_order = true}), recording);
 }
 
+// The writes of the key that a failure's message quotes. The story must tell them.
+std::vector<size_t> WritesQuotedIn(const std::string& message,
+                                   const linearizability::KvHistory& history,
+                                   const std::string& key) {
+  std::vector<size_t> writes;
+  for (size_t i = 0; i < history.size(); ++i) {
+    const KvInput& input = history[i].input;
+    if (input.key != key || input.value.empty()) continue;
+    if (absl::StrContains(message, linearizability::KvModel().Call(input))) writes.push_back(i);
+  }
+  return writes;
+}
+
+// A witness is minimal. If two Gets contradict each other, it lacks the write that their explanation names.
+void AccuseBeyondWitness(const linearizability::Report& report,
+                         const linearizability::KvHistory& history, viewer::Recording& recording) {
+  std::set<size_t> named(report.witness.begin(), report.witness.end());
+  for (const size_t write : WritesQuotedIn(report.explanation, history, report.part))
+    named.insert(write);
+  if (named.size() > report.witness.size())
+    recording.Accuse(/*culprit=*/-1, {named.begin(), named.end()});
+}
+
 }  // namespace
 
 void KvClients::BeginHistory() {
@@ -189,15 +212,11 @@ void KvClients::FailFor(const sim::Rule& rule, size_t operation, std::string mes
 }
 
 void KvClients::FailForValue(const sim::Rule& rule, std::string message) {
-  // The report follows the last operation, and the writes whose texts the test quotes.
   std::vector<size_t> named;
-  for (size_t i = 0; i + 1 < history_.size(); ++i) {
-    const KvInput& input = history_[i].input;
-    const bool writes_key = input.key == history_.back().input.key && !input.value.empty();
-    if (writes_key && absl::StrContains(message, linearizability::Quoted(input.value)))
-      named.push_back(i);
+  if (!history_.empty()) {
+    named = WritesQuotedIn(message, history_, history_.back().input.key);
+    named.push_back(history_.size() - 1);
   }
-  if (!history_.empty()) named.push_back(history_.size() - 1);
   if (viewer::Recording* recording = world().recording())
     recording->Accuse(std::ssize(history_) - 1, named);
   FailWith(sim::FailureOf(rule, std::move(message)), named);
@@ -334,6 +353,8 @@ void KvClients::CheckHistory() {
     case linearizability::Verdict::kLegal:
       return;
     case linearizability::Verdict::kIllegal:
+      if (viewer::Recording* recording = world().recording())
+        AccuseBeyondWitness(report, history_, *recording);
       FailWith(
           sim::FailureOf(
               kvraft_rules::kLinearizable,

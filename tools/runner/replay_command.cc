@@ -15,6 +15,7 @@
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/process.h"
+#include "sim/world/gdb_frames.h"
 
 namespace grading {
 namespace {
@@ -70,7 +71,7 @@ std::string SelectOwnFrame(const std::vector<Lab>& labs, const Site& site) {
     std::ranges::move(lab.SolutionPaths(site.root), std::back_inserter(paths));
   return absl::StrFormat(R"(python
 def select_own_frame(event):
-    if isinstance(event, gdb.SignalEvent) or "raise" not in gdb.execute("backtrace 4", to_string=True):
+    if isinstance(event, gdb.SignalEvent) or "raise" not in gdb.execute("backtrace -no-filters 4", to_string=True):
         return
     own, frame = tuple(bytes.fromhex("%s").decode(errors="replace").split(":")), gdb.newest_frame()
     while frame and not (frame.find_sal().symtab and frame.find_sal().symtab.filename.endswith(own)):
@@ -101,6 +102,7 @@ std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, co
         "raft.cc:120). The same seed runs the same way each time.\\n"}) {
     command.insert(command.end(), {"-ex", line});
   }
+  command.insert(command.end(), {"-ex", sim::kFoldFramesInGdb});
   command.insert(command.end(), {"-ex", SelectOwnFrame(catalog.labs, site), "--args"});
   command.insert(command.end(), program.begin(), program.end());
   return command;

@@ -118,12 +118,12 @@ std::string ReportOf(const Results& results, const Run& chosen, const Run* early
       is_above ? absl::StrCat("Its report is above.\n  replay: ", ReplayLine(run, results.strategy),
                               "\n")
                : ReportWithReplay(run, results.strategy);
-  // Another run may have seen the cause.
+  // The report's own run has had all checks. So the findings of other runs come after it.
   const std::string misuse =
       run.report.find(sim::kMisuseWarning) == std::string::npos ? FirstMisuse(results) : "";
-  return absl::StrCat(RaceLine(results, run),
-                      misuse.empty() ? "" : "\nwarning: " + PlainText(misuse) + "\n", "\n",
-                      TitleLine(run, title, colour), report);
+  return absl::StrCat(
+      "\n", TitleLine(run, title, colour), report, RaceLine(results, run),
+      misuse.empty() ? "" : "\nwarning, from another run: " + PlainText(misuse) + "\n");
 }
 
 }  // namespace
