@@ -60,8 +60,9 @@ void AccuseBeyondWitness(const linearizability::Report& report,
   std::set<size_t> named(report.witness.begin(), report.witness.end());
   for (const size_t write : WritesQuotedIn(report.explanation, history, report.part))
     named.insert(write);
-  if (named.size() > report.witness.size())
-    recording.Accuse(/*culprit=*/-1, {named.begin(), named.end()});
+  if (named.size() == report.witness.size()) return;
+  RecordKvOrder(history, recording);  // first, because the exercises need its culprit
+  recording.Accuse(/*culprit=*/-1, {named.begin(), named.end()});
 }
 
 }  // namespace

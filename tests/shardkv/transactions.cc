@@ -172,7 +172,7 @@ void Transactions::RunAlone(int client, const Steps& steps) {
   }
   sim::Watch([&] {
     if (viewer::Recording* recording = world_.recording())
-      recording->Suspect(std::ssize(*history_) - 1);
+      recording->Accuse(std::ssize(*history_) - 1, {history_->size() - 1});
     cluster_.Fail(shardkv_rules::kSerializable,
                   absl::StrCat(linearizability::Describe(model, done),
                                ". That is wrong: before it, ", absl::StrJoin(texts, ", ")),
@@ -289,7 +289,8 @@ void Transactions::CheckHistory() {
          "the history of the transactions is not decided: " + report.explanation);
   }
   // The check for the picture has a smaller budget, and might find another witness.
-  if (viewer::Recording* recording = world_.recording()) RecordOrder(report, *recording);
+  if (viewer::Recording* recording = world_.recording())
+    RecordOrder(linearizability::CheckTransactions(*history_, {.wants_order = true}), *recording);
   std::vector<ClientWork> witness;
   for (const size_t number : report.witness) witness.push_back(WorkOf(number));
   cluster_.Fail(shardkv_rules::kSerializable, report.explanation,
