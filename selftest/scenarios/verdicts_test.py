@@ -11,12 +11,12 @@ from selftest.scenarios.random_steps import random_scenario, random_steps
 SHIPPED = {path.stem: (path.parents[1].name, path.read_text()) for path in sorted(ROOT.glob("tests/*/play/*.play"))}
 BUGS = {"split-vote": ("E02", "raft.one-vote"),
         "old-leader": ("R01", "raft.old-term"),
-        "log-repair": ("R09", "raft.log-matching"),
+        "log-repair": ("R09", "raft.same-entry"),
         "figure8": ("R14", "raft.commit-own-term"),
         "snapshot": ("S33", "raft.apply-order"),
-        "stale-read": ("K11", "kvraft.linearizable"),
-        "repeated-request": ("K01", "kvraft.linearizable"),
-        "two-proposers": ("Y07", "paxos.highest-value")}
+        "stale-read": ("K11", "kv.linearizable"),
+        "repeated-request": ("K01", "kv.linearizable"),
+        "two-proposers": ("Y07", "paxos.highest-ballot")}
 # For each lab's folder, the `lab` line and the options of random scenarios.
 HEADERS = {"raft": [("2", ""), ("2", "snapshots"), ("2", "steady"), ("2", "snapshots steady"), ("2", "symptoms")],
            "kvraft": [("3", ""), ("3", "snapshots"), ("3", "symptoms")],

@@ -28,20 +28,22 @@ Driver::Driver(BasicCluster& cluster, Clocks& clocks)
   for (NodeId node = 0; node < world_.node_count(); ++node) {
     (node < cluster.size() ? roster_.servers : roster_.clients).insert(node);
   }
+  for (const Call& message : network().Held()) last_call_ = message.id;
+  network().Hold([this](const Call& message) { return Intercept(message); });
+  network().SetLongDelays(false);
+  clocks_.Stop(roster_.All());
+}
+
+void Driver::StopTest() {
   cluster_.CancelCrash();
   world_.SetOutputTap({});
   network().Divert({});
   network().SetReliable(true);
-  network().SetLongDelays(false);
   network().SetLongReordering(false);
   network().SetDuplication(0);
   AdoptCuts();
-  for (const Call& message : network().Held()) last_call_ = message.id;
-  network().Hold([this](const Call& message) { return Intercept(message); });
-  clocks_.Stop(roster_.All());
+  AdoptPauses();
 }
-
-// ---- Machines and links. ----
 
 // A test cuts links in three ways. This turns all into cuts of single links, which a step can heal.
 void Driver::AdoptCuts() {
@@ -56,6 +58,19 @@ void Driver::AdoptCuts() {
     if (cluster_.up(server) && !cluster_.connected(server)) cluster_.Connect(server);
   }
 }
+
+// A test may pause a machine without telling the cluster. Only such a machine makes no step when its
+// clock starts.
+void Driver::AdoptPauses() {
+  clocks_.TakeActive();
+  Tick(roster_.servers, absl::ZeroDuration());
+  const Nodes active = clocks_.TakeActive();
+  for (const NodeId server : roster_.servers) {
+    if (!active.contains(server)) cluster_.Pause(server);
+  }
+}
+
+// ---- Machines and links. ----
 
 absl::Status Driver::CheckRuns(NodeId node) const {
   if (!world_.up(node)) return Misfit(roster_.NameOf(node) + " is down");

@@ -34,10 +34,12 @@ class Driver {
   using Filter = std::function<bool(const Call&)>;
   using Predicate = std::function<bool()>;
 
-  // Ends the faults that a test has planned for the cluster. Cuts, pauses and crashes stay.
   Driver(BasicCluster& cluster, Clocks& clocks);
   Driver(const Driver&) = delete;
   Driver& operator=(const Driver&) = delete;
+
+  // At a takeover: ends the faults that a test has planned. Cuts, pauses and crashes stay.
+  void StopTest();
 
   BasicCluster& cluster() const { return cluster_; }
   labrpc::Network& network() const { return cluster_.network(); }
@@ -102,6 +104,7 @@ class Driver {
   static bool Never() { return false; }
 
   void AdoptCuts();
+  void AdoptPauses();
   // Sees each message that leaves. Returns true if it must wait.
   bool Intercept(const Call& message);
   bool CanArrive(const Call& message) const;

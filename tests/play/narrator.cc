@@ -140,8 +140,13 @@ void Narrator::EndAsUnreadable(int line, const absl::Status& why) {
   FailScenario(kFormat, absl::StrCat(place, ": ", why.message()));
 }
 
+int Narrator::StepAt(sim::Nanos time) const {
+  return static_cast<int>(std::ranges::upper_bound(beginnings_, time + kGap / 2) -
+                          beginnings_.begin());
+}
+
 // The oracles of all labs write "at 1.234 s", which means little to the author of a scenario. This only
-// rewords a sentence; no verdict depends on it. <regex> would double the time to compile this folder.
+// rewords a sentence; no verdict depends on it. POSIX compiles much faster than <regex>.
 std::string Narrator::WithStepsForTimes(const std::string& sentence) const {
   regex_t moment;
   regcomp(&moment, R"(\b[Aa]t ([0-9]+\.[0-9]{3}) s\b)", REG_EXTENDED);
@@ -149,7 +154,7 @@ std::string Narrator::WithStepsForTimes(const std::string& sentence) const {
   const char* rest = sentence.c_str();
   for (regmatch_t found[2]; regexec(&moment, rest, 2, found, 0) == 0; rest += found[0].rm_eo) {
     const auto at = static_cast<sim::Nanos>(std::strtod(rest + found[1].rm_so, nullptr) * 1e9);
-    const auto step = std::ranges::upper_bound(beginnings_, at + kGap / 2) - beginnings_.begin();
+    const int step = StepAt(at);
     const char* const words = rest + found[0].rm_so;
     if (step == 0) {
       result.append(rest, rest + found[0].rm_eo);
@@ -174,6 +179,9 @@ void Narrator::Complete(sim::RunResult* result) const {
   if (!is_rule_of_lab) return;
   result->message = WithStepsForTimes(result->message);
   for (std::string& fact : result->diagnosis.seen) fact = WithStepsForTimes(fact);
+  for (sim::Act& act : result->acts) {
+    if (const int step = StepAt(act.at); step > 0) absl::StrAppend(&act.what, " in step ", step);
+  }
   result->detail.insert(result->detail.begin(), "in " + Place());
 }
 

@@ -61,6 +61,8 @@ class Narrator {
   int Line() const;
   // "step 13 (figure8.play:20: crash n0)"
   std::string Place() const;
+  // 0 before the first step. The time may be rounded.
+  int StepAt(sim::Nanos time) const;
   std::string WithStepsForTimes(const std::string& sentence) const;
   void Complete(sim::RunResult* result) const;
 

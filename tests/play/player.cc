@@ -99,7 +99,10 @@ class Player {
     sim::g_scripted_run.clock_lag = [this](NodeId node) { return clocks_->LagOf(node); };
     Driver driver(*g_live<BasicCluster>, *clocks_);
     const std::unique_ptr<Adapter> adapter = lab_.adapt(driver);
-    if (script_.takeover.has_value()) adapter->StopTest();
+    if (script_.takeover.has_value()) {
+      adapter->StopTest();
+      driver.StopTest();
+    }
     Vocabulary vocabulary = CommonSteps(driver);
     adapter->AddWords(&vocabulary);
     narrator_.TellSyntax(vocabulary);

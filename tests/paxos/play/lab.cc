@@ -37,6 +37,8 @@ class PaxosAdapter : public Adapter {
          own(&PaxosAdapter::Prepare)},
         {"accept SERVER [at SERVER...]", "these acceptors answer its Accept, with yes or no",
          own(&PaxosAdapter::Accept)},
+        {"learn SLOT [on SERVER...]", "everything runs until these servers have decided the slot",
+         own(&PaxosAdapter::Learn)},
     };
     vocabulary->conditions = {
         {"decided SLOT VALUE [on SERVER...]", "some server has decided it, or each of these",
@@ -95,6 +97,22 @@ class PaxosAdapter : public Adapter {
     };
     return PlayPhase(goal, kAccept, have_answered,
                      "has not sent Accept to these acceptors. Has it won phase 1 with them?");
+  }
+
+  absl::Status Learn(const Arguments& goal) {
+    Nodes running = driver_.roster().servers;
+    std::erase_if(running, [this](NodeId server) { return !driver_.CheckRuns(server).ok(); });
+    Nodes undecided = goal.NodesOr(running);
+    if (undecided.empty()) return Misfit("no server runs");
+    const auto have_decided = [&] {
+      std::erase_if(undecided,
+                    [&](NodeId server) { return cluster_.HasDecided(server, goal.number); });
+      return undecided.empty();
+    };
+    if (driver_.Flow(paxos_rules::kDecision.time(), have_decided)) return absl::OkStatus();
+    return Misfit(absl::StrFormat("after %s, the slot is still open on %s",
+                                  paxos_rules::kDecision.Shown(),
+                                  driver_.roster().NamesOf(undecided)));
   }
 
   Finding CheckDecided(const Arguments& condition) {

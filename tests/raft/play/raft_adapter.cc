@@ -125,15 +125,15 @@ absl::Status RaftAdapter::Stand(const Arguments& goal) {
 absl::Status RaftAdapter::Elect(const Arguments& goal) {
   const NodeId candidate = goal.subject;
   const Nodes voters = driver_.PartnersOf(goal);
-  const auto leads = [&] { return StateOf(candidate).is_leader; };
-  for (const NodeId voter : voters) {
-    if (StateOf(voter).term <= StateOf(candidate).term) continue;
-    // A deposed leader must learn of the newer term first.
-    driver_.Pursue({.delivers = [&](const Call& it) { return IsBetween(it, candidate, voter); },
-                    .clocks = {candidate},
-                    .is_reached = std::not_fn(leads)});
-  }
-  return Campaign(candidate, voters, IsOfElection, leads);
+  for (const NodeId voter : voters) Depose(candidate, voter);
+  return Campaign(candidate, voters, IsOfElection, [&] { return StateOf(candidate).is_leader; });
+}
+
+void RaftAdapter::Depose(NodeId leader, NodeId other) {
+  if (StateOf(other).term <= StateOf(leader).term) return;
+  driver_.Pursue({.delivers = [&](const Call& it) { return IsBetween(it, leader, other); },
+                  .clocks = {leader},
+                  .is_reached = [&] { return !StateOf(leader).is_leader; }});
 }
 
 absl::Status RaftAdapter::Campaign(NodeId candidate, const Nodes& voters,
@@ -154,7 +154,10 @@ absl::Status RaftAdapter::Campaign(NodeId candidate, const Nodes& voters,
     driver_.DropAll([&](const Call& it) { return is_own(it) && !is_with_voter(it); });
     if (is_reached()) return absl::OkStatus();
     if (round != kRoundsOfCampaign) continue;
-    for (const NodeId voter : voters) ForgetLeader(voter);
+    for (const NodeId voter : voters) {
+      Depose(voter, candidate);
+      ForgetLeader(voter);
+    }
   }
   const bool are_enough = 2 * (std::ssize(voters) + 1) > cluster_.size();
   return Misfit(absl::StrFormat("n%d has asked %s %d times, and has not won. %s", candidate,
@@ -180,7 +183,7 @@ absl::Status RaftAdapter::Submit(const Arguments& step) {
     driver_.WithClock(step.subject, [&] { reply = cluster_.Start(step.subject, command); });
     if (!reply.has_value()) return driver_.CheckRuns(step.subject);
     if (!reply->is_leader)
-      return Misfit("Start() has refused the command; " + DescribeState(step.subject));
+      return Misfit("Start() has refused the command: " + DescribeState(step.subject));
     ExtendLog(step.subject, reply->term, reply->index);
   }
   return absl::OkStatus();
