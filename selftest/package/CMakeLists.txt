@@ -9,6 +9,7 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab s
   raftlab_check(learner COMMAND ${python} ${here}/learner_test.py)
   raftlab_check(workspaces RANK 1 COMMAND ${python} ${here}/workspaces_test.py)
   raftlab_check(all_workspaces LONG RANK 5 COMMAND ${python} ${here}/workspaces_test.py --slow)
+  raftlab_check(scenarios_in_workspaces LONG RANK 5 COMMAND ${python} ${here}/scenarios_test.py)
 endif()
 raftlab_check(packages LONG RANK 5 NEEDS dpkg-deb gdb COMMAND ${python} ${here}/packages_test.py)
 foreach(release 12 13)

@@ -79,10 +79,10 @@ class Format(unittest.TestCase):
             "expect snapshot n0": "on no server",
             "elect n0\nsubmit n0 a\nreplicate n0 to n1\nexpect applied a on n1 n2": '"a" is applied on n0 n1'})
 
-    def test_a_stop_is_no_pass(self):
+    def test_a_stop_says_why(self):
         [run] = RAFT.run(['stop if leader n0 "Too soon."\nelect n0\nstop if leader n0 "It leads."\nexpect leader n1'])
-        self.assertEqual(run["verdict"], "skip")
-        self.assertIn("It leads.", run["message"])
+        self.assertEqual(run["verdict"], "pass")
+        self.assertEqual(run["notes"], ["the scenario stops in step 3 (s0.play:3). It leads."])
 
     def test_the_manual_has_each_step_and_its_examples_pass(self):
         for lab in ("raft", "kvraft", "paxos"):

@@ -35,7 +35,9 @@ class Case(unittest.TestCase):
     def check_shipped_on_reference(self, seeds):
         for name, (lab, text) in SHIPPED.items():
             with self.subTest(name):
-                self.assert_pass(Player(lab).run([text], seeds))
+                runs = Player(lab).run([text], seeds)
+                self.assert_pass(runs)
+                self.assertEqual([note for run in runs for note in run["notes"]], [], "it has stopped early")
 
     def check_random_on_reference(self, count):
         for lab, headers in HEADERS.items():
@@ -87,12 +89,17 @@ class Long(Case):
             player, texts = Player(lab, f"seeded_{lab}"), shipped_of(lab)
             for draw in range(1, 61):
                 for name, run in zip(texts, player.run(list(texts.values()), [draw], draw)):
-                    if run["verdict"] == "skip" and "no-op" in run["message"]:
-                        with_no_op += 1
-                        continue
+                    with_no_op += any("no-op" in note for note in run["notes"])
                     with self.subTest(name, draw=draw):
                         self.assert_pass([run])
         self.assertIn(with_no_op, range(10, 50))
+
+    def test_variants_with_other_structures_pass(self):
+        for lab, variant in (("raft", "etcd_style"), ("raft", "polling_ticker"), ("raft", "standard_threads"),
+                             ("kvraft", "read_index")):
+            with self.subTest(variant):
+                drawn = [random_scenario(*HEADERS[lab][1], number) for number in range(5)]
+                self.assert_pass(Player(lab, variant).run([*shipped_of(lab).values(), *drawn], [1, 2, 3]))
 
     def test_drawn_designs_pass_random_scenarios(self):
         for lab, headers in HEADERS.items():

@@ -116,7 +116,21 @@ absl::Status Crash(Driver& driver, const Arguments& step) {
   return absl::OkStatus();
 }
 
+// A solution of an early stage forgets everything in a crash, and may then break any rule.
+void ExplainEmptyDisks(Driver& driver) {
+  constexpr char kNote[] =
+      "A server has restarted while no server had saved anything.\n"
+      "Before stage 2C or PB, that is no mistake of yours: use `cut` or `pause`.";
+  sim::World& world = driver.cluster().world();
+  const bool has_saves = std::ranges::any_of(driver.roster().servers, [&world](NodeId server) {
+    return !world.disk(server).state.empty();
+  });
+  if (has_saves || driver.cluster().TotalReceivedRpcs() == 0) return;
+  if (std::ranges::count(world.notes(), kNote) == 0) world.notes().emplace_back(kNote);
+}
+
 absl::Status Restart(Driver& driver, const Arguments& step) {
+  ExplainEmptyDisks(driver);
   for (const NodeId server : step.nodes) {
     if (driver.cluster().up(server)) driver.Crash(server);
     driver.cluster().RestartAndConnect(server);
