@@ -20,15 +20,16 @@ namespace {
 
 // No graded test is a scenario, so these rules are on no lab's page.
 // clang-format off
+constexpr sim::Verdict kContract = sim::run_rules::kInterface.verdict;
 constexpr char kManual[] = "docs/scenarios.md";
-constexpr sim::Rule kFormat{"play.format", sim::Verdict::kContract, "", kManual,
+constexpr sim::Rule kFormat{"play.format", kContract, "", kManual,
     "Each line of a scenario is a step, a comment, or a line of the header.", {}, {},
     "That line of the scenario. Your code is not the cause."};
-constexpr sim::Rule kFit{"play.fit", sim::Verdict::kContract, "", kManual,
+constexpr sim::Rule kFit{"play.fit", kContract, "", kManual,
     "Each step of a scenario is possible when its turn comes.", {}, {},
     "The steps before it, or the code that should make it possible. A step that names a single "
     "message may fit only the design and the seed that it was written for; a goal fits others, too."};
-constexpr sim::Rule kExpect{"play.expect", sim::Verdict::kContract, "", kManual,
+constexpr sim::Rule kExpect{"play.expect", kContract, "", kManual,
     "The condition of each `expect` line holds.", {}, {},
     "The steps before it, or the code that should bring the condition about."};
 // clang-format on

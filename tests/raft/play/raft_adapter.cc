@@ -129,9 +129,9 @@ absl::Status RaftAdapter::Elect(const Arguments& goal) {
   return Campaign(candidate, voters, IsOfElection, [&] { return StateOf(candidate).is_leader; });
 }
 
-void RaftAdapter::Depose(NodeId leader, NodeId other) {
-  if (StateOf(other).term <= StateOf(leader).term) return;
-  driver_.Pursue({.delivers = [&](const Call& it) { return IsBetween(it, leader, other); },
+void RaftAdapter::Depose(NodeId leader, NodeId witness) {
+  if (StateOf(witness).term <= StateOf(leader).term) return;
+  driver_.Pursue({.delivers = [&](const Call& it) { return IsBetween(it, leader, witness); },
                   .clocks = {leader},
                   .is_reached = [&] { return !StateOf(leader).is_leader; }});
 }

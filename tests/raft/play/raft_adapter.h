@@ -49,8 +49,8 @@ class RaftAdapter : public Adapter {
   // the voters.
   absl::Status Campaign(NodeId candidate, const Nodes& voters, const Driver::Filter& is_ballot,
                         const Driver::Predicate& is_reached);
-  // If `leader` leads an older term than that of `other`, it learns this from a reply.
-  void Depose(NodeId leader, NodeId other);
+  // If `leader` leads an older term than that of `witness`, it learns this from a reply.
+  void Depose(NodeId leader, NodeId witness);
   void ForgetLeader(NodeId voter);
 
   Finding CheckApplied(const Arguments& condition);
