@@ -19,6 +19,7 @@ dependencies:
   - pugixml=1
   - zlib
   - libseccomp
+  - elfutils
   - bubblewrap
   - cmark-gfm
   - gdb

@@ -5,6 +5,10 @@
 #   raftlab_test_program(NAME LAB HOST OBJECT...)     the lab's tests, with local_host or remote_host, and these objects
 #   raftlab_link_player(NAME LAB)                     adds the player of scenarios to such a program
 
+# A replay needs the types of a lab's code to show its variables (sim/variables/README.md). It needs no locations of local
+# variables, which are slow to compute. These options change no machine code, so the grader goes without them.
+set(raftlab_variables_options $<$<NOT:$<CONFIG:Debug>>:-g2> $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-fno-var-tracking>)
+
 # raftlab_add_servers(LAB LIBRARY...): links the target LAB_program with the objects that it needs from these archives or
 # targets. LAB_joined serves the run's own process (races.cmake). LAB_server is loaded by a host, which has the framework.
 function(raftlab_add_servers lab)

@@ -9,6 +9,11 @@ add_library(raftlab_harness INTERFACE)
 target_link_libraries(raftlab_harness INTERFACE
   $<LINK_LIBRARY:WHOLE_ARCHIVE,raftlab::project_host> ${raftlab_prefix}test_cluster ${raftlab_prefix}linearizability)
 set_target_properties(raftlab_harness PROPERTIES EXPORT_NAME harness)
+# CMake adds a link directory to the run path of a program, where a replay finds the plugin for variables.
+set(raftlab_plugin_folder lib/raftlab/programs/tests)
+target_link_directories(raftlab_harness INTERFACE
+  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/tests> $<INSTALL_INTERFACE:${raftlab_plugin_folder}>)
+add_dependencies(raftlab_harness raftlab_variables)
 add_library(raftlab::harness ALIAS raftlab_harness)
 
 set(libraries labgob labgob_json recording viewer sim labrpc linearizability test_harness test_cluster project_host)
@@ -40,7 +45,8 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()
 
-add_custom_target(raftlab_libraries DEPENDS ${libraries})
+add_custom_target(raftlab_archives DEPENDS ${libraries})
+add_custom_target(raftlab_libraries DEPENDS raftlab_archives raftlab_variables)
 
 include(CMakePackageConfigHelpers)
 set(package ${PROJECT_BINARY_DIR}/raftlab_package)
@@ -60,7 +66,10 @@ foreach(component "COMPONENT;raftlab" "COMPONENT;raftlab_library;EXCLUDE_FROM_AL
     install(FILES ${header} DESTINATION include/raftlab/${folder} ${component})
   endforeach()
   # For a project with AddressSanitizer (races.cmake).
-  install(DIRECTORY sim labrpc DESTINATION lib/raftlab/sources ${component} PATTERN *.txt EXCLUDE PATTERN isolation EXCLUDE)
+  install(DIRECTORY sim labrpc DESTINATION lib/raftlab/sources ${component} PATTERN *.txt EXCLUDE PATTERN isolation EXCLUDE
+          PATTERN variables EXCLUDE)
+  # It is missing without libdw, and in a clone whose folders have not needed it yet.
+  install(FILES ${PROJECT_BINARY_DIR}/tests/libraftlab_variables.so DESTINATION ${raftlab_plugin_folder} OPTIONAL ${component})
   install(DIRECTORY ${package}/ DESTINATION lib/cmake/raftlab ${component})
   install(EXPORT raftlab NAMESPACE raftlab:: FILE raftlabTargets.cmake DESTINATION lib/cmake/raftlab ${component})
 endforeach()

@@ -335,8 +335,10 @@ function(raftlab_lab lab)
   endif()
   # LAB_STAFF end
   set_target_properties(${lab} ${lab}_program PROPERTIES UNITY_BUILD OFF)
-  raftlab_compile_leniently(${lab})
-  raftlab_compile_leniently(${lab}_program)
+  foreach(target ${lab} ${lab}_program)
+    raftlab_compile_leniently(${target})
+    target_compile_options(${target} PRIVATE ${raftlab_variables_options})
+  endforeach()
   target_compile_options(${lab} PUBLIC ${raftlab_unfinished_flags})
 
   set(libraries ${lab} ${${lab}_builds_on})

@@ -15,6 +15,7 @@
 #include "labrpc/labrpc.h"
 #include "raft/replicated.h"
 #include "sim/check.h"
+#include "sim/show_variables.h"
 #include "sim/sim.h"
 
 namespace coord {
@@ -27,7 +28,9 @@ struct Server {
       : replicated(image, labrpc::FirstEnds(image.servers), image.node, config.slowest_save_micros),
         coord_server(&replicated.raft, &replicated.persister, &replicated.apply_channel,
                      config.max_raft_state, labrpc::FirstEnds(image.servers),
-                     static_cast<size_t>(image.node)) {}
+                     static_cast<size_t>(image.node)) {
+    sim::ShowVariables(&coord_server, "server");
+  }
   raft::Replicated replicated;
   CoordServer coord_server;
 };
@@ -36,7 +39,9 @@ struct Observer {  // [5D]
   explicit Observer(const sim::BootImage& image)
       : persister(image.state, image.snapshot, absl::ZeroDuration()),
         coord_server(nullptr, &persister, &apply_channel, 0, labrpc::FirstEnds(image.servers),
-                     static_cast<size_t>(image.servers)) {}
+                     static_cast<size_t>(image.servers)) {
+    sim::ShowVariables(&coord_server, "server");
+  }
   raft::Persister persister;
   raft::ApplyChannel apply_channel;
   CoordServer coord_server;
@@ -48,6 +53,8 @@ class Client {
       : clerk_(labrpc::EndsOf(config.servers), absl::Milliseconds(config.session_timeout_millis),
                [this](const Event& event) { Hear(event); }) {
     lock_.emplace(&clerk_, "/lock", absl::StrCat("n", image.node));  // [5D]
+    sim::ShowVariables(&clerk_, "clerk");
+    sim::ShowVariables(&*lock_, "lock");  // [5D]
     labrpc::Service judge("Judge");
     judge.Handle<OperateArgs>("Operate", [this](const OperateArgs& args) {
       OperateReply reply;

@@ -11,6 +11,7 @@
 #include "labrpc/labrpc.h"
 #include "raft/replicated.h"
 #include "sim/check.h"
+#include "sim/show_variables.h"
 
 namespace kvraft {
 namespace {
@@ -21,7 +22,9 @@ struct Server {
   Server(const sim::BootImage& image, const ProgramConfig& config)
       : replicated(image, labrpc::FirstEnds(image.servers), image.node, config.slowest_save_micros),
         kv_server(&replicated.raft, &replicated.persister, &replicated.apply_channel,
-                  config.max_raft_state) {}
+                  config.max_raft_state) {
+    sim::ShowVariables(&kv_server, "server");
+  }
   raft::Replicated replicated;
   KvServer kv_server;
 };
@@ -29,6 +32,7 @@ struct Server {
 class Client {
  public:
   explicit Client(const ProgramConfig& config) : clerk_(labrpc::EndsOf(config.servers)) {
+    sim::ShowVariables(&clerk_, "clerk");
     labrpc::Service judge("Judge");
     judge.Handle<OperateArgs>("Operate", [this](const OperateArgs& args) { return Operate(args); });
     labrpc::Serve(judge);

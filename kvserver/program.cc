@@ -8,6 +8,7 @@
 #include "kvserver/lock.h"  // [1C]
 #include "kvserver/server.h"
 #include "labrpc/labrpc.h"
+#include "sim/show_variables.h"
 
 namespace kvserver {
 namespace {
@@ -17,6 +18,8 @@ constexpr sim::NodeId kServer = 0;
 class Client {
  public:
   Client() : clerk_(labrpc::ClientEnd(kServer)) {
+    sim::ShowVariables(&clerk_, "clerk");
+    sim::ShowVariables(&locks_, "locks");  // [1C]
     labrpc::Service judge("Judge");
     judge.Handle("Operate", this, &Client::Operate);
     labrpc::Serve(judge);
@@ -54,7 +57,7 @@ class Client {
 void RunProgram(const sim::BootImage& image) {
   // Both run until their machine loses power, so they are never deleted.
   if (image.node == kServer) {
-    new Server();
+    sim::ShowVariables(new Server());
   } else {
     new Client();
   }

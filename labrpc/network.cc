@@ -11,6 +11,7 @@
 #include "sim/failure.h"
 #include "sim/fiber.h"
 #include "sim/rules.h"
+#include "sim/variable_hooks.h"
 #include "sim/world/busy_time.h"
 #include "sim/world/situation.h"
 
@@ -202,6 +203,8 @@ void Network::ArriveRequest(uint64_t id) {
   Record(Topic::kRecv, call.to, call, "", call.duplicate ? "(copy)" : "");
   if (viewer::Recording* recording = world_.recording()) recording->Arrived(id);
   Observe(call);
+  sim::variables::NoteDelivery(
+      {.node = call.to, .peer = call.from, .input = id, .message = id, .method = call.method});
   world_.Deliver(
       call.to,
       {.kind = Input::Kind::kRequest, .id = id, .method = call.method, .bytes = call.args});
@@ -295,9 +298,15 @@ void Network::Return(const Call& call, std::optional<std::string> reply) {
     question.queue.WakeOne();
     return;
   }
-  world_.Deliver(call.from, {.kind = reply.has_value() ? Input::Kind::kReply : Input::Kind::kLost,
-                             .id = call.caller_id,
-                             .bytes = std::move(reply).value_or("")});
+  const Input::Kind kind = reply.has_value() ? Input::Kind::kReply : Input::Kind::kLost;
+  sim::variables::NoteDelivery({.kind = kind,
+                                .node = call.from,
+                                .peer = call.to,
+                                .input = call.caller_id,
+                                .message = call.id,
+                                .method = call.method});
+  world_.Deliver(call.from,
+                 {.kind = kind, .id = call.caller_id, .bytes = std::move(reply).value_or("")});
 }
 
 void Network::FailCallAt(uint64_t id, Nanos when, const char* why) {

@@ -12,6 +12,7 @@
 #include "mapreduce/host.h"
 #include "mapreduce/worker.h"
 #include "sim/check.h"
+#include "sim/show_variables.h"
 #include "sim/sim.h"
 
 namespace mapreduce {
@@ -33,6 +34,7 @@ std::vector<labrpc::ClientEnd> WorkersIn(const sim::BootImage& image) {
 
 template <class Role>
 void Start(Role* role, Host* host) {
+  sim::ShowVariables(role);
   sim::Go("Run", [role, host] {
     role->Run();
     host->Ask({.action = Action::kReturn});

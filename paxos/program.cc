@@ -12,6 +12,7 @@
 #include "raft/program.h"
 #include "raft/server.h"
 #include "sim/check.h"
+#include "sim/show_variables.h"
 #include "sim/sim.h"
 
 namespace paxos {
@@ -23,6 +24,7 @@ class Server {
   Server(const sim::BootImage& image, const ServerConfig& config)
       : persister_(image.state, image.snapshot, absl::Microseconds(config.slowest_save_micros)),
         paxos_(labrpc::FirstEnds(image.servers), image.node, &persister_, &decisions_) {
+    sim::ShowVariables(&paxos_);
     labrpc::Service judge("Judge");
     judge.Handle<StartArgs>("Start", [this](const StartArgs& args) {
       paxos_.Start(args.slot, args.value);

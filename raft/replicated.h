@@ -16,6 +16,7 @@
 #include "raft/program.h"
 #include "raft/raft.h"
 #include "sim/border.h"
+#include "sim/show_variables.h"
 
 namespace raft {
 
@@ -25,6 +26,7 @@ struct Replicated {
              int64_t slowest_save_micros)
       : persister(image.state, image.snapshot, absl::Microseconds(slowest_save_micros)),
         raft(std::move(peers), me, &persister, &apply_channel) {
+    sim::ShowVariables(&raft, "raft");
     labrpc::Service judge("Judge");
     judge.Handle<GetStateArgs>("GetState", [this](const GetStateArgs&) {
       const Raft::State state = raft.GetState();

@@ -20,6 +20,7 @@
 #include "sim/check.h"
 #include "sim/machine.h"
 #include "sim/mutex.h"
+#include "sim/show_variables.h"
 #include "sim/sim.h"
 
 namespace raft {
@@ -80,6 +81,7 @@ class Server {
         raft_(MakeRaft<AnyRaft>({.steady = config.steady, .founders = config.founders},
                                 labrpc::FirstEnds(image.servers), image.node, &persister_,
                                 &apply_channel_)) {
+    sim::ShowVariables(&raft_);
     labrpc::Service judge("Judge");
     judge.Handle<StartArgs>(
         "Start", [this](const StartArgs& args) { return ReplyOf(raft_.Start(args.command)); });

@@ -16,6 +16,7 @@
 #include "shardkv/shard_clerk.h"   // [4B]
 #include "shardkv/shard_server.h"  // [4B]
 #include "sim/check.h"
+#include "sim/show_variables.h"
 
 namespace shardkv {
 namespace {
@@ -36,7 +37,9 @@ struct Controller {
   Controller(const sim::BootImage& image, const ProgramConfig& config)
       : replicated(image, config),
         server(&replicated.raft, &replicated.persister, &replicated.apply_channel,
-               static_cast<size_t>(config.shards)) {}
+               static_cast<size_t>(config.shards)) {
+    sim::ShowVariables(&server, "server");
+  }
   Replicated replicated;
   CtrlServer server;
 };
@@ -48,6 +51,8 @@ struct GroupServer {
     server.emplace(&replicated.raft, &replicated.persister, &replicated.apply_channel,
                    config.max_raft_state, config.gid, static_cast<size_t>(config.shards),
                    labrpc::EndsOf(config.controllers));
+
+    sim::ShowVariables(&*server, "server");  // [4B]
   }
   Replicated replicated;
   std::optional<ShardServer> server;  // [4B]
@@ -56,6 +61,7 @@ struct GroupServer {
 class CtrlClient {
  public:
   explicit CtrlClient(const ProgramConfig& config) : clerk_(labrpc::EndsOf(config.controllers)) {
+    sim::ShowVariables(&clerk_, "clerk");
     labrpc::Service judge("Judge");
     judge.Handle<ControlArgs>("Control", [this](const ControlArgs& args) { return Control(args); });
     labrpc::Serve(judge);
@@ -93,6 +99,7 @@ class ShardClient {
  public:
   explicit ShardClient(const ProgramConfig& config) {
     clerk_.emplace(labrpc::EndsOf(config.controllers));  // [4B]
+    sim::ShowVariables(&*clerk_, "clerk");               // [4B]
     labrpc::Service judge("Judge");
     judge.Handle<kvraft::OperateArgs>(
         "Operate", [this](const kvraft::OperateArgs& args) { return Operate(args); });

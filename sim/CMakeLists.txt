@@ -5,6 +5,7 @@ raftlab_library(sim QUICK SOURCES ${sources}
 set_target_properties(${raftlab_prefix}sim PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 # These define functions under the system's names, or silence a warning.
 set_source_files_properties(threads/posix.cc threads/abseil.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+add_subdirectory(variables)
 if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()

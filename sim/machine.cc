@@ -24,6 +24,7 @@
 #include "sim/scheduler.h"
 #include "sim/system_random.h"
 #include "sim/threads/thread.h"
+#include "sim/variable_hooks.h"
 
 namespace sim {
 namespace {
@@ -136,6 +137,7 @@ void Machine::Boot(Program program, BootImage image) {
 }
 
 void Machine::PowerOff() {
+  variables::NotePowerOff(id_);
   for (Fiber* fiber : live_) AbandonFiber(fiber);
   threads::EndProcess(process_);
   process_ = nullptr;
@@ -269,6 +271,7 @@ void Machine::Go(std::string name, std::function<void()> body, const void* start
   fiber->timeouts = has_parent ? parent->timeouts : 0;
   fiber->turns_since = has_parent ? parent->turns_since : clock_;
   races::Start(fiber, has_parent ? parent : nullptr, life_);
+  variables::NoteStart(*fiber);
   fiber->live_index = live_.size();
   live_.push_back(fiber);
   fiber->waits = WaitKind::kNone;
@@ -365,6 +368,7 @@ void Machine::MakeReady(Fiber* fiber) {
                          "may meet only in remote calls (is there a global or static variable?)",
                          id_, fiber->name, fiber->machine->id()));
   }
+  variables::NoteWake(*fiber);
   ++fiber->epoch;
   fiber->waits = WaitKind::kNone;
   fiber->queue = nullptr;

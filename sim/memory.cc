@@ -13,6 +13,7 @@
 #include "sim/races/lifetimes.h"
 #include "sim/races/uninitialised.h"
 #include "sim/real.h"
+#include "sim/variable_hooks.h"
 
 #if defined(__SANITIZE_ADDRESS__)  // AddressSanitizer has its own heap and finds more errors
 
@@ -234,6 +235,8 @@ void* calloc(size_t count, size_t bytes) noexcept {
 }
 
 void free(void* block) noexcept {
+  if (sim::variables::g_recorder != nullptr)
+    sim::variables::NoteWrite(block, malloc_usable_size(block));
   if (sim::races::g_checked != nullptr && block != nullptr) sim::races::CheckAlive(block, "frees");
   const sim::Change change;
   sim::ForgetAccesses(block);

@@ -20,6 +20,7 @@
 #include "sim/races/lifetimes.h"
 #include "sim/rules.h"
 #include "sim/threads/thread.h"
+#include "sim/variable_hooks.h"
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
@@ -256,6 +257,7 @@ void SwitchTo(Fiber* next) {
   Scheduler& scheduler = TheScheduler();
   if (next == scheduler.current) return;
   ++scheduler.switches;
+  variables::NoteTurn(next);
   Fiber* const self = std::exchange(scheduler.current, next);
   if (races::g_has_history && self != nullptr) races::NoteWait(self, __builtin_frame_address(0));
   // Newer versions of Boost.Context save and restore the exceptions at a switch. They would save those

@@ -11,6 +11,7 @@
 #include "raft/server.h"  // [SC]
 #include "sim/check.h"
 #include "sim/fiber.h"
+#include "sim/show_variables.h"
 #include "storage/folder.h"
 #include "storage/wal.h"
 
@@ -53,7 +54,8 @@ class LogServer {
 
   LogAnswer CallLog(const LogCall& call) {
     if (call.asks) folder_.set_disk(AskJudge);
-    if (!wal_.has_value()) wal_.emplace(&folder_);  // its constructor may use the folder
+    // The constructor may use the folder.
+    if (!wal_.has_value()) sim::ShowVariables(&wal_.emplace(&folder_), "wal");
     LogAnswer answer;
     absl::Status status;
     if (call.kind == LogCall::Kind::kOpen) {

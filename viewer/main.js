@@ -262,6 +262,8 @@ for (const kind of ["pointerdown", "pointermove"]) overview.addEventListener(kin
 });
 $("rows").addEventListener("wheel", (event) => { event.preventDefault(); stepBy(Math.sign(event.deltaY)); }, { passive: false });
 for (const panel of ["rows", "detail", "service"]) $(panel).addEventListener("click", (event) => {
+  const onVariable = clickVariables(event);
+  if (onVariable) return goTo(onVariable.line ?? ui.cursor);
   const row = event.target.closest("[data-line]");
   if (!row) return;
   ui.selected = panel === "rows" ? run.lines[row.dataset.line].message ?? null : null;

@@ -25,6 +25,8 @@
 #include "viewer/run.js.h"
 #include "viewer/scale.js.h"
 #include "viewer/svg.js.h"
+#include "viewer/variables.css.h"
+#include "viewer/variables.js.h"
 
 namespace viewer {
 namespace {
@@ -60,7 +62,7 @@ std::string MakePage(const About& about, std::string_view recording) {
   const std::string_view texts = std::string_view(data).substr(gap + 2);
   return absl::StrReplaceAll(
       embedded::page_html,
-      {{"{{style}}", embedded::page_css},
+      {{"{{style}}", absl::StrCat(embedded::page_css, embedded::variables_css)},
        {"{{connect}}", about.is_live ? "connect-src 'self'; " : ""},
        {"{{rows}}", absl::Base64Escape(Compressed(rows))},
        {"{{texts}}", absl::Base64Escape(Compressed(texts))},
@@ -68,7 +70,8 @@ std::string MakePage(const About& about, std::string_view recording) {
                                    embedded::scale_js, embedded::labels_js, embedded::lanes_js,
                                    embedded::flags_js, embedded::fact_lanes_js, embedded::svg_js,
                                    embedded::logs_js, embedded::panels_js, embedded::fact_panels_js,
-                                   embedded::figures_js, embedded::live_js, embedded::main_js)}});
+                                   embedded::variables_js, embedded::figures_js, embedded::live_js,
+                                   embedded::main_js)}});
 }
 
 }  // namespace viewer

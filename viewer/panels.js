@@ -161,9 +161,9 @@ function messageHtml(message) {
   return `<h2>${escapeHtml(titleOf(message, false))}</h2><p><small>sent at ${timeOf(message.sent)}${place ? ` by <code>${escapeHtml(place)}</code>` : ""}, ${escapeHtml(end)}</small></p>${fieldsHtml(endOf(message.args))}${reply}`;
 }
 
-function machineHtml(machine) {
+function machineHtml(machine, sinceLine = lineBeforeStep(machine, ui.cursor)) {
   const saved = machine.saves[Math.max(0, lastBefore(machine.saves, ui.cursor))], { list } = machine.fibers[Math.max(0, lastBefore(machine.fibers, ui.cursor))];
-  return `<h2>${nodeName(machine.number)} at ${timeOf(ui.cursor)} ${unit()}</h2>${allFactsHtml(machine)}<h2>On its disk</h2>
+  return `<h2>${nodeName(machine.number)} at ${timeOf(ui.cursor)} ${unit()}</h2>${variablesHtml(machine, ui.cursor, sinceLine)}${allFactsHtml(machine)}<h2>On its disk</h2>
     ${saved.line < 0 ? "<small>nothing</small>" : `<p><small>saved at ${timeOf(saved.line)}${saved.size ? `, with a snapshot of ${saved.size} bytes` : ""}</small></p>${fieldsHtml(textOf(saved.text))}`}
     <h2>Its fibers</h2>${list.map((fiber) => `<p><code>${escapeHtml(textOf(fiber))}</code></p>`).join("") || "<small>none waits</small>"}`;
 }

@@ -140,6 +140,7 @@ class Reader {
 
   hot(list) { for (const line of list) this.run.lines[line].isHot = true; }
   story(lines, told) { Object.assign(this.run, { story: new Set(lines), told: told.map(([line, sentence]) => ({ line, sentence })) }); }
+  variables(json, whyMissing) { this.run.variables = { json, whyMissing }; }
   marks(list) { this.run.marks = list; }
 }
 

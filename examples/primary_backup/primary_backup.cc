@@ -19,6 +19,7 @@
 #include "labrpc/event_loop.h"
 #include "sim/report_to_test.h"
 #include "sim/save_state.h"
+#include "sim/show_variables.h"
 
 namespace {
 
@@ -141,8 +142,8 @@ class Arbiter {
 // Each machine runs this at each boot. Its server lives until the machine crashes.
 extern "C" void raftlab_program(const sim::BootImage& image) {
   if (image.node == kArbiter) {
-    new Arbiter(image);
+    sim::ShowVariables(new Arbiter(image));
   } else {
-    new Replica(image);
+    sim::ShowVariables(new Replica(image));
   }
 }

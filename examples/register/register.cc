@@ -13,6 +13,7 @@
 #include "sim/channel.h"
 #include "sim/mutex.h"
 #include "sim/save_state.h"
+#include "sim/show_variables.h"
 #include "sim/sim.h"
 
 namespace {
@@ -84,4 +85,6 @@ class Server {
 }  // namespace
 
 // Each machine runs this at each boot. The server lives until the machine crashes.
-extern "C" void raftlab_program(const sim::BootImage& image) { new Server(image); }
+extern "C" void raftlab_program(const sim::BootImage& image) {
+  sim::ShowVariables(new Server(image));
+}

@@ -100,7 +100,7 @@ lab build
 expect 0 $?
 grep -q 'install .* libboost-fiber-dev$' "$work/apt" || fail "the default Boost was not chosen where it will do"
 
-system "$all gdb=13 cmark-gfm=0.29 libboost-fiber1.88-dev=1.88.0" "$all"
+system "$all gdb=13 cmark-gfm=0.29 libdw-dev=0.188 libboost-fiber1.88-dev=1.88.0" "$all"
 lab install
 expect 0 $?
 [[ ! -f $work/apt ]] || fail "packages were installed, though a newer Boost was there"
@@ -211,6 +211,8 @@ builds raftlab replay
 echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup", "strategy": "mix"}, "stages": []}' >"$root/build/last.json"
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' test --failed
 builds 'raftlab raft_tests' replay
+builds 'raftlab raft_tests raftlab_variables' replay --state 3.2
+builds 'raftlab kvraft_tests raftlab_variables' replay --state Kv3A.Basic --seed 1
 
 # A grading needs the labs of its stages, and those that its folder has already.
 builds 'raftlab_staff kvraft_tests kvraft_judge kvraft_server node_host' grade class --stages 3A --out grades

@@ -12,6 +12,7 @@
 #include "sim/races/lifetimes.h"
 #include "sim/races/shared_statics.h"
 #include "sim/threads/waits.h"
+#include "sim/variable_hooks.h"
 
 namespace sim::races {
 namespace {
@@ -58,6 +59,7 @@ T Load(T* at) {
 // Replaces the value by `change(value)`, and returns the old one.
 template <class T, class Function>
 T Store(T* at, Function change) {
+  variables::NoteWrite(at, sizeof(T));
   CheckAtomic(at, /*is_write=*/true);
   if (g_has_history) Release(at);
   while (true) {

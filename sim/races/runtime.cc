@@ -15,11 +15,20 @@
 #include "sim/races/detector.h"
 #include "sim/races/lifetimes.h"
 #include "sim/races/uninitialised.h"
+#include "sim/variable_hooks.h"
 
 namespace sim::races {
 namespace {
 
+// Out of line, so that the hook needs no stack frame in a run that records no variables.
+[[gnu::noinline]] void RecordAndTouch(const void* at, size_t bytes, const void* code) {
+  variables::NoteWrite(at, bytes);
+  if (g_checked != nullptr) Touch(at, bytes, /*is_write=*/true, code);
+}
+
 [[gnu::always_inline]] inline void Note(const void* at, size_t bytes, bool is_write) {
+  if (is_write && variables::g_recorder != nullptr)
+    return RecordAndTouch(at, bytes, __builtin_return_address(0));
   if (g_checked != nullptr) Touch(at, bytes, is_write, __builtin_return_address(0));
 }
 

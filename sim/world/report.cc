@@ -264,8 +264,10 @@ std::string FormatReport(const RunResult& result, const std::string& name,
       EventsOf(result),
       {"", LinesOf(FormatWarnings(warnings))},
       PrintedBy(result)};
-  Fit((TerminalColumns().has_value() ? kMostLinesOnScreen : kMostLines) - 2, &sections);
+  const size_t fixed_lines = result.has_root_objects ? 3 : 2;
+  Fit((TerminalColumns().has_value() ? kMostLinesOnScreen : kMostLines) - fixed_lines, &sections);
   for (const Section& section : sections) out += TextOf(section);
+  if (result.has_root_objects) absl::StrAppend(&out, "  your variables: ", replay, " --state\n");
   absl::StrAppend(&out, "  replay: ", replay, "\n");
   return out;
 }

@@ -16,6 +16,7 @@
 #include "sim/world/impossible_values.h"
 #include "sim/world/marks.h"
 #include "sim/world/own_code.h"
+#include "sim/world/recorded_variables.h"
 #include "sim/world/scripted_run.h"
 #include "sim/world/situation.h"
 #include "sim/world/symbolize.h"
@@ -40,7 +41,7 @@ BOOST_DESCRIBE_STRUCT(RunResult, (),
                        hash, events, virtual_time, cpu_micros, real_micros, queued_micros,
                        waited_micros, peak_kilobytes, stats, situations, next_deviations, tape,
                        index, is_contradiction, is_about_operation, recording, story, seen,
-                       suspects))
+                       suspects, variables, why_no_variables, has_root_objects))
 
 namespace {
 
@@ -139,7 +140,8 @@ void AddLostWarnings(const std::vector<std::string>& lost, std::vector<std::stri
 
 // All texts that may name a place or a fiber.
 std::vector<std::string*> TextsOf(RunResult* result) {
-  std::vector<std::string*> texts = {&result->message, &result->diagnosis.step, &result->recording};
+  std::vector<std::string*> texts = {&result->message, &result->diagnosis.step, &result->recording,
+                                     &result->variables};
   for (auto* lines : {&result->detail, &result->warnings, &result->diagnosis.seen, &result->fibers,
                       &result->states, &result->last_news, &result->last_lines}) {
     for (std::string& line : *lines) texts.push_back(&line);
@@ -195,6 +197,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
     result.virtual_time = world->now();
     result.stats = world->stats();
     result.next_deviations = world->next_deviations();
+    variables::FinishRun(*world, &result);
     if (world->trace().whole_recording() != nullptr)
       AddStory(*world, options, failure.lines, &result);
   }

@@ -36,6 +36,7 @@
 #include "sim/world/overtime.h"
 #include "sim/world/printed_lines.h"
 #include "sim/world/processor.h"
+#include "sim/world/recorded_variables.h"
 #include "sim/world/report.h"
 #include "sim/world/result_records.h"
 #include "sim/world/signals.h"
@@ -118,6 +119,7 @@ class Child {
     });
     World world(world_options);
     if (options_.record_run) world.trace().BeginRecording();
+    variables::BeginRun(options_);
     PrintLinesOf(world);
     body(world);
     Finish({.verdict = Verdict::kPass});
@@ -308,7 +310,8 @@ void RunHere(const RunOptions& options, const RunBody& body) {
     RunResult result = ReadResult(ReadAll(fd, std::string::npos / 2));
     if (result.misuse.empty()) result.misuse = rehearsal.misuse;
     result.suspects = rehearsal.suspects;
-    result.last_news.clear();  // already printed
+    result.last_news.clear();         // already printed
+    result.has_root_objects = false;  // the debugger shows the variables
     if (result.verdict == Verdict::kPass) return 0;
     std::fputs(FormatReport(result, "this run", options, "as you did").c_str(), stdout);
     return 1;

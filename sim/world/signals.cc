@@ -30,6 +30,7 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/threads/thread.h"
+#include "sim/variable_hooks.h"
 #include "sim/world/library_errors.h"
 #include "sim/world/run.h"
 
@@ -221,7 +222,7 @@ void OnCpuTick(int, siginfo_t*, void* context) {
   if (++g_busy_ticks * kTickMillis < kHangCpuSeconds * 1000) return;
   g_busy_ticks = 0;  // the report needs CPU time, too
   g_loop_instruction = InstructionOf(context);
-  RunWhenHeapIsFree(FailForLoop);
+  variables::RunOutsideOfRecorder([] { RunWhenHeapIsFree(FailForLoop); });
 }
 
 // The signal may interrupt the judge in the middle of a change. So the world ends the run before its

@@ -165,7 +165,19 @@ bool IsOfFramework(const std::string& line) {
          !absl::StrContains(line, "_test.cc:");
 }
 
+bool IsGiven(const std::string& line) {
+  const std::string path = line.substr(0, line.find(':'));
+  return path.starts_with("labgob/") ||
+         absl::StrContains(absl::StrCat(" ", std::string(g_given), " "),
+                           absl::StrCat(" ", path, " "));
+}
+
 }  // namespace
+
+std::string OwnSourcePath(const std::string& path) {
+  const std::string own = OwnPath(path);
+  return IsOfFramework(own) || IsGiven(own) ? "" : own;
+}
 
 void ShowSourcesOfOtherProjects() { g_shows_other_projects = true; }
 
@@ -192,12 +204,9 @@ std::vector<std::vector<std::string>> SymbolizeOwn(
   for (const std::vector<Frame>& frames : backtraces)
     all.insert(all.end(), frames.begin(), frames.end());
   LookUp(all);
-  const std::set<std::string> given = absl::StrSplit(std::string(g_given), ' ');
   std::vector<std::vector<std::string>> own;
   for (const std::vector<Frame>& frames : backtraces) {
-    std::erase_if(own.emplace_back(Symbolize(frames, false)), [&given](const std::string& line) {
-      return line.starts_with("labgob/") || given.contains(line.substr(0, line.find(':')));
-    });
+    std::erase_if(own.emplace_back(Symbolize(frames, false)), IsGiven);
   }
   return own;
 }

@@ -22,6 +22,8 @@ std::vector<std::vector<std::string>> SymbolizeOwn(
     const std::vector<std::vector<Frame>>& backtraces);
 // Their paths, with spaces between them. REQUIRES: the text lives as long as the program.
 void SetGivenFiles(std::string_view paths);
+// Returns the path of a source as SymbolizeOwn shows it, or "" if that function leaves the source out.
+std::string OwnSourcePath(const std::string& path);
 
 // From now on, Symbolize also returns frames of sources outside of Raftlab, with their whole paths.
 // Frames in the headers of Raftlab's dependencies stay out.

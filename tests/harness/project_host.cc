@@ -94,6 +94,7 @@ std::string PrepareHosts(std::vector<std::string>* arguments) {
   limits.stack_kib = (limits.stack_kib + 63) / 64 * 64;  // whole pages on each processor
   ReplayWords() = QuotedProgram() + " --replay";
   sim::ShowSourcesOfOtherProjects();
+  if (std::ranges::count(*arguments, "--html") > 0) arguments->emplace_back("--variables");
   return "";
 }
 

@@ -2,6 +2,7 @@
 
 #include "tests/harness/replay.h"
 
+#include <cmath>
 #include <fstream>
 #include <iostream>
 #include <optional>
@@ -18,6 +19,7 @@
 #include "sim/warning_kinds.h"
 #include "sim/world/overtime.h"
 #include "sim/world/own_code.h"
+#include "sim/world/recorded_variables.h"
 #include "sim/world/report.h"
 #include "sim/world/run.h"
 #include "sim/world/shared_variables.h"
@@ -33,19 +35,25 @@ Explanation& TheExplanation() {
   return explanation;
 }
 
+constexpr double kEndOfRun = 1e18;  // seconds
+
 struct Request {
   const LabTest* test = nullptr;
   sim::RunOptions options;
   std::set<sim::Topic> topics;  // all if empty
   std::set<int> nodes;          // all if empty
   double from = 0;
-  double until = 1e18;
+  double until = kEndOfRun;
+  std::vector<std::string> field_names;
+  std::optional<double> state_at;
   std::string record_path;
   std::string page_path;
   bool fork = true;
   bool check_determinism = false;
   bool explain = false;
   bool lists_shared_variables = false;  // for tools/runner/grader_check.h
+
+  bool prints_variables() const { return !field_names.empty() || state_at.has_value(); }
 };
 
 // An error message, or nullopt if there is no error.
@@ -88,6 +96,18 @@ Complaint CheckWritable(const std::string& path) {
   return absl::StrCat(path, " cannot be written; name a file in an existing folder");
 }
 
+Complaint ReadFieldNames(const std::string& value, std::vector<std::string>* names) {
+  for (const auto name : absl::StrSplit(value, ',', absl::SkipWhitespace()))
+    names->emplace_back(absl::StripAsciiWhitespace(name));
+  if (names->empty()) return "--var needs a part of a field's name, as in --var term";
+  return std::nullopt;
+}
+
+Complaint ReadStateTime(const std::string& value, std::optional<double>* seconds) {
+  if (absl::SimpleAtod(value, &seconds->emplace()) && **seconds >= 0) return std::nullopt;
+  return absl::StrCat("--state needs virtual seconds or no value, not \"", value, "\"");
+}
+
 Complaint ReadFlag(const std::string& flag, const std::string& value, Request* request) {
   if (flag == "--replay" || flag == "--explain") {
     request->explain = flag == "--explain";
@@ -119,6 +139,10 @@ Complaint ReadFlag(const std::string& flag, const std::string& value, Request* r
     if (!absl::SimpleAtod(value, flag == "--from" ? &request->from : &request->until)) {
       return absl::StrCat(flag, " needs virtual seconds, not \"", value, "\"");
     }
+  } else if (flag == "--var") {
+    return ReadFieldNames(value, &request->field_names);
+  } else if (flag == "--state") {
+    return ReadStateTime(value, &request->state_at);
   } else if (flag == "--tape") {
     std::ifstream file(value);
     if (!file) return absl::StrCat("the tape ", value, " cannot be read");
@@ -140,10 +164,31 @@ Complaint ReadFlag(const std::string& flag, const std::string& value, Request* r
   return std::nullopt;
 }
 
+Complaint CheckFlagsOfVariables(const Request& request) {
+  const std::pair<const char*, bool> other_outputs[] = {
+      {"--html", !request.page_path.empty()},
+      {"--log", !request.topics.empty()},
+      {"--record", !request.record_path.empty()},
+      {"--gdb", !request.fork},
+      {"--check-determinism", request.check_determinism},
+      {"--explain", request.explain}};
+  for (const auto& [flag, is_given] : other_outputs) {
+    if (is_given)
+      return absl::StrCat("--var and --state print only variables, so leave out ", flag);
+  }
+  const bool has_period = request.from != 0 || request.until != kEndOfRun;
+  if (request.state_at.has_value() && has_period)
+    return "--state shows one moment, as in --state 3.2, so leave out --from and --until";
+  return std::nullopt;
+}
+
 Complaint ReadRequest(const std::vector<std::string>& arguments, Request* request) {
   request->options.strategy = sim::StrategyKind::kMix;
   for (size_t i = 0; i < arguments.size(); ++i) {
-    if (arguments[i] == "--no-fork") {
+    const bool has_value = i + 1 < arguments.size() && !arguments[i + 1].starts_with("--");
+    if (arguments[i] == "--state" && !has_value) {
+      request->state_at = kEndOfRun;
+    } else if (arguments[i] == "--no-fork") {
       request->fork = false;
     } else if (arguments[i] == "--check-determinism") {
       request->check_determinism = true;
@@ -158,7 +203,7 @@ Complaint ReadRequest(const std::vector<std::string>& arguments, Request* reques
       if (Complaint complaint = ReadFlag(flag, arguments[++i], request)) return complaint;
     }
   }
-  return std::nullopt;
+  return request->prints_variables() ? CheckFlagsOfVariables(*request) : std::nullopt;
 }
 
 // The test's body for a debugger, which stops at --from.
@@ -199,6 +244,53 @@ int ListSharedVariables(const Request& request) {
   return 0;
 }
 
+// Times are printed in whole milliseconds. So such a bound includes all times that are printed as it.
+// `outwards` is -1 for the beginning of a period, and +1 for its end.
+sim::Nanos BoundAt(double seconds, int outwards) {
+  constexpr sim::Nanos kMillisecond = 1'000'000;
+  if (!(seconds < 1e9)) return sim::kNever;
+  const sim::Nanos at = std::llround(std::max(seconds, 0.0) * 1e9);
+  return at % kMillisecond == 0 ? at + outwards * kMillisecond / 2 : at;
+}
+
+// Variables are worthless if they are those of another run than the test's. A quiet run tells.
+void WarnIfRunDiffers(const Request& request, const sim::RunResult& recorded) {
+  sim::RunOptions quiet = request.options;
+  quiet.verbose = quiet.finds_races = quiet.record_run = quiet.print_lines = false;
+  const sim::RunResult plain = sim::RunInChild(quiet, BodyOf(*request.test));
+  if (plain.hash == recorded.hash && plain.verdict == recorded.verdict) return;
+  std::cout << absl::StrFormat(
+      "warning: without variables and log, this seed gives another run (%s, hash %016x).\n"
+      "  Does the code depend on addresses (a hash map's order), or on freed or uninitialised "
+      "memory?\n",
+      sim::VerdictName(plain.verdict), plain.hash);
+}
+
+// The report would push the variables off the screen, so only its first sentence follows them.
+int PrintVariables(const Request& request) {
+  using Kind = sim::variables::Query::Kind;
+  sim::variables::SetQuery({.kind = request.state_at.has_value() ? Kind::kState : Kind::kChanges,
+                            .names = request.field_names,
+                            .nodes = request.nodes,
+                            .from = BoundAt(request.from, -1),
+                            .until = BoundAt(request.state_at.value_or(request.until), +1)});
+  sim::RunOptions options = request.options;
+  options.verbose = options.finds_races = true;  // as in a plain replay, freed memory is not reused
+  const sim::RunResult result = sim::RunInChild(options, BodyOf(*request.test));
+  if (!result.why_no_variables.empty()) {
+    std::cerr << result.why_no_variables;
+    return 2;
+  }
+  std::cout << result.variables
+            << absl::StrFormat("%s: %s, seed %d, at %.3f s, hash %016x\n",
+                               sim::VerdictName(result.verdict), request.test->about.name,
+                               options.seed, static_cast<double>(result.virtual_time) / 1e9,
+                               result.hash);
+  if (!result.message.empty()) std::cout << "  " << sim::SplitMessage(result.message).first << "\n";
+  WarnIfRunDiffers(request, result);
+  return result.verdict == sim::Verdict::kPass ? 0 : 1;
+}
+
 // Ctrl-C also reaches the child process, which ends. This process then reports the interruption.
 pid_t g_own_process = 0;
 volatile sig_atomic_t g_interrupted = 0;
@@ -228,6 +320,7 @@ int Replay(const std::vector<std::string>& arguments) {
   if (request.check_determinism) return CheckDeterminism(request);
   if (request.lists_shared_variables) return ListSharedVariables(request);
   if (request.explain) return ExplainRun(request);
+  if (request.prints_variables()) return PrintVariables(request);
 
   sim::RunOptions& options = request.options;
   options.verbose = options.finds_races = true;
@@ -272,6 +365,8 @@ int Replay(const std::vector<std::string>& arguments) {
               << "  hash " << hash << "\n";
   }
   if (!request.page_path.empty()) {
+    if (sim::variables::HasQuery() && result.why_no_variables.empty())
+      WarnIfRunDiffers(request, result);
     WritePicture(request.page_path, *request.test, request.options, result);
   }
   return result.verdict == sim::Verdict::kPass ? 0 : 1;

@@ -4,12 +4,15 @@
 //
 //   raft_tests --replay Suite.Test --seed S [--strategy NAME] [--log TOPIC,...] [--node N]
 //              [--from T] [--until T] [--tape FILE] [--record FILE] [--html FILE]
-//              [--no-fork] [--check-determinism] [--without N,...]
+//              [--no-fork] [--check-determinism] [--without N,...] [--var NAMES] [--state [T]]
 //   raft_tests --explain Suite.Test --seed S [--strategy NAME] [--html FILE]
 //
 // Times are virtual seconds. These options change what is done with the run:
 //
 //   --html FILE           writes a page with a picture of the run (viewer/), in place of the log
+//   --variables           adds the servers' variables to the page; pages for the public go without
+//   --var NAMES           prints the changes of these fields, in place of the log (sim/variables/)
+//   --state [T]           prints the fields at this time, or at the end of the run
 //   --no-fork             keeps the run in this process, for a debugger, which then stops at --from
 //   --check-determinism   runs the seed twice, and shows the first difference
 //   --record FILE         writes all choices of the run to a file

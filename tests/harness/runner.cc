@@ -27,6 +27,7 @@
 #include "sim/rules.h"
 #include "sim/warning_kinds.h"
 #include "sim/world/own_code.h"
+#include "sim/world/recorded_variables.h"
 #include "sim/world/report.h"
 #include "sim/world/signals.h"
 #include "tests/harness/host.h"
@@ -48,6 +49,9 @@ constexpr char kHelp[] = R"(Runs tests in a simulated world. The same seed gives
 
   --replay TEST --seed S     one run with its log; --node N, --log TOPIC, --from T and --until T select lines
       --html FILE            a picture in place of the log
+      --variables            with --html: the picture also has the fields of the servers
+      --var NAMES            each change of these fields, with its line
+      --state [T]            all fields at this time, or at the end of the run
       --check-determinism    the first event that depends on more than the seed
   --explain TEST --seed S    a shorter run with the same failure, and its story; also with --html FILE
   --search TESTS             all runs of the tests' sweeps with one deviation, and then with two;
@@ -418,6 +422,7 @@ int Main(int argc, char** argv) {
     std::cerr << complaint << "\n";
     return 3;
   }
+  if (std::erase(arguments, "--variables") > 0) sim::variables::SetQuery({});
   const int code = has("--worker")                       ? ServeJobs(arguments)
                    : has("--replay") || has("--explain") ? Replay(arguments)
                    : has("--search")                     ? Search(arguments)

@@ -53,7 +53,12 @@ def parse(row: Command, words: Sequence[str]) -> CommandLine:
     values: dict[str, list[str]] = {}
     positional, after_dashes = [], []
     rest = iter(words)
+    may_be_number = False
     for word in rest:
+        is_optional_value = may_be_number and not word[:1].isalpha() and not _is_option(word)
+        may_be_number = False
+        if is_optional_value:
+            continue  # only the program reads it
         if word == "--":
             after_dashes = list(rest)
         elif not _is_option(word):
@@ -62,7 +67,9 @@ def parse(row: Command, words: Sequence[str]) -> CommandLine:
             name, has_value, value = word.partition("=")
             option = _option_named(row, name)
             found = values.setdefault(option.name, [])
-            if option.takes_value:
+            if option.has_optional_number:
+                may_be_number = not has_value
+            elif option.takes_value:
                 found.append(value if has_value else _next_value(row, option, rest))
     surplus = _distribute(row, positional + after_dashes, values)
     # Only a program knows whether one of its options takes several words.

@@ -36,6 +36,11 @@ class Argument(NamedTuple):
         return " " in self.spelling
 
     @property
+    def has_optional_number(self) -> bool:
+        """As in "--state [SECONDS]"."""
+        return " [" in self.spelling
+
+    @property
     def is_required(self) -> bool:
         return not self.spelling.startswith(("--", "["))
 

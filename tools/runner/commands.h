@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_RUNNER_COMMANDS_H_
 #define RAFTLAB_RUNNER_COMMANDS_H_
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,7 +34,9 @@ struct ReplayOptions {
   std::string deviate;  // as in tests/cluster/deviations.h
   std::string stop_at;  // as in sim/world/excuses.h
   bool explain = false;
-  std::string submission;  // the servers are those of this submission; only for staff
+  std::string submission;                // the servers are those of this submission; only for staff
+  std::vector<std::string> fields = {};  // of --var
+  std::optional<std::string> state = {};  // virtual seconds; empty: the end of the run
 };
 
 struct SearchOptions {

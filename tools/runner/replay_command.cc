@@ -64,6 +64,25 @@ absl::Status AddNodes(const std::string& text, std::vector<std::string>* argumen
   return absl::OkStatus();
 }
 
+absl::Status AddVariables(const ReplayOptions& options, std::vector<std::string>* arguments) {
+  if (options.isolated || !options.submission.empty()) {
+    if (options.fields.empty() && !options.state.has_value()) return absl::OkStatus();
+    return absl::InvalidArgumentError(
+        "--var and --state cannot look into isolated servers: replay the same seed in a folder "
+        "with the "
+        "code, without --isolated and --submission.");
+  }
+  if (!options.html.empty()) arguments->push_back("--variables");
+  for (const std::string& names : options.fields)
+    arguments->insert(arguments->end(), {"--var", names});
+  if (!options.state.has_value()) return absl::OkStatus();
+  arguments->push_back("--state");
+  if (options.state->empty()) return absl::OkStatus();
+  const auto seconds = ParseTime("--state", *options.state);
+  if (seconds.ok()) arguments->push_back(absl::StrFormat("%.9g", *seconds));
+  return seconds.status();
+}
+
 // At the stop of a broken rule (sim/breakpoint.h), gdb selects the innermost frame in these files.
 std::string SelectOwnFrame(const std::vector<Lab>& labs, const Site& site) {
   std::vector<std::string> paths;
@@ -158,6 +177,7 @@ absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& op
   if (!options.log.empty()) arguments.insert(arguments.end(), {"--log", options.log});
   absl::Status status = AddNodes(options.node, &arguments);
   status.Update(AddTimes(options, &arguments));
+  status.Update(AddVariables(options, &arguments));
   if (!status.ok()) return status;
   if (!options.html.empty()) arguments.insert(arguments.end(), {"--html", options.html});
   if (options.check_determinism) arguments.push_back("--check-determinism");

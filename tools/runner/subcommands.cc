@@ -65,11 +65,24 @@ Action AddTest(CLI::App* app) {
   };
 }
 
+// The time is optional, so the word after --state may be the test.
+void TakeStateTime(const std::string& word, ReplayOptions* options) {
+  const bool is_test =
+      options->test.empty() && std::isalpha(static_cast<unsigned char>(word[0])) != 0;
+  if (is_test) options->test = word;
+  options->state = is_test ? "" : word;
+}
+
 Action AddReplay(CLI::App* app) {
   const auto options = std::make_shared<ReplayOptions>();
   CLI::App* replay = app->add_subcommand("replay");
   replay->add_option("TEST", options->test);
-  replay->callback([=] { NameLastFailure(options.get()); });
+  replay->add_option("--var", options->fields)->allow_extra_args(false);
+  const CLI::Option* const state = replay->add_option("--state")->expected(0, 1);
+  replay->callback([=] {
+    if (*state) TakeStateTime(state->as<std::string>(), options.get());
+    NameLastFailure(options.get());
+  });
   replay->add_option("--seed", options->seed);
   replay->add_option("--strategy", options->strategy);
   replay->add_option("--log", options->log);

@@ -32,6 +32,8 @@ file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 file(CREATE_LINK ../CMakeFiles ${PROJECT_BINARY_DIR}/tests/CMakeFiles SYMBOLIC)  # for the counters of --coverage
 file(CREATE_LINK "${programs}/tests/node_host" ${PROJECT_BINARY_DIR}/tests/node_host SYMBOLIC)
 add_custom_target(node_host)
+file(CREATE_LINK "${programs}/tests/libraftlab_variables.so" ${PROJECT_BINARY_DIR}/tests/libraftlab_variables.so SYMBOLIC)
+add_custom_target(raftlab_variables)
 
 # ---- The options: those of the grader. ----
 
@@ -93,6 +95,9 @@ function(folder_library name kind lab)
   foreach(each ${lab} ${${lab}_builds_on})  # for #include <log.h>
     target_compile_options(${name} PRIVATE "-idirafter${folder}/${each}")
   endforeach()
+  if(NOT ARG_UNWATCHED)
+    target_compile_options(${name} PRIVATE ${raftlab_variables_options})
+  endif()
   if(ARG_UNWATCHED AND raftlab_race_options)  # the precompiled headers do not fit
     target_compile_options(${name} PRIVATE "SHELL:-include \"${share}/cmake/precompiled.h\"")
   elseif(TARGET raftlab_precompiled)

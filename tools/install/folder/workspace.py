@@ -119,7 +119,7 @@ def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: st
     needed = [program] if program else []
     if targets:
         needed += [f"{lab.folder}_for_folder" for lab in workspace.labs]
-        needed += ["node_host"] if "node_host" in targets else []
+        needed += [target for target in ("node_host", "raftlab_variables") if target in targets]
         needed += [f"{lab.folder}_play_archive" for lab in workspace.labs if scenarios.target(lab.folder) in targets]
     record = _PROGRAMS / "built"
     if set(needed) <= set(record.read_text().split() if record.exists() else []):

@@ -1,0 +1,25 @@
+# The variables of a replay (sim/variables/README.md). They need libdw, and their lines need the hooks of the race detector.
+get_target_property(plugin_type raftlab_variables TYPE)
+if(NOT plugin_type STREQUAL MODULE_LIBRARY OR NOT LAB_SOLUTION OR LAB_SANITIZE)
+  return()
+endif()
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/selftest)  # a program looks for the plugin in ../tests/
+
+raftlab_objects(zoo_runs SOURCES zoo_runs.cc DEPS test_harness)
+add_executable(zoo zoo.cc)
+raftlab_watch(zoo)
+target_compile_options(zoo PRIVATE ${raftlab_variables_options})
+target_link_libraries(zoo PRIVATE zoo_runs local_host)
+add_dependencies(zoo raftlab_variables)
+raftlab_check(variables_zoo COMMAND ${here}/zoo_test.py $<TARGET_FILE:zoo>)
+
+# The other compiler, and DWARF 5. The check standard_with_conda has the zoo with conda-forge's compiler and libraries.
+add_custom_command(OUTPUT zoo_clang.o DEPENDS zoo.cc
+  COMMAND clang++ -std=c++20 -O1 -gdwarf-5 -DNDEBUG -fPIC -fno-omit-frame-pointer -fsanitize=thread -I${PROJECT_SOURCE_DIR}
+          -c ${here}/zoo.cc -o zoo_clang.o VERBATIM)
+add_executable(zoo_clang EXCLUDE_FROM_ALL zoo_clang.o)
+target_link_libraries(zoo_clang PRIVATE zoo_runs local_host)
+add_dependencies(zoo_clang raftlab_variables)
+raftlab_check(variables_zoo_clang LONG NEEDS clang++
+  COMMAND sh -c "cmake --build \"$0\" --target zoo_clang && \"$@\"" ${PROJECT_BINARY_DIR} ${here}/zoo_test.py $<TARGET_FILE:zoo_clang>)

@@ -1,0 +1,82 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The framework reports events to the recorder of variables (variables/README.md). In a run without
+// a recorder, each hook only tests one pointer.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_VARIABLE_HOOKS_H_
+#define RAFTLAB_SIM_VARIABLE_HOOKS_H_
+
+#include <cstddef>
+
+#include "sim/fiber.h"
+#include "sim/variable_recorder.h"
+
+namespace sim::variables {
+
+// Null in most runs. It is also null during each call of the recorder, because the answers to the
+// recorder's questions (RunFacts) pass hooks themselves.
+extern Recorder* g_recorder;
+// True after the first call of ShowVariables in this process, also without a recorder.
+extern bool g_has_root_objects;
+
+// Lends the recorder for one call. REQUIRES: g_recorder is not null.
+class RecorderCall {
+ public:
+  RecorderCall();
+  ~RecorderCall();
+  RecorderCall(const RecorderCall&) = delete;
+  RecorderCall& operator=(const RecorderCall&) = delete;
+
+  Recorder* operator->() const { return recorder_; }
+
+ private:
+  Recorder* const recorder_;
+};
+
+// For a signal handler whose `action` ends the run. If the signal has interrupted the recorder, the
+// action runs when the recorder returns, so that the recording is whole.
+void RunOutsideOfRecorder(void (*action)());
+
+void RecordWrite(const void* address, size_t bytes, const void* frame);
+void RecordTurn(const Fiber* fiber);
+
+// Call this before the bytes are written or freed.
+[[gnu::always_inline]] inline void NoteWrite(const void* address, size_t bytes) {
+  if (g_recorder != nullptr) [[unlikely]] {
+    RecordWrite(address, bytes, __builtin_frame_address(0));
+  }
+}
+
+// `fiber` runs next. It is null at the end of a step.
+inline void NoteTurn(const Fiber* fiber) {
+  if (g_recorder != nullptr) RecordTurn(fiber);
+}
+
+inline void NotePowerOff(NodeId node) {
+  if (g_recorder != nullptr) RecorderCall()->PowerOff(node);
+}
+
+inline void NoteDelivery(const Delivery& delivery) {
+  if (g_recorder != nullptr) RecorderCall()->Deliver(delivery);
+}
+
+// The running fiber begins to work on this input. A request needs its `method`.
+inline void NoteInput(Input::Kind kind, uint64_t id, std::string_view method = {}) {
+  if (g_recorder != nullptr) RecorderCall()->TakeInput(kind, id, method);
+}
+
+inline void NoteStart(const Fiber& fiber) {
+  if (g_recorder != nullptr) RecorderCall()->WakeByRunningFiber(&fiber);
+}
+
+void RecordWake(const Fiber& fiber);
+// REQUIRES: the fiber still has the reason of its wait.
+inline void NoteWake(const Fiber& fiber) {
+  if (g_recorder != nullptr) RecordWake(fiber);
+}
+
+}  // namespace sim::variables
+
+#endif  // RAFTLAB_SIM_VARIABLE_HOOKS_H_

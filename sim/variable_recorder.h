@@ -1,0 +1,106 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The interface between a run and the plugin that records variables (variables/README.md).
+//
+// The plugin has its own heap. So neither side may free or resize what the other has allocated, and
+// strings cross as views. A returned view is valid until the next call of the same object.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_VARIABLE_RECORDER_H_
+#define RAFTLAB_SIM_VARIABLE_RECORDER_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/border.h"
+
+namespace sim::variables {
+
+// What the user has asked for.
+struct Query {
+  enum class Kind { kPicture, kChanges, kState };
+  Kind kind = Kind::kPicture;
+  std::vector<std::string> names = {};  // parts of paths; empty: all fields
+  std::set<NodeId> nodes = {};          // empty: all machines
+  Nanos from = 0;
+  Nanos until = kNever;  // for kState, the time of the state
+};
+
+struct Answer {
+  std::string_view text;    // JSON for the picture, and otherwise lines for a terminal
+  bool is_refusal = false;  // the text says why the query has no answer
+};
+
+struct Moment {
+  Nanos at = 0;
+  int64_t line = -1;  // the last line of the run's log so far
+};
+
+// A fiber that begins to run. The default stands for the end of a step.
+struct Turn {
+  const void* fiber = nullptr;
+  NodeId node = kJudge;
+  std::string_view name = {};
+  const char* stack = nullptr;  // its lowest byte
+  size_t stack_bytes = 0;
+};
+
+// A message that the network hands to a machine.
+struct Delivery {
+  Input::Kind kind = Input::Kind::kRequest;
+  NodeId node = 0;
+  NodeId peer = 0;
+  uint64_t input = 0;    // its Input::id
+  uint64_t message = 0;  // its number in the log
+  std::string_view method;
+};
+
+// The recorder's questions to the run.
+class RunFacts {
+ public:
+  virtual Moment Now() = 0;
+  // Knows only small blocks. A large block has the fill pattern of freed memory.
+  virtual bool IsFreed(uintptr_t address) = 0;
+  // Returns the path as reports show it, or "" if the file is not the student's.
+  virtual std::string_view OwnPath(std::string_view path) = 0;
+  // Returns labgob's description of the bytes, or "" if labgob has not encoded them.
+  virtual std::string_view Decode(std::string_view bytes) = 0;
+
+ protected:
+  ~RunFacts() = default;
+};
+
+// The events of one run. No function may be called while another one is running.
+class Recorder {
+ public:
+  // See sim::internal::AddRootObject.
+  virtual void AddRoot(const void* object, std::string_view name, const void* function) = 0;
+  virtual void PowerOff(NodeId node) = 0;
+  virtual void BeginTurn(const Turn& turn) = 0;
+  // The running fiber is about to write or to free these bytes. `frame` is a frame pointer of it.
+  virtual void BeforeWrite(const void* address, size_t bytes, const void* frame) = 0;
+
+  // These four give each fiber the cause of its work.
+  virtual void Deliver(const Delivery& delivery) = 0;
+  virtual void TakeInput(Input::Kind kind, uint64_t id, std::string_view method) = 0;
+  virtual void WakeByTimer(const void* fiber) = 0;
+  virtual void WakeByRunningFiber(const void* fiber) = 0;
+
+  virtual Answer Finish() = 0;
+
+ protected:
+  ~Recorder() = default;  // a recorder lives as long as the run's process
+};
+
+// The plugin's only symbol. REQUIRES: both arguments outlive the recorder.
+using MakeRecorder = Recorder*(const Query& query, RunFacts& run);
+inline constexpr char kMakeRecorderSymbol[] = "raftlab_make_recorder";
+
+}  // namespace sim::variables
+
+#endif  // RAFTLAB_SIM_VARIABLE_RECORDER_H_

@@ -1,0 +1,35 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A history as the answer to each kind of query.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_VARIABLES_ANSWERS_H_
+#define RAFTLAB_SIM_VARIABLES_ANSWERS_H_
+
+#include <string>
+
+#include "sim/variable_recorder.h"
+#include "sim/variables/history.h"
+
+namespace sim::variables {
+
+// Says which name or machine of the query the run does not have. Empty if the run has them all.
+std::string ComplaintAbout(const Query& query, const History& history);
+
+std::string ChangesText(const History& history);
+// `end` is the time at which the run has ended.
+std::string StateText(const Query& query, const History& history, Nanos end);
+
+// For viewer/variables.js:
+//
+//   {"note": about changes that were left out, or "",
+//    "fields": [[machine, path, [change, ...]], ...]}
+//
+// A change is [time in ns, last line of the log before it, shape, text, [begin, removed, [added, ...]],
+// [[path, words], ...], place, cause], with the meanings of changes.h.
+std::string PictureJson(const History& history);
+
+}  // namespace sim::variables
+
+#endif  // RAFTLAB_SIM_VARIABLES_ANSWERS_H_

@@ -1,0 +1,59 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The differences between two snapshots of an object.
+//
+// A **field** is a member that no container holds, at any depth: `persistent_.log.entries`. The state
+// of a machine is a list of fields. A **detail** describes a change for people, and its path may lead
+// into a container: `progress_[2].next_index`.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_VARIABLES_CHANGES_H_
+#define RAFTLAB_SIM_VARIABLES_CHANGES_H_
+
+#include <string>
+#include <vector>
+
+#include "sim/variables/value.h"
+
+namespace sim::variables {
+
+struct FieldName {
+  std::string path;
+  std::vector<size_t> position;  // the index of each member on the path: the order of declaration
+};
+
+struct Detail {
+  std::string path;
+  std::string words;  // "3 -> 4"
+  const Type* type;   // of the value at the path
+};
+
+// Turns the old items of a container into the new ones, so that no change repeats a long log.
+struct Splice {
+  size_t begin = 0;
+  size_t removed = 0;
+  std::vector<std::string> added;
+};
+
+enum class Shape { kAbsent, kPlain, kSequence, kKeyed };
+
+struct FieldChange {
+  FieldName name;
+  Shape shape = Shape::kAbsent;  // a field is absent while the pointer to its struct is null
+  std::string text;              // the new value, unless the field is a container
+  const Type* type = nullptr;
+  Splice items;
+  std::vector<Detail> details;
+};
+
+// `old` is null for a new object, and `now` is null for an object that has ended.
+std::vector<FieldChange> CompareSnapshots(const FieldName& root, const Value* old,
+                                          const Value* now);
+
+// "a.b", or one of the two if the other is empty.
+std::string JoinPath(const std::string& path, const std::string& member);
+
+}  // namespace sim::variables
+
+#endif  // RAFTLAB_SIM_VARIABLES_CHANGES_H_

@@ -1,0 +1,70 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/variables/history.h"
+
+#include <iterator>
+
+namespace sim::variables {
+namespace {
+
+// About 30,000 usual changes. A browser reads them in a moment.
+constexpr size_t kMostRecentBytes = 6 << 20;
+
+size_t BytesOfText(const Change& change) {
+  constexpr size_t kNumbers = 40;
+  size_t bytes = kNumbers + change.context.place.size() + change.context.cause.size() +
+                 change.field.text.size();
+  for (const std::string& item : change.field.items.added) bytes += item.size();
+  for (const Detail& detail : change.field.details)
+    bytes += detail.path.size() + detail.words.size();
+  return bytes;
+}
+
+}  // namespace
+
+void History::Add(Change change) {
+  paths_.insert(change.field.name.path);
+  nodes_.insert(change.context.node);
+  if (!Select(&change)) return;
+  if (query_.kind == Query::Kind::kState) return Merge(std::move(change));
+  recent_bytes_ += BytesOfText(change);
+  recent_.push_back(std::move(change));
+  while (recent_bytes_ > kMostRecentBytes && recent_.size() > 1) {
+    recent_bytes_ -= BytesOfText(recent_.front());
+    Merge(std::move(recent_.front()));
+    recent_.pop_front();
+  }
+}
+
+// Removes what the query does not need, and returns false if that is all. The names come first, because
+// a name is known even if it matches only on another machine or at another time.
+bool History::Select(Change* change) {
+  FieldChange& field = change->field;
+  if (query_.kind == Query::Kind::kChanges) {
+    std::erase_if(field.details, [this](const Detail& detail) {
+      return !filter_.Matches(detail.path, *detail.type);
+    });
+    if (field.details.empty()) return false;
+    field.items = {};
+  } else if (!filter_.Matches(field.name.path, *field.type)) {
+    return false;
+  }
+  const Context& context = change->context;
+  if (!query_.nodes.empty() && !query_.nodes.contains(context.node)) return false;
+  return context.moment.at >= query_.from && context.moment.at <= query_.until;
+}
+
+void History::Merge(Change change) {
+  ++merged_count_;
+  Change& merged = base_[FieldKey(change)];
+  std::vector<std::string> items = std::move(merged.field.items.added);
+  Splice& splice = change.field.items;
+  const auto begin = items.begin() + static_cast<ptrdiff_t>(splice.begin);
+  const auto gap = items.erase(begin, begin + static_cast<ptrdiff_t>(splice.removed));
+  items.insert(gap, std::make_move_iterator(splice.added.begin()),
+               std::make_move_iterator(splice.added.end()));
+  splice = {.added = std::move(items)};
+  merged = std::move(change);
+}
+
+}  // namespace sim::variables

@@ -1,0 +1,126 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/recorded_variables.h"
+
+#include <cerrno>
+#include <dlfcn.h>
+#include <string>
+#include <unistd.h>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "labgob/labgob.h"
+#include "labgob/wire.h"
+#include "sim/races/lifetimes.h"
+#include "sim/variable_hooks.h"
+#include "sim/world/symbolize.h"
+
+namespace sim::variables {
+namespace {
+
+constexpr char kPluginFile[] = "libraftlab_variables.so";
+constexpr size_t kDecodedChars = 200;
+
+class FactsOfThisRun final : public RunFacts {
+ public:
+  Moment Now() override {
+    World& world = World::Current();
+    const Machine* const machine = Machine::Current();
+    return {machine != nullptr ? machine->clock() : world.now(), world.trace().last_line()};
+  }
+
+  bool IsFreed(uintptr_t address) override {
+    return races::SmallBlockAt(reinterpret_cast<const void*>(address)) == races::SmallBlock::kFree;
+  }
+
+  std::string_view OwnPath(std::string_view path) override {
+    const races::Unwatched unwatched;
+    answer_ = OwnSourcePath(std::string(path));
+    return answer_;
+  }
+
+  std::string_view Decode(std::string_view bytes) override {
+    if (!bytes.starts_with(static_cast<char>(labgob::kMagic))) return "";
+    const races::Unwatched unwatched;
+    answer_ = labgob::Describe(bytes, kDecodedChars).value_or("");
+    return answer_;
+  }
+
+ private:
+  std::string answer_;
+};
+
+struct Plugin {
+  MakeRecorder* make_recorder = nullptr;
+  std::string problem = {};  // why there is no such function
+};
+
+// A build of the labs has the plugin in its folder tests/. Another project has the plugin's folder in
+// the run path of its program (cmake/library.cmake), where the loader looks for a plain name.
+std::string PluginPath() {
+  const std::string program = program_invocation_name;
+  const std::string in_build =
+      absl::StrCat(program.substr(0, program.rfind('/') + 1), "../tests/", kPluginFile);
+  const bool has_folder = program.find('/') != std::string::npos;
+  return has_folder && access(in_build.c_str(), R_OK) == 0 ? in_build : kPluginFile;
+}
+
+// In a linker namespace of its own, the plugin gets another copy of libc. So it uses neither the run's
+// heap, whose bytes some tests count, nor the simulated locks, which cost virtual time.
+Plugin LoadPlugin() {
+  void* const library = dlmopen(LM_ID_NEWLM, PluginPath().c_str(), RTLD_NOW);
+  void* const symbol = library != nullptr ? dlsym(library, kMakeRecorderSymbol) : nullptr;
+  if (symbol != nullptr) return {.make_recorder = reinterpret_cast<MakeRecorder*>(symbol)};
+  return {.problem =
+              absl::StrCat("Variables need libdw: install libdw-dev (in conda-forge: elfutils), "
+                           "and build Raftlab again. The loader says: ",
+                           dlerror(), "\n")};
+}
+
+struct Setup {
+  Query query;
+  Plugin plugin;
+  FactsOfThisRun facts = {};
+  bool is_run_recorded = false;
+};
+Setup* g_setup = nullptr;
+
+Answer FinishRecorder() {
+  if (!g_setup->plugin.problem.empty()) return {g_setup->plugin.problem, /*is_refusal=*/true};
+  Recorder* const recorder = std::exchange(g_recorder, nullptr);
+  if (recorder != nullptr) return recorder->Finish();
+  return {"The variables are lost, because the run ended while they were being read.\n",
+          /*is_refusal=*/true};
+}
+
+}  // namespace
+
+void SetQuery(Query query) {
+  if (g_setup == nullptr) g_setup = new Setup{.plugin = LoadPlugin()};
+  g_setup->query = std::move(query);
+}
+
+bool HasQuery() { return g_setup != nullptr; }
+
+void BeginRun(const RunOptions& options) {
+  if (!HasQuery()) return;
+  const bool is_for_picture = g_setup->query.kind == Query::Kind::kPicture;
+  g_setup->is_run_recorded = is_for_picture ? options.record_run : options.verbose;
+  if (g_setup->is_run_recorded && g_setup->plugin.make_recorder != nullptr)
+    g_recorder = g_setup->plugin.make_recorder(g_setup->query, g_setup->facts);
+}
+
+void FinishRun(World& world, RunResult* result) {
+  result->has_root_objects = g_has_root_objects;
+  if (!HasQuery() || !g_setup->is_run_recorded) return;
+  const Answer answer = FinishRecorder();
+  if (answer.is_refusal) result->why_no_variables = answer.text;
+  if (g_setup->query.kind == Query::Kind::kPicture) {
+    world.trace().whole_recording()->Add("variables", answer.is_refusal ? "" : answer.text,
+                                         result->why_no_variables);
+  } else if (!answer.is_refusal) {
+    result->variables = answer.text;
+  }
+}
+
+}  // namespace sim::variables
