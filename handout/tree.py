@@ -27,7 +27,7 @@ _EVERYWHERE = [r"CMakeLists\.txt|CMakePresets\.json|LICENSE|lab|\.clang-format|\
                r"handout/pages/(when-a-test-fails\.md|figures/failing-.*)",
                r"environment\.yml", *(re.escape(page) for page in STUDENT_PAGES)]
 _WITH_LAB = {"mapreduce": r"tools/wordcount/.*",
-             "raft": r"tests/(oracles|play)/.*",
+             "raft": r"tests/(oracles|play)/.*|tools/play/.*",
              "kvraft": r"tools/serve/((?!labs/).*|labs/(raft|clerks|kv_commands|stored_value)\.(cc|h))|handout/pages/serve\.md"}
 # These files would give away a lab. A course with that lab gets them only after the lab's last stage.
 _AFTER_LAB = {"storage": r"tools/serve/.*|handout/pages/serve\.md"}

@@ -273,10 +273,8 @@ class Teller {
     const Recording::Message* lost = MessageOf(i);
     if (lost == nullptr || lost->entries == 0) return;
     if (i != lost->sent || lost->arrived >= 0) return;
-    const auto same_moment = std::ranges::equal_range(recording_.lines(), recording_.line(i).at_ns,
-                                                      {}, &Recording::Line::at_ns);
-    for (const Recording::Line& line : same_moment) {
-      if (line.message == 0) continue;
+    for (const Recording::Line& line : recording_.lines()) {
+      if (line.message == 0 || line.step != recording_.line(i).step) continue;
       const Recording::Message& other = recording_.message(line.message);
       const bool is_twin = other.from == lost->from && other.carried == lost->carried;
       if (!is_twin || other.arrived < 0) continue;

@@ -11,6 +11,7 @@ CONTENTS = {
         "docs/your-folder.md": "Your folder",
         "docs/world.md": "The simulated world",
         "handout/pages/when-a-test-fails.md": "When a test fails",
+        "docs/play.md": "Playing by hand",
         "docs/own-tests.md": "A test of your own",
         "docs/scenarios.md": "Scenarios",
         "docs/handing-in.md": "Handing in",

@@ -110,7 +110,7 @@ class Students(Case):
         self.site("--course", "course")
         files = texts_of(self.out)
         self.assert_closed(files)
-        pages = {path.replace(".html", ".md") for path in files if path.endswith(".html") and not path.startswith(("runs/", "practice/"))}
+        pages = {path.replace(".html", ".md") for path in files if path.endswith(".html") and not path.startswith(("runs/", "practice/", "play/"))}
         self.assertEqual(pages, {"index.md", "404.md", *(path for path in STUDENT_PAGES if (ROOT / path).exists()),
                                  *(f"handout/pages/{name}.md" for name in ("2A", "weeks", "when-a-test-fails"))})
         self.assertIn(f"<title>{html.escape(NAME)}</title>", files["index.html"])
@@ -122,6 +122,9 @@ class Students(Case):
         self.assertIn('href="../../runs/2A-terms.html"', files["handout/pages/2A.html"])
         self.assertIn('href="../handout/pages/2A.html"', files["runs/2A-terms.html"])
         self.assertNotRegex("".join(runs.values()), r"\w\.cc:\d|voted_for|applier")
+        self.assertEqual([path for path in files if path.startswith("play/")], ["play/split-vote.html"])
+        self.assertIn('href="../../play/split-vote.html"', files["handout/pages/2A.html"])
+        self.assertNotRegex(unpacked(files["play/split-vote.html"]), r'\w\.cc:\d|voted_for|\["variables"')
 
         # As a reader sees it: without the tags that colour code.
         seen = [unpacked(text) for path, text in files.items() if not path.startswith("assets/")]

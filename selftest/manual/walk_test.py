@@ -76,8 +76,8 @@ class Grading(Walk):
             with self.subTest(name), open(self.work / name, encoding="utf-8-sig", newline="") as table:
                 eve, bob, ada = sorted(float(row[column]) for row in list(csv.DictReader(table))[-3:])
                 self.assertTrue(0 == eve < bob < ada == full, (eve, bob, ada))
-        # README's commands that stand in a sentence or a table. serve would not end.
-        for line in re.findall(r"`(\./lab (?!serve)\w[^`]*)`", PAGES[0]):
+        # README's commands that stand in a sentence or a table. serve and play would not end.
+        for line in re.findall(r"`(\./lab (?!serve|play)\w[^`]*)`", PAGES[0]):
             self.type(line)
 
 

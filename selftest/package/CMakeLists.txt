@@ -7,6 +7,8 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} BUILD=${PROJ
 raftlab_check(folder COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/folder_test.py)
 if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab start uses that build
   raftlab_check(learner COMMAND ${python} ${here}/learner_test.py)
+  raftlab_check(play_page NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Checkout)
+  raftlab_check(play_in_folder LONG NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Folder)
   raftlab_check(workspaces RANK 1 COMMAND ${python} ${here}/workspaces_test.py)
   raftlab_check(all_workspaces LONG RANK 5 COMMAND ${python} ${here}/workspaces_test.py --slow)
   raftlab_check(scenarios_in_workspaces LONG RANK 5 COMMAND ${python} ${here}/scenarios_test.py)

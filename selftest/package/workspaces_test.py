@@ -40,6 +40,7 @@ TRIALS = {
     "watch": Trial("1A --seeds 1", "Waiting for your next save", runs_on=True),
     "status": Trial("", "1B  Lost messages"),
     "replay": Trial("Kv1A.PutAndGet --seed 1", "Kv1A.PutAndGet"),
+    "play": Trial("stale-read", "Open this page in your browser", stage="3A", runs_on=True),
     "explain": Trial("Kv1A.PutAndGet --seed 1", "passes"),
     "search": Trial("1A --seconds 1 --deviations 1 --html {work}/search.html", "runs"),
     "practice": Trial("1A", "1A.html"),
@@ -63,6 +64,7 @@ def is_slow(command, kind):
     if command.name == "practice" or (kind is Kind.HANDOUT and command.needs_compiler):
         return True
     return (kind, command.name) in {(Kind.PACKAGE, "wordcount"), (Kind.CLONE, "wordcount"), (Kind.CLONE, "serve"),
+                                    (Kind.CLONE, "play"), (Kind.SOURCE, "play"),
                                     (Kind.CHECKOUT, "submit"), (Kind.CLONE, "submit"), (Kind.SOURCE, "submit")}
 
 

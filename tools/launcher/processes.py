@@ -41,7 +41,7 @@ def python_module(framework: Path, words: Sequence[str]) -> list[str]:
     return ["env", f"PYTHONPATH={framework}", sys.executable, "-BPm", *words]
 
 
-def open_in_browser(page: Path) -> None:
+def open_in_browser(page: Path | str) -> None:
     """Does nothing unless a user sits at a terminal."""
     if not sys.stdout.isatty():
         return

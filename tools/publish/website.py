@@ -22,6 +22,7 @@ from handout.site.pictures import add_pictures  # noqa: E402
 from tools.launcher.workspace import open_tree  # noqa: E402
 from tools.practice.pages import pages_of  # noqa: E402
 from tools.practice.programs import build_of  # noqa: E402
+from tools.publish.recordings import add_recordings  # noqa: E402
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -57,9 +58,10 @@ def build_labs_of(site: Site) -> Path:
 
 
 def write_site(site: Site, out: Path, build: Path | None) -> None:
-    """Without a build, the site has no live pictures and no exercises."""
+    """Without a build, the site has no live pictures, no recorded scenarios and no exercises."""
     if build is not None:
         add_pictures(site, build)
+        add_recordings(site, open_tree(ROOT, build_of(ROOT).name))
         add_exercises(site, pages_of(ROOT, site.stages))
     site.remove_markers_and_dead_links()
     if site.is_for_students and (secrets := list(secrets_in(site))):

@@ -1,0 +1,117 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""`./lab play`: chooses what the page opens, and serves it until Ctrl-C."""
+
+import re
+import signal
+from pathlib import Path
+
+from handout.manifest import Manifest
+from handout.problem import Problem, say
+from tools.launcher import scenarios
+from tools.launcher.call import Call
+from tools.launcher.command_line import CommandLine, hint_of_nearest
+from tools.launcher.needed_labs import labs_named, read_last_runs
+from tools.launcher.processes import open_in_browser
+from tools.launcher.workspace import Kind, Workspace
+from tools.play.replay import TestRun
+from tools.play.server import Server
+from tools.play.session import Opening, Session, read_scenario
+
+
+def play(call: Call) -> None:
+    port = _number(call.line, "--port", default=0, limit=2**16)
+    session = Session(call, choose_opening(call.workspace, call.line))
+    try:
+        server = Server(session, port)
+    except OSError as error:
+        raise Problem(f"--port {port}: {error.strerror}. Without --port, the page takes a free one.") from error
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    with server:
+        session.build()
+        print(f"Open this page in your browser. Ctrl-C ends.\n  {server.url}", flush=True)
+        open_in_browser(server.url)
+        server.serve_forever()
+
+
+def choose_opening(workspace: Workspace, line: CommandLine) -> Opening:
+    labs = _playable(workspace)
+    if not labs:
+        raise Problem("`./lab play` is for labs 2, 3 and P, and you have none of them yet.")
+    seed = _number(line, "--seed", default=1, limit=2**64)
+    if line.value("WHAT"):
+        return _named(workspace, line.value("WHAT"), seed)
+    if "--seed" not in line.values and (failure := _last_failure(workspace)):
+        return failure
+    lab = labs[0] if _has_all_stages(workspace) else labs[-1]
+    return Opening(lab, _stage_of(workspace, lab), seed)
+
+
+def _named(workspace: Workspace, word: str, seed: int) -> Opening:
+    labs = {lab.folder: lab for lab in _playable(workspace)}
+    for lab in labs.values():
+        if word.upper() in (lab.name, *lab.stages):
+            return Opening(lab, word.upper() if word.upper() in lab.stages else _stage_of(workspace, lab), seed)
+    if file := _find_file(workspace, word):
+        read_scenario(file)  # a file that cannot be read needs no build
+        lab = labs[scenarios.lab_of(workspace, file)]
+        return Opening(lab, _stage_of(workspace, lab), seed, file=file)
+    is_test = re.fullmatch(r"(?!Play\.)[A-Z]\w*\.\w+", word)
+    folder, *others = labs_named(workspace, [word])
+    if is_test and not others:
+        if folder not in labs:
+            raise Problem(f"`./lab play` is for labs 2, 3 and P; `./lab replay {word} --seed {seed} --html run.html` "
+                          "draws this run.")
+        return Opening(labs[folder], _stage_of(workspace, labs[folder]), seed, run=TestRun(word, seed))
+    names = [path.stem for path in [*scenarios.own_files(workspace), *scenarios.shipped_files(workspace)]]
+    raise Problem(f"there is no scenario {word}{hint_of_nearest(word, names)}. Name a .play file, a test, a lab "
+                  f"({' '.join(lab.name for lab in labs.values())}), or one of these: {' '.join(names)}")
+
+
+def _find_file(workspace: Workspace, word: str) -> Path | None:
+    """Takes a path, or a name in any of its forms: figure8, figure8.play, Play.figure8."""
+    path = Path(word)
+    if path.is_file():
+        return path
+    names = [word, scenarios.test_name(path)] if path.name == word else []
+    files = [file.resolve() for name in names for file in scenarios.files_named(workspace, name)]
+    return next(iter(files), path if word.endswith(scenarios.SUFFIX) else None)
+
+
+def _last_failure(workspace: Workspace) -> Opening | None:
+    last = read_last_runs(workspace.root)
+    failure = last.get("reported", {})
+    if failure.get("test") not in last.get("failed", []):
+        return None
+    run = TestRun(failure["test"], failure.get("seed", 1), failure["strategy"], failure.get("stop_at", ""))
+    try:
+        opening = _named(workspace, run.test, run.seed)
+    except Problem:
+        say(f"your last failure, {run.test}, cannot be played here. So the page opens a new cluster.")
+        return None
+    say(f"opening your last failure: {run.test}, seed {run.seed}. `./lab play {opening.stage}` opens a new cluster.")
+    if failure.get("isolated"):
+        say("that run had isolated servers. Here they share one process, so the run may differ.")
+    return opening._replace(strategy=run.strategy, run=None if opening.file else run)
+
+
+def _playable(workspace: Workspace) -> list[Manifest]:
+    return [lab for folder in scenarios.playable_labs(workspace) for lab in workspace.labs if lab.folder == folder]
+
+
+def _has_all_stages(workspace: Workspace) -> bool:
+    return workspace.kind in (Kind.CHECKOUT, Kind.SOURCE)
+
+
+def _stage_of(workspace: Workspace, lab: Manifest) -> str:
+    """A student's code must keep only the rules of the stages that the student has received."""
+    return lab.name if _has_all_stages(workspace) else lab.stages[-1]
+
+
+def _number(line: CommandLine, option: str, default: int, limit: int) -> int:
+    if option not in line.values:
+        return default
+    word = line.value(option)
+    if not re.fullmatch("[0-9]{1,20}", word) or int(word) >= limit:
+        raise Problem(f"{option} {word}: give a whole number from 0 to {limit - 1}.")
+    return int(word)

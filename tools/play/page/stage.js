@@ -1,0 +1,97 @@
+// The ring and the logs. All other parts of the page show the cursor at once; these two follow it, wave by wave.
+
+/* global ui, $, escapeHtml, textOf, stateAt, hasBoxes, tablesOf, keyInFocus, boxesHtml, factWordsHtml */
+/* global INFERRED_HELP, chooseColumns, indicesHtml, logHtml */
+/* global stepName, flightsAt, findWaves, drawRing, centreOf, translation, serversOf, clientsOf */
+/* exported stage, commandOf */
+
+const CELL_WIDTH = 50, GRID_MARGIN = 68;  // pixels, as in play.css
+const SLOWEST_HOP = 280, LONGEST_MOTION = 2000;  // milliseconds
+
+// ---- The logs. ----
+
+// The command of an entry, if it is a plain word. Otherwise "".
+const commandOf = (entry) => (/^"(\w+)"$/.exec(textOf(entry.text)) || ["", ""])[1];
+
+function entryLabelHtml(entry) {
+  const command = commandOf(entry), fits = command.length > 0 && command.length <= 3;
+  if (!fits) return `t${entry.term}`;
+  return `${command.length > 2 ? `<i>${command}</i>` : command}<sub>${entry.term}</sub>`;
+}
+
+const machineRowHtml = (machine, line, look, html) =>
+  `<div class="${look} ${stateAt(machine, line).up ? "" : "off"}"><b>${stepName(machine)}</b><div>${html}</div></div>`;
+
+function logsHtml(line) {
+  const count = Math.max(3, Math.floor(($("inspector").clientWidth - GRID_MARGIN) / CELL_WIDTH));
+  const columns = chooseColumns(serversOf(), line, count);
+  const rowOf = (server) => machineRowHtml(server, line, "log", logHtml(server, line, columns, entryLabelHtml));
+  return `<small title="${INFERRED_HELP}">Logs and roles are inferred from messages.</small>
+    <div><b></b>${indicesHtml(columns)}</div>${serversOf().map(rowOf).join("")}
+    <small>a<sub>1</sub>, t1: of term 1 · filled: committed · underlined: applied</small>`;
+}
+
+// A lab without Raft's log describes its servers by facts (viewer/facts.h).
+function slotsHtml(line) {
+  const boxesOf = (server) => tablesOf("boxes").map((table) =>
+    boxesHtml(table, keyInFocus(table), server, stateAt(server, line).snapshot, 10));
+  const rows = serversOf().map((server) =>
+    machineRowHtml(server, line, "boxed", `<p>${factWordsHtml(server)}</p>${boxesOf(server).join("")}`));
+  return `<small>Inferred from messages.</small>${rows.join("")}`;
+}
+
+function operationHtml(client, line) {
+  const operation = client.operations.findLast(({ began }) => began <= line);
+  if (!operation) return "";
+  const result = operation.returned <= line ? operation.result || "returned" : "waits";
+  return machineRowHtml(client, line, "", `<p>${escapeHtml(operation.text)} <b>${escapeHtml(result)}</b></p>`);
+}
+
+// ---- Motion. ----
+
+const chipOf = ({ key }) => $("chips").querySelector(`[data-flight="${key}"]`);
+const insideOf = (number) => ({ transform: `${translation(centreOf(number))} scale(0.5)`, opacity: 0.2 });
+const missingIn = (others) => (flight) => !others.some(({ key }) => key === flight.key);
+const allFinished = (animations) => Promise.all(animations.map((animation) => animation.finished));
+
+const stage = {
+  flights: [],  // those that the ring shows
+  motion: null,  // {to}, while the stage is on its way to that line
+
+  draw(line) {
+    this.flights = flightsAt(line);
+    drawRing(line, this.flights);
+    const operations = clientsOf().map((client) => operationHtml(client, line));
+    $("grid").innerHTML = (serversOf().some(hasBoxes) ? slotsHtml(line) : logsHtml(line)) + operations.join("");
+  },
+
+  // Shows the cursor, unless a motion leads there.
+  follow() {
+    if (this.motion && this.motion.to === ui.cursor) return;
+    this.stop();
+    this.draw(ui.cursor);
+  },
+
+  stop() { this.motion = null; },
+
+  async move(from, to) {
+    this.stop();
+    if (from >= to || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
+    const motion = this.motion = { to }, waves = findWaves(from, to);
+    const duration = Math.min(SLOWEST_HOP, LONGEST_MOTION / waves.length / 2);
+    this.draw(from);
+    for (const line of waves) {
+      const before = this.flights;
+      await allFinished(before.filter(missingIn(flightsAt(line))).map((flight) => {
+        const end = flight.arrived <= line ? insideOf(flight.to) : { opacity: 0 };  // a lost message fades
+        return chipOf(flight).animate([end], { duration, easing: "ease-in", fill: "forwards" });
+      }));
+      if (this.motion !== motion) return;
+      this.draw(line);
+      await allFinished(this.flights.filter(missingIn(before)).map((flight) =>
+        chipOf(flight).animate([{ ...insideOf(flight.from), offset: 0 }], { duration, easing: "ease-out" })));
+      if (this.motion !== motion) return;
+    }
+    this.stop();
+  },
+};

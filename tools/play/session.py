@@ -1,0 +1,163 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""All that the page can ask for. It concerns one lab of one workspace."""
+
+import contextlib
+import io
+import re
+import secrets
+import sys
+import threading
+from pathlib import Path
+from typing import NamedTuple
+
+from handout.files import plain_text
+from handout.manifest import Manifest
+from handout.problem import Fault, Problem
+from tools.launcher import scenarios
+from tools.launcher.build import BuildFailed
+from tools.launcher.call import Call
+from tools.launcher.last_runs import digest_of_code
+from tools.play.document import live_page, waiting_page
+from tools.play.replay import Engine, Replay, TestRun
+
+LARGEST_SCENARIO = 256 * 1024  # bytes, as docs/scenarios.md states
+_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,59}")
+# The steps of ninja in a terminal and in a pipe, the launcher's own progress, and colours.
+_BUILD_NOISE = re.compile(r"\[\d+/\d+\] [^\r\n]*\n?|lab: building .*\n|\r|\x1b\[[\d;]*[Km]")
+_LONGEST_ERROR = 20_000  # characters; the first error is the one that counts
+
+
+class Opening(NamedTuple):
+    """What the page shows first: a file, the run of a test, or else a new cluster."""
+
+    lab: Manifest
+    stage: str  # for the line `lab` of a new scenario: a stage, or the lab's name
+    seed: int
+    strategy: str = "mix"
+    file: Path | None = None
+    run: TestRun | None = None
+
+
+class NameTaken(Problem):
+    """The page asks before it replaces a file."""
+
+
+class Session:
+    """Any thread may call its methods."""
+
+    def __init__(self, call: Call, opening: Opening) -> None:
+        self._workspace, self._line, self._opening = call.workspace, call.line, opening
+        self._id = secrets.token_hex(8)
+        self._lock = threading.Lock()  # no run may start while the linker writes the program
+        self._built_code = ""
+        self._built: Engine | Problem = Fault("your code cannot be read.")
+
+    def build(self) -> None:
+        """Shows its progress in the terminal. An error of the compiler waits for the page."""
+        with self._lock:
+            self._build_if_changed()
+
+    def page(self) -> str:
+        opening = self._opening
+        try:
+            picture = self.replay(f"lab {opening.stage}\n").picture
+        except Problem as problem:
+            return waiting_page(problem)
+        run = opening.run and opening.run._asdict() | {"seed": str(opening.run.seed)}  # JavaScript rounds large numbers
+        return live_page(picture, {"session": self._id, "stage": opening.stage, "run": run, "library": self._library(),
+                                   "name": opening.file.stem if opening.file else ""})
+
+    def sources(self) -> dict[str, str | None]:
+        """The page runs its scenario again when one of these changes."""
+        text = None
+        with contextlib.suppress(Problem):  # an editor may replace the file right now
+            text = read_scenario(self._opening.file) if self._opening.file else None
+        return {"code": self._code(), "file": text}
+
+    def replay(self, text: str | None) -> Replay:
+        """Without a text, repeats the run of the opening."""
+        with self._lock:
+            self._build_if_changed()
+            if isinstance(self._built, Problem):
+                raise Fault(*self._built.args)
+            run = self._opening.run
+            if text is None and run:
+                return self._built.repeat(run)
+            # The reported run may have gone on after other broken rules. Whoever takes it over needs the same run.
+            stop_at = run.stop_at if run and f"\nfrom {run.test} " in (text or "") else ""
+            return self._built.play(text or "", self._opening.seed, self._opening.strategy, stop_at)
+
+    def save(self, name: str, text: str, may_replace: bool) -> dict[str, str]:
+        name = name.strip().removesuffix(".play")
+        if not _NAME.fullmatch(name):
+            raise Problem("a name has up to 60 letters, digits, - and _, as in lost-vote.")
+        if name.lower() in (path.stem for path in scenarios.shipped_files(self._workspace)):
+            raise Problem(f"{name} is the name of a given scenario; choose another, such as my-{name}.")
+        work = (self._workspace.work or self._workspace.root).resolve()
+        # Two files with one name would be one test.
+        namesakes = (path for path in scenarios.own_files(self._workspace) if path.stem.lower() == name.lower())
+        path = next(namesakes, work / "tests" / self._opening.lab.folder / f"{name}.play").resolve()
+        if not path.is_relative_to(work / "tests"):
+            raise Problem(f"{name}.play would lie outside of your folder tests/, because of a symbolic link.")
+        if path.exists() and not may_replace:
+            raise NameTaken(f"{path.relative_to(work)} exists.")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        draft = path.with_name(f".{name}.{self._id}")  # a full disk must not cost the old file
+        draft.write_text(text, "utf-8", "replace")
+        draft.replace(path)
+        return {"path": str(path.relative_to(work)), "command": f"./lab test {scenarios.test_name(path)}"}
+
+    def _library(self) -> list[dict[str, str]]:
+        library = []
+        for path in [*scenarios.shipped_files(self._workspace), *scenarios.own_files(self._workspace)]:
+            with contextlib.suppress(Problem):  # `./lab test` names a file that cannot be read
+                if scenarios.lab_of(self._workspace, path) == self._opening.lab.folder:
+                    library.append({"name": path.stem, "text": read_scenario(path)})
+        return library
+
+    def _code(self) -> str:
+        try:
+            return digest_of_code(self._workspace, self._opening.lab)
+        except OSError:  # an editor replaces a file right now
+            return self._built_code
+
+    def _build_if_changed(self) -> None:
+        code, lab = self._code(), self._opening.lab.folder
+        if code == self._built_code:
+            return
+        try:
+            with contextlib.redirect_stderr(_Tee()) as output:
+                if self._built_code and self._workspace.enter:  # a folder's view must learn of new files
+                    self._workspace.enter(self._workspace, self._line)
+                build = self._workspace.provide([scenarios.target(lab), "raftlab_variables"]).build
+            self._built = Engine(build, lab, ["--variables"])
+        except BuildFailed:
+            self._built = Fault("your code does not compile. Fix the first error, and save the file.",
+                                _BUILD_NOISE.sub("", output.getvalue())[:_LONGEST_ERROR])
+        self._built_code = code
+
+
+def read_scenario(path: Path) -> str:
+    try:
+        with open(path, "rb") as file:
+            data = file.read(LARGEST_SCENARIO + 1)
+    except OSError as error:
+        raise Problem(f"{path}: {error.strerror}.") from error
+    if len(data) > LARGEST_SCENARIO:
+        raise Problem(f"{path} is too large: a scenario has at most {LARGEST_SCENARIO // 1024} KB.")
+    return plain_text(data)
+
+
+class _Tee(io.StringIO):
+    """Keeps a copy of all that goes to stderr."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._stderr = sys.stderr
+
+    def write(self, text: str) -> int:
+        print(text, end="", file=self._stderr, flush=True)
+        return super().write(text)
+
+    def isatty(self) -> bool:
+        return self._stderr.isatty()
