@@ -15,7 +15,7 @@ from selftest.manual.chromium import open_tab
 
 OWN_TERM = "persistent_.log.TermAt(n) == persistent_.current_term"  # without it, a leader has the bug of Figure 8
 MARKUP = "</script><img src=x>"
-IS_IDLE = "game.report !== null && !document.body.classList.contains('busy') && !stage.motion && !isAsked"
+IS_IDLE = "game.report !== null && !document.querySelector('.busy, .stale') && !stage.motion && !isAsked"
 
 
 def post(url, route, body, query=None, **headers):
@@ -117,11 +117,11 @@ class Checkout(PageCase):
                 self.assertEqual((self.text("#headline"), self.count("img")), (MARKUP, 0))
 
     def test_the_server_answers_only_its_page(self):
-        body = {"text": "elect n0"}
+        body = {"text": "elect n0", "variables": False}
         with self.serving("2") as url:
             for wrong in ({"query": ""}, {"query": "token=0"}, {"Host": "other.test"}, {"Origin": "http://other.test"}):
                 self.assertEqual(post(url, "run", body, **wrong), 403, wrong)
-            self.assertEqual(post(url, "run", {"text": 1}), 400)
+            self.assertEqual(post(url, "run", body | {"text": 1}), 400)
             self.assertEqual(post(url, "run", body, Host="localhost:9", Origin="http://localhost:9"), 200)  # forwarded
 
     def test_wrong_command_lines(self):
@@ -178,6 +178,7 @@ class Folder(PageCase):
             self.assertRegex(self.text("#problem"), "does not compile.*no_such_name")
             self.edit("no_such_name", OWN_TERM)
             self.assertTrue(self.tab.await_value("$('problem').hidden"))
+            self.await_idle()
             self.assertEqual((self.text("#outcome"), self.text("#steps")), ("no rule broken", steps))
         self.lab("test", "Play.old-term", "--seed", "1")
 

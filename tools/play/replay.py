@@ -39,7 +39,7 @@ class TestRun(NamedTuple):
 class Engine(NamedTuple):
     build: Path
     lab: str  # its folder
-    flags: Sequence[str] = ()
+    records_variables: bool = False
 
     def play(self, text: str, seed: int, strategy: str = "mix", stop_at: str = "") -> Replay:
         with tempfile.TemporaryDirectory() as folder:
@@ -53,10 +53,12 @@ class Engine(NamedTuple):
     def repeat(self, run: TestRun, environment: Mapping[str, str] | None = None) -> Replay:
         program = self.build / "tests" / scenarios.target(self.lab)
         options = ["--strategy", run.strategy, *(["--stop-at", run.stop_at] if run.stop_at else [])]
+        if self.records_variables:
+            options.append("--variables")
         with tempfile.TemporaryDirectory() as folder:
             page = Path(folder, "run.html")
             command = [str(program), "--replay", run.test, "--seed", str(run.seed), *options, "--html", str(page)]
-            output = _output_of([*command, *self.flags], {**os.environ, **(environment or {})})
+            output = _output_of(command, {**os.environ, **(environment or {})})
             picture = page.read_text("utf-8") if page.exists() else ""
         if not picture:
             raise Fault("the test program has ended before the run began.", output)

@@ -3,7 +3,7 @@
 
     GET  /          the page
     GET  /sources   {code, file}: a digest of the code, and the text of the opened file
-    POST /run       {text} gives {data, report}; the text null means the opened run of a test
+    POST /run       {text, variables} gives {data, report}; the text null means the opened run of a test
     POST /save      {name, text, replace} gives {path, command}
 
 Each address ends in ?token=TOKEN. A request that fails gets {problem, detail}.
@@ -89,7 +89,7 @@ class _Handler(BaseHTTPRequestHandler):
         elif request == "GET /sources":
             self._send_json(session.sources())
         elif request == "POST /run":
-            replay = session.replay(*self._read_fields(text=str | None))
+            replay = session.replay(*self._read_fields(text=str | None, variables=bool))
             self._send_json({"data": replay.data, "report": replay.report})
         elif request == "POST /save":
             self._send_json(session.save(*self._read_fields(name=str, text=str, replace=bool)))

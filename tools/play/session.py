@@ -23,7 +23,7 @@ from tools.play.replay import Engine, Replay, TestRun
 LARGEST_SCENARIO = 256 * 1024  # bytes, as docs/scenarios.md states
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,59}")
 # The steps of ninja in a terminal and in a pipe, the launcher's own progress, and colours.
-_BUILD_NOISE = re.compile(r"\[\d+/\d+\] [^\r\n]*\n?|lab: building .*\n|\r|\x1b\[[\d;]*[Km]")
+_BUILD_NOISE = re.compile(r"\[\d+/\d+\] [^\r\n]*\n?|lab: (building|configuring) .*\n|\r|\x1b\[[\d;]*[Km]")
 _LONGEST_ERROR = 20_000  # characters; the first error is the one that counts
 
 
@@ -74,18 +74,18 @@ class Session:
             text = read_scenario(self._opening.file) if self._opening.file else None
         return {"code": self._code(), "file": text}
 
-    def replay(self, text: str | None) -> Replay:
+    def replay(self, text: str | None, with_variables: bool = False) -> Replay:
         """Without a text, repeats the run of the opening."""
         with self._lock:
             self._build_if_changed()
             if isinstance(self._built, Problem):
                 raise Fault(*self._built.args)
-            run = self._opening.run
+            engine, run = self._built._replace(records_variables=with_variables), self._opening.run
             if text is None and run:
-                return self._built.repeat(run)
+                return engine.repeat(run)
             # The reported run may have gone on after other broken rules. Whoever takes it over needs the same run.
             stop_at = run.stop_at if run and f"\nfrom {run.test} " in (text or "") else ""
-            return self._built.play(text or "", self._opening.seed, self._opening.strategy, stop_at)
+            return engine.play(text or "", self._opening.seed, self._opening.strategy, stop_at)
 
     def save(self, name: str, text: str, may_replace: bool) -> dict[str, str]:
         name = name.strip().removesuffix(".play")
@@ -130,7 +130,7 @@ class Session:
                 if self._built_code and self._workspace.enter:  # a folder's view must learn of new files
                     self._workspace.enter(self._workspace, self._line)
                 build = self._workspace.provide([scenarios.target(lab), "raftlab_variables"]).build
-            self._built = Engine(build, lab, ["--variables"])
+            self._built = Engine(build, lab)
         except BuildFailed:
             self._built = Fault("your code does not compile. Fix the first error, and save the file.",
                                 _BUILD_NOISE.sub("", output.getvalue())[:_LONGEST_ERROR])

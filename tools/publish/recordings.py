@@ -27,8 +27,8 @@ def add_recordings(site: Site, workspace: Workspace) -> None:
     links: dict[str, list[str]] = {}
     for path in counted("recording the scenarios", paths):
         stage_page, recording = f"{PAGES}{scenarios.stage_of(path)}", f"play/{path.stem}.html"
-        # An engine without flags records no variables. They would give away our design.
-        picture = Engine(build, labs[path]).play(read_scenario(path), seed=1).picture
+        # The variables would give away our design.
+        picture = Engine(build, labs[path], records_variables=False).play(read_scenario(path), seed=1).picture
         if site.is_for_students:
             picture = with_data(picture, without_design(data_of(picture)))
         site.files[recording] = recorded_page(picture, back=f"../{stage_page}.html")

@@ -1,8 +1,8 @@
 // The scenarios of this page, and their runs. The page owns their texts, and the server runs a whole text each time.
 
-/* global run, ui, $, Machine, unpack, readRun, useRun, takeTexts, measure, makeRoom, clampView, goTo, drawAll */
+/* global run, ui, $, Machine, unpack, readRun, useRun, takeTexts, measure, makeRoom, clampView, goTo, refresh */
 /* global Script, script, takeScript, stage, notify, showProblem, dress, flightsAt */
-/* exported setup, game, remember, resume, addStep, takeOver, switchBranch, inTurn, saveBranch */
+/* exported setup, game, remember, resume, addStep, takeOver, switchBranch, inTurn, saveBranch, awaitsVariables */
 
 // All changes of `game` go through inTurn(), so none can come between an await and the next line.
 /* eslint require-atomic-updates: off */
@@ -23,7 +23,7 @@ const game = {
   get branch() { return this.branches[this.index]; },
 };
 
-// ---- The server. ----
+// ---- Requests to tools/play/server.py. ----
 
 class Refusal extends Error {
   constructor(message, fields) { super(message); Object.assign(this, fields); }
@@ -50,8 +50,8 @@ function inTurn(work) {
   return turn;
 }
 
-async function fetchRun(text) {
-  const { data, report } = await request("run", { text });
+async function fetchRun(text, variables = false) {
+  const { data, report } = await request("run", { text, variables });
   const [rows, texts] = await Promise.all(data.split(" ").map(unpack));
   return { recording: readRun(rows), texts, report };
 }
@@ -75,7 +75,6 @@ function showStep(step) {
   clampView();
   if (script.isScenario) goTo(script.ends[Math.min(step, script.lastBegun)]);
   else goTo(run.fail >= 0 ? run.offence : ui.list[0] || 0);
-  drawAll();
 }
 
 function showRun({ recording, texts, report }, step) {
@@ -86,6 +85,34 @@ function showRun({ recording, texts, report }, step) {
   showProblem(null);
   notify("");
   showStep(step);
+}
+
+// ---- Variables. They cost more than the run itself, so they follow it, and only for a selected machine. ----
+
+const isLoadingVariables = new WeakMap();  // by run
+
+async function loadVariables(shown) {
+  if (shown !== run) return;  // the next step has come first
+  try {
+    const { recording } = await fetchRun(game.branch.text, true);
+    // They are listed by the lines of their run. After a save in the editor, that may be another run.
+    if (recording.lines.length === shown.lines.length) shown.variables = recording.variables;
+  } catch (error) {
+    notify(error.message, "bad");
+  }
+  isLoadingVariables.set(shown, false);
+  refresh();
+}
+
+// Asks for the variables of the run on the page, once. Returns whether they are still to come.
+function awaitsVariables() {
+  if (game.report === null) return false;
+  if (!isLoadingVariables.has(run)) {
+    const shown = run;
+    isLoadingVariables.set(shown, true);
+    lastTurn.then(() => loadVariables(shown));
+  }
+  return isLoadingVariables.get(run);
 }
 
 // ---- Branches. ----
@@ -146,7 +173,7 @@ async function saveBranch(name, replace) {
   const { path, command } = await request("save", { name, text: game.branch.text, replace });
   game.branch.name = name;
   notify(`Saved as ${path}. Run it:\n${command}`);
-  drawAll();
+  refresh();
 }
 
 // ---- Reloads, and saves in the editor. ----

@@ -97,20 +97,24 @@ const CLICKS = {
     select(stage.flights.find((flight) => flight.key === key).message);
     if (event.detail === 2) actByKey("g");  // no dblclick comes, because the first click has replaced the element
   },
-  partner: (number) => { if (!partners.delete(+number)) partners.add(+number); },
+  partner: (number) => {
+    if (!partners.delete(+number)) partners.add(+number);
+    refresh();
+  },
   step: (step, event) => inTurn(() => act(step, event.shiftKey)),
   goto: (line) => goTo(+line),
   takeover: () => inTurn(takeOver),
-  box: (key) => { ui.key = key === ui.key ? null : key; },
+  box: (key) => {
+    ui.key = key === ui.key ? null : key;
+    refresh();
+  },
 };
 
 function onClick(event) {
   if (event.target === $("ring")) select(null);
   for (const [name, handle] of Object.entries(CLICKS)) {
     const element = event.target.closest(`[data-${name}]`);
-    if (!element) continue;
-    handle(element.dataset[name], event);
-    refresh();
+    if (element) handle(element.dataset[name], event);
   }
 }
 

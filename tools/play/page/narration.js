@@ -1,13 +1,16 @@
 // The words of the page: the caption, the list of steps, and the details of the step, the failure or the selection.
 
 /* global run, ui, $, Machine, escapeHtml, plural, timeOf, sentenceOf, stateAt, reveal, machineHtml, messageHtml */
-/* global textOf, nodeName, titleOf, script, stepName, setup, game, OWN_PHASE */
+/* global textOf, nodeName, titleOf, script, stepName, setup, game, OWN_PHASE, awaitsVariables */
 /* exported showCaption, showSteps, showInspector, notify, showProblem */
 
 const MOST_NEWS = 60, LONG_HEADLINE = 120;
 // The endings that break no rule of the protocol.
 const STOPS = {
-  misfit: { badge: "does not fit", advice: "The scenario stops here, and does not pass. Try another step." },
+  misfit: {
+    badge: "does not fit",
+    advice: "Try another step. If this one should work, your code is unfinished or wrong: ./lab test says more.",
+  },
   unexpected: { badge: "not as expected", advice: "No rule is broken, but the scenario does not pass." },
   impossible: { badge: "cannot happen", advice: "This design rules out the bad case, so the scenario ends here." },
   unreadable: { badge: "cannot be read", advice: "Correct the line in your editor, or with Edit." },
@@ -185,5 +188,8 @@ function showInspector() {
   let html = hasReport ? reportHtml() : newsHtml();
   if (selected) html = selected instanceof Machine ? machineHtml(selected, previousStop()) : messageHtml(selected);
   document.body.classList.toggle("inspecting", Boolean(selected) || hasReport);
-  setHtml($("detail"), html);
+  // The old text stays meanwhile, dimmed, so that the panel keeps its scroll position.
+  const isStale = selected instanceof Machine && awaitsVariables();
+  $("detail").classList.toggle("stale", isStale);
+  if (!isStale) setHtml($("detail"), html);
 }
