@@ -91,8 +91,7 @@ class Checkout(PageCase):
             self.show_motion(True)
             self.click('[data-node="0"]', '[data-step="timeout n0"]')
             self.assertEqual((self.count(".node.candidate"), self.count(".chip")), (1, 2))
-            self.assertIn("current_term", self.text("#detail .variables"))
-            self.assertGreater(self.count(".var-changed"), 0)
+            self.assertRegex(self.text("#detail .variables"), "current_term.*0 -> 1")
             self.show_motion(False)
             deliver = '#chosen [data-step^="deliver"]'
             self.click(".chip", deliver, ".chip.reply", deliver)

@@ -98,7 +98,8 @@ function planHtml() {
 }
 
 // The run of a test has no steps, so its story takes their place.
-const storyLines = () => [...new Set([...ui.list, run.fail < 0 ? run.lines.length - 1 : run.offence])].sort((a, b) => a - b);
+const storyLines = () =>
+  [...new Set([...ui.list, run.fail < 0 ? run.lines.length - 1 : run.offence])].sort((a, b) => a - b);
 
 function storyHtml() {
   const lines = storyLines(), current = lines.findLast((line) => line <= ui.cursor);

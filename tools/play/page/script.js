@@ -33,7 +33,10 @@ class Script {
 }
 
 let script;  // of the global `run`
-function takeScript() { script = new Script(run); }
+function takeScript() {
+  script = new Script(run);
+  for (const line of script.ends) run.lines[line].endsPlayedStep = true;  // for viewer/variables.js
+}
 
 // The name of a machine in a step.
 function stepName(machine) {
