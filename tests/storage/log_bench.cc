@@ -81,7 +81,7 @@ LogBench::LogBench(sim::World& world)
 
 // ---- Calls. ----
 
-bool LogBench::Open(const storage::ErrorPlan& errors) {
+void LogBench::StartProcess(const storage::ErrorPlan& errors) {
   SIM_CHECK(!is_running_, "Open() needs a new process");
   is_running_ = true;
   sim::SleepFor(absl::Milliseconds(1));
@@ -91,7 +91,19 @@ bool LogBench::Open(const storage::ErrorPlan& errors) {
   weights_.clear();
   unsynced_.clear();
   host_->Boot({.node = kLogNode, .servers = 1, .life = starts_, .state = watch_.Start(errors)});
+}
+
+bool LogBench::Open(const storage::ErrorPlan& errors) {
+  StartProcess(errors);
   return Call({.kind = LogCall::Kind::kOpen}).is_ok;
+}
+
+LogBench::Opening LogBench::TryOpen() {
+  StartProcess({});
+  const LogAnswer answer = AwaitAnswer({.kind = LogCall::Kind::kOpen});
+  if (!answer.is_ok) return Opening::kRefused;
+  LogModel model = watch_.model();
+  return model.GoBackTo(answer.contents) ? Opening::kRight : Opening::kWrong;
 }
 
 void LogBench::Append(std::string entry) {
@@ -120,6 +132,13 @@ void LogBench::SaveSnapshot(int64_t index, std::string snapshot) {
 bool LogBench::Flush() { return Call({.kind = LogCall::Kind::kFlush}).is_ok; }
 
 LogAnswer LogBench::Call(const LogCall& call) {
+  LogAnswer answer = AwaitAnswer(call);
+  watch_.Returned(answer);
+  NoteMoment(kWeightOfCall);
+  return answer;
+}
+
+LogAnswer LogBench::AwaitAnswer(const LogCall& call) {
   SIM_CHECK(is_running_, "a call needs a process");
   watch_.Began(call);
   called_.insert(call.kind);
@@ -139,8 +158,6 @@ LogAnswer LogBench::Call(const LogCall& call) {
   });
   while (!answer.has_value()) answered.Wait(sim::WaitKind::kJudge, {__FILE__, __LINE__});
   Apply(answer->operations);
-  watch_.Returned(*answer);
-  NoteMoment(kWeightOfCall);
   return *std::move(answer);
 }
 

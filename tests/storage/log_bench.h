@@ -41,6 +41,9 @@ class LogBench {
 
   // Returns false if the log refuses, and the rules allow this. REQUIRES: no process runs.
   bool Open(const storage::ErrorPlan& errors = {});
+  // Like Open(), but wrong contents do not fail the run. REQUIRES: GoBackTo() comes next.
+  enum class Opening : uint8_t { kRefused, kRight, kWrong };
+  Opening TryOpen();
   void Append(std::string entry);
   // Appends new entries of this size.
   void AppendNew(int count, int64_t bytes);
@@ -102,7 +105,10 @@ class LogBench {
   void CheckCost();
 
  private:
+  void StartProcess(const storage::ErrorPlan& errors);
   storage::LogAnswer Call(const storage::LogCall& call);
+  // The first half of Call(): the watch has not judged the answer yet.
+  storage::LogAnswer AwaitAnswer(const storage::LogCall& call);
   // Shows the watch the operations of one call.
   void Apply(const std::vector<storage::Operation>& operations);
   std::vector<int64_t> Weigh(const std::vector<storage::Operation>& operations);

@@ -69,6 +69,11 @@ inline constexpr Rule kHonest{"storage.honest", kSafety, "SC", "Protocol-Aware R
     "After damage to synced bytes, Open() returns the right contents or an error.",
     {}, Rule::kAboutSaves,
     "Open(): a bad record with flushed data behind it is no torn write."};
+inline constexpr OwnWork kNoticesDamage{"storage.honest.never", kSafety, "SC",
+    "Protocol-Aware Recovery (FAST 2018)",
+    "The log detects damage at all: Open() reports or repairs it in the middle of a log.",
+    {}, Rule::kAboutSaves,
+    "Open(): it must tell a damaged record from a torn write, and return an error for damage."};
 // clang-format on
 
 #if __has_include("tests/oracles/rules.h")

@@ -4,10 +4,13 @@
 // Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018.
 
 #include <cstdint>
+#include <map>
 #include <vector>
 
+#include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/storage/log_bench.h"
+#include "tests/storage/rules.h"
 
 namespace tests {
 namespace {
@@ -37,6 +40,31 @@ void DamageEachSector(LogBench& log, size_t most) {
   }
 }
 
+// Tells a log without any check for damage from a log with a mistake in that check, which costs far
+// less. A log that repairs damage needs no error, so its rare wrong result proves nothing either.
+// REQUIRES: the power is off. It is off again afterwards.
+void CheckNoticesDamage(LogBench& log) {
+  const LogBench::Moment whole = log.now();
+  log.Open();  // wrong contents without damage are a mistake of an earlier stage
+  std::map<LogBench::Opening, int> openings;
+  for (const SimulatedDisk::Sector& sector : whole.SomeOldSectors(12, log.chance())) {
+    if (sector.number == 0) continue;  // a log of stage SA may already check the file's header
+    log.GoBackTo(whole);
+    log.Spoil(sector, SimulatedDisk::Damage::kOneBit);
+    ++openings[log.TryOpen()];
+  }
+  using enum LogBench::Opening;
+  if (openings[kRefused] == 0 && openings[kWrong] > openings[kRight]) {
+    log.now().Fail(
+        storage_rules::kNoticesDamage,
+        absl::StrFormat("one bit flipped in each of %d old sectors in turn. Open() never "
+                        "reported the damage, and returned wrong contents for %d of them",
+                        openings[kWrong] + openings[kRight], openings[kWrong]),
+        "");
+  }
+  log.GoBackTo(whole);
+}
+
 LAB_TEST(DamageSC, OneSector, 10, "One bit flips in the middle of a log") {
   LogBench log(world);
   log.Open();
@@ -58,6 +86,7 @@ LAB_TEST(DamageSC, Entries, 35, "Each old sector of a log is damaged") {
   log.Append("");  // a short last record
   log.Flush();
   log.CutPower();
+  CheckNoticesDamage(log);
   DamageEachSector(log, 30);
   log.CheckCost();
 }
