@@ -46,14 +46,24 @@ def gone_from(root: Path, build: Path) -> list[str]:
     return gone
 
 
+def internal_headers(root: Path) -> list[str]:
+    """These are installed only because a public header includes them. No release offers them."""
+    listed, manual = read_list(), (root / "docs/library.md").read_text()
+    return [path for path in _installed_headers(root) if f"header {path}" not in listed and path not in manual]
+
+
 def _found(pattern: str, *files: Path) -> list[str]:
     return [found for file in files for found in re.findall(pattern, file.read_text(), re.MULTILINE)]
 
 
 def _headers(root: Path) -> list[str]:
     given = [f"{lab.parent.name}/{name}" for lab in root.glob("*/lab.json") for name in json.loads(lab.read_text()).get("given", [])]
-    return [path for path in (*_found(r"^\w.*", root / "cmake/installed_headers.txt"), *given)
-            if path.endswith(".h") and (root / path).is_file()]
+    public = set(_installed_headers(root)).difference(internal_headers(root))
+    return [path for path in (*public, *given) if path.endswith(".h") and (root / path).is_file()]
+
+
+def _installed_headers(root: Path) -> list[str]:
+    return _found(r"^\w.*", root / "cmake/installed_headers.txt")
 
 
 def _cmake(root: Path, build: Path) -> Iterator[tuple[str, list[str]]]:
