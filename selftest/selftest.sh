@@ -9,7 +9,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
 refuse() { echo "lab: $*" >&2; exit 2; }
 
-kind=everyday jobs='' list='' names=() part=(-LE 'long|soak')
+kind=everyday jobs='' list='' no_skips=0 names=() part=(-LE 'long|soak')
 only_one() {
   [[ $kind != soak ]] || refuse "$1 belongs to ./lab selftest."
   [[ ${chosen:=$1} == "$1" ]] || refuse "give only one of $chosen and $1."
@@ -22,6 +22,7 @@ while (($# > 0)); do
     --quick) only_one "$1"; part=(-L '^(quick|stage)$') ;;
     --others) only_one "$1"; part=(-LE '^(quick|stage|long|soak)$') ;;
     --list) list=1 ;;
+    --no-skips) no_skips=1 ;;
     --jobs) jobs=${2-} && shift; [[ $jobs =~ ^[1-9][0-9]*$ ]] || refuse "--jobs needs a number from 1 on." ;;
     -*) refuse "there is no option $1; \`./lab selftest --help\` shows all." ;;
     *) names+=("$1") ;;
@@ -66,6 +67,18 @@ report() {
     }'
 }
 
+# check_skips STEP...: with --no-skips, names each skipped step with its reason, and then fails.
+check_skips() {
+  local step skipped=0
+  ((no_skips)) || return 0
+  for step in "$@"; do
+    grep -qs '^skipped ' "$steps/$step.result" || continue
+    echo "FAILED, because of --no-skips: $step ($(tail -n 1 "$steps/$step.log"))"
+    skipped=1
+  done
+  return "$skipped"
+}
+
 if [[ $kind == everyday ]]; then
   [[ ! -f $build/long_run.txt ]] || echo "The last long run: $(tail -n 1 "$build/long_run.txt")"
   rm -rf "$steps" && mkdir -p "$steps" || exit 3
@@ -74,6 +87,7 @@ if [[ $kind == everyday ]]; then
   mapfile -t all_steps < <(find "$steps" -name '*.result' -printf '%f\n' | sed 's/.result$//')
   report "${all_steps[@]}" >"$steps.txt"
   echo && sed '$d' "$steps.txt" | head -n 11 && echo "All checks are in $steps.txt."
+  check_skips "${all_steps[@]}" || code=1
   exit "$code"
 fi
 
@@ -105,4 +119,4 @@ echo
 # Only a whole run is kept as the last run.
 table=$build/${kind}_run.txt
 ((${#names[@]} == 0)) || table=/dev/null
-report "${all_steps[@]}" | tee "$table" && ((code == 0))
+report "${all_steps[@]}" | tee "$table" && check_skips "${all_steps[@]}" && ((code == 0))

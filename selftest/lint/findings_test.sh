@@ -96,5 +96,6 @@ mkdir "$work/bin" && ln -s "$(command -v git)" "$work/bin/"
 python=$(python3 -c 'import sys; print(sys.executable)')
 PATH=$work/bin PYTHONPATH=. RAFTLAB_ROOT=. RAFTLAB_BUILD=build/release "$python" -B tools/lint/main.py |
   grep -F 'clang-tidy: skipped, because it is not installed' || fail "no word of the skip"
+exits 3 env PATH="$work/bin" PYTHONPATH=. RAFTLAB_ROOT=. RAFTLAB_BUILD=build/release "$python" -B tools/lint/main.py --no-skips
 
 finish

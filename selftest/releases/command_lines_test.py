@@ -19,6 +19,7 @@ import unittest
 import zipfile
 
 from sample_case import SAMPLES, SampleCase, releases_with
+from selftest.counted import at_least
 from tree_copy import copy_tree
 
 UNKNOWN = "--no-such-option"
@@ -26,7 +27,7 @@ UNKNOWN = "--no-such-option"
 
 def lines_of(release):
     """Yields the kind, the variables, the words and the additional words of each line."""
-    for line in (SAMPLES / f"command-lines-{release}.txt").read_text().splitlines():
+    for line in at_least(5, (SAMPLES / f"command-lines-{release}.txt").read_text().splitlines()):
         typed, _, added = line.partition("|")
         kind, *words = shlex.split(typed)
         assert kind in ("run", "options", "exists"), line

@@ -6,6 +6,7 @@ import os
 import unittest
 
 from sample_case import RELEASES, ROOT, SampleCase
+from selftest.counted import at_least
 
 
 class GradedTestsTest(SampleCase):
@@ -29,7 +30,7 @@ class GradedTestsTest(SampleCase):
     def test_later_releases(self):
         for release in RELEASES[1:]:
             tree = self.unpack(f"tests-{release}")
-            for lab in sorted(tree.glob("tests/*")):
+            for lab in at_least(1, sorted(tree.glob("tests/*"))):
                 with self.subTest(release=release, lab=lab.name):
                     # Some tests of Paxos include tests of Raft.
                     self.expect_to_compile(list(lab.glob("*_test.cc")), "-iquote", tree)

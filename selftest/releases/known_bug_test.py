@@ -6,6 +6,7 @@ import shutil
 import unittest
 
 from sample_case import SAMPLES, STAFF_TOOL, SampleCase, releases_with
+from selftest.counted import at_least
 
 
 class KnownBugTest(SampleCase):
@@ -21,7 +22,7 @@ class KnownBugTest(SampleCase):
         for release in releases_with("known-bugs"):
             zoo = self.unpack(f"known-bugs-{release}")
             said = self.expect(0, STAFF_TOOL, "mutants", "--quick", "--sample", "all", "--jobs", "1", "--zoo", zoo, "--out", release)
-            for bug in zoo.glob("*/known_bugs/*.bug"):
+            for bug in at_least(1, zoo.glob("*/known_bugs/*.bug")):
                 self.assertRegex(said, rf"{bug.stem} .*killed")
 
     def test_an_old_number_finds_its_bug(self):

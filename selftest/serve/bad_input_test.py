@@ -122,7 +122,9 @@ class ClientPort(unittest.TestCase):
 
     def test_the_handout_lists_every_command(self):
         page = (pathlib.Path(__file__).parents[2] / "handout/pages/serve.md").read_text()
-        for name in re.findall(r"^\+([A-Z]+)", self.bystander("COMMANDS").decode(), re.MULTILINE):
+        names = re.findall(r"^\+([A-Z]+)", self.bystander("COMMANDS").decode(), re.MULTILINE)
+        self.assertIn("GET", names)
+        for name in names:
             self.assertRegex(page, rf"`{name}\b")
 
 

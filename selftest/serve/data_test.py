@@ -104,7 +104,9 @@ class DataTest(unittest.TestCase):
     def test_a_second_cluster_is_refused_even_without_the_lock_file(self):
         run = self.start().ready()
         self.assertEqual(run.ask(0, "SET", "x", 1), OK)
-        for lock in run.data.glob("lock-*"):
+        locks = list(run.data.glob("lock-*"))
+        self.assertTrue(locks)
+        for lock in locks:
             lock.unlink()
         self.expect_refusal(2, "a cluster runs already", "--fresh")
         run.stop()

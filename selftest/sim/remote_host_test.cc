@@ -11,6 +11,8 @@
 #include <fstream>
 #include <map>
 #include <string>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include <vector>
 
@@ -183,11 +185,24 @@ TEST_F(RemoteNodes, ACrashNamesTheRefusalOfItsStep) {
 }
 
 #if defined(__x86_64__)
-TEST_F(RemoteNodes, TheCycleCounterIsSwitchedOff) {
-  const RunResult result = Run("cycle counter");
-  if (result.verdict == Verdict::kPass) {
-    GTEST_SKIP() << "this machine tells it, whatever the kernel says: a hypervisor's doing";
+// Some hypervisors ignore PR_SET_TSC. This asks the machine without any code of ours, so a missing
+// protection cannot pass for such a machine.
+bool MachineCanHideCycleCounter() {
+  const pid_t child = fork();
+  if (child == 0) {
+    std::signal(SIGSEGV, [](int) { _exit(1); });
+    prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
+    [[maybe_unused]] const volatile auto cycles = __builtin_ia32_rdtsc();
+    _exit(0);
   }
+  int status = -1;
+  waitpid(child, &status, 0);
+  return status != 0;
+}
+
+TEST_F(RemoteNodes, TheCycleCounterIsSwitchedOff) {
+  if (!MachineCanHideCycleCounter()) GTEST_SKIP() << "this machine ignores PR_SET_TSC";
+  const RunResult result = Run("cycle counter");
   EXPECT_EQ(VerdictName(result.verdict), "contract");
   EXPECT_THAT(result.message, HasSubstr("read the processor's cycle counter"));
 }

@@ -25,6 +25,7 @@ while read -r test seed hash; do
 done < <(awk 'NR % 7 == 1' "$work/one") >"$work/alone"
 
 pairs=$(wc -l <"$work/one")
+((pairs >= seeds)) || { echo "$program has run no test" >&2; exit 1; }
 if [[ $pairs -ne $(wc -l <"$work/jobs") ]] || ! diff "$work/one" "$work/two" ||
   ! diff <(awk 'NR % 7 == 1' "$work/one") "$work/alone"; then
   echo "the same seed ran differently: see the hashes above" >&2

@@ -59,7 +59,9 @@ if shutil.which("gdb") is None:
 with open(f"{root}/.vscode/launch.json") as file:
     configuration = json.load(file)["configurations"][0]
 failures = 0
-for manifest in sorted(glob.glob(f"{root}/*/lab.json")):
+manifests = sorted(glob.glob(f"{root}/*/lab.json"))
+assert manifests, f"{root} has no lab"
+for manifest in manifests:
     lab = os.path.basename(os.path.dirname(manifest))
     with open(manifest) as file:
         edited = json.load(file)["stages"][0]["edited"]

@@ -50,6 +50,9 @@ touch "$work/repaired"
 expect 0 fragile selftest --long
 expect 0 daily selftest
 matches 'The last long run: .* 4 passed, 0 failed'
+expect 1 '' selftest --long --no-skips exotic
+says 'exotic (skipped: no-such-program is not installed)'
+expect 0 daily selftest --no-skips
 
 # No result is valid for another tree.
 touch new_file

@@ -14,6 +14,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from handout.labs import ROOT, load_labs  # noqa: E402
 from handout.problem import Problem  # noqa: E402
 from handout.rules import HEADING, load_tables, stale_pages  # noqa: E402
+from selftest.counted import at_least  # noqa: E402
 
 TABLES = load_tables()
 
@@ -90,13 +91,13 @@ class TreeTest(unittest.TestCase):
 
     def test_known_bugs_list_known_ids(self):
         ids = {rule.id for rule in TABLES.rules.values()}
-        for path in ROOT.glob("tests/*/known_bugs/*.bug"):
+        for path in at_least(500, ROOT.glob("tests/*/known_bugs/*.bug")):
             for line in re.findall(r"^Reported as:(.*)", path.read_text(errors="replace"), re.MULTILINE):
                 self.assertEqual(set(line.replace(",", " ").split()) - ids, set(), path)
 
     def test_no_known_bug_dies_by_a_rule_of_a_later_stage(self):
         stages = {rule.id: rule.stage for rule in TABLES.rules.values()}
-        for path in ROOT.glob("tests/*/known_bugs/*.bug"):
+        for path in at_least(500, ROOT.glob("tests/*/known_bugs/*.bug")):
             header = dict(re.findall(r"^(Stage|Reported as): *(.*)", path.read_text(errors="replace"), re.MULTILINE))
             for id_ in header.get("Reported as", "").replace(",", " ").split():
                 self.assertFalse(stages[id_][:1] == header["Stage"][0] and stages[id_] > header["Stage"], path)

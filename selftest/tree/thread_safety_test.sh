@@ -15,6 +15,7 @@ analyse() {
 }
 clang=$2
 mapfile -t sources < <(for manifest in */lab.json; do ls "${manifest%/*}"/*.cc; done | grep -v '/program.cc$')
+((${#sources[@]} >= 20)) || { echo "$1 has only ${#sources[@]} sources of solutions"; exit 1; }
 analyse '' || exit 1
 sources=(sim/mutex.h)
 said=$(analyse 'struct Wrong { sim::Mutex mutex; int field ABSL_GUARDED_BY(mutex) = 0; int Read() { return field; } };' 2>&1)

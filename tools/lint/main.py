@@ -34,6 +34,7 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./lab lint")
     parser.add_argument("paths", nargs="*", type=Path, metavar="PATH")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)))
+    parser.add_argument("--no-skips", action="store_true")
     arguments = parser.parse_args()
     if arguments.jobs < 1:
         parser.error("--jobs needs a number from 1 on")
@@ -104,7 +105,11 @@ def main() -> int:
     if not jobs:
         print("All of these files are exempt. To check such a file, name it.")
     clean = CleanResults(root, build / "lint/clean")
-    jobs = without_missing_programs(jobs)
+    runnable = without_missing_programs(jobs)
+    if arguments.no_skips and len(runnable) < len(jobs):
+        print("lab: --no-skips needs every linter; install the missing ones.", file=sys.stderr)
+        return FAULT
+    jobs = runnable
     outcomes = []
     with ThreadPoolExecutor(arguments.jobs) as pool, Progress("linting", len(jobs)) as progress:
         batches = pool.map(lambda batch: run_batch(batch, root, clean), batches_of(jobs))
