@@ -22,6 +22,8 @@ endfunction()
 function(raftlab_compile_leniently target)
   set(launcher bash "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/compile_or_skip.sh" ${CMAKE_CXX_COMPILER_LAUNCHER})
   set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER "${launcher}")
+  # `int term_ = 0;` in a function hides the member, and no report could tell that.
+  target_compile_options(${target} PRIVATE -Wshadow -Wno-error=shadow)
 endfunction()
 
 # raftlab_add_optional_sources(TARGET SOURCE...): the lab's library also gets these sources, after its others. If one of them

@@ -34,6 +34,9 @@ struct Place {
   std::string ToString() const;
 };
 
+// A lab's code is compiled with -Wshadow, for which g++ takes kJudge to hide sim::kJudge.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wshadow"
 enum class WaitKind : uint8_t {
   kNone,       // running, or ready to run
   kMutex,      // for a mutex
@@ -48,6 +51,7 @@ enum class WaitKind : uint8_t {
   kSignal,     // for a future, a semaphore, a latch, a barrier or an atomic
   kFirstUse,   // for another fiber's call_once, or its initialisation of a static variable
 };
+#pragma GCC diagnostic pop
 
 // Fiber::Describe has these words for kMutex.
 inline constexpr char kWaitsForMutex[] = "waits for a mutex";

@@ -99,6 +99,9 @@ struct Rule {
   }
 };
 
+// A lab's code is compiled with -Wshadow, and these parameters have the names of their fields.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wshadow"
 struct Conduct : Rule {
   constexpr Conduct(std::string_view id, Verdict verdict, std::string_view stage,
                     std::string_view source, std::string_view sentence,
@@ -116,6 +119,7 @@ struct OwnWork : Conduct {
     is_own_work = true;
   }
 };
+#pragma GCC diagnostic pop
 
 // The id of the rule that `id` is a case of, or else `id` itself.
 constexpr std::string_view WithoutCase(std::string_view id) {
