@@ -19,7 +19,7 @@ using enum sim::Verdict;
 inline constexpr Rule kAnswers{"coord.answers", kLinearizability, "5A", "coord/tree.h",
     "Each answer is the answer of the given tree, after all changes up to the answer's zxid. A text "
     "has 0 to {0} bytes of any kind.", {20'000}, {},
-    "The execution of an operation, and the making of its answer. After a restart or a snapshot, "
+    "The execution of an operation, and the code that builds its answer. After a restart or a snapshot, "
     "also the state that a snapshot holds. If the clerk has repeated the call, the check for "
     "duplicates."};
 inline constexpr Rule kOneZxid{"coord.one-zxid", kLinearizability, "5A", "this lab",
@@ -31,7 +31,7 @@ inline constexpr Rule kClientOrder{"coord.client-order", kLinearizability, "5A",
 inline constexpr Rule kWriteOrder{"coord.write-order", kLinearizability, "5A", "this lab",
     "A write or Sync knows all writes that had returned before it began. A change comes after "
     "every answer that had returned before it began.", {}, {},
-    "The way of a write or a Sync through the log: the answer must wait for its entry."};
+    "The path of a write or a Sync through the log: the answer must wait for its entry."};
 inline constexpr Rule kClerkCalls{"coord.clerk-calls", kContract, "5A", "this lab",
     "A clerk returns one answer for each operation. It calls a server, unless it knows the "
     "answer.", {}, {},

@@ -48,7 +48,7 @@ inline constexpr OwnWork kHoldsElections{
 inline constexpr Conduct kLeadOwnTerm{"raft.lead-own-term", kSafety, "2A", "Raft paper, 5.1",
     "A server acts as leader only in a term in which it stood for election. The first election "
     "begins term 1.", {}, {},
-    "The leader's loop and the making of its requests: the role and the term must be read under "
+    "The leader's loop and the code that builds its requests: the role and the term must be read under "
     "one lock. A newer term must end the role of leader."};
 inline constexpr Conduct kOneVote{"raft.one-vote", kSafety, "2A", "Raft paper, 5.2",
     "A server votes for at most one candidate in a term.", {}, {},
@@ -104,7 +104,7 @@ inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper,
     "The servers of a connected majority apply a command within {0}, and within {1} if the "
     "leader's term lasts. On an unreliable network, time without a leader does not count, up to "
     "{2} in all.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}, {},
-    "The way of an entry: Start(), the handler of AppendEntries, the handling of its reply, the "
+    "The path of an entry: Start(), the handler of AppendEntries, the handling of its reply, the "
     "commit rule, and the fiber that applies entries."};
 inline constexpr OwnWork kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
     "A leader sends the entries of its log to its followers.", {}, {},
@@ -133,7 +133,7 @@ inline constexpr Rule kApplyOrder{"raft.apply-order", kContract, "2B", "Raft pap
     "Several such fibers can overtake each other."};
 inline constexpr Conduct kApplyTerm{"raft.apply-term", kContract, "2B", "raft/apply.h",
     "An applied entry or snapshot carries the term of the entry at its index.", {}, {},
-    "The making of an ApplyMsg: its field term."};
+    "The code that builds an ApplyMsg: its field term."};
 inline constexpr Rule kSameEntry{"raft.same-entry", kSafety, "2B", "Raft paper, Figure 3",
     "All servers apply the same entry at an index.", {}, {},
     "The handler of AppendEntries: its check of the previous entry, its storing of entries, and "
@@ -142,7 +142,7 @@ inline constexpr Rule kSameEntry{"raft.same-entry", kSafety, "2B", "Raft paper, 
 inline constexpr Rule kGivenCommands{"raft.given-commands", kSafety, "2B", "Raft paper, Figure 2",
     "Each applied command was given to Start(), with the same bytes, and at least as often. An "
     "entry of Raft's own is applied as kNoop.", {}, {},
-    "The making of an ApplyMsg: its kind and its data. Then each entry that a leader appends, in "
+    "The code that builds an ApplyMsg: its kind and its data. Then each entry that a leader appends, in "
     "Start() or as a no-op. Then the follower's storing of entries."};
 inline constexpr Rule kAnyCommand{"raft.any-command", kContract, "2B", "this lab",
     "A command has 1 to {0} bytes of any value.",
@@ -221,7 +221,7 @@ inline constexpr Conduct kBytes{"raft.bytes", kBudget, "2B", "this lab",
 inline constexpr Conduct kBytesAfterElection{"raft.bytes-after-election", kBudget, "2B", "this lab",
     "Two servers with equal logs send at most {0} bytes to elect a leader and to agree on a "
     "short command.", {50'000}, {},
-    "The moment at which a server becomes leader: the first value of nextIndex. Then the leader's "
+    "The moment at which a server becomes leader: the initial value of nextIndex. Then the leader's "
     "choice of the entries to send, which must begin at nextIndex."};
 inline constexpr Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
     "Three servers make at most {0} RPCs until the test sees their first leader.", {30}, {},
@@ -267,7 +267,7 @@ inline constexpr Conduct kSnapshotRepeat{"raft.snapshot-order.repeat", kContract
 inline constexpr Rule kSnapshotContent{"raft.snapshot-content", kSafety, "2D", "Raft paper, 7",
     "A snapshot has the unchanged bytes that a service made at its index. It covers only applied "
     "entries.", {}, {},
-    "The way of a snapshot: its saving in Snapshot() and in the handler of InstallSnapshot, its "
+    "The path of a snapshot: its saving in Snapshot() and in the handler of InstallSnapshot, its "
     "sending, and its delivery to the service. Index and bytes must stay together. Each other save "
     "must keep the snapshot."};
 inline constexpr Rule kInstallDiscards{
@@ -365,7 +365,7 @@ inline constexpr Conduct kVoteNow{"raft.vote-now", kSafety, "2E", "dissertation,
 inline constexpr Rule kTransfer{"raft.transfer", kLiveness, "2E", "dissertation, 3.10",
     "A leader hands over to a connected successor within {0}, with one election.",
     {absl::Seconds(2)}, {},
-    "The way of a transfer: the leader's TimeoutNow, the successor's election, and its start as "
+    "The path of a transfer: the leader's TimeoutNow, the successor's election, and its start as "
     "leader."};
 inline constexpr Conduct kTransferLogFirst{
     "raft.transfer-log-first", kSafety, "2E", "dissertation, 3.10",
@@ -420,11 +420,11 @@ inline constexpr OwnWork kBeginsChanges{
 inline constexpr Rule kSenselessChange{"raft.senseless-change", kContract, "2F", "raft/raft.h",
     "ChangeMembers() returns index 0 if it is asked to add a member, to promote a server that is "
     "no learner, or to remove a server that is no member.", {}, {},
-    "The making of the new members in ChangeMembers(): its checks of the server's present role."};
+    "The code that builds the new members in ChangeMembers(): its checks of the server's present role."};
 inline constexpr Rule kOnlyTheChange{"raft.only-the-change", kContract, "2F", "this lab",
     "A change does only what was asked. A removed voter does not become a learner, and each other "
     "learner stays.", {}, {},
-    "The making of the new members in ChangeMembers() or ReplaceVoters(), and at the end of a "
+    "The code that builds the new members in ChangeMembers() or ReplaceVoters(), and at the end of a "
     "joint phase. Then the search for the latest members, from which they begin."};
 inline constexpr Rule kSuccessorVotes{"raft.successor-votes", kContract, "2F", "this lab",
     "TransferLeadership() returns false if the successor is no voter.", {}, {},
@@ -447,7 +447,7 @@ inline constexpr Rule kJointPhase{"raft.joint-phase", kSafety, "2G", "Raft paper
 inline constexpr Rule kSenselessVoters{"raft.senseless-voters", kContract, "2G", "raft/raft.h",
     "ReplaceVoters() returns index 0 for an empty set, and for a set with a server that is no "
     "member.", {}, {},
-    "The making of the joint members in ReplaceVoters(): its checks of the new voters."};
+    "The code that builds the joint members in ReplaceVoters(): its checks of the new voters."};
 inline constexpr Rule kJointPhaseEnds{"raft.joint-phase-ends", kLiveness, "2G", "dissertation, 4.3",
     "Any leader ends a joint phase without being asked, within {0}.", {absl::Seconds(10)}, {},
     "The step that ends a joint phase. It must run after each new commit index, and for a new "

@@ -22,10 +22,10 @@ inline constexpr Rule kMessageFields{"paxos.message-fields", kContract, "PA", "p
     "The structs of the messages, and the first ballot."};
 inline constexpr Conduct kOwnBallot{"paxos.own-ballot", kSafety, "PA", "Paxos Made Simple, 2.5",
     "Two proposers never use the same ballot.", {}, {},
-    "The making of a new ballot: it must have the proposer's number."};
+    "The code that builds a new ballot: it must have the proposer's number."};
 inline constexpr Conduct kOneProposal{"paxos.one-proposal", kSafety, "PA", "Paxos Made Simple, 2.5",
     "A ballot has one value for a slot, also after a crash.", {}, {},
-    "The making of a new ballot, which must be saved and be higher than the last one. Then the "
+    "The code that builds a new ballot, which must be saved and be higher than the last one. Then the "
     "value of each Accept."};
 inline constexpr Conduct kPromisesFirst{
     "paxos.promises-first", kSafety, "PA", "Paxos Made Simple, 2.2",
@@ -53,7 +53,7 @@ inline constexpr Conduct kPromiseNames{"paxos.promise-names", kSafety, "PA", "Pa
 inline constexpr Rule kGivenValue{"paxos.given-value", kSafety, "PA", "Paxos Made Simple, 2.1",
     "Only a value that was given to Start() for a slot is proposed or chosen there. A value has "
     "any bytes, from none to {0}.", {100'000}, {},
-    "The way of a value from Start() through Accept to the decision, and the slot in each message."};
+    "The path of a value from Start() through Accept to the decision, and the slot in each message."};
 inline constexpr Rule kChosenByMajority{
     "paxos.chosen-by-majority", kSafety, "PA", "Paxos Made Simple, 2.2",
     "A value is chosen only when a majority has accepted it with the same ballot.", {}, {},
@@ -138,7 +138,7 @@ inline constexpr sim::SharedRule kShared[] = {
     {"PC", raft_rules::kRpcBudget,
      "The pause in the leader's loop, and each reply that causes another Accept at once."},
     {"PC", raft_rules::kAgreement,
-     "The way of a command: Start(), the making of an Accept, its handler, the count of its "
+     "The path of a command: Start(), the code that builds an Accept, its handler, the count of its "
      "replies, and the applier."},
     {"PC", raft_rules::kCatchUp,
      "The slots that the leader sends to a server that is behind, and that server's learning of "
@@ -153,7 +153,7 @@ inline constexpr sim::SharedRule kShared[] = {
      "The new leader's choice of values after phase 1, and a learner's check that its command is "
      "the chosen one."},
     {"PC", raft_rules::kGivenCommands,
-     "The making of an ApplyMsg, and the commands with which a leader fills holes."},
+     "The code that builds an ApplyMsg, and the commands with which a leader fills holes."},
     {"PC", raft_rules::kCommitMajority,
      "The leader's count of the replies to Accept."},
     {"PC", raft_rules::kBytes,
@@ -173,7 +173,7 @@ inline constexpr sim::SharedRule kShared[] = {
     {"PC", raft_rules::kSavesSnapshots,
      "Snapshot(): it must save the snapshot, and forget the slots that it covers."},
     {"PC", raft_rules::kSnapshotContent,
-     "The way of a snapshot: Snapshot(), its saving, its sending, and its delivery. Slot and bytes "
+     "The path of a snapshot: Snapshot(), its saving, its sending, and its delivery. Slot and bytes "
      "must stay together."},
     {"PC", raft_rules::kLogSize,
      "Snapshot(): it must remove the covered slots, and save."},

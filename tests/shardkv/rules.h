@@ -37,7 +37,7 @@ inline constexpr Conduct kFewestMoves{"shard.fewest-moves", kContract, "4A", "th
 inline constexpr Rule kSameConfiguration{"shard.same-configuration", kSafety, "4A", "this lab",
     "A configuration is the same wherever it is seen. It never changes, and is never undone.",
     {}, {},
-    "The making of a configuration: it must copy the last one, and give the same result on each "
+    "The code that builds a configuration: it must copy the last one, and give the same result on each "
     "server."};
 inline constexpr Rule kChangeOnce{"shard.change-once", kLinearizability, "4A", "Raft paper, 8",
     "A change that has returned was carried out exactly once. Any other change happens at most "
