@@ -40,6 +40,7 @@ LAB_TEST(Kv3B, SnapshotRPC, 12, "A server that was away gets a snapshot") {
   SleepMillis(1000);
   const std::string b = put("b");
   cluster.CheckLogSizes();
+  cluster.CheckMakesSnapshots();  // a log of short commands is still within the limit
 
   // Now n0 and n2 are the majority, so n2 must catch up.
   servers.Partition({0, 2});
