@@ -41,6 +41,8 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   foreach(name sim labgob)
     target_compile_options(${raftlab_prefix}${name} PRIVATE -O2)
   endforeach()
+  # The line of a change is found by frame pointers, through the hooks in sim.
+  target_compile_options(${raftlab_prefix}sim PRIVATE -fno-omit-frame-pointer)
   cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raftlab_watch_users raftlab_sim)
   return()
 endif()

@@ -330,7 +330,7 @@ async function begin() {
   showFailure();
   if (asked.has("t")) goTo(Math.max(0, run.lines.findIndex((line) => line.time >= +asked.get("t"))));
   addEventListener("resize", makeRoom);
-  new ResizeObserver(() => { clampView(); drawAll(); }).observe(lanes);
+  new ResizeObserver(() => { if (ui.selected instanceof Machine) goTo(ui.cursor); clampView(); drawAll(); }).observe(lanes);
   refresh();
   hooks.begin();
   if (run.about.is_live) follow();

@@ -2,7 +2,7 @@
 // sim/variables/answers.h explains the data.
 
 /* global run, escapeHtml, lastBefore */
-/* exported hasVariables, lineBeforeStep, variablesHtml, clickVariables */
+/* exported hasVariables, lineBeforeStep, variablesHintHtml, variablesHtml, clickVariables */
 
 const HISTORY_AROUND = 6;  // an open field lists so many changes before the cursor, and after it
 const LAST_ITEMS = 4;  // a closed container shows only these, unless all its items fit on one line
@@ -19,6 +19,8 @@ const hasVariables = () => run.variables !== undefined;
 function lineOfChange(machine, time, lineBefore) {
   const SAME_STEP = 0.001;  // seconds
   const before = run.lines[lineBefore];
+  // In ./lab play, the next line would be of the next step, and nothing happens between two steps.
+  if (before && before.endsPlayedStep) return lineBefore;
   const isOfMachine = before !== undefined && before.machine === machine;
   const isSameStep = isOfMachine && time - before.time < SAME_STEP;
   return Math.min(isSameStep ? lineBefore : lineBefore + 1, run.lines.length - 1);
@@ -122,14 +124,20 @@ function variableHtml(field, line, sinceLine) {
     ${isOpen ? fieldHistoryHtml(field, current) : newChangesHtml(field, news)}</div>`;
 }
 
+function variablesHintHtml() {
+  const hasData = hasVariables() && run.variables.json !== "";
+  return hasData ? " <small>Click on a server's state for its real variables.</small>" : "";
+}
+
 // The fields of the machine after `line`. The changes after `sinceLine` are marked.
 function variablesHtml(machine, line, sinceLine = line - 1) {
   if (!hasVariables()) return "";
   const { fields, note } = recordedVariables();
+  if (!fields.length) return `<h2>Its variables</h2><p><small>${escapeHtml(note)}</small></p>`;
   const own = fields.filter((field) => field.machine === machine.number);
   const rows = own.map((field) => variableHtml(field, line, sinceLine)).join("");
   const remark = note || (rows ? "" : "None at this moment: the machine is off, or has not started yet.");
-  return `<h2>Its variables <small>from its memory; click one for its history</small></h2>
+  return `<h2>Its variables <small>click one for its history</small></h2>
     ${remark && `<p><small>${escapeHtml(remark)}</small></p>`}<div class="variables">${rows}</div>`;
 }
 

@@ -19,6 +19,8 @@ def secrets_in(site: Site) -> Iterator[str]:
     bugs = {path.stem for path in ROOT.glob("tests/*/known_bugs/*") if path.suffix in (".bug", ".patch")}
     texts = {path: unpacked(text) for path, text in site.files.items()}
     for path, text in sorted(texts.items()):
+        if has_variables(text):
+            yield f"{path} has the variables of a solution."
         for test in site.hidden_tests:
             if re.search(test.replace(".", r"(\.|_|, *)") + r"\b", text):
                 yield f"{path} names the hidden test {test}."
@@ -30,6 +32,11 @@ def secrets_in(site: Site) -> Iterator[str]:
         if line in everything:
             yield from (f"{path} has a line of the solution ({place})."
                         for path in sorted(lines) if any(line in own for own in lines[path]))
+
+
+def has_variables(text: str) -> bool:
+    """Looks for the row of a recording (sim/variables/README.md), also inside of a JSON string."""
+    return re.search(r'\[\\?"variables\\?", ?\\?"\{', text) is not None
 
 
 def unpacked(text: str) -> str:

@@ -8,6 +8,7 @@ string(REPLACE "kReadsWriteBack = false" "kReadsWriteBack = true" text "${text}"
 file(CONFIGURE OUTPUT mended_register.cc @ONLY CONTENT "@text@")
 raftlab_objects(example_test SOURCES ${example}/register_test.cc DEPS raftlab::linearizability raftlab::harness)
 raftlab_program(example_tests ${example}/register.cc example_test)
+target_compile_options(example_tests PRIVATE ${raftlab_variables_options})
 raftlab_program(mended_example_tests ${CMAKE_CURRENT_BINARY_DIR}/mended_register.cc example_test)
 target_include_directories(mended_example_tests PRIVATE ${example})
 set(example ${PROJECT_SOURCE_DIR}/examples/primary_backup)

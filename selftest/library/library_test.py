@@ -108,6 +108,14 @@ class InTree(Project):
         shutil.copy(BUILD / "selftest/library/counter_tests", self.work / "build")
         self.expect_report_of_walk(run)
 
+    def test_one_call_shows_the_variables(self) -> None:
+        if not (BUILD / "tests/libraftlab_variables.so").exists():
+            self.skipTest("this build has no libdw")
+        program = BUILD / "selftest/library/example_tests"
+        test = json.loads(self.type(program, "--list").splitlines()[0])["name"]
+        changes = self.type(program, "--replay", test, "--seed", "1", "--var", "version")
+        self.assertRegex(changes, r"on Offer #\d+ from n\d\n  copy_.version: 0 -> 1 ")
+
     def test_the_mended_example_passes(self) -> None:
         self.assertIn("PASSED  ] 1 test", self.type(BUILD / "selftest/library/mended_example_tests", "--seeds", SEEDS))
 

@@ -13,6 +13,11 @@ target_compile_options(zoo PRIVATE ${raftlab_variables_options})
 target_link_libraries(zoo PRIVATE zoo_runs local_host)
 add_dependencies(zoo raftlab_variables)
 raftlab_check(variables_zoo COMMAND ${here}/zoo_test.py $<TARGET_FILE:zoo>)
+set(python env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB_BUILD=${PROJECT_BINARY_DIR} python3 -B)
+if(NOT LAB_ON_PAXOS)
+  raftlab_check(variables_of_labs COMMAND ${python} ${here}/labs_test.py)
+endif()
+raftlab_check(variables_page NEEDS chromium COMMAND ${python} ${here}/page_test.py)
 
 # The other compiler, and DWARF 5. The check standard_with_conda has the zoo with conda-forge's compiler and libraries.
 add_custom_command(OUTPUT zoo_clang.o DEPENDS zoo.cc

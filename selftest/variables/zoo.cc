@@ -133,6 +133,9 @@ struct Zoo::Inner {
   Zoo* owner;
 };
 
+// The changes without a line are found at the end of a turn.
+void EndTurn() { sim::SleepFor(absl::Microseconds(1)); }
+
 // clang-format off
 void Zoo::ChangeScalars() {
   colour = kGreen;                           // => colour: kRed -> kGreen
@@ -177,14 +180,21 @@ void Zoo::ChangeTables() {
   unordered[5].b = 3;              // => unordered[5].b: 2 -> 3
   unordered.erase(5);              // => unordered[5]: removed {a: 1, b: 3}
   unordered_set.insert({10, 9});   // => unordered_set: {} -> {9, 10}
-  flat[1] = "one";                 // => flat[1]: added "one"
-  flat[2] = "two";                 // => flat[2]: added "two"
+  flat[1] = "one";                 // ~> flat[1]: added "one"
+  EndTurn();
+  flat[2] = "two";                 // ~> flat[2]: added "two"
+  EndTurn();
   flat[1] += "!";                  // => flat[1]: "one" -> "one!"
-  flat.erase(2);                   // => flat[2]: removed "two"
-  flat_set.insert(7);              // => flat_set: {} -> {7}
-  flat_set.insert({1, 2, 3, 4});   // => flat_set: {7} -> {1, 2, 3, 4, 7}
-  node["a"] = 1;                   // => node["a"]: added 1
-  node["b"] = 2;                   // => node["b"]: added 2
+  flat.erase(2);                   // ~> flat[2]: removed "two"
+  EndTurn();
+  flat_set.insert(7);              // ~> flat_set: {} -> {7}
+  EndTurn();
+  flat_set.insert({1, 2, 3, 4});   // ~> flat_set: {7} -> {1, 2, 3, 4, 7}
+  EndTurn();
+  node["a"] = 1;                   // ~> node["a"]: added 1
+  EndTurn();
+  node["b"] = 2;                   // ~> node["b"]: added 2
+  EndTurn();
 }
 
 void Zoo::ChangeHolders() {

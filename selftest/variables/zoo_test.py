@@ -69,6 +69,9 @@ class ZooTest(unittest.TestCase):
         self.assertRegex(self.replay("Crash", "--state", code=1), r"counter = 77 .*zoo\.cc:\d+ Play")
         self.assertRegex(self.replay("Hang", "--state", code=1), r"atomic = \d{3,} .*zoo\.cc:\d+ Play")
 
+    def test_a_report_names_the_replay_with_the_state(self):
+        self.assertRegex(self.replay("Crash", code=1), r"\n  your variables: (.* --seed 1) --state\n  replay: \1\n")
+
     def test_a_long_history_keeps_its_end(self):
         shown = self.replay("Many", "--var", "counter")
         self.assertIn("counter: 60000 -> 60001", shown[-1000:])

@@ -2,9 +2,9 @@
 //
 // The differences between two snapshots of an object.
 //
-// A **field** is a member that no container holds, at any depth: `persistent_.log.entries`. The state
+// A **field** is a member that no container holds, at any depth: `state_.log`. The state
 // of a machine is a list of fields. A **detail** describes a change for people, and its path may lead
-// into a container: `progress_[2].next_index`.
+// into a container: `followers_[2].next_index`.
 //
 // Internal: this header may change in any release.
 

@@ -2,6 +2,7 @@
 
 #include "sim/variables/history.h"
 
+#include <algorithm>
 #include <iterator>
 
 namespace sim::variables {
@@ -25,6 +26,11 @@ size_t BytesOfText(const Change& change) {
 void History::Add(Change change) {
   paths_.insert(change.field.name.path);
   nodes_.insert(change.context.node);
+  // A machine's clock runs ahead during a step, so a power cut may seem to come before the last write.
+  // But each splice builds on the one before, so a limit in time must not leave a gap.
+  Nanos& latest = latest_times_[change.context.node];
+  latest = std::max(latest, change.context.moment.at);
+  change.context.moment.at = latest;
   if (!Select(&change)) return;
   if (query_.kind == Query::Kind::kState) return Merge(std::move(change));
   recent_bytes_ += BytesOfText(change);

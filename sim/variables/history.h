@@ -10,6 +10,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -76,6 +77,7 @@ class History {
   size_t merged_count_ = 0;
   std::set<std::string> paths_;
   std::set<NodeId> nodes_;
+  std::map<NodeId, Nanos> latest_times_;
 };
 
 }  // namespace sim::variables

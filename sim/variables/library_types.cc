@@ -193,6 +193,7 @@ class LibraryClass {
 
     const Die inline_slot = Find(die_, {"soo_data"}).die;
     if (!inline_slot) return Kind::kSwissTable;
+    swiss.changes_without_hooks = true;
     const bool item_fits =
         type_.item->bytes <= inline_slot.Type().Bytes() && type_.item_alignment <= alignof(void*);
     swiss.has_inline_slot = swiss.has_nodes || item_fits;

@@ -14,7 +14,7 @@ std::string LowerCase(std::string text) {
   return text;
 }
 
-// "progress_[].next_index" for "progress_[2].next_index". Keys before `from` stay.
+// "followers_[].next_index" for "followers_[2].next_index". Keys before `from` stay.
 std::string WithoutKeys(std::string path, size_t from = 0) {
   for (size_t open = path.find('[', from); open != path.npos; open = path.find('[', open + 1))
     path.erase(open + 1, path.find(']', open) - open - 1);

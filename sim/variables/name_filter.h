@@ -19,8 +19,8 @@ class NameFilter {
  public:
   explicit NameFilter(const std::vector<std::string>& names);
 
-  // Without names, all paths match. A value also matches if one of its parts would: a new `progress_`
-  // changes each `progress_[].next_index`, and `progress_[2]`.
+  // Without names, all paths match. A value also matches if one of its parts would: a new `followers_`
+  // changes each `followers_[].next_index`, and `followers_[2]`.
   bool Matches(const std::string& path, const Type& type);
   // A name that nothing has matched so far, or "".
   std::string UnknownName() const;

@@ -120,7 +120,7 @@ class SnapshotRecorder final : public Recorder {
   }
 
   void CloseStatement() {
-    if (open_.has_value()) RecordChanges(open_->context);
+    if (open_.has_value()) RecordChanges(open_->context, Occasion::kAfterStatement);
     open_.reset();
   }
 
@@ -134,12 +134,12 @@ class SnapshotRecorder final : public Recorder {
     return is_any_stale;
   }
 
-  void RecordChanges(const Context& context) {
+  void RecordChanges(const Context& context, Occasion occasion = Occasion::kAfterTurn) {
     std::vector<Root>& roots = roots_[context.node];
     std::vector<Object> objects;
     for (const Root& root : roots) objects.push_back(root.object);
     for (Root& root : roots)
-      Replace(root, reader_.Snapshot(root.object, root.snapshot, objects), context);
+      Replace(root, reader_.Snapshot(root.object, root.snapshot, objects, occasion), context);
   }
 
   void Replace(Root& root, ValuePtr snapshot, const Context& context) {

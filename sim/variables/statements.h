@@ -18,11 +18,11 @@
 
 namespace sim::variables {
 
-// The student's lines on a stack, innermost first, such as "raft/log.cc:48 TruncateFrom". Equal lines
+// The student's lines on a stack, innermost first, such as "store.cc:48 Erase". Equal lines
 // have the same address.
 using Statement = std::vector<const std::string*>;
 
-// "raft/log.cc:48 TruncateFrom < raft/replication.cc:151 MergeEntries".
+// "store.cc:48 Erase < server.cc:151 Handle".
 std::string PlaceOf(const Statement& statement);
 
 class StatementFinder {

@@ -67,6 +67,7 @@ struct SwissLayout {
   int bits_below_size = 0;             // 0 in the versions in which the control bytes tell all
   bool has_inline_slot = false;        // a table for one item keeps it in place of its pointers
   bool has_nodes = false;              // a slot has a pointer to its item
+  bool changes_without_hooks = false;  // see Occasion in value_reader.h
 };
 
 struct Type {

@@ -20,10 +20,6 @@ bool Overlaps(const Source& source, Address address, size_t bytes) {
   return address < source.address + source.bytes.size() && source.address < address + bytes;
 }
 
-bool HasChanged(const Source& source) {
-  return CheckedMemory::View(source.address, source.bytes.size()) != source.bytes;
-}
-
 std::string TextOfPart(const Value& whole, size_t index, size_t most_chars) {
   const Value& part = *whole.parts[index];
   if (whole.type->is_map && !part.is_leaf())
@@ -42,8 +38,7 @@ Value::~Value() {
 }
 
 void Value::MarkStale() {
-  for (Value* value = this; value != nullptr && !value->is_stale; value = value->parent)
-    value->is_stale = true;
+  for (Value* value = this; value != nullptr; value = value->parent) value->is_stale = true;
 }
 
 void ValueIndex::Add(Value* value) {
@@ -80,7 +75,9 @@ const std::vector<Value*>& ValueIndex::Overlapping(Address address, size_t bytes
 }
 
 void Audit(Value& value, size_t most_items) {
-  if (HasChanged(value.header) || HasChanged(value.buffer)) value.MarkStale();
+  const bool has_changed = value.header.HasChanged() || value.buffer.HasChanged();
+  // A snapshot may have put off a stale value (value_reader.h), and its new parents do not know that.
+  if (has_changed || value.is_stale) value.MarkStale();
   if (value.parts.size() > most_items && value.type->is_container()) return;
   for (const ValuePtr& part : value.parts) Audit(*part, most_items);
 }

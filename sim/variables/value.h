@@ -20,6 +20,8 @@ namespace sim::variables {
 
 // Some bytes of the student's memory, as they were when a value was read.
 struct Source {
+  bool HasChanged() const { return CheckedMemory::View(address, bytes.size()) != bytes; }
+
   Address address = 0;
   std::string bytes;
 };

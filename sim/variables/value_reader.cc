@@ -54,7 +54,9 @@ void SortByKey(Value* table) {
 
 }  // namespace
 
-ValuePtr ValueReader::Snapshot(Object object, const ValuePtr& old, std::vector<Object> roots) {
+ValuePtr ValueReader::Snapshot(Object object, const ValuePtr& old, std::vector<Object> roots,
+                               Occasion occasion) {
+  occasion_ = occasion;
   shown_ = std::move(roots);
   values_left_ = kMostNewValues;
   if (object.type->is_polymorphic) object = MostDerived(object);
@@ -69,6 +71,9 @@ ValuePtr ValueReader::Read(const Member& member, Address owner, const ValuePtr& 
   const bool is_same_address = old != nullptr && old->address == address;
   const bool is_same_object = is_same_address && old->type == &type;
   if (is_same_object && !old->is_stale) return old;
+  if (is_same_object && occasion_ == Occasion::kAfterStatement) {
+    if (type.swiss.changes_without_hooks && old->header.HasChanged()) return old;
+  }
 
   ValuePtr value = std::make_shared<Value>(&type, address);
   if (depth_ == kDeepestValue || --values_left_ < 0) {

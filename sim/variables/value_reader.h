@@ -23,6 +23,10 @@ struct Object {
   Address address = 0;
 };
 
+// Newer versions of Abseil insert and erase in their compiled library, which has no hooks. At the first
+// hook of a statement, such a table may be half changed already. So it is read when the turn has ended.
+enum class Occasion { kAfterStatement, kAfterTurn };
+
 class ValueReader {
  public:
   ValueReader(TypeTable& types, ValueIndex& index, RunFacts& run)
@@ -30,7 +34,8 @@ class ValueReader {
 
   // `old` is the last snapshot of the object, or null. Pointers into `roots` are not followed, because
   // those objects are shown anyway.
-  ValuePtr Snapshot(Object object, const ValuePtr& old, std::vector<Object> roots);
+  ValuePtr Snapshot(Object object, const ValuePtr& old, std::vector<Object> roots,
+                    Occasion occasion);
 
  private:
   // In all these functions, `old` is the earlier value at the same place, or null.
@@ -56,6 +61,7 @@ class ValueReader {
 
   // The state of the current snapshot.
   std::vector<Object> shown_;  // the roots, and the targets of the pointers that lead to this value
+  Occasion occasion_ = Occasion::kAfterTurn;
   int depth_ = 0;
   int borrowed_depth_ = 0;  // the number of these pointers that do not own their target
   int values_left_ = 0;

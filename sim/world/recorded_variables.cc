@@ -96,7 +96,10 @@ Answer FinishRecorder() {
 }  // namespace
 
 void SetQuery(Query query) {
-  if (g_setup == nullptr) g_setup = new Setup{.plugin = LoadPlugin()};
+  if (g_setup == nullptr) {
+    g_setup = new Setup;
+    g_setup->plugin = LoadPlugin();
+  }
   g_setup->query = std::move(query);
 }
 
