@@ -184,7 +184,7 @@ void Zoo::ChangeTables() {
   EndTurn();
   flat[2] = "two";                 // ~> flat[2]: added "two"
   EndTurn();
-  flat[1] += "!";                  // => flat[1]: "one" -> "one!"
+  flat[1] += "!";                  // ~> flat[1]: "one" -> "one!"
   flat.erase(2);                   // ~> flat[2]: removed "two"
   EndTurn();
   flat_set.insert(7);              // ~> flat_set: {} -> {7}
