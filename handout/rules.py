@@ -15,6 +15,7 @@ from handout.labs import ROOT, Lab, load_labs
 from handout.problem import Problem
 
 HEADING = "## Rules of the tests\n"
+QUESTIONS = "## Three questions\n"
 
 _TEXT = r'(?:"[^"\\]*"\s*)+'
 _ROW = re.compile(rf"""(?P<type>Rule|Conduct|OwnWork) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
@@ -125,9 +126,10 @@ def section(tables: Tables, lab: Lab, stage: str) -> str:
 
 
 def with_section(page: str, new: str) -> str:
-    """Puts the section at the end of the page, in place of its old version. All other text stays."""
+    """Replaces the section, and puts it at the end of the page, but before the closing questions. Other text stays."""
     page = re.sub(rf"^{HEADING}.*?(?=^## |\Z)", "", page, flags=re.MULTILINE | re.DOTALL)
-    return page.rstrip("\n") + "\n\n" + new
+    body, heading, questions = page.partition("\n" + QUESTIONS)
+    return body.rstrip("\n") + "\n\n" + new + heading + questions
 
 
 def stale_pages(root: Path = ROOT) -> dict[Path, str]:
