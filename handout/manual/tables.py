@@ -14,7 +14,6 @@ from handout.manual.commands import commands_text
 from handout.manual.contents import CONTENTS
 from handout.manual.runs import MARKED, public_tests
 from handout.problem import Problem
-from handout.rules import load_tables
 
 _TABLE = re.compile(r"(<!-- table: (\w+) -->).*?(<!-- end -->)", re.DOTALL)
 
@@ -48,7 +47,7 @@ class Tables:
 
     def _table(self, found: re.Match[str]) -> str:
         makers = {"commands": lambda: commands_text(ROOT), "labs": self._lab_rows, "pages": _page_rows,
-                  "stages": self._stage_rows, "rules": self._rule_names, "bugs": _number_of_bugs, "report": _short_report}
+                  "stages": self._stage_rows, "bugs": _number_of_bugs, "report": _short_report}
         if found[2] not in makers:
             raise Problem(f"no table is called {found[2]}; there are {', '.join(makers)}.")
         return found[1] + makers[found[2]]() + found[3]
@@ -66,13 +65,6 @@ class Tables:
             f"[{stage}](../handout/pages/{stage}.md) | {lab.title(stage)} | {self.lines_of(stage)} | "
             f"{len(self._tests(stage))} | {', '.join(lab.needs_of(stage)) or 'nothing'}"
             for lab in self._labs for stage in lab.stages])
-
-    def _rule_names(self) -> str:
-        tables = load_tables()
-        stages = ["all", *(stage for lab in self._labs for stage in lab.stages)]
-        return _table("stage | id | name in C++", [
-            f"{stage if stage == 'all' else f'[{stage}](../handout/pages/{stage}.md#rules-of-the-tests)'} | {rule.id} | `{rule.name}`"
-            for stage in stages for rule in tables.of_stage(stage)])
 
 
 def _table(head: str, rows: list[str]) -> str:
