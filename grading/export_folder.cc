@@ -81,7 +81,7 @@ absl::Status ExportFolder(const ExportOptions& options, const Site& site, const 
   if (options.anonymous) return ExportAnonymous(options, term->grades);
   if (!options.out.empty() || !options.submission.empty()) {
     return absl::InvalidArgumentError(
-        "all writes every file of the folder anew: leave out --out and --submission.");
+        "all rewrites every file of the folder: leave out --out and --submission.");
   }
   absl::Status status = RememberCourse(site, options.out_dir);
   if (status.ok()) status = ConvertStore(options.out_dir, store);

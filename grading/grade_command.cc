@@ -263,7 +263,7 @@ int SavePlan(const GradeOptions& options, const GradingPlan& plan,
   const absl::Status status = WriteParts(options, plan, submissions);
   if (!status.ok()) return Complain(status);
   Print(absl::StrCat(
-      submissions.size(), " parts. Grade all of them, with one of these lines:\n",
+      Plural(std::ssize(submissions), "part"), ". Grade with one of these lines:\n",
       "  grading/cluster/slurm.sh ", options.out, "\n", "  grading/cluster/parallel.sh ",
       options.out, "\n", "  ./lab grade --part K --out ", options.out, "    for each K from 1 to ",
       submissions.size(), ", and then ./lab grade --merge --out ", options.out, "\n"));

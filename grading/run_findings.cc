@@ -92,7 +92,8 @@ void AddOpenPoints(const ScoreSheet& sheet, const Results& results,
         findings->push_back(
             {Finding::Severity::kWarning, "open-points",
              absl::StrCat(score->test, " leaves ", score->weight,
-                          " points open, since most of its runs say nothing; in the first, ",
+                          score->weight == 1 ? " point" : " points",
+                          " open, since most of its runs say nothing; in the first, ",
                           WhyLeftOut(result), ". Decide whether the submission has earned them.")});
       } else if (faults > 0) {
         findings->push_back(

@@ -118,10 +118,10 @@ class Endpoint {
     for (const auto& [name, handler] : handlers_) known.push_back(name);
     sim::Failure failure = sim::FailureOf(
         sim::run_rules::kInterface,
-        absl::StrFormat(
-            "node %d was called as \"%s\", and answers only to: %s. Each method needs a "
-            "Handle(), and its service a Serve(), when the server is built",
-            machine_->id(), method, known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
+        absl::StrFormat("n%d was called as \"%s\", and answers only to: %s. Each method needs a "
+                        "Handle(), and its service a Serve(), when the server is built",
+                        machine_->id(), method,
+                        known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
     failure.diagnosis = {
         .step =
             "The constructor that builds this service: its names, and a Handle() for each "

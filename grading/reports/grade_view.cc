@@ -338,7 +338,7 @@ std::string BuildText(const Grade& grade, size_t most) {
     if (grade.build.cpu_seconds == 0 && !grade.build.ok) {
       return "A file is missing, so nothing was built.\n";
     }
-    return grade.build.ok ? "" : "The build failed without a word.\n";
+    return grade.build.ok ? "" : "The build failed without any output.\n";
   }
   return CutText(PlainText(grade.build.output), most);
 }

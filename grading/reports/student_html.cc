@@ -240,7 +240,7 @@ std::string Mistake(const Grade& grade, const Cause& cause, std::set<std::string
       Badge(VerdictName(run.verdict)),
       run.rule.id.empty() ? "" : " " + Element("code", "", run.rule.id), " in ",
       Plural(static_cast<int64_t>(cause.tests.size()), "test"),
-      cost > 0 ? absl::StrCat("; it costs ", Number(cost), " points") : "",
+      cost > 0 ? absl::StrCat("; it costs ", Number(cost), cost == 1 ? " point" : " points") : "",
       costs.size() > 1 ? absl::StrCat(" (", absl::StrJoin(costs, ", "), ")") : "", "</p>\n",
       rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n",
       ReplayLines(grade, run), Report(run), "<details", cause.tests.size() > 3 ? "" : " open",

@@ -103,7 +103,7 @@ class History {
     status_.Update(shallow.status());
     if (!shallow.ok() || !shallow->output.starts_with("true")) return;
     Doubt("doubtful-date",
-          "The history of the repository is cut, so a punctual commit may be missing. Clone it "
+          "The history of the repository is cut, so an on-time commit may be missing. Clone it "
           "without --depth.");
   }
 

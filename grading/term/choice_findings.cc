@@ -144,7 +144,7 @@ std::optional<Notice> ExplainTime(const Rated& chosen, std::optional<UnixTime> d
   if (!chosen.time) {
     return Notice{
         kNote, kNoTime, "",
-        absl::StrCat("The time of the submission is unknown, so ", stage, " counts as punctual.")};
+        absl::StrCat("The time of the submission is unknown, so ", stage, " counts as on time.")};
   }
   const int64_t days = std::abs(*chosen.time - *deadline) / (int64_t{24} * 60 * 60);
   if (days < kImplausibleDays) return std::nullopt;

@@ -158,7 +158,7 @@ void RemarkOnTimes(const std::string& stage, const Entrants& entrants, Remarks* 
     if (names.empty()) return;
     remarks->push_back(absl::StrCat(stage, " has a deadline, but the time is missing for ",
                                     Plural(std::ssize(names), "submission"), ": ", SomeOf(names, 5),
-                                    ". Without a time, a submission is punctual. ", more));
+                                    ". Without a time, a submission is on time. ", more));
   };
   remark(of_canvas, "Canvas gives no times, and has not marked these as late.");
   remark(others, absl::StrCat("Grade again and name Moodle's grading worksheet after the download, "

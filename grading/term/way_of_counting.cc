@@ -16,7 +16,7 @@ absl::Status CheckWay(const std::string& asked, const std::string& of_course) {
   if (asked.empty()) return absl::OkStatus();
   if (!ParseWay(asked)) {
     return absl::InvalidArgumentError(
-        absl::StrCat("--counting ", asked, ": the ways are by-share, by-mistake and strict."));
+        absl::StrCat("--counting ", asked, ": the policies are by-share, by-mistake and strict."));
   }
   if (of_course.empty() || asked == of_course) return absl::OkStatus();
   return absl::InvalidArgumentError(
@@ -66,7 +66,7 @@ void RemarkOnMixedCounting(ClassGrades* grades) {
     if (others.empty()) continue;
     grades->remarks.push_back(absl::StrCat(
         counting.stage, " has the counting ", WayName(counting.way), ", but ", SomeOf(others, 5),
-        " got points in another way. Grade these submissions again."));
+        " got points by another scoring policy. Grade these submissions again."));
   }
 }
 

@@ -71,7 +71,7 @@ TEST(Contract, AnUnknownMethodListsTheKnownOnes) {
   const RunResult result = RunClient([] { ClientEnd(1).Call<int64_t>("Echo.Thrice", int64_t{1}); });
   EXPECT_EQ(sim::VerdictName(result.verdict), "contract");
   EXPECT_THAT(result.message,
-              HasSubstr("node 1 was called as \"Echo.Thrice\", and answers only to: Echo.Length, "
+              HasSubstr("n1 was called as \"Echo.Thrice\", and answers only to: Echo.Length, "
                         "Echo.Slow, Echo.Text, Echo.Twice, Echo.Zeros"));
   EXPECT_THAT(result.diagnosis.step, HasSubstr("The constructor that builds this service"));
 }
@@ -96,7 +96,7 @@ TEST(Contract, AServerThatDoesNotExistIsNamed) {
     const RunResult result = RunClient([server] { Twice(server, 1); });
     EXPECT_EQ(sim::VerdictName(result.verdict), "contract");
     EXPECT_THAT(result.message,
-                EndsWith(absl::StrCat("node 0 called node ", server, "; there are nodes 0 to 1")));
+                EndsWith(absl::StrCat("n0 called n", server, "; there are nodes n0 to n1")));
   }
   EXPECT_THAT(RunClient([] { Twice(0x5a5a5a5a, 1); }).message, HasSubstr("by reference"));
   EXPECT_THAT(RunClient([] { Twice(static_cast<int>(0xa5a5a5a5), 1); }).message,

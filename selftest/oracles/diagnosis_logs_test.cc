@@ -72,7 +72,7 @@ TEST_F(Logs, AFollowerGetsNothing) {
 TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
   CommitWithoutN2();
   Beat(calm_, {});
-  EXPECT_THAT(Told(), HasSubstr("=> The making of an AppendEntries on n0"));
+  EXPECT_THAT(Told(), HasSubstr("=> The code that builds an AppendEntries on n0"));
   digest_.Compacted(0, 4);
   EXPECT_THAT(Told(), HasSubstr("=> The choice between InstallSnapshot and AppendEntries on n0"));
   Install(2, 4, labrpc::Call::State::kRequestSent);

@@ -129,7 +129,7 @@ expect 2 'there is no command tset; the nearest is test.' tset
 expect 2 'test has no option --sedes; the nearest is --seeds;' test --sedes 3
 expect 2 'no strategy is called fiffo; the nearest is fifo.' test --strategy fiffo
 expect 2 '--seeds needs a value; `./lab test --help` shows all.' test --seeds
-expect 2 'b is a word too many' replay a b
+expect 2 'b is an unexpected argument' replay a b
 expect 2 'begin with a command' --verbose
 expect 2 '--seed abc: a seed is a whole number' test 2A --seed abc
 expect 2 'a seed is a whole number' test 2A --seed -1

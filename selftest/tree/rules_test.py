@@ -13,7 +13,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from handout.labs import ROOT, load_labs  # noqa: E402
 from handout.problem import Problem  # noqa: E402
-from handout.rules import HEADING, load_tables, stale_pages  # noqa: E402
+from handout.rules import HEADING, QUESTIONS, load_tables, stale_pages  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 
 TABLES = load_tables()
@@ -119,12 +119,13 @@ class GeneratorTest(unittest.TestCase):
         self.add('"a.b", kBudget, "2C", "a book", "{2}, {1} " "and {0}.", {absl::Seconds(5), absl::Microseconds(33\'333), 1\'234\'567}')
         (page, text), = stale_pages(self.root).items()
         self.assertEqual(page.name, "2C.md")
-        self.assertTrue(text.endswith("| a.b | 1,234,567, 33.333 ms and 5 s. | budget | outcome | a book |\n"))
+        self.assertIn("| a.b | 1,234,567, 33.333 ms and 5 s. | budget | outcome | a book |\n\n" + QUESTIONS, text)
 
     def test_an_edited_list_is_mended_and_other_text_stays(self):
         page = self.root / "handout/pages/2B.md"
         right = page.read_text()
-        page.write_text(right.replace("| raft.agreement |", "| raft.other |") + "\n## Our course\n\nWords.\n")
+        edited = right.replace("| raft.agreement |", "| raft.other |")
+        page.write_text(edited.replace(QUESTIONS, "## Our course\n\nWords.\n\n" + QUESTIONS))
         self.assertEqual(stale_pages(self.root), {page: right.replace(HEADING, "## Our course\n\nWords.\n\n" + HEADING)})
 
     def test_a_wrong_row_gets_a_sentence(self):

@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "tests/cluster/shown.h"
 #include "tests/cluster/waits.h"
+#include "tests/harness/plural.h"
 
 namespace tests {
 namespace {
@@ -22,8 +23,6 @@ using Entries = CallJournal::Entries;
 // A step is missing if it has not happened for this long. No usual timeout or pause is longer.
 constexpr sim::Nanos kLongSilence = 2'000'000'000;
 constexpr sim::Nanos kRecent = 5'000'000'000;
-
-std::string Times(size_t count) { return count == 1 ? "once" : absl::StrCat(count, " times"); }
 
 std::string NameOf(const CallJournal& journal, sim::NodeId node) {
   return journal.world().evidence().NameOf(node);

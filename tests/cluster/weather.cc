@@ -83,7 +83,7 @@ Forecast DrawForecast(sim::World& world, const Climate& climate) {
   if (climate.partitions && exists()) {
     forecast.partitions = MillisBetween(chance, 500, 2000, "partition-period");
   }
-  const std::string text = "weather: " + forecast.ToString();
+  const std::string text = "fault plan: " + forecast.ToString();
   sim::Log(sim::Topic::kTest, "%s", text);
   world.notes().push_back(text);
   return forecast;

@@ -17,6 +17,7 @@
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/tree_text.h"
+#include "tests/harness/plural.h"
 
 namespace tests {
 namespace {
@@ -84,8 +85,9 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   }
   if (reply->answers.size() != operations.size()) {
     Fail(coord_rules::kClerkCalls,
-         absl::StrFormat("client %d's clerk returned %d answers for %d operations: %s", client,
-                         reply->answers.size(), operations.size(), CallsText(operations)),
+         absl::StrFormat("client %d's clerk returned %s for %s: %s", client,
+                         Counted(reply->answers.size(), "answer"),
+                         Counted(operations.size(), "operation"), CallsText(operations)),
          coord_diagnosis::OfCall(index));
   }
   TreeCall& call = calls_[index];

@@ -54,7 +54,7 @@ constexpr char kHelp[] = R"(Runs tests in a simulated world. The same seed gives
       --state [T]            all fields at this time, or at the end of the run
       --check-determinism    the first event that depends on more than the seed
   --explain TEST --seed S    a shorter run with the same failure, and its story; also with --html FILE
-  --search TESTS             all runs of the tests' sweeps with one deviation, and then with two;
+  --search TESTS             tries each injected fault (deviation) of the tests' sweeps, then each pair;
                              also with --seed S, --seconds N, --deviations N and --html FILE
 )";
 

@@ -22,6 +22,7 @@
 #include "sim/world/processor.h"
 #include "sim/world/run.h"
 #include "tests/harness/picture.h"
+#include "tests/harness/plural.h"
 #include "tests/harness/registry.h"
 #include "tests/harness/runner.h"
 
@@ -43,15 +44,6 @@ struct Trial {
 };
 
 volatile sig_atomic_t g_search_is_stopped = 0;
-
-// "1 run", "16,200 runs".
-std::string Counted(size_t count, const char* noun) {
-  std::string digits = absl::StrCat(count);
-  for (auto place = std::ssize(digits) - 3; place > 0; place -= 3) {
-    digits.insert(static_cast<size_t>(place), ",");
-  }
-  return absl::StrCat(digits, " ", noun, count == 1 ? "" : "s");
-}
 
 // The last number of a request counts the passes of its point.
 uint64_t CountOfPoint(const Trial& trial) {

@@ -10,6 +10,7 @@
 #include "labgob/labgob.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
+#include "tests/harness/plural.h"
 #include "tests/mapreduce/job_oracle.h"
 
 namespace tests {
@@ -108,8 +109,9 @@ void JobHost::Read(const Open& open) {
     for (const auto& [other, file] : open.job->files) {
       if (other.starts_with(name)) answer.names.push_back(other);
     }
-    Log(open, sim::Topic::kDisk,
-        [&] { return absl::StrFormat("lists %s: %d files", InQuotes(name), answer.names.size()); });
+    Log(open, sim::Topic::kDisk, [&] {
+      return absl::StrFormat("lists %s: %s", InQuotes(name), Counted(answer.names.size(), "file"));
+    });
   } else {
     const SharedFile* const file = open.job->Find(name);
     if (file != nullptr) answer = {.is_found = true, .text = file->text};
@@ -199,7 +201,7 @@ void JobHost::EndCall(const Open& open, Attempt* attempt) {
   Log(open, sim::Topic::kCmnd, [&] {
     return attempt->task.Name() +
            (attempt->task.kind == Task::kMap
-                ? absl::StrCat(": Map returns ", answer.pairs.size(), " pairs")
+                ? absl::StrCat(": Map returns ", Counted(answer.pairs.size(), "pair"))
                 : ": Reduce returns " + InQuotes(answer.text));
   });
   if (--attempt->calls_left == 0) open.machine().read.clear();

@@ -13,6 +13,7 @@
 #include "raft/members.h"
 #include "sim/failure.h"
 #include "sim/world/excuses.h"
+#include "tests/harness/plural.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -77,7 +78,7 @@ void ApplyOracle::CheckPlace(const ApplyMsg& msg, const Place& place) const {
   failure.lines = {MomentNow(sim::World::Current(), 0).line};
   if (is_change) {
     failure.diagnosis.step =
-        "The index that ChangeMembers() or ReplaceVoters() returns. Then the making of an "
+        "The index that ChangeMembers() or ReplaceVoters() returns. Then the code that builds an "
         "ApplyMsg: a members entry is applied as kNoop.";
   }
   sim::Fail(std::move(failure));
@@ -219,10 +220,11 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
   if (++command.committed <= command.given) return;
   ReportBreach(
       raft_rules::kGivenCommands, {},
-      absl::StrFormat("n%d applied %s (term %d) at index %d: the log up to there has it %d times, "
-                      "but it was given to Start() only %d times. A leader appends a command once "
+      absl::StrFormat("n%d applied %s (term %d) at index %d: the log up to there has it %s, "
+                      "but it was given to Start() only %s. A leader appends a command once "
                       "(Figure 2, Rules for Leaders, rule 2)",
-                      node, Shown(msg), msg.term, msg.index, command.committed, command.given));
+                      node, Shown(msg), msg.term, msg.index, Times(command.committed),
+                      Times(command.given)));
 }
 
 std::optional<raft::Members> ApplyOracle::LatestMembers() const {

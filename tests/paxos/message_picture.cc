@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "paxos/log_messages.h"
 #include "paxos/messages.h"
+#include "tests/harness/plural.h"
 #include "tests/paxos/paxos_oracle.h"
 
 namespace tests {
@@ -82,7 +83,7 @@ void RecordReply(viewer::Recording& recording, const Call& call) {
                   !reply.ok ? "no"
                   : reply.accepted.empty()
                       ? "yes"
-                      : absl::StrFormat("yes, with %d proposals", reply.accepted.size()));
+                      : "yes, with " + Counted(reply.accepted.size(), "proposal"));
     if (!reply.ok) return;
     recording.Changed(call.to, viewer::Change::kVote, "promises ballot " + Shown(args.ballot));
   } else if (call.method == "PaxosLog.Accept") {

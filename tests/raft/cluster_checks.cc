@@ -13,6 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "tests/harness/plural.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 
@@ -181,8 +182,9 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
   const bool never_replicates = has_followers && !indices.empty() && !has_sent_entry_;
   sim::Failure failure = sim::FailureOf(
       never_replicates ? raft_rules::kSendsEntries : raft_rules::kAgreement,
-      absl::StrFormat("no agreement on %s after %.1f s: wanted %d servers to apply it, got %s. %s",
-                      Shown(command), absl::ToDoubleSeconds(waited), agreement.expected,
+      absl::StrFormat("no agreement on %s after %.1f s: wanted %s to apply it, got %s. %s",
+                      Shown(command), absl::ToDoubleSeconds(waited),
+                      Counted(agreement.expected, "server"),
                       have.empty() ? "none" : absl::StrJoin(have, ", "),
                       indices.empty() ? "No connected server accepted it"
                                       : absl::StrCat("Start() returned index ", indices.back())));
@@ -214,8 +216,8 @@ std::optional<std::string> Cluster::AwaitApplied(int64_t index, int servers, int
   const int count = CountApplied(index, &command);
   if (count < servers) {
     Fail(raft_rules::kCatchUp,
-         absl::StrFormat("only %d servers have applied index %d after %s; wanted %d", count, index,
-                         raft_rules::kCatchUp.Shown(), servers));
+         absl::StrFormat("only %s had applied index %d after %s; wanted %d",
+                         Counted(count, "server"), index, raft_rules::kCatchUp.Shown(), servers));
   }
   return command;
 }
@@ -232,9 +234,9 @@ void Cluster::CheckRpcBudget() {
   FailUnlessExcused(
       rule,
       absl::StrFormat(
-          "%d RPCs in %.1f s of virtual time for %d commands; more than %d means that "
+          "%d RPCs in %.1f s of virtual time for %s; more than %d means that "
           "something calls in a loop without a pause (the lab asks for tens of RPCs a second)",
-          network().rpcs(), Seconds(world().now()), starts_, allowed));
+          network().rpcs(), Seconds(world().now()), Counted(starts_, "command"), allowed));
 }
 
 bool Cluster::HasSavedSnapshot() {

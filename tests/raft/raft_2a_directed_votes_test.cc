@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/harness/plural.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -213,9 +214,9 @@ LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is no majority") {
           cluster.Fail(
               raft_rules::kMajorityVote,
               absl::StrFormat("n%d leads term %d of five servers, but only n%d has ever voted for "
-                              "it (%d times in all). A majority is a number of servers, not of "
+                              "it (%s in all). A majority is a number of servers, not of "
                               "replies: count each voter once in each term (section 5.2)",
-                              candidate, state->term, voter, votes));
+                              candidate, state->term, voter, Times(votes)));
         }
         SleepMillis(9);
         return votes >= kVotes;

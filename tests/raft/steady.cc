@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "tests/harness/plural.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -65,10 +66,10 @@ void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int s
     const int applied = cluster.CountApplied(started->index);
     if (applied >= servers) continue;
     cluster.Fail(raft_rules::kSteadyLeader,
-                 absl::StrFormat("n%d accepted a command at index %d, and %s later only %d servers "
-                                 "have applied it; %d servers reach the leader",
+                 absl::StrFormat("n%d accepted a command at index %d, and %s later only %s "
+                                 "had applied it; %d servers reach the leader",
                                  reign.leader, started->index, raft_rules::kSteadyLeader.Shown(),
-                                 applied, servers));
+                                 Counted(applied, "server"), servers));
   }
 }
 

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
 #include "sim/world/excuses.h"
+#include "tests/harness/plural.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -91,9 +92,8 @@ std::optional<std::string> FindWrongMoves(const Config& before, const Config& af
     return absl::StrFormat("a Query returned %s, in place of the one before %s", Shown(before),
                            Shown(after));
   }
-  return absl::StrFormat(
-      "%d shards moved, and %d would do: move as few shards as possible; from %s to %s", moved,
-      fewest, Shown(before), Shown(after));
+  return absl::StrFormat("%s moved, and %d would do: move as few shards as possible; from %s to %s",
+                         Counted(moved, "shard"), fewest, Shown(before), Shown(after));
 }
 
 const sim::Rule& RuleOfWrongDivision(const Config& config) {
@@ -110,8 +110,8 @@ void ConfigOracle::Compare(const Config& config, const std::string& from) {
                       "seen, and never changes",
                       from, Shown(config), it->second.from, Shown(it->second.config)));
   failure.diagnosis.step =
-      "The making of a new configuration: it gets the next number, and all servers must divide "
-      "the shards in the same way. Then the answer to a Query. Also "
+      "The code that builds a new configuration: it gets the next number, and all servers must "
+      "divide the shards in the same way. Then the answer to a Query. Also "
       "check that each server executes each entry.";
   sim::Fail(std::move(failure));
 }

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "sim/rules.h"
+#include "tests/harness/plural.h"
 #include "tests/raft/wire.h"
 #include "tests/shardkv/control_picture.h"
 #include "tests/shardkv/rules.h"
@@ -272,9 +273,9 @@ void ShardCluster::CheckLastMove(const Config& config) {
 void ShardCluster::CheckNumber(const Config& config) {
   if (config.number >= 0 && config.number <= owners_.changes()) return;
   Fail(shardkv_rules::kChangeOnce,
-       absl::StrFormat("a Query returned configuration %d, but %d changes were asked for: each "
+       absl::StrFormat("a Query returned configuration %d, but the test asked for %s: each "
                        "change makes one configuration; %s",
-                       config.number, owners_.changes(), Shown(config)));
+                       config.number, Counted(owners_.changes(), "change"), Shown(config)));
 }
 
 std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args) {

@@ -54,7 +54,7 @@ void ShardCluster::SetLinks(const std::vector<int>& nodes, const std::vector<int
 }
 
 void ShardCluster::SetLinks(int group, int other, bool up) {
-  sim::Log(sim::Topic::kTest, "%s groups %d and %d", up ? "mend the links between" : "cut off",
+  sim::Log(sim::Topic::kTest, "%s groups %d and %d", up ? "restore the links between" : "cut off",
            GidOf(group), GidOf(other));
   SetLinks(NodesOf(group), NodesOf(other), up);
 }

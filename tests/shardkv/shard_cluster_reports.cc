@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/cluster/shown.h"
+#include "tests/harness/plural.h"
 #include "tests/shardkv/control_picture.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -21,7 +22,8 @@ void ShardCluster::AddAdoptions(sim::Diagnosis* diagnosis) const {
     GroupHistory::Event& known = newest[past_.PartyOf(event.node)];
     if (event.number > known.number) known = event;
   }
-  std::string sentence = absl::StrFormat("The test has asked for %d changes.", changes_.size());
+  std::string sentence =
+      absl::StrFormat("The test has asked for %s.", Counted(changes_.size(), "change"));
   for (const auto& [group, event] : newest) {
     if (event.number == 0) continue;
     absl::StrAppendFormat(&sentence, " Group %d (from n%d on) has reported configuration %d at %s.",

@@ -16,6 +16,7 @@
 #include "sim/rules.h"
 #include "sim/world/overtime.h"
 #include "tests/cluster/history_picture.h"
+#include "tests/harness/plural.h"
 #include "tests/kvraft/rules.h"
 #include "tests/shardkv/rules.h"
 
@@ -131,16 +132,15 @@ void Transactions::CheckShape(size_t number, const Outcome& outcome) {
                           steps[static_cast<size_t>(place)].kind == TransactionStep::Kind::kCheck;
     if (is_check && outcome.seen.size() == 1) return;
     fail(
-        absl::StrFormat("client %d's transaction %s was refused by step %d with %d texts; it must "
-                        "name a kCheck, and the one text that the key has",
-                        operation.client, call, place, outcome.seen.size()));
+        absl::StrFormat("client %d's transaction %s was refused by step %d with %s; it must "
+                        "name a kCheck, and the one value that the key has",
+                        operation.client, call, place, Counted(outcome.seen.size(), "value")));
   }
   const auto gets = std::ranges::count(steps, TransactionStep::Kind::kGet, &TransactionStep::kind);
   if (std::ssize(outcome.seen) == gets) return;
-  fail(
-      absl::StrFormat("client %d's transaction %s has returned %d texts, but it has %d kGets; each "
-                      "of them sees one text",
-                      operation.client, call, outcome.seen.size(), gets));
+  fail(absl::StrFormat(
+      "client %d's transaction %s has returned %s, but it has %s; each kGet sees one value",
+      operation.client, call, Counted(outcome.seen.size(), "value"), Counted(gets, "kGet")));
 }
 
 std::optional<Outcome> Transactions::Try(int client, const Steps& steps) {

@@ -75,7 +75,7 @@ def parse(row: Command, words: Sequence[str]) -> CommandLine:
     # Only a program knows whether one of its options takes several words.
     is_checked_later = bool(row.program or row.module or row.script or after_dashes)
     if surplus and not is_checked_later:
-        raise _mistake(row, f"{surplus[0]} is a word too many")
+        raise _mistake(row, f"{surplus[0]} is an unexpected argument")
     return CommandLine(row, list(words), values)
 
 

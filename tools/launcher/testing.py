@@ -75,4 +75,4 @@ def _look_for_memory_error(workspace: Workspace, run: list[str]) -> None:
     # The report begins with its verdict, after the log.
     found = re.search(r"^[a-z-]*: .*", (build / "report.txt").read_text("utf-8", "replace"), re.MULTILINE | re.DOTALL)
     print(found[0] if found else "", end="", flush=True)
-    say("AddressSanitizer's own words are in build/asan/details.txt.")
+    say("AddressSanitizer's full report is in build/asan/details.txt.")

@@ -36,7 +36,7 @@ class Grades:
         except (OSError, ValueError, KeyError, TypeError) as error:
             raise Misuse(f"{folder} has no readable grades.json; name the folder that ./lab grade --out has written.") from error
         if not self.students or any(not re.fullmatch(r"[^./][^/]*", student.id) for student in self.students):
-            raise Misuse(f"{folder}/grades.json has no students, or a wrong one; ./lab export all {folder} writes it anew.")
+            raise Misuse(f"{folder}/grades.json has no students, or a wrong one; ./lab export all {folder} rewrites it.")
 
     def home_of(self, student: Student) -> Path:
         return self.folder / "submissions" / student.id

@@ -34,7 +34,7 @@ absl::Status OptionError(const CLI::App& command, const CLI::ParseError& error) 
   }
   const std::string word = rest.front().substr(0, rest.front().find('='));
   if (!word.starts_with('-')) {
-    return absl::InvalidArgumentError(absl::StrCat(word, " is a word too many", help));
+    return absl::InvalidArgumentError(absl::StrCat(word, " is an unexpected argument", help));
   }
   const std::string nearest = Nearest(word, OptionNames(command));
   return absl::InvalidArgumentError(

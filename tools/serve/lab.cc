@@ -68,7 +68,7 @@ void AddCommands(const Lab& lab, Server* server, Commands* commands) {
   commands->Add({"CUT server", "no message passes between this server and that one",
                  [server](const RequestPtr& request) { Cut(server, request); }});
   commands->Add(
-      {"HEAL", "mends the links that this server has cut", [server](const RequestPtr& request) {
+      {"HEAL", "restores the links that this server has cut", [server](const RequestPtr& request) {
          server->Heal();
          request->Reply(SimpleReply("OK"));
        }});

@@ -94,7 +94,7 @@ void Drawer::Add(const Event& event) {
       cut_[server].insert(event.peer);
       return Link(server, event.peer, false);
     case Kind::kHealed:
-      Line(server, "NETW", "its links are mended");
+      Line(server, "NETW", "its links are restored");
       for (const int other : std::exchange(cut_[server], {})) Link(server, other, true);
       return;
     case Kind::kSaved:

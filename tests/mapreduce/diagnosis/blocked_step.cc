@@ -48,8 +48,8 @@ std::optional<sim::NodeId> FindRunningWorker(const JobState& job) {
 
 std::string StepOfUnbegunTask(const JobState& job, Task task) {
   if (job.attempts.empty() && !job.HasFault()) {
-    return "the way of the first task to a worker: the worker's Run(), the coordinator's choice of "
-           "a task, and the list of tasks that its constructor makes";
+    return "the path of the first task to a worker: the worker's Run(), the coordinator's choice "
+           "of a task, and the list of tasks that its constructor makes";
   }
   if (task.kind == Task::kReduce && !HasBegun(job, Task::kReduce)) {
     return "the coordinator's change from the maps to the reduces: it must notice that the last "
@@ -122,7 +122,8 @@ sim::Diagnosis DiagnoseEndlessTask(const JobState& job, Task task) {
   sim::Diagnosis diagnosis;
   diagnosis.step =
       "the worker's report, and the coordinator's handling of it: a finished task must stay "
-      "finished. Then the coordinator's choice of a task, and the number that it hands out";
+      "finished. Then the coordinator's choice "
+      "of a task, and the number that it hands out";
   AddAttempts(job, task, &diagnosis);
   return diagnosis;
 }

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/cluster/shown.h"
+#include "tests/harness/plural.h"
 
 namespace tests {
 namespace {
@@ -16,7 +17,7 @@ std::string FateOf(const JobState& job, const Attempt& attempt) {
       !attempt.has_result() ? "It had no result yet"
       : attempt.writes == 0
           ? "It got its result, and changed no file"
-          : absl::StrFormat("It got its result, and changed files %d times", attempt.writes);
+          : absl::StrFormat("It got its result, and changed files %s", Times(attempt.writes));
   if (attempt.is_heard) return work + ". Then the coordinator heard from this worker.";
   if (!job.IsAlive(attempt)) return work + ". Then the worker crashed.";
   if (job.machines[attempt.worker].power == JobMachine::Power::kPaused) {

@@ -119,10 +119,11 @@ Found FindSlowFollower(const Scene& scene) {
                            follower, lane.stored.value(), office.log_end.value(),
                            For(last.sent - first.sent), lane.calls.size(), *leader,
                            first.position.index, last.through)},
-        .step = StrFormat(
-            "The making of an AppendEntries on n%d: the number of its entries. Then the handling "
-            "of a success, which sets nextIndex and may send the next request at once.",
-            *leader),
+        .step =
+            StrFormat("The code that builds an AppendEntries on n%d: the number of its entries. "
+                      "Then the handling of a success, which sets nextIndex and may send the next "
+                      "request at once.",
+                      *leader),
         .servers = {*leader, follower}};
   }
   return std::nullopt;

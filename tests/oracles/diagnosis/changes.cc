@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "tests/harness/plural.h"
 #include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis {
@@ -131,8 +132,9 @@ Found FindInheritedChange(const Scene& scene, NodeId leader, const raft::Members
 Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
   const Life& life = scene.digest[leader];
   Diagnosis found{
-      .seen = {StrFormat("The leader n%d has refused the last %d requests for a change, since %s.",
-                         leader, life.refused_changes.times, At(life.refused_changes.first)),
+      .seen = {StrFormat("The leader n%d has refused the last %s for a change, since %s.", leader,
+                         Counted(life.refused_changes.times, "request"),
+                         At(life.refused_changes.first)),
                StrFormat("It has committed index %d%s, and no change is under way.",
                          std::max(life.office.commit.value(), life.applied.value()),
                          life.office.first_own > 0 && life.applied.value() >= life.office.first_own
@@ -182,8 +184,8 @@ Found FindBlockedChange(const Scene& scene) {
                            "service did not get these members.",
                            sent.rbegin()->first, raft::ToString(sent.rbegin()->second))},
         .step =
-            "The making of an ApplyMsg: a members entry is applied as kNoop, with its command as "
-            "the data."};
+            "The code that builds an ApplyMsg: a members entry is applied as kNoop, with its "
+            "command as the data."};
   }
   if (!latest->old_voters.empty()) return FindOpenJointPhase(scene, *leader, *latest);
   if (latest != scene.members) return FindInheritedChange(scene, *leader, *latest);
@@ -201,8 +203,8 @@ Found FindBlockedChange(const Scene& scene) {
   if (life.changes_begun < 3) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat(
-          "The leader n%d has begun %d changes, and its log is committed. The members are %s.",
-          *leader, life.changes_begun, raft::ToString(*latest))},
+          "The leader n%d has begun %s, and its log is committed. The members are %s.", *leader,
+          Counted(life.changes_begun, "change"), raft::ToString(*latest))},
       .step = StrFormat(
           "ChangeMembers() or ReplaceVoters() on n%d: the new members that it puts into the entry.",
           *leader),

@@ -97,8 +97,8 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
         .seen = {has,
                  StrFormat("It has applied that index, but its requests still say leaderCommit %d.",
                            office.commit.value())},
-        .step =
-            StrFormat("The making of an AppendEntries on n%d: its field leader_commit.", leader),
+        .step = StrFormat("The code that builds an AppendEntries on n%d: its field leader_commit.",
+                          leader),
         .servers = {leader}};
   }
   Diagnosis found{

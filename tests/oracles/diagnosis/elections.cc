@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "tests/harness/plural.h"
 #include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis {
@@ -40,7 +41,7 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
                   [&](NodeId peer) { return asked.contains(peer) || !scene.IsVoter(peer); });
     if (times < 2 || missed.empty()) continue;
     return Diagnosis{
-        .seen = {StrFormat("n%d stood %d times, but never asked %s for a vote.", candidate, times,
+        .seen = {StrFormat("n%d stood %s, but never asked %s for a vote.", candidate, Times(times),
                            Names(missed))},
         .step = StrFormat("The start of an election on n%d: it must ask all other servers at once, "
                           "each call on a fiber of its own.%s",

@@ -138,9 +138,10 @@ class StuckLane {
         "It gets only heartbeats without entries, with prevLogIndex %d, and accepts them.",
         last().position.index);
     if (life_.compacted <= lane_.stored.value()) {
-      return Says({lacks, beats}, StrFormat("The making of an AppendEntries on n%d: the choice of "
-                                            "its entries, from nextIndex on.",
-                                            leader_));
+      return Says({lacks, beats},
+                  StrFormat("The code that builds an AppendEntries on n%d: the choice of "
+                            "its entries, from nextIndex on.",
+                            leader_));
     }
     const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
     const bool is_lost = snapshot.has_value() && snapshot->returned == kNotYet;
@@ -181,7 +182,8 @@ class StuckLane {
       return Says(
           {refuses,
            StrFormat("But the leader has sent that entry with term %d.", lane_.stored_term)},
-          StrFormat("The making of an AppendEntries on n%d: its field prev_log_term.%s", leader_,
+          StrFormat("The code that builds an AppendEntries on n%d: its field prev_log_term.%s",
+                    leader_,
                     previous == life_.compacted ? " The snapshot ends at this index, so also the "
                                                   "cutting of the log: it must keep this term."
                                                 : ""));

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "tests/harness/plural.h"
 #include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis {
@@ -145,8 +146,8 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
       heard.leader, heard.term, For(silence));
   if (silence < kShortestTimeout) {
     return Diagnosis{
-        .seen = {stood, StrFormat("It had received %d requests of that leader in %s.", heard.times,
-                                  For(heard.at - heard.first))},
+        .seen = {stood, StrFormat("It had received %s from that leader since %s.",
+                                  Counted(heard.times, "request"), At(heard.first))},
         .step = StrFormat(
             "The handler of %s on n%d, which must make it a follower and restart its election "
             "timer. Then that timer: the length of its timeout, and its check of the deadline.",
@@ -183,8 +184,8 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
     return Diagnosis{
         .seen = {StrFormat(
             "n%d sends AppendEntries as leader of term %d. But since %s, its GetState() has "
-            "said %d times that it does not lead.",
-            leader, life.term, At(life.denials.first), life.denials.times)},
+            "said %s that it does not lead.",
+            leader, life.term, At(life.denials.first), Times(life.denials.times))},
         .step = StrFormat(
             "GetState() on n%d, and the role that it reads. If n%d has stepped down, its loop "
             "of heartbeats must end.",

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "tests/harness/plural.h"
 #include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis {
@@ -94,7 +95,9 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
         "its check of votedFor, which each new term must clear, and its comparison of the logs.";
   }
   if (scene.members.has_value()) found.step += " The answer must not depend on the members.";
-  found.step += " The judge knows both logs only from such requests, so also check their making.";
+  found.step +=
+      " Also check the last index and last term that candidates send, because the judge knows both "
+      "logs only from these fields.";
   return found;
 }
 
@@ -125,7 +128,7 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
                            round.log_end.term),
                  doubt},
         .step =
-            StrFormat("The making of a %s on n%d: its last index and last term. If they are "
+            StrFormat("The code that builds a %s on n%d: its last index and last term. If they are "
                       "right, %s.",
                       NameOf(round.rpc), round.candidate,
                       scene.digest[round.candidate].compacted > 0
@@ -148,7 +151,7 @@ Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& roun
   // A single refusal may follow a vote that a crash has hidden from the judge.
   if (times < 2) return std::nullopt;
   if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/true)) return found;
-  best->seen.push_back(StrFormat("The messages show no reason for %d refusals.", times));
+  best->seen.push_back(StrFormat("The messages show no reason for %s.", Counted(times, "refusal")));
   return best;
 }
 

@@ -101,8 +101,8 @@ Found FindLateRequest(const sim::Rule& rule, const Act& act, const Life& life) {
           NameOf(life.heard.rpc), life.heard.term, act.node, At(life.heard.at), act.node,
           NameOf(act.rpc))},
       .step =
-          "The making of this request: it must read the role, the term and the log under one lock. "
-          "Then the adoption of a newer term, which must end the role of leader.",
+          "The code that builds this request: it must read the role, the term and the log under "
+          "one lock. Then the adoption of a newer term, which must end the role of leader.",
       .servers = {act.node, life.heard.leader}};
 }
 
@@ -145,7 +145,7 @@ std::string WithRpcOf(const std::optional<Act>& act, std::string_view hint) {
   const char* const rpc = NameOf(act->rpc);
   if (act->is_reply)
     return StrFormat("The handler of %s on n%d. Otherwise: %s", rpc, act->node, hint);
-  return StrFormat("The making of this %s on n%d%s. Otherwise: %s", rpc, act->node,
+  return StrFormat("The code that builds this %s on n%d%s. Otherwise: %s", rpc, act->node,
                    IsElection(act->rpc) ? ", with its last index and last term" : "", hint);
 }
 

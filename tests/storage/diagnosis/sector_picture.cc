@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "storage/folder.h"
+#include "tests/harness/plural.h"
 #include "tests/storage/diagnosis/words.h"
 #include "viewer/facts.h"
 
@@ -102,7 +103,7 @@ std::vector<std::string> DrawSectors(const std::string& heading,
                                     " (# synced, w written, + survived, x lost, ! damaged):"};
   for (const auto& [file, signs] : marks) {
     if (lines.size() > kMostFiles) {
-      lines.push_back(absl::StrCat("  and ", marks.size() - kMostFiles, " more files"));
+      lines.push_back(absl::StrCat("  and ", Counted(marks.size() - kMostFiles, "more file")));
       break;
     }
     lines.push_back(absl::StrFormat("  %-14s %s", QuotedName(file), Strip(signs)));

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "tests/harness/plural.h"
 
 namespace grading {
 namespace {
@@ -77,8 +78,6 @@ std::string WithCommas(int64_t number) {
   return digits;
 }
 
-std::string Plural(int64_t count, std::string_view noun) {
-  return absl::StrCat(WithCommas(count), " ", std::string(noun), count == 1 ? "" : "s");
-}
+std::string Plural(int64_t count, std::string_view noun) { return tests::Counted(count, noun); }
 
 }  // namespace grading

@@ -223,7 +223,7 @@ absl::Status DataFolder::CheckOptions(const Found& found) const {
   };
   if (cluster_.servers != plan_.servers || std::ssize(cluster_.members) != plan_.members) {
     return misfit(" belongs to a cluster with --servers ", cluster_.servers,
-                  ". Start it so: with other members, a majority could miss answered writes.");
+                  ". Use that number: with other members, a majority could miss answered writes.");
   }
   if (cluster_.hosts != plan_.hosts && !plan_.moved) {
     return misfit(" belongs to a cluster with ", HostsOption(cluster_.hosts),
