@@ -17,7 +17,7 @@ from handout.labs import ROOT, load_labs  # noqa: E402
 
 # Each folder may use those before it. A row of the drawing begins with its title, and LAB stands for the labs in their order.
 DRAWING = re.search(r"(?s)## Layers\n.*?```text\n(.*?)```", read_text(ROOT / "ARCHITECTURE.md"))[1]
-FOLDERS = [folder for row in DRAWING.splitlines() for folder in re.split(" {2,}", row)[1:]][::-1]
+LAYERS = [layer for row in DRAWING.splitlines() for layer in re.split(" {2,}", row)[1:]][::-1]
 # The servers of a lab also run outside the judge, with only these folders and earlier labs.
 UNDER_SERVERS = ("labgob", "labrpc", "sim")
 BANNED = {"std::thread": "sim::Go", "std::mutex": "sim::Mutex", "absl::Mutex": "sim::Mutex",
@@ -48,20 +48,22 @@ def banned_in(text):
 class Layers:
     def __init__(self, labs):
         self.labs = labs
-        self.folders = [name.replace("LAB", lab) for name in FOLDERS for lab in (labs if "LAB" in name else [""])]
+        layers = [name.replace("LAB", lab) for name in LAYERS for lab in (labs if "LAB" in name else [""])]
+        # The height of each folder. Folders that need each other share a layer.
+        self.folders = {folder: height for height, layer in enumerate(layers) for folder in layer.split(" + ")}
 
     def folder_of(self, path):
         return max((folder for folder in self.folders if path.startswith(f"{folder}/")), key=len, default=None)
 
     def objection(self, file, used):
         own, other = self.folder_of(file), self.folder_of(used)
-        if used.startswith(("boost/fiber", "boost/context")) and not (own == "sim" and file.endswith(".cc")):
+        if used.startswith(("boost/fiber", "boost/context")) and not (self.folders[own] == self.folders["sim"] and file.endswith(".cc")):
             return "only sim/*.cc may include Boost.Fiber, because it is slow to compile"
         if used == "ranges":
             return "clang 14 cannot compile the views of <ranges>; <algorithm> has the algorithms of std::ranges"
         if used.startswith("."):
             return "paths begin at the project's root"
-        if other and self.folders.index(other) > self.folders.index(own):
+        if other and self.folders[other] > self.folders[own]:
             return f"{own}/ may not use {other}/, which is above it in the drawing of ARCHITECTURE.md"
         if other and own in self.labs and other not in (*self.labs, *UNDER_SERVERS):
             return f"a lab may use only {', '.join(UNDER_SERVERS)} and earlier labs"
