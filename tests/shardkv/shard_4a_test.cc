@@ -284,6 +284,7 @@ LAB_TEST(Shard4A, SameConfigOnServers, 8, "Every server has the same configurati
   for (Gid gid = 1; gid <= 5; ++gid) cluster.JoinGids({{gid, {1}}, {gid + 100, {2}}});
   cluster.LeaveGids({2, 103});
   const Config wanted = cluster.Query();
+  CheckBalance(cluster, wanted);  // servers that divide no shards have no ties to disagree about
   for (int round = 0; round < 3; ++round) {
     const int leader = servers.AwaitOneLeader();
     servers.Crash(leader);
