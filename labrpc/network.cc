@@ -128,7 +128,7 @@ void Network::TakeSend(NodeId from, Output& output) {
   bytes_ += static_cast<int64_t>(call.args.size());
   if (call.to < 0 || call.to >= world_.node_count()) {
     sim::Fail(sim::run_rules::kInterface,
-              absl::StrFormat("n%d called n%d; there are nodes n0 to n%d", from, call.to,
+              absl::StrFormat("n%d called node %d; there are nodes 0 to %d", from, call.to,
                               world_.node_count() - 1));
   }
   call.to_incarnation = world_.incarnation(call.to);

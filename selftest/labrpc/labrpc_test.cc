@@ -96,7 +96,7 @@ TEST(Contract, AServerThatDoesNotExistIsNamed) {
     const RunResult result = RunClient([server] { Twice(server, 1); });
     EXPECT_EQ(sim::VerdictName(result.verdict), "contract");
     EXPECT_THAT(result.message,
-                EndsWith(absl::StrCat("n0 called n", server, "; there are nodes n0 to n1")));
+                EndsWith(absl::StrCat("n0 called node ", server, "; there are nodes 0 to 1")));
   }
   EXPECT_THAT(RunClient([] { Twice(0x5a5a5a5a, 1); }).message, HasSubstr("by reference"));
   EXPECT_THAT(RunClient([] { Twice(static_cast<int>(0xa5a5a5a5), 1); }).message,
