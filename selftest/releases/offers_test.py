@@ -42,7 +42,8 @@ class OffersTest(SampleCase):
             (tree / path).write_text((tree / path).read_text().replace(text, ""))
         self.assertEqual(gone_from(tree, BUILD), [
             "archives: tests/raft/known_bugs/reference-0.9.0.tar.xz",
-            "command test: --rows", "header labrpc/event_loop.h", "header sim/check.h", "header sim/failure.h: sim::Fail(1)",
+            "command test: --rows", "command watch: --rows",
+            "header labrpc/event_loop.h", "header sim/check.h", "header sim/failure.h: sim::Fail(1)",
             "header sim/sim.h: sim::Yield(0)", "scripts: bench/reports.py", "serve coord: HOLDER"])
 
 
