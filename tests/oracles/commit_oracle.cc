@@ -159,9 +159,16 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
           *out += absl::StrFormat("n%d through index %d", follower.first, follower.second.through);
         }));
   }
+  const auto has_acknowledged = [&](NodeId node) {
+    const auto majority = majorities_.find(leader_term);
+    if (majority == majorities_.end()) return false;
+    const auto follower = majority->second.followers.find(node);
+    return follower != majority->second.followers.end() && follower->second.through >= index;
+  };
   for (NodeId node = servers_.first; node < servers_.end(); ++node) {
     const Refusal& refusal = refusals_[node];
     if (refusal.term != leader_term || refusal.through < index) continue;
+    if (has_acknowledged(node)) continue;  // a retry has succeeded, so the refusal explains nothing
     known += absl::StrFormat(", and the reply of n%d to call #%d at %.3f s was a refusal", node,
                              refusal.call, Seconds(refusal.at));
   }

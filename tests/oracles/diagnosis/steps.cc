@@ -271,6 +271,8 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   if (rule.id == kApplyOrder.id && scene.has_service && !found.step.empty()) {
     found.step += " If the service itself sends to the apply channel, look there first.";
   }
+  // A leader's request only reveals a wrong election. The mistake came before that request.
+  if (found.step.empty() && rule.id == kMajorityVote.id) found.step = rule.where;
   if (found.step.empty()) found.step = WithRpcOf(ActOf(scene, in_step), rule.where);
   if (found.step.empty()) return std::nullopt;
   // Without a server in its step, the rule is about the leader's answers.
