@@ -21,7 +21,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from handout.labs import Files  # noqa: E402
 from selftest.shortcuts.shortcut import finished  # noqa: E402
-from selftest.shortcuts.student_folder import CORE, StudentFolder, bugs_of_first_seed, named_step  # noqa: E402
+from selftest.student_folder import CORE, StudentFolder, bugs_of_first_seed, named_step  # noqa: E402
 
 FIRST_REPORT_SECONDS = 5
 TIMES_THE_REFERENCE = 2

@@ -19,7 +19,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from grading.known_bugs.edits import apply_edits  # noqa: E402
 from handout.labs import ROOT  # noqa: E402
 from selftest.shortcuts.shortcut import HERE, all_ablations, finished, read_header_and_edits  # noqa: E402
-from selftest.shortcuts.student_folder import CORE, StudentFolder, bugs_of_first_seed, named_step  # noqa: E402
+from selftest.student_folder import CORE, StudentFolder, bugs_of_first_seed, named_step  # noqa: E402
 
 
 def unfinished_versions(stage):
