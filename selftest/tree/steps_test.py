@@ -45,6 +45,13 @@ class StepsTest(unittest.TestCase):
                     self.assertTrue(step["keeps"], "each failure would look like this missing step")
                     self.assertEqual([name for kind in known for name in step[kind] if name not in known[kind]], [])
 
+    def test_each_step_can_be_seen(self):
+        """A step without a sign of its own is seen with the next step (tools/runner/steps.h)."""
+        for stage, steps in STEPS.items():
+            has_sign = [bool(step["passes"] or step["reaches"]) for step in steps]
+            for place, step in enumerate(steps):
+                self.assertTrue(any(has_sign[place:place + 2]), f"no run can show {stage}'s step {step['title']}")
+
     def test_each_step_names_files_of_the_skeleton(self):
         for stage, steps in STEPS.items():
             skeleton = skeleton_of(lab_of(stage, LABS), stage)
