@@ -1,6 +1,10 @@
 # The variables of a replay (sim/variables/README.md). They need libdw, and their lines need the hooks of the race detector.
+if(NOT LAB_SOLUTION OR LAB_SANITIZE)
+  return()
+endif()
 get_target_property(plugin_type raftlab_variables TYPE)
-if(NOT plugin_type STREQUAL MODULE_LIBRARY OR NOT LAB_SOLUTION OR LAB_SANITIZE)
+if(NOT plugin_type STREQUAL MODULE_LIBRARY)
+  raftlab_check(variables COMMAND sh -c "echo 'skipped: libdw-dev is not installed' && exit 77")
   return()
 endif()
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
