@@ -57,7 +57,8 @@ class Layers:
 
     def objection(self, file, used):
         own, other = self.folder_of(file), self.folder_of(used)
-        if used.startswith(("boost/fiber", "boost/context")) and not (self.folders[own] == self.folders["sim"] and file.endswith(".cc")):
+        is_source_of_sim = self.folders[own] == self.folders["sim"] and file.endswith(".cc")
+        if used.startswith(("boost/fiber", "boost/context")) and not is_source_of_sim:
             return "only sim/*.cc may include Boost.Fiber, because it is slow to compile"
         if used == "ranges":
             return "clang 14 cannot compile the views of <ranges>; <algorithm> has the algorithms of std::ranges"
