@@ -18,6 +18,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from grading.known_bugs.solutions import mutants_of, solution_of  # noqa: E402
 from handout.labs import ROOT, lab_of  # noqa: E402
+from selftest.counted import at_least  # noqa: E402
 from selftest.shortcuts.shortcut import HALF, LABS, all_ablations, grade  # noqa: E402
 
 SEEDS = 1  # missing work shows with every seed
@@ -49,14 +50,19 @@ def fault_of_score(ablation, score):
 
 
 def points_of_bugs(stage, count, tool):
-    """Grades the same sample of the stage's known bugs each time."""
+    """Grades the same sample of the stage's known bugs each time.
+
+    A bug that breaks the rule of own work is left out: it lacks the main task too, so it need not earn more.
+    """
     lab = lab_of(stage, LABS)
     bugs = [path for path in mutants_of(lab)
             if path.suffix == ".bug"
             and re.search(rf"^Stage: {stage}$", path.read_text(encoding="utf-8"), re.MULTILINE)]
     for path in random.Random(stage).sample(bugs, min(count, len(bugs))):
         files = solution_of(path, lab, lab.reference()).files
-        yield grade(path.stem, files, [stage], SEEDS, tool)[stage].earned
+        score = grade(path.stem, files, [stage], SEEDS, tool)[stage]
+        if not score.lacks_own_work:
+            yield score.earned
 
 
 def main():
@@ -76,7 +82,7 @@ def main():
             faults.append(f"{ablation.name}: {fault}")
         if not ablation.is_main_task or options.bugs == 0:
             continue
-        bugs = sorted(points_of_bugs(ablation.stage, options.bugs, options.tool))
+        bugs = sorted(at_least(1, points_of_bugs(ablation.stage, options.bugs, options.tool)))
         print("  known bugs:", *(f"{points:.0f}" for points in bugs), flush=True)
         # Nothing can earn less than a bug that fails every test.
         better = sum(points > score.earned or score.earned == 0 for points in bugs)

@@ -36,6 +36,7 @@ class Ablation:
 class Score:
     earned: float
     open: float  # of the tests that have skipped most runs; a person might give these points
+    lacks_own_work: bool
 
 
 def finished(stage: str, handed_in_for: str) -> Files:
@@ -73,6 +74,11 @@ def grade(name: str, files: Files, stages: list[str], seeds: int, tool: str) -> 
         assert done.returncode in (0, 1), done.stdout + done.stderr
         result = json.loads((work / "grades/submissions" / name / "grade.json").read_text(encoding="utf-8"))
     assert result["build"]["ok"], f"{name} does not build:\n{result['build']['output']}"
-    return {stage["stage"]["name"]: Score(stage["points"],
-                                          sum(it["weight"] for it in stage["tests"] if not it["graded"]))
-            for stage in result["sheet"]["stages"]}
+    runs = [part for test in result["results"]["tests"] for run in test["runs"] for part in [run, *run["behind"]]]
+    without_own_work = {run["rule"]["stage"] for run in runs if run["rule"]["is_own_work"]}
+    scores = {}
+    for stage in result["sheet"]["stages"]:
+        stage_name = stage["stage"]["name"]
+        open_points = sum(test["weight"] for test in stage["tests"] if not test["graded"])
+        scores[stage_name] = Score(stage["points"], open_points, stage_name in without_own_work)
+    return scores

@@ -3,10 +3,12 @@
 // Lab 3B: the key/value service with snapshots. All tests but Swarm are MIT's. At the end of each
 // test, the whole history must be linearizable.
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
@@ -67,6 +69,35 @@ LAB_TEST(Kv3B, SnapshotRPC, 12, "A server that was away gets a snapshot") {
   cluster.CheckValue(1, "d", d);
 }
 
+int64_t LargestSnapshot(Cluster& servers) {
+  int64_t largest = 0;
+  for (int server = 0; server < servers.size(); ++server) {
+    largest = std::max<int64_t>(largest, std::ssize(servers.world().disk(server).snapshot));
+  }
+  return largest;
+}
+
+// Tells two causes of a large snapshot apart. A table that grows by a few bytes for each operation
+// is a small mistake. A snapshot with all old values has compacted nothing. Short values follow the
+// large ones, so that a snapshot with only some recent values does not count.
+void CheckDropsOldValues(KvCluster& cluster) {
+  constexpr int64_t kWrites = 20;
+  constexpr int64_t kValueBytes = 5000;
+  constexpr int kShortWrites = 100;
+  const int64_t before = LargestSnapshot(cluster.servers());
+  for (int i = 0; i < kWrites; ++i) cluster.Put(0, "x", cluster.NewText(kValueBytes));
+  for (int i = 0; i < kShortWrites; ++i) cluster.Put(0, "x", cluster.NewText());
+  const int64_t growth = LargestSnapshot(cluster.servers()) - before;
+  if (growth < kWrites * kValueBytes) return;
+  cluster.servers().Fail(
+      kvraft_rules::kDropsHistory,
+      absl::StrFormat(
+          "the test has seen no compaction of the service's history. It wrote %d values "
+          "of %d bytes to one key and overwrote them all, but the snapshot grew by %d "
+          "bytes",
+          kWrites, kValueBytes, growth));
+}
+
 LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of operations") {
   sim::Enforce(kvraft_rules::kSnapshotSize);
   constexpr int64_t kLargestSnapshot = kvraft_rules::kSnapshotSize.count();
@@ -77,6 +108,7 @@ LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of op
     cluster.CheckValue(1, "x", text);
   }
   cluster.CheckLogSizes();
+  if (LargestSnapshot(cluster.servers()) > kLargestSnapshot) CheckDropsOldValues(cluster);
   cluster.CheckSnapshotSizes(kLargestSnapshot);
 }
 

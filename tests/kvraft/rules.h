@@ -72,6 +72,11 @@ inline constexpr Conduct kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this 
     "it has at most {0} bytes.", {500}, {},
     "The state that the service gives to Raft::Snapshot(), and the data that each command adds to "
     "it."};
+inline constexpr OwnWork kDropsHistory{"kv.snapshot-size.history", kBudget, "3B", "Raft paper, 7",
+    "A snapshot holds the state, and is no copy of the log: it does not keep all overwritten "
+    "values.", {}, {},
+    "The state that the service gives to Raft::Snapshot(): the current values and the data to "
+    "detect duplicates, but no list of commands."};
 inline constexpr OwnWork kMakesSnapshots{
     "raft.service-compacts.on-writes", kBudget, "3B", "Raft paper, 7",
     "The service makes snapshots: writes do not fill the log far beyond its limit without a "

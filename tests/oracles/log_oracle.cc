@@ -41,6 +41,7 @@ void LogOracle::Sent(NodeId leader, const std::shared_ptr<const SeenAppend>& app
   if (log.last == append) return;  // the same message to another follower
   int64_t index = append->prev_log_index;
   int64_t previous_term = append->prev_log_term;
+  if (index > 0) has_seen_previous_entry_ = true;
   // A leader may omit prevLogTerm in heartbeats if it ignores their replies.
   const bool says_nothing = append->entries.empty() && previous_term < 1;
   if (index > 0 && !says_nothing) {

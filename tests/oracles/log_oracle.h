@@ -54,6 +54,8 @@ class LogOracle {
   int64_t TermAt(int64_t index, Position end) const;
   // True if some AppendEntries has carried an entry.
   bool has_seen_entry() const { return !entries_.empty(); }
+  // True if some AppendEntries has had a prevLogIndex above 0.
+  bool has_seen_previous_entry() const { return has_seen_previous_entry_; }
 
  private:
   struct Entry {
@@ -104,6 +106,7 @@ class LogOracle {
   std::map<int64_t, LeaderLog> logs_;                          // by leader's term
   std::map<std::pair<int64_t, sim::NodeId>, Campaign> campaigns_;
   std::vector<CommittedEntry> committed_;  // by index - 1
+  bool has_seen_previous_entry_ = false;
 };
 
 }  // namespace tests

@@ -122,6 +122,8 @@ class MessageOracles {
   int64_t MayBeCommittedThrough() const { return commits_.MayBeCommittedThrough(); }
   // True if some AppendEntries has carried an entry.
   bool has_seen_entry() const { return logs_.has_seen_entry(); }
+  // True if some AppendEntries has had a prevLogIndex above 0.
+  bool has_seen_previous_entry() const { return logs_.has_seen_previous_entry(); }
 
   // Describes the first reply with an older term than its request; empty if there was none.
   const std::string& old_reply() const { return terms_.old_reply(); }

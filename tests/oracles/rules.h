@@ -223,6 +223,12 @@ inline constexpr Conduct kBytesAfterElection{"raft.bytes-after-election", kBudge
     "short command.", {50'000}, {},
     "The moment at which a server becomes leader: the initial value of nextIndex. Then the leader's "
     "choice of the entries to send, which must begin at nextIndex."};
+inline constexpr OwnWork kUsesNextIndex{
+    "raft.bytes-after-election.whole-log", kBudget, "2B", "Raft paper, 5.3",
+    "Leaders use nextIndex at all: with a long log and a change of the leader, not every "
+    "AppendEntries begins with the first entry.", {}, {},
+    "The leader's request: prevLogIndex is the follower's nextIndex - 1, and the entries begin at "
+    "nextIndex."};
 inline constexpr Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
     "Three servers make at most {0} RPCs until the test sees their first leader.", {30}, {},
     "The election timer, and the pause in the leader's loop of heartbeats."};

@@ -25,6 +25,13 @@ void CrashAll(PaxosCluster& cluster) {
   for (const int server : cluster.All()) cluster.servers().RestartAndConnect(server);
 }
 
+// REQUIRES: a value is chosen, and some service still needs its slot.
+void CheckSomethingIsSaved(PaxosCluster& cluster) {
+  if (cluster.servers().LogSize() > 0 || cluster.servers().HasSavedSnapshot()) return;
+  cluster.servers().Fail(paxos_rules::kSavesPromises,
+                         "the test has seen no save. A value is chosen, and all disks are empty");
+}
+
 // Keeps a copy of each request, until the next Network::Hold.
 void KeepRequests(PaxosCluster& cluster, std::vector<labrpc::Call>* requests) {
   cluster.servers().network().Hold([requests](const labrpc::Call& call) {
@@ -58,11 +65,7 @@ LAB_TEST(PaxosPB, Restart, 12, "A chosen value survives a power cut") {
     const int proposer = static_cast<int>(cluster.chance().Choose(3, "proposer"));
     cluster.Start(proposer, slot);
     cluster.AwaitDecision(slot, {cluster.servers().After(proposer)});
-    if (cluster.servers().LogSize() == 0 && !cluster.servers().HasSavedSnapshot()) {
-      cluster.servers().Fail(
-          paxos_rules::kSavesPromises,
-          "the test has seen no save. A value is chosen, and all disks are empty");
-    }
+    CheckSomethingIsSaved(cluster);
     CrashAll(cluster);
     cluster.Start(cluster.servers().After(proposer), slot);
     cluster.AwaitDecision(slot, {cluster.servers().After(proposer)});
@@ -102,6 +105,7 @@ void SweepCrashes(PaxosCluster& cluster, int victim, Point point) {
     cluster.Start(away, k);
     cluster.AwaitDecision(k, cluster.All());
   }
+  CheckSomethingIsSaved(cluster);
   MayRestartAndCheck(cluster, 1, k - 1);
 }
 
@@ -130,6 +134,7 @@ LAB_TEST(PaxosPB, SlowDisks, 5, "Requests of rivals arrive while an acceptor sav
     cluster.AwaitDecision(slot, {0});
   }
   AwaitSlots(cluster, kSlots);
+  CheckSomethingIsSaved(cluster);
   MayRestartAndCheck(cluster, kSlots, kSlots);
 }
 
@@ -176,6 +181,7 @@ LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots take no room on the disks") {
     cluster.Start(0, slot, cluster.NewValue() + std::string(5'000, 'x'));
   }
   AwaitSlots(cluster, kSlots);
+  CheckSomethingIsSaved(cluster);
   const int64_t before = cluster.servers().LogSize();
   for (const int server : cluster.All()) cluster.Done(server, kSlots);
   cluster.AwaitForgotten(kSlots + 1, kSlots + 1);

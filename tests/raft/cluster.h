@@ -202,6 +202,10 @@ class Cluster : public BasicCluster {
   // Commits enough commands for several snapshots, if the service makes any. One must then be saved.
   // REQUIRES: all servers are up and connected.
   void AwaitSavedSnapshot();
+  // For the tests of nextIndex and of the consistency check, which a leader avoids if it always
+  // sends its whole log. If no request has named a previous entry yet, this commits large commands
+  // and replaces the leader. REQUIRES: at least three servers, which are all up and connected.
+  void CheckUsesNextIndex();
   // Fails the run if all disks are empty. REQUIRES: an entry is committed.
   void CheckSomethingIsSaved();
   // These two end a test of snapshots, which must not pass if its subject has never happened. If the

@@ -31,6 +31,28 @@ void Cluster::NoteSave(int server) {
   last = {.state_bytes = disk.state.size(), .snapshot = disk.snapshot};
 }
 
+void Cluster::CheckUsesNextIndex() {
+  // One copy of these commands is twice the budget, so no allowed design reaches the failure.
+  constexpr int kCommands = 20;
+  constexpr size_t kSize = 2 * raft_rules::kBytesAfterElection.count() / kCommands;
+  if (!runs_raft()) return;
+  for (int i = 0; i < kCommands; ++i) {
+    if (messages_.has_seen_previous_entry()) return;
+    AwaitAgreement(NewCommand().append(kSize, 'x'), {.expected = size(), .retry = true});
+  }
+  // A leader that only forgets to advance nextIndex still initialises it after an election.
+  const int old_leader = AwaitOneLeader();
+  Disconnect(old_leader);
+  AwaitAgreement(NewCommand(), {.expected = size() - 1, .retry = true});
+  Connect(old_leader);
+  AwaitAgreement(NewCommand(), {.expected = size(), .retry = true});
+  if (messages_.has_seen_previous_entry()) return;
+  Fail(raft_rules::kUsesNextIndex,
+       absl::StrFormat("the test has seen no use of nextIndex. Two leaders have committed %d "
+                       "entries, and each of their requests had prevLogIndex 0",
+                       last_committed()));
+}
+
 void Cluster::CheckSomethingIsSaved() {
   if (LogSize() > 0 || HasSavedSnapshot()) return;
   Fail(raft_rules::kSavesState,

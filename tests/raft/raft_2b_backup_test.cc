@@ -26,6 +26,7 @@ class Backup {
  public:
   Backup(Cluster& cluster, Director& director) : cluster_(cluster), director_(director) {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+    cluster.CheckUsesNextIndex();
     first_leader = cluster.AwaitOneLeader();
     follower = cluster.After(first_leader);
     leader = cluster.After(first_leader, 2);

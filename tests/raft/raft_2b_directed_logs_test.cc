@@ -56,6 +56,7 @@ LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the l
   Director director(cluster, "a request begins behind the end of a follower's log");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    cluster.CheckUsesNextIndex();
     const int before = cluster.AwaitOneLeader();
     const int leader = cluster.After(before);
     const int follower = cluster.After(before, 2);
@@ -314,6 +315,7 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
   int tries = 0;
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+    cluster.CheckUsesNextIndex();
     const int before = cluster.AwaitOneLeader();
     const int leader = cluster.After(before);
     const int follower = cluster.After(before, 2);

@@ -45,6 +45,7 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
   for (int i = 0; i < kCommands; ++i) {
     cluster.AwaitAgreement(cluster.NewCommand().append(kSize, 'x'), {.expected = 3});
   }
+  cluster.CheckUsesNextIndex();
   // Messages to the old leader do not count, because it cannot be reached.
   const int old_leader = cluster.AwaitOneLeader();
   const auto received = [&] {

@@ -66,6 +66,7 @@ LAB_TEST(Raft2E, OnlyHeartbeatsLost, 3, "A follower hears everything but the hea
 // One server was away for three terms, and its own questions are lost, so nobody tells it of them. The
 // only other server must win with its help.
 LAB_TEST(Raft2E, HelpFromTheOldTerm, 4, "A server three terms behind says yes") {
+  sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
   Reign reign = AwaitCalm(cluster);
@@ -92,6 +93,7 @@ LAB_TEST(Raft2E, HelpFromTheOldTerm, 4, "A server three terms behind says yes") 
 }
 
 LAB_TEST(Raft2E, LongLogOldTerm, 4, "One server has the longer log, another one the newer term") {
+  sim::Enforce(raft_rules::kAsksForPreVotes);
   sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3, .steady = true});
   const Reign reign = AwaitCalm(cluster);
@@ -266,6 +268,7 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
 
 // A candidate asks for pre-votes again, and then wins by a late vote. A Raft may also ignore that vote.
 LAB_TEST(Raft2E, LateYes, 1, "A yes to a PreVote arrives after the election is won") {
+  sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
   const int old_leader = AwaitCalm(cluster).leader;
@@ -302,6 +305,7 @@ LAB_TEST(Raft2E, LateYes, 1, "A yes to a PreVote arrives after the election is w
 }
 
 LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election timer") {
+  sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster, "a follower hears only pre-votes");
   const Reign reign = AwaitCalm(cluster);

@@ -49,6 +49,7 @@ LAB_TEST(Raft2H, ReadsSeeWrites, 3, "A read covers the write before it") {
 }
 
 LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
+  sim::Enforce(raft_rules::kReadNoEntry);
   constexpr int kReads = 30;
   const int64_t most = absl::ToInt64Milliseconds(raft_rules::kReadSpeed.time());
   Reads reads(world, {.servers = 3});
@@ -77,6 +78,7 @@ LAB_TEST(Raft2H, OneServer, 1, "A single server reads, also after a restart") {
 // The new leader does not know that the last entry is committed. Its only follower lacks that entry.
 // So the first reply is a refusal, which confirms the leader but commits nothing.
 LAB_TEST(Raft2H, FirstRead, 3, "A new leader reads before anybody writes") {
+  sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 3});
   Cluster& cluster = reads.cluster();
   Director director(cluster);
@@ -99,6 +101,7 @@ LAB_TEST(Raft2H, FirstRead, 3, "A new leader reads before anybody writes") {
 }
 
 LAB_TEST(Raft2H, Minority, 2, "A leader with a minority answers no read") {
+  sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 5});
   Cluster& cluster = reads.cluster();
   const int leader = AwaitCalm(cluster).leader;
@@ -111,6 +114,7 @@ LAB_TEST(Raft2H, Minority, 2, "A leader with a minority answers no read") {
 }
 
 LAB_TEST(Raft2H, OldReplies, 2, "Replies to earlier requests confirm no read") {
+  sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 3});
   Director director(reads.cluster());
   const int leader = AwaitCalm(reads.cluster()).leader;
@@ -181,6 +185,7 @@ void ReadBetweenTwoTerms(Reads& reads, Director& director) {
 }
 
 LAB_TEST(Raft2H, PausedLeader, 2, "A leader wakes up after the election of another one") {
+  sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world,
               {.servers = 3, .slowest_save = absl::Milliseconds(world.options().seed % 2 * 4)});
   Cluster& cluster = reads.cluster();
@@ -200,6 +205,7 @@ LAB_TEST(Raft2H, PausedLeader, 2, "A leader wakes up after the election of anoth
 }
 
 LAB_TEST(Raft2H, Learners, 1, "Learners confirm no read") {
+  sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 5, .founders = {{0, 1, 2}}});
   Cluster& cluster = reads.cluster();
   reads.AwaitRead();

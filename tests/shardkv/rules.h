@@ -34,6 +34,10 @@ inline constexpr OwnWork kDividesShards{"shard.balance.never", kContract, "4A", 
 inline constexpr Conduct kFewestMoves{"shard.fewest-moves", kContract, "4A", "this lab",
     "A Join or Leave moves as few shards as possible.", {}, {},
     "The division of the shards: which groups keep one shard more than the others."};
+inline constexpr OwnWork kKeepsOwners{"shard.fewest-moves.never", kContract, "4A", "this lab",
+    "The controller rebalances, and does not divide from scratch: the result of a Join depends on "
+    "where the shards were.", {}, {},
+    "The division of the shards: it must begin with the owners of the last configuration."};
 inline constexpr Rule kSameConfiguration{"shard.same-configuration", kSafety, "4A", "this lab",
     "A configuration is the same wherever it is seen. It never changes, and is never undone.",
     {}, {},

@@ -160,6 +160,35 @@ LAB_TEST(Shard4A, Move, 6, "A Move gives a shard to the named group") {
   CheckGroups(cluster, {});
 }
 
+// Lets a third group join twice, and swaps the shards of the first two groups in between. With few
+// moves, most shards stay at their owners, so the two results differ.
+// REQUIRES: the groups are 1 and 2.
+void CheckLooksAtOwners(ShardCluster& cluster) {
+  const Groups third = {{3, {301, 302, 303}}};
+  const Config first = cluster.Query();
+  cluster.JoinGids(third);
+  const Config after_first = cluster.Query();
+  cluster.LeaveGids({3});
+  std::vector<Gid> swapped;
+  for (const Gid owner : first.shards) {
+    swapped.push_back(owner == 1 ? 2 : 1);
+    cluster.Move(std::ssize(swapped) - 1, swapped.back());
+  }
+  const Config second = cluster.Query();
+  cluster.JoinGids(third);
+  const Config after_second = cluster.Query();
+  // Other rules report a wrong Move, Join or balance.
+  if (second.shards != swapped || after_first.groups.size() != 3) return;
+  if (FindImbalance(first) || FindImbalance(after_first)) return;
+  if (after_second.number <= second.number || after_second.shards != after_first.shards) return;
+  cluster.Fail(
+      shardkv_rules::kKeepsOwners,
+      absl::StrFormat("the test has seen no rebalancing. Group 3 joined with the shards at "
+                      "%s, and later with the shards at %s. Both times, the result was %s",
+                      absl::StrJoin(first.shards, " "), absl::StrJoin(swapped, " "),
+                      absl::StrJoin(after_first.shards, " ")));
+}
+
 LAB_TEST(Shard4A, BalanceAfterMoves, 2, "The next Join or Leave balances moved shards") {
   sim::Enforce(shardkv_rules::kBalance);
   ShardCluster cluster(world, kController);
@@ -173,6 +202,7 @@ LAB_TEST(Shard4A, BalanceAfterMoves, 2, "The next Join or Leave balances moved s
   move_all();
   cluster.LeaveGids({3});  // a group without shards
   CheckBalance(cluster, cluster.Query());
+  CheckLooksAtOwners(cluster);
 }
 
 // Runs ten clients at once, each with its own groups, and checks every change.
