@@ -15,6 +15,9 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT))
+from selftest.counted import at_least  # noqa: E402
+
 BUILD = Path(sys.argv[1]).resolve()
 LABS = [manifest.parent.name for manifest in ROOT.glob("*/lab.json")]
 SEEDS = "200"
@@ -195,19 +198,19 @@ def path_in(folder: Path) -> str:
 class Configures(Project):
     def test_the_installed_package_is_complete_and_can_be_moved(self) -> None:
         prefix = self.install_and_move()
-        for file in (prefix / "lib/cmake/raftlab").iterdir():
+        for file in at_least(2, (prefix / "lib/cmake/raftlab").iterdir()):
             for folder in (ROOT, BUILD, self.work):
                 self.assertNotRegex(file.read_text(), path_in(folder), file)
         headers = prefix / "include/raftlab"
-        for header in (headers / "tests/cluster").glob("*.h"):
+        for header in at_least(1, (headers / "tests/cluster").glob("*.h")):
             self.assertNotIn("raft/", header.read_text(), header)
-        for header in headers.rglob("*.h"):
+        for header in at_least(20, headers.rglob("*.h")):
             for name in re.findall(r'^#include "(?!absl/)(.*)"', header.read_text(), re.MULTILINE):
                 self.assertTrue((headers / name).is_file(), f"{header} includes {name}, which is not installed")
         self.configure(self.example, f"-DCMAKE_PREFIX_PATH={prefix}")
         rules = (self.work / "build/build.ninja").read_text()
         self.assertNotRegex(rules, path_in(ROOT))
-        for archive in (prefix / "lib/raftlab").glob("*.a"):
+        for archive in at_least(3, (prefix / "lib/raftlab").glob("*.a")):
             self.assertTrue(f"/{archive.name}" in rules, f"the example does not link {archive.name}")
 
     def test_a_parent_project_keeps_its_settings_and_gets_no_lab(self) -> None:

@@ -24,6 +24,7 @@ from handout.problem import Problem
 from handout.site.folder import LIST, replace_site
 from handout.site.leaks import secrets_in, unpacked
 from handout.site.pages import site_of_course, site_of_stage
+from selftest.counted import at_least
 
 NAME = 'Systèmes <b>& "more": #1'
 COURSE = {
@@ -57,7 +58,7 @@ class Case(unittest.TestCase):
     def assert_closed(self, files):
         """Each link leads to a file and an anchor of the site, and nothing is loaded from elsewhere."""
         ids = {path: set(re.findall(r' id="([^"]*)"', text)) for path, text in files.items() if path.endswith(".html")}
-        for page in ids.keys() - {"404.html"}:
+        for page in at_least(2, ids.keys() - {"404.html"}):
             text = re.sub(r"(?s)(<script[^>]*>).*?</script>", r"\1", files[page])
             for tag, target in re.findall(r'<(\w+) [^>]*?(?:href|src)="([^"]*)"', text):
                 if re.match(r"\w+:|//", target):
@@ -170,7 +171,7 @@ class StartPage(Case):
 
 class Project(Case):
     def test_the_last_stage_of_each_lab_has_no_secret(self):
-        for lab in load_labs():
+        for lab in at_least(8, load_labs()):
             site = site_of_stage(lab.stages[-1], "guided")
             site.remove_markers_and_dead_links()
             self.assertEqual(list(secrets_in(site)), [])

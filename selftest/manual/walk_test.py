@@ -21,6 +21,7 @@ from downloads import write_downloads
 from handout.files import write_files
 from handout.labs import ROOT
 from handout.manual.contents import TITLES
+from selftest.counted import at_least
 
 PAGES = [(ROOT / path).read_text() for path in ["README.md", *TITLES] if (ROOT / path).exists()]
 BLOCKS = [block for text in PAGES for block in re.findall(r"<!-- (run|file): (\S+) -->\n```\w+\n(.*?)```", text, re.DOTALL)]
@@ -77,7 +78,7 @@ class Grading(Walk):
                 eve, bob, ada = sorted(float(row[column]) for row in list(csv.DictReader(table))[-3:])
                 self.assertTrue(0 == eve < bob < ada == full, (eve, bob, ada))
         # README's commands that stand in a sentence or a table. serve and play would not end.
-        for line in re.findall(r"`(\./lab (?!serve|play)\w[^`]*)`", PAGES[0]):
+        for line in at_least(2, re.findall(r"`(\./lab (?!serve|play)\w[^`]*)`", PAGES[0])):
             self.type(line)
 
 
