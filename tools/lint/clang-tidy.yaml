@@ -6,9 +6,18 @@
 #   exception-escape                        an exception that leaves main() is a bug, and ends the program
 #   unchecked-optional-access               does not understand ASSERT_TRUE, and can run for hours
 #   reserved-identifier                     spends most of the time in the standard library
+#   throwing-static-initialization          each test and each situation registers itself in a static object
+#   random-generator-seed                   fixed seeds make the tests repeatable
+#   multi-level-implicit-pointer-...        the simulator passes addresses of pointers as plain memory
+#   suspicious-stringview-data-usage        misses a size that is computed, as with std::min
+#   invalid-enum-default-initialization     the wire format's kinds begin at 1, and an empty node has none
+#   command-processor                       reports each popen(), even of a fixed command
+#
+# deprecated-declarations is left to the compiler, because a new clang reports it inside libstdc++ 12.
 Checks: >
   -*,
   clang-diagnostic-*,
+  -clang-diagnostic-deprecated-declarations,
   bugprone-*,
   -bugprone-easily-swappable-parameters,
   -bugprone-narrowing-conversions,
@@ -16,6 +25,12 @@ Checks: >
   -bugprone-exception-escape,
   -bugprone-unchecked-optional-access,
   -bugprone-reserved-identifier,
+  -bugprone-throwing-static-initialization,
+  -bugprone-random-generator-seed,
+  -bugprone-multi-level-implicit-pointer-conversion,
+  -bugprone-suspicious-stringview-data-usage,
+  -bugprone-invalid-enum-default-initialization,
+  -bugprone-command-processor,
   cert-err34-c,
   cert-flp30-c,
   cppcoreguidelines-slicing,
@@ -31,3 +46,7 @@ WarningsAsErrors: '*'
 ExtraArgs: [-Wall, -Wextra, -Wno-missing-field-initializers, -Wthread-safety]
 CheckOptions:
   - {key: performance-move-const-arg.CheckTriviallyCopyableMove, value: false}
+  # Asio also returns the error code that it has stored in an argument.
+  - {key: bugprone-unused-return-value.CheckedReturnTypes, value: '^::std::error_code$;^::std::errc$'}
+  # Any comment in an empty handler gives its reason.
+  - {key: bugprone-empty-catch.IgnoreCatchWithKeywords, value: '//'}

@@ -2,6 +2,8 @@
 """The linters: for each, the commands that check a tree. Their settings are beside this file."""
 
 import os
+import re
+import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -12,6 +14,8 @@ from tools.lint.sources import Language, Tree, is_test
 SKELETONS = "handout/skeletons"
 VARIANTS = "tests/*/variants"
 SETTINGS = Path(__file__).resolve().parent
+# Older versions run each check on the system's headers too, which takes most of their time.
+FAST_CLANG_TIDY = "clang-tidy-22"
 
 
 @dataclass(frozen=True)
@@ -26,6 +30,11 @@ class Job:
     @property
     def program(self) -> str:
         return self.command[0]
+
+    @property
+    def linter(self) -> str:
+        """The program's name without a version."""
+        return re.sub(r"-\d+$", "", self.program)
 
 
 def _as_lab(variant: Path, build: Path) -> Path:
@@ -47,6 +56,7 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
     known = compilation.read_options(build) if files else {}
     units = compilation.read_units(build) if files else {}
     settings = SETTINGS / "clang-tidy.yaml"
+    program = FAST_CLANG_TIDY if shutil.which(FAST_CLANG_TIDY) else "clang-tidy"
     covered: set[Path] = set()
     for file in sorted(files, key=lambda file: file.suffix == ".h"):
         if file in covered:
@@ -66,7 +76,7 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
         header_filter = "|".join(f"/{_as_included(path)}$" for path in paths)
         # CMake's units are known to compile as one file.
         batch = (str(units.get(file, file.parent)), *checks, *options) if file.suffix == ".cc" else ()
-        yield Job(["clang-tidy", "--quiet", f"--config-file={settings}", *checks,
+        yield Job([program, "--quiet", f"--config-file={settings}", *checks,
                    f"--header-filter={header_filter}", str(file), "--", "-xc++", *options],
                   paths, [settings, *sorted(headers)], batch=batch)
 
@@ -87,10 +97,13 @@ def flake8(tree: Tree) -> Iterator[Job]:
 
 
 def mypy(tree: Tree, build: Path) -> Iterator[Job]:
-    """Each folder is a program of its own, so two folders may have modules of the same name."""
-    typed = [path for path in tree.linted_in(Language.PYTHON) if not is_test(path)]
-    for folder in sorted({path.parent for path in typed}):
-        paths = [path for path in typed if path.parent == folder]
+    """All packages are one program. Each other folder is its own, so two of them may have scripts of the same name."""
+    programs: dict[Path, list[Path]] = {}
+    for path in tree.linted_in(Language.PYTHON):
+        if not is_test(path):
+            is_in_package = (tree.root / path.parent / "__init__.py").exists()
+            programs.setdefault(Path() if is_in_package else path.parent, []).append(path)
+    for folder, paths in sorted(programs.items()):
         yield Job(["mypy", "--strict", "--config-file=", "--scripts-are-modules",
                    "--follow-imports=silent", "--no-error-summary",
                    f"--cache-dir={build / 'lint/mypy' / folder}", *map(str, paths)],

@@ -83,12 +83,12 @@ def run_batch(batch: list[Job], root: Path, clean: CleanResults) -> list[Outcome
 
 
 def print_summary(outcomes: list[Outcome]) -> None:
-    for program in sorted({outcome.job.program for outcome in outcomes}):
-        own = [outcome for outcome in outcomes if outcome.job.program == program]
+    for linter in sorted({outcome.job.linter for outcome in outcomes}):
+        own = [outcome for outcome in outcomes if outcome.job.linter == linter]
         files = {file for outcome in own for file in outcome.job.files}
         checked = {file for outcome in own if not outcome.was_known for file in outcome.job.files}
         result = "FAILED" if any(outcome.findings for outcome in own) else "passed"
-        print(f"{program}: {result} (files: {len(files)}, unchanged: {len(files - checked)})")
+        print(f"{linter}: {result} (files: {len(files)}, unchanged: {len(files - checked)})")
 
 
 def main() -> int:
@@ -117,7 +117,7 @@ def main() -> int:
             outcomes.append(outcome)
             progress.done += 1
             if outcome.findings:
-                print(f"==== {outcome.job.program} ====\n{outcome.findings}\n", flush=True)
+                print(f"==== {outcome.job.linter} ====\n{outcome.findings}\n", flush=True)
     print_summary(outcomes)
     return FAILED if any(outcome.findings for outcome in outcomes) else PASSED
 
