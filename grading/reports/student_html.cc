@@ -254,7 +254,7 @@ std::string Mistakes(const Grade& grade) {
       absl::StrCat("<section>\n<h2>",
                    causes.size() == 1 ? "One mistake" : absl::StrCat(causes.size(), " mistakes"),
                    R"(</h2>
-<p class="soft">Each has the run with the lowest seed that failed so. With <code>--html run.html</code> at its end, the
+<p class="soft">Each has the run with the lowest seed that shows the mistake. With <code>--html run.html</code> at its end, the
 replay line draws a picture of the run.</p>
 )");
   std::set<std::string> seen;

@@ -145,6 +145,14 @@ TEST_F(DeductionsTest, EachRuleTakesItsShareOfWhatIsLeft) {
   constexpr sim::OwnWork kEarlierWork{"earlier-work", Verdict::kBudget, "2B", "", ""};
   BreakInBoth(0, {&kSaveTerm, &kOneVote, &kWork, &kEarlierWork}, &kSameEntry);
   EXPECT_NEAR(Score().points, 95 * 0.95 * 0.975 * 0.5 * 0.975 * 0.9, 1e-9);
+  const std::string text = PointsText({stage_}, tests_, MakeResults(results_));
+  EXPECT_THAT(text, testing::HasSubstr("by work (own work):"));
+  EXPECT_THAT(text, testing::HasSubstr("by earlier-work (conduct):"));
+}
+
+TEST_F(DeductionsTest, ARunWithoutGradedTestsPrintsNoPoints) {
+  EXPECT_EQ(PointsText({stage_}, tests_, MakeResults({MakeResult("Mine.Test", "2C", {kPass})})),
+            "");
 }
 
 TEST_F(DeductionsTest, ARunOfSomeTestsLosesAShareOfTheirPoints) {

@@ -78,7 +78,7 @@ TEST(HistoryPlain, WhatIsWrongIsNamed) {
   EXPECT_EQ(WhyNot("1 3 4 get x 1"), "");
   EXPECT_EQ(WhyNot("# nothing\n\n1 3 4 get x"), "line 3: \"output\" is missing");
   EXPECT_EQ(WhyNot("model queue"), "line 1: is not `model kv`");
-  EXPECT_EQ(WhyNot("1 3 4 get x 1 2"), "line 1: \"2\" is a word too many");
+  EXPECT_EQ(WhyNot("1 3 4 get x 1 2"), "line 1: \"2\" is an extra argument");
   EXPECT_EQ(WhyNot("1 5 4 get x 1"), "line 1: \"return\" is before \"call\"");
   EXPECT_EQ(WhyNot("1 1.5 4 get x 1"), "line 1: \"call\" is no whole number that fits");
   EXPECT_EQ(WhyNot("1 - 4 get x 1"), "line 1: \"call\" is no whole number that fits");

@@ -88,7 +88,7 @@ std::string WhyNot(const std::string& history, const std::string& format,
 
 TEST(Linearize, WhatIsWrongIsSaid) {
   EXPECT_EQ(WhyNot("model kv\n1 2 3 get x 1 1", "", ""),
-            "some.txt: line 2: \"1\" is a word too many; ./lab linearize --help shows the plain "
+            "some.txt: line 2: \"1\" is an extra argument; ./lab linearize --help shows the plain "
             "format.");
   EXPECT_EQ(WhyNot("{}", "", "kv"),
             "some.txt: line 1: \"client\" is missing; ./lab linearize --help shows the json "

@@ -46,7 +46,7 @@ class Format(unittest.TestCase):
             "crash n3": "There are: n0 n1 n2",
             "elect n0 with n1": "Write `elect SERVER [by SERVER...]`",
             "timeout": "a word is missing",
-            "timeout n0 n1": "`n1` is a word too many",
+            "timeout n0 n1": "`n1` is an extra argument",
             "deliver n0": "no direction",
             'submit n0 "a': "closing quote",
             'submit n0 ""': "cannot be empty",

@@ -22,8 +22,8 @@ bool SeeksMisuse();
 // `cause` may be another place, with a note of its own. REQUIRES: SeeksMisuse().
 void TellMisuse(const std::string& what, Origin cause = {});
 
-// The origins of that output, or else the origin of the latest suspect (uninitialised.h), or none. A crash
-// loses the outputs of its step, so its report asks here.
+// Returns the origins of the memory error that TellMisuse() has reported, or else the origin of the latest
+// suspect (uninitialised.h), or none. A crash loses the outputs of its step, so its report asks here.
 std::vector<Origin> ToldMisuse();
 
 // A certain mistake has two origins: the use, and its cause, which may be empty. The read of an

@@ -21,8 +21,8 @@
 
 namespace sim::races {
 
-// An instruction that has read a fill pattern. It crosses the border as an Output of the kind kMisuse,
-// with one origin, and with its own kind as the `id`.
+// An instruction that has read a fill pattern. The server sends it to the judge as an Output of the
+// kind kMisuse (sim/border.h), with one origin, and with the suspect's Kind in the field `id`.
 struct Suspect {
   enum class Kind : uint8_t {
     kRead,
@@ -45,7 +45,8 @@ bool AddSuspect(Suspect suspect);
 // How a repeat changes uninitialised memory. The compiler's pattern is part of the machine code, so the
 // read hook replaces it in memory, just before the load.
 struct Refill {
-  // Zero alone would miss a test such as `count > 0` on a negative pattern.
+  // The replacement of the pattern. kOtherSign exists because kZero alone would miss a test such as
+  // `count > 0`, which is false both for zero and for a negative pattern.
   enum class Bytes : uint8_t { kUnchanged, kZero, kOtherSign };
   Bytes bytes = Bytes::kUnchanged;
   // If true, new heap blocks get the other bytes. Otherwise the heap's pattern is replaced at reads, too.

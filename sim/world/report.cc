@@ -94,9 +94,10 @@ std::string TextOf(const Section& section) {
   const size_t columns = TerminalColumns().value_or(kMostColumns);
   for (const std::string& line : section.lines) {
     const bool is_last = &line == &section.lines.back();
-    const std::string more = is_last && section.cut > 0 && !section.keeps_end
-                                 ? absl::StrCat(" (", section.cut, " more lines)")
-                                 : "";
+    std::string more;
+    if (is_last && section.cut > 0 && !section.keeps_end) {
+      more = absl::StrCat(" (", section.cut, section.cut == 1 ? " more line)" : " more lines)");
+    }
     const bool is_long = section.keeps_end && line.size() > columns;  // the replay has whole events
     absl::StrAppend(&text, is_long ? line.substr(0, columns - 3) + "..." : line, more, "\n");
   }

@@ -40,7 +40,7 @@ class StepParser {
       if (Skip("try")) step_.kind = Instruction::Kind::kTry;
       ReadVerb(vocabulary);
     }
-    if (!words_.empty()) Complain("`" + words_.front() + "` is a word too many");
+    if (!words_.empty()) Complain("`" + words_.front() + "` is an extra argument");
     if (!status_.ok()) return status_;
     return step_;
   }

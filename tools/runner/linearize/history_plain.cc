@@ -74,7 +74,7 @@ class WordReader : public FieldReader {
 
   // The first error in the line, or empty. Call this last, because it also finds extra words.
   std::string Complaint() {
-    if (next_ < words_.size()) Wrong(words_[next_].text, "is a word too many");
+    if (next_ < words_.size()) Wrong(words_[next_].text, "is an extra argument");
     return wrong_;
   }
 

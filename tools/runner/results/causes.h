@@ -16,7 +16,7 @@ namespace grading {
 struct Cause {
   struct In {
     const TestResult* test = nullptr;
-    const Run* first = nullptr;  // that failed so
+    const Run* first = nullptr;  // the first run with this cause
     int runs = 0;
     int losses = 0;   // runs that this cause has ended
     int stalled = 0;  // runs that went on after this first cause, and then did not count
@@ -24,7 +24,7 @@ struct Cause {
   std::string key;  // the id of the broken rule, and the source line
   std::vector<In> tests;
 
-  // A run that failed so; if possible, one with a report.
+  // A run with this cause; if possible, one with a report.
   const Run& first() const;
   // The beginning of that run. It has the run's first broken rule, which may be another one.
   const Run& beginning() const;

@@ -50,6 +50,13 @@ std::string StageLine(const StageScore& score, const std::vector<Test>& tests,
   return line + "\n";
 }
 
+// The kind of a rule that does not fail each test that breaks it, as the stage's policy counts it.
+const char* KindOf(const sim::BrokenRule& rule, const StageScore& score) {
+  if (!rule.is_conduct || score.way == Way::kStrict) return "";
+  const bool is_main_task = rule.is_own_work && rule.stage == score.stage.name;
+  return is_main_task && score.way == Way::kByShare ? " (own work)" : " (conduct)";
+}
+
 // A line for each mistake that the stage's tests have seen, the most expensive first.
 std::string MistakeLines(const StageScore& score, const std::vector<Cause>& causes) {
   std::vector<std::pair<double, std::string>> lines;
@@ -66,11 +73,11 @@ std::string MistakeLines(const StageScore& score, const std::vector<Cause>& caus
     const Run& run = cause.first();
     const double price = prices.at(cause.key);
     lines.emplace_back(
-        price, absl::StrFormat("    %5.1f lost by %s%s: %s\n", price, cause.name(),
-                               run.rule.is_conduct && score.way != Way::kStrict ? " (conduct)" : "",
-                               failed == seen ? "fails " + Plural(failed, "test")
-                                              : absl::StrCat("seen in ", Plural(seen, "test"),
-                                                             ", fails ", failed)));
+        price,
+        absl::StrFormat(
+            "    %5.1f lost by %s%s: %s\n", price, cause.name(), KindOf(run.rule, score),
+            failed == seen ? "fails " + Plural(failed, "test")
+                           : absl::StrCat("seen in ", Plural(seen, "test"), ", fails ", failed)));
   }
   std::ranges::stable_sort(lines, std::greater(), [](const auto& line) { return line.first; });
   std::string text;
@@ -111,10 +118,11 @@ std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>
   if (results.interrupted_by != 0 || !results.fault.empty()) return "";
   const bool has_skips = std::ranges::any_of(
       results.tests, [](const TestResult& test) { return test.Count(Verdict::kSkip) > 0; });
-  std::string text = has_skips ? kMeaningOfSkip : "";
-  text += "\nPoints for these runs. The grader uses other seeds, and may have hidden tests.\n";
   const std::vector<Cause> causes = FindCauses(results);
   const ScoreSheet sheet = OwnScoreSheet(stages, tests, results, hidden_points, countings);
+  if (sheet.stages.empty()) return "";  // only the student's own tests have run
+  std::string text = has_skips ? kMeaningOfSkip : "";
+  text += "\nPoints for these runs. The grader uses other seeds, and may have hidden tests.\n";
   for (const StageScore& score : sheet.stages) {
     const auto hidden = hidden_points.find(score.stage.name);
     text += StageLine(score, tests, hidden == hidden_points.end() ? 0 : hidden->second);

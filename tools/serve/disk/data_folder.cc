@@ -226,8 +226,9 @@ absl::Status DataFolder::CheckOptions(const Found& found) const {
                   ". Use that number: with other members, a majority could miss answered writes.");
   }
   if (cluster_.hosts != plan_.hosts && !plan_.moved) {
-    return misfit(" belongs to a cluster with ", HostsOption(cluster_.hosts),
-                  ". Start it so. If its disks have moved to other hosts, add --moved.");
+    return misfit(
+        " belongs to a cluster with ", HostsOption(cluster_.hosts),
+        ". Start it in the same way. If its disks have moved to other hosts, add --moved.");
   }
   // In the first format, only the folders show the members.
   const auto is_old = [](const auto& entry) {
