@@ -1,5 +1,6 @@
 raftlab_check(shortcuts_fit NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shortcuts_test.py)
 raftlab_check(shortcuts LONG NEEDS python3 bwrap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shortcuts_test.py ${tool})
+raftlab_check(prices LONG NEEDS python3 bwrap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/prices_test.py ${tool})
 
 set(ablations python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ablations_test.py)
 raftlab_check(ablations_fit NEEDS python3 COMMAND ${ablations})

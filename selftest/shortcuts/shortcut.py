@@ -36,6 +36,7 @@ class Ablation:
 class Score:
     earned: float
     open: float  # of the tests that have skipped most runs; a person might give these points
+    shares: int  # the number of broken rules that have taken a share
     lacks_own_work: bool
 
 
@@ -80,5 +81,6 @@ def grade(name: str, files: Files, stages: list[str], seeds: int, tool: str) -> 
     for stage in result["sheet"]["stages"]:
         stage_name = stage["stage"]["name"]
         open_points = sum(test["weight"] for test in stage["tests"] if not test["graded"])
-        scores[stage_name] = Score(stage["points"], open_points, stage_name in without_own_work)
+        scores[stage_name] = Score(earned=stage["points"], open=open_points, shares=len(stage["deductions"]),
+                                   lacks_own_work=stage_name in without_own_work)
     return scores

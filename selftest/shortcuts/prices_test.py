@@ -1,0 +1,37 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""prices_test.py TOOL: a known bug costs by its harm, once, and mostly in its own stage (docs/points.md)."""
+
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from grading.known_bugs.solutions import mutants_of, solution_of  # noqa: E402
+from handout.labs import lab_of  # noqa: E402
+from selftest.shortcuts.shortcut import LABS, grade  # noqa: E402
+
+TOOL = sys.argv.pop(1)
+
+
+def score_of(bug, stage, seeds):
+    lab = lab_of(stage, LABS)
+    [path] = [path for path in mutants_of(lab) if path.stem == bug]
+    return grade(bug, solution_of(path, lab, lab.reference()).files, [stage], seeds, TOOL)[stage]
+
+
+class Prices(unittest.TestCase):
+    def test_one_wrong_line_takes_one_share(self):
+        self.assertEqual(score_of("F12_denies_its_write", "1B", seeds=10).shares, 1)
+
+    def test_a_protocol_slip_costs_a_later_stage_little(self):
+        score = score_of("E62_each_old_request_gets_a_vote", "2C", seeds=3)
+        self.assertGreaterEqual(score.earned, 90)
+        self.assertEqual(score.shares, 1)
+
+    def test_diverging_servers_cost_much_though_few_runs_show_them(self):
+        self.assertLess(score_of("S50_first_entries_behind_the_snapshot", "2D", seeds=5).earned, 78)
+
+
+if __name__ == "__main__":
+    unittest.main()
