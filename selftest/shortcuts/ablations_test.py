@@ -52,7 +52,8 @@ def fault_of_score(ablation, score):
 def points_of_bugs(stage, count, tool):
     """Grades the same sample of the stage's known bugs each time.
 
-    A bug that breaks the rule of own work is left out: it lacks the main task too, so it need not earn more.
+    Two kinds are left out. A bug that breaks the rule of own work lacks the main task too, and nothing can earn less
+    than a bug that fails every test.
     """
     lab = lab_of(stage, LABS)
     bugs = [path for path in mutants_of(lab)
@@ -61,7 +62,7 @@ def points_of_bugs(stage, count, tool):
     for path in random.Random(stage).sample(bugs, min(count, len(bugs))):
         files = solution_of(path, lab, lab.reference()).files
         score = grade(path.stem, files, [stage], SEEDS, tool)[stage]
-        if not score.lacks_own_work:
+        if score.earned > 0 and not score.lacks_own_work:
             yield score.earned
 
 
@@ -84,8 +85,7 @@ def main():
             continue
         bugs = sorted(at_least(1, points_of_bugs(ablation.stage, options.bugs, options.tool)))
         print("  known bugs:", *(f"{points:.0f}" for points in bugs), flush=True)
-        # Nothing can earn less than a bug that fails every test.
-        better = sum(points > score.earned or score.earned == 0 for points in bugs)
+        better = sum(points > score.earned for points in bugs)
         if better < LEAST_SHARE_OF_BETTER_BUGS * len(bugs):
             faults.append(f"{ablation.name}: only {better} of {len(bugs)} known bugs earn more")
     for fault in faults:
