@@ -166,7 +166,7 @@ SIM_TEST(Passes, SlowDisks) {
 }
 
 SIM_TEST(Races, Number) {
-  static int number = 0;
+  [[maybe_unused]] static int number = 0;
   RunTogether(
       world, [] { ++number; }, [] { ++number; });
 }
@@ -190,7 +190,7 @@ SIM_TEST(Races, Map) {
 }
 
 SIM_TEST(Races, DifferentLocks) {
-  static int number = 0;
+  [[maybe_unused]] static int number = 0;
   const auto add = [] {
     static std::deque<sim::Mutex> locks(2);
     static std::atomic<size_t> used = 0;
@@ -202,7 +202,7 @@ SIM_TEST(Races, DifferentLocks) {
 }
 
 SIM_TEST(Passes, SynchronisedFibersDoNotRace) {
-  static int by_std_mutex = 0;
+  [[maybe_unused]] static int by_std_mutex = 0;
   static std::mutex std_mutex;
   static std::atomic<bool> is_ready = false;
   static std::string behind_flag;

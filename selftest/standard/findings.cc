@@ -22,7 +22,7 @@ namespace {
 template <class T>
 T& Opaque(T& object) {
   asm volatile("" : : "r"(&object) : "memory");
-  return object;
+  return object;  // NOLINT(bugprone-return-const-ref-from-parameter): it gets only lvalues
 }
 
 // ---- Correct code that reads a fill pattern. ----

@@ -12,6 +12,8 @@
 #   suspicious-stringview-data-usage        misses a size that is computed, as with std::min
 #   invalid-enum-default-initialization     the wire format's kinds begin at 1, and an empty node has none
 #   command-processor                       reports each popen(), even of a fixed command
+#   pointer-arithmetic-on-polymorphic-...   ICU returns arrays of such objects
+#   unused-local-non-trivial-variable       a std::future is kept for its destructor, which waits
 #
 # deprecated-declarations is left to the compiler, because a new clang reports it inside libstdc++ 12.
 Checks: >
@@ -31,6 +33,8 @@ Checks: >
   -bugprone-suspicious-stringview-data-usage,
   -bugprone-invalid-enum-default-initialization,
   -bugprone-command-processor,
+  -bugprone-pointer-arithmetic-on-polymorphic-object,
+  -bugprone-unused-local-non-trivial-variable,
   cert-err34-c,
   cert-flp30-c,
   cppcoreguidelines-slicing,

@@ -251,6 +251,7 @@ AppendEntriesReply Core::OnAppend(const AppendEntriesArgs& args) {
   int64_t index = args.prev_log_index;
   bool changed = false;
   for (const LogEntry& entry : args.entries) {
+    // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): || orders the increment before the second use
     if (++index <= log_.base() || log_.Matches(index, entry.term)) continue;
     SIM_REQUIRE(index > commit_, "a conflict with a committed entry");
     if (index <= log_.last()) log_.TruncateFrom(index);
