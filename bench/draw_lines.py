@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Draws lines of the references, as places for new mistakes (docs/measurements.md).
+"""Draws lines of the references, as places for new mistakes.
 
-Each row has a number, the file and line, the line's stage and its function. The same word gives the same order.
+Each row has a number, the file and line, the line's stage and its function. The same string gives the same order.
 """
 
 import argparse

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Writes the output that a student would get for each bug (docs/measurements.md).
+"""Writes the output that a student would get for each bug.
 
 The script puts a bug into the reference, and types `./lab test STAGE --coverage`. It tries the later stages until one
 fails. A bug that fails no test gets no file. Run it in a spare checkout, because it edits the references for a moment.

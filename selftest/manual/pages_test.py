@@ -22,6 +22,15 @@ def dead_links(page, text):
             if not (ROOT / path).exists() or anchor and anchor not in anchors_of((ROOT / path).read_text())]
 
 
+def broken_rows(text):
+    """Returns the rows of tables that have more or fewer cells than their header. A browser shows them as garbage."""
+    rows = []
+    for table in re.findall(r"^\|.*\n\|[-:| ]+\n(?:[^\n<].*\n)*", text, re.MULTILINE):
+        header, *body = table.replace("\\|", "").splitlines()
+        rows += [row for row in body if row.count("|") != header.count("|")]
+    return rows
+
+
 class PagesTest(unittest.TestCase):
     maxDiff = None
 
@@ -35,6 +44,10 @@ class PagesTest(unittest.TestCase):
         text = "[a](none.md) [b](world.md#none) [c](world.md#fibers) `[&](int)` [d\ne](https://raft.github.io)\n```\n[=](x)\n```"
         self.assertEqual(len(dead_links("docs/any.md", text)), 2)
         self.assertEqual(without_dead_links("docs/any.md", text, ["docs/world.md"]), text.replace("[a](none.md)", "a"))
+
+    def test_each_row_fits_its_table(self):
+        self.assertEqual(broken_rows("| a | b |\n|---|---|\n| 1 | x \\| y |\n|\n2 | 3 |\n"), ["|", "2 | 3 |"])
+        self.assertEqual([f"{page}: {row}" for page, text in PAGES.items() for row in broken_rows(text)], [])
 
     def test_students_need_no_anchor_of_the_staff(self):
         texts = {path: without_marked("LAB_STAFF", path, MANUAL[path]) for path in STUDENT_PAGES}
