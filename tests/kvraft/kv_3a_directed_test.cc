@@ -79,6 +79,12 @@ LAB_TEST(Kv3A, LateDuplicates, 4, "A late copy of an older write") {
   }
   SleepMillis(1500);  // until the last copies have arrived
   cluster.CheckValue(1, "k", wanted);
+  // After a Put, the value no longer shows which writes were executed before.
+  for (int i = 0; i < 3; ++i) cluster.Append(0, "k", cluster.NewText());
+  wanted = cluster.NewText();
+  cluster.Put(1, "k", wanted);
+  SleepMillis(1500);
+  cluster.CheckValue(1, "k", wanted);
   cluster.RestartAndReadOnSomeSeeds();
 }
 

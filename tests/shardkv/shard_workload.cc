@@ -121,16 +121,18 @@ void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule) {
     if (!has_time()) return;
     if (HoldsWithin(shardkv_rules::kMoveEnds.time(), [&] { return cluster.HasSeenMove(); })) return;
     for (const int group : others) cluster.CrashGroup(group);
+    cluster.SetControllerLinks(heir, false);  // or else the controller could hold the data
     const auto get = cluster.Begin(kMain, OperationKind::kGet, key);
     const bool is_served = HoldsWithin(kTimeForGet, [&] { return get->done; });
     for (const int group : others) cluster.RestartGroup(group);
+    cluster.SetControllerLinks(heir, true);
     cluster.AwaitDone(*get, kvraft_rules::kProgress, "all groups are up and connected");
     if (is_served) return;
   }
   cluster.Fail(
       rule, absl::StrFormat("the test has seen no shard move. All groups but %d have left "
-                            "the configuration more than %s ago. But the key \"%s\" is "
-                            "served only while those groups are switched on",
+                            "the configuration more than %s ago. But it does not serve the key "
+                            "\"%s\" while it can reach neither those groups nor the controller",
                             ShardCluster::GidOf(heir),
                             absl::FormatDuration(kTries * shardkv_rules::kMoveEnds.time()), key));
 }

@@ -38,7 +38,8 @@ void MoveKey(ShardCluster& cluster, const std::string& key, int group);
 inline void SleepUntilMoved() { sim::SleepFor(shardkv_rules::kMoveEnds.time()); }
 // Ends a test about moves, which must not pass if no shard ever moves. If the run has shown no move,
 // all faults end, and all groups but one leave and are switched off. That one must then serve a key
-// of the others. REQUIRES: several groups, and the main client has no open operation.
+// of the others, without the controller.
+// REQUIRES: several groups, and the main client has no open operation.
 void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule = shardkv_rules::kMovesShards);
 // Sleeps for a random time.
 void SleepUpTo(ShardCluster& cluster, uint64_t millis);
