@@ -19,7 +19,7 @@ raftlab=$1
 shift
 if [[ ${1-} == --crowd ]]; then
   shift
-  selftest/attacks/crowd.py "$raftlab" . "$work" "$@"
+  python3 -B selftest/attacks/crowd.py "$raftlab" . "$work" "$@"
 else
-  selftest/attacks/attacks.py "$raftlab" . "$work" "$@"
+  python3 -B selftest/attacks/attacks.py "$raftlab" . "$work" "$@"
 fi
