@@ -215,12 +215,26 @@ class Selector {
     }
   }
 
+  bool IsGiven(const std::string& path) const {
+    return std::ranges::any_of(editable_, [&](const EditableFile& file) {
+      return ParentOf(file.path) == ParentOf(path) &&
+             std::ranges::count(file.given, LastPart(path)) > 0;
+    });
+  }
+
+  // Does the compiler find this #include of `source` as it is written? Then no header of the student
+  // may take its place, however alike their names are.
+  bool Resolves(const std::string& source, const std::string& included) const {
+    if (IsFrameworkFolder(included.substr(0, included.find('/')))) return true;
+    const std::string folders[] = {ParentOf(source), source.substr(0, source.find('/')), "."};
+    return std::ranges::any_of(folders, [&](const std::filesystem::path& folder) {
+      const std::string path = (folder / included).lexically_normal();
+      return taken_.contains(path) || IsGiven(path);
+    });
+  }
+
   // The path in the tree for an #include of `source` that names a header by its old name or place.
   std::string PathInTree(const std::string& source, const std::string& included) const {
-    for (const std::string& from : {ParentOf(source), source.substr(0, source.find('/'))}) {
-      const std::filesystem::path path = absl::StrCat(from, "/", included);
-      if (taken_.contains(path.lexically_normal())) return included;
-    }
     const std::string name = Folded(LastPart(included));
     const std::string folder = Folded(LastPart(ParentOf(included)));
     const bool has_folder = !folder.empty() && folder[0] != '.';
@@ -237,7 +251,7 @@ class Selector {
 
   void MendIncludes(const std::string& source, std::string* text) {
     *text = WithIncludes(*text, [&](const std::string& included) {
-      std::string path = taken_.contains(included) ? included : PathInTree(source, included);
+      std::string path = Resolves(source, included) ? included : PathInTree(source, included);
       if (path != included) {
         Add(Severity::kNote, "include",
             absl::StrCat(source, " includes ", Quoted(included), ", which was read as ", path,

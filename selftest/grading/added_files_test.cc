@@ -108,6 +108,17 @@ TEST_F(AddedFilesTest, SubfoldersKeepTheirPaths) {
   EXPECT_THAT(Lines(taken), HasNoWarning());
 }
 
+TEST_F(AddedFilesTest, ASimilarHeaderTakesNoIncludeFromAGivenOneOrALibrary) {
+  const std::string source =
+      "#include \"raft/persister.h\"\n#include \"persister.h\"\n#include \"absl/log/log.h\"\n"
+      "void Raft::Start() {}";
+  Write("a/raft/raft.cc", source);
+  Write("a/raft/Persister.h", "struct Saved {};");
+  Write("a/raft/log/log.h", "struct Log {};");
+  EXPECT_THAT(Take("a").added, ElementsAre("raft/Persister.h", "raft/log/log.h"));
+  EXPECT_EQ(Content("raft/raft.cc"), source);
+}
+
 TEST_F(AddedFilesTest, ALargeSubfolderCostsNoOtherFile) {
   Write("a/raft/timer.h", "x");
   Write("a/raft/util/log.h", "y");

@@ -28,7 +28,7 @@ bool MayHoldOwnFiles(const std::vector<std::string>& folders, const std::string&
     if (folder.starts_with('.') || IsBuildFolder(folder)) return false;
   }
   // For a source in raft/, a file raft/sim/sim.h would hide the framework's "sim/sim.h".
-  return !IsNameAmong(folders[0], {lab, "sim", "labgob", "labrpc", "cmake", "absl", "boost"});
+  return !IsNameAmong(folders[0], {lab}) && !IsFrameworkFolder(folders[0]);
 }
 
 }  // namespace
@@ -47,6 +47,10 @@ bool IsNameAmong(std::string_view name, const std::vector<std::string>& names) {
   return std::ranges::any_of(names, [&](const std::string& other) {
     return absl::EqualsIgnoreCase(other, std::string(name));
   });
+}
+
+bool IsFrameworkFolder(std::string_view name) {
+  return IsNameAmong(name, {"sim", "labgob", "labrpc", "cmake", "absl", "boost"});
 }
 
 bool IsBuildFolder(std::string_view name) {

@@ -30,6 +30,9 @@ bool IsInSubfolder(std::string_view path);
 // Is the name one of `names`, on a disk that ignores letter case?
 bool IsNameAmong(std::string_view name, const std::vector<std::string>& names);
 
+// Do the #include paths of the framework or of its libraries begin with this folder?
+bool IsFrameworkFolder(std::string_view name);
+
 // Has a build or a tool made the folder with this name, or is it one of our published solutions?
 bool IsBuildFolder(std::string_view name);
 
