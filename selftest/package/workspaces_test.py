@@ -60,12 +60,10 @@ FOLDERS = (Kind.PACKAGE, Kind.CLONE)
 
 
 def is_slow(command, kind):
-    """A handout compiles the whole framework, and exercises come from known bugs."""
-    if command.name == "practice" or (kind is Kind.HANDOUT and command.needs_compiler):
+    """Each of these compiles much. The everyday checks learner and own_files cover a clone's folder and `submit`."""
+    if command.name in ("practice", "submit") or (kind in (Kind.HANDOUT, Kind.CLONE) and command.needs_compiler):
         return True
-    return (kind, command.name) in {(Kind.PACKAGE, "wordcount"), (Kind.CLONE, "wordcount"), (Kind.CLONE, "serve"),
-                                    (Kind.CLONE, "play"), (Kind.SOURCE, "play"),
-                                    (Kind.CHECKOUT, "submit"), (Kind.CLONE, "submit"), (Kind.SOURCE, "submit")}
+    return (kind, command.name) in {(Kind.PACKAGE, "wordcount"), (Kind.SOURCE, "play")}
 
 
 def belongs(command, kind):

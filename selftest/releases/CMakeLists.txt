@@ -21,8 +21,12 @@ set(python ${CMAKE_COMMAND} -E env RAFTLAB_ROOT=${PROJECT_SOURCE_DIR} RAFTLAB_BU
     CXX=${CMAKE_CXX_COMPILER} PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(needs python3 xz)
-foreach(name grades histories results known_bug hidden_tests library_programs)
+foreach(name grades histories results hidden_tests)
   raftlab_check(stored_${name} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py)
+endforeach()
+foreach(name known_bug library_programs)  # each of these samples must be compiled
+  raftlab_check(stored_${name} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py Everyday)
+  raftlab_check(stored_${name}_long LONG NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py Long)
 endforeach()
 raftlab_check(stored_disks NEEDS ${needs} redis-cli COMMAND ${python} ${here}/disks_test.py)
 raftlab_check(stored_trees LONG NEEDS ${needs} COMMAND ${python} ${here}/trees_test.py)

@@ -8,8 +8,20 @@ import unittest
 from sample_case import SAMPLES, STAFF_TOOL, SampleCase, releases_with
 from selftest.counted import at_least
 
+OLDEST, *LATER = releases_with("known-bugs")
 
-class KnownBugTest(SampleCase):
+
+class KnownBugCase(SampleCase):
+    def assert_edits_killed(self, release):
+        zoo = self.unpack(f"known-bugs-{release}")
+        said = self.expect(0, STAFF_TOOL, "mutants", "--quick", "--sample", "all", "--jobs", "1", "--zoo", zoo, "--out", release)
+        for bug in at_least(1, zoo.glob("*/known_bugs/*.bug")):
+            self.assertRegex(said, rf"{bug.stem} .*killed")
+
+
+class Everyday(KnownBugCase):
+    """The oldest sample of each format."""
+
     def test_the_patch_is_killed(self):
         folder = self.work / "zoo/raft/known_bugs"
         folder.mkdir(parents=True)
@@ -19,11 +31,13 @@ class KnownBugTest(SampleCase):
         self.assertRegex(said, r"E04_stored .*killed")
 
     def test_the_edits_are_killed(self):
-        for release in releases_with("known-bugs"):
-            zoo = self.unpack(f"known-bugs-{release}")
-            said = self.expect(0, STAFF_TOOL, "mutants", "--quick", "--sample", "all", "--jobs", "1", "--zoo", zoo, "--out", release)
-            for bug in at_least(1, zoo.glob("*/known_bugs/*.bug")):
-                self.assertRegex(said, rf"{bug.stem} .*killed")
+        self.assert_edits_killed(OLDEST)
+
+
+class Long(KnownBugCase):
+    def test_the_edits_are_killed(self):
+        for release in at_least(1, LATER):
+            self.assert_edits_killed(release)
 
     def test_an_old_number_finds_its_bug(self):
         said = self.expect(0, STAFF_TOOL, "mutants", "V10", "--quick", "--jobs", "1", "--out", "out")

@@ -19,7 +19,7 @@ raftlab_check(read_only_proc COMMAND ${here}/read_only_proc_test.sh $<TARGET_FIL
 raftlab_check(lab_command_line COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:raftlab_reference>
                                       $<TARGET_FILE:fake_tests> ${here}/testdata)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)
-  # The check lab_pages runs --coverage in lab 2.
+  # The check lab_page_commands runs --coverage in lab 2.
   add_custom_target(covered_for_selftest ALL DEPENDS kvserver_tests_covered raft_tests_covered)
   raftlab_check(coverage COMMAND ${here}/coverage_test.sh ${tool})
 
