@@ -151,7 +151,7 @@ class ReleaseTest(RepositoryCase):
             ("tests/toy/toy_0a_secret_test.cc", HIDDEN_TEST, "toy_0a_secret_test.cc:2 names a hidden test"),
             (readme, "Beware of Raft2A.SecretBallot.", "README.md:@ names a hidden test: Beware"),
             (readme, "[Next](9Z.md#hints), [paper](https://raft.github.io)", "README.md:@ links to 9Z.md#hints, which"),
-            (readme, "Call `Nobody::Knows()`.", "README.md:@ names a function that is not in this handout"),
+            (readme, "Call `Raft::NoSuchFunction()`.", "README.md:@ names a function that is not in this handout"),
             ("sim/world/world.h", f"// see {REPOSITORY}/raft", "world.h:@ has a path of this machine: // see"),
             ("sim/blob.bin", "a\0b", "sim/blob.bin is not plain text"),
             ("toy/sum.txx", "int answer;", "toy/sum.txx may be a part of the solution"),
