@@ -51,6 +51,11 @@ class Project(unittest.TestCase):
         self.assertEqual(run.returncode, code, f"{words}:\n{run.stdout[-4000:]}")
         return run.stdout
 
+    def edit(self, source: Path, old: str, new: str) -> None:
+        text = source.read_text()
+        self.assertEqual(text.count(old), 1, f"{source.name} must have `{old}` once")
+        source.write_text(text.replace(old, new))
+
     def configure(self, source: Path, *options: str) -> None:
         self.type("cmake", "-S", source, "-B", "build", "-G", "Ninja", *options)
 
@@ -95,8 +100,7 @@ class Project(unittest.TestCase):
         program = self.work / "build/register_tests"
         self.build()
         self.assertEqual(self.expect_bug(program), self.expect_bug(BUILD / "selftest/library/example_tests"))
-        source = self.example / "register.cc"
-        source.write_text(source.read_text().replace("kReadsWriteBack = false", "kReadsWriteBack = true"))
+        self.edit(self.example / "register.cc", "kReadsWriteBack = false", "kReadsWriteBack = true")
         self.build()
         self.type("ctest", "--test-dir", "build", "--no-tests=error")
 
@@ -237,8 +241,7 @@ class Installed(Project):
     def test_find_package(self) -> None:
         self.configure(self.example, f"-DCMAKE_PREFIX_PATH={self.install_and_move()}", "-DCMAKE_BUILD_TYPE=Debug")
         self.expect_same_bug_and_mend_it()
-        source = self.example / "register.cc"
-        source.write_text(source.read_text().replace("{ new Server(image); }", "{ std::abort(); }"))
+        self.edit(self.example / "register.cc", "sim::ShowVariables(new Server(image));", "std::abort();")
         self.build()
         self.assertRegex(self.type("build/register_tests", code=1), r"/register\.cc:\d+\s+raftlab_program")
 
@@ -246,7 +249,7 @@ class Installed(Project):
         build, run = self.begin_walk(self.install_and_move())
         self.type("sh", "-c", build)
         self.expect_report_of_walk(run)
-        (self.work / "counter_test.cc").write_text(WALK["cpp"].replace("// if (", "if ("))
+        self.edit(self.work / "counter_test.cc", "// if (", "if (")
         self.type("sh", "-c", f"{build} && {run}")
 
     def test_address_sanitizer(self) -> None:
@@ -254,8 +257,7 @@ class Installed(Project):
         self.configure(example, f"-DCMAKE_PREFIX_PATH={self.install_and_move()}", "-DCMAKE_CXX_FLAGS=-fsanitize=address -g1")
         self.build()
         self.type("ctest", "--test-dir", "build", "--no-tests=error")
-        source = example / "primary_backup.cc"
-        source.write_text(source.read_text().replace("new Replica(image);", "delete new Replica(image);"))
+        self.edit(example / "primary_backup.cc", "sim::ShowVariables(new Replica(image));", "delete new Replica(image);")
         self.build()
         self.assertIn("heap-use-after-free", self.type("build/primary_backup_tests", code=1))
 
