@@ -19,7 +19,7 @@ kinds=(
   'works, two days late'
   'does not compile'
   'hands in nothing'
-  'sends each request once'         # right in 1A, where no message is lost; in 1B only LateCopy passes, and the rule takes 5%
+  'sends each request once'         # right in 1A, where no message is lost; in 1B only LateCopy passes, and its rules take 50% and 5%
   'works, no report'                # costs 10 points
   'has changed nothing'             # hands in the skeleton
   'works, two days late, was ill'   # with an extension
@@ -28,9 +28,10 @@ kinds=(
 )
 
 # The points of 1A, 1B and lab 1 of each kind after the first grading. Both stages are worth the same.
-first=(100,100,100 100,100,100 0,0,0 ,, 100,9.5,54.75 100,100,100 0,0,0 100,100,100 100,9.5,54.75 100,100,100)
+# The seed is fixed, because a wrong solution may break more rules with another one.
+first=(100,100,100 100,100,100 0,0,0 ,, 100,4.75,52.38 100,100,100 0,0,0 100,100,100 100,4.75,52.38 100,100,100)
 # A late day costs 10%, and a missing report 10 points. 1A is worth 10% of the lab now, and 1B 90%.
-last=(100,100,100 80,100,98 0,0,0 ,, 100,9.5,18.55 90,100,99 0,0,0 100,100,100 80,9.5,16.55 70,100,97)
+last=(100,100,100 80,100,98 0,0,0 ,, 100,4.75,14.28 90,100,99 0,0,0 100,100,100 80,4.75,12.27 70,100,97)
 
 name() { printf 'student%03d' "$1"; }
 is_late() { [[ ${kinds[$1]} == *late* ]]; }
@@ -94,10 +95,10 @@ check() {
 
 # ---- The term. ----
 
-grade() { run grade "$@" --stages 1A,1B --seeds 1 --out "$grades"; }
+grade() { run grade "$@" --stages 1A,1B --seeds 1..1 --out "$grades"; }
 
 # An interrupted grading goes on where it was. The result of 1B is the last that a submission gets.
-"$tool" grade "$work/submissions.zip" --stages 1A,1B --seeds 1 --out "$grades" >"$work/interrupted" 2>&1 &
+"$tool" grade "$work/submissions.zip" --stages 1A,1B --seeds 1..1 --out "$grades" >"$work/interrupted" 2>&1 &
 until compgen -G "$grades/received/*/1B-*/grade.json" >"$work/graded" || ! kill -0 $!; do sleep 0.2; done
 kill -INT $!
 wait $!
@@ -105,7 +106,7 @@ grep -q 'Type the same command again' "$work/interrupted" || fail "the grading w
 grade "$work/submissions.zip"
 grep -q 'as before' "$work/said" || fail "the interrupted grading was lost"
 check 'the first grading' first
-quick grade "$work/submissions.zip" --stages 1A,1B --seeds 1 --out "$grades"
+quick grade "$work/submissions.zip" --stages 1A,1B --seeds 1..1 --out "$grades"
 
 # Deadlines, extensions and changes by hand. Canvas says who was late, but not when.
 {
@@ -141,7 +142,7 @@ check 'a second submission' last
 for ((i = 0; i < students; ++i)); do
   IFS=, read -r a b _ <<<"${last[i % 10]}"
   [[ $i != "$mended" ]] || a=100 b=100
-  echo "\"Last$i, First$i\",$((4000 + i)),,$(name "$i"),S$((i % 3)),${a:+$((a / 5))},${b:+$(awk "BEGIN { print $b * 3 / 10 }")}"
+  echo "\"Last$i, First$i\",$((4000 + i)),,$(name "$i"),S$((i % 3)),${a:+$((a / 5))},${b:+$(awk "BEGIN { print int($b * 30 + 0.5) / 100 }")}"
 done | sort >"$work/wanted"
 cmp "$work/wanted" <(tail -n +3 "$grades/canvas.csv" | tr -d '\r' | sort) || fail "canvas.csv has other points"
 
