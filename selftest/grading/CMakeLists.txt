@@ -29,7 +29,7 @@ set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/ben
 raftlab_check(one_submission QUICK COMMAND ${here}/one_submission_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
-raftlab_check(repositories LONG COMMAND ${here}/repositories_test.sh ${tool})
+raftlab_check(repositories COMMAND ${here}/repositories_test.sh ${tool})
 raftlab_check(regrade COMMAND ${here}/regrade_test.sh ${tool})
 raftlab_check(classroom50 NEEDS python3 COMMAND ${here}/classroom50_test.py)
 raftlab_check(own_files COMMAND ${here}/own_files_test.sh ${tool})
