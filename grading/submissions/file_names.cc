@@ -175,6 +175,24 @@ bool ResemblesAny(std::string_view path, const std::vector<std::string>& editabl
          });
 }
 
+// A list, and no search of /usr/include, because each grader must select the same files.
+bool IsSystemHeader(std::string_view included) {
+  static const auto* const names = new std::set<std::string_view>{
+      "aio.h",      "assert.h",   "complex.h",  "cpio.h",     "ctype.h",       "dirent.h",
+      "dlfcn.h",    "errno.h",    "fcntl.h",    "fenv.h",     "float.h",       "fmtmsg.h",
+      "fnmatch.h",  "ftw.h",      "glob.h",     "grp.h",      "iconv.h",       "inttypes.h",
+      "iso646.h",   "langinfo.h", "libgen.h",   "limits.h",   "locale.h",      "math.h",
+      "monetary.h", "mqueue.h",   "netdb.h",    "nl_types.h", "poll.h",        "pthread.h",
+      "pwd.h",      "regex.h",    "sched.h",    "search.h",   "semaphore.h",   "setjmp.h",
+      "signal.h",   "spawn.h",    "stdalign.h", "stdarg.h",   "stdatomic.h",   "stdbool.h",
+      "stddef.h",   "stdint.h",   "stdio.h",    "stdlib.h",   "stdnoreturn.h", "string.h",
+      "strings.h",  "syslog.h",   "tar.h",      "termios.h",  "tgmath.h",      "threads.h",
+      "time.h",     "uchar.h",    "ulimit.h",   "unistd.h",   "utime.h",       "utmpx.h",
+      "wchar.h",    "wctype.h",   "wordexp.h",  "zlib.h"};
+  static const auto* const folders = new std::set<std::string_view>{"arpa", "netinet", "sys"};
+  return names->contains(included) || folders->contains(ParentOf(included));
+}
+
 bool HasArchiveSuffix(std::string_view path) {
   const std::string name = LastPart(path);
   return !name.starts_with("._") && WithoutArchiveSuffix(name) != name;

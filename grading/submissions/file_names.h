@@ -30,6 +30,9 @@ std::optional<Likeness> LikenessOf(std::string_view path, const std::string& wan
 // Does the name resemble any of these paths?
 bool ResemblesAny(std::string_view path, const std::vector<std::string>& editable);
 
+// Is this the #include path of a header of C17, POSIX or zlib, such as "math.h" or "sys/time.h"?
+bool IsSystemHeader(std::string_view included);
+
 // Is this the name of an archive or a bundle?
 bool HasArchiveSuffix(std::string_view path);
 // "ada" for "ada.tar.gz".

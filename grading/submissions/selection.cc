@@ -158,6 +158,7 @@ class Selector {
     if (chosen.is_skeleton) selection_.untouched.insert(file.path);
     selection_.committed[file.path] = chosen.entry->committed;
     taken_[file.path] = &chosen;
+    for (const std::string& it : chosen.outline.includes) included_names_.insert(LastPart(it));
   }
 
   std::vector<LabPlace> Places() const {
@@ -186,11 +187,7 @@ class Selector {
     for (const auto& [name, lab] : in_place_) {
       for (const std::string& path : lab.own) others.emplace(path, files_.at(path));
     }
-    std::set<std::string> included;
-    for (const auto& [path, candidate] : taken_) {
-      for (const std::string& it : candidate->outline.includes) included.insert(LastPart(it));
-    }
-    const AddedFiles found = FindAddedFiles(others, Places(), included);
+    const AddedFiles found = FindAddedFiles(others, Places(), included_names_);
     selection_.unread = found.unread;
     reported_.insert(found.reported.begin(), found.reported.end());
     for (const Finding& finding : found.findings) selection_.findings.push_back(finding);
@@ -233,6 +230,16 @@ class Selector {
     });
   }
 
+  // Is there such a header in the folders that the compiler searches last: those of the system, and
+  // those of the other labs?
+  bool ResolvesElsewhere(const std::string& included) const {
+    if (IsSystemHeader(included)) return true;
+    return std::ranges::any_of(editable_, [&](const EditableFile& file) {
+      const std::string path = absl::StrCat(ParentOf(file.path), "/", included);
+      return taken_.contains(path) || IsGiven(path);
+    });
+  }
+
   // The path in the tree for an #include of `source` that names a header by its old name or place.
   std::string PathInTree(const std::string& source, const std::string& included) const {
     const std::string name = Folded(LastPart(included));
@@ -244,7 +251,12 @@ class Selector {
       const bool has_place =
           has_folder ? folder == ParentOf(header) || folder == Folded(LastPart(candidate->folder()))
                      : is_beside;
-      if (has_name && has_place) return header;
+      if (!has_name || !has_place) continue;
+      // Beside an own Math.h, "math.h" is the system's header on Linux, but the own one on a Mac.
+      // A student who uses both spellings means two headers.
+      const std::string own_name = LastPart(candidate->path);
+      const bool uses_both = LastPart(included) != own_name && included_names_.contains(own_name);
+      if (!uses_both || !ResolvesElsewhere(included)) return header;
     }
     return included;
   }
@@ -303,6 +315,7 @@ class Selector {
   Candidates candidates_;
   const LabsInPlace in_place_;
   std::map<std::string, const Candidate*> taken_;  // by the path in the tree
+  std::set<std::string> included_names_;           // the file names that taken files include
   std::set<std::string> reported_;  // the files that are taken, or have a finding of their own
   std::set<std::string> listed_;    // the files that are a version of a listed one
   Examples skeletons_;

@@ -119,6 +119,36 @@ TEST_F(AddedFilesTest, ASimilarHeaderTakesNoIncludeFromAGivenOneOrALibrary) {
   EXPECT_EQ(Content("raft/raft.cc"), source);
 }
 
+TEST_F(AddedFilesTest, ASimilarHeaderTakesNoIncludeFromTheSystem) {
+  const std::string source =
+      "#include \"math.h\"\n#include \"raft/Math.h\"\n"
+      "#include \"sys/time.h\"\n#include \"sys/Time.h\"\nvoid Raft::Start() {}";
+  Write("a/raft/raft.cc", source);
+  Write("a/raft/Math.h", "struct Median {};");
+  Write("a/raft/sys/Time.h", "struct Deadline {};");
+  EXPECT_THAT(Take("a").added, ElementsAre("raft/Math.h", "raft/sys/Time.h"));
+  EXPECT_EQ(Content("raft/raft.cc"), source);
+}
+
+TEST_F(AddedFilesTest, ASimilarHeaderTakesNoIncludeFromAnotherLab) {
+  editable_.push_back({.path = "kvraft/clerk.h"});
+  const std::string source = "#include \"timer.h\"\n#include \"Timer.h\"\nclass Clerk {};";
+  Write("a/kvraft/clerk.h", source);
+  Write("a/kvraft/Timer.h", "struct RetryTimer {};");
+  Write("a/raft/timer.h", "struct Timer {};");
+  EXPECT_THAT(Take("a").added, ElementsAre("kvraft/Timer.h", "raft/timer.h"));
+  EXPECT_EQ(Content("kvraft/clerk.h"), source);
+}
+
+TEST_F(AddedFilesTest, IncludesFromADiskThatIgnoresCaseFindTheirHeaders) {
+  Write("a/raft/raft.cc", "#include \"math.h\"\n#include \"timer.h\"\nvoid Raft::Start() {}");
+  Write("a/raft/Math.h", "#include \"Timer.h\"\nstruct Median {};");
+  Write("a/raft/Timer.h", "struct Timer {};");
+  EXPECT_THAT(Take("a").added, ElementsAre("raft/Timer.h", "raft/math.h"));
+  EXPECT_EQ(Content("raft/raft.cc"),
+            "#include \"math.h\"\n#include \"raft/Timer.h\"\nvoid Raft::Start() {}");
+}
+
 TEST_F(AddedFilesTest, ALargeSubfolderCostsNoOtherFile) {
   Write("a/raft/timer.h", "x");
   Write("a/raft/util/log.h", "y");
