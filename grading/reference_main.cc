@@ -4,7 +4,6 @@
 // must wait until the staff's whole tool is compiled.
 
 #include <algorithm>
-#include <cmath>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +17,7 @@
 #include "grading/course_option.h"
 #include "runner/campaign.h"
 #include "runner/catalog.h"
+#include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
 #include "runner/tool.h"
@@ -48,11 +48,9 @@ std::string StagesText(const ScoreSheet& sheet) {
   for (const StageScore& stage : sheet.stages) {
     const auto passed = std::ranges::count_if(
         stage.tests, [](const TestScore& test) { return test.graded && test.tally.failed == 0; });
-    // A small loss must not look like full points.
-    const double points = std::floor(stage.points * 10 + 1e-6) / 10;
     absl::StrAppendFormat(&text, "%-5s  %12s  %14s  %s\n", stage.stage.name,
                           absl::StrCat(passed, " of ", stage.tests.size()),
-                          absl::StrFormat("%.1f of %.1f", points, stage.possible),
+                          absl::StrFormat("%.1f of %.1f", ShownPoints(stage), stage.possible),
                           stage.stage.title);
   }
   return text;

@@ -45,6 +45,13 @@ prints 'earn 100.0 points in the grader.s way, as in' submit
 prints '1C 100.0' grade "$work/handin.zip"
 prints '1C 100.0' grade "$tree"
 
+# A clerk that never resends earns 4.75 points, which both commands must round alike.
+sed -i 's/return RetryPut(args);/return Error::kMaybe;/
+        s/while (!reply.has_value()) reply = .*GetReply.*/if (!reply.has_value()) return {};/' "$lab/clerk.cc"
+prints '1B: 4.7 of' in_tree test 1B --seed 1
+prints 'earn 4.7 points in the grader.s way, as in' in_tree submit 1B --out "$work/handin.zip"
+cp kvserver/clerk.cc "$lab"
+
 # A global counter gives all clients the same name at the grader.
 echo 'unsigned NewName() { static unsigned next = 0; return ++next; }' >"$lab/util/dice.cc"
 prints 'WARNING: .* and 100.0 in ' submit

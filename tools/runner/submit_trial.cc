@@ -12,6 +12,7 @@
 #include "runner/campaign.h"
 #include "runner/isolation.h"
 #include "runner/results/points.h"
+#include "runner/results/points_text.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
@@ -63,14 +64,14 @@ std::string Comparison(const Trial& own, const Trial& graded) {
                          &TestScore::points)) {
     return absl::StrFormat(
         "With seed 1, they earn %.1f points in the grader's way, as in `./lab test`.\n",
-        graded.score.points);
+        ShownPoints(graded.score));
   }
   const std::string report = OwnFailure(graded, own);
   return absl::StrFormat(
       "WARNING: with seed 1, they earn %.1f points in the grader's way, and %.1f in `./lab test`.\n"
       "%sFor all reports: ./lab test %s --seed 1 --isolated\n",
-      graded.score.points, own.score.points, report.empty() ? OwnFailure(own, graded) : report,
-      own.score.stage.name);
+      ShownPoints(graded.score), ShownPoints(own.score),
+      report.empty() ? OwnFailure(own, graded) : report, own.score.stage.name);
 }
 
 }  // namespace
