@@ -22,7 +22,7 @@ target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJEC
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(html_reports COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class>)
 raftlab_check(large_html_reports LONG COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class> --large)
-raftlab_check(export_command COMMAND ${here}/export_test.sh ${tool} $<TARGET_FILE:made_up_class>)
+raftlab_check(export_command NEEDS xmllint COMMAND ${here}/export_test.sh ${tool} $<TARGET_FILE:made_up_class>)
 
 # Each graded submission costs seconds of compiling. So own_files is the everyday case of a class.
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)

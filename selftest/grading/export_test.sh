@@ -31,9 +31,7 @@ expect 0 'Grade of partial' html "$class" --submission partial
   fail "the last line of autolab"
 expect 0 '' junit "$class" --submission partial --out "$work/one.xml"
 [[ $(wc -c <"$work/said") == 0 && $(grep -c '<testsuite ' "$work/one.xml") == 1 ]] || fail "--out"
-if command -v xmllint >/dev/null; then
-  xmllint --noout "$class/junit.xml" "$work/one.xml" || fail "no XML"
-fi
+xmllint --noout "$class/junit.xml" "$work/one.xml" || fail "no XML"
 
 # A roster.
 header=submission,student,id,sis_user_id,sis_login_id,section,email

@@ -2,7 +2,7 @@
 set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB_BUILD=${PROJECT_BINARY_DIR} LAB_NO_PRACTICE=1 python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(manual_pages COMMAND ${python} ${here}/pages_test.py)
-raftlab_check(core_pages COMMAND ${python} ${here}/core_pages_test.py)
+raftlab_check(core_pages NEEDS cmark-gfm COMMAND ${python} ${here}/core_pages_test.py)
 raftlab_check(help_texts COMMAND ${python} ${here}/options_test.py)
 
 # These checks type ./lab, which uses this build. clang refuses some known bugs that the figures show.

@@ -5,7 +5,6 @@ import contextlib
 import os
 import pty
 import re
-import shutil
 import signal
 import subprocess
 import unittest
@@ -57,7 +56,6 @@ class LearnerTest(InstalledCase):
         self.lab("test", "--seeds", "1", code=1, says="Mine.Fails")
         self.assertNotIn("Kv1A", self.lab("test", "--failed", "--fail-fast", code=1, says="Mine.Fails"))
 
-    @unittest.skipUnless(shutil.which("gdb"), "no gdb")
     def test_the_debugger_stops_at_the_line_of_a_broken_rule(self):
         self.solve(self.folder, "1A")
         server = self.folder / "kvserver/server.cc"

@@ -55,7 +55,6 @@ class PackagesTest(InstalledCase):
         stage = json.loads((folder / "raftlab.json").read_text())["stage"]
         return self.raftlab(folder, "list", stage).split(f"\n{stage} ")[1].split()[0]
 
-    @unittest.skipUnless(shutil.which("lintian"), "lintian is not installed")
     def test_lintian_reports_no_error(self):
         self.run_in(self.work, "lintian", "--fail-on", "error", package("raftlab"), package("raftlab-staff"))
 
