@@ -63,12 +63,12 @@ inline constexpr Conduct kNoSnapshots{"coord.no-snapshots", kBudget, "5A", "coor
 inline constexpr Rule kSessionLives{"coord.session-lives", kLinearizability, "5B", "this lab",
     "A session does not end while its clerk reaches a working server. Timeouts are {0} or longer.",
     {absl::Seconds(1)}, {},
-    "The clerk's signs of life, and their way to the leader. Then the leader's deadline for each "
+    "The clerk's keep-alives, and their way to the leader. Then the leader's deadline for each "
     "session, which a new leader must reset."};
 inline constexpr Rule kSessionTimeout{"coord.session-timeout", kSafety, "5B", "this lab",
     "Ephemeral nodes stay for at least the session's timeout after the client's last write. "
     "A new leader gives each client its full timeout.", {}, {},
-    "The leader's deadline for each session: each sign of life and each new term must renew it."};
+    "The leader's deadline for each session: each keep-alive and each new term must renew it."};
 inline constexpr Rule kSessionEnds{"coord.session-ends", kLiveness, "5B", "this lab",
     "The ephemeral nodes of a silent client are gone after {0} times the session's timeout, plus "
     "{1}.", {2, absl::Seconds(5)}, {},
@@ -144,7 +144,7 @@ inline constexpr Rule kHoldsAtOnce{"coord.holds-at-once", kContract, "5D", "coor
     "Holds(), and each mutex that another fiber holds during a call."};
 inline constexpr Rule kLockStays{"coord.lock-stays", kLiveness, "5D", "this lab",
     "A client that reaches all servers keeps the lock until it releases the lock.", {}, {},
-    "Holds(), and the time until which the clerk trusts its session: each sign of life must renew "
+    "Holds(), and the time until which the clerk trusts its session: each keep-alive must renew "
     "it."};
 inline constexpr Rule kLockPasses{"coord.lock-passes", kLiveness, "5D", "this lab",
     "A waiting client gets the lock within {0} after the holder has released it. If a holder or "

@@ -84,7 +84,7 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
           "The loop that makes the calls of n%d, and the wait in it.%s", busiest,
           is_server ? " If the calls bring ever new entries, look for the loop that asks for them. "
                       "It may be in a handler that proposes its request again. Or it is in a "
-                      "clerk, such as the loop of its signs of life."
+                      "clerk, such as the loop of its keep-alives."
                     : " For a client, this is a loop of its clerk, or one that uses the clerk, as "
                       "the Acquire() of a lock does."),
       .servers = {busiest}};
