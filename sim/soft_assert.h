@@ -5,6 +5,8 @@
 //
 // A lab's code is compiled without NDEBUG in every build, and cmake/precompiled.h puts this header before
 // it. Nothing else includes this header, so a project that uses the library keeps the standard `assert`.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_SOFT_ASSERT_H_
 #define RAFTLAB_SIM_SOFT_ASSERT_H_

@@ -1,6 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Warnings cross the border as sentences. These beginnings tell the kinds that reports and grades act on.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WARNING_KINDS_H_
 #define RAFTLAB_SIM_WARNING_KINDS_H_

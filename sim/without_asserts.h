@@ -3,6 +3,8 @@
 // Up to 0.11.0, NDEBUG removed each `assert` of a lab's code before the compiler saw it. So a solution
 // that has always built may have an assertion with a stale name. If a source does not compile, each build
 // therefore tries it once more with this header after cmake/precompiled.h, as those releases compiled it.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WITHOUT_ASSERTS_H_
 #define RAFTLAB_SIM_WITHOUT_ASSERTS_H_

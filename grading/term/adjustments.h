@@ -2,6 +2,8 @@
 //
 // Applies the rows that people have written about a grade, and checks that each row still fits what
 // it was written for (decisions.h).
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_ADJUSTMENTS_H_
 #define RAFTLAB_GRADING_TERM_ADJUSTMENTS_H_

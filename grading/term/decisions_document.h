@@ -1,6 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The border between the decisions and their file, received/decisions.json.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_DECISIONS_DOCUMENT_H_
 #define RAFTLAB_GRADING_TERM_DECISIONS_DOCUMENT_H_

@@ -1,6 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The rows of deadlines.csv as they hold for one student.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_LATE_TERMS_H_
 #define RAFTLAB_GRADING_TERM_LATE_TERMS_H_

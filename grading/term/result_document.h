@@ -3,6 +3,8 @@
 // The border between stored results and their files. A result is stored in the document of a report
 // (reports/grade_json.h) that has one stage. All that earlier formats mean for a result is converted
 // here, so no other file of this folder asks for a format.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_RESULT_DOCUMENT_H_
 #define RAFTLAB_GRADING_TERM_RESULT_DOCUMENT_H_

@@ -5,6 +5,8 @@
 //
 // A result has a receipt for each time that its files were handed in. A download that comes again
 // only adds to this set, so the order of the gradings leaves no trace.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_STORED_RESULT_H_
 #define RAFTLAB_GRADING_TERM_STORED_RESULT_H_

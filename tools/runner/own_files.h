@@ -5,6 +5,8 @@
 //
 // At home, handout/own_files.py gives the same answer without a compiler. `./lab submit` compares the
 // two on its own zip.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_OWN_FILES_H_
 #define RAFTLAB_RUNNER_OWN_FILES_H_
