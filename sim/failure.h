@@ -23,6 +23,7 @@ struct Diagnosis {
   std::string step = {};               // the guess; if it is empty, the rule's `where` is used
   std::vector<int> servers = {};       // a report shows the events of these nodes; empty: of all
   std::vector<int64_t> acts = {};      // a report shows the code behind these (world/acts.h)
+  Nanos until = kNever;  // the wrong result existed by then, so no later event is its cause
 
   bool empty() const { return seen.empty() && step.empty(); }
 };

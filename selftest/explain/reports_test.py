@@ -77,6 +77,14 @@ class Reports(unittest.TestCase):
             self.assertEqual(*writes, run["report"])
             self.assertIn("is done: Get", story[-1])
 
+    def test_a_wrong_read_shows_the_restarts_before_it_and_no_later_ones(self):
+        program = self.witness_of("kvraft", "K07_duplicates")[0]
+        [run] = runs_of(program, ["Kv3B.SnapshotUnreliableRecoverConcurrentPartition"])
+        read = float(re.findall(r"([\d.]+)s client \d+ is done: Get", run["report"])[-1])
+        restarts = re.findall(r"has restarted at ([\d.]+) s, from a snapshot", run["report"])
+        self.assertTrue(restarts, run["report"])
+        self.assertLess(max(map(float, restarts)), read, run["report"])
+
     def test_a_failure_in_a_sweep_names_its_deviation(self):
         report = " ".join(self.witness_of("kvraft", "K15_term")[-1].split())
         self.assertRegex(report, r"deviation: a fiber of n\d stops .* raft/\w+.cc:\d+")

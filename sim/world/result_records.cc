@@ -32,7 +32,7 @@ BOOST_DESCRIBE_STRUCT(Suspect, (), (kind, origin))
 BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name))
 BOOST_DESCRIBE_STRUCT(Race, (), (key, act))
 BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash))
-BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts))
+BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts, until))
 BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence, is_accused))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
                       (verdict, message, rule, slips, diagnosis, may_be_memory_error,

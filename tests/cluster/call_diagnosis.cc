@@ -157,7 +157,9 @@ sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> 
   for (size_t i = work.size() - std::min(work.size(), kMostOperations); i < work.size(); ++i) {
     AddFinished(journal, work[i], &diagnosis);
   }
-  if (!work.empty()) AddCopies(journal, work, &diagnosis);
+  if (work.empty()) return diagnosis;
+  AddCopies(journal, work, &diagnosis);
+  diagnosis.until = std::ranges::max_element(work, {}, &ClientWork::returned)->returned;
   return diagnosis;
 }
 

@@ -208,7 +208,7 @@ void Cluster::Boot(int server) {
   if (options_.service_config.has_value()) {
     const bool has_snapshot = !world().disk(node).snapshot.empty();
     has_snapshot ? applies_.BootedFromOwnSnapshot(node) : applies_.Booted(node, 0);
-    digest_->Booted(node, 0, world().now());
+    digest_->Booted(node, 0, world().now(), has_snapshot);
     if (options_.service_event) options_.service_event(server, "boot", "");
     world().Boot(node, size(), *options_.service_config);
     return messages_.Booted(node);

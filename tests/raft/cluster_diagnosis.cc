@@ -90,6 +90,15 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
       .servers = {busiest}};
 }
 
+std::string DescribeRecovery(const std::string& server, const diagnosis::Recovery& recovery) {
+  if (recovery.installed > 0) {
+    return absl::StrFormat("%s has answered an InstallSnapshot through index %d at %s.", server,
+                           recovery.installed, shown::Time(recovery.at));
+  }
+  return absl::StrFormat("%s has restarted at %s, %s a snapshot.", server, shown::Time(recovery.at),
+                         recovery.from_snapshot ? "from" : "without");
+}
+
 }  // namespace
 
 diagnosis::Scene Cluster::SceneNow() const {
@@ -174,16 +183,8 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
   }
   for (int server = 0; server < size(); ++server) {
     if (std::ranges::count(diagnosis->servers, NodeOf(server)) == 0) continue;
-    const diagnosis::Life& life = (*digest_)[NodeOf(server)];
-    if (!life.is_first) {
-      diagnosis->seen.push_back(absl::StrFormat(
-          "%s has restarted at %s. Its disk has %s snapshot now.", NameOf(server),
-          shown::Time(life.booted), world().disk(NodeOf(server)).snapshot.empty() ? "no" : "a"));
-    }
-    if (life.installed.value() > 0) {
-      diagnosis->seen.push_back(absl::StrFormat(
-          "%s has answered an InstallSnapshot through index %d at %s.", NameOf(server),
-          life.installed.value(), shown::Time(life.installed.at())));
+    for (const auto& recovery : digest_->RecoveriesOf(NodeOf(server), diagnosis->until)) {
+      diagnosis->seen.push_back(DescribeRecovery(NameOf(server), recovery));
     }
   }
 }

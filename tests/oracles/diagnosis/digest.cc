@@ -34,7 +34,7 @@ int64_t Rise::Before(Nanos moment) const {
   return 0;
 }
 
-void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now) {
+void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_snapshot) {
   Life& life = lives_[node];
   const bool is_first = life.booted == kNotYet;
   life = Life();
@@ -42,6 +42,25 @@ void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now) {
   life.is_first = is_first;
   life.compacted = snapshot_index;
   life.applied.Raise(snapshot_index, now);
+  if (is_first) return;
+  Recovered({.node = node, .at = now, .from_snapshot = has_snapshot || snapshot_index > 0});
+}
+
+void Digest::Recovered(const Recovery& recovery) {
+  constexpr size_t kMostRecoveries = 4096;
+  recoveries_.push_back(recovery);
+  if (recoveries_.size() > kMostRecoveries) recoveries_.pop_front();
+}
+
+std::vector<Recovery> Digest::RecoveriesOf(NodeId node, Nanos until) const {
+  std::vector<Recovery> found;
+  for (const Recovery& recovery : Backwards(recoveries_)) {
+    if (recovery.node != node || recovery.at > until) continue;
+    const bool is_restart = recovery.installed == 0;
+    if (is_restart || found.empty()) found.insert(found.begin(), recovery);
+    if (is_restart) break;
+  }
+  return found;
 }
 
 void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now) {

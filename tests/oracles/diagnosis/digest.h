@@ -201,6 +201,14 @@ struct Act {
   Nanos at = kNotYet;
 };
 
+// A server has replaced its state: by a restart, or by its leader's snapshot.
+struct Recovery {
+  NodeId node = 0;
+  Nanos at = kNotYet;
+  int64_t installed = 0;  // the last index of the leader's snapshot; 0 for a restart
+  bool from_snapshot = true;
+};
+
 class Digest {
  public:
   // Without `steady`, the RPCs of stage 2E are a student's own, and have no known form.
@@ -208,7 +216,8 @@ class Digest {
 
   // REQUIRES: called whenever a message between servers leaves or arrives.
   void Moved(const labrpc::Call& call, MessageReader& reader, Nanos now);
-  void Booted(NodeId node, int64_t snapshot_index, Nanos now);
+  // The index of a service's snapshot is unknown, and given as 0.
+  void Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_snapshot = false);
   void Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now);
   void Compacted(NodeId node, int64_t index);
   // The answers of GetState(), Start(), TransferLeadership(), and of a change of the members.
@@ -221,6 +230,9 @@ class Digest {
 
   const Life& operator[](NodeId node) const { return lives_[node]; }
   const std::deque<Round>& rounds() const { return rounds_; }  // the last ones, oldest first
+  // The server's last restart up to this time, and then the last snapshot that it has installed
+  // since. Either may be missing.
+  std::vector<Recovery> RecoveriesOf(NodeId node, Nanos until) const;
   // The members entries that leaders have sent, by index.
   const std::map<int64_t, raft::Members>& members() const { return members_; }
   const Act& last_act() const { return last_act_; }
@@ -242,10 +254,12 @@ class Digest {
   // Null if the server has led a later term.
   Office* OfficeOf(NodeId leader, int64_t term, Nanos now);
   void Reaches(NodeId node, int64_t term);
+  void Recovered(const Recovery& recovery);
 
   const bool steady_;
   PerServer<Life> lives_;
   std::deque<Round> rounds_;
+  std::deque<Recovery> recoveries_;  // the last ones, oldest first
   std::map<int64_t, raft::Members> members_;
   Act last_act_;
   std::array<int64_t, kRpcs> calls_ = {};

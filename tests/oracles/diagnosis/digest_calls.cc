@@ -206,7 +206,10 @@ void Digest::Replied(SeenCall& call, Nanos now) {
   if (IsElection(call.rpc) || !call.reply.yes) return;
   Life& life = lives_[call.to];
   if (call.rpc == Rpc::kAppend) life.told.Raise(std::min(call.commit, call.through), now);
-  if (call.rpc == Rpc::kSnapshot) life.installed.Raise(call.through, now);
+  if (call.rpc == Rpc::kSnapshot && call.through > life.installed.value()) {
+    life.installed.Raise(call.through, now);
+    Recovered({.node = call.to, .at = now, .installed = call.through});
+  }
 }
 
 void Digest::Returned(SeenCall& call, Nanos now) {
