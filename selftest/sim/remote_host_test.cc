@@ -306,6 +306,12 @@ TEST_F(RemoteNodes, ABacktraceNamesFileAndLine) {
   EXPECT_THAT(result.backtrace, Not(Contains(HasSubstr("signals.cc"))));
 }
 
+TEST(Backtraces, ALibraryInsideTheProjectIsNotTheStudentsCode) {
+  EXPECT_EQ(OwnSourcePath("env/lib/gcc/15/include/c++/bits/std_thread.h"), "");
+  EXPECT_EQ(OwnSourcePath("env/include/boost/fiber/context.hpp"), "");
+  EXPECT_EQ(OwnSourcePath("raft/include/timer.h"), "raft/include/timer.h");
+}
+
 TEST_F(RemoteNodes, OnlyTheNodesOwnModulesAreLookedInto) {
   Start();
   const std::string module = NodeHostModules().back();

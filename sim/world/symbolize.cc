@@ -33,10 +33,10 @@ constexpr size_t kAddressBytes = 18;
 constexpr const char* kDependencies[] = {"/usr/include/", "/include/c++/", "/absl/",
                                          "/boost/",       "/gtest/",       "/include/raftlab/"};
 
-bool IsSourceOfOtherProject(const std::string& path) {
-  if (!g_shows_other_projects || !absl::StartsWith(path, "/")) return false;
-  return std::ranges::none_of(kDependencies,
-                              [&](const char* folder) { return absl::StrContains(path, folder); });
+// A library may be installed inside the project's folder, for example in a conda environment.
+bool IsOfDependency(const std::string& path) {
+  return std::ranges::any_of(kDependencies,
+                             [&](const char* folder) { return absl::StrContains(path, folder); });
 }
 
 // Returns the path from the project's folder on, or "" for foreign code. Graded builds write such
@@ -49,9 +49,11 @@ std::string OwnPath(const std::string& path) {
   const std::string own = absl::StartsWith(path.substr(std::min(at, path.size())), root)
                               ? path.substr(at + root.size())
                               : path;
+  if (IsOfDependency(own)) return "";
   const bool inside = own.find('/') != own.npos && own[0] != '/' && own[0] != '?' &&
                       !absl::StrContains(own, "..") && own.size() <= kMostPathBytes;
-  return inside || IsSourceOfOtherProject(own) ? own : "";
+  const bool is_of_other_project = g_shows_other_projects && absl::StartsWith(own, "/");
+  return inside || is_of_other_project ? own : "";
 }
 
 // Replaces unprintable characters: a student's symbol may have any name.
