@@ -305,7 +305,7 @@ void Machine::CountTurn(Place place) {
   if (++self->turns <= kMostTurns || id_ == kJudge) return;
   Failure failure = FailureOf(run_rules::kNoHang);
   failure.message = absl::StrFormat(
-      "\"%s\" on node %d polls without a pause%s: %d looks in %.3f s of virtual time. Let it wait "
+      "\"%s\" on n%d polls without a pause%s: %d looks in %.3f s of virtual time. Let it wait "
       "for the change, with a condition variable, or sleep. If it already waits there, each wait "
       "ends "
       "at once. Look for a deadline that has passed and is never renewed, or for a loop that "
@@ -343,7 +343,7 @@ void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
   if (kind == WaitKind::kCall && serves_ && !booted_ && self == live_.front()) {
     Failure failure = FailureOf(run_rules::kInterface);
     failure.message = absl::StrFormat(
-        "node %d calls outside its machine while it boots; a server gets messages only after its "
+        "n%d calls outside its machine while it boots; a server gets messages only after its "
         "constructors have returned, so this call would wait for ever",
         id_);
     failure.diagnosis = {
@@ -364,7 +364,7 @@ void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
 void Machine::MakeReady(Fiber* fiber) {
   if (fiber->machine != this) {
     Fail(run_rules::kInterface,
-         absl::StrFormat("node %d woke the fiber \"%s\" of node %d: servers share no memory; they "
+         absl::StrFormat("n%d woke the fiber \"%s\" of n%d: servers share no memory; they "
                          "may meet only in remote calls (is there a global or static variable?)",
                          id_, fiber->name, fiber->machine->id()));
   }
@@ -383,10 +383,9 @@ void Machine::SetTimer(Nanos deadline) {
 void Machine::FinishCurrent() {
   Fiber* self = CurrentFiber();
   if (!self->held.empty()) {
-    Fail(
-        run_rules::kInterface,
-        absl::StrFormat("\"%s\" on node %d ended and never unlocked the mutex that it locked at %s",
-                        self->name, id_, self->held.back().place.ToString()));
+    Fail(run_rules::kInterface,
+         absl::StrFormat("\"%s\" on n%d ended and never unlocked the mutex that it locked at %s",
+                         self->name, id_, self->held.back().place.ToString()));
   }
   live_.back()->live_index = self->live_index;
   std::swap(live_[self->live_index], live_.back());
@@ -435,9 +434,9 @@ void Machine::CheckDeadlock() {
   }
   if (stuck == nullptr || NextTimer() != kNever) return;
   Failure failure = FailureOf(run_rules::kNoDeadlock);
-  failure.message = absl::StrFormat(
-      "deadlock on node %d: no fiber can run, and no timer or reply will wake one. %s", id_,
-      stuck->Describe(clock_));
+  failure.message =
+      absl::StrFormat("deadlock on n%d: no fiber can run, and no timer or reply will wake one. %s",
+                      id_, stuck->Describe(clock_));
   for (const std::string& line : DescribeFibers()) failure.detail.push_back(line);
   Fail(std::move(failure));
 }
@@ -448,9 +447,8 @@ WaitQueue::~WaitQueue() {
     Fiber* fiber = waiter.fiber;
     if (fiber->machine->id() != kJudge) {
       Fail(run_rules::kInterface,
-           absl::StrFormat(
-               "a mutex, condition variable or channel of node %d was destroyed while %s",
-               fiber->machine->id(), fiber->Describe(fiber->machine->clock())));
+           absl::StrFormat("a mutex, condition variable or channel of n%d was destroyed while %s",
+                           fiber->machine->id(), fiber->Describe(fiber->machine->clock())));
     }
     fiber->queue = nullptr;
     fiber->awaited_mutex = nullptr;

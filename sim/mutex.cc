@@ -101,11 +101,11 @@ void Mutex::AssertHeld() const {
 
 void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
   if (holder_->machine != self->machine) {
-    Fail(run_rules::kInterface,
-         absl::StrFormat(
-             "\"%s\" on node %d locks at %s a mutex that node %d holds: servers share no "
-             "memory (is there a global or static variable?)",
-             self->name, self->machine->id(), place.ToString(), holder_->machine->id()));
+    Fail(
+        run_rules::kInterface,
+        absl::StrFormat("\"%s\" on n%d locks at %s a mutex that n%d holds: servers share no "
+                        "memory (is there a global or static variable?)",
+                        self->name, self->machine->id(), place.ToString(), holder_->machine->id()));
   }
   const Mutex* mutex = this;
   for (const Fiber* fiber = holder_; fiber != self; fiber = mutex->holder_) {
@@ -116,12 +116,12 @@ void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
   Failure failure = FailureOf(run_rules::kNoDeadlock);
   if (mutex == this) {
     failure.message = absl::StrFormat(
-        "deadlock on node %d: \"%s\" locks at %s a mutex that it has held since %s; this mutex "
+        "deadlock on n%d: \"%s\" locks at %s a mutex that it has held since %s; this mutex "
         "is not recursive",
         self->machine->id(), self->name, place.ToString(), held_at_.ToString());
   } else {
     failure.message = absl::StrFormat(
-        "deadlock on node %d: \"%s\" locks at %s a mutex that \"%s\" has held since %s, which "
+        "deadlock on n%d: \"%s\" locks at %s a mutex that \"%s\" has held since %s, which "
         "waits in its turn for one that \"%s\" has held since %s; lock the two in the same order "
         "everywhere",
         self->machine->id(), self->name, place.ToString(), holder_->name, held_at_.ToString(),

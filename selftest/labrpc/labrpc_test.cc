@@ -112,7 +112,7 @@ TEST(Contract, AnExceptionOutOfAHandlerNamesTheMethod) {
     ClientEnd(0).Call<int64_t>("Bad.Throw", int64_t{1});
   });
   EXPECT_EQ(sim::VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"Bad.Throw\" on node 0"), HasSubstr("oops")));
+  EXPECT_THAT(result.message, AllOf(HasSubstr("\"Bad.Throw\" on n0"), HasSubstr("oops")));
 }
 
 TEST(ContractDeathTest, OutsideOfARunNobodyAnswers) {

@@ -55,7 +55,7 @@ TEST(Exits, PrintingAGigabyteIsStopped) {
     for (int i = 0; i < 1'000'000; ++i) std::puts(line.c_str());
   });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on node 0 printed more than 16 MiB"),
+  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on n0 printed more than 16 MiB"),
                                     HasSubstr("use sim::Log")));
   EXPECT_EQ(result.output.size(), size_t{64} << 10);
 }
@@ -88,7 +88,7 @@ TEST(SharedMemory, WakingAnotherNodesFiberIsNamed) {
           },
   });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("node 1 woke the fiber \"main\" of node 0"),
+  EXPECT_THAT(result.message, AllOf(HasSubstr("n1 woke the fiber \"main\" of n0"),
                                     HasSubstr("share no memory"), HasSubstr("static variable")));
 }
 
@@ -103,8 +103,8 @@ TEST(SharedMemory, LockingAMutexThatAnotherNodeHoldsIsNamed) {
           },
   });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("servers share no memory"), HasSubstr("node 0"),
-                                    HasSubstr("node 1"), HasSubstr("static variable")));
+  EXPECT_THAT(result.message, AllOf(HasSubstr("servers share no memory"), HasSubstr("n0"),
+                                    HasSubstr("n1"), HasSubstr("static variable")));
 }
 
 TEST(SharedMemory, ANodeThatWakesADeadOnesFiberDoesNothing) {

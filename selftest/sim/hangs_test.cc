@@ -33,10 +33,9 @@ TEST(Deadlock, LockingAMutexTwice) {
     mutex.Lock();
   });
   EXPECT_EQ(VerdictName(result.verdict), "deadlock");
-  EXPECT_THAT(
-      result.message,
-      AllOf(HasSubstr("node 0"), HasSubstr("\"student\""), HasSubstr("that it has held since"),
-            HasSubstr("selftest/sim/hangs_test.cc:"), HasSubstr("not recursive")));
+  EXPECT_THAT(result.message,
+              AllOf(HasSubstr("n0"), HasSubstr("\"student\""), HasSubstr("that it has held since"),
+                    HasSubstr("selftest/sim/hangs_test.cc:"), HasSubstr("not recursive")));
 }
 
 TEST(Deadlock, TwoMutexesInTwoOrders) {
@@ -72,7 +71,7 @@ TEST(Deadlock, SendingWhileHoldingWhatTheReceiverNeeds) {
     });
   }});
   EXPECT_EQ(VerdictName(result.verdict), "deadlock");
-  EXPECT_THAT(result.message, HasSubstr("deadlock on node 0: no fiber can run"));
+  EXPECT_THAT(result.message, HasSubstr("deadlock on n0: no fiber can run"));
   EXPECT_THAT(absl::StrJoin(result.detail, "\n"),
               AllOf(HasSubstr("\"applier\" waits for room in a channel"),
                     HasSubstr("\"service\" waits for a mutex"),
@@ -98,7 +97,7 @@ TEST(Loops, OneThatOnlyComputesIsAHang) {
     }
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on node 0"), HasSubstr("endless loop")));
+  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on n0"), HasSubstr("endless loop")));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("hangs_test.cc:"));
 }
 
@@ -109,7 +108,7 @@ TEST(Loops, AFiberThatLocksAgainAndAgain) {
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
   EXPECT_THAT(result.message,
-              AllOf(HasSubstr("\"student\" on node 0 polls without a pause"),
+              AllOf(HasSubstr("\"student\" on n0 polls without a pause"),
                     HasSubstr("selftest/sim/hangs_test.cc:"), HasSubstr("condition variable")));
 }
 
@@ -124,7 +123,7 @@ TEST(Loops, ANewFiberForEachLook) {
     LookOnNewFiber(&mutex);
     sim::SleepFor(absl::Seconds(2));
   });
-  EXPECT_THAT(result.message, HasSubstr("\"look\" on node 0 polls without a pause"));
+  EXPECT_THAT(result.message, HasSubstr("\"look\" on n0 polls without a pause"));
 }
 
 TEST(Loops, TinyPausesGetAWarning) {
@@ -237,8 +236,8 @@ TEST(Loops, BlockingInTheSystemIsAHang) {
     if (pipe(ends) == 0) (void)!read(ends[0], &byte, 1);
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on node 0"),
-                                    HasSubstr("blocked in the operating system")));
+  EXPECT_THAT(result.message,
+              AllOf(HasSubstr("\"student\" on n0"), HasSubstr("blocked in the operating system")));
 }
 
 }  // namespace

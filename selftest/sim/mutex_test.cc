@@ -135,7 +135,7 @@ TEST(Mutex, AFiberThatEndsMustHaveUnlocked) {
   const RunResult result =
       RunProgram([](Shared* shared) { Go("leaver", [shared] { shared->mu.Lock(); }); });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"leaver\" on node 0 ended and never unlocked"),
+  EXPECT_THAT(result.message, AllOf(HasSubstr("\"leaver\" on n0 ended and never unlocked"),
                                     HasSubstr("selftest/sim/mutex_test.cc:")));
 }
 

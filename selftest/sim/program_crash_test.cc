@@ -34,7 +34,7 @@ RunResult ExpectCrash(const std::string& words, const std::function<void()>& mis
 }
 
 TEST(Crashes, ANullPointer) {
-  const RunResult result = ExpectCrash("\"student\" on node 0 used a null pointer.", [] {
+  const RunResult result = ExpectCrash("\"student\" on n0 used a null pointer.", [] {
     volatile int* volatile pointer = nullptr;
     *pointer = 1;
   });
@@ -131,8 +131,8 @@ TEST(Crashes, FreeingTwice) {
 TEST(Crashes, AnExceptionThatLeavesAFiber) {
   const RunResult result = RunStudent([] { throw std::out_of_range("index 7 of 3"); });
   EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on node 0"),
-                                    HasSubstr("std::out_of_range"), HasSubstr("index 7 of 3")));
+  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on n0"), HasSubstr("std::out_of_range"),
+                                    HasSubstr("index 7 of 3")));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("program_crash_test.cc:"));
 }
 

@@ -96,7 +96,7 @@ TEST_F(RemoteNodes, AWaitMayEndInThePast) {
 }
 
 TEST_F(RemoteNodes, CrashesAreTheNodes) {
-  ExpectEnd("null", Verdict::kCrash, "\"main\" on node 0 used a null pointer");
+  ExpectEnd("null", Verdict::kCrash, "\"main\" on n0 used a null pointer");
   ExpectEnd("throw", Verdict::kCrash, "an exception of type std::runtime_error left a fiber: from");
   ExpectEnd("overflow", Verdict::kCrash, "overflowed its stack");
   ExpectEnd("abort", Verdict::kContract, "abort()");

@@ -131,7 +131,7 @@ PROGRAM(BackOfNothing, "called std::vector::back on an empty container") {
   Nap(std::vector<int>().back());
 }
 
-PROGRAM(LargeLocalArray, BEGINS_WITH "\"program\" on node 0 overflowed its stack.*" IN_FINDINGS
+PROGRAM(LargeLocalArray, BEGINS_WITH "\"program\" on n0 overflowed its stack.*" IN_FINDINGS
                                      " [a-z:]*LargeLocalArray") {
   char line[1 << 20];
   Opaque(line);

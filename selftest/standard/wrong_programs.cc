@@ -110,7 +110,7 @@ PROGRAM(SmallBlock, "reads freed memory: " HERE ".*freed here: " HERE ".*wrong r
 }
 PROGRAM(LargeBlock, "reads freed memory: " HERE ".*freed here: " HERE) { ReadAfterGrowth(4000); }
 
-PROGRAM(DamagedStack, "\"program\" on node 0 used a null pointer") {
+PROGRAM(DamagedStack, "\"program\" on n0 used a null pointer") {
   static_cast<volatile uintptr_t*>(__builtin_frame_address(0))[1] = 8;  // the return address
   Nap(*static_cast<volatile int*>(nullptr));
 }
@@ -154,7 +154,7 @@ PROGRAM(WrongReplyType, "expects the type Count, but the other side sends Vote.*
 }
 
 PROGRAM(WildPointer,
-        "node . (followed a pointer with an impossible value|used memory that it does not have)") {
+        "n[0-9] (followed a pointer with an impossible value|used memory that it does not have)") {
   Nap(*reinterpret_cast<volatile int*>(uintptr_t{1} << 55));
 }
 

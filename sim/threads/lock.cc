@@ -68,7 +68,7 @@ int Lock::AwaitChange(Nanos deadline, Place place) {
   if (deadline != kNever) return Await(&changed_, WaitKind::kTimedLock, deadline);
   if (is_mine()) {
     Fail(run_rules::kNoDeadlock,
-         absl::StrFormat("deadlock on node %d: \"%s\" locks at %s a mutex for writing, while it "
+         absl::StrFormat("deadlock on n%d: \"%s\" locks at %s a mutex for writing, while it "
                          "holds a shared lock of that mutex",
                          Self()->machine->id(), Self()->name, place.ToString()));
   }

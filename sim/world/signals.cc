@@ -74,7 +74,7 @@ std::string WhoRuns() {
                                    : "the judge";
   }
   if (machine->id() == kJudge) return absl::StrFormat("the test's fiber \"%s\"", fiber->name);
-  return absl::StrFormat("\"%s\" on node %d", fiber->name, machine->id());
+  return absl::StrFormat("\"%s\" on n%d", fiber->name, machine->id());
 }
 
 void CatchCrash(int number);
