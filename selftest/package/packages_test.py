@@ -180,6 +180,7 @@ class PackagesTest(InstalledCase):
         self.go_on_with("folder-3cfb6420", "0.7.8")
         self.go_on_with("folder-7d3ec6a7", "0.10.0")
         self.go_on_with("folder-229f2654", "0.11.0")
+        self.go_on_with("folder-976fb4c4", "0.13.1")
 
     def go_on_with(self, sample, version):
         folder = self.work / sample

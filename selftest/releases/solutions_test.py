@@ -32,6 +32,9 @@ class SolutionsTest(SampleCase):
     def test_229f2654(self):
         self.expect_all_points("229f2654", SECOND_RELEASE + ",MA,MB,SA,SB,SC")
 
+    def test_976fb4c4(self):
+        self.expect_all_points("976fb4c4", SECOND_RELEASE + ",MA,MB,SA,SB,SC")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -2,6 +2,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Each shipped scenario finds the known bug that it is about, and no scenario accuses a correct solution."""
 
+import tarfile
 import unittest
 
 from handout.labs import ROOT
@@ -55,6 +56,15 @@ class Everyday(Case):
 
     def test_the_reference_passes_the_shipped_scenarios(self):
         self.check_shipped_on_reference([1, 2])
+
+    def test_the_reference_passes_the_scenarios_of_earlier_releases(self):
+        played = 0
+        for sample in ROOT.glob("releases/samples/scenarios-*.tar.xz"):
+            with tarfile.open(sample) as archive:
+                for member in archive:
+                    self.assert_pass(Player(member.name.split("/")[1]).run([archive.extractfile(member).read()]))
+                    played += 1
+        self.assertGreaterEqual(played, 8)
 
     def test_the_reference_passes_random_scenarios(self):
         self.check_random_on_reference(3)
