@@ -1,57 +1,74 @@
 # The programs of a lab. Both a tree and a student's folder (tools/install/folder/) get them from here. A tree compiles the
 # framework, and a folder takes it from the package. So each of them defines these functions:
 #
-#   raftlab_unwatched_code(NAME LAB SOURCE...)        objects of the lab's code that the race detector does not see
+#   raftlab_own_test_code(NAME LAB SOURCE...)         objects of a student's own tests, which the race detector does not see
 #   raftlab_test_program(NAME LAB HOST OBJECT...)     the lab's tests, with local_host or remote_host, and these objects
 #   raftlab_link_player(NAME LAB)                     adds the player of scenarios to such a program
 
-# A replay needs the types of a lab's code to show its variables (sim/variables/README.md). It needs no locations of local
-# variables, which are slow to compute. These options change no machine code, so the grader goes without them.
-set(raftlab_variables_options $<$<NOT:$<CONFIG:Debug>>:-g2> $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-fno-var-tracking>)
+# Each edit links a test program again, and gold takes half the time of the default linker. Newer systems may lack it.
+include(CheckLinkerFlag)
+if(NOT LAB_SANITIZE)
+  check_linker_flag(CXX -fuse-ld=gold RAFTLAB_HAS_GOLD)
+endif()
+if(RAFTLAB_HAS_GOLD AND NOT LAB_SANITIZE)
+  set(raftlab_fast_linker -fuse-ld=gold)
+endif()
 
-# raftlab_add_servers(LAB LIBRARY...): links the target LAB_program with the objects that it needs from these archives or
-# targets. LAB_joined serves the run's own process (races.cmake). LAB_server is loaded by a host, which has the framework.
-function(raftlab_add_servers lab)
-  # A target's file is named, because the target would also bring the framework.
-  list(TRANSFORM ARGN REPLACE "^[^/]+$" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE archives)
-  raftlab_join_servers(${lab} ${lab}_program ${archives})
-  add_library(${lab}_server MODULE $<TARGET_OBJECTS:${lab}_program>)
-  target_link_libraries(${lab}_server PRIVATE -Wl,--start-group ${archives} -Wl,--end-group)
-  set(exports ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/server_exports.txt)
-  target_link_options(${lab}_server PRIVATE "SHELL:-Xlinker \"--version-script=${exports}\"")
-  set_target_properties(${lab}_server PROPERTIES LINKER_LANGUAGE CXX LINK_DEPENDS "${exports}"
-                                                 LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
-  list(FILTER ARGN EXCLUDE REGEX /)
-  add_dependencies(${lab}_server ${lab}_program ${ARGN})
-  add_dependencies(${lab}_joined ${lab}_program ${ARGN})
+# raftlab_add_own_tests(LAB SOURCE...): each test program of the lab gets these tests (handout/own_tests.py).
+function(raftlab_add_own_tests lab)
+  if(NOT ARGN)
+    return()
+  endif()
+  raftlab_own_test_code(${lab}_own ${lab} ${ARGN})
+  # They may use the student's classes, so they need the solution's setting of NDEBUG.
+  target_compile_options(${lab}_own PRIVATE -include${PROJECT_BINARY_DIR}/${lab}/assertions.h
+                         $<TARGET_PROPERTY:${lab},INTERFACE_COMPILE_OPTIONS> ${raftlab_solution_warnings})
+  add_dependencies(${lab}_own ${lab}_server)
+  set(launcher bash "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/compile_own_test.sh" ${CMAKE_CXX_COMPILER_LAUNCHER})
+  set_target_properties(${lab}_own PROPERTIES UNITY_BUILD OFF CXX_COMPILER_LAUNCHER "${launcher}")
 endfunction()
 
-# raftlab_add_test_programs(LAB SOURCE...): the sources are those of the lab, with program.cc.
+# raftlab_lab_program(NAME LAB HOST): a program with the lab's tests.
+function(raftlab_lab_program name lab host)
+  set(folder ${PROJECT_BINARY_DIR}/${lab})
+  set(objects)
+  if(TARGET ${lab}_own)
+    set(objects $<TARGET_OBJECTS:${lab}_own>)
+  endif()
+  # Only a student's own tests make the judge need the student's code. Without them, no edit links the judge again.
+  set(has_solution OFF)
+  if(host STREQUAL local_host OR TARGET ${lab}_own)
+    set(has_solution ON)
+  endif()
+  if(name MATCHES "_covered$")
+    list(PREPEND objects ${folder}/covered.o)
+  elseif(has_solution)
+    list(PREPEND objects ${folder}/joined.o)
+  endif()
+  set_source_files_properties(${folder}/joined.o ${folder}/covered.o PROPERTIES GENERATED ON)
+  raftlab_test_program(${name} ${lab} ${host} ${objects})
+  target_link_options(${name} PRIVATE ${raftlab_fast_linker} $<$<CXX_COMPILER_ID:GNU>:-fno-use-linker-plugin>)
+  if(has_solution)
+    add_dependencies(${name} ${lab}_server)
+  endif()
+  if(TARGET ${lab}_own)  # a test may call a source that no server needs
+    target_link_libraries(${name} PRIVATE ${lab})
+  endif()
+  if(name MATCHES "_covered$")
+    add_dependencies(${name} ${lab}_covered)
+    target_link_options(${name} PRIVATE --coverage -Wl,-u,__gcov_dump)
+    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
+endfunction()
+
+# raftlab_add_test_programs(LAB)
 function(raftlab_add_test_programs lab)
   # With the servers in the run's own process, for development...
-  raftlab_test_program(${lab}_tests ${lab} local_host ${PROJECT_BINARY_DIR}/${lab}/joined.o)
-  # That program has more libraries than a server gets at the grader. This link fails if the lab needs one of them.
-  add_executable(${lab}_alone ${PROJECT_BINARY_DIR}/${lab}/joined.o)
-  set_source_files_properties(${PROJECT_BINARY_DIR}/${lab}/joined.o PROPERTIES GENERATED ON)
-  set_target_properties(${lab}_alone PROPERTIES LINKER_LANGUAGE CXX RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
-  target_link_libraries(${lab}_alone PRIVATE -s -Wl,--defsym=main=raftlab_program raftlab::labrpc)
-  set_target_properties(${lab}_alone PROPERTIES
-                        CXX_LINKER_LAUNCHER "bash;${CMAKE_CURRENT_FUNCTION_LIST_DIR}/../tools/runner/link_alone.sh")
-  add_dependencies(${lab}_alone ${lab}_joined)
-  add_dependencies(${lab}_tests ${lab}_alone)
-
+  raftlab_lab_program(${lab}_tests ${lab} local_host)
   # ...the same with a counter for each line of the lab, for ./lab test --coverage...
-  raftlab_unwatched_code(${lab}_covered ${lab} ${ARGN})
-  # Early inlining gives the count of a line to the functions that the line calls.
-  target_compile_options(${lab}_covered PRIVATE --coverage -fprofile-filter-files=${lab}/[^/]*$ $<$<CONFIG:Release>:-Og>
-                         $<$<CXX_COMPILER_ID:GNU>:-fno-early-inlining$<SEMICOLON>-Wno-maybe-uninitialized>)
-  raftlab_test_program(${lab}_tests_covered ${lab} local_host $<TARGET_OBJECTS:${lab}_covered>)
-  target_link_options(${lab}_tests_covered PRIVATE --coverage -Wl,-u,__gcov_dump)
-  set_target_properties(${lab}_covered ${lab}_tests_covered PROPERTIES
-                        EXCLUDE_FROM_ALL ON UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
-
+  raftlab_lab_program(${lab}_tests_covered ${lab} local_host)
   # ...and with each in a locked-down process, for grading: the judge has no line of a student's code.
-  raftlab_test_program(${lab}_judge ${lab} remote_host)
+  raftlab_lab_program(${lab}_judge ${lab} remote_host)
 
   if(EXISTS ${PROJECT_SOURCE_DIR}/tests/${lab}/play/lab.cc)
     raftlab_add_twins(${lab})
@@ -61,20 +78,11 @@ endfunction()
 # raftlab_add_twins(LAB): each test program once more, with the player of scenarios. Only a command with a scenario builds
 # them (tools/launcher/scenarios.py).
 function(raftlab_add_twins lab)
-  raftlab_test_program(${lab}_tests_play ${lab} local_host ${PROJECT_BINARY_DIR}/${lab}/joined.o)
-  add_dependencies(${lab}_tests_play ${lab}_alone)
-  raftlab_test_program(${lab}_tests_play_covered ${lab} local_host $<TARGET_OBJECTS:${lab}_covered>)
-  target_link_options(${lab}_tests_play_covered PRIVATE --coverage -Wl,-u,__gcov_dump)
-  raftlab_test_program(${lab}_judge_play ${lab} remote_host)
+  raftlab_lab_program(${lab}_tests_play ${lab} local_host)
+  raftlab_lab_program(${lab}_tests_play_covered ${lab} local_host)
+  raftlab_lab_program(${lab}_judge_play ${lab} remote_host)
   foreach(twin ${lab}_tests_play ${lab}_tests_play_covered ${lab}_judge_play)
     raftlab_link_player(${twin} ${lab})
     set_target_properties(${twin} PROPERTIES EXCLUDE_FROM_ALL ON)
   endforeach()
-endfunction()
-
-# raftlab_put_on_paxos(TARGET SCOPE): for this target, another raft/raft.h comes first.
-function(raftlab_put_on_paxos target scope)
-  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/on_paxos/raft/raft.h CONTENT
-       "#pragma once\n#include \"paxos/paxos_log.h\"\nnamespace raft {\nusing Raft = paxos::PaxosLog;\n}\n")
-  target_compile_options(${target} ${scope} "-iquote${PROJECT_BINARY_DIR}/on_paxos")
 endfunction()

@@ -27,31 +27,6 @@ function(raftlab_race_options result)
   set(${result} ${options} PARENT_SCOPE)
 endfunction()
 
-# raftlab_join_servers(LAB PROGRAM ARCHIVE...): the target LAB_joined links the objects of the target PROGRAM, with those
-# that they need from the archives, to the one object LAB/joined.o of the build folder.
-#
-# A linker keeps one copy of each template. The race detector would then miss a solution's use of std::vector, or slow the
-# judge down. So with raftlab_race_options, the joined object keeps its own copies, as a shared object does.
-function(raftlab_join_servers lab program)
-  set(joined ${PROJECT_BINARY_DIR}/${lab}/joined.o)
-  set(linker ${CMAKE_LINKER})
-  if(linker MATCHES "lld[-0-9]*$")  # CMake's choice for clang, if it is installed; it has no --force-group-allocation
-    set(linker ld)
-  endif()
-  set(own_copies)
-  if(raftlab_race_options)
-    set(own_copies --force-group-allocation
-      COMMAND sh -c [["$1" -P "$0" | sed -n 's/ W .*//p' >"$0.weak" && "$2" --localize-symbols="$0.weak" "$0"]]
-              ${joined} ${CMAKE_NM} ${CMAKE_OBJCOPY})
-  endif()
-  add_custom_command(OUTPUT ${joined} DEPENDS $<TARGET_OBJECTS:${program}> ${ARGN}
-    COMMAND ${linker} -r -o ${joined} $<TARGET_OBJECTS:${program}> --start-group ${ARGN} --end-group ${own_copies}
-    COMMENT "Joining the servers of ${lab}" COMMAND_EXPAND_LISTS VERBATIM)
-  add_custom_target(${lab}_joined DEPENDS ${joined})
-  add_dependencies(${lab}_joined ${program})
-  file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/${lab})
-endfunction()
-
 # raftlab_sanitize_addresses(TARGET): the simulated world must tell AddressSanitizer about its stacks, and leave the heap
 # to it. So the project compiles the installed sources again, and its programs take nothing from the archive.
 function(raftlab_sanitize_addresses target)

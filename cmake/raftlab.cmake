@@ -14,9 +14,11 @@ find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS fiber context)
 include(GoogleTest)
-include(${CMAKE_CURRENT_LIST_DIR}/own_files.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/races.cmake)
-include(${CMAKE_CURRENT_LIST_DIR}/lab_targets.cmake)
+if(PROJECT_IS_TOP_LEVEL)  # another project gets no lab
+  include(${CMAKE_CURRENT_LIST_DIR}/solution.cmake)
+  include(${CMAKE_CURRENT_LIST_DIR}/lab_targets.cmake)
+endif()
 
 # raftlab_link_statically(RESULT): Abseil and Boost are linked statically from now on, where the system has both forms;
 # their own CMake files name the shared one. RESULT lists these targets. Every run and every life of a server is a fork,
@@ -124,7 +126,7 @@ raftlab_precompile(raftlab_precompiled)
 if(PROJECT_IS_TOP_LEVEL)  # another project gets no lab
   raftlab_precompile(solutions_precompiled)
   target_compile_options(solutions_precompiled PRIVATE ${raftlab_race_options} ${raftlab_assert_options})
-  raftlab_precompile(unwatched_precompiled)  # for ./lab test --coverage
+  raftlab_precompile(unwatched_precompiled)  # for ./lab test --coverage, and for a student's own tests
   target_compile_options(unwatched_precompiled PRIVATE ${raftlab_assert_options})
   set_target_properties(unwatched_precompiled PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
@@ -234,7 +236,7 @@ function(raftlab_read_list result json)
 endfunction()
 
 # raftlab_find_labs(RESULT): the folders with a manifest, lab.json, by the lab's name. For each LAB, also sets
-# LAB_builds_on, LAB_stages, LAB_given and LAB_edited.
+# LAB_builds_on, LAB_stages and LAB_given.
 function(raftlab_find_labs result)
   file(GLOB manifests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/*/lab.json)
   set(named)
@@ -258,108 +260,92 @@ function(raftlab_find_labs result)
       raftlab_read_list(given "${json}" given)
     endif()
     set(stages)
-    set(edited)
     string(JSON length LENGTH "${json}" stages)
     math(EXPR last "${length} - 1")
     foreach(i RANGE ${last})
       string(JSON stage GET "${json}" stages ${i} name)
       list(APPEND stages ${stage})
-      raftlab_read_list(files "${json}" stages ${i} edited)
-      list(APPEND edited ${files})
     endforeach()
     set(${lab}_builds_on "${builds_on}" PARENT_SCOPE)
     set(${lab}_stages "${stages}" PARENT_SCOPE)
     set(${lab}_given "${given}" PARENT_SCOPE)
-    set(${lab}_edited "${edited}" PARENT_SCOPE)
   endforeach()
   list(SORT named COMPARE NATURAL)
   list(TRANSFORM named REPLACE "^.*/" "")
   set(${result} "${named}" PARENT_SCOPE)
 endfunction()
 
-# raftlab_folder_of_solution(RESULT LAB): the folder with the solution of the lab that this build uses.
-function(raftlab_folder_of_solution result lab)
-  set(own ${PROJECT_SOURCE_DIR}/${lab})
-  if(DEFINED ${lab}_published)
-    set(own ${${lab}_published}/${lab})
-  endif()
-  # LAB_STAFF begin
-  if(NOT LAB_SOLUTION AND EXISTS ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
-    set(own ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
-  endif()
-  # LAB_STAFF end
-  set(${result} ${own} PARENT_SCOPE)
-endfunction()
-
-# raftlab_lab_sources(RESULT LAB): the given sources of the lab without program.cc, and then the solution's.
-# REQUIRES: raftlab_lab(LAB) has begun.
-function(raftlab_lab_sources result lab)
-  list(TRANSFORM ${lab}_given PREPEND ${PROJECT_SOURCE_DIR}/${lab}/ OUTPUT_VARIABLE given)
-  set(sources)
-  foreach(file IN LISTS given)
-    if(EXISTS "${file}" AND file MATCHES "[.](cc|cpp)$")
-      list(APPEND sources "${file}")
+# raftlab_find_moved_labs(RESULT): "LAB FOLDER" for each lab whose solution in this build is not the one in its own folder.
+function(raftlab_find_moved_labs result)
+  set(moved)
+  foreach(lab ${raftlab_labs})
+    set(folder)
+    if(DEFINED ${lab}_published)
+      set(folder ${${lab}_published}/${lab})
+    endif()
+    # LAB_STAFF begin
+    if(NOT LAB_SOLUTION AND EXISTS ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
+      set(folder ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
+    endif()
+    # LAB_STAFF end
+    if(folder)
+      list(APPEND moved "${lab} ${folder}")
     endif()
   endforeach()
-  list(APPEND sources ${${lab}_sources})
-  list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/${lab}/program.cc)
-  set(${result} "${sources}" PARENT_SCOPE)
+  set(${result} "${moved}" PARENT_SCOPE)
 endfunction()
 
-# raftlab_lab(LAB): the libraries LAB and LAB_program, and the servers from them. program.cc boots the servers on a machine.
-# Each file is compiled alone, as an edit changes few.
+# raftlab_lab(LAB): the targets of the lab's code (solution.cmake). program.cc boots the servers on a machine.
 function(raftlab_lab lab)
-  raftlab_folder_of_solution(solution ${lab})
-  raftlab_find_own_sources(${lab} ${solution})
-  set(${lab}_sources "${${lab}_sources}" PARENT_SCOPE)
-  raftlab_lab_sources(sources ${lab})
-  set(program ${PROJECT_SOURCE_DIR}/${lab}/program.cc)
-  if(NOT sources AND NOT ${lab}_optional_sources)
-    message(FATAL_ERROR "${lab}/ has no source besides program.cc.")
-  elseif(NOT sources)
-    set(sources ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)  # an empty one
-  endif()
-  raftlab_library(${lab} WATCHED SOURCES ${sources} DEPS ${${lab}_builds_on} labrpc labgob sim)
-  raftlab_add_optional_sources(${lab} ${${lab}_optional_sources})
-  target_compile_options(${lab} PUBLIC -idirafter${PROJECT_SOURCE_DIR}/${lab})  # for #include <log.h>
-  raftlab_library(${lab}_program WATCHED SOURCES ${program} DEPS ${lab})
-  if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
-    raftlab_put_on_paxos(${lab} PUBLIC)
-  endif()
-  if(DEFINED ${lab}_published)
-    target_compile_options(${lab} PUBLIC "-iquote${${lab}_published}")
-  endif()
+  set(solution_builder raftlab_solution)
+  set(solution_framework ${PROJECT_SOURCE_DIR})
+  set(solution_work ${PROJECT_SOURCE_DIR})
+  set(solution_options_target solutions_precompiled)
+  string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
+  separate_arguments(solution_options UNIX_COMMAND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${type}} -std=c++${CMAKE_CXX_STANDARD}")
+  get_target_property(options raftlab_flags INTERFACE_COMPILE_OPTIONS)
+  get_target_property(definitions raftlab_flags INTERFACE_COMPILE_DEFINITIONS)
+  list(TRANSFORM definitions PREPEND -D)
+  list(APPEND solution_options ${options} ${definitions} ${raftlab_assert_options} ${raftlab_unfinished_flags} -I${PROJECT_SOURCE_DIR})
+  set(watched_precompiled solutions_precompiled)
+  set(unwatched_precompiled unwatched_precompiled)
+  foreach(kind watched unwatched)
+    set(${kind}_header -include ${PROJECT_BINARY_DIR}/CMakeFiles/${${kind}_precompiled}.dir/cmake_pch.hxx)
+  endforeach()
+  set(${lab}_include_options)
+  foreach(each ${lab} ${${lab}_builds_on})
+    if(DEFINED ${each}_published)
+      list(APPEND ${lab}_include_options "-iquote${${each}_published}")
+    endif()
+  endforeach()
+  set(each_alone)
   # LAB_STAFF begin
+  set(each_alone EACH_ALONE)  # ./lab mutants replaces single objects
   if(NOT LAB_SOLUTION)
-    target_compile_options(${lab} PUBLIC "-iquote${PROJECT_SOURCE_DIR}/handout/skeletons")
+    list(APPEND ${lab}_include_options "-iquote${PROJECT_SOURCE_DIR}/handout/skeletons")
   endif()
   # LAB_STAFF end
-  set_target_properties(${lab} ${lab}_program PROPERTIES UNITY_BUILD OFF)
-  foreach(target ${lab} ${lab}_program)
-    raftlab_compile_leniently(${target})
-    target_compile_options(${target} PRIVATE ${raftlab_variables_options})
-  endforeach()
-  target_compile_options(${lab} PUBLIC ${raftlab_unfinished_flags})
+  raftlab_find_moved_labs(moved)
+  raftlab_describe_solution(${lab} ${each_alone} MOVED ${moved})
+  raftlab_add_solution(${lab})
+  raftlab_link(${lab} labrpc labgob sim)
+  target_compile_options(${lab} INTERFACE ${raftlab_unfinished_flags})
 
-  set(libraries ${lab} ${${lab}_builds_on})
-  raftlab_add_servers(${lab} ${libraries})
-  target_link_libraries(${lab}_server PRIVATE raftlab_flags)
+  # No build needs this target. It puts the lab's sources into compile_commands.json, for editors and linters.
+  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${lab}/*.cc ${PROJECT_SOURCE_DIR}/${lab}/*.cpp)
+  list(FILTER sources INCLUDE REGEX "/[A-Za-z0-9_.-]+$")
+  add_library(${lab}_for_editors OBJECT EXCLUDE_FROM_ALL ${sources})
+  target_link_libraries(${lab}_for_editors PRIVATE ${lab})
+  raftlab_watch(${lab}_for_editors)
+  set_target_properties(${lab}_for_editors PROPERTIES UNITY_BUILD OFF)
+
   # LAB_STAFF begin
   # For ./lab mutants, which compiles some of the objects anew and links them with the others.
-  list(INSERT libraries 1 ${lab}_program)
-  list(TRANSFORM libraries REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE objects)
-  file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/server_objects.txt
-       CONTENT "$<JOIN:${objects},\n>\n" TARGET ${lab})
-  set(options "$<TARGET_PROPERTY:${lab},COMPILE_OPTIONS>")
-  set(definitions "$<TARGET_PROPERTY:${lab},COMPILE_DEFINITIONS>")
-  string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
-  file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/compiler_options.txt
-       CONTENT "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${type}} -std=c++${CMAKE_CXX_STANDARD}
-$<JOIN:${options},\n>
--D$<JOIN:${definitions},\n-D>
--I${PROJECT_SOURCE_DIR}
--include ${PROJECT_BINARY_DIR}/CMakeFiles/solutions_precompiled.dir/cmake_pch.hxx
-" TARGET ${lab})
+  raftlab_include_options(includes ${lab})
+  set(options ${solution_options} ${raftlab_solution_warnings} ${includes} ${raftlab_race_options} ${raftlab_variables_options}
+      ${watched_header})
+  file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/compiler_options.txt CONTENT "$<JOIN:${options},\n>\n"
+       TARGET ${solution_options_target})
   # LAB_STAFF end
 endfunction()
 

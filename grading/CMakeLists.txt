@@ -16,7 +16,7 @@ raftlab_embed(reports reports/page.html reports/page.css reports/page.js reports
 
 file(GLOB sources CONFIGURE_DEPENDS submissions/*.cc)
 raftlab_library(submissions SOURCES ${sources} DEPS students PRIVATE LibArchive::LibArchive OpenSSL::Crypto yaml-cpp)
-raftlab_embed(submissions submissions/released_skeletons.txt ../cmake/framework_folders.txt)
+raftlab_embed(submissions ../cmake/framework_folders.txt)
 # For compiler.cc, the common headers are precompiled without this machine's paths.
 set(precompiled ${CMAKE_CURRENT_BINARY_DIR}/precompiled.h.gch)
 add_custom_command(OUTPUT ${precompiled} DEPFILE ${precompiled}.d WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}

@@ -3,7 +3,7 @@
 #include "grading/grade_one.h"
 
 #include <algorithm>
-#include <iterator>
+#include <cstdio>
 #include <set>
 #include <utility>
 
@@ -54,9 +54,7 @@ bool IsSkeleton(const Lab& lab, const Stage& stage, const Submission& submission
 // Adds the files and the findings of the submission that concern the stage.
 void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& submission,
                const Site& site, StoredResult* result) {
-  const Sdk sdk = SdkOfStage(plan, stage, site);
-  std::ranges::copy_if(submission.files, std::back_inserter(result->files),
-                       [&](const TakenFile& file) { return IsStudents(sdk, file.path); });
+  result->files = FilesOfLab(submission, SdkOfStage(plan, stage, site));
   result->digest = DigestOf(result->files);
   result->upload_digest = submission.digest;
   result->findings = FindingsOfStage(submission.findings, stage.name);
@@ -81,6 +79,18 @@ bool HasSameUpload(const StoredResult& stored, const StoredResult& result) {
     });
   };
   return is_within(stored, result) || is_within(result, stored);
+}
+
+// Up to 0.13, the grader always guessed, and took no file outside of the lab's folder. So the same upload may
+// have other files today. `guessed_digest` is the digest that those releases give it before the build.
+bool IsUploadOfOldIntake(const StoredResult& stored, const StoredResult& result,
+                         const std::string& guessed_digest) {
+  if (stored.stage() != result.stage() || stored.is_fault()) return false;
+  int major = 0;
+  int minor = 0;
+  const bool has_version = std::sscanf(stored.framework.c_str(), "%3d.%3d.", &major, &minor) == 2;
+  const bool is_old = !has_version || (major == 0 && minor <= 13);
+  return is_old && stored.digest == guessed_digest;
 }
 
 // The next grading tries again if the machine or the framework may have cost points.
@@ -115,6 +125,15 @@ bool Reuse(const std::vector<StoredResult>& stored, const std::vector<Test>& tes
   return true;
 }
 
+// If the files as written have failed before, new guesses may repair them. Then no stored result counts
+// before the build.
+bool MayNeedGuesses(const Submission& submission, const std::vector<StoredResult>& stored,
+                    const Stage& stage) {
+  return submission.as_written != nullptr && std::ranges::any_of(stored, [&](const auto& old) {
+           return old.stage() == stage.name && !old.build.ok;
+         });
+}
+
 // The submission without files that have no effect. So a stray file does not make it another one.
 Submission Without(Submission submission, const std::set<std::string>& unused) {
   std::erase_if(submission.files, [&](const TakenFile& it) { return unused.contains(it.path); });
@@ -140,7 +159,7 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
                                      const Sandbox& sandbox, const OnRun& on_run) {
   const auto scratch = ScratchFolder::Make();
   if (!scratch.ok()) return scratch.status();
-  const auto submission = TakeSubmission(from, plan.editable, sandbox, scratch->path());
+  const auto submission = TakeForPlan(plan, from, site, sandbox, scratch->path());
   if (absl::IsNotFound(submission.status()) && !from.git.commit.empty()) return false;
   if (!submission.ok()) return submission.status();
   const std::vector<Stage> stages = StagesOf(plan, from);
@@ -150,36 +169,49 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
     const bool is_asked = std::ranges::count(stages, old.stage(), &Stage::name);
     if (is_asked && old.is_fault()) RemoveResult(out_dir, old);
   }
+  const auto is_superseded = [&](const StoredResult& old, const StoredResult& result) {
+    const Sdk sdk = SdkOfStage(plan, result.score.stage, site);
+    return old.digest != result.digest &&
+           (HasSameUpload(old, result) ||
+            IsUploadOfOldIntake(old, result, DigestOf(FilesOfLab(*submission, sdk))));
+  };
   absl::Status status;
   OpenResults open;
-  const auto reuse_or_open = [&](const Stage& stage, const Submission& files) {
+  const auto reuse_or_open = [&](const Stage& stage, const Submission& files, bool needs_build) {
     StoredResult result = PlannedResult(plan, from, files.git, stage);
     AddIntake(plan, stage, files, site, &result);
     status.Update(PlanRuns(plan, site, &result));
     if (!status.ok()) return;
     open.erase(stage.name);
-    if (!Reuse(*stored, plan.catalog.tests, &result)) {
+    if (needs_build || !Reuse(*stored, plan.catalog.tests, &result)) {
       open[stage.name] = std::move(result);
     } else if (std::ranges::count(*stored, result) == 0) {
       status.Update(WriteResult(out_dir, result, ""));
     }
   };
-  for (const Stage& stage : stages) reuse_or_open(stage, *submission);
+  for (const Stage& stage : stages) {
+    reuse_or_open(stage, submission->AsWritten(), MayNeedGuesses(*submission, *stored, stage));
+  }
   auto builds = BuildLabs(plan, *submission, scratch->path(), site, sandbox, open);
   if (!builds.ok()) return builds.status();
-  for (const Stage& stage : plan.catalog.stages) {
-    const std::map<std::string, StudentBuild>& built = (*builds)[stage.program].stages;
-    const auto build = built.find(stage.name);
-    if (build == built.end() || build->second.unused.empty()) continue;
-    reuse_or_open(stage, Without(*submission, build->second.unused));
+  // Only the build knows which files are the solution.
+  for (const Stage& stage : stages) {
+    if (!open.contains(stage.name)) continue;
+    const LabBuild& built = builds->at(stage.program);
+    const auto build = built.stages.find(stage.name);
+    const auto unused =
+        build != built.stages.end() ? build->second.unused : std::set<std::string>();
+    reuse_or_open(stage, Without(*built.submission, unused), /*needs_build=*/false);
   }
   status.Update(RunTests(plan, *builds, site, on_run, &open));
-  for (const auto& [stage, result] : open) {
+  for (auto& [stage, result] : open) {
     if (!status.ok()) break;
-    status = WriteResult(out_dir, result, scratch->path());
     for (const StoredResult& old : *stored) {
-      const bool has_other_home = old.digest != result.digest;
-      if (status.ok() && has_other_home && HasSameUpload(old, result)) RemoveResult(out_dir, old);
+      if (is_superseded(old, result) && !HasSameUpload(old, result)) KeepReceipts(old, &result);
+    }
+    status = WriteResult(out_dir, result, builds->at(result.score.stage.program).folder);
+    for (const StoredResult& old : *stored) {
+      if (status.ok() && is_superseded(old, result)) RemoveResult(out_dir, old);
     }
   }
   if (!status.ok()) return status;

@@ -26,8 +26,8 @@ bool IsSameFolder(const std::string& a, const std::string& b) {
 // Will the build or the runs make this finding again, if it still holds?
 bool IsOfGrading(const Finding& finding) {
   static const auto* const kinds = new std::set<std::string>{
-      "build",   "later-stage",  "suspicious",  "stopped-early",  "budget",
-      "unusual", "refused-call", "open-points", "framework-fault"};
+      "build",   "later-stage",  "suspicious",  "stopped-early",   "budget",
+      "unusual", "refused-call", "open-points", "framework-fault", kWithoutAssertions};
   return kinds->contains(finding.kind);
 }
 
@@ -37,7 +37,7 @@ absl::StatusOr<StoredResult> Reopened(const GradingPlan& plan, const Stage& stag
   std::erase_if(result.findings, IsOfGrading);
   // On the reference's Raft, the student's own Raft is no part of the version.
   const Sdk sdk = SdkOfStage(plan, stage, site);
-  const auto is_not_used = [&](const TakenFile& file) { return !IsStudents(sdk, file.path); };
+  const auto is_not_used = [&](const TakenFile& file) { return IsInReference(sdk, file.path); };
   if (!sdk.unseen.empty() && std::erase_if(result.files, is_not_used) > 0) {
     result.digest = DigestOf(result.files);
   }
@@ -136,11 +136,12 @@ class Regrade {
     const SubmissionPath from = {first.submission, FolderOf(out_dir_, first) + "/files"};
     absl::StatusOr<Submission> taken = Submission();
     if (std::filesystem::exists(from.path)) {
-      taken = TakeSubmission(from, plan_.editable, sandbox_, scratch->path());
+      taken = TakeForPlan(plan_, from, site_, sandbox_, scratch->path());
     }
     if (!taken.ok()) return taken.status();
     for (const auto& [stage, stored] : version->stored) {
-      const std::string why = WhyNotGradable(plan_, *stored, version->open.at(stage), *taken);
+      const std::string why =
+          WhyNotGradable(plan_, *stored, version->open.at(stage), taken->AsWritten());
       if (why.empty()) continue;
       version->open.erase(stage);
       remarks_->push_back(absl::StrCat(FolderOf(out_dir_, *stored),
@@ -151,7 +152,8 @@ class Regrade {
     if (!builds.ok()) return builds.status();
     absl::Status status = RunTests(plan_, *builds, site_, on_run_, &version->open);
     for (auto& [stage, result] : version->open) {
-      if (status.ok()) status = Replace(*version->stored.at(stage), scratch->path(), &result);
+      const std::string& files = builds->at(result.score.stage.program).folder;
+      if (status.ok()) status = Replace(*version->stored.at(stage), files, &result);
     }
     return status;
   }

@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/export.h"
+#include "grading/reports/grade_view.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/source_text.h"
 #include "runner/results/terminal.h"
@@ -104,9 +105,75 @@ class StageBuilder {
   bool headers_changed_ = false;
 };
 
-// The folder with the files of the test's stage. For a folder of grades, also sets the Raft.
+// Builds one selection of a submission's files.
+struct LabBuilder {
+  absl::StatusOr<LabBuild> Build(const Submission& submission, const std::string& folder,
+                                 Assertions assertions) const;
+
+  const GradingPlan& plan;
+  std::vector<Stage> all_stages;
+  const Site& site;
+  const Sandbox& sandbox;
+};
+
+absl::StatusOr<LabBuild> LabBuilder::Build(const Submission& submission, const std::string& folder,
+                                           Assertions assertions) const {
+  LabBuild built = {.submission = &submission, .folder = folder};
+  built.without_assertions = [builder = *this, &submission, folder] {
+    return builder.Build(submission, folder, Assertions::kOff);
+  };
+  std::vector<Stage> stages = all_stages;
+  std::erase_if(stages, [&](const Stage& stage) {
+    return !IsComplete(submission.files, plan.editable, stage.name);
+  });
+  if (stages.empty()) return built;
+  const Lab& lab = LabOf(plan.catalog.labs, stages[0].program);
+  StudentBuildRequest request = {.files = folder,
+                                 .added = submission.added,
+                                 .untouched = submission.untouched,
+                                 .tree = site.root,
+                                 .sdk = SdkOfStage(plan, stages[0], site),
+                                 .library = absl::StrCat(folder, "/", lab.folder, ".so"),
+                                 .node_host = site.NodeHostPath(),
+                                 .on_compile = plan.on_compile,
+                                 .assertions = assertions};
+  for (const TakenFile& file : FilesOfLab(submission, request.sdk))
+    request.taken.push_back(file.path);
+  StageBuilder builder(lab, StudentsFiles(plan.catalog.labs, request.sdk), request);
+  // After each failure, the files of the last stage go, and with them the stages that need them.
+  while (!stages.empty()) {
+    const int last = StageNumber(lab, stages.back().name);
+    absl::StatusOr<StudentBuild> build = builder.Build(last, sandbox);
+    if (!build.ok()) return build.status();
+    if (!build->outcome.ok) {
+      build->findings.insert(build->findings.begin(), submission.excuses.begin(),
+                             submission.excuses.end());
+    }
+    // A function that is missing only because its file was dropped is not the cause to report.
+    const bool is_telling = build->outcome.ok || !build->broken.empty();
+    for (const Stage& stage : stages) {
+      if (is_telling || !built.stages.contains(stage.name)) built.stages[stage.name] = *build;
+    }
+    if (build->outcome.ok) {
+      auto isolation = Isolation::Make(site, sandbox, request.library);
+      if (!isolation.ok()) return isolation.status();
+      built.isolation.emplace(*std::move(isolation));
+      break;
+    }
+    const int dropped = builder.DropLastStage(last);
+    std::erase_if(stages, [&](const Stage& it) { return StageNumber(lab, it.name) >= dropped; });
+  }
+  return built;
+}
+
+size_t BuiltStages(const LabBuild& built) {
+  return std::ranges::count_if(built.stages, [](const auto& it) { return it.second.outcome.ok; });
+}
+
+// The folder with the files of the test's stage. For a folder of grades, also sets the Raft and the assertions
+// as they were graded.
 absl::StatusOr<std::string> FolderToReplay(const std::string& path, const Test& test,
-                                           GradingPlan* plan) {
+                                           GradingPlan* plan, Assertions* assertions) {
   // Only a folder of grades is trusted to say what was graded.
   if (!std::filesystem::exists(path + "/../../grades.json")) return path;
   const std::string folder = absl::StrCat(path, "/files/", test.stage);
@@ -116,6 +183,10 @@ absl::StatusOr<std::string> FolderToReplay(const std::string& path, const Test& 
   }
   const auto grade = ReadGradeFile(path + "/grade.json", "");
   plan->reference_raft = grade.ok() && grade->raft == "reference";
+  const bool is_without =
+      grade.ok() && std::ranges::count(FindingsOfStage(grade->findings, test.stage),
+                                       kWithoutAssertions, &Finding::kind) > 0;
+  if (is_without) *assertions = Assertions::kOff;
   return folder;
 }
 
@@ -147,47 +218,52 @@ absl::StatusOr<std::vector<EditableFile>> SelectEditable(const GradingPlan& plan
   return editable;
 }
 
-absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, std::vector<Stage> stages,
-                                  const Submission& submission, const std::string& folder,
-                                  const Site& site, const Sandbox& sandbox) {
-  LabBuild built;
-  std::erase_if(stages, [&](const Stage& stage) {
-    return !IsComplete(submission.files, plan.editable, stage.name);
-  });
-  if (stages.empty()) return built;
-  const Lab& lab = LabOf(plan.catalog.labs, stages[0].program);
-  StudentBuildRequest request = {.files = folder,
-                                 .added = submission.added,
-                                 .untouched = submission.untouched,
-                                 .tree = site.root,
-                                 .sdk = SdkOfStage(plan, stages[0], site),
-                                 .library = absl::StrCat(folder, "/", lab.folder, ".so"),
-                                 .node_host = site.NodeHostPath(),
-                                 .on_compile = plan.on_compile};
+absl::StatusOr<Submission> TakeForPlan(const GradingPlan& plan, const SubmissionPath& from,
+                                       const Site& site, const Sandbox& sandbox,
+                                       const std::string& folder) {
+  std::set<std::string> ours;
+  for (const Stage& stage : plan.catalog.stages) {
+    const FilePaths given = GivenFiles(SdkOfStage(plan, stage, site), site.root);
+    ours.insert(given.begin(), given.end());
+  }
+  return TakeSubmission(from, plan.editable, sandbox, folder, ours);
+}
+
+std::vector<TakenFile> FilesOfLab(const Submission& submission, const Sdk& sdk) {
+  const auto is_reached = [&](const std::string& path) {
+    return std::ranges::any_of(submission.outside, [&](const auto& of_lab) {
+      return std::ranges::count(sdk.folders, of_lab.first) > 0 && of_lab.second.contains(path);
+    });
+  };
+  std::vector<TakenFile> files;
   for (const TakenFile& file : submission.files) {
-    if (IsStudents(request.sdk, file.path)) request.taken.push_back(file.path);
+    if (IsInReference(sdk, file.path)) continue;
+    if (IsStudents(sdk, file.path) || is_reached(file.path)) files.push_back(file);
   }
-  StageBuilder builder(lab, StudentsFiles(plan.catalog.labs, request.sdk), request);
-  // After each failure, the files of the last stage go, and with them the stages that need them.
-  while (!stages.empty()) {
-    const int last = StageNumber(lab, stages.back().name);
-    const absl::StatusOr<StudentBuild> build = builder.Build(last, sandbox);
-    if (!build.ok()) return build.status();
-    // A function that is missing only because its file was dropped is not the cause to report.
-    const bool is_telling = build->outcome.ok || !build->broken.empty();
-    for (const Stage& stage : stages) {
-      if (is_telling || !built.stages.contains(stage.name)) built.stages[stage.name] = *build;
-    }
-    if (build->outcome.ok) {
-      auto isolation = Isolation::Make(site, sandbox, request.library);
-      if (!isolation.ok()) return isolation.status();
-      built.isolation.emplace(*std::move(isolation));
-      break;
-    }
-    const int dropped = builder.DropLastStage(last);
-    std::erase_if(stages, [&](const Stage& it) { return StageNumber(lab, it.name) >= dropped; });
-  }
-  return built;
+  return files;
+}
+
+absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, const std::vector<Stage>& stages,
+                                  const Submission& submission, const std::string& folder,
+                                  const Site& site, const Sandbox& sandbox, Assertions assertions) {
+  const LabBuilder builder = {plan, stages, site, sandbox};
+  if (submission.as_written == nullptr) return builder.Build(submission, folder, assertions);
+  absl::StatusOr<LabBuild> written =
+      builder.Build(*submission.as_written, absl::StrCat(folder, "/", kAsWritten), assertions);
+  if (!written.ok() || BuiltStages(*written) == stages.size()) return written;
+
+  const Sdk sdk = SdkOfStage(plan, stages[0], site);
+  const std::vector<TakenFile> plain_files = FilesOfLab(*submission.as_written, sdk);
+  const std::vector<TakenFile> guessed_files = FilesOfLab(submission, sdk);
+  if (guessed_files == plain_files) return written;
+  absl::StatusOr<LabBuild> guessed = builder.Build(submission, folder, assertions);
+  if (!guessed.ok() || BuiltStages(*guessed) > BuiltStages(*written)) return guessed;
+  // Both have failed. If the guesses have repaired a name, their error is the one that remains.
+  const bool has_repair = std::ranges::any_of(guessed_files, [&](const TakenFile& file) {
+    return std::ranges::count(plain_files, file) == 0;
+  });
+  const bool is_tie = BuiltStages(*guessed) == BuiltStages(*written);
+  return is_tie && has_repair ? std::move(guessed) : std::move(written);
 }
 
 absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test,
@@ -197,7 +273,8 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
   if (catalog.ok()) catalog = SelectStages(*catalog, test.stage);
   if (!catalog.ok()) return catalog.status();
   plan.catalog = *std::move(catalog);
-  const auto from = FolderToReplay(path, test, &plan);
+  Assertions assertions = Assertions::kOn;
+  const auto from = FolderToReplay(path, test, &plan, &assertions);
   if (!from.ok()) return from.status();
   const auto editable = SelectEditable(plan, site);
   if (!editable.ok()) return editable.status();
@@ -217,12 +294,13 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
   const Sandbox sandbox = FindSandbox().sandbox;
   const auto scratch = ScratchFolder::Make();
   if (!scratch.ok()) return scratch.status();
-  const auto taken = TakeSubmission(found->submissions[0], *editable, sandbox, scratch->path());
+  const auto taken = TakeForPlan(plan, found->submissions[0], site, sandbox, scratch->path());
   if (!taken.ok()) return taken.status();
-  auto built = BuildLab(plan, plan.catalog.stages, *taken, scratch->path(), site, sandbox);
+  auto built =
+      BuildLab(plan, plan.catalog.stages, *taken, scratch->path(), site, sandbox, assertions);
   if (!built.ok()) return built.status();
   if (built->isolation.has_value()) return *std::move(built->isolation);
-  for (const Finding& finding : taken->findings) {
+  for (const Finding& finding : built->submission->findings) {
     if (finding.severity != Finding::Severity::kError) continue;
     return absl::InvalidArgumentError(absl::StrCat(path, ": ", finding.text));
   }

@@ -6,6 +6,8 @@
 #ifndef RAFTLAB_GRADING_STAGE_BUILD_H_
 #define RAFTLAB_GRADING_STAGE_BUILD_H_
 
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,15 +24,30 @@ absl::StatusOr<std::vector<EditableFile>> SelectEditable(const GradingPlan& plan
 
 Sdk SdkOfStage(const GradingPlan& plan, const Stage& stage, const Site& site);
 
+// TakeSubmission() for the labs of the plan.
+absl::StatusOr<Submission> TakeForPlan(const GradingPlan& plan, const SubmissionPath& from,
+                                       const Site& site, const Sandbox& sandbox,
+                                       const std::string& folder);
+
+// The files of the submission that the lab's servers may be built from.
+std::vector<TakenFile> FilesOfLab(const Submission& submission, const Sdk& sdk);
+
 struct LabBuild {
   std::map<std::string, StudentBuild> stages;  // without those that lack a file
   std::optional<Isolation> isolation;          // for the stages whose build is ok
+  const Submission* submission = nullptr;      // as written, or with guesses
+  std::string folder;                          // with its files
+  // Builds the same files without their assertions.
+  std::function<absl::StatusOr<LabBuild>()> without_assertions;
 };
 
-// `stages` are of one lab, in their order. `folder` has the submission's files.
-absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, std::vector<Stage> stages,
+// Builds the submission as it is written, and with guesses if that fails. `stages` are of one lab, in their
+// order. `folder` has the submission's files. REQUIRES: `plan`, `submission`, `site` and `sandbox` outlive
+// the result.
+absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, const std::vector<Stage>& stages,
                                   const Submission& submission, const std::string& folder,
-                                  const Site& site, const Sandbox& sandbox);
+                                  const Site& site, const Sandbox& sandbox,
+                                  Assertions assertions = Assertions::kOn);
 
 // Builds the submission at this path, and isolates its servers for the test. In a folder of grades,
 // these are the files that were graded. An error says why that is not possible.

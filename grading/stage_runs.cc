@@ -89,6 +89,52 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
   return absl::OkStatus();
 }
 
+absl::Status RunAndScore(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
+                         const OnRun& on_run, OpenResults* open) {
+  if (absl::Status status = RunBuilt(plan, builds, site, on_run, open); !status.ok()) return status;
+  for (auto& [stage, result] : *open) {
+    result.score = ScoreOfRuns(plan, result.score.stage, result.runs.tests);
+    AddOpenPoints({.stages = {result.score}}, result.runs, &result.findings);
+  }
+  return absl::OkStatus();
+}
+
+// Returns the planned results of the lab's stages that have assertions, and that have lost points.
+OpenResults ResultsToRepeat(const LabBuild& built, const OpenResults& planned,
+                            const OpenResults& scored) {
+  OpenResults repeats;
+  for (const auto& [stage, build] : built.stages) {
+    if (build.assertions.empty() || !scored.contains(stage)) continue;
+    const StageScore& score = scored.at(stage).score;
+    if (score.points < score.possible - kSmallestGain) repeats[stage] = planned.at(stage);
+  }
+  return repeats;
+}
+
+// An assertion may take a lock, have a side effect, or be slow, and no backtrace shows all of this. So a stage
+// that has lost points runs once more without assertions, and the better result counts.
+absl::Status RepeatWithoutAssertions(const GradingPlan& plan, const LabBuild& built,
+                                     const OpenResults& planned, const Site& site,
+                                     const OnRun& on_run, OpenResults* open) {
+  OpenResults repeats = ResultsToRepeat(built, planned, *open);
+  if (repeats.empty()) return absl::OkStatus();
+  absl::StatusOr<LabBuild> without = built.without_assertions();
+  if (!without.ok()) return without.status();
+  LabBuilds builds;
+  builds.emplace(repeats.begin()->second.score.stage.program, *std::move(without));
+  if (absl::Status status = RunAndScore(plan, builds, site, on_run, &repeats); !status.ok())
+    return status;
+  for (auto& [stage, repeat] : repeats) {
+    StoredResult& result = open->at(stage);
+    if (repeat.score.points < result.score.points + kSmallestGain) continue;
+    repeat.findings.push_back(
+        {Finding::Severity::kWarning, kWithoutAssertions,
+         RunWarning(FirstFailures(result.runs.tests), built.stages.at(stage).assertions)});
+    result = std::move(repeat);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 void BeginResult(const GradingPlan& plan, const Stage& stage, StoredResult* result) {
@@ -166,12 +212,12 @@ absl::StatusOr<LabBuilds> BuildLabs(const GradingPlan& plan, const Submission& s
 
 absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
                       const OnRun& on_run, OpenResults* open) {
-  if (absl::Status status = RunBuilt(plan, builds, site, on_run, open); !status.ok()) return status;
-  for (auto& [stage, result] : *open) {
-    result.score = ScoreOfRuns(plan, result.score.stage, result.runs.tests);
-    AddOpenPoints({.stages = {result.score}}, result.runs, &result.findings);
+  const OpenResults planned = *open;
+  absl::Status status = RunAndScore(plan, builds, site, on_run, open);
+  for (const auto& [program, built] : builds) {
+    if (status.ok()) status = RepeatWithoutAssertions(plan, built, planned, site, on_run, open);
   }
-  return absl::OkStatus();
+  return status;
 }
 
 }  // namespace grading

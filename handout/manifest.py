@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import NamedTuple, Self
 
 from handout.files import CXX_SUFFIXES, plain_text
-from handout.own_files import OwnFiles, find_own_files
+from handout.own_files import code_in, with_included
 from handout.problem import Problem
 
 
@@ -63,10 +63,12 @@ class Manifest(NamedTuple):
         has_begun = any(name in self.needs for name in self.stages[:self.stages.index(stage) + 1])
         return [] if self.is_alone and self.needs and not has_begun else self.builds_on
 
-    def own_files(self, folder: Path) -> OwnFiles:
-        """Returns a student's files in `folder`, which stands for this lab's folder."""
-        listed = [path.removeprefix(f"{self.folder}/") for path in self.edited]
-        return find_own_files(self.folder, folder, self.given, listed)
+    def own_files(self, top: Path) -> list[str]:
+        """Returns the paths of a student's code for this lab, in the tree at `top`."""
+        code = [f"{self.folder}/{path}" for path in code_in(top / self.folder, self.given)]
+        given = [f"{self.folder}/{name}" for name in self.given]
+        return [path for path in with_included(top, code, [self.folder])
+                if path not in given and path.partition("/")[0] not in self.builds_on]
 
 
 def _unedited_files(root: Path, folder: str, edited: Collection[str], tracked: Collection[str] | None) -> list[str]:

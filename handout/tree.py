@@ -10,7 +10,8 @@ from handout.course.folder import is_secret
 from handout.course.model import Course
 from handout.course.pages import about_course, fitted, is_due
 from handout.cut import given_of, skeleton_of
-from handout.files import MANIFEST, SHARED_MODULES, Files, read_text, sha256_of, sums_in
+from handout.files import (MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, Files, read_text, sha256_of,
+                           sums_in)
 from handout.labs import ROOT, Lab, lab_of, stages_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links, without_markers
@@ -45,6 +46,11 @@ def skeletons_of(commit: Commit, stage: str, kind: str) -> Files:
             for path, text in skeleton_of(lab, last, kind == "bare").items()}
 
 
+def sources_as_json(files: Files) -> str:
+    return json.dumps({path: text for path, text in files.items() if path.endswith(SOURCE_SUFFIXES)},
+                      indent=1, sort_keys=True) + "\n"
+
+
 def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) -> Files:
     labs = commit.labs_until(edition.stage)
     stages = [stage for lab, last in labs for stage in lab.stages[:lab.stages.index(last) + 1]]
@@ -68,12 +74,13 @@ def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) ->
     files |= {path: without_dead_links(path, text, {target for target, _ in links_in(path, text)} - absent)
               for path, text in files.items() if path.startswith("handout/pages/") and path.endswith(".md")}
     files |= exercises or {}
+    skeleton = skeletons_of(commit, edition.stage, edition.kind)
+    files[RECEIVED_SKELETONS] = sources_as_json(skeleton)
     version = "Raftlab " + "".join(re.findall(r"^project\(raftlab VERSION ([0-9.]+)", files["CMakeLists.txt"], re.M))
     files["README.md"] += f"\nThis handout is part of {version}.\n"
     manifest = (f"# {version}, handout {edition.stage}, {edition.kind} skeleton, made from commit {commit.name}.\n"
                 f"# The files that are not yours to edit; sha256sum -c --quiet {MANIFEST} shows the changed ones.\n"
                 + "".join(f"{sha256_of(text)}  {path}\n" for path, text in sorted(files.items())))
-    skeleton = skeletons_of(commit, edition.stage, edition.kind)
     kinds = {lab.folder: edition.kind for lab, _ in labs}
     receipt = Receipt(edition.stage, kinds, digests_of(skeleton), sums_in(manifest))
     return files | skeleton | {MANIFEST: manifest, RECEIPT: receipt.text()}

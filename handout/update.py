@@ -21,13 +21,15 @@ from handout import cxx
 from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_text, sha256_of, sums_in,
                            write_files)
 from handout.merge import Merge
-from handout.own_files import Role, find_own_files
+from handout.own_files import code_in, with_included
+from handout.own_tests import has_test
 from handout.pieces import digests_of, pieces_of
 from handout.problem import Problem, Progress, say
 
 STAGING = ".update"
 RECEIPT = "handout/received.json"
-MODULES = ("__init__", "cxx", "files", "merge", "own_files", "pieces", "problem", "update")
+MODULES = ("__init__", "cxx", "files", "manifest", "merge", "own_files", "own_tests", "pieces", "problem", "update")
+_MAIN = re.compile(r"^[ \t]*(int|auto)\s+main\s*\(", re.MULTILINE)
 
 
 @dataclass
@@ -98,7 +100,7 @@ def merge_skeletons(root: Path, framework: Path, plan: Plan, receipt: Receipt) -
     notes = []
     for lab, given in plan.given.items():
         mine = _code_in_use(root, framework, lab, given, plan)
-        files, lab_notes = _merge_lab(framework, lab, mine, plan, receipt)
+        files, lab_notes = _merge_lab(root, framework, lab, mine, plan, receipt)
         changed |= {path: text for path, text in files.items() if text != mine.get(path)}
         notes += lab_notes
     if notes:
@@ -112,20 +114,20 @@ def merge_skeletons(root: Path, framework: Path, plan: Plan, receipt: Receipt) -
 
 def _code_in_use(root: Path, framework: Path, lab: str, given: list[str], plan: Plan) -> Files:
     """Returns the student's files without experiments and backups, which must neither receive new code nor block it."""
-    listed = [path.removeprefix(f"{lab}/") for path in [*plan.edited, *plan.skeleton] if path.startswith(f"{lab}/")]
-    own = find_own_files(lab, root / lab, given, listed)
+    listed = [path for path in [*plan.edited, *plan.skeleton] if path.startswith(f"{lab}/")]
     # A skeleton may also have files that are no C++.
-    paths = [*own.paths(Role.HEADER, Role.SOURCE, Role.OPTIONAL), *listed]
-    files = {f"{lab}/{path}": read_text(root / lab / path) for path in paths if (root / lab / path).is_file()}
-    optional = [f"{lab}/{path}" for path in own.paths(Role.OPTIONAL)]
-    for path in list(_broken_sources(framework, lab, files, optional)):
-        del files[path]
+    paths = [path for path in [*listed, *(f"{lab}/{path}" for path in code_in(root / lab, given))] if (root / path).is_file()]
+    files = {path: read_text(root / path) for path in paths}
+    sources = [path for path in files if path.endswith(SOURCE_SUFFIXES) and path not in listed]
+    old_copies = [path for path in sources if path.count("/") > 1 and f"{lab}/{posixpath.basename(path)}" in files]
+    tests = [path for path in sources if has_test(root / path)]
+    # Any other source that does not compile is unfinished work, and the update must know its functions.
+    experiments = [path for path in sources if path not in old_copies + tests
+                   and (path.count("/") > 1 or not path.endswith((".cc", ".cpp")) or _MAIN.search(files[path]))]
+    for path in [*old_copies, *tests, *_broken_sources(root, framework, lab, files, experiments)]:
+        files.pop(path, None)
     used = [path for path in files if path.endswith(SOURCE_SUFFIXES) or path.count("/") == 1]
-    for path in used:  # the list grows by the headers in subfolders that are included
-        for name in re.findall(r'^\s*#\s*include\s*["<]([^">]+)', files[path], re.MULTILINE):
-            places = {posixpath.normpath(posixpath.join(start, name)) for start in (posixpath.dirname(path), lab, "")}
-            used += sorted((places & files.keys()).difference(used))
-    return {path: files[path] for path in used}
+    return {path: files[path] for path in with_included(root, used, [lab]) if path in files}
 
 
 def _receipt_in(root: Path, plan: Plan) -> Receipt:
@@ -146,8 +148,13 @@ def _remove_old(root: Path, sums: dict[str, str]) -> None:
                 path.rmdir()
 
 
-def _merge_lab(root: Path, lab: str, mine: Files, plan: Plan, receipt: Receipt) -> tuple[Files, list[str]]:
+def _merge_lab(root: Path, framework: Path, lab: str, mine: Files, plan: Plan,
+               receipt: Receipt) -> tuple[Files, list[str]]:
     """Returns the lab's files and the notes, and records the skeleton in the receipt."""
+    def compiles(files: Files) -> bool:
+        sources = [path for path in files if path.endswith(SOURCE_SUFFIXES)]
+        return not any(_broken_sources(root, framework, lab, files, sources))
+
     whole, interface = ({path: text for path, text in files.items() if path.startswith(f"{lab}/")}
                         for files in (plan.skeleton, plan.interface))
     if all(whole.get(path) == text for path, text in mine.items()) and (not mine or lab not in receipt.kinds):
@@ -161,17 +168,17 @@ def _merge_lab(root: Path, lab: str, mine: Files, plan: Plan, receipt: Receipt) 
     if receipt.digests == received:
         return mine, []
     for path, text in mine.items():
-        if path.endswith(CXX_SUFFIXES) and not cxx.is_balanced(text) and not _compiles(root, lab, mine):
+        if path.endswith(CXX_SUFFIXES) and not cxx.is_balanced(text) and not compiles(mine):
             raise Problem(f"the update to {plan.stages[-1]} waits until the brackets in {path} match.")
     first = Merge(mine, skeleton, received, may_replace)
-    if first.files == mine or _compiles(root, lab, first.files) or not _compiles(root, lab, mine):
+    if first.files == mine or compiles(first.files) or not compiles(mine):
         return first.files, first.notes
     # Some code does not fit the student's design. Perhaps the empty stubs do, or at least the interface.
     required = set(digests_of(interface))
     failed = first
     for only in (required | _keys_without_code(skeleton), required, set[str]()):
         smaller = Merge(mine, skeleton, received, may_replace, only)
-        if smaller.files == mine or (smaller.files != failed.files and _compiles(root, lab, smaller.files)):
+        if smaller.files == mine or (smaller.files != failed.files and compiles(smaller.files)):
             break
         failed = smaller
     return smaller.files, [f"Some new code does not compile with your files in {lab}/. Adapt it when you paste it.\n",
@@ -186,16 +193,14 @@ def _keys_without_code(skeleton: Files) -> set[str]:
     return {piece.key for piece in pieces if piece.name not in busy}
 
 
-def _compiles(root: Path, lab: str, files: Files) -> bool:
-    return not any(_broken_sources(root, lab, files, [path for path in files if path.endswith(SOURCE_SUFFIXES)]))
-
-
-def _broken_sources(root: Path, lab: str, files: Files, sources: list[str]) -> Iterator[str]:
+def _broken_sources(root: Path, framework: Path, lab: str, files: Files, sources: list[str]) -> Iterator[str]:
     """Yields those of the sources that do not compile."""
     if not sources:
         return
-    compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-I.", f"-I{root}", f"-iquote{lab}",
-                f"-iquote{root / lab}", f"-idirafter{lab}"]
+    # The copy has only the lab's C++ files, so the student's tree comes last. A stale assertion stops no build.
+    compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-DNDEBUG", "-I.", f"-I{framework}",
+                f"-iquote{lab}", f"-iquote{framework / lab}", f"-idirafter{lab}", f"-idirafter{root}",
+                f"-idirafter{root / lab}"]
     with tempfile.TemporaryDirectory() as folder, Progress(f"compiling your files in {lab}/", len(sources)) as progress:
         def passes(*words: str) -> bool:
             return subprocess.run([*compiler, *words], cwd=folder, capture_output=True, check=False).returncode == 0

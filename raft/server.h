@@ -17,6 +17,7 @@
 #include "raft/options.h"
 #include "raft/persister.h"
 #include "raft/program.h"
+#include "raft/program_server.h"
 #include "sim/check.h"
 #include "sim/machine.h"
 #include "sim/mutex.h"
@@ -73,39 +74,14 @@ bool StartRead(AnyRaft& raft, const std::string& id) {
 }
 
 template <class AnyRaft>
-class Server {
+class Server final : public program_internal::ServerBase {
  public:
   Server(const sim::BootImage& image, const ServerConfig& config)
-      : config_(config),
-        persister_(image.state, image.snapshot, absl::Microseconds(config.slowest_save_micros)),
-        raft_(MakeRaft<AnyRaft>({.steady = config.steady, .founders = config.founders},
-                                labrpc::FirstEnds(image.servers), image.node, &persister_,
+      : ServerBase(image, config),
+        raft_(MakeRaft<AnyRaft>(options(), PeersOf(image), image.node, &persister_,
                                 &apply_channel_)) {
     sim::ShowVariables(&raft_);
-    labrpc::Service judge("Judge");
-    judge.Handle<StartArgs>(
-        "Start", [this](const StartArgs& args) { return ReplyOf(raft_.Start(args.command)); });
-    judge.Handle<GetStateArgs>("GetState", [this](const GetStateArgs&) {
-      const auto state = raft_.GetState();
-      return GetStateReply{.term = state.term, .is_leader = state.is_leader};
-    });
-    judge.Handle<TransferArgs>("TransferLeadership", [this](const TransferArgs& args) {
-      return TransferReply{.has_begun = TransferLeadership(raft_, args.successor)};
-    });
-    judge.Handle<ChangeArgs>("ChangeMembers",
-                             [this](const ChangeArgs& args) { return ChangeMembers(raft_, args); });
-    judge.Handle<ReplaceArgs>(
-        "ReplaceVoters", [this](const ReplaceArgs& args) { return ReplaceVoters(raft_, args); });
-    judge.Handle<std::string>("StartRead",
-                              [this](const std::string& id) { return StartRead(raft_, id); });
-    judge.Handle<bool>("LargeBytes", [](bool) { return sim::Machine::Current()->LargeBytes(); });
-    judge.Handle<SnapshotArgs>("Snapshot", [this](const SnapshotArgs& args) {
-      const sim::races::Unwatched unwatched;
-      snapshot_ = args;
-      snapshot_came_.WakeAll();
-      return SnapshotReply{};
-    });
-    labrpc::Serve(judge);
+    ServeJudge();
   }
 
   // Each receive reports a step to the judge. Snapshots are made in between, as in a real service.
@@ -126,26 +102,25 @@ class Server {
   }
 
  private:
-  SnapshotArgs AwaitSnapshot() {
-    const sim::races::Unwatched unwatched;
-    while (!snapshot_.has_value()) snapshot_came_.Wait(sim::WaitKind::kJudge, {__FILE__, __LINE__});
-    return *std::exchange(snapshot_, std::nullopt);
+  StartReply Start(const StartArgs& args) override { return ReplyOf(raft_.Start(args.command)); }
+  GetStateReply GetState() override {
+    const auto state = raft_.GetState();
+    return {.term = state.term, .is_leader = state.is_leader};
   }
+  TransferReply Transfer(const TransferArgs& args) override {
+    return {.has_begun = TransferLeadership(raft_, args.successor)};
+  }
+  StartReply Change(const ChangeArgs& args) override { return ChangeMembers(raft_, args); }
+  StartReply Replace(const ReplaceArgs& args) override { return ReplaceVoters(raft_, args); }
+  bool Read(const std::string& id) override { return StartRead(raft_, id); }
 
-  const ServerConfig config_;
-  Persister persister_;
-  ApplyChannel apply_channel_;
-  std::optional<SnapshotArgs> snapshot_;
-  sim::WaitQueue snapshot_came_;
   AnyRaft raft_;
 };
 
 template <class AnyRaft>
 void RunServerOn(const sim::BootImage& image) {
-  absl::StatusOr<ServerConfig> config = labgob::Decode<ServerConfig>(image.config);
-  SIM_CHECK(config.ok(), "the boot image has no configuration");
   // A server runs until its machine loses power, so it is never deleted.
-  auto* server = new Server<AnyRaft>(image, *config);
+  auto* server = new Server<AnyRaft>(image, program_internal::ServerConfigOf(image));
   sim::Go("service", [server] { server->ReceiveApplied(); });
 }
 

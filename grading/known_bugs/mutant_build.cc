@@ -120,8 +120,9 @@ class Builder {
         work_ / name_};
     std::set<std::string> sources;
     std::ranges::copy_if(changed_, std::inserter(sources, sources.end()), IsSource);
-    for (const std::string& object : objects_) {
-      const std::string source = SourceOf(object);
+    for (const std::string& line : objects_) {
+      const std::string source = line.substr(0, line.find('\t'));
+      const std::string object = line.substr(source.size() + 1);
       if (header_changed && source.starts_with(lab_.folder + "/")) sources.insert(source);
       if (!sources.contains(source)) link.push_back(object);
     }
@@ -143,12 +144,6 @@ class Builder {
       if (status.ok() && result_.problem.empty()) status = CompileOne(source, objects);
     }
     return status;
-  }
-
-  // "raft/raft.cc" for ".../CMakeFiles/raft.dir/./raft/raft.cc.o".
-  static std::string SourceOf(const std::string& object) {
-    const size_t begin = object.rfind(".dir/") + 5;
-    return fs::path(object.substr(begin, object.size() - begin - 2)).lexically_normal();
   }
 
   // The mutant's headers have priority. Messages show its files with their paths in the tree.
@@ -186,7 +181,7 @@ class Builder {
     for (const fs::path& path : old) fs::remove_all(path, ignored);
   }
 
-  // A file that CMake has generated for the lab (raftlab_lab in cmake/raftlab.cmake).
+  // A file that the build has written for the lab.
   std::string OfLab(const std::string& name) const {
     return absl::StrCat(site_.build, "/", lab_.folder, "/", name);
   }
@@ -200,7 +195,7 @@ class Builder {
   const std::string name_;  // the library's
   const fs::path folder_;
   const fs::path work_;
-  std::vector<std::string> objects_;  // those of the reference
+  std::vector<std::string> objects_;  // the reference's lines of server_objects.txt
   std::set<std::string> changed_;     // paths in the tree
   MutantBuild result_;
 };

@@ -10,10 +10,10 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "grading/submissions/file_names.h"
-#include "grading/submissions/outline.h"
 #include "grading/submissions/source_text.h"
 #include "grading/tables/text.h"
 #include "runner/labs.h"
+#include "runner/solution/outline.h"
 
 namespace grading {
 namespace {

@@ -59,7 +59,7 @@ class Reader {
       const std::string path = PathOf(entry);
       if (const std::string folder = BuildFolderOf(path); !folder.empty()) {
         if (entries_->build_folders.size() < kMostEntries) entries_->build_folders.insert(folder);
-        continue;
+        if (!wanted_(path)) continue;
       }
       if (++all_->entries > kMostEntries) {
         return Break("too-many", absl::StrCat("it has more than ", kMostEntries, " entries"),
@@ -102,9 +102,13 @@ class Reader {
       return Break("encrypted", "its archive is protected by a password", entries_);
     }
     if (type == AE_IFDIR) return;
-    if (entry.kind == Entry::Kind::kFile && HasArchiveSuffix(path) && depth_ < kDeepestArchive &&
-        ++all_->archives <= kMostInnerArchives) {
-      return InnerArchive(&entry);
+    if (entry.kind == Entry::Kind::kFile && HasArchiveSuffix(path)) {
+      const bool is_too_deep = depth_ >= kDeepestArchive;
+      if (!is_too_deep && ++all_->archives <= kMostInnerArchives) return InnerArchive(&entry);
+      SkipInnerArchive(entry.path,
+                       is_too_deep ? absl::StrCat(kDeepestArchive, " archives inside each other")
+                                   : InnerArchivesLimit(),
+                       entries_);
     }
     if (entry.kind == Entry::Kind::kFile && all_->contents < kMostContents && wanted_(path)) {
       entry.content = Data(kLargestFile, &entry);

@@ -13,8 +13,8 @@
 
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/intake.h"
-#include "grading/submissions/outline.h"
 #include "grading/submissions/plain_files.h"
+#include "runner/solution/outline.h"
 
 namespace grading {
 

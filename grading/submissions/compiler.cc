@@ -28,16 +28,6 @@ constexpr char kLibrary[] = "libserver.so";
 constexpr int64_t kLargestListing = 16 << 20;
 constexpr int kRunsOfTheBudget = 5;
 
-absl::Status MoveFiles(const std::string& from, const std::string& to) {
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator(from, error)) {
-    fs::rename(entry.path(), fs::path(to) / entry.path().filename(), error);
-    if (error) break;
-  }
-  if (!error) return absl::OkStatus();
-  return absl::InternalError(absl::StrCat("cannot move the files of ", from, "."));
-}
-
 // The staff's program has this file beside it, also when it is installed. Unit tests have not.
 fs::path PrecompiledHeaders() {
   const fs::path built = RAFTLAB_PRECOMPILED;
@@ -49,13 +39,15 @@ fs::path PrecompiledHeaders() {
 }  // namespace
 
 SandboxedCompiler::SandboxedCompiler(const Sandbox& sandbox, const SandboxLimits& limits,
-                                     const Sdk& sdk, const std::string& scratch)
+                                     const Sdk& sdk, const std::string& scratch,
+                                     std::string library)
     : sandbox_(sandbox),
       limits_(limits),
       sdk_(sdk),
       sources_(scratch + "/sources"),
       objects_(scratch + "/objects"),
-      hidden_(scratch + "/hidden") {
+      hidden_(scratch + "/hidden"),
+      library_(std::move(library)) {
   spec_.read_only = {{.host = sources_, .inside = kSources}};
   spec_.writable = {{.host = objects_, .inside = kObjects}};
   spec_.working_folder = kSources;
@@ -92,46 +84,91 @@ absl::Status SandboxedCompiler::Remove(const std::string& path) {
   return error ? absl::InternalError(absl::StrCat("cannot remove ", path, ".")) : absl::OkStatus();
 }
 
-absl::StatusOr<Compilation> SandboxedCompiler::Compile(const std::string& source) {
-  if (done_.contains(source)) return done_[source];
-  const std::string stem = stems_[source] = absl::StrCat(done_.size());
+SandboxedCompiler::Key SandboxedCompiler::KeyOf(const Unit& unit, Assertions assertions) const {
+  return {unit, hidden_units_.contains(unit) ? Assertions::kOn : assertions};
+}
+
+absl::StatusOr<Compilation> SandboxedCompiler::Compile(const Unit& unit, Assertions assertions) {
+  const Key key = KeyOf(unit, assertions);
+  if (done_.contains(key)) return done_[key];
+  if (on_compile_) on_compile_(unit);
+  const std::string stem = stems_[key] = absl::StrCat(done_.size());
+  // The name of the lab decides where the compiler looks for headers first.
+  const bool is_joined = unit.size() > 1;
+  const std::string file =
+      is_joined ? absl::StrCat(TopFolderOf(unit[0]), ".unit", stem, ".cc") : unit[0];
+  absl::Status status = is_joined ? Write(file, TextOfUnit(unit)) : absl::OkStatus();
+  if (!status.ok()) return status;
+  absl::StatusOr<Compilation> result = CompileFile(file, assertions, stem);
+  if (!result.ok()) return result;
+  if (status = is_joined ? Remove(file) : absl::OkStatus(); !status.ok()) return status;
+  return done_[key] = *std::move(result);
+}
+
+absl::StatusOr<Compilation> SandboxedCompiler::CompileFile(const std::string& file,
+                                                           Assertions assertions,
+                                                           const std::string& stem) {
   std::vector<std::string> arguments = absl::StrSplit(CompilerOptions(), ' ');
-  std::ranges::copy(IncludeOptions(sdk_, source), std::back_inserter(arguments));
+  std::ranges::copy(IncludeOptions(sdk_, file), std::back_inserter(arguments));
+  if (assertions == Assertions::kOff) {
+    std::ranges::copy(OptionsWithoutAsserts(), std::back_inserter(arguments));
+  }
   arguments.insert(arguments.end(),
                    {"-DLAB_SOLUTION=1", "-fdiagnostics-color=never", "-MD",
                     absl::StrCat("-ffile-prefix-map=", sandbox_.PathOf(spec_, kSources), "="), "-c",
-                    source, "-o", InObjects(stem + ".o")});
-  const int stopped_before = stopped_runs_;
-  absl::StatusOr<Compilation> result = Run(arguments);
-  if (!result.ok()) return result;
-  // A unit of several sources, which lies in no folder, gets no second try: they are then compiled alone.
-  const bool is_single = absl::StrContains(source, '/');
-  if (!result->ok() && is_single && stopped_runs_ == stopped_before) {
-    for (const std::string& option : OptionsWithoutAsserts()) arguments.push_back(option);
-    absl::StatusOr<Compilation> second = Run(std::move(arguments));
-    if (!second.ok()) return second;
-    if (second->ok()) result = std::move(second);
-  }
-  if (result->ok()) {
-    absl::StatusOr<LimitedRun> listing = RunTool({"nm", "--format=posix", InObjects(stem + ".o")});
-    if (!listing.ok()) return listing.status();
-    if (!listing->ok() || listing->output_cut) result->failure = "wrote unreadable symbols";
-    result->symbols = std::move(listing->output);
-    result->read =
-        ParseDependencies(ReadFileBelow(objects_, stem + ".d", kLargestListing).value_or(""));
-  }
-  return done_[source] = *std::move(result);
+                    file, "-o", InObjects(stem + ".o")});
+  absl::StatusOr<Compilation> result = Run(std::move(arguments));
+  if (!result.ok() || !result->ok()) return result;
+  absl::StatusOr<LimitedRun> listing = RunTool({"nm", "--format=posix", InObjects(stem + ".o")});
+  if (!listing.ok()) return listing.status();
+  if (!listing->ok() || listing->output_cut) result->failure = "wrote unreadable symbols";
+  result->symbols = std::move(listing->output);
+  result->read =
+      ParseDependencies(ReadFileBelow(objects_, stem + ".d", kLargestListing).value_or(""));
+  return result;
 }
 
-absl::Status SandboxedCompiler::HideObjects() { return MoveFiles(objects_, hidden_); }
+absl::Status SandboxedCompiler::HideObjects() {
+  for (const auto& [key, compiled] : done_) {
+    if (compiled.ok()) hidden_units_.insert(key.first);
+    std::error_code ignored;  // a failed compilation may have left none
+    fs::remove(absl::StrCat(objects_, "/", stems_[key], ".d"), ignored);
+  }
+  return MoveHiddenObjects(objects_, hidden_);
+}
 
-absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<std::string>& sources,
-                                                    bool first_wins, const std::string& library) {
-  if (absl::Status status = MoveFiles(hidden_, objects_); !status.ok()) return status;
+absl::Status SandboxedCompiler::MoveHiddenObjects(const std::string& from,
+                                                  const std::string& to) const {
+  for (const Unit& unit : hidden_units_) {
+    const std::string name = stems_.at({unit, Assertions::kOn}) + ".o";
+    std::error_code error;
+    fs::rename(fs::path(from) / name, fs::path(to) / name, error);
+    if (error) return absl::InternalError(absl::StrCat("cannot move the files of ", from, "."));
+  }
+  return absl::OkStatus();
+}
+
+// A plan may compile again after a link. The compiler must then see neither the reference's objects, nor a
+// library that contains them.
+absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<Unit>& units,
+                                                    Assertions assertions, bool first_wins) {
+  if (absl::Status status = MoveHiddenObjects(hidden_, objects_); !status.ok()) return status;
+  absl::StatusOr<Compilation> result = LinkObjects(units, assertions, first_wins);
+  std::error_code error;
+  fs::remove(fs::path(objects_) / kLibrary, error);
+  if (error) return absl::InternalError("cannot remove the linker's output.");
+  if (absl::Status status = MoveHiddenObjects(objects_, hidden_); !status.ok()) return status;
+  return result;
+}
+
+absl::StatusOr<Compilation> SandboxedCompiler::LinkObjects(const std::vector<Unit>& units,
+                                                           Assertions assertions, bool first_wins) {
   std::vector<std::string> arguments = LinkerOptions();
   arguments.insert(arguments.end(),
                    {absl::StrCat("-Wl,-soname,", kLibrary), "-o", InObjects(kLibrary)});
-  for (const std::string& source : sources) arguments.push_back(InObjects(stems_[source] + ".o"));
+  for (const Unit& unit : units) {
+    arguments.push_back(InObjects(stems_.at(KeyOf(unit, assertions)) + ".o"));
+  }
   if (first_wins) arguments.emplace_back("-Wl,-z,muldefs");
   absl::StatusOr<Compilation> result = Run(std::move(arguments));
   if (!result.ok() || !result->ok()) return result;
@@ -140,7 +177,7 @@ absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<std::strin
   if (listing->ok() && !listing->output_cut) result->symbols = std::move(listing->output);
   const auto bytes = ReadFileBelow(objects_, kLibrary, limits_.file_bytes);
   if (!bytes.has_value()) return absl::InternalError("cannot read the linker's output.");
-  const fs::path path = library;
+  const fs::path path = library_;
   std::error_code ignored;
   fs::remove(path, ignored);
   const absl::Status status = WriteNewFile(path.parent_path(), path.filename(), *bytes);

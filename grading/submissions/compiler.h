@@ -6,35 +6,28 @@
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_COMPILER_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_COMPILER_H_
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "runner/sdk.h"
+#include "runner/solution/plan.h"
 #include "runner/system/run_limited.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {
 
-// One run of the compiler. An error of a function below is never the student's fault.
-struct Compilation {
-  std::string failure;  // "ended with exit code 1"; empty after a success
-  std::string output;
-  bool output_cut = false;
-  std::string symbols;         // the output of `nm --format=posix`
-  std::set<std::string> read;  // the source and its headers
-
-  bool ok() const { return failure.empty(); }
-};
-
-class SandboxedCompiler {
+class SandboxedCompiler : public SolutionCompiler {
  public:
-  // `scratch` is an empty folder. All runs together may use five times the CPU time of `limits`.
+  // `scratch` is an empty folder, and Link() writes the file `library`. All runs together may use five times
+  // the CPU time of `limits`.
   SandboxedCompiler(const Sandbox& sandbox, const SandboxLimits& limits, const Sdk& sdk,
-                    const std::string& scratch);
+                    const std::string& scratch, std::string library);
 
   // Makes the folders.
   absl::Status Prepare();
@@ -42,22 +35,31 @@ class SandboxedCompiler {
   absl::Status Write(const std::string& path, std::string_view text);
   absl::Status Remove(const std::string& path);
 
-  // A second call for the same source returns the first result.
-  absl::StatusOr<Compilation> Compile(const std::string& source);
+  absl::StatusOr<Compilation> Compile(const Unit& unit, Assertions assertions) override;
+  absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, Assertions assertions,
+                                   bool first_wins) override;
+  std::string Demangle(const std::string& symbol) const override;
 
-  // Puts the objects so far out of the compiler's reach, until Link().
+  // Puts the objects so far out of the compiler's reach, except during Link(). They then serve both
+  // settings of the assertions, because their sources will be gone.
   absl::Status HideObjects();
 
-  // Links the objects of the sources to the file `library`. With `first_wins`, several objects may
-  // define a symbol.
-  absl::StatusOr<Compilation> Link(const std::vector<std::string>& sources, bool first_wins,
-                                   const std::string& library);
-
-  std::string Demangle(const std::string& symbol) const;
+  // Is called before each run of the compiler.
+  void OnCompile(std::function<void(const Unit&)> on_compile) {
+    on_compile_ = std::move(on_compile);
+  }
 
   double cpu_seconds() const { return cpu_seconds_; }
 
  private:
+  using Key = std::pair<Unit, Assertions>;
+
+  Key KeyOf(const Unit& unit, Assertions assertions) const;
+  absl::StatusOr<Compilation> CompileFile(const std::string& file, Assertions assertions,
+                                          const std::string& stem);
+  absl::StatusOr<Compilation> LinkObjects(const std::vector<Unit>& units, Assertions assertions,
+                                          bool first_wins);
+  absl::Status MoveHiddenObjects(const std::string& from, const std::string& to) const;
   absl::StatusOr<Compilation> Run(std::vector<std::string> arguments);
   absl::StatusOr<LimitedRun> RunTool(const std::vector<std::string>& command) const;
   std::string Why(const LimitedRun& run) const;
@@ -69,9 +71,12 @@ class SandboxedCompiler {
   const std::string sources_;  // on the host
   const std::string objects_;
   const std::string hidden_;
+  const std::string library_;
   SandboxSpec spec_;
-  std::map<std::string, Compilation> done_;   // by source
-  std::map<std::string, std::string> stems_;  // of the objects, by source
+  std::function<void(const Unit&)> on_compile_;
+  std::map<Key, Compilation> done_;
+  std::map<Key, std::string> stems_;  // of the objects
+  std::set<Unit> hidden_units_;
   double cpu_seconds_ = 0;
   int stopped_runs_ = 0;  // by a limit
 };

@@ -28,7 +28,8 @@ inline constexpr int64_t kLargestPacked = int64_t{512} << 20;
 inline constexpr int kMostInnerArchives = 16;
 inline constexpr int kMostEntries = 50'000;  // outside of build folders
 inline constexpr size_t kLongestPath = 512;
-inline constexpr int kMostContents = 256;  // files with their content
+inline constexpr int kMostContents =
+    1200;  // files with their content; more than kMostGatheredFiles
 inline constexpr int kDeepestFolder = 32;
 
 struct Entry {
@@ -51,11 +52,19 @@ struct Entries {
   Arrival git;  // from a repository: the commit with its time, `ref`, `history` and `doubts`
 };
 
-// Is the content of the file at this path wanted?
+// Is the content of the file at this path wanted? In the folder of a build, the answer also decides whether
+// a reader lists the file at all, and whether it enters a folder, whose path then ends in '/'.
 using Wanted = absl::FunctionRef<bool(std::string_view path)>;
 
 // Marks `entries` as broken and adds the reason as a finding.
 void Break(const std::string& kind, const std::string& text, Entries* entries);
+
+// Notes that an archive inside the submission stays closed. `limit` ends the sentence "the limit is ...".
+void SkipInnerArchive(const std::string& archive, const std::string& limit, Entries* entries);
+
+inline std::string InnerArchivesLimit() {
+  return std::to_string(kMostInnerArchives) + " archives inside a submission";
+}
 
 // Adds the entries of the archive at the path `archive`. If it is broken, adds only a warning.
 void AddInnerArchive(const std::string& archive, Entries inner, Entries* entries);

@@ -69,11 +69,13 @@ class Walk {
   void One(int folder, const std::string& name, const std::string& path, int depth) {
     struct stat found = {};
     if (fstatat(folder, name.c_str(), &found, AT_SYMLINK_NOFOLLOW) != 0) return Unreadable(path);
+    const std::string asked = S_ISDIR(found.st_mode) ? path + "/" : path;
+    const std::string build = build_folders_ == BuildFolders::kSkip ? BuildFolderOf(asked) : "";
+    if (!build.empty()) {
+      entries_->build_folders.insert(build);
+      if (!wanted_(asked)) return;
+    }
     if (S_ISDIR(found.st_mode)) {
-      if (build_folders_ == BuildFolders::kSkip && !BuildFolderOf(name + "/").empty()) {
-        entries_->build_folders.insert(path + "/");
-        return;
-      }
       const int inner =
           openat(folder, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
       return inner < 0 ? Unreadable(path) : Folder(inner, path, depth + 1);
@@ -118,6 +120,14 @@ void Break(const std::string& kind, const std::string& text, Entries* entries) {
   entries->findings.push_back({.severity = Finding::Severity::kError,
                                .kind = kind,
                                .text = absl::StrCat("The submission was not taken: ", text, ".")});
+}
+
+void SkipInnerArchive(const std::string& archive, const std::string& limit, Entries* entries) {
+  // One finding is enough for any number of archives.
+  const std::string why = absl::StrCat(" was not opened: the limit is ", limit, ".");
+  const auto is_same = [&](const Finding& it) { return it.text.ends_with(why); };
+  if (std::ranges::any_of(entries->findings, is_same)) return;
+  entries->findings.push_back({.kind = "too-many", .text = Quoted(archive) + why});
 }
 
 void AddInnerArchive(const std::string& archive, Entries inner, Entries* entries) {

@@ -126,7 +126,7 @@ absl::Status ReadTree(const Git& git, const GitChoice& choice, Wanted wanted, En
     Entry& entry = parsed->entry;
     if (const std::string folder = BuildFolderOf(entry.path); !folder.empty()) {
       entries->build_folders.insert(folder);
-      continue;
+      if (!wanted(entry.path)) continue;
     }
     if (entry.kind == Entry::Kind::kFile && entry.bytes <= kLargestFile && kept < kMostContents &&
         wanted(entry.path)) {

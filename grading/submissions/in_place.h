@@ -1,8 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // A lab is in place if the submission has it as it was at home: in a folder with the lab's name, with
-// the student's work, and with each header that a given file includes. The grader then takes exactly
-// the files that built at home (runner/own_files.h). It guesses only at a file that is missing.
+// the student's work, and with each header that a given file includes. The grader builds such
+// a lab as it is written. If that fails, it guesses only at a file that is missing.
 //
 // Internal: this header may change in any release.
 
@@ -25,6 +25,9 @@ struct LabInPlace {
   std::set<std::string> own;  // the student's files in it
   // Set if the folder around `home` is a whole handout or student's folder: "ada/", or "" for the top.
   std::optional<std::string> workspace;
+
+  // The folder around `home`, with its slash.
+  std::string top() const { return home.substr(0, home.rfind('/') + 1); }  // npos + 1 is 0
 };
 
 // By the lab's folder in the tree: "raft".

@@ -26,36 +26,50 @@ namespace {
 namespace fs = std::filesystem;
 using Severity = Finding::Severity;
 
-// Reads a submission and selects its editable files. The findings go to `submission`.
+// The files of a submission, with and without guesses.
+struct Selections {
+  Selection guessed;
+  Selection as_written;
+};
+
+// Reads a submission and selects its files. The findings about the entries go to `submission`.
 class Taker {
  public:
-  Taker(const GitChoice& choice, const std::vector<EditableFile>& editable, const Sandbox& sandbox,
-        Submission* submission)
-      : choice_(choice), editable_(editable), sandbox_(sandbox), submission_(submission) {}
+  Taker(const GitChoice& choice, const std::vector<EditableFile>& editable,
+        const std::set<std::string>& ours, const Sandbox& sandbox, Submission* submission)
+      : choice_(choice),
+        editable_(editable),
+        ours_(ours),
+        sandbox_(sandbox),
+        submission_(submission) {}
 
-  // A whole tree has too many C++ files to read all. So the first pass finds the listed files, and a
-  // second pass also reads the files beside them.
-  absl::StatusOr<Selection> Take(const SubmissionPath& from) {
-    absl::StatusOr<Selection> selection = TakeOnce(from);
-    if (!selection.ok() || unread_.empty()) return selection;
-    also_wanted_ = unread_;
-    submission_->findings.clear();
-    return TakeOnce(from);
+  // A whole tree has too many files to read all. So the first pass finds the listed files, and each further
+  // pass also reads the files beside them, and those that the known files include.
+  absl::StatusOr<Selections> Take(const SubmissionPath& from) {
+    constexpr int kMostPasses = 24;
+    for (int pass = 1;; ++pass) {
+      absl::StatusOr<Selections> selections = TakeOnce(from);
+      if (!selections.ok() || unread_ == also_wanted_ || pass == kMostPasses) return selections;
+      also_wanted_ = unread_;
+      submission_->findings.clear();
+    }
   }
 
  private:
   bool IsWanted(std::string_view path) const {
-    if (MayBeEditable(path, editable_)) return true;
-    return also_wanted_.contains(LastPart(NormalPath(std::string(path)).value_or("")));
+    return also_wanted_.Has(std::string(path)) ||
+           (BuildFolderOf(path).empty() && MayBeEditable(path, editable_));
   }
 
-  Selection Choose(const Entries& entries) {
-    Selection selection = Select(entries, editable_);
-    unread_.insert(selection.unread.begin(), selection.unread.end());
-    return selection;
+  Selections Choose(const Entries& entries) {
+    Selections selections = {.guessed = Select(entries, editable_),
+                             .as_written = SelectAsWritten(entries, editable_, ours_)};
+    unread_.Add(selections.guessed.unread);
+    unread_.Add(selections.as_written.unread);
+    return selections;
   }
 
-  absl::StatusOr<Selection> TakeOnce(const SubmissionPath& from) {
+  absl::StatusOr<Selections> TakeOnce(const SubmissionPath& from) {
     const std::string& path = from.path;
     const auto wanted = [this](std::string_view file) { return IsWanted(file); };
     if (!from.loose.empty()) {
@@ -66,7 +80,7 @@ class Taker {
     const fs::file_status status = StatusOf(path);
     if (fs::is_symlink(status)) {
       Add(Severity::kError, "symlink", "The submission is a symbolic link and was not followed.");
-      return Selection();
+      return Selections();
     }
     if (!fs::is_directory(status)) {
       return SelectFrom(ReadPacked(path));
@@ -102,15 +116,15 @@ class Taker {
     submission_->findings.insert(submission_->findings.end(), findings.begin(), findings.end());
   }
 
-  absl::StatusOr<Selection> SelectFrom(const absl::StatusOr<Entries>& entries) {
+  absl::StatusOr<Selections> SelectFrom(const absl::StatusOr<Entries>& entries) {
     if (!entries.ok()) return entries.status();
     Add(entries->findings);
-    if (entries->broken) return Selection();
-    Selection selection = Choose(*entries);
+    if (entries->broken) return Selections();
+    Selections selections = Choose(*entries);
     const auto is_committed = [](const auto& file) { return file.second != 0; };
-    if (std::ranges::all_of(selection.committed, is_committed)) submission_->git = entries->git;
-    Add(selection.findings);
-    return selection;
+    if (std::ranges::all_of(selections.guessed.committed, is_committed))
+      submission_->git = entries->git;
+    return selections;
   }
 
   absl::StatusOr<Entries> ReadPacked(const std::string& path) {
@@ -120,14 +134,15 @@ class Taker {
   }
 
   // Also looks into the archives among the entries. `path_of` gives the path of one on the disk.
-  absl::StatusOr<Selection> SelectFromAny(const Entries& entries,
-                                          absl::FunctionRef<std::string(const Entry&)> path_of) {
+  absl::StatusOr<Selections> SelectFromAny(const Entries& entries,
+                                           absl::FunctionRef<std::string(const Entry&)> path_of) {
     Entries all = entries;
     all.entries.clear();
     int archives = 0;
     for (const Entry& entry : entries.entries) {
-      if (entry.kind != Entry::Kind::kFile || !HasArchiveSuffix(entry.path) ||
-          ++archives > kMostInnerArchives) {
+      const bool is_archive = entry.kind == Entry::Kind::kFile && HasArchiveSuffix(entry.path);
+      if (!is_archive || ++archives > kMostInnerArchives) {
+        if (is_archive) SkipInnerArchive(entry.path, InnerArchivesLimit(), &all);
         all.entries.push_back(entry);
         continue;
       }
@@ -139,7 +154,7 @@ class Taker {
   }
 
   // Takes the committed files. If no work was committed, takes the files in the folder.
-  absl::StatusOr<Selection> TakeWorkingCopy(const SubmissionPath& from, Wanted wanted) {
+  absl::StatusOr<Selections> TakeWorkingCopy(const SubmissionPath& from, Wanted wanted) {
     const std::string& path = from.path;
     absl::StatusOr<Entries> committed = ReadGit(path + "/.git", choice_, sandbox_, wanted);
     if (!committed.ok()) return committed.status();
@@ -153,10 +168,10 @@ class Taker {
       return SelectFrom(committed);
     const absl::StatusOr<Entries> folder = ReadFolder(path, wanted);
     if (!folder.ok()) return folder.status();
-    const Selection uncommitted = Choose(*folder);
-    Selection selection;
-    if (!committed->broken) selection = Choose(*committed);
-    if (!selection.has_work() && uncommitted.has_work()) {
+    const Selections uncommitted = Choose(*folder);
+    Selections selections;
+    if (!committed->broken) selections = Choose(*committed);
+    if (!selections.guessed.has_work() && uncommitted.guessed.has_work()) {
       Add(committed->findings);
       Add(Severity::kWarning, "git",
           "Its git repository holds none of the files in its last commit, or only the skeleton; "
@@ -164,43 +179,67 @@ class Taker {
       return SelectFrom(folder);
     }
     Add(committed->findings);
-    Add(selection.findings);
     submission_->git = git;
-    for (const auto& [file, content] : selection.contents) {
-      const auto there = uncommitted.contents.find(file);
-      if (there == uncommitted.contents.end() || CodeOf(there->second) == CodeOf(content)) continue;
+    const Texts in_folder = AllTexts(uncommitted);
+    for (const auto& [file, content] : AllTexts(selections)) {
+      const auto there = in_folder.find(file);
+      if (there == in_folder.end() || CodeOf(there->second) == CodeOf(content)) continue;
       submission_->git.doubts.push_back(
           {Severity::kWarning, "uncommitted",
            absl::StrCat(file, " was changed after the last commit; the committed one was taken.")});
     }
-    return selection;
+    return selections;
+  }
+
+  static Texts AllTexts(Selections selections) {
+    selections.guessed.contents.merge(selections.as_written.contents);
+    return std::move(selections.guessed.contents);
   }
 
   const GitChoice& choice_;
   const std::vector<EditableFile>& editable_;
+  const std::set<std::string>& ours_;
   const Sandbox& sandbox_;
   Submission* submission_;
-  std::set<std::string> unread_;  // names
-  std::set<std::string> also_wanted_;
+  WantedFiles unread_;
+  WantedFiles also_wanted_;
 };
 
-}  // namespace
-
-absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
-                                          const std::vector<EditableFile>& editable,
-                                          const Sandbox& sandbox, const std::string& destination) {
-  Submission submission;
-  const absl::StatusOr<Selection> selection =
-      Taker(from.git, editable, sandbox, &submission).Take(from);
-  if (!selection.ok()) return selection.status();
-  // Archives and repositories are read with temporary files.
-  if (std::ranges::any_of(submission.findings,
-                          [](const Finding& it) { return it.severity != Severity::kNote; })) {
-    if (absl::Status room = CheckRoom(destination); !room.ok()) return room;
+// A file may be missing only because a limit has kept the grader from reading it. The limit is then the error.
+// `of_entries` counts the findings about the entries, which come first.
+void BlameLimit(ptrdiff_t of_entries, std::vector<Finding>* findings) {
+  const auto end = findings->begin() + of_entries;
+  const auto limit = std::find_if(findings->begin(), end, [](const Finding& it) {
+    const bool is_limit = it.kind == "too-many" || it.kind == "too-large";
+    return is_limit && it.severity != Severity::kError;
+  });
+  const auto is_missing = [](const Finding& it) {
+    return it.kind == "missing-file" && it.severity == Severity::kError;
+  };
+  if (limit == end || std::ranges::none_of(*findings, is_missing)) return;
+  limit->severity = Severity::kError;
+  for (const Finding& finding : *findings) {
+    if (!is_missing(finding)) continue;
+    for (const std::string& stage : finding.stages) {
+      if (std::ranges::count(limit->stages, stage) == 0) limit->stages.push_back(stage);
+    }
   }
-  submission.untouched = selection->untouched;
-  submission.added = selection->added;
-  for (const auto& [path, content] : selection->contents) {
+  std::erase_if(*findings, is_missing);
+}
+
+// Writes the selected files below `destination`. `submission` has the findings about the entries.
+absl::StatusOr<Submission> WithFiles(Submission submission, const Selection& selection,
+                                     const std::vector<EditableFile>& editable,
+                                     const std::string& destination) {
+  const auto of_entries = static_cast<ptrdiff_t>(submission.findings.size());
+  submission.findings.insert(submission.findings.end(), selection.findings.begin(),
+                             selection.findings.end());
+  BlameLimit(of_entries, &submission.findings);
+  submission.untouched = selection.untouched;
+  submission.added = selection.added;
+  submission.outside = selection.outside;
+  submission.excuses = selection.excuses;
+  for (const auto& [path, content] : selection.contents) {
     if (absl::Status status = WriteNewFile(destination, path, content); !status.ok()) return status;
     submission.code += BareCode(content);
     submission.files.push_back({.path = path,
@@ -209,6 +248,36 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
   }
   submission.digest = DigestOf(submission.files);
   submission.complete = IsComplete(submission.files, editable);
+  return submission;
+}
+
+}  // namespace
+
+absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
+                                          const std::vector<EditableFile>& editable,
+                                          const Sandbox& sandbox, const std::string& destination,
+                                          const std::set<std::string>& ours) {
+  Submission entries;
+  const absl::StatusOr<Selections> selections =
+      Taker(from.git, editable, ours, sandbox, &entries).Take(from);
+  if (!selections.ok()) return selections.status();
+  const auto& [guessed, as_written] = *selections;
+  absl::StatusOr<Submission> submission = WithFiles(entries, guessed, editable, destination);
+  if (!submission.ok()) return submission;
+  // Archives and repositories are read with temporary files.
+  if (std::ranges::any_of(submission->findings,
+                          [](const Finding& it) { return it.severity != Severity::kNote; })) {
+    if (absl::Status room = CheckRoom(destination); !room.ok()) return room;
+  }
+  const bool is_same = as_written.contents == guessed.contents && as_written.outside.empty() &&
+                       as_written.excuses.empty() && as_written.findings == guessed.findings;
+  if (is_same) return submission;
+  const std::string folder = absl::StrCat(destination, "/", kAsWritten);
+  std::error_code ignored;  // the first file reports a folder that is not there
+  fs::create_directory(folder, ignored);
+  absl::StatusOr<Submission> plain = WithFiles(std::move(entries), as_written, editable, folder);
+  if (!plain.ok()) return plain;
+  submission->as_written = std::make_shared<const Submission>(*std::move(plain));
   return submission;
 }
 

@@ -5,6 +5,8 @@
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_INTAKE_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_INTAKE_H_
 
+#include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -37,7 +39,16 @@ struct Submission {
   std::string digest;               // DigestOf(files)
   std::string code;                 // BareCode() of all files
   bool complete = false;            // all required files were taken
+  // By lab: the files outside of its folder that its sources may include.
+  std::map<std::string, std::set<std::string>> outside;
+  std::vector<Finding> excuses;  // findings that matter only if the files do not build
+  // The same submission without guesses, if that differs. Its files lie in the subfolder kAsWritten.
+  std::shared_ptr<const Submission> as_written;
+
+  const Submission& AsWritten() const { return as_written != nullptr ? *as_written : *this; }
 };
+
+inline constexpr char kAsWritten[] = ".as-written";
 
 // The SHA-256 of the output of `sha256sum FILE...`, with the files sorted by path. Empty without
 // files.
@@ -48,13 +59,15 @@ bool IsComplete(const std::vector<TakenFile>& files, const std::vector<EditableF
                 const std::string& stage = "");
 
 // Reads `from`: a folder, an archive, a git repository (the commit `from.git`) or a bundle. selection.h
-// says which files are taken. They are written below `destination`, an empty folder.
+// says which files are taken. They are written below `destination`, an empty folder. `ours` has the
+// paths of the given files, which no file of the submission replaces.
 //
 // An error is a fault of the framework (a full disk), an interrupt (Cancelled), or NotFound
 // for a commit that the repository lacks.
 absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
                                           const std::vector<EditableFile>& editable,
-                                          const Sandbox& sandbox, const std::string& destination);
+                                          const Sandbox& sandbox, const std::string& destination,
+                                          const std::set<std::string>& ours = {});
 
 }  // namespace grading
 

@@ -3,6 +3,7 @@
 #include "grading/submissions/selection.h"
 
 #include <algorithm>
+#include <deque>
 #include <filesystem>
 #include <optional>
 #include <tuple>
@@ -26,9 +27,12 @@ using Severity = Finding::Severity;
 
 class Selector {
  public:
-  Selector(const Entries& entries, const std::vector<EditableFile>& editable)
+  // With `ours`, the labs that are in place are taken as written.
+  Selector(const Entries& entries, const std::vector<EditableFile>& editable,
+           const std::set<std::string>* ours)
       : entries_(entries),
         editable_(editable),
+        ours_(ours),
         all_files_(FindPlainFiles(entries, &selection_.findings)),
         files_(WithoutFramework(all_files_)),
         candidates_(FindCandidates(files_, editable)),
@@ -36,6 +40,9 @@ class Selector {
 
   Selection Select() {
     DropNeedlessGuesses(in_place_, files_, &candidates_);
+    for (const auto& [name, lab] : in_place_) {
+      if (IsAsWritten(name)) DropIncludedCandidates(name, lab);
+    }
     // Headers come first, because a source may depend on the choice of its header.
     for (const bool is_header : {true, false}) {
       for (const EditableFile& file : editable_) {
@@ -44,7 +51,9 @@ class Selector {
     }
     TakeAddedFiles();
     ReportMissing();
-    for (auto& [path, text] : selection_.contents) MendIncludes(path, &text);
+    for (auto& [path, text] : selection_.contents) {
+      if (!IsAsWritten(TopFolderOf(path)) && !reached_.contains(path)) MendIncludes(path, &text);
+    }
     ReportPlaces();
     ReportTheRest();
     return std::move(selection_);
@@ -62,6 +71,10 @@ class Selector {
 
   void Choose(const EditableFile& file) {
     std::vector<Candidate>& candidates = candidates_[file.path];
+    if (IsAsWritten(ParentOf(file.path)) && !file.is_optional) {
+      const std::string place = InPlace(ParentOf(file.path))->home + "/" + LastPart(file.path);
+      if (!files_.contains(place)) candidates.clear();
+    }
     const bool has_header = taken_.contains(file.path.substr(0, file.path.rfind('.')) + ".h");
     candidates = WithoutAddedFiles(candidates, file, has_header);
     if (candidates.empty()) return;
@@ -105,6 +118,10 @@ class Selector {
     return found == in_place_.end() ? nullptr : &found->second;
   }
 
+  bool IsAsWritten(const std::string& lab) const {
+    return ours_ != nullptr && InPlace(lab) != nullptr;
+  }
+
   // raft/util/raft_log.h resembles raft.h, but is an added file. So is raft/net/messages.h, if a file
   // includes it by this path.
   void DropFilesOfSubfolders(const EditableFile& file, const std::string& home,
@@ -139,10 +156,7 @@ class Selector {
     if (!chosen.text.has_value()) {
       const bool is_large = chosen.entry->bytes > kLargestFile;
       return Add(Severity::kError, is_large ? "too-large" : "unreadable",
-                 is_large ? absl::StrCat(shown, " has more than ", kLargestFile >> 10,
-                                         " KiB and was not taken.")
-                          : absl::StrCat(shown, " could not be read."),
-                 &file);
+                 is_large ? TooLarge(shown) : absl::StrCat(shown, " could not be read."), &file);
     }
     if (chosen.likeness != Likeness::kSame) {
       Add(Severity::kNote, "renamed", absl::StrCat(shown, " was taken as ", file.path, "."));
@@ -187,8 +201,10 @@ class Selector {
     for (const auto& [name, lab] : in_place_) {
       for (const std::string& path : lab.own) others.emplace(path, files_.at(path));
     }
-    const AddedFiles found = FindAddedFiles(others, Places(), included_names_);
-    selection_.unread = found.unread;
+    std::vector<LabPlace> places = Places();
+    std::erase_if(places, [&](const LabPlace& it) { return IsAsWritten(it.lab); });
+    const AddedFiles found = FindAddedFiles(others, places, included_names_);
+    selection_.unread.names = found.unread;
     reported_.insert(found.reported.begin(), found.reported.end());
     for (const Finding& finding : found.findings) selection_.findings.push_back(finding);
     for (const auto& [wanted, path] : found.paths) {
@@ -197,6 +213,67 @@ class Selector {
       Take({.path = wanted}, added);
       selection_.added.insert(wanted);
     }
+    for (const auto& [name, lab] : in_place_) {
+      if (IsAsWritten(name)) TakeAsWritten(name, lab);
+    }
+  }
+
+  Texts Gather(const std::string& name, EntryTree* tree) const {
+    LabFolder lab = {.name = name};
+    std::set<std::string> labs;
+    for (const EditableFile& file : editable_) {
+      labs.insert(ParentOf(file.path));
+      if (ParentOf(file.path) != name) continue;
+      lab.listed.push_back(file.path);
+      if (lab.given.empty()) lab.given = file.given;
+    }
+    std::set<std::string> ours = *ours_;
+    for (const std::string& given : lab.given) ours.insert(name + "/" + given);
+    return GatherFiles(tree, lab, {labs.begin(), labs.end()}, ours);
+  }
+
+  // A file that the lab includes, such as common/messages.h, is no other version of a listed file.
+  void DropIncludedCandidates(const std::string& name, const LabInPlace& place) {
+    const std::string top = place.top();
+    EntryTree tree(top, entries_, all_files_, selection_.contents);
+    const Texts texts = Gather(name, &tree);
+    for (auto& [wanted, candidates] : candidates_) {
+      if (ParentOf(wanted) != name) continue;
+      const std::string own_place = top + wanted;
+      std::erase_if(candidates, [&](const Candidate& it) {
+        return it.path != own_place && it.path.starts_with(top) &&
+               texts.contains(it.path.substr(top.size()));
+      });
+    }
+  }
+
+  void TakeAsWritten(const std::string& name, const LabInPlace& place) {
+    const std::string top = place.top();
+    EntryTree tree(top, entries_, all_files_, selection_.contents);
+    Texts texts = Gather(name, &tree);
+    // A submission that does not build keeps its stray headers, as it does with guesses. So both selections
+    // are mostly the same, and need only one build.
+    for (const std::string& own : place.own) {
+      const std::string path = own.substr(top.size());
+      if (!IsHeader(path) || std::ssize(place.own) > kMostSolutionFiles) continue;
+      if (auto text = tree.Read(path); text && IsPortablePath(path)) texts.emplace(path, *text);
+    }
+    selection_.unread.Add(tree.unread());
+    for (const std::string& path : tree.too_large()) {
+      selection_.excuses.push_back({Severity::kError, "too-large", TooLarge(ShowPath(path))});
+    }
+    for (const auto& [path, text] : texts) {
+      if (TopFolderOf(path) != name) selection_.outside[name].insert(path);
+      if (taken_.contains(path)) continue;
+      reached_.insert(path);
+      Take({.path = path},
+           reached_files_.emplace_back(ReadCandidate(top + path, all_files_.at(top + path))));
+      selection_.added.insert(path);
+    }
+  }
+
+  static std::string TooLarge(const std::string& shown) {
+    return absl::StrCat(shown, " has more than ", kLargestFile >> 10, " KiB and was not taken.");
   }
 
   void ReportMissing() {
@@ -278,7 +355,7 @@ class Selector {
     std::string flat;
     for (const auto& [wanted, candidate] : taken_) {
       if (!candidate->entry->archive.empty()) archives.insert(ShowPath(candidate->entry->archive));
-      if (IsInSubfolder(wanted)) continue;
+      if (IsInSubfolder(wanted) || reached_.contains(wanted)) continue;
       if (flat.empty() && !IsInItsLab(candidate->path, wanted)) flat = ShowPath(candidate->path);
     }
     for (const std::string& archive : archives) {
@@ -309,6 +386,7 @@ class Selector {
 
   const Entries& entries_;
   const std::vector<EditableFile>& editable_;
+  const std::set<std::string>* const ours_;
   Selection selection_;
   const PlainFiles all_files_;
   const PlainFiles files_;  // those that may be the student's
@@ -318,6 +396,8 @@ class Selector {
   std::set<std::string> included_names_;           // the file names that taken files include
   std::set<std::string> reported_;  // the files that are taken, or have a finding of their own
   std::set<std::string> listed_;    // the files that are a version of a listed one
+  std::set<std::string> reached_;   // the paths in the tree of the added files of labs as written
+  std::deque<Candidate> reached_files_;
   Examples skeletons_;
 };
 
@@ -339,7 +419,12 @@ bool IsLacking(const EditableFile& file, const std::set<std::string>& taken,
 }
 
 Selection Select(const Entries& entries, const std::vector<EditableFile>& editable) {
-  return Selector(entries, editable).Select();
+  return Selector(entries, editable, /*ours=*/nullptr).Select();
+}
+
+Selection SelectAsWritten(const Entries& entries, const std::vector<EditableFile>& editable,
+                          const std::set<std::string>& ours) {
+  return Selector(entries, editable, &ours).Select();
 }
 
 }  // namespace grading

@@ -1,8 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Finds the files that a student may edit among a submission's entries. A lab that is in place is
-// taken as it built at home (in_place.h). Otherwise a file may be in any folder or inner archive,
-// and may have a similar name (file_names.h). Each such choice is a finding.
+// Finds a student's files among a submission's entries. A lab that is in place (in_place.h) is first taken as
+// it is written. Guesses are a repair for a submission that does not build so: a file may then be in any folder
+// or inner archive, and may have a similar name (file_names.h). Each such choice is a finding.
 //
 // A copy of the skeleton is taken only if there is nothing else. Among other candidates, the folder
 // with most of the lab's files wins, and then the nearest name. If the losers have other code, the
@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "grading/submissions/entries.h"
+#include "grading/submissions/entry_tree.h"
 #include "grading/submissions/intake.h"
 
 namespace grading {
@@ -27,8 +28,11 @@ struct Selection {
   std::map<std::string, std::string> contents;  // by path in the tree
   std::set<std::string> untouched;              // the paths of those that equal their skeleton
   std::set<std::string> added;                  // the paths of those that no manifest lists
-  std::set<std::string> unread;  // the names of files that would be added if they had been read
+  WantedFiles unread;  // the files that would be added if they had been read
+  // By lab: the files outside of its folder that its sources may include.
+  std::map<std::string, std::set<std::string>> outside;
   std::map<std::string, int64_t> committed;  // as in their entries
+  std::vector<Finding> excuses;              // findings that matter only if the files do not build
   std::vector<Finding> findings;
 
   bool has_work() const { return contents.size() > untouched.size() + added.size(); }
@@ -42,7 +46,13 @@ bool MayBeEditable(std::string_view path, const std::vector<EditableFile>& edita
 bool IsLacking(const EditableFile& file, const std::set<std::string>& taken,
                const std::vector<EditableFile>& editable);
 
+// With guesses.
 Selection Select(const Entries& entries, const std::vector<EditableFile>& editable);
+
+// The labs that are in place keep their names and their #include lines, and bring each file that these
+// lines reach. `ours` has the paths of the given files.
+Selection SelectAsWritten(const Entries& entries, const std::vector<EditableFile>& editable,
+                          const std::set<std::string>& ours);
 
 }  // namespace grading
 

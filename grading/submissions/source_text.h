@@ -7,24 +7,15 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "runner/solution/skeletons.h"
+#include "runner/solution/tokens.h"
 
 namespace grading {
 
-// The text without comments and white space, and its digest. So a skeleton stays the same if an
-// editor changes its line ends or its indentation.
-std::string BareCode(std::string_view text);
+// The digest of BareCode().
 std::string CodeOf(std::string_view text);
-
-// CodeOf() each form of the file ("raft/raft.cc") in the handouts of earlier releases.
-std::vector<std::string> ReleasedSkeletonsOf(const std::string& path);
-
-// The tokens without comments. A preprocessor line is one token, without its spaces. Operators
-// other than "::" fall into their characters.
-std::vector<std::string> TokensOf(std::string_view text);
-bool IsWordLetter(char c);
 
 // Does the text declare a namespace, and never mention the namespace `name`?
 bool IsOfOtherNamespace(const std::string& text, const std::string& name);

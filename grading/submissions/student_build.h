@@ -17,16 +17,21 @@
 #include "absl/status/statusor.h"
 #include "runner/results/grade.h"
 #include "runner/sdk.h"
+#include "runner/solution/assertions.h"
+#include "runner/solution/plan.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {
+
+// The kind of the finding that a solution counts without its assertions.
+inline constexpr char kWithoutAssertions[] = "assertions";
 
 // Is called before each run of the compiler, with numbers of sources.
 using OnCompile = std::function<void(int done, int all)>;
 
 struct StudentBuildRequest {
   std::string files;                // the folder with the student's files: TakeSubmission()
-  std::vector<std::string> taken;   // their paths in it; files of other labs are ignored
+  std::vector<std::string> taken;   // their paths in it; files of the reference's labs are ignored
   std::set<std::string> added;      // those that the manifests do not list
   std::set<std::string> untouched;  // those that equal their skeleton
   std::string tree;                 // the project's sources
@@ -39,13 +44,15 @@ struct StudentBuildRequest {
                           .file_bytes = int64_t{64} << 20,
                           .output_bytes = 64 << 10};
   OnCompile on_compile;
+  Assertions assertions = Assertions::kOn;  // as in PlanInput
 };
 
 struct StudentBuild {
   BuildOutcome outcome;
-  std::vector<Finding> findings;  // suspicious code, and the reason for a missing library
-  std::set<std::string> unused;   // added files that have no effect on the library
-  std::string broken;             // the source whose errors are in the outcome
+  std::vector<Finding> findings;      // suspicious code, and the reason for a missing library
+  std::set<std::string> unused;       // added files that have no effect on the library
+  std::string broken;                 // the source whose errors are in the outcome
+  std::vector<Assertion> assertions;  // that the library evaluates
 };
 
 // The files in kOpaqueFolder for the reference of the Sdk. A header takes the place of the

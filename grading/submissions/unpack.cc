@@ -23,6 +23,7 @@
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/machine_faults.h"
 #include "grading/submissions/plain_files.h"
+#include "runner/own_files.h"
 #include "runner/system/process.h"
 
 namespace grading {
@@ -86,7 +87,10 @@ std::string Extract(archive* source, archive_entry* entry, const fs::path& folde
   if (!name) return type == AE_IFDIR ? "" : "its path is too long, or leads out of the download";
   if (IsJunk(*name)) return "";
   std::error_code error;
-  if (const std::string build = BuildFolderOf(*name); !build.empty() || type == AE_IFDIR) {
+  // A solution may include a header from a folder with the name of a build.
+  const std::string build = BuildFolderOf(*name);
+  const bool is_needless = !build.empty() && (build.ends_with(".git/") || !IsHeader(*name));
+  if (is_needless || type == AE_IFDIR) {
     // An empty .git would be taken for a repository.
     if (!build.ends_with(".git/") && LastPart(*name) != ".git") {
       fs::create_directories(folder / (build.empty() ? *name : build), error);

@@ -220,5 +220,51 @@ TEST_F(AddedFilesTest, BeyondALimitOnlyTheListedFilesCount) {
   EXPECT_TRUE(large.complete);
 }
 
+TEST_F(AddedFilesTest, AsWrittenALabBringsWhatItIncludesAndKeepsItsLines) {
+  const std::string source =
+      "#include \"math.h\"\n#include \"../common/messages.h\"\n#include <build/table.def>\n"
+      "#include \"raft/persister.h\"\nvoid Raft::Start() {}";
+  Write("a/raft/raft.cc", source);
+  Write("a/raft/Math.h", "struct Median {};");
+  Write("a/raft/persister.h", "#error a given file stays ours");
+  Write("a/common/messages.h", "#include \"deep/.next\"");
+  Write("a/common/deep/.next", "x");
+  Write("a/common/unread.h", "x");
+  Write("a/build/table.def", "x");
+  Bash("tar cf a.tar a && mkdir packed && tar czf packed/in.tgz a");
+  for (const char* form : {"a", "a.tar", "packed"}) {
+    const Submission taken = Take(form).AsWritten();
+    EXPECT_THAT(Paths(taken),
+                ElementsAre("build/table.def", "common/deep/.next", "common/messages.h",
+                            "raft/Math.h", "raft/raft.cc", "raft/raft.h"))
+        << form;
+    EXPECT_EQ(Content(absl::StrCat(kAsWritten, "/raft/raft.cc")), source);
+    EXPECT_THAT(Lines(taken), HasNoWarning()) << form;
+  }
+}
+
+TEST_F(AddedFilesTest, AsWrittenALargeLibraryCountsOnlyAsFarAsItIsIncluded) {
+  Write("a/raft/raft.cc", "#include \"library/part0.h\"\nvoid Raft::Start() {}");
+  Write("a/raft/library/part0.h", "#include \"part1.h\"");
+  for (int i = 1; i < 400; ++i) Write(absl::StrCat("a/raft/library/part", i, ".h"), "z");
+  const Submission taken = Take("a").AsWritten();
+  EXPECT_THAT(taken.added, ElementsAre("raft/library/part0.h", "raft/library/part1.h"));
+  EXPECT_THAT(Lines(taken), HasNoWarning());
+}
+
+TEST_F(AddedFilesTest, ALimitOfInnerArchivesIsNamedInPlaceOfTheMissingFiles) {
+  Bash(
+      "mkdir many && for i in $(seq 10 25); do echo $i > x && tar cf many/$i.tar x; done && "
+      "tar cf many/work.tar a && tar cf many.tar --sort=name many && cp many/work.tar 0.tar && "
+      "for i in 1 2 3 4 5; do tar cf $i.tar $((i - 1)).tar; done");
+  for (const char* form : {"many", "many.tar", "5.tar"}) {
+    EXPECT_THAT(
+        Lines(Take(form)),
+        AllOf(Contains(AllOf(StartsWith("error"), HasSubstr("was not opened: the limit is"))),
+              Not(Contains(StartsWith("error missing-file")))))
+        << form;
+  }
+}
+
 }  // namespace
 }  // namespace grading

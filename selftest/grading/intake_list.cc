@@ -3,7 +3,8 @@
 //   intake_list STAGE SUBMISSION...
 //
 // For same_files_test.py: prints the files that the grader takes from each submission for a stage,
-// without a build. A line is "file PATH" or "warning SENTENCE", and "end" follows each submission.
+// without a build and without guesses. A line is "file PATH" or "warning SENTENCE", and "end" follows each
+// submission. For a folder, each line "home PATH" has a file that the build at home offers to the compiler.
 
 #include <cstdio>
 #include <string>
@@ -15,15 +16,26 @@
 namespace grading {
 namespace {
 
-absl::Status PrintIntake(const std::string& path, const std::vector<EditableFile>& editable,
+absl::Status PrintHome(const std::string& path, const GradingPlan& plan, const Site& site) {
+  DiskTree tree(path);
+  const auto input =
+      ReadPlanInput(&tree, SdkOfStage(plan, plan.catalog.stages[0], site), site.root);
+  if (!input.ok()) return input.status();
+  for (const auto& [file, text] : input->texts) std::printf("home %s\n", file.c_str());
+  return absl::OkStatus();
+}
+
+absl::Status PrintIntake(const std::string& path, const GradingPlan& plan, const Site& site,
                          const Sandbox& sandbox) {
+  if (absl::Status status = PrintHome(path, plan, site); !status.ok()) return status;
   const auto scratch = ScratchFolder::Make();
   if (!scratch.ok()) return scratch.status();
   const auto taken =
-      TakeSubmission({.name = "ada", .path = path}, editable, sandbox, scratch->path());
+      TakeForPlan(plan, {.name = "ada", .path = path}, site, sandbox, scratch->path());
   if (!taken.ok()) return taken.status();
-  for (const TakenFile& file : taken->files) std::printf("file %s\n", file.path.c_str());
-  for (const Finding& finding : taken->findings) {
+  for (const TakenFile& file : taken->AsWritten().files)
+    std::printf("file %s\n", file.path.c_str());
+  for (const Finding& finding : taken->AsWritten().findings) {
     if (finding.severity != Finding::Severity::kNote)
       std::printf("warning %s\n", finding.text.c_str());
   }
@@ -40,9 +52,10 @@ absl::Status PrintIntakes(const std::string& stage, const std::vector<std::strin
   plan.catalog = *std::move(catalog);
   const auto editable = SelectEditable(plan, site);
   if (!editable.ok()) return editable.status();
+  plan.editable = *editable;
   const Sandbox sandbox = FindSandbox().sandbox;
   absl::Status status;
-  for (const std::string& path : paths) status.Update(PrintIntake(path, *editable, sandbox));
+  for (const std::string& path : paths) status.Update(PrintIntake(path, plan, site, sandbox));
   return status;
 }
 

@@ -16,7 +16,7 @@ submit() { RAFTLAB_ROOT=$tree expect "$1" submit 1A --out "$work/handin.zip"; }
 grade() { expect 0 grade "$work/canvas" --stages 1A --seeds 1..1 --out "$grades"; }
 row() { grep "^$1," "$grades/grades.csv" | cut -d, -f 2-3; }
 
-mkdir "$tree" && cp -r cmake kvserver labgob labrpc sim "$tree" && cp --parents handout/*.py "$tree"
+mkdir "$tree" && cp -r cmake kvserver labgob labrpc sim "$tree"
 (cd "$tree" && sha256sum cmake/* kvserver/program.* {labgob,labrpc,sim}/*.h >MANIFEST.sha256)
 mv "$lab/server.cc" "$lab/my store.cpp"
 echo 'constexpr int kOwn = 1;' >"$lab/own.hpp" && sed -i '1i #include "kvserver/own.hpp"' "$lab/my store.cpp"
@@ -24,13 +24,13 @@ echo 'int main() { not ready }' >"$lab/main.cc"
 
 # ---- ./lab submit. ----
 
-touch "$lab/part"{1..64}.h
+cp "$lab/own.hpp" "$work/own.hpp"
+touch "$lab/part"{1..64}.h && printf '#include "part%s.h"\n' {1..64} >>"$lab/own.hpp"
 submit 2 && matches 'kvserver/ has 7. C\+\+ files that are not given, and the limit is 64'
-rm "$lab"/part*.h && touch "$lab/Program.h"
-submit 2 && matches 'kvserver/Program.h differs from a given file only by letter case'
-rm "$lab/Program.h" && mkdir "$lab/old" && touch "$lab/old/server.cc"
+cp "$work/own.hpp" "$lab/own.hpp" && rm "$lab"/part*.h && touch "$lab/Program.h"
+mkdir "$lab/old" && touch "$lab/old/server.cc"
 submit 0 && matches 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && matches 'earn 100.0 points in the grader.s way, as in'
-is 'the added files in the zip' "$(cmake -E tar tf "$work/handin.zip" | grep -E 'pp$|main' | paste -sd,)" \
+is 'the added files in the zip' "$(cmake -E tar tf "$work/handin.zip" | grep -E 'pp$|main|Program' | paste -sd,)" \
   'kvserver/my store.cpp,kvserver/own.hpp'
 
 # ---- A helper in a subfolder has nearly the name of a listed file, and another one has a rare ending. ----

@@ -1,13 +1,16 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """    same_files_test.py INTAKE_LIST
 
-Draws students' trees from seeds. Each must give the same files at home, after `--from`, from a zip and from git.
+Draws students' trees from seeds. The grader must get each file that the compiler may read at home, from a zip and from
+git, and `--from` must copy these files. selftest/solution/ builds such trees.
 """
 
 import contextlib
 import io
 import os
 import random
+import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -18,7 +21,7 @@ from pathlib import Path
 from handout.cut import skeleton_of
 from handout.files import HEADER_SUFFIXES, SOURCE_SUFFIXES, write_files
 from handout.labs import lab_in
-from handout.own_files import Role, files_below
+from handout.own_files import files_below
 from tools.install.folder.growth import take_over
 from tools.install.folder.record import Record
 
@@ -53,14 +56,17 @@ def draw_tree(seed):
     for number in range(chance.randrange(1, 14)):
         top = chance.choice(["raft/", "raft/", "raft/", "kvraft/", "", "notes/", "backup/raft/"])
         text = chance.choice(TEXTS).format(number)
-        files.setdefault(top + chance.choice(FOLDERS) + chance.choice(STEMS) + chance.choice(SUFFIXES), text)
+        path = top + chance.choice(FOLDERS) + chance.choice(STEMS) + chance.choice(SUFFIXES)
+        files.setdefault(path, text)
+        if chance.random() < 0.5 and not re.search(r"\.git|CMakeFiles|node_modules|;", path):
+            files["raft/raft.cc"] += f'#include "../{path}"\n'
     if chance.random() < 0.3:
         files[f"raft/{chance.choice(['old', 'timers'])}/raft.cc"] = "void OldCopy() {}\n"
     return files
 
 
-def files_at_home(folder):
-    return sorted(f"{lab.folder}/{path}" for lab in (RAFT, KVRAFT) for path in lab.own_files(folder / lab.folder).roles)
+def paths_in(lines, kind):
+    return {line.removeprefix(f"{kind} ") for line in lines if line.startswith(f"{kind} ")}
 
 
 def pack(folder, paths, archive):
@@ -96,35 +102,34 @@ class SameFilesTest(unittest.TestCase):
 
     def test_the_grader_takes_the_files_of_home(self):
         folders = [self.write_tree(seed) for seed in range(TREES)]
+        homes = [paths_in(intake, "home") for intake in intakes_of(folders)]
+        self.assertGreater(sum(not path.startswith(("raft/", "kvraft/")) for home in homes for path in home), 10)
         for folder in folders:
-            pack(folder, files_at_home(folder), f"{folder}-submit.zip")
-            pack(folder, files_below(folder), f"{folder}-whole.zip")
-            commit(folder)
-        for form in ("-submit.zip", "-whole.zip", ""):
+            pack(folder, [path.relative_to(folder) for path in folder.rglob("*")], f"{folder}.zip")
+            shutil.copytree(folder, f"{folder}-git")
+            commit(f"{folder}-git")
+        for form in ("", ".zip", "-git"):
             intakes = intakes_of([f"{folder}{form}" for folder in folders])
             self.assertEqual(len(intakes), TREES)
-            for folder, intake in zip(folders, intakes):
-                with self.subTest(f"{folder.name}{form or ' in git'}"):
-                    self.assertEqual(sorted(intake), [f"file {path}" for path in files_at_home(folder)])
+            for folder, home, intake in zip(folders, homes, intakes):
+                with self.subTest(f"{folder.name}{form}"):
+                    taken = paths_in(intake, "file")
+                    self.assertEqual(home - taken, set())
+                    self.assertEqual([path for path in taken - home if not path.endswith(HEADER_SUFFIXES)], [])
+                    self.assertEqual(paths_in(intake, "warning"), set())
 
     def test_from_copies_the_files_of_home_and_names_the_rest(self):
-        for seed in range(TREES):
-            folder, copy = self.write_tree(seed), self.work / f"copy{seed}"
+        folders = [self.write_tree(seed) for seed in range(TREES)]
+        for folder, intake in zip(folders, intakes_of(folders)):
+            copy = self.work / f"copy of {folder.name}"
             (folder / "raftlab.json").unlink()
-            with self.subTest(seed=seed), contextlib.redirect_stderr(io.StringIO()) as said:
-                write_files(copy, take_over(folder, KVRAFT, "3A", Record("0.0.0", "3A", "guided")))
-                self.assertEqual(files_at_home(copy), files_at_home(folder))
+            with self.subTest(folder.name), contextlib.redirect_stderr(io.StringIO()) as said:
+                files = take_over(folder, KVRAFT, "3A", Record("0.0.0", "3A", "guided"))
+                write_files(copy, files)
+                self.assertEqual(paths_in(intake, "home") - files.keys(), set())
                 for lab in (RAFT, KVRAFT):
-                    self.assertEqual(lab.own_files(copy / lab.folder).roles, lab.own_files(folder / lab.folder).roles)
                     left = set(files_below(folder / lab.folder)) - set(files_below(copy / lab.folder)) - set(lab.given)
                     self.assertEqual([path for path in left if path not in said.getvalue()], [])
-
-    def test_the_draws_have_each_role_and_each_reason(self):
-        owns = [RAFT.own_files(self.write_tree(seed) / "raft") for seed in range(TREES)]
-        self.assertEqual({role for own in owns for role in own.roles.values()}, set(Role))
-        reasons = " ".join(sentence for own in owns for sentence in own.unused)
-        for reason in ("old copy", "folder of a build", "would hide", "plainer", "more than 8"):
-            self.assertIn(reason, reasons)
 
 
 if __name__ == "__main__":

@@ -2,9 +2,9 @@
 //
 // The grader knows every skeleton that students may have received.
 
-#include "grading/submissions/outline.h"
 #include "grading/submissions/source_text.h"
 #include "runner/sdk.h"
+#include "runner/solution/outline.h"
 #include "runner/system/files.h"
 #include "selftest/grading/intake_fixture.h"
 

@@ -90,5 +90,37 @@ TEST_F(SplitBuildTest, TheWorkComesBeforeUntouchedStubs) {
   EXPECT_THAT(Library(), AllOf(HasSubstr("the work"), Not(HasSubstr("a stub"))));
 }
 
+// Neither its other parameter name nor its other headers hide the rival.
+TEST_F(SplitBuildTest, TheWorkAlsoComesBeforeAStubThatCouldJoinAUnit) {
+  WriteSource("raft.cc", kCallsB);
+  Write("raft/b.cc", "#include \"raft/raft.h\"\nconst char* Raft::B() { return \"a stub\"; }");
+  request_.untouched = {"raft/b.cc"};
+  WriteSource("src/mine.cc", "const char* Raft::B(void) { return \"the work\"; }");
+  EXPECT_TRUE(Build().outcome.ok);
+  EXPECT_THAT(Library(), AllOf(HasSubstr("the work"), Not(HasSubstr("a stub"))));
+}
+
+TEST_F(SplitBuildTest, TheLimitCountsTheFilesThatWereRead) {
+  std::string includes;
+  for (int i = 0; i < 63; ++i) {
+    Write(absl::StrCat("raft/part", i, ".h"), "");
+    absl::StrAppend(&includes, "#include \"part", i, ".h\"\n");
+  }
+  WriteSource("raft.cc", includes);
+  EXPECT_THAT(
+      Texts(Build()),
+      ElementsAre(HasSubstr("raft/ has 65 C++ files that are not given, and the limit is 64")));
+}
+
+TEST_F(SplitBuildTest, AStaleAssertionOfAStraySourceLeavesTheOthersOn) {
+  WriteSource("raft.cc", "const char* Raft::A() { assert(B() != nullptr); return \"\"; }");
+  WriteSource("b.cc", "const char* Raft::B() { return \"\"; }");
+  WriteSource("stray.cc", "void Unused() { assert(renamed); }");
+  const StudentBuild build = Build();
+  EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
+  EXPECT_THAT(Library(), HasSubstr("B() != nullptr"));
+  EXPECT_THAT(Texts(build), Not(Contains(HasSubstr("without its assertions"))));
+}
+
 }  // namespace
 }  // namespace grading

@@ -2,7 +2,7 @@
 //
 // Sources are compiled as one unit only if each of them keeps its meaning.
 
-#include "grading/submissions/units.h"
+#include "runner/solution/units.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -79,7 +79,8 @@ class FolderTest(InstalledCase):
     def test_from_keeps_subfolders_and_names_what_it_leaves(self):
         first = self.start("2A")
         mine = {"raft/util/quorum.hh": "int Quorum();\n", "raft/util/quorum.cxx": "int Quorum() { return 2; }\n",
-                "tests/raft/fixture.h": "// For my tests.\n"}
+                "tests/raft/fixture.h": "// For my tests.\n", "tests/top.play": "elect n0\n", "tests/raft/inner.play": "",
+                "raft/util/debug.h": '#include "../../common/table.def"\n', "common/table.def": "// Mine.\n"}
         write_files(first, mine | {"raft/notes.md": "Mine.\n"})
         said = self.raftlab(self.work, "start", "2A", "rescued", "--from", first)
         self.assertEqual({path: (self.work / "rescued" / path).read_text() for path in mine}, mine)

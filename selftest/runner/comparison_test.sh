@@ -8,10 +8,10 @@ tool=$1
 export RAFTLAB_ROOT=$2 RAFTLAB_LABS=kvserver RAFTLAB_BUILD
 RAFTLAB_BUILD=$(mktemp -d)
 trap 'rm -r "$RAFTLAB_BUILD"' EXIT
-mkdir -p "$RAFTLAB_BUILD/tests/CMakeFiles"
+mkdir -p "$RAFTLAB_BUILD/tests" "$RAFTLAB_BUILD/kvserver"
 ln -s "$3" "$RAFTLAB_BUILD/tests/kvserver_tests"
 ln -s "$3" "$RAFTLAB_BUILD/tests/kvserver_tests_covered"
-ln -s "$4" "$RAFTLAB_BUILD/tests/CMakeFiles/kvserver_covered.dir"
+ln -s "$4" "$RAFTLAB_BUILD/kvserver/covered"
 rm -f "$4"/faulty/kvserver/*.gcda
 
 fail() { echo "$1 The output was:"$'\n'"$output" >&2 && exit 1; }

@@ -47,7 +47,7 @@ says '1A: 100.0 of 100.0'
 says "$differs"
 RAFTLAB_GRADER_CHECK=never exits 0 "$tool" test 1A --seeds 1
 
-touch "$work/build/libkvserver.a"  # newer than the servers
+rm "$work/build/tests/kvserver_judge"
 exits 0 "$tool" test 1A --seeds 1
 says_first 'the programs for isolated servers are not built'
 

@@ -16,9 +16,10 @@ build_for_arm() {
   dpkg --add-architecture arm64
   apt-get -qq update
   apt-get -qq install --no-install-recommends g++-aarch64-linux-gnu cmake ninja-build pkgconf:arm64 \
-    nlohmann-json3-dev "${libraries[@]}" busybox-static:arm64 libbinutils:arm64 qemu-system-arm cpio
+    nlohmann-json3-dev "${libraries[@]}" busybox-static:arm64 libbinutils:arm64 qemu-system-arm qemu-user cpio
   PKG_CONFIG=aarch64-linux-gnu-pkgconf cmake --preset release -DCMAKE_SYSTEM_NAME=Linux \
-    -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++
+    -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ \
+    -DCMAKE_CROSSCOMPILING_EMULATOR=qemu-aarch64  # the build runs raftlab_solution
   cmake --build build/release --target {kvserver,raft}_{tests,judge,server} node_host remote_host_test
 }
 

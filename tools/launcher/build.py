@@ -14,7 +14,7 @@ from tools.launcher.updates import touch_changed_files
 
 _STEP = re.compile(r"\[\d+/\d+\] ")
 # Ninja checks the globs and the includes even if nothing has changed. A mismatch is no error: a source is new or gone.
-_NOISE = re.compile(r"\[\d+/\d+\] Re-checking (globbed|the includes)|-- GLOB mismatch!|ninja: (?!error: )")
+_NOISE = re.compile(r"\[\d+/\d+\] Re-checking (globbed|the includes|the solution)|-- GLOB mismatch!|ninja: (?!error: )")
 
 
 class BuildFailed(Fault):

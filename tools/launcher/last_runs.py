@@ -20,9 +20,9 @@ def digest_of_code(workspace: Workspace, lab: Manifest) -> str:
     for each in workspace.labs:
         if each.folder not in (lab.folder, *lab.builds_on):
             continue
-        folder = (workspace.work or workspace.root) / each.folder
-        for path in workspace.own_files(each).roles:
-            digest = zlib.crc32(os.fsencode(f"{each.folder}/{path}\n") + (folder / path).read_bytes(), digest)
+        for path in workspace.own_files(each):
+            text = ((workspace.work or workspace.root) / path).read_bytes()
+            digest = zlib.crc32(os.fsencode(f"{path}\n") + text, digest)
     return str(digest)
 
 

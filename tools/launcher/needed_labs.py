@@ -33,9 +33,8 @@ def labs_of_own_suite(workspace: Workspace, name: str) -> list[str]:
     if len(suite) < 3 and not suite.isalpha():  # a lab or a stage, which needs no search
         return []
     declaration = f"LAB_TEST({suite},".encode(errors="replace")
-    tests = (workspace.work or workspace.root) / "tests"
-    return [lab.folder for lab in workspace.labs
-            if any(declaration in path.read_bytes() for path in (tests / lab.folder).glob("*.cc") if path.is_file())]
+    tests = workspace.own_tests
+    return [lab.folder for lab in workspace.labs if any(declaration in path.read_bytes() for path in tests.sources(lab))]
 
 
 def tests_named(workspace: Workspace, line: CommandLine) -> list[str]:

@@ -11,11 +11,12 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from handout.files import plain_text
+from handout.own_tests import SCENARIO_SUFFIX
 from handout.problem import Problem
 from tools.launcher.command_line import CommandLine, parse
 from tools.launcher.workspace import Workspace
 
-SUFFIX = ".play"
+SUFFIX = SCENARIO_SUFFIX
 _SUITE = "Play"
 _MOST_BYTES = 256 << 10  # tests/play/script.h refuses a larger file
 # Links to the files that a command has named by their paths. So the replay command in a report finds its test.
@@ -28,11 +29,7 @@ def playable_labs(workspace: Workspace) -> list[str]:
 
 
 def own_files(workspace: Workspace) -> list[Path]:
-    return files_below((workspace.work or workspace.root) / "tests", playable_labs(workspace))
-
-
-def files_below(tests: Path, labs: Iterable[str]) -> list[Path]:
-    return [path for folder in (tests, *(tests / lab for lab in labs)) for path in _files_in(folder)]
+    return workspace.own_tests.scenarios(playable_labs(workspace))
 
 
 def shipped_files(workspace: Workspace) -> list[Path]:

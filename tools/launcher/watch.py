@@ -9,7 +9,6 @@ import sys
 import time
 from pathlib import Path
 
-from handout.files import CXX_SUFFIXES
 from handout.problem import FAILED, INTERRUPTED, USAGE
 from tools.launcher import scenarios
 from tools.launcher.call import Call
@@ -48,14 +47,14 @@ class Watch:
 
     def _read_dates(self) -> dict[Path, int]:
         dates = {}
+        tests = self._workspace.own_tests
         for lab in self._workspace.labs:
             with contextlib.suppress(OSError):  # an editor may replace a file meanwhile
-                code = [self._work / lab.folder / path for path in self._workspace.own_files(lab).roles]
-                tests = (self._work / "tests" / lab.folder).glob("[!.]*")
-                for path in [*code, *(test for test in tests if test.suffix in CXX_SUFFIXES)]:
-                    dates[path] = path.stat().st_mtime_ns
+                code = [self._work / path for path in self._workspace.own_files(lab)]
+                dates |= {path: path.stat().st_mtime_ns for path in code}
         with contextlib.suppress(OSError):
-            dates |= {path: path.stat().st_mtime_ns for path in scenarios.own_files(self._workspace)}
+            files = [*tests.all_files(), *scenarios.own_files(self._workspace)]
+            dates |= {path: path.stat().st_mtime_ns for path in files}
         return dates
 
     def _look(self) -> None:

@@ -21,9 +21,8 @@ from typing import NamedTuple, NoReturn
 
 from handout.files import MANIFEST
 from handout.manifest import Manifest
-from handout.own_files import OwnFiles
-from handout.problem import say
-from tools.launcher.build import BuildFailed, build_targets
+from handout.own_tests import OwnTests
+from tools.launcher.build import build_targets
 from tools.launcher.command_line import CommandLine
 from tools.launcher.processes import become
 from tools.launcher.table import AUDIENCES, LEARNER, STUDENT, Command
@@ -82,8 +81,12 @@ class Workspace(NamedTuple):
     def labs(self) -> list[Manifest]:
         return _labs_in(self.root)
 
-    def own_files(self, lab: Manifest) -> OwnFiles:
-        return lab.own_files((self.work or self.root) / lab.folder)
+    @property
+    def own_tests(self) -> OwnTests:
+        return OwnTests(self.work or self.root)
+
+    def own_files(self, lab: Manifest) -> list[str]:
+        return lab.own_files(self.work or self.root)
 
     def has(self, command: Command) -> bool:
         """A handout has only the parts of its stages, and a folder has only the labs that it has received."""
@@ -108,13 +111,7 @@ class Workspace(NamedTuple):
     def _build(self, targets: Sequence[str]) -> Path:
         if not targets:
             return self.root / "build" / self.preset
-        try:
-            return build_targets(self.root, self.preset, targets, self.kind is Kind.HANDOUT)
-        except BuildFailed:
-            # The linker may miss a function from one of these files.
-            for sentence in (sentence for lab in self.labs for sentence in self.own_files(lab).unused):
-                say(sentence)
-            raise
+        return build_targets(self.root, self.preset, targets, self.kind is Kind.HANDOUT)
 
 
 def open_tree(root: Path, preset: str = "") -> Workspace:

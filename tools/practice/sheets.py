@@ -119,8 +119,7 @@ def must_save(moment: Moment) -> list[str]:
 
 
 def _sources_in(folder: Path, lab: Lab) -> dict[str, str]:
-    return {f"{lab.folder}/{path}": (folder / lab.folder / path).read_text(encoding="utf-8", errors="replace")
-            for path in lab.own_files(folder / lab.folder).roles}
+    return {path: (folder / path).read_text(encoding="utf-8", errors="replace") for path in lab.own_files(folder)}
 
 
 def _handlers(moment: Moment, code: dict[str, str]) -> list[tuple[str, int, int]]:

@@ -9,16 +9,23 @@ target_link_libraries(command_line INTERFACE campaign CLI11::CLI11)
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
-list(APPEND commands grader_check.cc guide.cc isolation.cc last_runs.cc linking.cc sdk.cc steps.cc submit_trial.cc
-     system/namespace_filter.cc system/run_limited.cc system/sandbox.cc)
+list(APPEND commands assertion_check.cc grader_check.cc guide.cc isolation.cc last_runs.cc steps.cc submit_trial.cc
+     trial_runs.cc system/namespace_filter.cc system/run_limited.cc system/sandbox.cc)
+file(GLOB solution RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS solution/*.cc)
+list(APPEND solution linking.cc sdk.cc)
+list(REMOVE_ITEM solution solution/main.cc)
 file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
-list(REMOVE_ITEM sources ${commands} command_line.cc tool.cc subcommands.cc main.cc)
+list(REMOVE_ITEM sources ${commands} ${solution} command_line.cc tool.cc subcommands.cc main.cc)
 raftlab_library(campaign SOURCES ${sources}
   DEPS labgob_json absl::strings absl::str_format absl::status absl::statusor absl::time pugixml::pugixml ${CMAKE_DL_LIBS})
 target_include_directories(campaign PUBLIC ..)
 target_compile_definitions(campaign PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                            RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}" RAFTLAB_VERSION="${PROJECT_VERSION}")
-raftlab_library(runner SOURCES ${commands} DEPS campaign PkgConfig::SECCOMP)
+# The library solution builds a student's files. Each lab's build runs it as a program (cmake/solution.cmake).
+raftlab_library(solution SOURCES ${solution} DEPS campaign)
+raftlab_embed(solution solution/released_skeletons.txt)
+raftlab_program(raftlab_solution solution/main.cc solution)
+raftlab_library(runner SOURCES ${commands} DEPS solution PkgConfig::SECCOMP)
 # Each version of g++ needs its own gcov.
 string(REGEX MATCH "^[0-9]+" major "${CMAKE_CXX_COMPILER_VERSION}")
 find_program(RAFTLAB_GCOV NAMES gcov-${major} gcov)
@@ -31,8 +38,9 @@ set(raftlab_unwatched_options ${options} PARENT_SCOPE)
 list(APPEND options ${raftlab_race_options})
 set(raftlab_students_options ${options} PARENT_SCOPE)
 list(JOIN options " " options)
-target_compile_definitions(runner PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMPILER}"
-                                          RAFTLAB_COMPILER_OPTIONS="${options}")
+target_compile_definitions(solution PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMPILER}"
+                                            RAFTLAB_COMPILER_OPTIONS="${options}")
+target_compile_definitions(runner PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMPILER}")
 # The tool waits for others most of the time: its own speed is worth less than that of its compilation.
 target_compile_options(campaign PUBLIC ${raftlab_quick_to_compile} $<$<CONFIG:Release>:-g0>)
 

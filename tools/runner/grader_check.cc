@@ -39,20 +39,11 @@ bool HasSanitizer(const Site& site) {
 }
 
 // ./lab builds the programs for isolated servers. Somebody who starts the tool by hand may have built only
-// the test program. Old servers would then seem to differ, and their points would be shown.
-bool IsBuilt(const Site& site, const Lab& lab, const std::string& program) {
-  namespace fs = std::filesystem;
-  for (const std::string& path :
-       {site.JudgePath(program), site.ServersPath(program), site.NodeHostPath()}) {
-    if (!fs::exists(path)) return false;
-  }
-  std::vector<std::string> folders = lab.manifest.builds_on;
-  folders.push_back(lab.folder);
-  const fs::file_time_type linked = fs::last_write_time(site.ServersPath(program));
-  return std::ranges::none_of(folders, [&](const std::string& folder) {
-    const std::string archive = absl::StrCat(site.build, "/lib", folder, ".a");
-    return fs::exists(archive) && fs::last_write_time(archive) > linked;
-  });
+// the test program. The servers' library comes from the same step as that program's servers, so it is never old.
+bool IsBuilt(const Site& site, const std::string& program) {
+  const std::string paths[] = {site.JudgePath(program), site.ServersPath(program),
+                               site.NodeHostPath()};
+  return std::ranges::all_of(paths, [](const auto& path) { return std::filesystem::exists(path); });
 }
 
 bool AreSame(const Run& home, const Run& isolated) {
@@ -186,7 +177,7 @@ void GraderCheck::Repeat(HomeRun* failure) {
 absl::Status GraderCheck::Isolate(const std::string& program) {
   if (isolations_.contains(program)) return absl::OkStatus();
   if (HasSanitizer(site_)) return absl::UnavailableError("this build has a sanitizer.");
-  if (!IsBuilt(site_, LabOf(catalog_.labs, program), program))
+  if (!IsBuilt(site_, program))
     return absl::NotFoundError("the programs for isolated servers are not built.");
   // Without bubblewrap, the processes and their filter are still those of the grader.
   absl::StatusOr<Isolation> isolation =

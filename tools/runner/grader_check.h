@@ -24,8 +24,7 @@ namespace grading {
 class GraderCheck {
  public:
   // REQUIRES: the arguments outlive the check.
-  GraderCheck(const Site& site, const Catalog& catalog, const Campaign& campaign)
-      : site_(site), catalog_(catalog), campaign_(campaign) {}
+  GraderCheck(const Site& site, const Campaign& campaign) : site_(site), campaign_(campaign) {}
 
   // Call this for each run of the campaign.
   void Note(const Job& job, const tests::Answer& answer);
@@ -56,7 +55,6 @@ class GraderCheck {
   std::string CausesOf(const HomeRun& home, const Run& isolated) const;
 
   const Site& site_;
-  const Catalog& catalog_;
   const Campaign& campaign_;
   std::vector<HomeRun> runs_;
   std::map<std::string, Isolation> isolations_;  // by program

@@ -102,14 +102,26 @@ std::vector<std::string> Lab::SolutionPaths(const std::string& tree) const {
 }
 
 std::string ExceededLimit(const std::string& folder, int64_t files, int64_t bytes) {
+  const std::string owner = folder.empty() ? "outside of the labs' folders, it" : folder + "/";
   if (files > kMostSolutionFiles) {
-    return absl::StrCat(folder, "/ has ", files, " C++ files that are not given, and the limit is ",
+    return absl::StrCat(owner, " has ", files, " C++ files that are not given, and the limit is ",
                         kMostSolutionFiles);
   }
   if (bytes <= kMostSolutionBytes) return "";
-  return absl::StrCat(folder, "/ has ", (bytes + 1023) >> 10,
+  return absl::StrCat(owner, " has ", (bytes + 1023) >> 10,
                       " KiB of C++ files that are not given, and the limit is ",
                       kMostSolutionBytes >> 10, " KiB");
+}
+
+std::map<std::string, std::string> ReceivedSkeletons(const std::string& tree) {
+  // handout/files.py names this file.
+  const auto json = labgob::ParseJson(ReadTextFile(tree + "/handout/.skeletons.json").value_or(""));
+  std::map<std::string, std::string> skeletons;
+  if (!json.ok() || !json->is_object()) return skeletons;
+  for (const auto& [path, text] : json->items()) {
+    if (text.is_string()) skeletons[path] = text;
+  }
+  return skeletons;
 }
 
 std::string SkeletonFolder(const std::string& tree, const std::string& folder) {

@@ -7,6 +7,7 @@
 #define RAFTLAB_RUNNER_LABS_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,11 +59,15 @@ struct Lab {
 // The limits of a solution in one lab's folder.
 inline constexpr int64_t kMostSolutionFiles = 64;
 inline constexpr int64_t kMostSolutionBytes = 1 << 20;
-// Says which limit these files exceed: "raft/ has 70 C++ files, and ...". Empty if there is none.
+// Says which limit these files exceed: "raft/ has 70 C++ files, and ...". Empty if there is none. An empty
+// `folder` stands for the files outside of the labs' folders.
 std::string ExceededLimit(const std::string& folder, int64_t files, int64_t bytes);
 
 // The folder with the skeleton of a lab, in a tree of the staff.
 std::string SkeletonFolder(const std::string& tree, const std::string& folder);
+
+// The skeletons that a student's tree has received, by path. Empty in a tree of the staff.
+std::map<std::string, std::string> ReceivedSkeletons(const std::string& tree);
 
 // The names of the sources and headers in a folder, in order. A missing folder has none.
 std::vector<std::string> CxxFilesIn(const std::string& folder);

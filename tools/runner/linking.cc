@@ -21,6 +21,16 @@
 namespace grading {
 namespace {
 
+// A line of nm has a name, a letter for its type, and further fields. Any other line has the type '?'.
+std::pair<std::string, char> NameAndType(absl::string_view line) {
+  const size_t space = line.find(' ');
+  if (space == line.npos || space + 1 == line.size()) return {"", '?'};
+  const bool is_letter = space + 2 == line.size() || line[space + 2] == ' ';
+  return {std::string(line.substr(0, space)), is_letter ? line[space + 1] : '?'};
+}
+
+bool IsUnique(char type) { return absl::StrContains("ABDGRST", type); }
+
 // Does the symbol belong to the program that loads the servers, or to its libraries?
 bool IsOfTheHost(const std::string& symbol, const std::vector<std::string>& folders) {
   for (const std::string& folder : folders) {
@@ -56,12 +66,18 @@ class SourceChooser {
       return std::tuple(it.source.role, -std::ssize(it.symbols.unique));
     });
     LinkWaiting();
-    // All added sources are compiled together, so that rivals among them are noticed.
-    absl::Status status = missing_.empty() ? absl::OkStatus() : CompileAll(Role::kAdded);
-    // As in the build at home, a source in the lab's folder itself comes before one in a subfolder.
-    std::ranges::stable_sort(waiting_, {},
-                             [](const Compiled& it) { return IsInSubfolder(it.source.path); });
-    LinkWaiting();
+    // The sources in the lab's folder itself come first, because a subfolder may hold old copies, or the
+    // examples of a library. Those of each kind are compiled together, so that rivals are noticed.
+    absl::Status status;
+    for (const bool is_in_subfolder : {false, true}) {
+      if (missing_.empty()) break;
+      for (const LinkSource& source : sources_) {
+        const bool is_due =
+            source.role == Role::kAdded && IsInSubfolder(source.path) == is_in_subfolder;
+        if (is_due && status.ok()) status = Compile(source);
+      }
+      LinkWaiting();
+    }
     for (const Role role : {Role::kUntouched, Role::kStandIn}) {
       for (const LinkSource& source : sources_) {
         if (!status.ok() || missing_.empty() || source.role != role) continue;
@@ -170,14 +186,21 @@ class SourceChooser {
 Symbols ParseSymbols(const std::string& listing, const std::vector<std::string>& folders) {
   Symbols symbols;
   for (const absl::string_view line : absl::StrSplit(listing, '\n')) {
-    const std::vector<std::string> fields = absl::StrSplit(line, ' ');  // name, type, ...
-    if (fields.size() < 2 || fields[1].size() != 1) continue;
-    const char type = fields[1][0];
-    if (type == 'U' && !IsOfTheHost(fields[0], folders)) symbols.needed.insert(fields[0]);
-    if (absl::StrContains("ABDGRSTiVWu", type)) symbols.defined.insert(fields[0]);
-    if (absl::StrContains("ABDGRST", type)) symbols.unique.insert(fields[0]);
+    const auto [name, type] = NameAndType(line);
+    if (type == 'U' && !IsOfTheHost(name, folders)) symbols.needed.insert(name);
+    if (IsUnique(type) || absl::StrContains("iVWu", type)) symbols.defined.insert(name);
+    if (IsUnique(type)) symbols.unique.insert(name);
   }
   return symbols;
+}
+
+std::set<std::string> UniqueSymbolsOf(const std::string& listing) {
+  std::set<std::string> unique;
+  for (const absl::string_view line : absl::StrSplit(listing, '\n')) {
+    const auto [name, type] = NameAndType(line);
+    if (IsUnique(type)) unique.insert(name);
+  }
+  return unique;
 }
 
 std::optional<std::string> FindReplacedSymbol(const Symbols& symbols,
@@ -199,7 +222,7 @@ std::optional<std::string> FindUnloadableSymbol(const std::string& listing,
                                                 const std::string& node_host) {
   constexpr char kListOffered[] =
       R"({ echo "$0"; ldd "$0" | sed -n 's/.* => \(.*\) (.*/\1/p'; } | xargs -d '\n' nm -D --defined-only --format=posix)";
-  if (node_host.empty()) return std::nullopt;
+  if (node_host.empty() || listing.empty()) return std::nullopt;
   const auto output = OutputOf({"/bin/sh", "-c", kListOffered, node_host}, absl::Minutes(1));
   if (!output.ok()) return std::nullopt;  // then the first run tells
   std::set<absl::string_view> offered;
@@ -214,14 +237,19 @@ std::optional<std::string> FindUnloadableSymbol(const std::string& listing,
   return std::nullopt;
 }
 
-std::set<std::string> ParseDependencies(const std::string& rule) {
+std::vector<std::string> InputsInRule(const std::string& rule) {
   const std::string words = absl::StrReplaceAll(
       rule, {{"\\\n", "\n"}, {"\\ ", " "}, {" ", "\n"}, {"\\#", "#"}, {"$$", "$"}});
-  std::set<std::string> paths;
+  std::vector<std::string> paths;
   for (const absl::string_view word : absl::StrSplit(words, '\n', absl::SkipEmpty())) {
-    if (word.back() != ':')
-      paths.insert(std::filesystem::path(std::string(word)).lexically_normal());
+    if (word.back() != ':') paths.emplace_back(word);
   }
+  return paths;
+}
+
+std::set<std::string> ParseDependencies(const std::string& rule) {
+  std::set<std::string> paths;
+  for (const std::filesystem::path path : InputsInRule(rule)) paths.insert(path.lexically_normal());
   return paths;
 }
 

@@ -2,7 +2,7 @@
 //
 // Chooses the sources of a lab's servers by their symbols. A folder may hold more than the solution:
 // an old copy, an experiment, a test. So an added source is linked only if another one needs it, as
-// in a static library. The grader and `./lab submit` both choose in this way.
+// in a static library. Each build chooses in this way (solution/plan.h).
 
 #ifndef RAFTLAB_RUNNER_LINKING_H_
 #define RAFTLAB_RUNNER_LINKING_H_
@@ -28,6 +28,9 @@ struct Symbols {
 // Reads the output of `nm --format=posix`. The labs' `folders` are also their namespaces.
 Symbols ParseSymbols(const std::string& listing, const std::vector<std::string>& folders);
 
+// Symbols::unique of such a listing.
+std::set<std::string> UniqueSymbolsOf(const std::string& listing);
+
 // Returns a symbol that both the object and Raftlab define, such as sim::Now. The servers' library would
 // hide this, but the program of `./lab test` does not link. The program `node_host` has all of Raftlab's symbols.
 std::optional<std::string> FindReplacedSymbol(const Symbols& symbols, const std::string& node_host);
@@ -38,6 +41,8 @@ std::optional<std::string> FindUnloadableSymbol(const std::string& listing,
                                                 const std::string& node_host);
 
 // Reads the file of the compiler's option -MD, and returns the paths of all files that it has read.
+// The first function keeps each path as the compiler has spelled it, and the second one makes it normal.
+std::vector<std::string> InputsInRule(const std::string& rule);
 std::set<std::string> ParseDependencies(const std::string& rule);
 
 struct LinkSource {

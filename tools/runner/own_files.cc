@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "runner/system/plain_text.h"
 
@@ -15,20 +16,10 @@ namespace {
 
 constexpr size_t kLongestOwnPath = 200;  // bytes
 
-// The path goes into CMake's lists, into #include lines and into reports, without any quoting.
+// The path goes into #include lines and into reports, without any quoting.
 bool IsUsablePath(const std::string& path) {
   if (path.size() > kLongestOwnPath || PlainText(path) != path) return false;
   return path.find_first_of("\t\n;\"\\") == std::string::npos;
-}
-
-// `folders` lead from the lab's folder to a file.
-bool MayHoldOwnFiles(const std::vector<std::string>& folders, const std::string& lab) {
-  if (std::ssize(folders) > kDeepestSubfolder) return false;
-  for (const std::string& folder : folders) {
-    if (folder.starts_with('.') || IsBuildFolder(folder)) return false;
-  }
-  // For a source in raft/, a file raft/sim/sim.h would hide the framework's "sim/sim.h".
-  return !IsNameAmong(folders[0], {lab}) && !IsFrameworkFolder(folders[0]);
 }
 
 }  // namespace
@@ -64,20 +55,39 @@ bool IsBuildFolder(std::string_view name) {
   return names->contains(name) || name.starts_with("cmake-build-") || is_our_solution;
 }
 
+std::string WhyNotOwn(const std::string& path, const std::set<std::string>& paths,
+                      const std::string& lab, const std::vector<std::string>& given) {
+  if (!IsUsablePath(path))
+    return "a grader cannot take its name, so choose a shorter or plainer one";
+  std::vector<std::string> folders = absl::StrSplit(path, '/');
+  const std::string name = folders.back();
+  folders.pop_back();
+  if (folders.empty()) return "";
+  if (std::ssize(folders) > kDeepestSubfolder) {
+    return absl::StrCat("it lies in more than ", kDeepestSubfolder, " subfolders");
+  }
+  for (const std::string& folder : folders) {
+    if (folder.starts_with('.')) return "it lies in a hidden folder";
+    if (IsBuildFolder(folder)) return "it lies in the folder of a build or of a published solution";
+  }
+  // For a source in raft/, a file raft/sim/sim.h would hide the framework's "sim/sim.h".
+  if (IsNameAmong(folders[0], {lab}) || IsFrameworkFolder(folders[0])) {
+    return absl::StrCat("a subfolder ", folders[0], "/ may hide Raftlab's headers, so rename it");
+  }
+  if (IsSource(name) && paths.contains(name) && std::ranges::count(given, name) == 0) {
+    return absl::StrCat("it counts as an old copy of ", lab, "/", name,
+                        ", so rename it if you need it");
+  }
+  return "";
+}
+
 std::set<std::string> OwnFilesAmong(const std::set<std::string>& paths, const std::string& lab,
                                     const std::vector<std::string>& given) {
-  const auto is_own_at_top = [&](const std::string& name) {
-    return paths.contains(name) && std::ranges::count(given, name) == 0;
-  };
   const auto is_own = [&](const std::string& path) {
     if (!IsSource(path) && !IsHeader(path)) return false;
-    std::vector<std::string> folders = absl::StrSplit(path, '/');
-    const std::string name = folders.back();
-    folders.pop_back();
-    if (name.starts_with('.') || !IsUsablePath(path)) return false;
-    if (folders.empty()) return is_own_at_top(name);
-    const bool is_old_copy = IsSource(name) && is_own_at_top(name);
-    return !is_old_copy && MayHoldOwnFiles(folders, lab);
+    const bool is_hidden = path[path.rfind('/') + 1] == '.';  // npos + 1 is 0
+    if (is_hidden || std::ranges::count(given, path) > 0) return false;
+    return WhyNotOwn(path, paths, lab, given).empty();
   };
   std::set<std::string> own;
   std::ranges::copy_if(paths, std::inserter(own, own.end()), is_own);

@@ -1,10 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Which files of a lab's folder belong to the student's solution, as the grader sees it. The rule
-// needs only paths, so it serves a folder, an archive and a commit alike.
-//
-// At home, handout/own_files.py gives the same answer without a compiler. `./lab submit` compares the
-// two on its own zip.
+// The C++ files of a lab's folder, by their paths alone. The sources among them are those that a build may
+// compile. Which files it then reads is a question for the compiler (solution/plan.h).
 //
 // Internal: this header may change in any release.
 
@@ -45,6 +42,11 @@ inline constexpr int kDeepestSubfolder = 8;
 // "util/log.h" is. `lab` is the name of that folder, and `given` has the names of its given files.
 std::set<std::string> OwnFilesAmong(const std::set<std::string>& paths, const std::string& lab,
                                     const std::vector<std::string>& given);
+
+// Says why a C++ file that is neither given nor hidden is not among them: "it counts as an old copy of
+// raft/raft.cc, ...". Empty if it is among them.
+std::string WhyNotOwn(const std::string& path, const std::set<std::string>& paths,
+                      const std::string& lab, const std::vector<std::string>& given);
 
 }  // namespace grading
 

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -66,6 +67,8 @@ Sdk SdkOf(const std::vector<Lab>& labs, const Lab& lab, bool reference_below,
       }
     }
     if (!is_built) continue;
+    if (!is_reference)
+      sdk.labs.push_back({other.folder, other.EditedPaths(), other.manifest.given});
     const bool is_opaque =
         std::filesystem::exists(absl::StrCat(tree, "/", kOpaqueFolder, "/", other.folder));
     for (const std::string& file : other.manifest.optional) {
@@ -89,11 +92,19 @@ std::vector<std::string> GivenHeaders(const Sdk& sdk, const std::string& tree) {
 std::vector<std::string> GivenFiles(const Sdk& sdk, const std::string& tree) {
   std::vector<std::string> paths = GivenHeaders(sdk, tree);
   paths.insert(paths.end(), sdk.files.begin(), sdk.files.end());
+  const std::string checksums = ReadTextFile(absl::StrCat(tree, "/", kChecksums)).value_or("");
+  std::erase_if(paths, [&](const std::string& path) {
+    return !checksums.empty() && !absl::StrContains(checksums, absl::StrCat("  ", path, "\n"));
+  });
   return paths;
 }
 
 bool IsStudents(const Sdk& sdk, const std::string& path) {
   return IsIn(sdk.folders, path.substr(0, path.find('/')));
+}
+
+bool IsInReference(const Sdk& sdk, const std::string& path) {
+  return std::ranges::count(sdk.unseen, TopFolderOf(path), TopFolderOf) > 0;
 }
 
 std::vector<std::string> StudentsFiles(const std::vector<Lab>& labs, const Sdk& sdk) {
@@ -141,23 +152,24 @@ int FirstNeed(const Lab& lab, const std::string& path) {
 std::string CompilerPath() { return RAFTLAB_CXX_COMPILER; }
 std::string CompilerOptions() { return RAFTLAB_COMPILER_OPTIONS; }
 
-std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source) {
-  std::vector<std::string> options = {"-I.", "-include", kPrecompiled};
+std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source,
+                                        const std::string& top) {
+  const std::string prefix = top == "." ? "" : top + "/";
+  std::vector<std::string> options = {"-I" + top, "-include", prefix + kPrecompiled};
   std::vector<std::string> folders = sdk.folders;
   const std::string own = source.substr(0, source.find_first_of("/."));
   std::stable_partition(folders.begin(), folders.end(),
                         [&](const std::string& folder) { return folder == own; });
-  for (const std::string& folder : folders) options.push_back("-idirafter" + folder);
+  for (const std::string& folder : folders)
+    options.push_back(absl::StrCat("-idirafter", prefix, folder));
   return options;
 }
 
-std::vector<std::string> OptionsWithoutAsserts() {
-  return {"-include", "sim/without_asserts.h", "-Wfatal-errors"};
-}
+std::vector<std::string> OptionsWithoutAsserts() { return {"-include", "sim/without_asserts.h"}; }
 
-std::vector<std::string> LinkerOptions() {
-  return {"-shared", "-fno-use-linker-plugin", "-Wl,-z,noexecstack",
-          absl::StrCat("-Wl,--version-script=", kExports)};
+std::vector<std::string> LinkerOptions(const std::string& top) {
+  return {"-shared", "-fno-use-linker-plugin", "-Wl,-z,noexecstack", "-Xlinker",
+          absl::StrCat("--version-script=", top, "/", kExports)};
 }
 
 }  // namespace grading

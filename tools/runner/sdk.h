@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The files that a lab's servers are built from: the student's, and the given ones around them.
-// The grader and `./lab submit` both take this list from here. All paths are in the tree.
+// Each build takes this list from here. All paths are in the tree.
 
 #ifndef RAFTLAB_RUNNER_SDK_H_
 #define RAFTLAB_RUNNER_SDK_H_
@@ -10,12 +10,14 @@
 #include <vector>
 
 #include "runner/labs.h"
+#include "runner/solution/source_tree.h"
 
 namespace grading {
 
 // Students' own builds include this header before each file.
 inline constexpr char kPrecompiled[] = "cmake/precompiled.h";
 inline constexpr char kExports[] = "cmake/server_exports.txt";
+inline constexpr char kChecksums[] = "MANIFEST.sha256";  // of a handout's given files
 // For each lab below another one, a folder with the headers that hide its reference.
 inline constexpr char kOpaqueFolder[] = "grading/submissions/opaque";
 
@@ -29,6 +31,7 @@ struct Sdk {
   std::vector<std::string> replaceable;
   // The reference's files. They are compiled and removed before any student file is there.
   std::vector<std::string> unseen;
+  std::vector<LabFolder> labs;  // those of `folders`
 };
 
 // The servers of `lab` consist of its own files and of those of the labs that it builds on. The
@@ -38,11 +41,14 @@ Sdk SdkOf(const std::vector<Lab>& labs, const Lab& lab, bool reference_below,
           const std::string& tree);
 
 std::vector<std::string> GivenHeaders(const Sdk& sdk, const std::string& tree);
-// All given files.
+// All given files. In a handout, a header that the student has put beside them is none.
 std::vector<std::string> GivenFiles(const Sdk& sdk, const std::string& tree);
 
 // Is the file one of the student's in that lab?
 bool IsStudents(const Sdk& sdk, const std::string& path);
+
+// Would the student's file lie in a lab that is the reference's?
+bool IsInReference(const Sdk& sdk, const std::string& path);
 
 // The student's files that the manifests list, with those of later stages.
 std::vector<std::string> StudentsFiles(const std::vector<Lab>& labs, const Sdk& sdk);
@@ -61,13 +67,14 @@ int FirstNeed(const Lab& lab, const std::string& path);
 // The compiler of students' files, and its options for each file.
 std::string CompilerPath();
 std::string CompilerOptions();
-// The options with which a source finds its headers, in a copy of the tree. Its path begins with its
-// lab's folder. So `#include <log.h>` finds raft/log.h, unless the system has such a header.
-std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source);
-// For a second try after a source has not compiled; sim/without_asserts.h has the reason.
+// The options with which a source finds its headers, in a copy of the tree at `top`. Its path begins with
+// its lab's folder. So `#include <log.h>` finds raft/log.h, unless the system has such a header.
+std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source,
+                                        const std::string& top = ".");
+// For a solution that counts without its assertions; sim/without_asserts.h has the reason.
 std::vector<std::string> OptionsWithoutAsserts();
-// The options that link objects to the servers' library, in the same place.
-std::vector<std::string> LinkerOptions();
+// The options that link objects to the servers' library. `top` has the given files.
+std::vector<std::string> LinkerOptions(const std::string& top = ".");
 
 }  // namespace grading
 

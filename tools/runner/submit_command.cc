@@ -1,12 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// `./lab submit 2B` packs the files that a grader takes, after it has built them in a fresh copy.
-// It puts its own zip through the grader's rule for a student's files, and then tests the copy.
+// `./lab submit 2B` builds the student's files in a fresh copy, with the grader's options. It packs the files
+// that this build has read (solution/plan.h), and then tests the copy.
 
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
-#include <map>
 #include <set>
 
 #include "absl/status/status.h"
@@ -14,12 +13,14 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "runner/commands.h"
-#include "runner/linking.h"
-#include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
+#include "runner/solution/assertions.h"
+#include "runner/solution/local_compiler.h"
+#include "runner/solution/remarks.h"
 #include "runner/submit_trial.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -31,8 +32,6 @@ namespace grading {
 namespace {
 
 using Paths = std::vector<std::string>;
-
-constexpr char kChecksums[] = "MANIFEST.sha256";  // of a handout's given files
 
 // An error that the student can repair.
 absl::Status NotPacked(const std::string& why) {
@@ -47,17 +46,13 @@ absl::StatusOr<LimitedRun> RunIn(const std::string& folder, const Paths& command
 
 std::string TextOfFile(const std::string& path) { return ReadTextFile(path).value_or(""); }
 
-// In a handout, a grader has only those given files that the handout had, and has them unchanged.
-absl::Status KeepOriginals(const std::string& root, Paths* given) {
-  const std::string checksums = TextOfFile(absl::StrCat(root, "/", kChecksums));
-  if (checksums.empty()) return absl::OkStatus();
-  std::erase_if(*given, [&](const std::string& path) {
-    return !absl::StrContains(checksums, absl::StrCat("  ", path, "\n"));
-  });
+// A grader has the given files of a handout unchanged.
+absl::Status CheckOriginals(const std::string& root, const Paths& given) {
+  if (TextOfFile(absl::StrCat(root, "/", kChecksums)).empty()) return absl::OkStatus();
   const auto check = RunIn(root, {"LC_ALL=C", "sha256sum", "--check", "--quiet", kChecksums});
   if (!check.ok()) return check.status();
   Paths changed;
-  std::ranges::copy_if(*given, std::back_inserter(changed), [&](const std::string& path) {
+  std::ranges::copy_if(given, std::back_inserter(changed), [&](const std::string& path) {
     return absl::StrContains("\n" + check->output, absl::StrCat("\n", path, ": FAILED"));
   });
   if (changed.empty()) return absl::OkStatus();
@@ -65,184 +60,130 @@ absl::Status KeepOriginals(const std::string& root, Paths* given) {
                                 ". A grader uses the handout's version, so restore it first."));
 }
 
-absl::Status CopyFiles(const std::string& root, const Paths& paths, const std::string& copy) {
-  for (const std::string& path : std::set<std::string>(paths.begin(), paths.end())) {
-    absl::Status status = WriteNewFile(copy, path, TextOfFile(absl::StrCat(root, "/", path)));
-    if (!status.ok()) return status;
-  }
-  return absl::OkStatus();
+void PrintLines(const std::vector<std::string>& lines) {
+  for (const std::string& line : lines) Print(line + "\n");
 }
 
-// `paths` may have files of other labs, too.
-absl::Status CheckLimits(const Lab& lab, const Paths& paths, const std::string& root) {
-  int64_t files = 0;
-  int64_t bytes = 0;
-  for (const std::string& path : paths) {
-    if (!path.starts_with(lab.folder + "/")) continue;
-    ++files;
-    std::error_code error;
-    bytes += static_cast<int64_t>(std::filesystem::file_size(absl::StrCat(root, "/", path), error));
-    if (error) return NotPacked(absl::StrCat("cannot read ", path, ": ", error.message(), "."));
-    if (!IsNameAmong(path.substr(lab.folder.size() + 1), lab.manifest.given)) continue;
-    return NotPacked(path + " differs from a given file only by letter case, so rename it.");
-  }
-  const std::string exceeded = ExceededLimit(lab.folder, files, bytes);
-  return exceeded.empty() ? absl::OkStatus() : NotPacked(exceeded + ".");
-}
-
-// Asks handout/own_files.py, as the build at home does. Prints the C++ files that it leaves out.
-absl::StatusOr<Paths> FilesAtHome(const Lab& lab, const std::string& root) {
-  const auto run = RunIn(root, {"python3", "-BEm", "handout.own_files", lab.folder, lab.folder,
-                                absl::StrJoin(lab.manifest.given, ","), ""});
-  if (!run.ok()) return run.status();
-  if (!run->ok()) return absl::InternalError("handout/own_files.py has failed: " + run->output);
-  Paths paths;
-  for (const absl::string_view line : absl::StrSplit(run->output, '\n', absl::SkipEmpty())) {
-    const std::pair<std::string, std::string> row = absl::StrSplit(line, absl::MaxSplits(' ', 1));
-    if (row.first == "unused") {
-      Print(PlainText(row.second) + "\n");
-    } else {
-      paths.push_back(absl::StrCat(lab.folder, "/", row.second));
-    }
-  }
-  return paths;
-}
-
-// The student's files in the labs' folders. Those in subfolders count for the limits only if needed.
-absl::StatusOr<Paths> FindOwnFiles(const std::vector<Lab>& labs, const Sdk& sdk,
-                                   const std::string& root) {
-  Paths own;
-  for (const Lab& lab : labs) {
-    if (std::ranges::count(sdk.folders, lab.folder) == 0) continue;
-    absl::StatusOr<Paths> paths = FilesAtHome(lab, root);
-    if (!paths.ok()) return paths.status();
-    own.insert(own.end(), paths->begin(), paths->end());
-    std::erase_if(*paths, IsInSubfolder);
-    if (absl::Status status = CheckLimits(lab, *paths, root); !status.ok()) return status;
-  }
-  return own;
-}
-
-// Compiles sources in the fresh copy, each one alone.
-class CopyCompiler {
+// The given files and the student's files in an empty folder, as at the grader.
+class FreshCopy {
  public:
-  CopyCompiler(std::string copy, const Sdk& sdk, const Site& site)
-      : copy_(std::move(copy)), sdk_(sdk), node_host_(site.NodeHostPath()) {
+  FreshCopy(ScratchFolder folder, PlanInput input, const Site& site)
+      : folder_(std::move(folder)), tree_(folder_.path()), input_(std::move(input)), site_(site) {
+    input_.node_host = site.NodeHostPath();
+  }
+
+  absl::Status Fill(const Paths& given) {
+    absl::Status status;
+    for (const std::string& path : given) {
+      status.Update(WriteNewFile(top(), path, TextOfFile(absl::StrCat(site_.root, "/", path))));
+    }
+    for (const auto& [path, text] : input_.texts) status.Update(WriteNewFile(top(), path, text));
     // The installed package has precompiled the common headers, or else the student's own build.
-    std::string built = absl::StrCat(site.build, "/", kPrecompiled, ".gch");
+    std::string built = absl::StrCat(site_.build, "/", kPrecompiled, ".gch");
     std::error_code ignored;
     if (!std::filesystem::exists(built, ignored)) {
-      built = site.build + "/CMakeFiles/raftlab_precompiled.dir/cmake_pch.hxx.gch";
+      built = site_.build + "/CMakeFiles/solutions_precompiled.dir/cmake_pch.hxx.gch";
     }
-    std::filesystem::create_symlink(built, absl::StrCat(copy_, "/", kPrecompiled, ".gch"), ignored);
+    std::filesystem::create_symlink(built, absl::StrCat(top(), "/", kPrecompiled, ".gch"), ignored);
+    return status;
   }
 
-  absl::StatusOr<std::optional<Symbols>> Compile(const std::string& source) {
-    Paths command = absl::StrSplit(CompilerOptions(), ' ');
-    command.insert(command.begin(), CompilerPath());
-    std::ranges::copy(IncludeOptions(sdk_, source), std::back_inserter(command));
-    command.insert(command.end(), {"-MD", "-c", source, "-o", source + ".o"});
-    // LAB_STAFF begin
-    command.emplace_back("-DLAB_SOLUTION=1");
-    // LAB_STAFF end
-    auto build = RunIn(copy_, command);
-    if (!build.ok()) return build.status();
-    outputs_[source] = build->output.substr(0, 4000);
-    if (!build->ok()) {
-      std::ranges::copy(OptionsWithoutAsserts(), std::back_inserter(command));
-      build = RunIn(copy_, command);
-      if (!build.ok()) return build.status();
+  // Makes the file library(), and returns the paths of the files to pack.
+  absl::StatusOr<Paths> Build() {
+    ProgressBar bar(1);
+    LocalSettings settings = SettingsFor(library());
+    settings.on_step = [&bar](int /*done*/, int /*all*/, const std::string& sources) {
+      bar.ShowWork("compiling " + sources);
+    };
+    LocalCompiler compiler(std::move(settings), input_.texts, tree_);
+    const absl::StatusOr<Plan> plan = BuildSolution(input_, &compiler);
+    bar.Clear();
+    if (!plan.ok()) return plan.status();
+    const LocalBuild build = {input_, *plan, &compiler};
+    if (!plan->ok()) return NotPacked(WhyNot(build));
+    const auto missing = MissingAtGrader(build, tree_, top(), {});
+    if (!missing.ok()) return missing.status();
+    if (!missing->empty()) return NotPacked(absl::StrJoin(*missing, "\n"));
+    const absl::StatusOr<UnlinkedSources> unlinked = LookAtUnlinked(build);
+    if (!unlinked.ok()) return unlinked.status();
+    PrintLines(unlinked->remarks);
+    std::vector<Assertion> assertions = FindAssertions(input_.texts, plan->files);
+    if (plan->assertions == Assertions::kOn) {
+      assertions_ = std::move(assertions);
+    } else {
+      PrintLines({BuildWarning(plan->assertion_error, assertions)});
     }
-    if (!build->ok()) return std::nullopt;
-    read_[source] = ParseDependencies(TextOfFile(absl::StrCat(copy_, "/", source, ".d")));
-    const auto listing = RunIn(copy_, {"nm", "--format=posix", source + ".o"});
-    if (!listing.ok()) return listing.status();
-    return symbols_[source] = ParseSymbols(listing->output, sdk_.folders);
+    return FilesToPack(*plan, unlinked->usable);
   }
 
-  // Makes the file library().
-  absl::Status Link(const std::vector<LinkSource>& sources) {
-    Paths command = LinkerOptions();
-    command.insert(command.begin(), {CompilerPath(), "-o", library()});
-    for (const LinkSource& source : sources) {
-      if (const auto symbol = FindReplacedSymbol(symbols_[source.path], node_host_)) {
-        return NotPacked(
-            absl::StrCat("both Raftlab and ", source.path, " define ", Demangle(*symbol), "."));
-      }
-      command.push_back(source.path + ".o");
-    }
-    const auto linked = RunIn(copy_, command);
-    if (!linked.ok()) return linked.status();
-    if (!linked->ok())
-      return NotPacked("your files do not link in a fresh copy.\n" +
-                       linked->output.substr(0, 4000));
-    const auto listing = RunIn(copy_, {"nm", "-D", "--format=posix", library()});
-    if (!listing.ok()) return listing.status();
-    const auto symbol = FindUnloadableSymbol(listing->output, node_host_);
-    if (!symbol.has_value()) return absl::OkStatus();
-    return NotPacked(absl::StrCat("your code needs ", Demangle(*symbol),
-                                  ", which is in no library of a server."));
-  }
-  std::string library() const { return copy_ + "/libserver.so"; }
-
-  std::string Demangle(const std::string& symbol) const {
-    const auto run = RunIn(copy_, {"c++filt", "--", symbol});
-    return run.ok() && run->ok() ? run->output.substr(0, run->output.find('\n')) : symbol;
+  absl::StatusOr<TrialLibrary> BuildWithoutAssertions() {
+    if (assertions_.empty()) return TrialLibrary();
+    const std::string library = top() + "/without_assertions.so";
+    PlanInput input = input_;
+    input.assertions = Assertions::kOff;
+    LocalCompiler compiler(SettingsFor(library), input.texts, tree_);
+    const absl::StatusOr<Plan> plan = BuildSolution(input, &compiler);
+    if (!plan.ok()) return plan.status();
+    return TrialLibrary{plan->ok() ? library : "", assertions_};
   }
 
-  const std::string& OutputOf(const std::string& source) { return outputs_[source]; }
-  const std::set<std::string>& FilesReadBy(const std::string& source) { return read_[source]; }
+  const std::string& top() const { return folder_.path(); }
+  std::string library() const { return top() + "/libserver.so"; }
 
  private:
-  const std::string copy_;
-  const Sdk& sdk_;
-  const std::string node_host_;
-  std::map<std::string, Symbols> symbols_;
-  std::map<std::string, std::string> outputs_;
-  std::map<std::string, std::set<std::string>> read_;
-};
+  LocalSettings SettingsFor(const std::string& library) const {
+    LocalSettings settings = {.framework = top(), .link = {CompilerPath()}, .library = library};
+    std::ranges::copy(LinkerOptions(top()), std::back_inserter(settings.link));
+    for (const std::string& lab : input_.sdk.folders) {
+      ToolCommand command = absl::StrSplit(CompilerOptions(), ' ');
+      command.insert(command.begin(), CompilerPath());
+      std::ranges::copy(IncludeOptions(input_.sdk, lab, top()), std::back_inserter(command));
+      command.push_back(absl::StrCat("-ffile-prefix-map=", top(), "/="));
+      // LAB_STAFF begin
+      command.emplace_back("-DLAB_SOLUTION=1");
+      // LAB_STAFF end
+      // No file of a student has a part such as ".unit" in its path.
+      settings.labs[lab] = {.command = command, .folder = absl::StrCat(top(), "/", lab, ".units")};
+    }
+    return settings;
+  }
 
-// Builds the copy, and returns the files of `own` that are listed or needed.
-absl::StatusOr<Paths> BuildCopy(CopyCompiler* compiler, const Sdk& sdk, const Paths& listed,
-                                Paths own) {
-  using Role = LinkSource::Role;
-  std::vector<LinkSource> sources;
-  for (const std::string& path : sdk.sources) sources.push_back({path, Role::kGiven});
-  for (const std::string& path : own) {
-    const bool is_listed = std::ranges::count(listed, path) > 0;
-    if (IsSource(path)) sources.push_back({path, is_listed ? Role::kListed : Role::kAdded});
+  std::string WhyNot(const LocalBuild& build) const {
+    constexpr size_t kMostOutput = 4000;
+    std::string output = absl::StrReplaceAll(build.plan.failed.output, {{top() + "/", ""}});
+    output = "your files do not build in a fresh copy.\n" + output.substr(0, kMostOutput);
+    if (!build.plan.broken.empty() && build.plan.problems.size() == 1) return output;
+    return (build.plan.failed.output.empty() ? "" : output) + WhyNotBuilt(build);
   }
-  ProgressBar bar(static_cast<int>(sources.size()), "file");
-  int done = 0;
-  const auto linking = ChooseSources(sources, [&](const std::string& path) {
-    bar.Update(done++, std::nullopt, "compiling " + path);
-    return compiler->Compile(path);
-  });
-  bar.Clear();
-  if (!linking.ok()) return linking.status();
-  if (!linking->broken.empty() && (!linking->ok || linking->broken[0].role == Role::kListed)) {
-    return NotPacked("your files do not build in a fresh copy.\n" +
-                     compiler->OutputOf(linking->broken[0].path));
+
+  // A listed file stays although the build has not read it, because a grader's program may need the stubs
+  // of a later stage. Only a source that has lost against a rival must not come along.
+  Paths FilesToPack(const Plan& plan, const std::vector<Unit>& usable) const {
+    Paths packed;
+    Paths left;
+    for (const auto& [path, text] : input_.texts) {
+      const bool is_harmless = !IsSource(path) || std::ranges::count(usable, Unit{path}) > 0;
+      const bool is_kept =
+          plan.files.contains(path) || (!input_.added.contains(path) && is_harmless);
+      if (is_kept) {
+        packed.push_back(path);
+      } else if (IsSource(path)) {
+        left.push_back(PlainText(path));
+      }
+    }
+    if (!left.empty()) {
+      Print(absl::StrCat("Left out, because no other file needs them: ", absl::StrJoin(left, ", "),
+                         "\n"));
+    }
+    return packed;
   }
-  if (!linking->ok || std::ranges::any_of(linking->clashes, &Clash::is_doubtful)) {
-    const auto demangle = [&](const std::string& symbol) { return compiler->Demangle(symbol); };
-    return NotPacked(WhyNotLinked(*linking, demangle) + ".");
-  }
-  if (absl::Status status = compiler->Link(linking->linked); !status.ok()) return status;
-  std::set<std::string> used(listed.begin(), listed.end());
-  for (const LinkSource& source : linking->linked) {
-    used.insert(compiler->FilesReadBy(source.path).begin(),
-                compiler->FilesReadBy(source.path).end());
-  }
-  const auto unused = std::stable_partition(
-      own.begin(), own.end(), [&](const std::string& path) { return used.contains(path); });
-  if (unused != own.end()) {
-    Print(absl::StrCat("Left out, because no other file needs them: ",
-                       absl::StrJoin(unused, own.end(), ", "), "\n"));
-  }
-  own.erase(unused, own.end());
-  return own;
-}
+
+  const ScratchFolder folder_;
+  const DiskTree tree_;
+  PlanInput input_;
+  const Site& site_;
+  std::vector<Assertion> assertions_;  // that the library evaluates
+};
 
 // Runs a tool of `cmake -E`. Its libarchive converts the names of files from the locale's encoding.
 absl::Status RunTar(const std::string& folder, const Paths& arguments) {
@@ -253,40 +194,51 @@ absl::Status RunTar(const std::string& folder, const Paths& arguments) {
   return run->ok() ? absl::OkStatus() : absl::InternalError("cmake -E tar: " + run->output);
 }
 
-// Unpacks the zip, and takes its files as the grader takes those of a lab that is in place.
-absl::Status CheckIntake(const std::string& zip, const std::vector<Lab>& labs,
-                         const Paths& packed) {
+// On a disk that ignores letter case, a platform would unpack such a file over the given one.
+absl::Status CheckLetterCase(const Paths& packed, const Paths& given) {
+  for (const std::string& path : packed) {
+    if (!IsNameAmong(path, given)) continue;
+    return NotPacked(PlainText(path) +
+                     " differs from a given file only by letter case, so rename it.");
+  }
+  return absl::OkStatus();
+}
+
+// Unpacks the zip again, because the format may change a name.
+absl::Status CheckZip(const std::string& zip, const std::string& copy, const Paths& packed) {
   const auto unpacked = ScratchFolder::Make();
   if (!unpacked.ok()) return unpacked.status();
   if (absl::Status status = RunTar(unpacked->path(), {"xf", zip}); !status.ok()) return status;
-  std::set<std::string> lost(packed.begin(), packed.end());
-  for (const Lab& lab : labs) {
-    const Paths taken = lab.SolutionPaths(unpacked->path());
-    if (absl::Status status = CheckLimits(lab, taken, unpacked->path()); !status.ok())
-      return status;
-    for (const std::string& path : taken) lost.erase(path);
+  for (const std::string& path : packed) {
+    if (ReadTextFile(absl::StrCat(unpacked->path(), "/", path)) ==
+        ReadTextFile(absl::StrCat(copy, "/", path)))
+      continue;
+    return NotPacked(absl::StrCat("a grader would not find ", PlainText(path),
+                                  " in the zip, so choose a plainer name."));
   }
-  if (lost.empty()) return absl::OkStatus();
-  return NotPacked(absl::StrCat("a grader would not take ", PlainText(absl::StrJoin(lost, ", ")),
-                                " from the zip, so choose a plainer name."));
+  return absl::OkStatus();
 }
 
-absl::Status PackCopy(const std::string& copy, const std::vector<Lab>& labs, const Paths& own,
-                      OutputFile* archive) {
-  const std::string zip = copy + "/packed.zip";
-  Paths arguments = {"cf", zip, "--format=zip"};
-  arguments.insert(arguments.end(), own.begin(), own.end());
+absl::Status Pack(const std::string& copy, const Paths& files, OutputFile* archive) {
+  const std::string zip = copy + "/packed.units.zip";
+  Paths arguments = {"cf", zip, "--format=zip", "--"};
+  arguments.insert(arguments.end(), files.begin(), files.end());
   absl::Status status = RunTar(copy, arguments);
-  if (status.ok()) status = CheckIntake(zip, labs, own);
+  if (status.ok()) status = CheckZip(zip, copy, files);
   return status.ok() ? archive->Write(TextOfFile(zip)) : status;
 }
 
 // The archive is written already, so a problem here is no error of the command.
-void PrintTrial(const Stage& stage, const std::string& library, const Site& site) {
+void PrintTrial(const Stage& stage, FreshCopy* copy, const Site& site) {
   // Another preset may put the service on another Raft than that of the copy.
   const bool is_usual = site.build.ends_with("/release");
+  const auto without_assertions = [&]() -> absl::StatusOr<TrialLibrary> {
+    if (!is_usual) return TrialLibrary();
+    return copy->BuildWithoutAssertions();
+  };
   const absl::StatusOr<std::string> text =
-      TryBothWays(stage.name, is_usual ? library : site.ServersPath(stage.program), site);
+      TryBothWays(stage.name, is_usual ? copy->library() : site.ServersPath(stage.program),
+                  without_assertions, site);
   if (InterruptSignal() != 0) return;
   Print(text.ok() ? *text : absl::StrCat("No test has run: ", text.status().message(), "\n"));
 }
@@ -306,22 +258,26 @@ absl::Status Submit(const std::string& stage, const std::string& out, bool runs_
   auto archive = OutputFile::Open("--out", out);
   if (!archive.ok()) return archive.status();
   const Sdk sdk = SdkOf(*labs, LabOf(*labs, found->program), /*reference_below=*/false, site.root);
-  const absl::StatusOr<Paths> own = FindOwnFiles(*labs, sdk, site.root);
-  if (!own.ok()) return own.status();
-  Paths files = GivenFiles(sdk, site.root);
-  absl::Status status = KeepOriginals(site.root, &files);
+  const Paths given = GivenFiles(sdk, site.root);
+  if (absl::Status status = CheckOriginals(site.root, given); !status.ok()) return status;
+  // The view of a student's folder has a link to that folder (tools/install/folder/view.py).
+  DiskTree tree(site.IsFolder() ? site.root + "/.folder" : site.root);
+  absl::StatusOr<PlanInput> input = ReadPlanInput(&tree, sdk, site.root);
+  if (!input.ok()) return input.status();
+  PrintLines(UncompiledSources(&tree, *input));
+  auto folder = ScratchFolder::Make();
+  if (!folder.ok()) return folder.status();
+  Print("Building your files in a fresh copy.\n");
+  FreshCopy copy(*std::move(folder), *std::move(input), site);
+  if (absl::Status status = copy.Fill(given); !status.ok()) return status;
+  const absl::StatusOr<Paths> files = copy.Build();
+  if (!files.ok()) return files.status();
+  absl::Status status = CheckLetterCase(*files, given);
+  if (status.ok()) status = Pack(copy.top(), *files, &*archive);
   if (!status.ok()) return status;
-  files.insert(files.end(), own->begin(), own->end());
-  const auto copy = ScratchFolder::Make();
-  if (!copy.ok()) return copy.status();
-  Print(absl::StrCat("Building a fresh copy with ", absl::StrJoin(*own, ", "), "\n"));
-  if (status = CopyFiles(site.root, files, copy->path()); !status.ok()) return status;
-  CopyCompiler compiler(copy->path(), sdk, site);
-  const absl::StatusOr<Paths> needed = BuildCopy(&compiler, sdk, StudentsFiles(*labs, sdk), *own);
-  if (!needed.ok()) return needed.status();
-  if (status = PackCopy(copy->path(), *labs, *needed, &*archive); !status.ok()) return status;
+  Print(absl::StrCat("Packed ", PlainText(absl::StrJoin(*files, ", ")), "\n"));
   Print(absl::StrCat("They build. Hand in ", out, runs_tests ? ".\n" : ". No test has run.\n"));
-  if (runs_tests) PrintTrial(*found, compiler.library(), site);
+  if (runs_tests) PrintTrial(*found, &copy, site);
   return absl::OkStatus();
 }
 

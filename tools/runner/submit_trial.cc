@@ -3,7 +3,6 @@
 #include "runner/submit_trial.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 #include <vector>
 
@@ -16,6 +15,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/trial_runs.h"
 
 namespace grading {
 namespace {
@@ -25,24 +25,13 @@ struct Trial {
   std::vector<TestResult> results;
 };
 
-absl::StatusOr<Trial> ScoreOf(const Campaign& campaign, const Catalog& catalog, const Site& site) {
-  std::vector<TestResult> results;
-  results.reserve(campaign.tests.size());
-  for (const Test& test : campaign.tests) results.push_back({.test = test});
-  ProgressBar bar(static_cast<int>(results.size()));
-  int done = 0;
-  const auto keep = [&](Run run) {
-    bar.Update(++done, std::nullopt, run.test);
-    const auto result =
-        std::ranges::find(results, run.test, [](const TestResult& it) { return it.test.name; });
-    result->runs.push_back(std::move(run));
-  };
-  const absl::Status status = RunPools(campaign, site, keep, [] {});
-  bar.Clear();
-  if (!status.ok()) return status;
-  return Trial{
-      MakeScoreSheet(catalog.stages, catalog.tests, results, campaign.countings).stages.at(0),
-      results};
+absl::StatusOr<Trial> ScoreOf(const Campaign& campaign, const Catalog& catalog, const Site& site,
+                              const std::string& library = "") {
+  const absl::StatusOr<std::vector<TestResult>> results = RunTrial(campaign, site, library);
+  if (!results.ok()) return results.status();
+  const ScoreSheet sheet =
+      MakeScoreSheet(catalog.stages, catalog.tests, *results, campaign.countings);
+  return Trial{sheet.stages.at(0), *results};
 }
 
 // The report of the first run that has failed in another way than in `other`, or "".
@@ -77,7 +66,7 @@ std::string Comparison(const Trial& own, const Trial& graded) {
 }  // namespace
 
 absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::string& library,
-                                        const Site& site) {
+                                        MakeTrialLibrary without_assertions, const Site& site) {
   const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
   if (!catalog.ok()) return catalog.status();
   absl::StatusOr<Campaign> campaign = MakeCampaign("test", {}, "1");
@@ -92,12 +81,21 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
 
   const FoundSandbox found = FindSandbox();
   if (!found.warning.empty()) Complain(absl::UnavailableError(found.warning));
-  const absl::StatusOr<Isolation> isolation = Isolation::Make(site, found.sandbox, library);
-  if (!isolation.ok()) return isolation.status();
-  const std::string& program = campaign->tests.front().program;
-  campaign->launches[program] = JudgeOf(site, program, *isolation);
-  const absl::StatusOr<Trial> graded = ScoreOf(*campaign, *catalog, site);
+  const absl::StatusOr<Trial> graded = ScoreOf(*campaign, *catalog, site, library);
   if (!graded.ok()) return graded.status();
+  if (FirstFailures(graded->results).empty()) return Comparison(*own, *graded);
+
+  // As the grader does (grading/stage_runs.cc).
+  const absl::StatusOr<TrialLibrary> second = without_assertions();
+  if (!second.ok()) return second.status();
+  if (second->path.empty()) return Comparison(*own, *graded);
+  const absl::StatusOr<Trial> without = ScoreOf(*campaign, *catalog, site, second->path);
+  if (!without.ok()) return without.status();
+  if (without->score.points >= graded->score.points + kSmallestGain) {
+    return absl::StrFormat("%s\nWith seed 1, they earn %.1f points in the grader's way.\n",
+                           RunWarning(FirstFailures(graded->results), second->assertions),
+                           ShownPoints(without->score));
+  }
   return Comparison(*own, *graded);
 }
 

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "absl/strings/str_cat.h"
+#include "runner/assertion_check.h"
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
 #include "runner/coverage/coverage.h"
@@ -22,8 +23,10 @@
 #include "runner/results/report_text.h"
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
+#include "runner/solution/home_build.h"
 #include "runner/steps.h"
 #include "runner/system/process.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
@@ -113,11 +116,11 @@ void Remember(const Site& site, const Campaign& campaign, const Results& results
 
 enum class CheckTime { kNever, kBeforeResults, kAfterResults };
 
-// `./lab watch` sets the variable, because its results must not wait for the check.
-CheckTime TimeOfGraderCheck(const CampaignOptions& options) {
+// `./lab watch` sets the variable, because its results must not wait for the checks.
+CheckTime TimeOfChecks(const CampaignOptions& options) {
   const char* const variable = std::getenv("RAFTLAB_GRADER_CHECK");
   const std::string_view wish = variable != nullptr ? variable : "";
-  if (options.isolated || options.coverage || wish == "never") return CheckTime::kNever;
+  if (options.coverage || wish == "never") return CheckTime::kNever;
   return wish == "after" ? CheckTime::kAfterResults : CheckTime::kBeforeResults;
 }
 
@@ -134,8 +137,26 @@ const Run* ReportedRun(const Results& results, const ScoreSheet& sheet,
   return IsReportedEarly(*chosen, early) ? early : chosen;
 }
 
+// Such as a file that would not reach the grader. Labs on one Raft have the same remarks about it.
+void PrintRemarksOfBuild(const Campaign& campaign, const Site& site) {
+  constexpr size_t kMostRemarks = 6;
+  std::vector<std::string> remarks;
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    for (std::string& remark : RemarksAtHome({.build = site.build, .lab = FolderOf(program)})) {
+      if (std::ranges::count(remarks, remark) == 0) remarks.push_back(std::move(remark));
+    }
+  }
+  for (size_t i = 0; i < std::min(remarks.size(), kMostRemarks); ++i) {
+    Print(sim::Wrapped("warning: " + remarks[i], ""));
+  }
+  if (remarks.size() > kMostRemarks) {
+    Print(absl::StrCat("`./lab submit` shows ", remarks.size() - kMostRemarks,
+                       " more about your files.\n"));
+  }
+}
+
 // Returns the exit code, or nothing if the grader gets other results.
-std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site) {
+std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site, bool is_repeat) {
   absl::StatusOr<Campaign> campaign = MakeCampaign("test", options, kDefaultSeeds);
   if (!campaign.ok()) return Complain(campaign.status());
   const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
@@ -144,6 +165,7 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   if (!tests.ok()) return Complain(tests.status());
   campaign->tests = *tests;
   campaign->Follow(catalog->course);
+  if (!is_repeat) PrintRemarksOfBuild(*campaign, site);
   std::map<std::string, Isolation> isolations;
   if (options.isolated) {
     auto made = IsolateOwnServers(site, ProgramsOf(campaign->tests));
@@ -192,28 +214,35 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   const auto sheet_of = [&](const Results& results) {
     return OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings);
   };
-  GraderCheck check(site, *catalog, *campaign);
-  const CheckTime check_time = TimeOfGraderCheck(options);
+  GraderCheck check(site, *campaign);
+  const CheckTime check_time = TimeOfChecks(options);
+  const bool checks_grader = check_time != CheckTime::kNever && !options.isolated;
+  bool has_dropped_assertions = false;
+  const auto check_results = [&](const Results& results, const Run* reported) {
+    if (checks_grader) check.Check(reported);
+    if (!check.differs()) has_dropped_assertions = DropCostlyAssertions(*campaign, results, site);
+  };
+  const auto must_repeat = [&] { return check.differs() || has_dropped_assertions; };
   FloodWatch flood(*costs);
   // A script that reads the files expects a result for each test.
   if (campaign->stops_hopeless_tests && !writes_reports)
     campaign->go_on = [&flood] { return !flood.has_flood(); };
   campaign->on_answer = [&](const Job& job, const tests::Answer& answer) {
     if (campaign->go_on) flood.Note(answer.run);
-    if (check_time != CheckTime::kNever) check.Note(job, answer);
+    if (checks_grader) check.Note(job, answer);
   };
   if (check_time == CheckTime::kBeforeResults) {
     campaign->may_print = [&](const Results* results) {
-      if (results == nullptr) {
+      if (results != nullptr) {
+        check_results(*results, ReportedRun(*results, sheet_of(*results), missing, early.get()));
+      } else if (checks_grader) {
         check.CheckEarly();
-      } else {
-        check.Check(ReportedRun(*results, sheet_of(*results), missing, early.get()));
       }
-      return !check.differs();
+      return !must_repeat();
     };
   }
   const Results results = RunCampaign(*campaign, site);
-  if (check.differs()) return std::nullopt;
+  if (must_repeat()) return std::nullopt;
 
   const ScoreSheet sheet = sheet_of(results);
   const Run* const shown = ReportedRun(results, sheet, missing, early.get());
@@ -239,8 +268,8 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   const std::vector<Stage> whole = WholeStages(*catalog, *campaign, results);
   Print(is_unfinished ? StepText(*missing) : NextCommandText(site, whole, results));
   Remember(site, *campaign, results, shown, sheet, whole, digests);
-  if (check_time == CheckTime::kAfterResults) check.Check(shown);
-  if (check.differs()) return std::nullopt;
+  if (check_time == CheckTime::kAfterResults) check_results(results, shown);
+  if (must_repeat()) return std::nullopt;
   NameSuspect(results, site);
   const absl::Status written = files->Write(results, catalog->stages, nullptr);
   if (!written.ok()) return Complain(written);
@@ -255,10 +284,15 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
 }  // namespace
 
 int TestCommand(const CampaignOptions& options, const Site& site) {
-  if (const std::optional<int> code = RunAndReport(options, site)) return *code;
+  // The grader's way may differ, and then the assertions may still cost points.
+  constexpr int kMostRepeats = 2;
+  std::optional<int> code = RunAndReport(options, site, /*is_repeat=*/false);
   CampaignOptions as_grader = options;
   as_grader.isolated = true;
-  return RunAndReport(as_grader, site).value_or(kFault);
+  for (int repeat = 0; !code.has_value() && repeat < kMostRepeats; ++repeat) {
+    code = RunAndReport(as_grader, site, /*is_repeat=*/true);
+  }
+  return code.value_or(kFault);
 }
 
 }  // namespace grading

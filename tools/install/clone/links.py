@@ -12,8 +12,8 @@ from handout.problem import Fault
 from tools.launcher.call import Call
 from tools.launcher.locks import hold
 
-_PROGRAMS = ("runner/raftlab", "runner/linearize_command", "serve/raftlab_serve", "wordcount/raftlab_wordcount",
-             "tests/node_host")
+_PROGRAMS = ("runner/raftlab", "runner/raftlab_solution", "runner/linearize_command", "serve/raftlab_serve",
+             "wordcount/raftlab_wordcount", "tests/node_host")
 _ARCHIVES = ("package/lib*_archive.a", "package/lib*_public_tests.a", "tests/lib*_test_support.a",
              "tests/libtest_oracles.a", "sim/libsim_isolation.a")
 
@@ -40,7 +40,7 @@ def _install_library(build: Path, prefix: Path, programs: Path) -> None:
     command = ["cmake", "--install", str(build), "--prefix", str(prefix), "--component", "raftlab_library"]
     if subprocess.run(command, stdout=subprocess.DEVNULL, check=False).returncode != 0:
         raise Fault(f"cannot install the library into {prefix}; see the message above.")
-    # The ready objects come with the reference, so a folder compiles the given files itself.
+    # A clone builds no ready objects, so a folder compiles the given files itself.
     lines = read_text(build / "package/package.cmake").splitlines(keepends=True)
     facts = "".join(line for line in lines if "_ready " not in line)
     # With a new date, CMake would configure each folder again.

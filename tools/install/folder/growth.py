@@ -18,6 +18,7 @@ from handout.cut import skeleton_of
 from handout.files import MANIFEST, Files, read_text, sums_in, write_files
 from handout.labs import ROOT, Lab, lab_of, labs_until, load_labs, stages_of
 from handout.own_files import files_below
+from handout.own_tests import OwnTests
 from handout.pieces import digests_of
 from handout.problem import Problem, say
 from handout.update import RECEIPT, Plan, Receipt, merge_skeletons
@@ -172,27 +173,26 @@ def take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
               if each.folder not in record.labs and not (is_checkout and each == lab)]
     files: Files = {}
     for each in wanted:
-        place = earlier / each.folder
-        if earlier.resolve().name == each.folder and not place.is_dir():
-            place = earlier
-        own = each.own_files(place).roles
-        found = {f"{each.folder}/{path}": read_text(place / path) for path in own}
+        is_the_lab = earlier.resolve().name == each.folder and not (earlier / each.folder).is_dir()
+        top = earlier.resolve().parent if is_the_lab else earlier
+        found = {path: read_text(top / path) for path in each.own_files(top)}
         if found:
             _note_received(earlier, each, found, record)
             files |= found | _own_tests_in(earlier, each)
-            _name_the_rest(place, [*own, *each.given, "lab.json"])
+            own = [path.removeprefix(f"{each.folder}/") for path in found]
+            _name_the_rest(top / each.folder, [*own, *each.given, "lab.json"])
     if not files:
         say(f"--from {earlier} has no code that {stage} needs, so nothing was copied.")
     return files
 
 
 def _own_tests_in(earlier: Path, lab: Lab) -> Files:
-    """In a student's folder, all of tests/LAB/ is the student's. In a handout, the files outside its manifest are."""
+    """Returns the student's files in tests/, except those in the folders of other labs."""
     if not (earlier / RECORD).exists() and not (earlier / MANIFEST).exists():
         return {}
-    given = sums_in(read_text(earlier / MANIFEST)) if (earlier / MANIFEST).exists() else {}
-    paths = [f"tests/{lab.folder}/{path}" for path in files_below(earlier / "tests" / lab.folder)]
-    return {path: read_text(earlier / path) for path in paths if path not in given}
+    others = [earlier / "tests" / other.folder for other in load_labs() if other.folder != lab.folder]
+    return {str(path.relative_to(earlier)): read_text(path) for path in OwnTests(earlier).all_files()
+            if not any(map(path.is_relative_to, others))}
 
 
 def _name_the_rest(place: Path, copied: list[str]) -> None:

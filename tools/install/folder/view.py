@@ -16,9 +16,11 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from tools.install.folder.record import CLONE, Record
-from handout.files import CXX_SUFFIXES, MANIFEST, SHARED_MODULES, SOURCE_SUFFIXES, plain_text, read_text, write_files
+from handout.files import (CXX_SUFFIXES, MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, read_text,
+                           write_files)
 from handout.labs import ROOT, Lab, lab_of, load_labs
-from handout.own_files import Role, is_test
+from handout.own_files import code_in
+from handout.own_tests import OwnTests
 from handout.problem import Problem, say
 
 HERE = ROOT / "tools/install/folder"
@@ -62,10 +64,6 @@ def refresh(view: Path, folder: Path, record: Record) -> None:
             _link(folder / name, target)
 
 
-def own_tests(folder: Path, lab: Lab) -> list[Path]:
-    return [*filter(_is_test, _files_in(folder / "tests" / lab.folder)), *_own_paths(folder, lab, Role.TEST)]
-
-
 def user_cache() -> Path:
     return Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "raftlab")
 
@@ -76,7 +74,7 @@ def warn_of_unused_files(folder: Path, record: Record) -> None:
         for path in _files_in(folder / lab.folder):
             if path.name in lab.given and not _is_given_text(path, lab):
                 say(f"{lab.folder}/{path.name} has no effect: it is a given file, and Raftlab uses its own version.")
-    for path in filter(_is_test, _files_in(folder / "tests") + _files_in(folder)):
+    for path in OwnTests(folder).misplaced():
         say(f"{path.relative_to(folder)} has no effect: move it into tests/{lab_of(record.stage, labs).folder}/.")
 
 
@@ -121,7 +119,7 @@ def _forget_other_installation(view: Path) -> None:
 def _framework(folder: Path, record: Record, labs: list[Lab]) -> Entries:
     apart = {"handout", "lab", "VERSION", *(lab.folder for lab in labs)}
     entries: Entries = {path.name: path for path in ROOT.glob("[!.]*") if path.name not in apart}
-    entries |= {path: ROOT / path for path in SHARED_MODULES}
+    entries |= {path: ROOT / path for path in [*SHARED_MODULES, RECEIVED_SKELETONS]}
     entries |= {"CMakeLists.txt": HERE / "CMakeLists.txt",
                 "build/raftlab": CLONE / "tools/install/clone/raftlab" if CLONE else ROOT / "lab",
                 "handout/practice": ROOT / "handout/practice",
@@ -143,10 +141,6 @@ def _entries_of(lab: Lab, folder: Path, record: Record) -> Entries:
                       f"{lab.folder}/program.cc": read_text(HERE / f"programs/{stage}.cc")}
 
 
-def _own_paths(tree: Path, lab: Lab, *roles: Role) -> list[Path]:
-    return [tree / lab.folder / path for path in lab.own_files(tree / lab.folder).paths(*roles)]
-
-
 def _sources_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]) -> str:
     """CMakeLists.txt explains the variables."""
     if re.search(r'[][;"\\$#|:\n]', str(folder)):  # CMake or ninja cannot take these characters in a path
@@ -155,12 +149,7 @@ def _sources_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]
     values: dict[str, Sequence[str | Path]] = {
         "share": [ROOT], "folder": [folder], "labs": [lab.folder for lab in labs if lab.folder in record.labs],
         "published": published}
-    for lab in labs:
-        is_received = lab.folder in record.labs
-        values[f"{lab.folder}_sources"] = _own_paths(folder, lab, Role.SOURCE) if is_received else []
-        values[f"{lab.folder}_optional_sources"] = _own_paths(folder, lab, Role.OPTIONAL) if is_received else []
-        values[f"{lab.folder}_published"] = [path for tree in published for path in _own_paths(tree, lab, Role.SOURCE)]
-        values[f"{lab.folder}_own_tests"] = own_tests(folder, lab)
+    values |= {f"{lab.folder}_own_tests": OwnTests(folder).sources(lab) for lab in labs}
     return "".join(f"set({name}{''.join(f' [=[{word}]=]' for word in words)})\n" for name, words in values.items())
 
 
@@ -172,15 +161,16 @@ def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
                        f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
                        "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
         for lab in labs if lab.folder in record.labs
-        for path in _own_paths(folder, lab, Role.SOURCE, Role.OPTIONAL) + own_tests(folder, lab)], indent=1) + "\n"
+        for path in _sources_of(folder, lab)], indent=1) + "\n"
+
+
+def _sources_of(folder: Path, lab: Lab) -> list[Path]:
+    code = [folder / lab.folder / path for path in code_in(folder / lab.folder, lab.given)]
+    return sorted({*(path for path in code if path.suffix in SOURCE_SUFFIXES), *OwnTests(folder).sources(lab)})
 
 
 def _files_in(place: Path) -> list[Path]:
     return sorted(path for path in place.glob("[!.]*") if path.suffix in CXX_SUFFIXES and path.is_file())
-
-
-def _is_test(path: Path) -> bool:
-    return path.suffix in SOURCE_SUFFIXES and is_test(plain_text(path.read_bytes()))
 
 
 def _link(path: Path, target: Path) -> None:

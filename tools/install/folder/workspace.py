@@ -9,10 +9,11 @@ from typing import NoReturn
 
 from handout.files import MANIFEST
 from handout.labs import ROOT, lab_of, load_labs
+from handout.own_tests import OwnTests
 from handout.problem import Fault, Problem
 from tools.install.folder.electives import note_on_electives
 from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, read_record
-from tools.install.folder.view import COURSE, own_tests, refresh, view_of, warn_of_unused_files
+from tools.install.folder.view import COURSE, refresh, view_of, warn_of_unused_files
 from tools.launcher import scenarios
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine
@@ -95,7 +96,7 @@ def _with_defaults(line: CommandLine, folder: Path, record: Record) -> CommandLi
     if not line.command.folder_defaults:
         return line
     lab = lab_of(record.stage, load_labs())
-    has_own_tests = own_tests(folder, lab) or scenarios.files_below(folder / "tests", [lab.folder])
+    has_own_tests = OwnTests(folder).sources(lab) or OwnTests(folder).scenarios([lab.folder])
     facts = {"stage": record.stage, "lab_name": lab.name, "folder": folder,
              "own_tests": "own" if has_own_tests else ""}
     # The split comes first, because the folder's path may have spaces.

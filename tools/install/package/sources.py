@@ -8,10 +8,10 @@ from pathlib import Path
 
 from handout.commit import LONG_AGO, Commit
 from handout.cut import given_of
-from handout.files import MANIFEST, Files
+from handout.files import MANIFEST, RECEIVED_SKELETONS, Files
 from handout.labs import Lab, labs_until, load_labs
 from handout.marks import with_marked, without_marked
-from handout.tree import Edition, tree_of
+from handout.tree import Edition, sources_as_json, tree_of
 from handout.update import RECEIPT
 from tools.launcher.table import TABLE
 
@@ -21,8 +21,8 @@ _MODULES = (r"handout/(cut|cxx|labs|marks|merge|pieces|stages|update|course/(__i
             r"|tools/install/__init__\.py")
 # The build of a handout, and the sources of programs that the package has compiled.
 _NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.git(ignore|attributes)|"
-               r"cmake/(?!own_files\.|ignore_conda\.|compile_or_skip\.|lab_targets\.).*\.(cmake|in|sh|yml)"
-               r"|tools/runner/.*\.(cc|h)|tools/serve/disk/.*|viewer/.*\.(js|css|html)")
+               r"cmake/(?!solution\.|ignore_conda\.|compile_own_test\.|lab_targets\.).*\.(cmake|in|sh|yml)"
+               r"|tools/runner/.*\.(cc|h|txt)|tools/serve/disk/.*|viewer/.*\.(js|css|html)")
 
 
 class Sources(Commit):
@@ -61,8 +61,10 @@ def shared_files(sources: Sources, guided: Files, bare: Files) -> Files:
     files = {path: text for path, text in guided.items() if not re.fullmatch(_NOT_NEEDED, path)}
     files |= {path.replace("/pages/", "/bare_pages/", 1): text
               for path, text in bare.items() if path.startswith("handout/pages/")}
-    files |= {f"handout/skeletons/{path}": without_marked("LAB_STAFF", path, text)
-              for lab in sources.labs for path, text in lab.skeleton().items()}
+    skeletons = {path: without_marked("LAB_STAFF", path, text)
+                 for lab in sources.labs for path, text in lab.skeleton().items()}
+    files |= {f"handout/skeletons/{path}": text for path, text in skeletons.items()}
+    files[RECEIVED_SKELETONS] = sources_as_json(skeletons)
     # The program of a stage boots only the servers that the student has by then.
     files |= {f"{_FOLDER}/programs/{stage}.cc": without_marked("LAB_STAFF", path, given_of(lab, stage)[path])
               for lab in sources.labs for stage in lab.stages for path in [f"{lab.folder}/program.cc"]}

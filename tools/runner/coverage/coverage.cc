@@ -13,9 +13,9 @@
 namespace grading {
 namespace {
 
-// tests/CMakeLists.txt makes this folder.
+// solution/home_build.cc makes this folder.
 std::string CountedObjects(const Site& site, const std::string& program) {
-  return absl::StrCat(site.build, "/tests/CMakeFiles/", FolderOf(program), "_covered.dir");
+  return absl::StrCat(site.build, "/", FolderOf(program), "/covered");
 }
 
 std::string ReachedFile(const Site& site, const std::string& program) {

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/submissions/outline.h"
+#include "runner/solution/outline.h"
 
 #include <algorithm>
 #include <initializer_list>
@@ -8,7 +8,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
-#include "grading/submissions/source_text.h"
+#include "runner/solution/tokens.h"
 
 namespace grading {
 namespace {
@@ -68,12 +68,24 @@ class OutlineReader {
 
   void ReadDirective(const std::string& line) {
     const size_t begin = line.find_first_of("\"<");
-    const bool is_include = line.starts_with("#include") && begin != line.npos;
-    if (is_include) {
-      const size_t end = line.find_first_of("\">", begin + 1);
-      outline_.includes.push_back(line.substr(begin + 1, end - begin - 1));
-    }
+    const bool reads_file = line.starts_with("#include") || line.starts_with("#import");
+    const bool is_computed = begin == line.npos || line.find('(') < begin;
+    const bool is_include = reads_file && !is_computed;
+    if (is_include) outline_.includes.push_back(PathAt(line, begin));
+    outline_.has_computed_include |= reads_file && is_computed;
     outline_.has_effects |= !is_include || !tokens_.empty();
+
+    constexpr std::string_view kProbe = "__has_include(";
+    for (size_t at = line.find(kProbe); at != line.npos; at = line.find(kProbe, at + 1)) {
+      outline_.probes.push_back(PathAt(line, at + kProbe.size()));
+    }
+  }
+
+  // `begin` is the position of the opening quote or angle bracket.
+  static std::string PathAt(const std::string& line, size_t begin) {
+    if (begin >= line.size()) return "";
+    const size_t end = line.find_first_of("\">", begin + 1);
+    return line.substr(begin + 1, end - begin - 1);
   }
 
   void OpenNamespace() {

@@ -1,17 +1,16 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/submissions/units.h"
+#include "runner/solution/units.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <set>
 
+#include "absl/strings/str_join.h"
 #include "runner/labs.h"
 
 namespace grading {
 namespace {
-
-using Outlines = std::map<std::string, Outline>;
 
 // Adds the files of `outlines` that the file includes, directly or not.
 void AddIncluded(const std::string& path, const Outlines& outlines, std::set<std::string>* found) {
@@ -37,8 +36,7 @@ std::vector<Unit> FindUnits(const std::vector<std::string>& sources, const Outli
   std::map<std::set<std::string>, Unit> by_headers;
   for (const std::string& source : sources) {
     const Outline& outline = outlines.at(source);
-    std::set<std::string> headers;
-    AddIncluded(source, outlines, &headers);
+    const std::set<std::string> headers = HeadersOf(source, outlines);
     const auto has_copies = [&](const std::string& it) { return outlines.at(it).has_copies; };
     const auto is_rival = [&](const std::string& it) {
       return it != source && HaveCommonWord(outline.definitions, outlines.at(it).definitions);
@@ -55,6 +53,16 @@ std::vector<Unit> FindUnits(const std::vector<std::string>& sources, const Outli
     if (unit.size() > 1) units.push_back(unit);
   }
   return units;
+}
+
+std::set<std::string> HeadersOf(const std::string& source, const Outlines& outlines) {
+  std::set<std::string> headers;
+  AddIncluded(source, outlines, &headers);
+  return headers;
+}
+
+std::string TextOfUnit(const Unit& unit) {
+  return "#include \"" + absl::StrJoin(unit, "\"\n#include \"") + "\"\n";
 }
 
 }  // namespace grading

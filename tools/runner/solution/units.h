@@ -6,24 +6,30 @@
 // A source must mean the same in a unit as alone. So the sources of a unit include the same headers
 // of the labs, have no macros, and do not use each other's local names. In doubt, a source stays alone.
 
-#ifndef RAFTLAB_GRADING_SUBMISSIONS_UNITS_H_
-#define RAFTLAB_GRADING_SUBMISSIONS_UNITS_H_
+#ifndef RAFTLAB_RUNNER_SOLUTION_UNITS_H_
+#define RAFTLAB_RUNNER_SOLUTION_UNITS_H_
 
-#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "grading/submissions/outline.h"
+#include "runner/solution/outline.h"
 
 namespace grading {
 
+// The sources of one run of the compiler. Most units have a single source.
 using Unit = std::vector<std::string>;
 
 // Returns the units of two or more `sources`. `outlines` has these sources and all headers that are
 // not given, by their paths in the tree.
-std::vector<Unit> FindUnits(const std::vector<std::string>& sources,
-                            const std::map<std::string, Outline>& outlines);
+std::vector<Unit> FindUnits(const std::vector<std::string>& sources, const Outlines& outlines);
+
+// The files of `outlines` that the source includes, directly or not.
+std::set<std::string> HeadersOf(const std::string& source, const Outlines& outlines);
+
+// The text of a file that includes the sources.
+std::string TextOfUnit(const Unit& unit);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_SUBMISSIONS_UNITS_H_
+#endif  // RAFTLAB_RUNNER_SOLUTION_UNITS_H_

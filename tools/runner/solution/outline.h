@@ -3,9 +3,10 @@
 // The declarations in the namespaces of a C++ file. The reader is no compiler, and expands no
 // macro. It accepts any text, and says when it has met something that it does not understand.
 
-#ifndef RAFTLAB_GRADING_SUBMISSIONS_OUTLINE_H_
-#define RAFTLAB_GRADING_SUBMISSIONS_OUTLINE_H_
+#ifndef RAFTLAB_RUNNER_SOLUTION_OUTLINE_H_
+#define RAFTLAB_RUNNER_SOLUTION_OUTLINE_H_
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,6 +16,8 @@ namespace grading {
 
 struct Outline {
   std::vector<std::string> includes;  // the paths, without quotes or angle brackets
+  std::vector<std::string> probes;    // the same for __has_include
+  bool has_computed_include = false;  // a macro gives the path, as in `#include CONFIG`
   // The heads of the functions and types that only one file may define: "voidRaft::Persist()".
   std::set<std::string> definitions;
   std::set<std::string> names;  // that it introduces; a member's definition introduces none
@@ -28,6 +31,8 @@ struct Outline {
 
 Outline OutlineOf(std::string_view text);
 
+using Outlines = std::map<std::string, Outline>;  // by path
+
 bool HaveCommonWord(const std::set<std::string>& some, const std::set<std::string>& others);
 
 // Is the code a part of the code of `whole`? The skeleton of one stage is a part of the skeleton of
@@ -36,4 +41,4 @@ bool IsPartOf(std::string_view text, std::string_view whole);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_SUBMISSIONS_OUTLINE_H_
+#endif  // RAFTLAB_RUNNER_SOLUTION_OUTLINE_H_

@@ -1,0 +1,151 @@
+# A lab's solution in a build. CMake compiles none of its sources. Each build runs the program raftlab_solution, which makes
+# the same plan as ./lab submit and the grader (tools/runner/solution/plan.h), and has its own cache of objects.
+#
+# Both a tree and a student's folder (tools/install/folder/) set these variables first:
+#
+#   solution_builder                           that program, as a target or a path
+#   solution_framework, solution_work          the tree with the given files, and the tree with the student's
+#   solution_our_folders                       all other places of Raftlab's headers
+#   solution_options                           for all code of a lab
+#   solution_options_target                    any target, because a generator expression about the compiler needs one
+#   watched_header, unwatched_header           the options that include the common headers, with and without the race detector
+#   watched_precompiled, unwatched_precompiled the targets or files that have these headers precompiled, if any
+
+# A replay needs the types of a lab's code to show its variables (sim/variables/README.md). It needs no locations of local
+# variables, which are slow to compute. These options change no machine code, so the grader goes without them.
+set(raftlab_variables_options $<$<NOT:$<CONFIG:Debug>>:-g2> $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-fno-var-tracking>)
+
+# `int term_ = 0;` in a function hides the member, and no report could tell that. The third warning is about headers, and g++
+# takes the sources of a unit for headers.
+set(raftlab_solution_warnings -Wshadow -Wno-error=shadow $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+
+# raftlab_counting_options(RESULT LAB): for ./lab test --coverage. Early inlining gives the count of a line to the functions
+# that the line calls.
+function(raftlab_counting_options result lab)
+  set(${result} --coverage -fprofile-filter-files=${lab}/[^/]*$ $<$<CONFIG:Release>:-Og>
+      $<$<CXX_COMPILER_ID:GNU>:-fno-early-inlining> $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized> PARENT_SCOPE)
+endfunction()
+
+# raftlab_include_options(RESULT LAB): where the code of a lab finds the student's headers, in addition to the top of the tree.
+function(raftlab_include_options result lab)
+  set(options ${${lab}_include_options})
+  foreach(each ${lab} ${${lab}_builds_on})  # for #include <log.h>
+    list(APPEND options "-idirafter${solution_work}/${each}")
+  endforeach()
+  if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)  # another raft/raft.h comes first
+    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/on_paxos/raft/raft.h CONTENT
+         "#pragma once\n#include \"paxos/paxos_log.h\"\nnamespace raft {\nusing Raft = paxos::PaxosLog;\n}\n")
+    list(PREPEND options "-iquote${PROJECT_BINARY_DIR}/on_paxos")
+  endif()
+  set(${result} "${options}" PARENT_SCOPE)
+endfunction()
+
+# raftlab_request(KEY VALUE...): appends a line for each value to the variable `request`. A value may be a generator expression.
+function(raftlab_request key)
+  foreach(value IN LISTS ARGN)
+    string(APPEND request "${key} ${value}\n")
+  endforeach()
+  set(request "${request}" PARENT_SCOPE)
+endfunction()
+
+# raftlab_precompiled_files(RESULT TARGET_OR_FILE)
+function(raftlab_precompiled_files result)
+  set(files ${ARGN})
+  if(TARGET "${ARGN}")
+    set(header ${PROJECT_BINARY_DIR}/CMakeFiles/${ARGN}.dir/cmake_pch.hxx)
+    set(files ${header}.gch ${header}.pch)
+  endif()
+  set(${result} "${files}" PARENT_SCOPE)
+endfunction()
+
+# raftlab_describe_solution(LAB [EACH_ALONE] [MOVED "LAB FOLDER"...] [READY "SOURCE ARCHIVE"...]): writes LAB/request.txt for
+# tools/runner/solution/home_build.cc. With EACH_ALONE, each source gets an object of its own. MOVED names the labs whose
+# solutions lie in another folder. A READY given source is compiled already.
+function(raftlab_describe_solution lab)
+  cmake_parse_arguments(ARG EACH_ALONE "" "MOVED;READY" ${ARGN})
+  set(request "")
+  raftlab_request(framework "${solution_framework}")
+  raftlab_request(work "${solution_work}")
+  raftlab_request(our_folder ${PROJECT_BINARY_DIR} ${solution_our_folders})
+  raftlab_request(moved ${ARG_MOVED})
+  raftlab_request(ready ${ARG_READY})
+  if(ARG_EACH_ALONE)
+    raftlab_request(each_alone yes)
+  endif()
+  if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
+    raftlab_request(also_builds_on paxos)
+  endif()
+
+  raftlab_request(launcher ${CMAKE_CXX_COMPILER_LAUNCHER})
+  raftlab_request(compiler ${CMAKE_CXX_COMPILER})
+  raftlab_include_options(includes ${lab})
+  set(options ${solution_options} ${raftlab_solution_warnings} ${includes})
+  raftlab_request(objects_option ${options} ${raftlab_race_options} ${raftlab_variables_options} ${watched_header})
+  raftlab_precompiled_files(files ${watched_precompiled})
+  raftlab_request(objects_depends ${files})
+  raftlab_counting_options(counting ${lab})
+  raftlab_request(covered_option ${options} ${counting} ${unwatched_header})
+  raftlab_precompiled_files(files ${unwatched_precompiled})
+  raftlab_request(covered_depends ${files})
+
+  set(linker ${CMAKE_LINKER})
+  if(linker MATCHES "lld[-0-9]*$")  # CMake's choice for clang, if it is installed; it has no --force-group-allocation
+    set(linker ld)
+  endif()
+  raftlab_request(linker ${linker})
+  raftlab_request(nm ${CMAKE_NM})
+  raftlab_request(objcopy ${CMAKE_OBJCOPY})
+  raftlab_request(link_option ${raftlab_fast_linker})
+  if(raftlab_race_options)
+    raftlab_request(own_templates yes)
+  endif()
+  if(LAB_SANITIZE)
+    raftlab_request(link_option -fsanitize=${LAB_SANITIZE})
+  elseif(NOT CMAKE_CROSSCOMPILING)  # ldd cannot read a program of another machine
+    raftlab_request(node_host ${PROJECT_BINARY_DIR}/tests/node_host)
+  endif()
+  file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/request.txt CONTENT "${request}" TARGET ${solution_options_target})
+endfunction()
+
+# raftlab_build_step(TARGET LAB HEADERS [--covered] BYPRODUCTS file...): the step runs in each build, because only the plan knows
+# its inputs. It has the terminal, so that a student sees each error at once; the launcher hides its own line.
+function(raftlab_build_step target lab headers)
+  cmake_parse_arguments(ARG "" "" BYPRODUCTS ${ARGN})
+  list(TRANSFORM ARG_BYPRODUCTS PREPEND ${PROJECT_BINARY_DIR}/${lab}/)
+  add_custom_target(${target} COMMAND ${solution_builder} ${PROJECT_BINARY_DIR} ${lab} ${ARG_UNPARSED_ARGUMENTS}
+                    BYPRODUCTS ${ARG_BYPRODUCTS} COMMENT "Re-checking the solution of ${lab}" USES_TERMINAL VERBATIM)
+  foreach(needed ${watched_precompiled} ${headers})
+    if(TARGET ${needed})
+      add_dependencies(${target} ${needed})
+    endif()
+  endforeach()
+  if(NOT LAB_SANITIZE)  # its symbols tell which libraries a server may use
+    add_dependencies(${target} node_host)
+  endif()
+endfunction()
+
+# raftlab_add_solution(LAB): the targets of a lab's code. tools/runner/solution/home_outputs.h explains the files.
+#
+#   LAB_server           LAB/libLAB_server.so, which a host loads; LAB_joined and LAB_alone are other names of this step
+#   LAB, LAB_program     libraries with the same objects, without program.cc and with it
+#   LAB_covered          LAB/covered.o
+function(raftlab_add_solution lab)
+  set(folder ${PROJECT_BINARY_DIR}/${lab})
+  raftlab_build_step(${lab}_server ${lab} "" BYPRODUCTS
+                     lib${lab}_server.so joined.o program.o archived.txt solution_version.cc assertions.h)
+  raftlab_build_step(${lab}_covered ${lab} "${unwatched_precompiled}" --covered BYPRODUCTS covered.o)
+  add_custom_target(${lab}_joined)
+  add_custom_target(${lab}_alone)
+
+  # CMake cannot archive objects that it does not know. So the plan's objects are added to the archive that it has made.
+  add_library(${lab} STATIC ${folder}/solution_version.cc)
+  add_custom_command(TARGET ${lab} POST_BUILD COMMAND ${CMAKE_AR} qsD $<TARGET_FILE:${lab}> @${folder}/archived.txt VERBATIM)
+  raftlab_include_options(includes ${lab})
+  target_compile_options(${lab} INTERFACE ${includes})
+  add_library(${lab}_program STATIC ${folder}/program.o)
+  target_link_libraries(${lab}_program PUBLIC ${lab})
+  set_target_properties(${lab} ${lab}_program PROPERTIES LINKER_LANGUAGE CXX UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
+  foreach(target ${lab} ${lab}_program ${lab}_joined ${lab}_alone)
+    add_dependencies(${target} ${lab}_server)
+  endforeach()
+endfunction()

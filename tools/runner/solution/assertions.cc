@@ -1,0 +1,107 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/solution/assertions.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "runner/system/plain_text.h"
+
+namespace grading {
+namespace {
+
+constexpr char kCountsWithout[] = "So the solution counts without its assertions, as with NDEBUG.";
+
+// Returns the first place in the report, such as a line of a backtrace, that lies inside an assertion.
+std::optional<std::string> PlaceInside(const std::string& report,
+                                       const std::vector<Assertion>& assertions) {
+  size_t first = report.npos;
+  std::optional<std::string> place;
+  for (const auto& [path, lines] : assertions) {
+    const std::string prefix = path + ":";
+    for (size_t at = report.find(prefix); at < first; at = report.find(prefix, at + 1)) {
+      const int64_t line = std::strtol(report.c_str() + at + prefix.size(), nullptr, 10);
+      if (line < lines.first || line > lines.last) continue;
+      first = at;
+      place = absl::StrCat(prefix, line);
+    }
+  }
+  return place;
+}
+
+// For an assertion that does its harm unseen, for example by a side effect.
+std::string PlacesText(const std::vector<Assertion>& assertions) {
+  constexpr size_t kMostPlaces = 5;
+  std::vector<std::string> places;
+  for (const auto& [path, lines] : assertions) {
+    if (places.size() < kMostPlaces) places.push_back(absl::StrCat(path, ":", lines.first));
+  }
+  const size_t more = assertions.size() - places.size();
+  return absl::StrCat(absl::StrJoin(places, ", "),
+                      more == 0 ? "" : absl::StrCat(" and ", more, " more"));
+}
+
+}  // namespace
+
+bool HasAssertions(const Texts& texts) {
+  return std::ranges::any_of(texts,
+                             [](const auto& it) { return !AssertionsIn(it.second).empty(); });
+}
+
+std::vector<Assertion> FindAssertions(const Texts& texts, const std::set<std::string>& paths) {
+  std::vector<Assertion> assertions;
+  for (const std::string& path : paths) {
+    for (const LineRange& lines : AssertionsIn(texts.at(path))) assertions.push_back({path, lines});
+  }
+  return assertions;
+}
+
+std::optional<std::string> PlaceOfFirstError(const std::string& output,
+                                             const std::set<std::string>& files) {
+  // Such a line is "PATH:LINE:COLUMN: error: ...". The path may be absolute, or may have a "..".
+  for (const absl::string_view line : absl::StrSplit(output, '\n')) {
+    const size_t end = std::min(line.find(": error: "), line.find(": fatal error: "));
+    if (end == line.npos) continue;
+    const std::string place(line.substr(0, line.rfind(':', end - 1)));
+    const size_t colon = place.rfind(':');
+    if (colon == place.npos) continue;
+    const std::string path = std::filesystem::path(place.substr(0, colon)).lexically_normal();
+    for (const std::string& file : files) {
+      if (absl::EndsWith("/" + path, "/" + file)) return PlainText(file + place.substr(colon));
+    }
+  }
+  return std::nullopt;
+}
+
+std::string BuildWarning(const std::string& error, const std::vector<Assertion>& assertions) {
+  const std::string where = PlaceInside(error, assertions).has_value()
+                                ? ""
+                                : absl::StrCat(" Look at ", PlacesText(assertions), ".");
+  return absl::StrCat("With assertions, ", error, ".", where, " ", kCountsWithout);
+}
+
+std::string RunWarning(const std::vector<const Run*>& failures,
+                       const std::vector<Assertion>& assertions) {
+  for (const Run* run : failures) {
+    const std::optional<std::string> place = PlaceInside(run->report, assertions);
+    if (!place.has_value()) continue;
+    return absl::StrCat(run->test, " fails at the assertion in ", *place, ". ", kCountsWithout);
+  }
+  return absl::StrCat("The solution earns fewer points with its assertions. Look at ",
+                      PlacesText(assertions), ". ", kCountsWithout);
+}
+
+std::vector<const Run*> FirstFailures(const std::vector<TestResult>& tests) {
+  std::vector<const Run*> failures;
+  for (const TestResult& test : tests) {
+    if (const Run* const run = test.FirstFailure()) failures.push_back(run);
+  }
+  return failures;
+}
+
+}  // namespace grading

@@ -1,0 +1,49 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Builds a lab's solution in the student's own build folder. CMake writes the file BUILD/LAB/request.txt
+// with the compiler and the places (cmake/solution.cmake), and each build then calls BuildAtHome().
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_SOLUTION_HOME_BUILD_H_
+#define RAFTLAB_RUNNER_SOLUTION_HOME_BUILD_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "runner/solution/assertions.h"
+
+namespace grading {
+
+// A lab in a build folder.
+struct HomeLab {
+  std::string build;
+  std::string lab;  // "raft"
+
+  std::string PathOf(const std::string& name) const { return build + "/" + lab + "/" + name; }
+};
+
+// Both print the compiler's messages, and return false if the solution does not build. They write files into
+// BUILD/LAB/, and leave a file alone if it would not change.
+//
+// The first one writes the servers' library, and all that the test programs link (home_outputs.h).
+absl::StatusOr<bool> BuildAtHome(const HomeLab& home);
+// The second one writes covered.o, which counts its lines for `./lab test --coverage`.
+absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home);
+
+// What the student should know about the last build, such as a file that would not reach the grader.
+std::vector<std::string> RemarksAtHome(const HomeLab& home);
+
+// Has the last build compiled any assertion, and can a judge load its servers?
+bool HasAssertionsAtHome(const HomeLab& home);
+
+absl::StatusOr<TrialLibrary> BuildWithoutAssertions(const HomeLab& home);
+
+// From now on, and until the student edits the solution, each build leaves the assertions out. So a replay
+// shows the run that counts. `warning` becomes a remark.
+absl::Status DropAssertions(const HomeLab& home, const std::string& warning);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SOLUTION_HOME_BUILD_H_

@@ -1,0 +1,37 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The files that CMake's targets take from a solution (cmake/solution.cmake). They lie in BUILD/LAB/.
+//
+//   joined.o            all linked objects, for a test program with the servers in its own process
+//   program.o           the given program.cc, for the target LAB_program
+//   archived.txt        lists the other objects, and those that only an own test may need, for the target LAB
+//   solution_version.cc changes with these objects, so that CMake makes the target LAB again
+//   assertions.h        gives an own test the solution's setting of NDEBUG
+//   server_objects.txt  for ./lab mutants: a line for each linked object, with its source and a tab before it
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
+#define RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
+
+#include <vector>
+
+#include "absl/status/status.h"
+#include "runner/solution/fields.h"
+#include "runner/solution/home_build.h"
+#include "runner/solution/remarks.h"
+
+namespace grading {
+
+// `request` names the binutils. `usable` are the sources for own tests.
+absl::Status WriteOutputs(const HomeLab& home, const Fields& request, const LocalBuild& build,
+                          const std::vector<Unit>& usable);
+bool HasOutputs(const HomeLab& home);
+
+// Writes covered.o in the place of joined.o, unless it is up to date.
+absl::Status WriteCoveredObject(const HomeLab& home, const Fields& request,
+                                const LocalBuild& build);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_

@@ -1,0 +1,102 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Carries out a plan on the student's own machine: with several jobs, and with the objects of earlier builds.
+//
+// The grader compiles a unit at once. Here, a unit is divided into parts. So an edit compiles little
+// again, and all cores have work. The sources of a unit mean the same in each division (units.h).
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_SOLUTION_LOCAL_COMPILER_H_
+#define RAFTLAB_RUNNER_SOLUTION_LOCAL_COMPILER_H_
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "runner/solution/fields.h"
+#include "runner/solution/object_cache.h"
+#include "runner/solution/plan.h"
+#include "runner/solution/tool_runs.h"
+
+namespace grading {
+
+// How the sources of one lab are compiled.
+struct LabCompilation {
+  ToolCommand command;  // without the source and the output
+  std::string folder;   // for the objects
+  std::vector<std::string>
+      depends;  // inputs that the compiler does not list: itself, a precompiled header
+};
+
+struct LocalSettings {
+  std::string framework;  // the tree with the given sources
+  std::map<std::string, LabCompilation> labs;
+  std::map<std::string, std::string> ready =
+      {};                            // given sources that an archive of the package has
+  std::set<std::string> alone = {};  // sources that get an object of their own
+  ToolCommand link = {};             // without the objects and the output
+  std::string library = {};          // without it, Link() does nothing
+  std::string nm = "nm";
+  // Is called before each run of the compiler.
+  std::function<void(int done, int all, const std::string& sources)> on_step = {};
+  // Gets the compiler's warnings and its first errors, as soon as they are known.
+  std::function<void(const std::string&)> on_output = {};
+};
+
+class LocalCompiler : public SolutionCompiler {
+ public:
+  // REQUIRES: `texts` and `tree` outlive the compiler.
+  LocalCompiler(LocalSettings settings, const Texts& texts, const DiskTree& tree)
+      : settings_(std::move(settings)), tree_(tree), stamps_(texts, tree) {}
+
+  absl::Status Announce(const std::vector<Unit>& units, Assertions assertions) override;
+  absl::StatusOr<Compilation> Compile(const Unit& unit, Assertions assertions) override;
+  absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, Assertions assertions,
+                                   bool first_wins) override;
+  std::string Demangle(const std::string& symbol) const override;
+
+  // Call this after a plan without problems. The next build then repeats neither its link, nor the
+  // compilation of its stray sources.
+  absl::Status Accept();
+
+  // REQUIRES: the units have compiled.
+  std::vector<const CompiledObject*> ObjectsOf(const std::vector<Unit>& units,
+                                               Assertions assertions);
+  // Changes with the objects.
+  std::string FingerprintOfObjects(const std::vector<const CompiledObject*>& objects);
+  // "raft/raft.cc:12". Without debug information, it is the name of the source.
+  std::string PlaceOfSymbol(const std::string& symbol, const Unit& unit, Assertions assertions);
+
+  // Passes the text to `on_output`, unless that has got it already.
+  void Show(const std::string& output);
+
+  const std::string& fingerprint_of_texts() const { return stamps_.of_all(); }
+
+ private:
+  ObjectCache& CacheOf(const std::string& source, Assertions assertions);
+  ToolCommand CommandOf(const std::string& lab, Assertions assertions) const;
+  std::string PlaceOf(const std::string& source) const;
+  std::vector<Unit> Divide(const Unit& unit, Assertions assertions);
+  std::vector<Unit> JoinOpenSources(const Unit& open) const;
+  absl::Status CompileParts(std::vector<Unit> parts, Assertions assertions);
+  absl::StatusOr<ToolCommand> Prepare(const Unit& part, Assertions assertions);
+  absl::Status Finish(const Unit& part, Assertions assertions, ToolRun run);
+  Compilation Merge(const std::vector<Unit>& parts, Assertions assertions);
+
+  const LocalSettings settings_;
+  const DiskTree& tree_;
+  InputStamps stamps_;
+  std::map<std::pair<std::string, Assertions>, ObjectCache> caches_;  // by lab
+  std::optional<Fields> linked_;  // the fingerprints of the last link
+  std::set<std::string> shown_;
+  bool has_shown_error_ = false;
+};
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SOLUTION_LOCAL_COMPILER_H_

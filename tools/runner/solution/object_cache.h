@@ -1,0 +1,82 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The objects that earlier builds have left in a folder. The name of an object is a fingerprint of its
+// command and its sources, so no object is ever overwritten by another version. A record beside it lists
+// all files that the compiler has read.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_SOLUTION_OBJECT_CACHE_H_
+#define RAFTLAB_RUNNER_SOLUTION_OBJECT_CACHE_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "runner/solution/plan.h"
+
+namespace grading {
+
+// The result of one run of the compiler.
+struct CompiledObject {
+  Unit sources;
+  std::string stem;  // the path of its files, without ".o" or another suffix
+  Compilation compilation;
+};
+
+// Says whether the inputs of a compilation have changed.
+class InputStamps {
+ public:
+  // REQUIRES: the arguments outlive this object.
+  InputStamps(const Texts& texts, const DiskTree& tree);
+
+  // Changes with the source and its headers, also if a new header hides another one.
+  std::string OfSource(const std::string& source) const;
+  // Changes with any file of the student.
+  const std::string& of_all() const { return of_all_; }
+  // A student's file counts as it was read before the build, because an editor may save it meanwhile.
+  // Any other file counts by its date and size.
+  const std::string& OfPlace(const std::string& place);
+
+  // As Compilation::read names the file.
+  std::string NameOf(const std::string& place) const { return tree_.PathAt(place).value_or(place); }
+  bool IsStudents(const std::string& path) const { return texts_.contains(path); }
+
+ private:
+  const Texts& texts_;
+  const DiskTree& tree_;
+  Outlines outlines_;
+  std::string of_all_;
+  std::map<std::string, std::string> of_places_;
+};
+
+class ObjectCache {
+ public:
+  // Reads the folder, and deletes each object that is out of date. `command` is a fingerprint of the
+  // compiler and its options.
+  ObjectCache(std::string folder, std::string command, InputStamps* stamps);
+
+  // Returns null if the cache has no object of exactly these sources.
+  const CompiledObject* Find(const Unit& sources) const;
+  const std::map<Unit, CompiledObject>& objects() const { return objects_; }
+
+  std::string StemFor(const Unit& sources) const;
+
+  // `inputs` are the places of all files that the compiler has read. A failure stays in memory.
+  absl::Status Add(CompiledObject object, const std::vector<std::string>& inputs);
+  // Keeps the failures for later builds, too. Call it if the build has succeeded without these sources.
+  absl::Status KeepFailures();
+
+ private:
+  bool Load(const std::string& stem);
+
+  const std::string folder_;
+  const std::string command_;
+  InputStamps* const stamps_;
+  std::map<Unit, CompiledObject> objects_;
+};
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SOLUTION_OBJECT_CACHE_H_

@@ -1,0 +1,350 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/solution/plan.h"
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "runner/solution/assertions.h"
+#include "runner/solution/skeletons.h"
+#include "runner/solution/tokens.h"
+#include "runner/system/plain_text.h"
+
+namespace grading {
+namespace {
+
+using Role = LinkSource::Role;
+using LinkSources = std::vector<LinkSource>;
+
+// Each lab has its own limits. The files outside of the labs' folders count as one more lab.
+std::string ExceededLimitOf(const std::set<std::string>& files, const PlanInput& input) {
+  struct Size {
+    int64_t files = 0;
+    int64_t bytes = 0;
+  };
+  std::map<std::string, Size> sizes;
+  for (const std::string& path : files) {
+    Size& size = sizes[IsStudents(input.sdk, path) ? TopFolderOf(path) : ""];
+    ++size.files;
+    size.bytes += std::ssize(input.texts.at(path));
+  }
+  for (const auto& [folder, size] : sizes) {
+    std::string exceeded = ExceededLimit(folder, size.files, size.bytes);
+    if (!exceeded.empty()) return exceeded;
+  }
+  return "";
+}
+
+// The student's sources that may be linked, in the order of their paths.
+std::vector<std::string> SourcesToTry(const PlanInput& input) {
+  std::set<std::string> paths;
+  for (const auto& [path, text] : input.texts) paths.insert(path);
+  std::vector<std::string> sources;
+  for (const LabFolder& lab : input.sdk.labs) {
+    std::set<std::string> codes;
+    for (const std::string& path : SourcesAmong(paths, lab)) {
+      // An exact copy of an added source is no rival of it.
+      const bool is_copy =
+          input.added.contains(path) && !codes.insert(BareCode(input.texts.at(path))).second;
+      if (!is_copy) sources.push_back(path);
+    }
+  }
+  std::ranges::sort(sources);
+  return sources;
+}
+
+// Makes the plan for one setting of the assertions.
+class Planner {
+ public:
+  Planner(const PlanInput& input, Assertions assertions, SolutionCompiler* compiler)
+      : input_(input), compiler_(compiler), sources_(SourcesToTry(input)) {
+    plan_.assertions = assertions;
+    for (const Texts* texts : {&input.texts, &input.stand_ins}) {
+      for (const auto& [path, text] : *texts) outlines_[path] = OutlineOf(text);
+    }
+  }
+
+  absl::StatusOr<Plan> Build() {
+    absl::Status status = Choose();
+    if (status.ok()) status = FindFiles();
+    if (status.ok()) status = plan_.linking.ok ? Link() : Explain();
+    if (!status.ok()) return status;
+    return std::move(plan_);
+  }
+
+ private:
+  absl::StatusOr<Compilation> Compile(const Unit& unit) {
+    return compiler_->Compile(unit, plan_.assertions);
+  }
+
+  // Returns the path by which the linking knows the unit.
+  std::string Register(const Unit& unit) {
+    std::string path = unit[0];
+    if (unit.size() > 1) path = absl::StrCat(TopFolderOf(path), ".unit", plan_.units.size());
+    plan_.units[path] = unit;
+    return path;
+  }
+
+  Role RoleOf(const std::string& source) const {
+    if (input_.added.contains(source)) return Role::kAdded;
+    return input_.untouched.contains(source) ? Role::kUntouched : Role::kListed;
+  }
+
+  LinkSources EachAlone() {
+    LinkSources sources;
+    for (const Unit& unit : input_.reference) sources.push_back({Register(unit), Role::kGiven});
+    for (const auto& path : input_.sdk.sources) sources.push_back({Register({path}), Role::kGiven});
+    for (const auto& path : sources_) sources.push_back({Register({path}), RoleOf(path)});
+    for (const auto& [path, text] : input_.stand_ins) {
+      if (IsSource(path)) sources.push_back({Register({path}), Role::kStandIn});
+    }
+    return sources;
+  }
+
+  // A unit is linked whole. So a source joins one only if it defines members of a class, as hardly any
+  // stray file does. An untouched source stays alone if an added source may replace its stubs.
+  std::vector<Unit> FindJoinable() const {
+    const bool has_added = std::ranges::any_of(
+        sources_, [&](const std::string& path) { return RoleOf(path) == Role::kAdded; });
+    std::vector<std::string> sources;
+    for (const std::string& path : sources_) {
+      const bool may_lose = has_added && RoleOf(path) == Role::kUntouched;
+      if (outlines_.at(path).defines_members && !may_lose) sources.push_back(path);
+    }
+    return FindUnits(sources, outlines_);
+  }
+
+  absl::Status Announce(const std::vector<Unit>& units) {
+    std::vector<Unit> all = units;
+    for (const auto* paths : {&input_.sdk.sources, &sources_}) {
+      for (const std::string& path : *paths) {
+        const auto has_it = [&](const Unit& unit) { return std::ranges::count(unit, path) > 0; };
+        if (std::ranges::none_of(units, has_it)) all.push_back({path});
+      }
+    }
+    return compiler_->Announce(all, plan_.assertions);
+  }
+
+  absl::Status Choose() {
+    const LinkSources alone = EachAlone();
+    const std::vector<Unit> units = FindJoinable();
+    if (absl::Status status = Announce(units); !status.ok()) return status;
+    LinkSources joined = alone;
+    for (const Unit& unit : units) {
+      if (absl::Status status = Join(unit, &joined); !status.ok() || has_stopped_) return status;
+    }
+    if (absl::Status status = ChooseAmong(joined); !status.ok()) return status;
+    // A unit may have hidden a rival, or may have brought in a stray source with needs of its own.
+    const bool may_have_strays = !input_.added.empty() || !input_.untouched.empty();
+    const bool suspects_units =
+        !plan_.linking.clashes.empty() || (!plan_.linking.ok && may_have_strays);
+    if (units.empty() || has_stopped_ || !suspects_units) return absl::OkStatus();
+    return ChooseAmong(alone);
+  }
+
+  // Replaces the sources by their unit. They are also linked whole if only each alone compiles, because
+  // a compiler with several jobs divides a unit, and would not notice that.
+  absl::Status Join(const Unit& unit, LinkSources* sources) {
+    const absl::StatusOr<Compilation> compiled = Compile(unit);
+    if (!compiled.ok()) return compiled.status();
+    const auto is_member = [&](const auto& it) { return std::ranges::count(unit, it.path) > 0; };
+    if (compiled->ok()) {
+      std::erase_if(*sources, is_member);
+      sources->push_back({Register(unit), Role::kListed});
+      return absl::OkStatus();
+    }
+    NoteError(compiled->broken);
+    for (LinkSource& source : *sources) {
+      if (is_member(source)) source.role = Role::kListed;
+    }
+    return absl::OkStatus();
+  }
+
+  void NoteError(const std::string& source) {
+    const bool is_listed = input_.texts.contains(source) && RoleOf(source) == Role::kListed;
+    if (!input_.stops_at_listed_error || !is_listed) return;
+    plan_.linking = {.broken = {{source, Role::kListed}}};
+    has_stopped_ = true;
+  }
+
+  absl::Status ChooseAmong(const LinkSources& sources) {
+    const auto symbols_of = [&](const std::string& path) -> absl::StatusOr<std::optional<Symbols>> {
+      if (has_stopped_) return std::nullopt;
+      const absl::StatusOr<Compilation> compiled = Compile(plan_.units.at(path));
+      if (!compiled.ok()) return compiled.status();
+      if (compiled->ok()) return ParseSymbols(compiled->symbols, input_.sdk.folders);
+      NoteError(path);
+      return std::nullopt;
+    };
+    absl::StatusOr<Linking> linking = ChooseSources(sources, symbols_of);
+    if (!linking.ok() || has_stopped_) return linking.status();
+    plan_.linking = *std::move(linking);
+    // From here on, a source has its own role again.
+    for (LinkSource& source : plan_.linking.broken) {
+      if (source.role == Role::kListed) source.role = RoleOf(source.path);
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status FindFiles() {
+    std::set<std::string> linked;
+    for (const Unit& unit : plan_.LinkedUnits()) {
+      if (std::ranges::count(input_.reference, unit) > 0) continue;
+      const absl::StatusOr<Compilation> compiled = Compile(unit);
+      if (!compiled.ok()) return compiled.status();
+      linked.insert(unit.begin(), unit.end());
+      std::ranges::copy_if(compiled->read, std::inserter(plan_.files, plan_.files.end()),
+                           [&](const std::string& path) { return input_.texts.contains(path); });
+    }
+    std::ranges::copy_if(sources_, std::back_inserter(plan_.unlinked),
+                         [&](const std::string& path) { return !linked.contains(path); });
+    plan_.exceeded_limit = ExceededLimitOf(plan_.files, input_);
+    return absl::OkStatus();
+  }
+
+  absl::Status Explain() {
+    if (!plan_.linking.broken.empty()) {
+      const LinkSource& source = plan_.linking.broken[0];
+      const absl::StatusOr<Compilation> compiled = Compile(plan_.UnitOf(source));
+      if (!compiled.ok()) return compiled.status();
+      plan_.broken = source.path;
+      plan_.failed = *compiled;
+      plan_.problems.push_back(
+          absl::StrCat("the compiler of ", source.path, " ", compiled->failure));
+      // An added source may be a stray one. Then its error is not the cause.
+      if (source.role != Role::kAdded || plan_.linking.missing.empty()) return absl::OkStatus();
+    }
+    const auto demangle = [&](const std::string& name) { return compiler_->Demangle(name); };
+    plan_.problems.push_back(PlainText(WhyNotLinked(plan_.linking, demangle)));
+    return absl::OkStatus();
+  }
+
+  absl::Status Link() {
+    if (absl::Status status = FindReplacement(); !status.ok() || !plan_.ok()) return status;
+    const bool fills_gaps =
+        std::ranges::count(plan_.linking.linked, Role::kStandIn, &LinkSource::role) > 0;
+    const absl::StatusOr<Compilation> linked =
+        compiler_->Link(plan_.LinkedUnits(), plan_.assertions, fills_gaps);
+    if (!linked.ok()) return linked.status();
+    if (!linked->ok()) {
+      plan_.failed = *linked;
+      plan_.problems.push_back("the compiler of the shared object " + linked->failure);
+    } else if (const auto symbol = FindUnloadableSymbol(linked->symbols, input_.node_host)) {
+      plan_.problems.push_back(absl::StrCat(
+          "the code needs ", PlainText(compiler_->Demangle(*symbol)),
+          ", which is in no library of a server. A server may only link the standard library, "
+          "zlib, and Abseil's containers, strings, time, status and random numbers"));
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status FindReplacement() {
+    for (const LinkSource& source : plan_.linking.linked) {
+      if (source.role == Role::kGiven || source.role == Role::kStandIn) continue;
+      const absl::StatusOr<Compilation> compiled = Compile(plan_.UnitOf(source));
+      if (!compiled.ok()) return compiled.status();
+      const Symbols symbols = ParseSymbols(compiled->symbols, input_.sdk.folders);
+      const std::optional<std::string> symbol = FindReplacedSymbol(symbols, input_.node_host);
+      if (!symbol.has_value()) continue;
+      plan_.problems.push_back(
+          absl::StrCat("the code of ", absl::StrJoin(plan_.UnitOf(source), " or "), " defines ",
+                       PlainText(compiler_->Demangle(*symbol)), ", as Raftlab does"));
+      break;
+    }
+    return absl::OkStatus();
+  }
+
+  const PlanInput& input_;
+  SolutionCompiler* const compiler_;
+  const std::vector<std::string> sources_;
+  Outlines outlines_;
+  Plan plan_;
+  bool has_stopped_ = false;  // at an error in a listed source
+};
+
+// Returns the sources that do not compile in the plan, but that compile without assertions.
+absl::StatusOr<std::set<std::string>> FindCuredSources(const Plan& plan,
+                                                       SolutionCompiler* compiler) {
+  std::set<std::string> cured;
+  for (const LinkSource& source : plan.linking.broken) {
+    const absl::StatusOr<Compilation> compiled = compiler->Compile({source.path}, Assertions::kOff);
+    if (!compiled.ok()) return compiled.status();
+    if (compiled->ok()) cured.insert(source.path);
+  }
+  return cured;
+}
+
+// Says what has stopped the build with assertions. Empty if `without` has gained nothing.
+absl::StatusOr<std::string> AssertionError(const Plan& with, const Plan& without,
+                                           const std::set<std::string>& cured,
+                                           SolutionCompiler* compiler) {
+  for (const Unit& unit : without.LinkedUnits()) {
+    const auto source = std::ranges::find_first_of(unit, cured);
+    if (source == unit.end()) continue;
+    const absl::StatusOr<Compilation> compiled = compiler->Compile({*source}, Assertions::kOn);
+    if (!compiled.ok()) return compiled.status();
+    return PlaceOfFirstError(compiled->output, without.files).value_or(*source) +
+           " does not compile";
+  }
+  return with.ok() ? "" : with.problems.back();
+}
+
+}  // namespace
+
+absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
+                                        const std::string& framework) {
+  PlanInput input = {.sdk = sdk, .stops_at_listed_error = true};
+  const std::vector<std::string> given = GivenFiles(sdk, framework);
+  std::vector<std::string> listed;
+  for (const LabFolder& lab : sdk.labs) {
+    input.texts.merge(GatherFiles(tree, lab, sdk.folders, {given.begin(), given.end()}));
+    listed.insert(listed.end(), lab.listed.begin(), lab.listed.end());
+  }
+  for (const auto& [path, text] : input.texts) {
+    if (std::ranges::count(listed, path) == 0) input.added.insert(path);
+  }
+  absl::StatusOr<std::set<std::string>> untouched = FindUntouched(input.texts, listed, framework);
+  if (!untouched.ok()) return untouched.status();
+  input.untouched = *std::move(untouched);
+  return input;
+}
+
+std::vector<Unit> Plan::LinkedUnits() const {
+  std::vector<Unit> linked;
+  linked.reserve(linking.linked.size());
+  for (const LinkSource& source : linking.linked) linked.push_back(UnitOf(source));
+  return linked;
+}
+
+// Up to 0.11.0, each build had NDEBUG. So a solution that has always built may have a stale assertion.
+absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* compiler) {
+  absl::StatusOr<Plan> with = Planner(input, input.assertions, compiler).Build();
+  if (!with.ok() || input.assertions == Assertions::kOff) return with;
+  if (with->ok() && with->linking.broken.empty()) return with;
+  if (!HasAssertions(input.texts)) return with;
+
+  const absl::StatusOr<std::set<std::string>> cured = FindCuredSources(*with, compiler);
+  if (!cured.ok()) return cured.status();
+  // An assertion may also call a function that no file defines. Then each source compiles.
+  const bool has_plain_error = !with->broken.empty() && with->problems.size() == 1;
+  if (cured->empty() && (with->ok() || has_plain_error)) return with;
+
+  absl::StatusOr<Plan> without = Planner(input, Assertions::kOff, compiler).Build();
+  if (!without.ok()) return without;
+  // If both builds fail, the student should see an error that costs points.
+  if (!without->ok() && !with->ok()) return cured->contains(with->broken) ? without : with;
+  if (without->ok()) {
+    const absl::StatusOr<std::string> error = AssertionError(*with, *without, *cured, compiler);
+    if (!error.ok()) return error.status();
+    without->assertion_error = *error;
+    if (!error->empty()) return without;
+  }
+  // The stale assertion is in a stray source. The second plan has replaced the library, so link it again.
+  return Planner(input, Assertions::kOn, compiler).Build();
+}
+
+}  // namespace grading

@@ -1,0 +1,107 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The one place that decides what a solution is: which sources are compiled, with or without their
+// assertions, and which objects are linked. The build at home, `./lab submit` and the grader differ only
+// in the compiler that carries the plan out.
+//
+// The solution consists of the files that the compiler has read for the linked objects.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_SOLUTION_PLAN_H_
+#define RAFTLAB_RUNNER_SOLUTION_PLAN_H_
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "runner/linking.h"
+#include "runner/sdk.h"
+#include "runner/solution/source_tree.h"
+#include "runner/solution/units.h"
+
+namespace grading {
+
+// All sources of a solution have the same setting. Otherwise a member under `#ifndef NDEBUG` would give
+// its class two layouts.
+enum class Assertions { kOn, kOff };
+
+// The result of the compiler for one unit, or of the linker.
+struct Compilation {
+  std::string failure;  // "ended with exit code 1"; empty after a success
+  std::string output;
+  bool output_cut = false;
+  std::string symbols;  // the output of `nm --format=posix`
+  std::set<std::string>
+      read;            // the sources and their headers; those of the tree have their paths in it
+  std::string broken;  // the source of the unit that has the error, if the compiler knows it
+
+  bool ok() const { return failure.empty(); }
+};
+
+// An error of these functions is never the student's fault.
+class SolutionCompiler {
+ public:
+  virtual ~SolutionCompiler() = default;
+
+  // Names the units that the plan may ask for. A compiler with several jobs begins with all of them.
+  virtual absl::Status Announce(const std::vector<Unit>& /*units*/, Assertions /*assertions*/) {
+    return absl::OkStatus();
+  }
+  // A second call with the same arguments returns the first result.
+  virtual absl::StatusOr<Compilation> Compile(const Unit& unit, Assertions assertions) = 0;
+  // Links the servers' library, and lists the symbols that it needs, unless they are known to be there.
+  // With `first_wins`, several objects may
+  // define a symbol.
+  virtual absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, Assertions assertions,
+                                           bool first_wins) = 0;
+  virtual std::string Demangle(const std::string& symbol) const = 0;
+};
+
+// All that a plan may choose from.
+struct PlanInput {
+  Sdk sdk;
+  Texts texts;                       // the student's files
+  std::set<std::string> added;       // those that are linked only if another source needs them
+  std::set<std::string> untouched;   // those that equal their skeleton
+  Texts stand_ins = {};              // skeletons in the place of missing files
+  std::vector<Unit> reference = {};  // the reference's labs below, which the compiler has already
+  std::string node_host = {};        // the program that will load the servers; may be empty
+  // A student wants to see the error in a listed source. The grader first tries to do without the source.
+  bool stops_at_listed_error = false;
+  Assertions assertions = Assertions::kOn;  // with kOff, the plan does not try them
+};
+
+// Reads the input from a student's tree. `framework` is the tree with the given files.
+absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
+                                        const std::string& framework);
+
+struct Plan {
+  bool ok() const { return problems.empty(); }
+  const Unit& UnitOf(const LinkSource& source) const { return units.at(source.path); }
+  std::vector<Unit> LinkedUnits() const;
+
+  Assertions assertions = Assertions::kOn;
+  // If assertions have stopped the build: why, as in "raft/raft.cc:12 does not compile".
+  std::string assertion_error;
+  std::map<std::string, Unit>
+      units;  // by the path in `linking`, which is the source of a single one
+  Linking linking;
+  std::vector<std::string> unlinked;  // the student's other sources
+  std::set<std::string> files;        // the solution
+  std::string exceeded_limit;         // as ExceededLimit() says it
+
+  // Why there is no library: "the compiler of raft/raft.cc ended with exit code 1", "no file defines F()".
+  std::vector<std::string> problems;
+  std::string broken;  // the source that does not compile
+  Compilation failed;  // the compiler's or the linker's words about the first problem
+};
+
+// Builds the servers' library, unless the plan has problems.
+absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* compiler);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SOLUTION_PLAN_H_

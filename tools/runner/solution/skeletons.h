@@ -1,0 +1,32 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Recognises a file that the student has not touched. Its stubs lose against the student's own
+// definitions in another file (runner/linking.h).
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_SOLUTION_SKELETONS_H_
+#define RAFTLAB_RUNNER_SOLUTION_SKELETONS_H_
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "runner/solution/source_tree.h"
+
+namespace grading {
+
+// The SHA-256 of BareCode(), for each form of the file ("raft/raft.cc") in the handouts of earlier
+// releases.
+std::vector<std::string> ReleasedSkeletonsOf(const std::string& path);
+
+// Returns those of the `listed` sources that are a part of their skeleton in `tree`, or that equal the
+// skeleton of an earlier release.
+absl::StatusOr<std::set<std::string>> FindUntouched(const Texts& texts,
+                                                    const std::vector<std::string>& listed,
+                                                    const std::string& tree);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SOLUTION_SKELETONS_H_

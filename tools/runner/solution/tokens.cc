@@ -1,0 +1,148 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/solution/tokens.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+
+namespace grading {
+namespace {
+
+// The position behind the first `end` from `from` on, or the end of the text.
+size_t Behind(std::string_view text, std::string_view end, size_t from) {
+  const size_t found = text.find(end, from);
+  return found == text.npos ? text.size() : found + end.size();
+}
+
+// The position behind the string or character literal that begins at `from`.
+size_t BehindString(std::string_view text, size_t from) {
+  size_t i = from + 1;
+  while (i < text.size() && text[i] != text[from] && text[i] != '\n') i += text[i] == '\\' ? 2 : 1;
+  return std::min(i + 1, text.size());
+}
+
+// The position behind the token or comment that begins at `from`.
+size_t BehindToken(std::string_view text, size_t from) {
+  const std::string_view rest = text.substr(from);
+  if (rest.starts_with("//")) return std::min(text.find_first_of("\r\n", from), text.size());
+  if (rest.starts_with("/*")) return Behind(text, "*/", from + 2);
+  if (rest.starts_with("::")) return from + 2;
+  if (rest[0] == '"' || rest[0] == '\'') return BehindString(text, from);
+  size_t end = from;
+  const bool is_number = absl::ascii_isdigit(rest[0]);
+  while (end < text.size() && (IsWordLetter(text[end]) || (is_number && text[end] == '\''))) ++end;
+  if (end == from) return from + 1;
+  if (text[end - 1] != 'R' || !text.substr(end).starts_with('"')) return end;
+  const std::string fence(text.substr(end + 1, 16));  // of a raw string
+  return Behind(text, absl::StrCat(")", fence.substr(0, fence.find('(')), "\""), end);
+}
+
+struct NumberedToken {
+  std::string_view text;
+  int line = 0;
+};
+
+// Unlike TokensOf(), this keeps the tokens of a preprocessor line apart.
+std::vector<NumberedToken> NumberedTokensOf(std::string_view text) {
+  std::vector<NumberedToken> tokens;
+  int line = 1;
+  for (size_t at = 0, end = 0; at < text.size(); at = end) {
+    end = BehindToken(text, at);
+    const std::string_view token = text.substr(at, end - at);
+    const bool is_comment = token.starts_with("//") || token.starts_with("/*");
+    if (!is_comment && !absl::ascii_isspace(token[0])) tokens.push_back({token, line});
+    line += static_cast<int>(std::ranges::count(token, '\n'));
+  }
+  return tokens;
+}
+
+// The assertions of Abseil and Boost follow NDEBUG, too.
+bool IsAssertionMacro(std::string_view word) {
+  return word == "assert" || word.starts_with("DCHECK") || word.starts_with("ABSL_DCHECK") ||
+         word.starts_with("BOOST_ASSERT");
+}
+
+// Returns the line of the parenthesis that closes the arguments of the macro at `at`.
+int EndOfCall(const std::vector<NumberedToken>& tokens, size_t at) {
+  int depth = 0;
+  while (at + 1 < tokens.size()) {
+    ++at;
+    depth += (tokens[at].text == "(") - (tokens[at].text == ")");
+    if (depth <= 0) break;
+  }
+  return tokens[at].line;
+}
+
+// Returns the line of the #endif that closes the block whose condition has the token at `at`.
+int EndOfBlock(const std::vector<NumberedToken>& tokens, size_t at) {
+  int depth = 1;
+  while (depth > 0 && at + 1 < tokens.size()) {
+    ++at;
+    if (tokens[at - 1].text != "#") continue;
+    depth += tokens[at].text.starts_with("if") - (tokens[at].text == "endif");
+  }
+  return tokens[at].line;
+}
+
+}  // namespace
+
+std::string BareCode(std::string_view text) {
+  if (text.starts_with("\uFEFF")) text.remove_prefix(3);
+  std::string code;
+  for (size_t i = 0; i < text.size();) {
+    const std::string_view rest = text.substr(i);
+    if (rest.starts_with("//")) {
+      i = std::min(text.find_first_of("\r\n", i), text.size());
+    } else if (rest.starts_with("/*")) {
+      i = Behind(text, "*/", i + 2);
+    } else if (rest.starts_with('"')) {
+      const size_t end = BehindString(text, i);
+      code += text.substr(i, end - i);
+      i = end;
+    } else {
+      if (!absl::ascii_isspace(text[i])) code += text[i];
+      ++i;
+    }
+  }
+  return code;
+}
+
+bool IsWordLetter(char c) { return absl::ascii_isalnum(c) || c == '_' || !absl::ascii_isascii(c); }
+
+std::vector<std::string> TokensOf(std::string_view text) {
+  if (text.starts_with("\uFEFF")) text.remove_prefix(3);
+  std::vector<std::string> tokens;
+  bool in_directive = false;
+  for (size_t at = 0, end = 0; at < text.size(); at = end) {
+    end = BehindToken(text, at);
+    const std::string_view token = text.substr(at, end - at);
+    if (token == "\n" || token == "\r")
+      in_directive = in_directive && tokens.back().ends_with('\\');
+    if (token == "\n" && in_directive) tokens.back().pop_back();
+    if (absl::ascii_isspace(token[0]) || token.starts_with("//") || token.starts_with("/*"))
+      continue;
+    if (!in_directive) tokens.emplace_back();
+    tokens.back() += token;
+    in_directive |= token == "#";
+  }
+  return tokens;
+}
+
+std::vector<LineRange> AssertionsIn(std::string_view text) {
+  const std::vector<NumberedToken> tokens = NumberedTokensOf(text);
+  std::vector<LineRange> ranges;
+  for (size_t at = 0; at + 1 < tokens.size(); ++at) {
+    const auto& [word, line] = tokens[at];
+    if (!ranges.empty() && line <= ranges.back().last) continue;
+    if (IsAssertionMacro(word) && tokens[at + 1].text == "(") {
+      ranges.push_back({line, EndOfCall(tokens, at)});
+    } else if (word == "NDEBUG") {
+      ranges.push_back({line, EndOfBlock(tokens, at)});
+    }
+  }
+  return ranges;
+}
+
+}  // namespace grading

@@ -1,0 +1,36 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Splits the text of a C++ file into tokens. Any text is accepted, and no macro is expanded.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_SOLUTION_TOKENS_H_
+#define RAFTLAB_RUNNER_SOLUTION_TOKENS_H_
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace grading {
+
+// The text without comments and white space. So a skeleton stays the same if an editor changes its
+// line ends or its indentation.
+std::string BareCode(std::string_view text);
+
+// The tokens without comments. A preprocessor line is one token, without its spaces. Operators
+// other than "::" fall into their characters.
+std::vector<std::string> TokensOf(std::string_view text);
+bool IsWordLetter(char c);
+
+// Line numbers begin at 1, and both ends are included.
+struct LineRange {
+  int first = 0;
+  int last = 0;
+};
+
+// The code that NDEBUG may change: each assertion, and each conditional block that names NDEBUG.
+std::vector<LineRange> AssertionsIn(std::string_view text);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SOLUTION_TOKENS_H_
