@@ -90,7 +90,13 @@ bool IsUploadOfOldIntake(const StoredResult& stored, const StoredResult& result,
   int minor = 0;
   const bool has_version = std::sscanf(stored.framework.c_str(), "%3d.%3d.", &major, &minor) == 2;
   const bool is_old = !has_version || (major == 0 && minor <= 13);
-  return is_old && stored.digest == guessed_digest;
+  // Without such a finding, the old grader has taken the whole upload as it was. A new file is then new work.
+  const bool was_changed = std::ranges::any_of(stored.findings, [](const Finding& it) {
+    const std::set<std::string> kinds = {"left-out", "too-large", "build-folder", "renamed",
+                                         "include"};
+    return kinds.contains(it.kind);
+  });
+  return is_old && was_changed && stored.digest == guessed_digest;
 }
 
 // The next grading tries again if the machine or the framework may have cost points.

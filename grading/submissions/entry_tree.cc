@@ -52,7 +52,7 @@ std::optional<std::string> EntryTree::Read(const std::string& path) {
   if (entry.content.has_value()) return FromWideText(*entry.content).value_or(*entry.content);
   if (entry.bytes > kLargestFile) {
     too_large_.insert(file->first);
-  } else {
+  } else if (unread_.names.size() < kMostGatheredFiles) {
     unread_.names.insert(LastPart(path));
     WantNeighbours(path);
   }

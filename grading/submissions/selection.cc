@@ -264,7 +264,9 @@ class Selector {
     }
     for (const auto& [path, text] : texts) {
       if (TopFolderOf(path) != name) selection_.outside[name].insert(path);
-      if (taken_.contains(path)) continue;
+      // Another lab's files come from that lab's home, and not from an old copy beside this lab.
+      const LabInPlace* const owner = InPlace(TopFolderOf(path));
+      if (taken_.contains(path) || (owner != nullptr && owner->top() != top)) continue;
       reached_.insert(path);
       Take({.path = path},
            reached_files_.emplace_back(ReadCandidate(top + path, all_files_.at(top + path))));

@@ -21,7 +21,7 @@ set(python ${CMAKE_COMMAND} -E env RAFTLAB_ROOT=${PROJECT_SOURCE_DIR} RAFTLAB_BU
     CXX=${CMAKE_CXX_COMPILER} PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(needs python3 xz)
-foreach(name grades histories results hidden_tests)
+foreach(name grades versions histories results hidden_tests)
   raftlab_check(stored_${name} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py)
 endforeach()
 foreach(name known_bug library_programs)  # each of these samples must be compiled

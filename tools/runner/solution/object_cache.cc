@@ -47,6 +47,11 @@ const std::string& InputStamps::OfPlace(const std::string& place) {
   return stamp->second;
 }
 
+bool InputStamps::WasSavedMeanwhile(const std::string& place) const {
+  const auto text = texts_.find(NameOf(place));
+  return text != texts_.end() && ReadTextFile(place).value_or("") != text->second;
+}
+
 ObjectCache::ObjectCache(std::string folder, std::string command, InputStamps* stamps)
     : folder_(std::move(folder)), command_(std::move(command)), stamps_(stamps) {
   namespace fs = std::filesystem;
@@ -114,7 +119,9 @@ absl::Status ObjectCache::Add(CompiledObject object, const std::vector<std::stri
   }
   const Unit sources = object.sources;
   const CompiledObject& added = objects_[sources] = std::move(object);
-  if (!added.compilation.ok()) return absl::OkStatus();
+  // Nobody knows which version of a saved file the compiler has seen.
+  const auto was_saved = [&](const auto& place) { return stamps_->WasSavedMeanwhile(place); };
+  if (!added.compilation.ok() || std::ranges::any_of(inputs, was_saved)) return absl::OkStatus();
   const absl::Status status = WriteIfChanged(added.stem + ".symbols", added.compilation.symbols);
   return status.ok() ? record.Write(added.stem + ".record") : status;
 }

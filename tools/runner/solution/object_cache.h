@@ -35,9 +35,11 @@ class InputStamps {
   std::string OfSource(const std::string& source) const;
   // Changes with any file of the student.
   const std::string& of_all() const { return of_all_; }
-  // A student's file counts as it was read before the build, because an editor may save it meanwhile.
-  // Any other file counts by its date and size.
+  // A student's file counts by its text, and any other file by its date and size.
   const std::string& OfPlace(const std::string& place);
+
+  // Has an editor saved this file of the student since the build began?
+  bool WasSavedMeanwhile(const std::string& place) const;
 
   // As Compilation::read names the file.
   std::string NameOf(const std::string& place) const { return tree_.PathAt(place).value_or(place); }

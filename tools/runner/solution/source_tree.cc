@@ -28,10 +28,12 @@ class Gatherer {
   // The search is breadth first, so that the limit cuts off the most distant files.
   Texts Gather(const std::vector<std::string>& first) {
     for (const std::string& path : first) Offer(path);
-    for (; !waiting_.empty() && texts_.size() < kMostGatheredFiles; waiting_.pop_front()) {
+    for (; !waiting_.empty() && HasRoom(); waiting_.pop_front()) {
       const std::string& path = waiting_.front();
       std::optional<std::string> text = tree_->Read(path);
       if (!text.has_value() || IsInTheWay(path)) continue;
+      if (offers_all_ && absl::StrContains(*text, '\0')) continue;  // a picture, for example
+      bytes_ += text->size();
       FollowIncludes(path, OutlineOf(*text));
       texts_[path] = *std::move(text);
     }
@@ -39,6 +41,8 @@ class Gatherer {
   }
 
  private:
+  bool HasRoom() const { return texts_.size() < kMostGatheredFiles && bytes_ < kMostGatheredBytes; }
+
   void Offer(const std::string& path) {
     if (ours_.contains(path) || !IsPortablePath(path)) return;
     if (offered_.insert(path).second) waiting_.push_back(path);
@@ -83,6 +87,7 @@ class Gatherer {
   std::deque<std::string> waiting_;
   bool offers_all_ = false;
   Texts texts_;
+  size_t bytes_ = 0;
 };
 
 }  // namespace

@@ -63,6 +63,7 @@ struct LabFolder {
 // solution is much smaller (kMostSolutionFiles), but may lie beside a library of which it uses a part.
 inline constexpr size_t kMostTriedSources = 128;
 inline constexpr size_t kMostGatheredFiles = 1000;
+inline constexpr size_t kMostGatheredBytes = 32 << 20;
 
 // `other_labs` are the folders in which `#include <log.h>` may also find a header. The paths in `ours`
 // are those of the given files, which no file of the student replaces.
