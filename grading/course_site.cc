@@ -61,8 +61,8 @@ absl::Status RememberCourse(const Site& site, const std::string& grades) {
 
 std::vector<std::string> PythonProgram(const std::string& module,
                                        const std::vector<std::string>& arguments) {
-  std::vector<std::string> command = {"/usr/bin/env", "PYTHONPATH=" + Site::Find().root, "python3",
-                                      "-BPm", module};
+  std::vector<std::string> command = {"/usr/bin/env", "PYTHONPATH=" + Site::Find().root,
+                                      PythonPath(), "-BPm", module};
   command.insert(command.end(), arguments.begin(), arguments.end());
   return command;
 }

@@ -11,6 +11,7 @@
 #include "grading/judge_version.h"
 #include "grading/stage_build.h"
 #include "grading/submissions/crypto.h"
+#include "grading/submissions/machine_faults.h"
 #include "grading/submissions/student_build.h"
 #include "runner/campaign.h"
 #include "runner/results/terminal.h"
@@ -75,7 +76,8 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
     if (!version.ok()) return version.status();
     plan->judges[program] = *version;
   }
-  return absl::OkStatus();
+  const bool runs_tests = !options.plan && !options.merge;
+  return runs_tests ? TryMachine(site) : absl::OkStatus();
 }
 
 absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, Store* store) {

@@ -12,7 +12,7 @@
 
 namespace grading {
 
-// Checks all options, before anything is graded. `all` has all stages and tests.
+// Checks all options and the machine, before anything is graded. `all` has all stages and tests.
 absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catalog& all,
                       GradingPlan* plan);
 

@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
+#include "runner/system/process.h"
 #include "runner/system/run_limited.h"
 
 namespace grading {
@@ -15,7 +16,7 @@ namespace grading {
 absl::StatusOr<GeneratedZoo> GenerateZoo(const ZooOrder& order, const Site& site) {
   std::vector<std::string> command = {"env",
                                       "--chdir=" + site.root,
-                                      "python3",
+                                      PythonPath(),
                                       "-B",
                                       "-m",
                                       "grading.known_bugs",

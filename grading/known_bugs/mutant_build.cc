@@ -16,6 +16,7 @@
 #include "grading/submissions/crypto.h"
 #include "runner/sdk.h"
 #include "runner/system/files.h"
+#include "runner/system/process.h"
 #include "runner/system/run_limited.h"
 
 namespace grading {
@@ -74,7 +75,7 @@ class Builder {
     fs::create_directories(folder_, error);
     fs::remove_all(work_, error);  // left by a killed process
     std::vector<std::string> command = {"env", "--chdir=" + site_.root, "CXX=" + CompilerPath()};
-    command.insert(command.end(), {"python3", "-Bm", "grading.known_bugs", "write", lab_.folder,
+    command.insert(command.end(), {PythonPath(), "-Bm", "grading.known_bugs", "write", lab_.folder,
                                    fs::absolute(mutant_.path), work_});
     if (base == BaseOfMutant::kNewestThatFits) command.emplace_back("--unchecked");
     absl::Status status = Run(command, "does not apply");

@@ -7,12 +7,68 @@
 #include <cerrno>
 #include <cstdlib>
 #include <fcntl.h>
+#include <filesystem>
+#include <sys/stat.h>
 #include <system_error>
 #include <unistd.h>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "grading/submissions/student_build.h"
+#include "runner/isolation.h"
+#include "runner/sdk.h"
 
 namespace grading {
+namespace {
+
+// It needs each program of the compiler, and finds the headers without the time for reading them.
+constexpr char kTrialSource[] = R"(
+#if !__has_include(<vector>) || !__has_include("absl/status/statusor.h") || \
+    !__has_include(<boost/pfr.hpp>) || !__has_include(<boost/describe.hpp>)
+#error "the headers of libstdc++, Abseil or Boost are missing"
+#endif
+int Trial() { return 0; }
+)";
+
+// Root's sandbox runs as another user, who must be able to read the copies of a submission.
+absl::Status CheckUmask() {
+  const mode_t mask = umask(0);
+  umask(mask);
+  if (geteuid() != 0 || (mask & (S_IROTH | S_IXOTH)) == 0) return absl::OkStatus();
+  return absl::UnavailableError(absl::StrFormat(
+      "root's umask %03o hides the submissions from the user of the sandbox. Type `umask 022`, or "
+      "grade as an ordinary user.",
+      mask));
+}
+
+absl::Status TryCompiler(const Sandbox& sandbox) {
+  const absl::StatusOr<ScratchFolder> folder = ScratchFolder::Make();
+  if (!folder.ok()) return folder.status();
+  absl::Status status = CheckRoom(folder->path());
+  if (status.ok()) status = WriteNewFile(folder->path(), "trial.cc", kTrialSource);
+  if (status.ok()) status = GiveToSandbox(folder->path());
+  if (!status.ok()) return status;
+  SandboxSpec spec = {.writable = {{.host = folder->path(), .inside = "/build"}},
+                      .working_folder = "/build",
+                      .environment = {{"LC_ALL", "C"}, {"CCACHE_DISABLE", "1"}}};
+  const std::string prefix = std::filesystem::path(CompilerPath()).parent_path().parent_path();
+  if (!absl::StartsWith(prefix + "/", "/usr/")) spec.read_only.push_back({prefix, prefix});
+  return TryInSandbox(sandbox, spec, StudentBuildRequest().limits,
+                      {CompilerPath(), "-std=c++20", "-shared", "trial.cc", "-o", "trial.so"},
+                      "the compiler does not work");
+}
+
+}  // namespace
+
+absl::Status TryMachine(const Site& site) {
+  const Sandbox sandbox = FindSandbox().sandbox;
+  absl::Status status = TryIsolation(site, sandbox);
+  if (status.ok()) status = CheckUmask();
+  if (status.ok()) status = TryCompiler(sandbox);
+  if (status.ok()) return status;
+  return absl::UnavailableError(absl::StrCat("nothing was graded, because ", status.message()));
+}
 
 absl::Status CheckRoom(const std::string& folder, int64_t bytes) {
   std::string path = folder + "/room-XXXXXX";
@@ -23,8 +79,8 @@ absl::Status CheckRoom(const std::string& folder, int64_t bytes) {
     unlink(path.c_str());
   }
   if (error == 0) return absl::OkStatus();
-  return absl::UnavailableError(absl::StrCat("this machine cannot write to ", folder, ": ",
-                                             std::generic_category().message(error), "."));
+  return MachineFault(absl::StrCat("this machine cannot write to ", folder, ": ",
+                                   std::generic_category().message(error)));
 }
 
 bool BlamesTheMachine(std::string_view output) {

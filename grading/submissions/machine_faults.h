@@ -10,8 +10,13 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "runner/catalog.h"
 
 namespace grading {
+
+// Tries all that a grading needs, without any submission: isolated servers, and the compiler with
+// its libraries. An error names the cause. Without this trial, each student would get that error.
+absl::Status TryMachine(const Site& site);
 
 // An error, as a sentence, unless a file of this size can be written into the folder.
 absl::Status CheckRoom(const std::string& folder, int64_t bytes = int64_t{4} << 20);

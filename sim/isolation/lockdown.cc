@@ -15,6 +15,7 @@
 #include <linux/futex.h>
 #include <linux/seccomp.h>
 #include <optional>
+#include <poll.h>
 #include <seccomp.h>
 #include <span>
 #include <sys/mman.h>
@@ -22,6 +23,7 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <ucontext.h>
 #include <unistd.h>
@@ -57,9 +59,16 @@ size_t g_refusal_count = 0;
 size_t g_told_refusals = 0;
 size_t g_host_modules = 0;
 
-[[noreturn]] void Die(const char* what) {
-  std::fprintf(stderr, "node host: %s\n", what);
-  _exit(3);
+// Ends the process for a fault of the machine. The judge takes an exit code for such a fault, because
+// the filter keeps a server from exiting. sim/interpose.cc would report _exit() as the server's call.
+[[noreturn]] void Die(const std::string& cause) {
+  std::fprintf(stderr, "%s\n", cause.c_str());
+  syscall(SYS_exit_group, 3);
+  std::abort();
+}
+
+[[noreturn]] void DieOfRefusal(const char* what) {
+  Die(absl::StrFormat("this machine refuses %s (%s)", what, std::strerror(errno)));
 }
 
 // Builds one filter.
@@ -67,7 +76,7 @@ class Filter {
  public:
   // `otherwise` is the action for calls without a rule.
   explicit Filter(uint32_t otherwise) : context_(seccomp_init(otherwise)) {
-    if (context_ == nullptr) Die("seccomp is not there");
+    if (context_ == nullptr) Die("libseccomp cannot make a filter on this machine");
   }
   ~Filter() { seccomp_release(context_); }
   Filter(const Filter&) = delete;
@@ -94,7 +103,8 @@ class Filter {
       seccomp_syscall_priority(context_, call, 255);
     }
     const int file = memfd_create("raftlab-filter", MFD_CLOEXEC);
-    if (file < 0 || seccomp_export_bpf(context_, file) != 0) Die("cannot make a seccomp filter");
+    if (file < 0) DieOfRefusal("the system call memfd_create");
+    if (seccomp_export_bpf(context_, file) != 0) Die("cannot make a seccomp filter");
     std::vector<sock_filter> program(static_cast<size_t>(lseek(file, 0, SEEK_END)) /
                                      sizeof(sock_filter));
     const auto bytes = static_cast<ssize_t>(program.size() * sizeof(sock_filter));
@@ -309,9 +319,22 @@ void OnRefusedCall(int, siginfo_t* info, void* context) {
   SetResult(-EPERM, &interrupted->uc_mcontext);
 }
 
-void SetLimit(__rlimit_resource resource, rlim_t soft, rlim_t hard) {
-  const rlimit limit{.rlim_cur = soft, .rlim_max = hard};
-  if (setrlimit(resource, &limit) != 0) Die("cannot limit a node's process");
+// A limit of a process, with the option and the unit of bash's `ulimit`.
+struct Resource {
+  __rlimit_resource number;
+  char option;
+  rlim_t unit = 1;
+};
+
+// A lower limit than ours would end correct servers. So the process does not start under it.
+void SetLimit(Resource resource, rlim_t soft, rlim_t hard) {
+  const rlimit wanted{.rlim_cur = soft, .rlim_max = hard};
+  rlimit present{};
+  getrlimit(resource.number, &present);
+  if (setrlimit(resource.number, &wanted) == 0) return;
+  if (present.rlim_max >= hard) DieOfRefusal("to limit a process");
+  Die(absl::StrFormat("`ulimit -%c` is %d on this machine, and an isolated server needs %d",
+                      resource.option, present.rlim_max / resource.unit, hard / resource.unit));
 }
 
 }  // namespace
@@ -346,29 +369,59 @@ Lockdown MakeLockdown() {
 
 void LimitProcess() {
   const int null = open("/dev/null", O_RDWR);
-  if (null < 0 || dup2(null, kDiscardedFile) < 0) Die("cannot open /dev/null");
+  if (null < 0 || dup2(null, kDiscardedFile) < 0) DieOfRefusal("to open /dev/null");
   close(null);
-  SetLimit(RLIMIT_CORE, 0, 0);
-  SetLimit(RLIMIT_CPU, kCpuLimitSeconds, kCpuLimitSeconds + 5);
-  SetLimit(RLIMIT_AS, kMostMemoryBytes, kMostMemoryBytes);
-  SetLimit(RLIMIT_FSIZE, static_cast<rlim_t>(kOutputLimitBytes),
+  SetLimit({RLIMIT_CORE, 'c'}, 0, 0);
+  SetLimit({RLIMIT_CPU, 't'}, kCpuLimitSeconds, kCpuLimitSeconds + 5);
+  SetLimit({RLIMIT_AS, 'v', 1024}, kMostMemoryBytes, kMostMemoryBytes);
+  SetLimit({RLIMIT_FSIZE, 'f', 1024}, static_cast<rlim_t>(kOutputLimitBytes),
            static_cast<rlim_t>(kOutputLimitBytes));
-  SetLimit(RLIMIT_NOFILE, kMostFiles, kMostFiles);
+  SetLimit({RLIMIT_NOFILE, 'n'}, kMostFiles, kMostFiles);
   struct sigaction action {};
   action.sa_sigaction = OnRefusedCall;
   action.sa_flags = SA_SIGINFO | SA_NODEFER;
   sigaction(SIGSYS, &action, nullptr);
   // The cycle counter would show a server how long others take. Not all processors can hide it.
   prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) Die("cannot give up privileges");
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) DieOfRefusal("to drop privileges");
 }
 
 void PutInForce(const std::vector<sock_filter>& filter) {
   const sock_fprog program{.len = static_cast<unsigned short>(filter.size()),
                            .filter = const_cast<sock_filter*>(filter.data())};
   if (prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program, 0, 0) != 0) {
-    Die("cannot put a seccomp filter in force");
+    DieOfRefusal("seccomp filters");
   }
+}
+
+bool TryLockdown(const Lockdown& lockdown) {
+  int ends[2];
+  if (pipe(ends) != 0) DieOfRefusal("a pipe");
+  const pid_t child = fork();
+  if (child < 0) DieOfRefusal("another process");
+  if (child == 0) {
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    LimitProcess();
+    PutInForce(lockdown.loading);
+    PutInForce(lockdown.running);
+    // An emulator may accept a filter, and then ignore it.
+    if (syscall(SYS_getuid) != -1) Die("this machine ignores seccomp filters");
+    // The filter forbids an exit, so the child reports its success and waits to be killed.
+    [[maybe_unused]] const ssize_t told = write(ends[1], "l", 1);
+    while (true) ppoll(nullptr, 0, nullptr, nullptr);
+  }
+  close(ends[1]);
+  char answer = 0;
+  const bool is_locked = read(ends[0], &answer, 1) == 1;
+  close(ends[0]);
+  if (is_locked) kill(child, SIGKILL);
+  int status = 0;
+  waitpid(child, &status, 0);
+  if (!is_locked && WIFSIGNALED(status)) {
+    std::fprintf(stderr, "a locked-down process dies of signal %d (%s) on this machine\n",
+                 WTERMSIG(status), strsignal(WTERMSIG(status)));
+  }
+  return is_locked;
 }
 
 std::vector<std::string> TakeRefusals() {

@@ -43,6 +43,10 @@ void LimitProcess();
 // Puts one of the filters above in force. It stays until the process ends.
 void PutInForce(const std::vector<sock_filter>& filter);
 
+// Locks a child process down, without any student's code. Returns false if this machine cannot do
+// that. Standard error then has the cause, as a sentence without its end.
+bool TryLockdown(const Lockdown& lockdown);
+
 // Returns a sentence for each newly refused system call, once per call and process. It has the
 // place of the call as a mark (threads/places.h).
 std::vector<std::string> TakeRefusals();

@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 //   node_host LIBRARY
+//   node_host --try      only tries whether this machine can lock a process down (TryLockdown)
 //
 // Starts a process for each life of each node (node_process.h). The judge's requests come from
 // descriptor kControlSocket. The sandbox of the node host holds only the system's libraries and
@@ -15,6 +16,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <string>
+#include <string_view>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -199,6 +201,7 @@ int main(int argc, char** argv) {
   // Prepared once, for all lives.
   sim::GuardMemory();
   sim::PrepareFibers(sim::kPreparedFibers);
+  if (std::string_view(argv[1]) == "--try") _exit(sim::TryLockdown(sim::MakeLockdown()) ? 0 : 3);
   sim::NodeHost(argv[1]).Serve();
   _exit(0);
 }

@@ -269,6 +269,8 @@ ChildRun ChildRun::Start(const RunOptions& options, const RunBody& body) {
   ChildRun run;
   run.result_fd_ = memfd_create("raftlab-result", MFD_CLOEXEC);
   run.output_fd_ = options.print_lines ? -1 : memfd_create("raftlab-output", MFD_CLOEXEC);
+  // Without its result, the run would look like a server that has exited.
+  SIM_CHECK(run.result_fd_ >= 0, "this machine gives no file for a run's result (memfd_create)");
   run.started_micros_ = RealMicros();
   std::fflush(stdout);
   run.pid_ = fork();
@@ -356,6 +358,8 @@ void MakeRepeatable(char** argv) {
   }
   const int persona = personality(kAskPersonality);
   if (persona != -1 && (persona & ADDR_NO_RANDOMIZE) != 0) return;
+  // ./lab says this once for all programs that it starts (tools/launcher/environment.py).
+  if (std::getenv("RAFTLAB_TOLD_OF_ADDRESSES") != nullptr) return;
   std::fprintf(stderr,
                "note: this system does not let a program switch off address-space randomisation; "
                "code that depends on addresses (hash maps) may run differently each time\n");

@@ -27,8 +27,9 @@ constexpr size_t kLongestVariableName = 120;
 // The demangled names of this program's symbols, by their offsets.
 std::map<uint64_t, std::string> SymbolsOfProgram() {
   std::map<uint64_t, std::string> symbols;
-  FILE* const pipe =
-      popen(absl::StrCat("nm -C --defined-only /proc/", getpid(), "/exe 2>/dev/null").c_str(), "r");
+  FILE* const pipe = popen(
+      absl::StrCat("LC_ALL=C nm -C --defined-only /proc/", getpid(), "/exe 2>/dev/null").c_str(),
+      "r");
   if (pipe == nullptr) return symbols;
   std::string text;
   char buffer[4096];

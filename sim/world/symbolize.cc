@@ -122,7 +122,7 @@ void ReadAnswer(const std::string& text, const std::string& module,
 }
 
 std::string Addr2Line(const std::string& arguments) {
-  FILE* pipe = popen(absl::StrCat("addr2line ", arguments, " 2>/dev/null").c_str(), "r");
+  FILE* pipe = popen(absl::StrCat("LC_ALL=C addr2line ", arguments, " 2>/dev/null").c_str(), "r");
   if (pipe == nullptr) return "";
   std::string text;
   char buffer[4096];

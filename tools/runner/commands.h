@@ -63,6 +63,7 @@ bool CanIsolateSubmissions();
 int TestCommand(const CampaignOptions& options, const Site& site);
 int SubmitCommand(const SubmitOptions& options, const Site& site);
 int ListCommand(const std::vector<std::string>& names, const Site& site);
+int DoctorCommand(const Site& site);
 
 // These become another program.
 int SearchCommand(const SearchOptions& options, const Site& site);

@@ -211,13 +211,12 @@ absl::Status GraderCheck::RepeatIn(const std::string& program,
       std::move(jobs), [&repeats](Run run) { repeats.push_back(std::move(run)); }, [] {});
   const absl::Status status = pool.Run();
   if (absl::IsCancelled(status)) return status;
-  if (!status.ok()) return absl::UnavailableError("isolated servers do not start on this machine.");
+  if (!status.ok()) return MachineFault("isolated servers do not start");
   for (const HomeRun* home : homes) {
     const Run& repeat = *std::ranges::find_if(repeats, [home](const Run& it) {
       return it.test == home->job.test && it.seed == home->job.seed;
     });
-    if (repeat.verdict == Verdict::kFrameworkFault)
-      return absl::UnavailableError(repeat.message + ".");
+    if (repeat.verdict == Verdict::kFrameworkFault) return MachineFault(repeat.message);
     Compare(*home, repeat);
     if (differs_) break;
   }

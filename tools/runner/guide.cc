@@ -37,7 +37,7 @@ absl::StatusOr<Guide> Guide::Make(const Site& site, const Catalog& catalog, Camp
 }
 
 void Guide::Recall(const Site& site) {
-  seen_file_ = site.root + "/build/seen_steps.txt";
+  seen_file_ = ProgressFolder(site) + "/seen_steps.txt";
   for (const auto& [stage, steps] : steps_) seen_.try_emplace(stage);
   std::ifstream file(seen_file_);
   for (std::string stage, title; file >> stage && std::getline(file, title);)

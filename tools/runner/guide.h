@@ -2,7 +2,7 @@
 //
 // Follows a student's runs, and finds the first step of the page that no run has shown (steps.h).
 //
-// build/seen_steps.txt remembers the steps of earlier commands, in lines such as "2A voting". The file
+// seen_steps.txt remembers the steps of earlier commands, in lines such as "2A voting". The file
 // is a cache: it only grows, and unknown lines have no effect.
 
 #ifndef RAFTLAB_RUNNER_GUIDE_H_

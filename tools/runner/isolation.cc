@@ -15,6 +15,9 @@
 namespace grading {
 namespace {
 
+constexpr char kNodeHost[] = "/lab/node_host";  // in the sandbox
+constexpr char kLibrary[] = "/lab/libserver.so";
+
 // Limits for the process that starts the servers. Each server's process limits itself further
 // (sim/isolation/lockdown.cc).
 constexpr SandboxLimits kServerLimits = {.cpu = absl::ZeroDuration(),
@@ -37,29 +40,48 @@ absl::StatusOr<std::string> CopyReadable(const std::string& from, const std::str
                         fs::perms::others_read | fs::perms::others_exec,
                     error);
   }
-  if (error) return absl::InternalError(absl::StrCat("cannot copy ", from, ": ", error.message()));
+  if (error) return MachineFault(absl::StrCat("cannot copy ", from, ": ", error.message()));
   return to;
 }
 
+// Copies the node host into the folder, and tries it without any server. So a machine that cannot
+// isolate servers shows here, and never as a failed run. Returns the sandbox's spec with that copy.
+absl::StatusOr<SandboxSpec> PrepareNodeHost(const Site& site, const Sandbox& sandbox,
+                                            const std::string& folder) {
+  const auto host = CopyReadable(site.NodeHostPath(), folder);
+  if (!host.ok()) return host.status();
+  SandboxSpec spec = {
+      .read_only = {{*host, kNodeHost}},
+      .working_folder = "/",
+      .environment = {std::begin(sim::kRunEnvironment), std::end(sim::kRunEnvironment)},
+  };
+  const absl::Status status =
+      TryInSandbox(sandbox, spec, kServerLimits, {sandbox.PathOf(spec, kNodeHost), "--try"},
+                   "servers cannot be isolated");
+  if (!status.ok()) return status;
+  return spec;
+}
+
 }  // namespace
+
+absl::Status TryIsolation(const Site& site, const Sandbox& sandbox) {
+  const absl::StatusOr<ScratchFolder> folder = ScratchFolder::Make();
+  if (!folder.ok()) return folder.status();
+  return PrepareNodeHost(site, sandbox, folder->path()).status();
+}
 
 absl::StatusOr<Isolation> Isolation::Make(const Site& site, const Sandbox& sandbox,
                                           const std::string& library) {
   absl::StatusOr<ScratchFolder> folder = ScratchFolder::Make();
   if (!folder.ok()) return folder.status();
-  const auto host = CopyReadable(site.NodeHostPath(), folder->path());
-  if (!host.ok()) return host.status();
+  absl::StatusOr<SandboxSpec> spec = PrepareNodeHost(site, sandbox, folder->path());
+  if (!spec.ok()) return spec.status();
   const auto copy = CopyReadable(library, folder->path());
   if (!copy.ok()) return copy.status();
-  const SandboxSpec spec = {
-      .read_only = {{*host, "/lab/node_host"}, {*copy, "/lab/libserver.so"}},
-      .working_folder = "/",
-      .environment = {std::begin(sim::kRunEnvironment), std::end(sim::kRunEnvironment)},
-  };
+  spec->read_only.push_back({*copy, kLibrary});
   std::vector<std::string> arguments = {"--node-host"};
   const std::vector<std::string> command = sandbox.Command(
-      spec, kServerLimits,
-      {sandbox.PathOf(spec, "/lab/node_host"), sandbox.PathOf(spec, "/lab/libserver.so")});
+      *spec, kServerLimits, {sandbox.PathOf(*spec, kNodeHost), sandbox.PathOf(*spec, kLibrary)});
   arguments.insert(arguments.end(), command.begin(), command.end());
   return Isolation(*std::move(folder), std::move(arguments));
 }

@@ -22,7 +22,7 @@ namespace grading {
 class Isolation {
  public:
   // For the servers in the shared object `library`. Copies the library and its loader to a folder
-  // that the sandbox can read. The destructor deletes the copies.
+  // that the sandbox can read. The destructor deletes the copies. Fails where TryIsolation() fails.
   static absl::StatusOr<Isolation> Make(const Site& site, const Sandbox& sandbox,
                                         const std::string& library);
 
@@ -36,6 +36,9 @@ class Isolation {
   ScratchFolder folder_;
   std::vector<std::string> arguments_;
 };
+
+// Starts a server's process without any student's code. An error is a fault of the machine.
+absl::Status TryIsolation(const Site& site, const Sandbox& sandbox);
 
 // Isolates the tree's own servers of these programs. Prints a warning to standard error if there
 // is no sandbox.

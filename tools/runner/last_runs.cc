@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <unistd.h>
 
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
@@ -13,9 +14,14 @@
 namespace grading {
 namespace {
 
-std::string PathOfLastRuns(const Site& site) { return site.root + "/build/last.json"; }
+std::string PathOfLastRuns(const Site& site) { return ProgressFolder(site) + "/last.json"; }
 
 }  // namespace
+
+std::string ProgressFolder(const Site& site) {
+  const std::string folder = site.root + "/.raftlab";
+  return access(folder.c_str(), F_OK) == 0 ? folder : site.root + "/build";
+}
 
 void LastRuns::Add(const Results& results, const Run* shown) {
   for (const TestResult& result : results.tests) {

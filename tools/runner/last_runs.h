@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The last results of `./lab test`, in build/last.json: for `status`, `test --failed`, `watch`, and for
-// `replay` without arguments. The file is a cache. If it cannot be read, nothing has run yet.
+// The last results of `./lab test`, in last.json: for `status`, `test --failed`, `watch`, and for
+// `replay` without arguments. If the file cannot be read, nothing has run yet.
 
 #ifndef RAFTLAB_RUNNER_LAST_RUNS_H_
 #define RAFTLAB_RUNNER_LAST_RUNS_H_
@@ -47,6 +47,10 @@ struct LastRuns {
   std::vector<TestedStage> stages;
 };
 BOOST_DESCRIBE_STRUCT(LastRuns, (), (failed, seeds, reported, stages))
+
+// The folder of last.json and of the student's other progress. The launcher makes .raftlab/, which
+// no rebuild deletes (tools/launcher/progress.py). Until then, and in a read-only tree, it is build/.
+std::string ProgressFolder(const Site& site);
 
 LastRuns ReadLastRuns(const Site& site);
 // Does nothing if the tree cannot be written.

@@ -209,6 +209,7 @@ int ReplayCommand(const ReplayOptions& options, const Site& site) {
         absl::NotFoundError("gdb is not installed; on Debian and Ubuntu: apt-get install gdb."));
     return kFault;
   }
+  if (!options.gdb) UsePlainLocale();  // as in the run that is repeated
   return Complain(Exec(options.gdb ? GdbCommand(site, *catalog, *test, command) : command));
 }
 

@@ -2,6 +2,7 @@
 
 #include "runner/seeds.h"
 
+#include <cstdlib>
 #include <numeric>
 #include <sched.h>
 
@@ -71,6 +72,9 @@ absl::StatusOr<std::vector<uint64_t>> ParseSeeds(const std::string& text) {
 
 absl::StatusOr<int> ParseJobs(const std::string& text) {
   if (text.empty()) {
+    // The launcher knows the free memory, and the limits of a container (handout/machine.py).
+    const char* const chosen = std::getenv("RAFTLAB_JOBS");
+    if (chosen != nullptr && *chosen != '\0') return ParseJobs(chosen);
     cpu_set_t cores;
     CPU_ZERO(&cores);
     if (sched_getaffinity(0, sizeof(cores), &cores) != 0) return 1;

@@ -145,6 +145,11 @@ Action AddStatus(CLI::App* app) {
   return [](const Site& site) { return Complain(Exec({"bash", site.root + "/lab", "status"})); };
 }
 
+Action AddDoctor(CLI::App* app) {
+  app->add_subcommand("doctor");
+  return DoctorCommand;
+}
+
 Action AddSubmit(CLI::App* app) {
   const auto options = std::make_shared<SubmitOptions>();
   CLI::App* submit = app->add_subcommand("submit");
@@ -167,7 +172,8 @@ Action AddBuild(CLI::App* app) {
 }  // namespace
 
 std::vector<AddSubcommand> StudentSubcommands() {
-  return {AddTest, AddReplay, AddExplain, AddSearch, AddList, AddStatus, AddSubmit, AddBuild};
+  return {AddTest,   AddReplay, AddExplain, AddSearch, AddList,
+          AddStatus, AddSubmit, AddBuild,   AddDoctor};
 }
 
 }  // namespace grading

@@ -81,6 +81,12 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
 
   const FoundSandbox found = FindSandbox();
   if (!found.warning.empty()) Complain(absl::UnavailableError(found.warning));
+  if (const absl::Status machine = TryIsolation(site, found.sandbox); !machine.ok()) {
+    return absl::StrFormat(
+        "With seed 1, they earn %.1f points in `./lab test`.\n"
+        "Not checked whether the grader gets the same results: %s\n",
+        ShownPoints(own->score), machine.message());
+  }
   const absl::StatusOr<Trial> graded = ScoreOf(*campaign, *catalog, site, library);
   if (!graded.ok()) return graded.status();
   if (FirstFailures(graded->results).empty()) return Comparison(*own, *graded);

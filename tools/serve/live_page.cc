@@ -216,9 +216,11 @@ class Page {
   bool IsForThisPage(const HttpRequest& request) const {
     const std::string host(request[http::field::host]);
     const auto origin = request.find(http::field::origin);
+    // A forwarded port may speak https to the browser, as in Codespaces.
+    const std::string site = origin == request.end() ? "" : std::string(origin->value());
     return (host == absl::StrCat("127.0.0.1:", options_.port) ||
             host == absl::StrCat("localhost:", options_.port)) &&
-           (origin == request.end() || std::string(origin->value()) == "http://" + host);
+           (origin == request.end() || site == "http://" + host || site == "https://" + host);
   }
 
   const LivePage options_;

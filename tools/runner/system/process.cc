@@ -64,8 +64,16 @@ void CatchInterrupts() {
 
 int InterruptSignal() { return interrupt_signal; }
 
+void UsePlainLocale() { setenv("LC_ALL", "C", 1); }
+
+std::string PythonPath() {
+  const char* const chosen = std::getenv("RAFTLAB_PYTHON");
+  return chosen != nullptr && *chosen != '\0' ? chosen : "python3";
+}
+
 absl::StatusOr<Child> Child::Start(const std::vector<std::string>& command) {
   return Start([&command] {
+    UsePlainLocale();
     execv(command[0].c_str(), Arguments(command).data());
     return 127;
   });

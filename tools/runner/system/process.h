@@ -20,11 +20,18 @@ namespace grading {
 void CatchInterrupts();
 int InterruptSignal();  // the received signal, or 0
 
+// For a child that is about to become a program whose output we read: no message is translated.
+void UsePlainLocale();
+
+// The Python that the launcher has chosen (tools/launcher/environment.py). A tool that was started by
+// hand takes the one in PATH.
+std::string PythonPath();
+
 // A child in its own process group. The destructor kills the group. The child also dies
 // with this process.
 class Child {
  public:
-  // Starts `command`, with one socket as its standard input and output.
+  // Starts `command` in the C locale, with one socket as its standard input and output.
   static absl::StatusOr<Child> Start(const std::vector<std::string>& command);
   // Forks a child that runs `body` and ends with its exit code.
   static absl::StatusOr<Child> Start(absl::FunctionRef<int()> body);

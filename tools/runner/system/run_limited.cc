@@ -53,6 +53,7 @@ double Seconds(const timeval& time) {
   dup2(null, STDIN_FILENO);
   dup2(streams == Streams::kOutputAndErrors ? STDOUT_FILENO : null, STDERR_FILENO);
   sim::CloseFrom(STDERR_FILENO + 1, sim::Closing::kAtExec);
+  UsePlainLocale();
   const absl::Status failure = Exec(command);
   dprintf(STDERR_FILENO, "%s\n", std::string(failure.message()).c_str());
   _exit(127);

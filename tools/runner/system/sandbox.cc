@@ -234,6 +234,23 @@ FoundSandbox FindSandbox() {
           CureOfNoBubblewrap()};
 }
 
+absl::Status MachineFault(const std::string& cause) {
+  return absl::UnavailableError(absl::StrCat(cause, ". `./lab doctor` checks this machine."));
+}
+
+absl::Status TryInSandbox(const Sandbox& sandbox, const SandboxSpec& spec, SandboxLimits limits,
+                          const Words& program, const std::string& what) {
+  limits.wall = absl::Minutes(2);
+  limits.output_bytes = 4 << 10;
+  const auto run = RunLimited(sandbox.Command(spec, limits, program), limits);
+  if (absl::IsCancelled(run.status())) return run.status();
+  if (!run.ok()) return MachineFault(absl::StrCat(what, ": ", run.status().message()));
+  if (run->ok()) return absl::OkStatus();
+  const Words lines = absl::StrSplit(run->output, '\n', absl::SkipEmpty());
+  const std::string cause = lines.empty() ? "a trial " + run->Why() : PlainText(lines.front());
+  return MachineFault(absl::StrCat(what, ": ", cause));
+}
+
 absl::Status GiveToSandbox(const std::string& folder) {
   if (geteuid() != 0 || lchown(folder.c_str(), kSandboxUser, kSandboxUser) == 0) {
     return absl::OkStatus();

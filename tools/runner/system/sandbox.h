@@ -87,6 +87,14 @@ std::string Protection(const Sandbox& sandbox);
 // Returns bubblewrap if a first run shows that it works on this machine.
 FoundSandbox FindSandbox();
 
+// An error for which no student is to blame. `cause` is a sentence without its end.
+absl::Status MachineFault(const std::string& cause);
+
+// Runs a trusted `program` in the sandbox. Returns a MachineFault if it fails, with the first line of
+// its output. `what` begins that sentence, as in "the compiler does not work".
+absl::Status TryInSandbox(const Sandbox& sandbox, const SandboxSpec& spec, SandboxLimits limits,
+                          const std::vector<std::string>& program, const std::string& what);
+
 // Makes a new, empty folder writable for sandboxed programs.
 absl::Status GiveToSandbox(const std::string& folder);
 
