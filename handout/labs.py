@@ -1,6 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The labs of a tree, with their references and skeletons, and the order of their stages."""
 
+from __future__ import annotations
+
 from collections.abc import Collection
 from pathlib import Path
 

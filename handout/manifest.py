@@ -1,14 +1,19 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """What the lab.json of a lab says. tools/runner/labs.h explains the fields. Each handout has this module."""
 
+from __future__ import annotations
+
 import json
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
-from typing import NamedTuple, Self
+from typing import TYPE_CHECKING, NamedTuple
 
 from handout.files import CXX_SUFFIXES, plain_text
 from handout.own_files import code_in, with_included
 from handout.problem import Problem
+
+if TYPE_CHECKING:  # `./lab --help` works with Python 3.9, which lacks it
+    from typing import Self
 
 
 class Manifest(NamedTuple):

@@ -1,6 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Messages for the user."""
 
+from __future__ import annotations
+
 import re
 import signal
 import subprocess
@@ -12,9 +14,12 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import TypeVar
 
+from handout.machine import plain_locale
+
 Item = TypeVar("Item")
 
 FAILED, USAGE, FAULT, INTERRUPTED = 1, 2, 3, 130  # the exit codes of ./lab
+SEE_DOCTOR = "`./lab doctor` checks this machine."  # follows each fault of the machine
 
 
 class Problem(Exception):
@@ -88,7 +93,7 @@ def run_with_progress(work: str, command: Sequence[str | Path], folder: Path,
     """Returns the exit code and all output. The progress is that of ninja's steps, or of the tool's runs."""
     output = ""
     with Progress(work) as progress, subprocess.Popen(
-            command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+            command, cwd=folder, env=environment or plain_locale(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT, encoding="utf-8", errors="replace") as child:
         for line in child.stdout or ():
             output += line

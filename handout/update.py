@@ -20,6 +20,7 @@ from pathlib import Path
 from handout import cxx
 from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_text, sha256_of, sums_in,
                            write_files)
+from handout.machine import compiler_jobs
 from handout.merge import Merge
 from handout.own_files import code_in, with_included
 from handout.own_tests import has_test
@@ -28,7 +29,8 @@ from handout.problem import Problem, Progress, say
 
 STAGING = ".update"
 RECEIPT = "handout/received.json"
-MODULES = ("__init__", "cxx", "files", "manifest", "merge", "own_files", "own_tests", "pieces", "problem", "update")
+MODULES = ("__init__", "cxx", "files", "machine", "manifest", "merge", "own_files", "own_tests", "pieces",
+           "problem", "update")
 _MAIN = re.compile(r"^[ \t]*(int|auto)\s+main\s*\(", re.MULTILINE)
 
 
@@ -207,7 +209,7 @@ def _broken_sources(root: Path, framework: Path, lab: str, files: Files, sources
 
         write_files(Path(folder), files | {"common.h": '#include "cmake/precompiled.h"\n'})
         passes("-x", "c++-header", "common.h")  # only saves time
-        with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as pool:
+        with ThreadPoolExecutor(min(4, compiler_jobs())) as pool:
             results = pool.map(lambda path: passes("-fsyntax-only", "-include", "common.h", path), sources)
             for path, has_passed in zip(sources, results):
                 if not has_passed:

@@ -43,7 +43,7 @@ class StudentFolder:
 
     def forget_runs(self) -> None:
         for name in ("last.json", "seen_steps.txt"):
-            (self.path / "build" / name).unlink(missing_ok=True)
+            (self.path / ".raftlab" / name).unlink(missing_ok=True)
 
     def lab(self, *arguments: str) -> subprocess.CompletedProcess[str]:
         """Types a command. Its tests may fail, but the code must compile."""

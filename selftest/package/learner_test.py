@@ -99,7 +99,7 @@ class LearnerTest(InstalledCase):
     def test_the_page_has_its_figures(self):
         self.environment["BROWSER"] = "true"
         self.lab("read", says="1A.html")
-        page = self.folder / "build/pages/handout/pages/when-a-test-fails.html"
+        page = self.folder / "raftlab-pages/handout/pages/when-a-test-fails.html"
         images = re.findall(r'<img[^>]* src="([^"]+)"', page.read_text())
         self.assertTrue(images and all((page.parent / image).is_file() for image in images), images)
 

@@ -122,11 +122,20 @@ class Checkout(PageCase):
                 self.assertEqual(post(url, "run", body, **wrong), 403, wrong)
             self.assertEqual(post(url, "run", body | {"text": 1}), 400)
             self.assertEqual(post(url, "run", body, Host="localhost:9", Origin="http://localhost:9"), 200)  # forwarded
+            self.assertEqual(post(url, "run", body, Host="localhost:9", Origin="https://localhost:9"), 200)
+
+            self.open(url)  # as if the page were left from an earlier `play` on this port
+            self.tab.value("history.replaceState(null, '', '?token=0')")
+            self.assertTrue(self.tab.await_value("document.querySelector('#notice').textContent.includes('token')"))
+            self.assertNotIn("has ended", self.text("#notice"))
+            self.tab.open("about:blank")
+            self.tab.errors[:] = [error for error in self.tab.errors if "403" not in str(error)]
 
     def test_wrong_command_lines(self):
         self.lab("play", "figure9", code=2, says="figure8")
         self.lab("play", "gone.play", code=2, says="gone.play: No such file")
         self.lab("play", "--port", "70000", code=2, says="0 to 65535")
+        self.lab("play", "--listen", "everywhere", code=2, says="an IPv4 address")
 
 
 class Folder(PageCase):

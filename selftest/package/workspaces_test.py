@@ -51,6 +51,7 @@ TRIALS = {
     "wordcount": Trial("{work}/history.txt", "1 model", stage="MA"),
     "build": Trial("1A"),
     "install": Trial(""),
+    "doctor": Trial("", "Tests can run"),
     "completion": Trial("-- repl", "replay"),
     "start": Trial("1A {work}/new-{kind}", "has stage 1A"),
     "next": Trial("1B", "The current stage is 1B"),
@@ -61,6 +62,8 @@ FOLDERS = (Kind.PACKAGE, Kind.CLONE)
 
 def is_slow(command, kind):
     """Each of these compiles much. The everyday checks learner and own_files cover a clone's folder and `submit`."""
+    if command.name == "doctor":  # the everyday check odd_machines has a clone's folder
+        return kind is not Kind.HANDOUT
     if command.name in ("practice", "submit") or (kind in (Kind.HANDOUT, Kind.CLONE) and command.needs_compiler):
         return True
     return (kind, command.name) in {(Kind.PACKAGE, "wordcount"), (Kind.SOURCE, "play")}

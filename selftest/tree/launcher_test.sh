@@ -13,15 +13,15 @@ trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$work"' EXIT
 trap 'exit 143' TERM
 bin=$work/bin root=$work/root
 export WORK=$work
-unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALLEL_LEVEL
+unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALLEL_LEVEL CXX
 
 # ---- The simulated system. ----
 
 mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab tools/__init__.py tools/launcher/*.{py,toml} environment.yml \
   cmake/conda.sh {raft,kvraft}/lab.json handout/*.py handout/course/*.py tests/raft/known_bugs/E02_* tools/serve/labs/{kv,}raft.cc "$root/")
 ln -s "$(python3 -c 'import sys; print(sys.executable)')" "$bin/python3"
-for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch uname; do
-  ln -s "$(command -v "$program")" "$bin/"
+for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch true uname; do
+  ln -s "$(type -P "$program")" "$bin/"
 done
 stub() { { echo '#!/bin/bash'; cat; } >"$bin/$1" && chmod +x "$bin/$1"; }
 # Each line of $work/installed and $work/available has a package and its version.
@@ -30,7 +30,8 @@ sed -n "s/^${!#} /installed /p" "$WORK/installed"
 END
 stub apt-cache <<'END'
 case $1 in
-  policy) sed -n "s/^$2 /  Candidate: /p" "$WORK/available" ;;
+  policy) [[ ${LC_ALL-} == C || ${LANGUAGE-} != de ]] && word=Candidate || word=Installationskandidat
+          sed -n "s/^$2 /  $word: /p" "$WORK/available" ;;
   pkgnames) grep -h "^$2" "$WORK/installed" "$WORK/available" | cut -d' ' -f1 ;;
 esac
 END
@@ -44,10 +45,12 @@ stub sudo <<<'exec "$@"'
 stub cmake <<'END'
 if [[ $1 == --list-presets ]]; then echo '"release" "debug" "asan"'; exit; fi
 echo "${CXX-}" >"$WORK/compiler"
+echo "${LANGUAGE-} $LANG" >"$WORK/locale"
 mkdir -p "build/$2"/{runner,grading,serve} && touch "build/$2/build.ninja"
 cat >"build/$2/runner/raftlab" <<'TOOL'
 #!/bin/bash
 echo "the tool runs: $* (${RAFTLAB_BUILD##*/})"
+echo "$RAFTLAB_PYTHON $CMAKE_BUILD_PARALLEL_LEVEL $RAFTLAB_JOBS" >"$WORK/decisions"
 [[ $* != "test suspect"* ]] || { echo "raft_tests $2 --seed 7" >"$RAFTLAB_BUILD/suspect"; exit 1; }
 TOOL
 mkdir "build/$2/tests" && cat >"build/$2/tests/raft_tests" <<'TEST'
@@ -61,7 +64,8 @@ END
 # A build waits after its first step while its folder has a pipe "go".
 stub ninja <<'END'
 [[ " $* " != *" -n "* ]] || exit 0
-echo "${*:3}" >>"$WORK/built"
+echo "${*:5}" >>"$WORK/built"
+echo "${*:3:2}" >"$WORK/jobs"
 echo "[1/2] Building a.o"
 [[ -z ${NINJA_ERROR-} ]] || { echo "ninja: error: $NINJA_ERROR"; exit 1; }
 [[ ! -p $2/go ]] || cat "$2/go"
@@ -90,10 +94,27 @@ all=$(sed -n '/^packages=/,/"$/p; /^packages+=/p' "$launcher" | sed 's/.*="//; s
   sed '/=/!s/$/=1/' | grep -v boost | xargs)
 
 system "$all" "$all libboost-fiber-dev=1.74.0.3 libboost-fiber1.74-dev=1.74.0 libboost-fiber1.81-dev=1.81.0"
-lab test 2A
+LANGUAGE=de lab test 2A
 expect 0 $? 'the tool runs: test 2A'
 grep -q 'install .* libboost-fiber1.81-dev$' "$work/apt" || fail "Boost 1.81 was not chosen where 1.74 is the default"
+is "CMake's locale" "$(<"$work/locale")" ' C.UTF-8'
+read -r python build_jobs jobs <"$work/decisions"
+"$python" -c 'import tomllib' || fail "the tool did not get the launcher's Python"
+((build_jobs >= 1 && build_jobs <= jobs && jobs <= $(nproc))) || fail "the tool got $build_jobs and $jobs jobs"
+CMAKE_BUILD_PARALLEL_LEVEL=77 lab build
+is "ninja's jobs" "$(<"$work/jobs")" '-j 77'
 ! grep -q -e -qq "$work/apt" || fail "apt would wait for its lock in silence"
+
+# The stamp of an earlier release, or of another machine with the same home, proves nothing.
+system "$all libboost-fiber-dev=1.74" "$all libboost-fiber1.81-dev=1.81.0"
+mkdir "$root/build" && sed -n '/^packages=/,/"$/p; /^packages+=/p' "$launcher" | sed 's/.*="//; s/"//' | xargs >"$root/build/.installed-build"
+lab build
+grep -qs 'install .* libboost-fiber1.81-dev$' "$work/apt" || fail "an old stamp hides the wrong Boost"
+
+system "$all" "$all"
+lab build
+says 'still missing or too old: libboost-fiber-dev>=1.81'
+[[ ! -e $root/build/.installed-build ]] || fail "the stamp says that all is well"
 
 system "$all" "$all libboost-fiber-dev=1.83.0.2 libboost-fiber1.83-dev=1.83.0 libboost-fiber1.88-dev=1.88.0"
 lab build
@@ -127,6 +148,24 @@ if ((EUID == 0)); then
   mv "$work/sudo" "$bin/"
 fi
 
+# sudo comes after the names of the packages, and an optional package is asked for only once.
+as_student() {
+  local user=()
+  ((EUID != 0)) || { chmod -R a+rwX "$work" && user=("$(command -v setpriv)" --reuid=65534 --clear-groups); }
+  (cd "$root" && HOME=$work PATH=$bin "${user[@]}" ./lab "$@") >"$work/said" 2>&1
+}
+stub sudo <<<'echo "[sudo] password:" >&2; exit 1'
+system "$all libboost-fiber-dev=1.99 gdb=13 cmark-gfm=0.29" "libdw-dev=0.188"
+as_student replay Raft2B.Backup --state
+expect 0 $? 'going on without them' 'the tool runs: replay'
+head -n 1 "$work/said" | grep -q 'asking for sudo.*: libdw-dev. LAB_NO_INSTALL=1' || fail "sudo came before the names"
+as_student replay Raft2B.Backup --state
+expect 0 $? 'the tool runs: replay'
+! grep -q sudo "$work/said" || fail "the refusal was forgotten"
+stub sudo <<<'exec "$@"'
+as_student install
+grep -qs 'install .* libdw-dev$' "$work/apt" || fail "./lab install did not ask again"
+
 mv "$bin/apt-get" "$work/" && system "" ""
 lab test 2A
 expect 3 $? 'only on Debian and Ubuntu, and this is' 'Install micromamba or conda' 'Reopen in Container'
@@ -145,7 +184,17 @@ mv "$work/apt-get" "$bin/"
 # A system without Python gets it before the launcher starts, and nothing else.
 sed 's,/usr/bin/python3,/no/python3,' "$launcher" >"$root/lab" && mv "$bin/python3" "$work/"
 system "" "python3=3.11.2"
-lab --help
+for words in '' --help 'test 2A -h' '--preset asan start --hel'; do
+  # shellcheck disable=SC2086  # several words
+  lab $words
+  expect 0 $? 'Usage: ./lab' '  replay'
+done
+for command in completion doctor; do
+  lab $command
+  expect 3 $? 'needs Python 3.11'
+done
+[[ ! -e $work/apt ]] || fail "a command that installs nothing has installed Python"
+lab status
 grep -qs 'install .*recommends python3$' "$work/apt" || fail "Python was not installed"
 cp "$launcher" "$root/lab" && mv "$work/python3" "$bin/"
 
@@ -154,7 +203,12 @@ system "$all libboost-fiber-dev=1.99" "$all"
 mkdir -p "$work"/conda/{bin,conda-meta} && printf '#!/bin/bash\nexit 1\n' >"$work/conda/bin/cmake" && chmod +x "$work/conda/bin/cmake"
 (cd "$root" && PATH=$work/conda/bin:$bin CXX=$work/conda/bin/g++ ./lab test 2A) >"$work/said" 2>&1
 expect 0 $? 'the tool runs: test 2A'
-[[ $(<"$work/compiler") == '' ]] || fail "CMake got the compiler of a conda environment"
+[[ $(<"$work/compiler") != *conda* ]] || fail "CMake got the compiler of a conda environment"
+
+# So does another compiler in PATH.
+system "$all libboost-fiber-dev=1.99" "$all"
+stub c++ <<<'exit 1' && lab build && rm "$bin/c++"
+[[ ! -x /usr/bin/c++ ]] || is "CMake's compiler" "$(<"$work/compiler")" /usr/bin/c++
 
 # ---- Builds: their steps show at once, and only builds in the same folder wait for each other. ----
 
@@ -197,6 +251,7 @@ builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' build --isola
 builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
 builds 'raftlab_reference raft_tests kvraft_tests' grade --reference
 builds 'raftlab_reference raft_tests' grade --reference --stages 2A,2B,2C,2D
+builds 'raftlab_reference raft_tests' grade --stages 2A --reference=true
 builds 'raftlab_reference raft_tests kvraft_tests' grade --reference --stages=2X,3A
 builds 'raftlab_staff raft_tests raft_judge raft_server node_host' build 2A --isolated --staff
 builds 'raftlab_staff raft_tests raft_judge raft_server node_host' replay Raft2B.Backup --submission ada
@@ -204,11 +259,11 @@ builds 'raftlab_serve kvraft_server' serve
 builds 'raftlab_serve raft_server' serve --lab=2
 builds 'raftlab_staff raft_tests raft_tests_loaded raft_server' mutants E02 --quick
 builds '' status
-echo '{"failed": 3, "reported": null, "stages": [{"name": "2A"}]}' >"$root/build/last.json"  # a damaged cache
+echo '{"failed": 3, "reported": null, "stages": [{"name": "2A"}]}' >"$root/.raftlab/last.json"  # damaged
 lab status
 expect 0 $? '2A  Leader election' 'not tested'
 builds raftlab replay
-echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup", "strategy": "mix"}, "stages": []}' >"$root/build/last.json"
+echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup", "strategy": "mix"}, "stages": []}' >"$root/.raftlab/last.json"
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' test --failed
 builds 'raftlab raft_tests' replay
 builds 'raftlab raft_tests raftlab_variables' replay --state 3.2
@@ -244,6 +299,11 @@ commands=$(<"$work/said")
 for command in $commands; do
   lab "$command" --help
   expect 0 $? "Usage: ./lab $command"
+done
+for words in 'start --hel' 'next --he' 'upgrade --h' 'read --hel' 'lint --he'; do
+  # shellcheck disable=SC2086  # several words
+  lab $words
+  expect 0 $? "Usage: ./lab ${words% *}"
 done
 builds '' test 2A -h
 expect 0 0 '--seeds' '--course'

@@ -8,58 +8,79 @@ import sys
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from handout.problem import Fault, Problem, say
+from handout.machine import compiler_jobs, plain_locale
+from handout.problem import SEE_DOCTOR, Fault, Problem, say
 from tools.launcher.locks import Lock, hold, show_step
+from tools.launcher.stale_builds import correct_future_dates, discard_if_stale, record_origin
 from tools.launcher.updates import touch_changed_files
 
 _STEP = re.compile(r"\[\d+/\d+\] ")
 # Ninja checks the globs and the includes even if nothing has changed. A mismatch is no error: a source is new or gone.
 _NOISE = re.compile(r"\[\d+/\d+\] Re-checking (globbed|the includes|the solution)|-- GLOB mismatch!|ninja: (?!error: )")
+# What compilers, linkers and ninja say if the machine stops them, by its cause.
+_LACKS = {"memory": re.compile("Killed signal terminated|unable to execute command: Killed|terminated with signal 9|"
+                               "out of memory|memory exhausted|Cannot allocate memory"),
+          "room on its disk": re.compile("No space left on device|Disk quota exceeded")}
 
 
 class BuildFailed(Fault):
     """The compiler has shown its errors."""
 
 
-def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: bool) -> Path:
-    """Returns the build folder. Waits for any other build there, and prints nothing if nothing has changed."""
+def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: bool, installation: str = "") -> Path:
+    """Returns the build folder. Waits for any other build there, and prints nothing if nothing has changed.
+
+    In a student's folder, `installation` identifies the Raftlab whose files the build uses.
+    """
     folder = root / "build" / preset
     with hold(root, preset, f"builds in build/{preset}") as lock:
+        # The lock was just written. So it has the time of the disk, which may be a server with a clock of its own.
+        now = os.fstat(lock.descriptor).st_mtime
+        discard_if_stale(root, folder, installation, now)
+        correct_future_dates(root, now)
         if is_handout:
             touch_changed_files(root, folder)
         if not (folder / "build.ninja").exists():
             _configure(root, preset, folder)
+        record_origin(folder, installation)
         _run_ninja(folder, targets, lock)
     return folder
 
 
 def _configure(root: Path, preset: str, folder: Path) -> None:
-    presets = subprocess.run(["cmake", "--list-presets"], cwd=root, stdout=subprocess.PIPE, text=True, check=False)
+    presets = subprocess.run(["cmake", "--list-presets"], cwd=root, env=plain_locale(), stdout=subprocess.PIPE,
+                             text=True, check=False)
+    if presets.returncode != 0:
+        raise Fault("cmake cannot read the presets, for which it needs version 3.25; see its message above.")
     if f'"{preset}"' not in presets.stdout:
         raise Problem(f"there is no preset {preset}; CMakePresets.json has them.")
     say(f"configuring {folder}")
     folder.mkdir(parents=True, exist_ok=True)
-    done = subprocess.run(["cmake", "--preset", preset], cwd=root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          check=False)
+    # A failed attempt must not leave its compiler, or its missing libraries, in the cache.
+    done = subprocess.run(["cmake", "--preset", preset, "--fresh"], cwd=root, env=plain_locale(),
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     (folder / "configure.log").write_bytes(done.stdout)
     if done.returncode != 0:
         sys.stderr.write(done.stdout.decode(errors="replace"))
-        raise BuildFailed(f"cmake could not configure the build (preset {preset}); see its message above.")
+        raise BuildFailed(f"cmake could not configure the build (preset {preset}); see its message above. {SEE_DOCTOR}")
 
 
 def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock) -> None:
-    jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL")
-    command = ["ninja", "-C", str(folder), *(["-j", jobs] if jobs else []), *targets]
+    command = ["ninja", "-C", str(folder), "-j", str(compiler_jobs()), *targets]
     # Ninja holds the lock too, so that no second build begins if somebody kills only the launcher.
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, pass_fds=[lock.descriptor],
-                          encoding="utf-8", errors="replace") as ninja:
+                          env=plain_locale(), encoding="utf-8", errors="replace") as ninja:
         try:
-            _show(_without_noise(ninja.stdout or ()), targets, lock)
+            messages = _show(_without_noise(ninja.stdout or ()), targets, lock)
         except KeyboardInterrupt:
             ninja.terminate()
             raise
-    if ninja.returncode != 0:
-        raise BuildFailed("the build failed: repair the first error above, then type the command again.")
+    if ninja.returncode == 0:
+        return
+    for lack, complaint in _LACKS.items():
+        if complaint.search(messages):
+            raise Fault(f"the build has stopped, because this machine has too little {lack}. The same command goes on.")
+    raise BuildFailed("the build failed: repair the first error above, then type the command again.")
 
 
 def _without_noise(lines: Iterable[str]) -> Iterator[str]:
@@ -72,7 +93,9 @@ def _without_noise(lines: Iterable[str]) -> Iterator[str]:
             yield line.rstrip("\n")
 
 
-def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> None:
+def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> str:
+    """Returns the lines that are no steps."""
+    messages = []
     has_begun = False
     for line in lines:
         is_step = bool(_STEP.match(line))
@@ -81,9 +104,12 @@ def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> None:
         has_begun |= is_step
         if is_step:
             lock.tell(line)
+        else:
+            messages.append(line)
         if is_step and sys.stderr.isatty():
             show_step(line)
         else:
             show_step("")
             print(line, file=sys.stderr, flush=True)
     show_step("")
+    return "\n".join(messages)

@@ -46,7 +46,7 @@ class CommandLine(NamedTuple):
 
 def asks_for_help(words: Sequence[str]) -> bool:
     options = words[:words.index("--")] if "--" in words else words
-    return "--help" in options or "-h" in options
+    return any(word in options for word in ("--help", "--hel", "--he", "--h", "-h"))  # the file `lab` has this list too
 
 
 def parse(row: Command, words: Sequence[str]) -> CommandLine:
@@ -63,7 +63,7 @@ def parse(row: Command, words: Sequence[str]) -> CommandLine:
             after_dashes = list(rest)
         elif not _is_option(word):
             positional.append(word)
-        elif word not in row.name.split():
+        elif word.partition("=")[0] not in row.name.split():
             name, has_value, value = word.partition("=")
             option = _option_named(row, name)
             found = values.setdefault(option.name, [])

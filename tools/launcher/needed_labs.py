@@ -10,10 +10,11 @@ from handout.manifest import Manifest
 from handout.problem import Problem
 from tools.launcher import scenarios
 from tools.launcher.command_line import CommandLine
+from tools.launcher.progress import progress_folder
 from tools.launcher.workspace import Workspace
 
 _SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
-# The part of build/last.json that the launcher reads.
+# The part of last.json that the launcher reads.
 _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
               "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
 
@@ -65,9 +66,9 @@ def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
 
 
 def read_last_runs(root: Path) -> dict[str, Any]:
-    """tools/runner/last_runs.h explains the file. It is a cache: if it cannot be read, nothing has run yet."""
+    """tools/runner/last_runs.h explains the file. If it cannot be read, nothing has run yet."""
     try:
-        last: dict[str, Any] = json.loads((root / "build/last.json").read_bytes())
+        last: dict[str, Any] = json.loads((progress_folder(root) / "last.json").read_bytes())
     except (OSError, ValueError):
         return {}
     return last if _has_shape(last, _LAST_RUNS) else {}

@@ -23,17 +23,25 @@ def provide_packages(workspace: Workspace, command: Command) -> None:
         return
     lists = ["compiler"] if command.needs_compiler else []
     lists += [*command.packages, *(f"?{packages}" for packages in command.optional_packages)]
-    if not lists and not (tree / "build/.conda").exists():
-        return
-    done = subprocess.run(["bash", tree / "lab", "--provide", f"./lab {command.name}", *lists], stdout=subprocess.PIPE,
-                          check=False)
+    if lists or (tree / "build/.conda").exists():
+        _provide(tree, f"./lab {command.name}", lists)
+    if uses_apt(workspace):
+        leave_conda()
+
+
+def uses_apt(workspace: Workspace) -> bool:
+    """Has `lab` found the compiler and the libraries among the packages of the system?"""
+    tree = workspace.installer
+    return tree is not None and (tree / "build/.installed-build").exists() and not (tree / "build/.conda").exists()
+
+
+def _provide(tree: Path, why: str, lists: list[str]) -> None:
+    done = subprocess.run(["bash", tree / "lab", "--provide", why, *lists], stdout=subprocess.PIPE, check=False)
     if done.returncode != 0:
         raise Fault()  # `lab` has said why
     if done.stdout:  # it has activated conda-forge
         os.environb.clear()
         os.environb.update(entry.partition(b"=")[::2] for entry in done.stdout.split(b"\0") if entry)
-    elif (tree / "build/.installed-build").exists():  # the compiler and the libraries are from apt
-        leave_conda()
 
 
 def has_compiler(tree: Path) -> bool:

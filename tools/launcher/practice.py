@@ -1,13 +1,17 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab practice`: opens the exercises of a stage. Only a tree with the known bugs can make their pages."""
 
+from __future__ import annotations
+
 import os
+import shutil
 from pathlib import Path
 
 from handout.problem import Problem
+from tools.launcher.browser import show_page
 from tools.launcher.call import Call
 from tools.launcher.packages import provide_packages
-from tools.launcher.processes import become, open_in_browser, python_module
+from tools.launcher.processes import become, python_module
 from tools.launcher.table import STAFF
 from tools.launcher.workspace import Kind, typed_words
 
@@ -24,11 +28,13 @@ def open_exercises(call: Call) -> None:
         become(["bash", workspace.installer / "lab", *typed_words(workspace, line)])
     if STAFF in workspace.audiences and not pages.is_dir():  # a package that was made without exercises
         workspace.delegates[STAFF](workspace, line)
-    open_page_of(pages, line.values.get("STAGE", []))
+    is_in_folder = workspace.is_folder and workspace.work is not None and os.access(workspace.work, os.W_OK)
+    copies = workspace.place_for_pages() / "practice" if is_in_folder else None
+    open_page_of(pages, line.values.get("STAGE", []), copies)
 
 
-def open_page_of(pages: Path, wanted: list[str]) -> None:
-    """`pages` is a folder with the files STAGE.html, and `wanted` should name one stage."""
+def open_page_of(pages: Path, wanted: list[str], copies: Path | None = None) -> None:
+    """`pages` is a folder with the files STAGE.html, and `wanted` should name one stage. `copies` gets that page."""
     stages = sorted(page.stem for page in pages.glob("*.html"))
     if not stages:
         raise Problem("this copy of Raftlab has no exercises.")
@@ -37,5 +43,8 @@ def open_page_of(pages: Path, wanted: list[str]) -> None:
     stage = wanted[0].upper()
     if stage not in stages:
         raise Problem(f"there are no exercises for {wanted[0]}. These stages have some: {' '.join(stages)}.")
-    print(f"The exercises of {stage} are in this page. Open it in your browser:\n  {pages / stage}.html", flush=True)
-    open_in_browser(pages / f"{stage}.html")
+    page = pages / f"{stage}.html"
+    if copies is not None:
+        copies.mkdir(exist_ok=True)
+        page = shutil.copyfile(page, copies / page.name)
+    show_page(f"The exercises of {stage} are in this page. Open it in your browser:", page)

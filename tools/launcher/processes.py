@@ -1,15 +1,17 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """How the launcher starts other programs."""
 
+from __future__ import annotations
+
 import os
 import signal
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import IO, NoReturn
+from typing import IO, NoReturn, Union
 
-Words = Sequence[str | Path]
+Words = Sequence[Union[str, Path]]  # Python 3.9 cannot evaluate str | Path
 
 
 def become(command: Words) -> NoReturn:
@@ -39,16 +41,3 @@ def run_in_foreground(command: Words, environment: Mapping[str, str] | None = No
 def python_module(framework: Path, words: Sequence[str]) -> list[str]:
     """Returns the command that runs a module of the framework. `words` begin with the module's name."""
     return ["env", f"PYTHONPATH={framework}", sys.executable, "-BPm", *words]
-
-
-def open_in_browser(page: Path | str) -> None:
-    """Does nothing unless a user sits at a terminal."""
-    if not sys.stdout.isatty():
-        return
-    # VS Code sets BROWSER in a container. Without a screen, xdg-open would start a browser in the terminal.
-    has_screen = os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")
-    if browser := os.environ.get("BROWSER") or (has_screen and "xdg-open"):
-        try:
-            subprocess.Popen([browser, page], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        except OSError:
-            pass  # the caller has printed the page's path

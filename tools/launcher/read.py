@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""`./lab read`: writes the pages as HTML into build/pages/, and opens one of them."""
+"""`./lab read`: writes the pages as HTML, and opens one of them."""
 
 import html
 import re
@@ -8,8 +8,8 @@ import subprocess
 from pathlib import Path
 
 from handout.problem import Fault, Problem, say
+from tools.launcher.browser import show_page
 from tools.launcher.call import Call
-from tools.launcher.processes import open_in_browser
 
 _HEADING = re.compile(r"<(h[1-6])>(.*?)</\1>")
 _HEAD = """<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{title}</title>
@@ -81,11 +81,10 @@ def open_page(call: Call) -> None:
     if page is None:
         raise Problem(f"name one of these pages: {' '.join(page.stem for page in pages)}")
     try:
-        write_pages(root, root / "build/pages")
+        out = call.workspace.place_for_pages()
+        write_pages(root, out)
     except OSError as error:
         raise Fault(f"cannot write the pages: {error}.") from error
     if not shutil.which("cmark-gfm"):
         say("the page shows plain Markdown, because the program cmark-gfm is missing: apt-get install cmark-gfm.")
-    written = root / "build/pages" / page.relative_to(root).with_suffix(".html")
-    print(f"Open this page in your browser:\n  {written}", flush=True)
-    open_in_browser(written)
+    show_page("Open this page in your browser:", out / page.relative_to(root).with_suffix(".html"), out)

@@ -1,20 +1,26 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """From the words of a command line to the program that does the work. No command's name appears here."""
 
+from __future__ import annotations
+
 import importlib
 import os
 import shlex
 import signal
+import sys
+from collections.abc import Sequence
 from typing import Any
 
-from handout.problem import FAULT, INTERRUPTED, USAGE, Fault, Problem, say
-from tools.launcher import scenarios
+from handout.problem import FAULT, INTERRUPTED, SEE_DOCTOR, USAGE, Fault, Problem, say
+from tools.launcher import environment, scenarios
+from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine, asks_for_help, hint_of_nearest, parse
 from tools.launcher.locks import TYPED
 from tools.launcher.needed_labs import labs_named, tests_named
 from tools.launcher.packages import provide_packages
 from tools.launcher.processes import python_module
+from tools.launcher.progress import keep_progress
 from tools.launcher.table import Command, Table, read_table
 from tools.launcher.updates import complete_update
 from tools.launcher.workspace import RELEASE, Kind, Workspace
@@ -28,16 +34,24 @@ def launch(workspace: Workspace, words: list[str]) -> int:
     try:
         return _route(*_take_preset(workspace, words))
     except Problem as problem:
-        for sentence in problem.args:
-            say(sentence.replace("`./lab ", f"`{workspace.launcher} "))
+        is_of_machine = isinstance(problem, Fault) and not isinstance(problem, BuildFailed)
+        _report(workspace, problem.args, is_of_machine)
         return FAULT if isinstance(problem, Fault) else USAGE
     except BrokenPipeError:  # as in `./lab | head -1`
         os._exit(128 + signal.SIGPIPE)
     except OSError as error:
-        say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
+        _report(workspace, [f"{error.filename}: {error.strerror}." if error.filename else f"{error}."], True)
         return FAULT
     except KeyboardInterrupt:
         return INTERRUPTED
+
+
+def _report(workspace: Workspace, sentences: Sequence[str], is_of_machine: bool) -> None:
+    """A fault without a sentence has been reported by another program."""
+    if is_of_machine and sentences:
+        sentences = [*sentences[:-1], f"{sentences[-1]} {SEE_DOCTOR}"]
+    for sentence in sentences:
+        say(sentence.replace("`./lab ", f"`{workspace.launcher} "))
 
 
 def _take_preset(workspace: Workspace, words: list[str]) -> tuple[Workspace, list[str]]:
@@ -105,8 +119,14 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
     if command.plays_scenarios:
         scenarios.offer(workspace, labs, tests_named(workspace, line))
     provide_packages(workspace, command)
-    if workspace.kind is Kind.HANDOUT:
+    environment.export(workspace, environment.decide(workspace, command))
+    if command.targets:
+        environment.check_needs_of_a_run()
+        environment.note_random_addresses(workspace.launcher)
+    if workspace.kind is Kind.HANDOUT and sys.version_info >= (3, 11):  # an older one only reads pages
         complete_update(workspace.root)
+    if command.records_progress and workspace.work is not None:
+        keep_progress(workspace.work, workspace.root)
     call = Call(workspace, line, labs, _provide_program(workspace, line, labs))
     if not command.function:
         call.become_program()

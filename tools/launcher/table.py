@@ -1,12 +1,19 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Reads commands.toml, the table of all commands."""
 
-import tomllib
+from __future__ import annotations
+
+import sys
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from handout.problem import Problem
+
+if sys.version_info >= (3, 11):
+    from tomllib import loads
+else:
+    from tools.launcher.plain_toml import loads
 
 TABLE = "tools/launcher/commands.toml"
 
@@ -85,6 +92,9 @@ class Command(NamedTuple):
     labs: str = ""
     plays_scenarios: bool = False  # .play files are among its tests (scenarios.py)
     preset: str = ""  # of the targets, unless the user has chosen one
+    jobs_compile: bool = False  # each of its --jobs needs the memory of a compiler, and not only that of a run
+    records_progress: bool = False  # in .raftlab/ (progress.py)
+    default_picture: str = ""  # the file that it may write without --html (pictures.py)
     prints_replays: bool = False  # its replay commands name the user's preset
 
     # ---- What runs. The user's arguments follow the words of a program, a module or a script. ----
@@ -117,7 +127,7 @@ class Table(NamedTuple):
 
     def find(self, words: Sequence[str]) -> Command | None:
         """Returns the row for the words of a command line."""
-        names = [f"{words[0]} {word}" for word in words[1:]] + [words[0]]
+        names = [f"{words[0]} {word.partition('=')[0]}" for word in words[1:]] + [words[0]]  # as in --reference=true
         return next((self.commands[name] for name in names if name in self.commands), None)
 
     def only_for(self, audiences: Collection[str]) -> "Table":
@@ -132,7 +142,7 @@ class Table(NamedTuple):
 
 def read_table(framework: Path) -> Table:
     try:
-        table = tomllib.loads((framework / TABLE).read_text(encoding="utf-8-sig"))
+        table = loads((framework / TABLE).read_text(encoding="utf-8-sig"))
         commands = {name: _command_of(name, table) for name in table["commands"]}
     except (ValueError, KeyError, TypeError) as error:
         raise Problem(f"{TABLE} is no table of commands: {error}.") from error

@@ -32,9 +32,10 @@ class Watch:
         """Returns the exit code of the tests. Raises Saved if a save has made them needless."""
         if failure := self._last_failure():
             code = self._test(failure, is_quiet=True)
-            if code > USAGE:  # the compiler has told why
+            # The compiler has told why. But an isolated run may be from another machine, and impossible on this one.
+            if code > USAGE and "--isolated" not in failure:
                 return code
-            if code != USAGE:
+            if code <= FAILED:
                 state = "still fails" if code == FAILED else "passes now"
                 print(f"{failure[0]}, seed {failure[2]}: {state}. All tests follow.\n", flush=True)
         return self._test(arguments)

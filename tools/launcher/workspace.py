@@ -11,6 +11,8 @@
 open_tree() makes the first three, and tools/install/folder/workspace.py makes the last two.
 """
 
+from __future__ import annotations
+
 import os
 import sys
 from collections.abc import Callable, Mapping, Sequence
@@ -19,16 +21,18 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple, NoReturn
 
-from handout.files import MANIFEST
+from handout.files import MANIFEST, write_files
 from handout.manifest import Manifest
 from handout.own_tests import OwnTests
 from tools.launcher.build import build_targets
 from tools.launcher.command_line import CommandLine
 from tools.launcher.processes import become
+from tools.launcher.stale_builds import compiler_of_package
 from tools.launcher.table import AUDIENCES, LEARNER, STUDENT, Command
 
 FRAMEWORK = Path(__file__).resolve().parents[2]
 RELEASE = "release"  # the usual preset
+PAGES = "raftlab-pages"  # in a student's folder
 
 
 class Kind(Enum):
@@ -59,6 +63,7 @@ class Workspace(NamedTuple):
     installer: Path | None = None  # the tree whose `lab` installs packages; None if they are installed already
     chosen_preset: str = ""
     ready: Path | None = None  # programs that need no build here, at their paths in a build folder
+    installation: str = ""  # in a student's folder: it changes when a build no longer fits the installed files
 
     # Only in a student's folder. `enter` turns the workspace into that of the folder, for a command that needs one.
     enter: Callable[["Workspace", CommandLine], tuple["Workspace", CommandLine]] | None = None
@@ -88,6 +93,13 @@ class Workspace(NamedTuple):
     def own_files(self, lab: Manifest) -> list[str]:
         return lab.own_files(self.work or self.root)
 
+    def place_for_pages(self) -> Path:
+        """A browser may see the student's folder, but neither the cache nor the package (browser.py)."""
+        if not self.is_folder or self.work is None or not os.access(self.work, os.W_OK):
+            return self.root / "build/pages"
+        write_files(self.work / PAGES, {".gitignore": "*\n"})
+        return self.work / PAGES
+
     def has(self, command: Command) -> bool:
         """A handout has only the parts of its stages, and a folder has only the labs that it has received."""
         if self.kind is Kind.HANDOUT and not (self.root / command.needs_path).exists():
@@ -111,7 +123,8 @@ class Workspace(NamedTuple):
     def _build(self, targets: Sequence[str]) -> Path:
         if not targets:
             return self.root / "build" / self.preset
-        return build_targets(self.root, self.preset, targets, self.kind is Kind.HANDOUT)
+        installation = f"{self.installation} {compiler_of_package(self.ready)}" if self.is_folder else ""
+        return build_targets(self.root, self.preset, targets, self.kind is Kind.HANDOUT, installation)
 
 
 def open_tree(root: Path, preset: str = "") -> Workspace:

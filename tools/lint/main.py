@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from handout.machine import COMPILER_BYTES, jobs_that_fit
 from handout.problem import Progress
 from tools.lint.batches import batches_of, find_suspects
 from tools.lint.clean_results import CleanResults
@@ -33,7 +34,7 @@ class Outcome:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./lab lint")
     parser.add_argument("paths", nargs="*", type=Path, metavar="PATH")
-    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)))
+    parser.add_argument("--jobs", type=int, default=jobs_that_fit(COMPILER_BYTES))
     parser.add_argument("--no-skips", action="store_true")
     arguments = parser.parse_args()
     if arguments.jobs < 1:

@@ -1,6 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab play`: chooses what the page opens, and serves it until Ctrl-C."""
 
+import errno
+import ipaddress
 import re
 import signal
 from pathlib import Path
@@ -8,10 +10,11 @@ from pathlib import Path
 from handout.manifest import Manifest
 from handout.problem import Problem, say
 from tools.launcher import scenarios
+from tools.launcher.browser import open_in_browser
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine, hint_of_nearest
+from tools.launcher.local_server import LOOPBACK
 from tools.launcher.needed_labs import labs_named, read_last_runs
-from tools.launcher.processes import open_in_browser
 from tools.launcher.workspace import Kind, Workspace
 from tools.play.replay import TestRun
 from tools.play.server import Server
@@ -20,10 +23,13 @@ from tools.play.session import Opening, Session, read_scenario
 
 def play(call: Call) -> None:
     port = _number(call.line, "--port", default=0, limit=2**16)
+    address = _address(call.line)
     session = Session(call, choose_opening(call.workspace, call.line))
     try:
-        server = Server(session, port)
+        server = Server(session, port, address)
     except OSError as error:
+        if error.errno == errno.EADDRNOTAVAIL:
+            raise Problem(f"this machine has no address {address}; --listen names another one.") from error
         raise Problem(f"--port {port}: {error.strerror}. Without --port, the page takes a free one.") from error
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
@@ -106,6 +112,14 @@ def _has_all_stages(workspace: Workspace) -> bool:
 def _stage_of(workspace: Workspace, lab: Manifest) -> str:
     """A student's code must keep only the rules of the stages that the student has received."""
     return lab.name if _has_all_stages(workspace) else lab.stages[-1]
+
+
+def _address(line: CommandLine) -> str:
+    word = line.value("--listen") if "--listen" in line.values else LOOPBACK
+    try:
+        return str(ipaddress.IPv4Address(word))
+    except ValueError as error:
+        raise Problem(f"--listen {word}: give an IPv4 address, such as 0.0.0.0.") from error
 
 
 def _number(line: CommandLine, option: str, default: int, limit: int) -> int:

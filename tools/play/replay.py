@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from handout.machine import plain_locale
 from handout.problem import Fault
 from tools.launcher import scenarios
 
@@ -58,7 +59,7 @@ class Engine(NamedTuple):
         with tempfile.TemporaryDirectory() as folder:
             page = Path(folder, "run.html")
             command = [str(program), "--replay", run.test, "--seed", str(run.seed), *options, "--html", str(page)]
-            output = _output_of(command, {**os.environ, **(environment or {})})
+            output = _output_of(command, {**plain_locale(), **(environment or {})})
             picture = page.read_text("utf-8") if page.exists() else ""
         if not picture:
             raise Fault("the test program has ended before the run began.", output)

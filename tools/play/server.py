@@ -6,58 +6,40 @@
     POST /run       {text, variables} gives {data, report}; the text null means the opened run of a test
     POST /save      {name, text, replace} gives {path, command}
 
-Each address ends in ?token=TOKEN. A request that fails gets {problem, detail}.
+Each address ends in ?token=TOKEN. A request that fails gets {problem, detail}, and a refused one gets its reason
+as plain text.
 """
 
 import contextlib
 import json
-import re
-import secrets
 from http import HTTPStatus
-from http.server import BaseHTTPRequestHandler
-from socketserver import ThreadingTCPServer
 from typing import Any
 from urllib.parse import parse_qs
 
 from handout.problem import Problem
+from tools.launcher.local_server import LOOPBACK, LocalHandler, LocalServer
 from tools.play.session import LARGEST_SCENARIO, NameTaken, Session
 
-# Any port will do, because a container or ssh may forward another one to ours.
-_LOCAL_HOST = re.compile(r"(127\.0\.0\.1|localhost|\[::1\])(:\d+)?", re.IGNORECASE)
 _LARGEST_BODY = 4 * LARGEST_SCENARIO  # leaves room for the escapes of JSON
 
 
-class Server(ThreadingTCPServer):
-    """Unlike http.server.HTTPServer, it asks no name server at its start, which is slow without a network."""
-
-    allow_reuse_address = True
-    daemon_threads = True
-
-    def __init__(self, session: Session, port: int) -> None:
-        super().__init__(("127.0.0.1", port), _Handler)
+class Server(LocalServer):
+    def __init__(self, session: Session, port: int, address: str) -> None:
+        super().__init__(_Handler, port, address)
         self.session = session
-        self.token = secrets.token_hex(16)
 
     @property
     def url(self) -> str:
-        return f"http://127.0.0.1:{self.server_address[1]}/?token={self.token}"
+        return f"http://{LOOPBACK}:{self.port}/?token={self.token}"
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _Handler(LocalHandler):
     server: Server
-    timeout = 60  # seconds; a browser opens connections that it never uses
-
-    def handle(self) -> None:
-        with contextlib.suppress(ConnectionError):  # the user has reloaded the page
-            super().handle()
-
-    def log_message(self, format: str, *arguments: Any) -> None:
-        """The terminal shows only builds."""
 
     def do_GET(self) -> None:
         route, _, query = self.path.partition("?")
-        if objection := self._objection(query):
-            self._send(HTTPStatus.FORBIDDEN, "text/plain", objection)
+        if objection := self.objection(parse_qs(query).get("token", [""])[0]):
+            self._refuse(objection)
             return
         try:
             self._answer(f"{self.command} {route}")
@@ -70,22 +52,16 @@ class _Handler(BaseHTTPRequestHandler):
 
     do_POST = do_GET
 
-    def _objection(self, query: str) -> str:
-        """Host stops DNS rebinding, Origin stops other sites, and the token stops other users of this machine."""
-        host = self.headers.get("Host", "")
-        if not _LOCAL_HOST.fullmatch(host):
-            return "This page is served only as 127.0.0.1 or localhost."
-        if self.headers.get("Origin") not in (None, f"http://{host}"):
-            return "Another site may not use this page."
-        token = parse_qs(query).get("token", [""])[0]
-        if not secrets.compare_digest(token.encode(), self.server.token.encode()):
-            return "Open the whole address that ./lab play has printed, with its token."
-        return ""
+    def _refuse(self, reason: str) -> None:
+        # Closing a connection with unread data resets it, and the browser would never get the reason.
+        with contextlib.suppress(ValueError):
+            self.rfile.read(max(0, min(int(self.headers.get("Content-Length", "0")), _LARGEST_BODY)))
+        self.send_text(HTTPStatus.FORBIDDEN, "text/plain", reason)
 
     def _answer(self, request: str) -> None:
         session = self.server.session
         if request == "GET /":
-            self._send(HTTPStatus.OK, "text/html", session.page())
+            self.send_text(HTTPStatus.OK, "text/html", session.page())
         elif request == "GET /sources":
             self._send_json(session.sources())
         elif request == "POST /run":
@@ -114,14 +90,4 @@ class _Handler(BaseHTTPRequestHandler):
         self._send_json({"problem": sentence, "detail": "\n".join(details)}, status)
 
     def _send_json(self, value: object, status: HTTPStatus = HTTPStatus.OK) -> None:
-        self._send(status, "application/json", json.dumps(value))
-
-    def _send(self, status: HTTPStatus, kind: str, text: str) -> None:
-        body = text.encode(errors="replace")
-        self.send_response(status)
-        self.send_header("Content-Type", f"{kind}; charset=utf-8")
-        self.send_header("Content-Length", str(len(body)))
-        self.send_header("Cache-Control", "no-store")
-        self.send_header("X-Content-Type-Options", "nosniff")
-        self.end_headers()
-        self.wfile.write(body)
+        self.send_text(status, "application/json", json.dumps(value))

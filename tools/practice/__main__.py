@@ -2,7 +2,6 @@
 """`./lab practice`, `./lab repair` and `./lab interview`, as the staff have them. Exit codes are those of ./lab."""
 
 import argparse
-import os
 import signal
 import sys
 from pathlib import Path
@@ -10,6 +9,7 @@ from typing import NoReturn
 
 from handout.files import write_files
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
+from handout.machine import COMPILER_BYTES, jobs_that_fit
 from handout.problem import Problem, say
 from tools.launcher.practice import open_page_of
 from tools.practice.interview import interview
@@ -45,7 +45,7 @@ def make_parser() -> Parser:
     repairing.add_argument("--key", type=Path)
     repairing.add_argument("--bugs", type=positive, default=8)
     repairing.add_argument("--hard", type=int, choices=[1, 2, 3], default=1)
-    interviewing.add_argument("--jobs", type=positive, default=len(os.sched_getaffinity(0)))
+    interviewing.add_argument("--jobs", type=positive, default=jobs_that_fit(COMPILER_BYTES))
     return parser
 
 

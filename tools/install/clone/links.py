@@ -9,6 +9,7 @@ from pathlib import Path
 
 from handout.files import read_text, write_files
 from handout.problem import Fault
+from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.locks import hold
 
@@ -22,10 +23,15 @@ def build_for_folder(call: Call) -> None:
     targets = call.line.values["TARGETS"]
     clone = call.workspace.root
     # The staff's unpacked source has ready programs, but not the parts of a folder's build.
-    build = call.workspace._replace(ready=None).provide(targets).build
+    try:
+        build = call.workspace._replace(ready=None).provide(targets).build
+    except BuildFailed as failure:
+        raise Fault("the framework does not build, and your code is no part of that build; see the first error "
+                    "above.") from failure
     prefix = clone / "build/student"
     programs = prefix / "lib/raftlab/programs"
     with hold(clone, "student", "prepares the students' files"):
+        _forget_deleted_files(programs)
         for path in _PROGRAMS:
             _link(programs / path, build / path)
         for archive in (archive for pattern in _ARCHIVES for archive in build.glob(pattern)):
@@ -34,6 +40,17 @@ def build_for_folder(call: Call) -> None:
             _install_library(build, prefix, programs)
         with open(programs / "built", "a") as record:
             print(*targets, sep="\n", file=record)
+
+
+def _forget_deleted_files(programs: Path) -> None:
+    """After the clone's build was deleted, only the targets of this command are there again."""
+    dead = [link for link in programs.glob("*/*") if not link.exists()]
+    for link in dead:
+        link.unlink()
+    if dead:
+        (programs / "built").unlink(missing_ok=True)
+        if (programs / "package.cmake").exists():
+            (programs / "package.cmake").touch()  # so each folder looks for the archives again
 
 
 def _install_library(build: Path, prefix: Path, programs: Path) -> None:

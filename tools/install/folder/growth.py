@@ -22,9 +22,12 @@ from handout.own_tests import OwnTests
 from handout.pieces import digests_of
 from handout.problem import Problem, say
 from handout.update import RECEIPT, Plan, Receipt, merge_skeletons
+from tools.launcher.progress import PROGRESS
+from tools.launcher.workspace import PAGES
 
 _MOST_NAMES = 20  # of files in one sentence
 _CONTAINER = ".devcontainer.json"
+_SEARCH_IN_PATH = "command -v raftlab"  # a line of files/lab begins so
 # The files of files/, by their paths in a student's folder.
 _FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".gitattributes": "gitattributes",
           ".vscode/settings.json": "settings.json", _CONTAINER: "devcontainer.json"}
@@ -93,7 +96,7 @@ def upgrade(folder: Path) -> None:
         old, record.version = record.version, installed_version()
         changed = _merge(record.labs, folder, view, record)
         has_new_image = _rename_image(folder, old, record.version)
-        write_files(folder, _with_git_settings(folder, ".gitattributes"))
+        write_files(folder, _with_git_settings(folder, ".gitattributes") | _with_way_to_launcher(folder))
         record.write(folder)
         refresh(view, folder, record)
     print(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
@@ -223,7 +226,7 @@ def _create(folder: Path, files: Files) -> None:
     """The folder may be a fresh git repository, or the remains of an interrupted start."""
     if folder.exists() and not folder.is_dir():
         raise Problem(f"{folder} is a file; name a new folder.")
-    expected = {path.split("/")[0] for path in [*files, *_FILES]} | {"LICENSE", COURSE}
+    expected = {path.split("/")[0] for path in [*files, *_FILES]} | {"LICENSE", COURSE, PAGES}
     others = [path.name for path in sorted(folder.glob("[!.]*")) if path.name not in expected and not path.is_symlink()]
     if others:
         raise Problem(f"{folder} has other files already, such as {others[0]}; name a new folder.")
@@ -242,6 +245,15 @@ def _with_git_settings(folder: Path, path: str) -> Files:
     if ours in present.replace("\r\n", "\n"):
         return {}
     return {path: f"{present}\n{ours}" if present else ours}
+
+
+def _with_way_to_launcher(folder: Path) -> Files:
+    """Returns the folder's ./lab with the lines that find Raftlab without the cache. Up to 0.13.1, it lacked them."""
+    present = read_text(folder / "lab") if (folder / "lab").is_file() else ""
+    if PROGRESS in present or _SEARCH_IN_PATH not in present:
+        return {}
+    ours = "".join(line for line in read_text(HERE / "files/lab").splitlines(keepends=True) if PROGRESS in line)
+    return {"lab": present.replace(_SEARCH_IN_PATH, ours + _SEARCH_IN_PATH, 1)}
 
 
 def _refuse_to_overwrite(folder: Path, files: Files) -> None:

@@ -1,6 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """raftlab.json: the file that marks a student's folder, and records all that the folder has received."""
 
+from __future__ import annotations
+
 import json
 from pathlib import Path
 
@@ -11,6 +13,7 @@ from handout.problem import Problem
 RECORD = "raftlab.json"
 SCHEMA = "raftlab-folder-1"
 CLONE = (ROOT / ".clone").resolve() if (ROOT / ".clone").exists() else None  # see ../clone/__main__.py
+PROGRAMS = ROOT.parent.parent / "lib/raftlab/programs"
 RAFTLAB = "./lab" if CLONE else "raftlab"  # the command in messages
 
 

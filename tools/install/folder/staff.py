@@ -13,9 +13,9 @@ import subprocess
 from pathlib import Path
 from typing import NoReturn
 
+from handout.machine import user_cache
 from handout.problem import Fault
 from tools.install.folder.record import installed_version
-from tools.install.folder.view import user_cache
 from tools.launcher.command_line import CommandLine
 from tools.launcher.processes import become
 from tools.launcher.workspace import Workspace, typed_words

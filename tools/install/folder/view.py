@@ -5,6 +5,8 @@ It joins the installed files and the student's files. So ./lab and its tool work
 student's folder stays small. A view can be deleted at any time.
 """
 
+from __future__ import annotations
+
 import contextlib
 import fcntl
 import hashlib
@@ -14,22 +16,26 @@ import re
 import shutil
 from collections.abc import Iterator, Sequence
 from pathlib import Path
+from typing import Union
 
-from tools.install.folder.record import CLONE, Record
+from tools.install.folder.record import CLONE, PROGRAMS, Record
 from handout.files import (CXX_SUFFIXES, MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, read_text,
                            write_files)
 from handout.labs import ROOT, Lab, lab_of, load_labs
+from handout.machine import user_cache
 from handout.own_files import code_in
 from handout.own_tests import OwnTests
-from handout.problem import Problem, say
+from handout.problem import Fault, say
+from tools.launcher.progress import PROGRESS, keep_progress
+from tools.launcher.stale_builds import compiler_of_package
 
 HERE = ROOT / "tools/install/folder"
 COURSE = "course.json"
 _OWNER = ".folder"  # a link from the view to the student's folder
-_STAMP = ".installation"
+_LAUNCHER = CLONE / "tools/install/clone/raftlab" if CLONE else ROOT / "lab"
 
 # By path in the view: the target of a link, or the text of a file.
-Entries = dict[str, Path | str]
+Entries = dict[str, Union[Path, str]]  # Python 3.9 cannot evaluate Path | str
 
 
 @contextlib.contextmanager
@@ -45,7 +51,8 @@ def refresh(view: Path, folder: Path, record: Record) -> None:
     """Changes only the entries that differ, so that nothing is built again without need."""
     labs = load_labs()
     lab_of(record.stage, labs)
-    _forget_other_installation(view)
+    _remove_dead_links(view)
+    _keep_own_data(view, folder)
     entries = _framework(folder, record, labs) | {"folder.cmake": _sources_for_cmake(view, folder, record, labs)}
     for lab in labs:
         entries |= _entries_of(lab, folder, record)
@@ -62,10 +69,6 @@ def refresh(view: Path, folder: Path, record: Record) -> None:
     for name, target in (("given", view), ("build", view / "build")):
         with contextlib.suppress(OSError):  # some disks have no links, and only people and editors need these two
             _link(folder / name, target)
-
-
-def user_cache() -> Path:
-    return Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "raftlab")
 
 
 def warn_of_unused_files(folder: Path, record: Record) -> None:
@@ -94,7 +97,7 @@ def _make_place(folder: Path) -> Path:
             _link(views / name / _OWNER, folder)
             if os.access(views / name, os.W_OK):
                 return (views / name).resolve()
-    raise Problem(f"cannot write to {user_cache().parent}, nor to {folder}. Set XDG_CACHE_HOME to a folder of yours.")
+    raise Fault(f"cannot write to {user_cache().parent}, nor to {folder}. Set XDG_CACHE_HOME to a folder of yours.")
 
 
 def _remove_orphans(views: Path) -> None:
@@ -104,24 +107,30 @@ def _remove_orphans(views: Path) -> None:
             shutil.rmtree(view, ignore_errors=True)
 
 
-def _forget_other_installation(view: Path) -> None:
-    """The files of a new package may be older than the build, so ninja would not notice them."""
-    compiler = shutil.which("c++")
-    stamp = f"{ROOT} {(ROOT / 'VERSION').stat().st_ctime_ns} {compiler and os.stat(compiler).st_mtime_ns}\n"
-    if not (view / _STAMP).is_file() or read_text(view / _STAMP) != stamp:
-        shutil.rmtree(view / "build", ignore_errors=True)
-        for link in view.iterdir():
-            if link.is_symlink() and not link.exists():
-                link.unlink()
-        write_files(view, {_STAMP: stamp})
+def _remove_dead_links(view: Path) -> None:
+    """Another installation may have had other folders."""
+    for link in view.iterdir():
+        if link.is_symlink() and not link.exists():
+            link.unlink()
+
+
+def _keep_own_data(view: Path, folder: Path) -> None:
+    """The folder itself has all that must survive the loss of the cache: the progress, and the way to its Raftlab."""
+    keep_progress(folder, view)
+    with contextlib.suppress(OSError):  # the folder is read-only
+        record = folder / PROGRESS / "launcher"  # for the folder's own ./lab
+        if not record.is_file() or read_text(record) != str(_LAUNCHER):
+            write_files(record.parent, {record.name: str(_LAUNCHER)})
+    if os.access(folder / PROGRESS, os.W_OK):
+        _link(view / PROGRESS, folder / PROGRESS)
 
 
 def _framework(folder: Path, record: Record, labs: list[Lab]) -> Entries:
-    apart = {"handout", "lab", "VERSION", *(lab.folder for lab in labs)}
+    apart = {"handout", "lab", "VERSION", "DIGEST", *(lab.folder for lab in labs)}
     entries: Entries = {path.name: path for path in ROOT.glob("[!.]*") if path.name not in apart}
     entries |= {path: ROOT / path for path in [*SHARED_MODULES, RECEIVED_SKELETONS]}
     entries |= {"CMakeLists.txt": HERE / "CMakeLists.txt",
-                "build/raftlab": CLONE / "tools/install/clone/raftlab" if CLONE else ROOT / "lab",
+                "build/raftlab": _LAUNCHER,
                 "handout/practice": ROOT / "handout/practice",
                 "handout/pages": ROOT / "handout" / ("bare_pages" if record.skeleton == "bare" else "pages"),
                 MANIFEST: ""}  # tells the tool that this is a students' tree
@@ -155,9 +164,10 @@ def _sources_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]
 
 def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
     """Editors get the list before any build, and without the options that only g++ knows."""
+    compiler = compiler_of_package(PROGRAMS) or "c++"
     return json.dumps([
         {"directory": str(folder), "file": str(path),
-         "arguments": [shutil.which("c++") or "c++", "-std=c++20", f"-I{ROOT}", f"-I{folder}",
+         "arguments": [compiler, "-std=c++20", f"-I{ROOT}", f"-I{folder}",
                        f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
                        "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
         for lab in labs if lab.folder in record.labs

@@ -1,18 +1,20 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The workspace of a student's folder, with the installed package or with a clone (tools/launcher/workspace.py)."""
 
+from __future__ import annotations
+
 import os
 import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NoReturn
 
-from handout.files import MANIFEST
+from handout.files import MANIFEST, read_text
 from handout.labs import ROOT, lab_of, load_labs
 from handout.own_tests import OwnTests
 from handout.problem import Fault, Problem
 from tools.install.folder.electives import note_on_electives
-from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, read_record
+from tools.install.folder.record import CLONE, PROGRAMS, RAFTLAB, RECORD, Record, check_version, read_record
 from tools.install.folder.view import COURSE, refresh, view_of, warn_of_unused_files
 from tools.launcher import scenarios
 from tools.launcher.call import Call
@@ -24,9 +26,7 @@ from tools.launcher.processes import run_in_foreground
 from tools.launcher.table import DEVELOPER, LEARNER, STAFF, STUDENT
 from tools.launcher.workspace import RELEASE, Kind, Workspace
 
-_PREFIX = ROOT.parents[1]
-_PROGRAMS = _PREFIX / "lib/raftlab/programs"
-_STAFF_PACKAGE = _PREFIX / "lib/raftlab-staff"
+_STAFF_PACKAGE = ROOT.parents[1] / "lib/raftlab-staff"
 
 
 def open_package() -> Workspace:
@@ -38,7 +38,7 @@ def open_package() -> Workspace:
     audiences = [LEARNER, STUDENT, *([STAFF] if _STAFF_PACKAGE.is_dir() else [])]
     return Workspace(Kind.CLONE if CLONE else Kind.PACKAGE, framework=ROOT, root=ROOT, work=_find_folder(),
                      audiences=audiences, delegates={STAFF: _to_staff, DEVELOPER: _refuse_development},
-                     launcher=RAFTLAB, installer=CLONE, ready=_PROGRAMS, enter=_enter,
+                     launcher=RAFTLAB, installer=CLONE, ready=PROGRAMS, installation=_installation(), enter=_enter,
                      supply=_supply_from_clone if CLONE else None)
 
 
@@ -54,6 +54,12 @@ def folder_of(workspace: Workspace, line: CommandLine) -> Path:
 
 def print_view(call: Call) -> None:
     print(call.workspace.root)
+
+
+def _installation() -> str:
+    """The files of a new package may be older than the build. A clone needs no digest: its changed files are new."""
+    digest = ROOT / "DIGEST"
+    return f"{ROOT} {read_text(digest).strip() if digest.exists() else ''}"
 
 
 def _find_folder() -> Path | None:
@@ -122,8 +128,9 @@ def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: st
         needed += [f"{lab.folder}_for_folder" for lab in workspace.labs]
         needed += [target for target in ("node_host", "raftlab_variables") if target in targets]
         needed += [f"{lab.folder}_play_archive" for lab in workspace.labs if scenarios.target(lab.folder) in targets]
-    record = _PROGRAMS / "built"
-    if set(needed) <= set(record.read_text().split() if record.exists() else []):
+    record = PROGRAMS / "built"
+    is_build_there = all(link.exists() for link in PROGRAMS.glob("*/*"))  # the user may have deleted the clone's build
+    if is_build_there and set(needed) <= set(record.read_text().split() if record.exists() else []):
         return
     command = ["bash", f"{CLONE}/lab", "--preset", RELEASE, "build-for-folder", *needed]
     code = run_in_foreground(command, os.environ | {f"{TYPED}_BY_USER": os.environ[TYPED]})

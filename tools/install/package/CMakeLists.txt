@@ -130,8 +130,12 @@ if(NOT parent STREQUAL ${PROJECT_SOURCE_DIR}/build)
   file(CREATE_LINK .. ${build} SYMBOLIC)
 endif()
 foreach(component student staff)
-  install(CODE "execute_process(COMMAND \"${CMAKE_COMMAND}\" -E env \"PYTHONPATH=${PROJECT_SOURCE_DIR}\"
-    \"RAFTLAB_ROOT=${PROJECT_SOURCE_DIR}\" \"RAFTLAB_BUILD=${build}\" python3 -BPm tools.install.package
+  install(CODE "set(python \"\$ENV{RAFTLAB_PYTHON}\")
+    if(NOT python)  # CMake runs without the launcher
+      set(python python3)
+    endif()
+    execute_process(COMMAND \"${CMAKE_COMMAND}\" -E env \"PYTHONPATH=${PROJECT_SOURCE_DIR}\"
+    \"RAFTLAB_ROOT=${PROJECT_SOURCE_DIR}\" \"RAFTLAB_BUILD=${build}\" \"\${python}\" -BPm tools.install.package
     ${component} ${PROJECT_VERSION} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\" COMMAND_ERROR_IS_FATAL ANY)"
     COMPONENT ${component})
 endforeach()

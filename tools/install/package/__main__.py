@@ -31,7 +31,9 @@ def install_student(sources: Sources, version: str, prefix: Path) -> None:
     if problems:
         shutil.rmtree(programs)
         raise Problem(*problems, "the students' part was not installed: repair the problems above.")
-    _write_share(sources, version, share, shared_files(sources, guided, bare) | exercises)
+    shutil.rmtree(share, ignore_errors=True)
+    files = shared_files(sources, guided, bare)
+    write_share(sources, version, share, files | exercises | {"DIGEST": _digest_of(files, programs.parent) + "\n"})
     _link(prefix / "bin/raftlab", share / "lab")
     # Beside a compiler from conda-forge, the launcher also finds CMake, ninja and Python.
     tools = Path(re.findall(r'^set\(compiler "(.*)"\)', read_text(programs / "package.cmake"), re.MULTILINE)[0]).parent
@@ -45,14 +47,33 @@ def install_student(sources: Sources, version: str, prefix: Path) -> None:
 def install_clone(sources: Sources, version: str, prefix: Path) -> None:
     """The students' files for tools/install/clone/. They stay beside the solutions, so no secret is looked for."""
     share = prefix / "share/raftlab"
-    _write_share(sources, version, share, shared_files(sources, students_tree(sources, "guided"), students_tree(sources, "bare")))
+    files = shared_files(sources, students_tree(sources, "guided"), students_tree(sources, "bare"))
+    write_share(sources, version, share, files)
     _link(share / ".clone", ROOT)
+    (prefix / "lib/raftlab/programs/built").unlink(missing_ok=True)  # the clone's build may be outdated now
 
 
-def _write_share(sources: Sources, version: str, share: Path, files: Files) -> None:
-    shutil.rmtree(share, ignore_errors=True)
-    for path, text in ({"VERSION": version + "\n"} | files).items():
-        _write(share / path, bytes_of(text), is_program=path in sources.programs)
+def _digest_of(files: Files, compiled: Path) -> str:
+    """Identifies all that the build of a folder uses, on each machine with this package. Pages are no part of it."""
+    digest = hashlib.sha256()
+    for path, text in sorted(files.items()):
+        if not re.match(r"docs/|handout/(bare_)?pages/", path):
+            digest.update(bytes_of(f"{path}\n{text}"))
+    for archive in sorted([*compiled.rglob("*.a"), *compiled.rglob("*.cmake")]):
+        digest.update(archive.read_bytes())
+    return digest.hexdigest()
+
+
+def write_share(sources: Sources, version: str, share: Path, files: Files) -> None:
+    """A file that has not changed keeps its date, so that nothing is built again without need."""
+    files = {"VERSION": version + "\n"} | files
+    for place, _, names in os.walk(share):
+        for old in (Path(place, name) for name in names):
+            if str(old.relative_to(share)) not in files:
+                old.unlink()
+    for path, text in files.items():
+        if not (share / path).is_file() or read_text(share / path) != text:
+            _write(share / path, bytes_of(text), is_program=path in sources.programs)
 
 
 def install_staff(sources: Sources, version: str, prefix: Path) -> None:

@@ -13,6 +13,7 @@ from handout.labs import Lab, labs_until, load_labs
 from handout.marks import with_marked, without_marked
 from handout.tree import Edition, sources_as_json, tree_of
 from handout.update import RECEIPT
+from tools.launcher.progress import PROGRESS
 from tools.launcher.table import TABLE
 
 _FOLDER = "tools/install/folder"
@@ -78,7 +79,7 @@ def _walk(root: Path) -> list[str]:
     paths = []
     for place, folders, names in os.walk(root):
         if Path(place) == root:
-            folders[:] = [name for name in folders if name not in (".git", "build")]
+            folders[:] = [name for name in folders if name not in (".git", "build", PROGRESS)]
         elif {"CMakeCache.txt", "course.key"} & set(names) or Path(place).name == "__pycache__":
             folders.clear()
             continue

@@ -14,6 +14,7 @@ const setup = JSON.parse($("setup").textContent);
 const STORAGE_KEY = "raftlab-play-1", WATCH_PAUSE = 700;  // milliseconds
 const WORK_NANOS = 100000;  // a machine's lines bear times a little after the event that made it work
 const OWN_PHASE = "Your own steps.";
+const WITHOUT_SERVER = "You can still step through this run, and copy its text from Edit.";
 
 const game = {
   branches: [],  // {name, text}; the run of a test has the text null
@@ -32,8 +33,14 @@ class Refusal extends Error {
 async function request(route, body) {
   const options = body ? { method: "POST", body: JSON.stringify(body) } : {};
   const response = await fetch(route + location.search, options).catch(() => null);
-  if (!response || response.status === 403) {
-    throw new Refusal("./lab play has ended. You can still step through this run, and copy its text from Edit.");
+  if (!response) throw new Refusal(`./lab play has ended, or its port is no longer forwarded. ${WITHOUT_SERVER}`);
+  const kind = response.headers.get("Content-Type") || "";
+  if (response.status === 403 && kind.startsWith("text/plain")) {
+    throw new Refusal(`${await response.text()} ${WITHOUT_SERVER}`);
+  }
+  if (!kind.startsWith("application/json")) {
+    throw new Refusal(`The program that forwards the port answers with status ${response.status}. ` +
+                      `Does ./lab play still run? ${WITHOUT_SERVER}`);
   }
   const reply = await response.json();
   if (!response.ok) throw new Refusal(reply.problem, { detail: reply.detail, isTaken: response.status === 409 });
