@@ -1,5 +1,6 @@
 # The tests of Raftlab itself, which `./lab selftest` runs. Each folder tests the folder of the same name; tree/ has the
-# checks of the source tree, releases/ those of earlier releases, and standard/ those of standard C++ on a machine.
+# checks of the source tree, releases/ those of earlier releases, standard/ those of standard C++ on a simulated machine,
+# and machine/ those of real machines that differ from ours.
 set(tool $<TARGET_FILE:raftlab_staff>)
 raftlab_precompile(selftest_precompiled <filesystem> <fstream> <gmock/gmock.h> <gtest/gtest.h>)
 target_link_libraries(selftest_precompiled PRIVATE GTest::gmock)
@@ -7,6 +8,6 @@ target_link_libraries(selftest_precompiled PRIVATE GTest::gmock)
 list(TRANSFORM raftlab_labs APPEND _tests OUTPUT_VARIABLE test_programs)
 add_custom_target(quick_checks)
 add_dependencies(quick_checks ${test_programs} raftlab_staff node_host raft_judge raft_server raft_tests_loaded)
-foreach(folder sim standard labgob labrpc linearizability kv coord oracles runner serve wordcount storage shortcuts library package solution grading handout practice course manual tree viewer variables explain scenarios lint releases)
+foreach(folder sim standard labgob labrpc linearizability kv coord oracles runner serve wordcount storage shortcuts library package solution machine grading handout practice course manual tree viewer variables explain scenarios lint releases)
   add_subdirectory(${folder})
 endforeach()
