@@ -59,8 +59,8 @@ def _digest_of(files: Files, compiled: Path) -> str:
     for path, text in sorted(files.items()):
         if not re.match(r"docs/|handout/(bare_)?pages/", path):
             digest.update(bytes_of(f"{path}\n{text}"))
-    for archive in sorted([*compiled.rglob("*.a"), *compiled.rglob("*.cmake")]):
-        digest.update(archive.read_bytes())
+    for file in sorted(filter(Path.is_file, compiled.rglob("*"))):
+        digest.update(file.read_bytes())
     return digest.hexdigest()
 
 
