@@ -128,6 +128,8 @@ void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
         self->name, mutex->held_at_.ToString());
   }
   failure.detail = self->machine->DescribeFibers();
+  failure.backtrace =
+      CaptureBacktrace();  // the lock is often in a getter, and the mistake in its caller
   Fail(std::move(failure));
 }
 

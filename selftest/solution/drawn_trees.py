@@ -140,6 +140,7 @@ class Drawing:
 
     def locking_assertion(self) -> None:
         self._costly("{ sim::MutexLock lock(&mu_);\nassert(Get({}).value.empty()); }")
+        self.tree.remarks.append("fails at the assertion in kvserver/server.cc:")
 
     def assertion_with_side_effect(self) -> None:
         self.tree.files[SERVER] = self.tree.files[SERVER].replace(

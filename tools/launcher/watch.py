@@ -47,7 +47,7 @@ class Watch:
                 self._look()
 
     def _read_dates(self) -> dict[Path, int]:
-        dates = {}
+        dates: dict[Path, int] = {}
         tests = self._workspace.own_tests
         for lab in self._workspace.labs:
             with contextlib.suppress(OSError):  # an editor may replace a file meanwhile

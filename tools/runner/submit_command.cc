@@ -132,13 +132,15 @@ class FreshCopy {
 
  private:
   LocalSettings SettingsFor(const std::string& library) const {
-    LocalSettings settings = {.framework = top(), .link = {CompilerPath()}, .library = library};
+    LocalSettings settings = {
+        .framework = top(), .folder = top(), .link = {CompilerPath()}, .library = library};
     std::ranges::copy(LinkerOptions(top()), std::back_inserter(settings.link));
     for (const std::string& lab : input_.sdk.folders) {
       ToolCommand command = absl::StrSplit(CompilerOptions(), ' ');
       command.insert(command.begin(), CompilerPath());
       std::ranges::copy(IncludeOptions(input_.sdk, lab, top()), std::back_inserter(command));
-      command.push_back(absl::StrCat("-ffile-prefix-map=", top(), "/="));
+      // The last map that fits counts, and the first one is for the compiler's own folder.
+      for (const char* end : {"=", "/="}) command.push_back("-ffile-prefix-map=" + top() + end);
       // LAB_STAFF begin
       command.emplace_back("-DLAB_SOLUTION=1");
       // LAB_STAFF end

@@ -15,7 +15,7 @@ from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_ve
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.course.published import Published, read_published
 from handout.cut import skeleton_of
-from handout.files import MANIFEST, Files, read_text, sums_in, write_files
+from handout.files import MANIFEST, Files, read_text, write_files
 from handout.labs import ROOT, Lab, lab_of, labs_until, load_labs, stages_of
 from handout.own_files import files_below
 from handout.own_tests import OwnTests

@@ -125,7 +125,8 @@ class HomeBuild {
 
   absl::StatusOr<LocalSettings> Begin() {
     if (absl::Status status = ReadInput(); !status.ok()) return status;
-    LocalSettings settings = {.framework = request_.One("framework"), .nm = request_.One("nm")};
+    LocalSettings settings = {
+        .framework = request_.One("framework"), .folder = home_.build, .nm = request_.One("nm")};
     settings.link = {request_.One("compiler")};
     std::ranges::copy(LinkerOptions(settings.framework), std::back_inserter(settings.link));
     std::ranges::copy(request_.All("link_option"), std::back_inserter(settings.link));

@@ -32,7 +32,8 @@ std::string WithoutLinesOf(const std::string& file, const std::string& output) {
 }  // namespace
 
 ToolCommand LocalCompiler::CommandOf(const std::string& lab, Assertions assertions) const {
-  ToolCommand command = settings_.labs.at(lab).command;
+  ToolCommand command = {"env", "-C", settings_.folder, "PWD=" + settings_.folder};
+  std::ranges::copy(settings_.labs.at(lab).command, std::back_inserter(command));
   if (assertions == Assertions::kOff) {
     std::ranges::copy(OptionsWithoutAsserts(), std::back_inserter(command));
   }

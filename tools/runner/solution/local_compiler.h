@@ -35,6 +35,8 @@ struct LabCompilation {
 
 struct LocalSettings {
   std::string framework;  // the tree with the given sources
+  std::string
+      folder;  // in which the compiler runs; debug information has it before each relative path
   std::map<std::string, LabCompilation> labs;
   std::map<std::string, std::string> ready =
       {};                            // given sources that an archive of the package has
