@@ -3,6 +3,7 @@
 
 import argparse
 import sys
+from datetime import datetime
 from pathlib import Path
 
 from handout.course.changes import accept, report_changes
@@ -18,7 +19,7 @@ from handout.problem import USAGE, Problem, exit_on_problem, say
 def show(arguments: argparse.Namespace) -> None:
     """The end of `./lab course`, after prepare()."""
     course = load_course(arguments.course)
-    sys.stdout.buffer.write(bytes_of(_summary(course) + "\n"))
+    sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _assignments(course)))
     sys.stdout.flush()
     for name in course.unused:
         say(f"{name} is not used, because its stage is not in [stages].")
@@ -53,6 +54,19 @@ def _summary(course: Course) -> str:
         lines.append("{:5}  {:4g}%  {:5}  {:6}  {:7}  {:7}  {}".format(
             stage, share, *counts, "yes" if stage in course.released else "no"))
     return "\n".join(lines)
+
+
+def _assignments(course: Course) -> str:
+    def text_of(moment: datetime | None) -> str:
+        return f"{moment:%Y-%m-%d %H:%M %Z}" if moment else "-"
+
+    rows = [[assignment.name, "+".join(assignment.stages), f"{assignment.weight:g}%", text_of(assignment.due),
+             text_of(assignment.last_day)] for assignment in course.schedule.assignments]
+    if not rows:
+        return ""
+    rows.insert(0, ["assignment", "stages", "share", "due", "last day"])
+    widths = [max(len(cell) for cell in column) for column in zip(*rows)]
+    return "\n" + "".join("  ".join(map(str.ljust, row, widths)).rstrip() + "\n" for row in rows)
 
 
 def main() -> None:

@@ -3,9 +3,11 @@
 
 import difflib
 import re
+import stat
 from pathlib import Path, PurePosixPath
 
-from handout.course.settings import nearest
+from handout.course.disk import files_below
+from handout.course.entries import nearest
 from handout.course.tests import HIDDEN, Test, declared_tests
 from handout.files import Files, plain_text, read_text
 from handout.labs import Lab, lab_in, stages_of
@@ -38,9 +40,9 @@ def own_files(folder: Path, root: Path, labs: list[Lab]) -> Files:
     """Returns the texts by their paths in the tree. Other files, such as a README or grades, are the instructor's."""
     own = [lab.folder for lab in labs if lab.root == folder]
     files = {}
-    for path in sorted(path for top in ["tests", "handout", *own] for path in (folder / top).rglob("*")):
+    for path in sorted(path for top in ["tests", "handout", *own] for path in files_below(folder / top)):
         name = path.relative_to(folder).as_posix()
-        if path.is_file() and not _BACKUP.fullmatch(name):
+        if not _BACKUP.fullmatch(name) and stat.S_ISREG(path.stat().st_mode):
             _check_place(path, name, root, labs, own)
             files[name] = read_text(path) if path.suffix == ".png" else plain_text(path.read_bytes())
     _check_strays(folder, files, labs)

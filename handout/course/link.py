@@ -6,6 +6,7 @@ import os
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
+from handout.course.disk import is_there
 from handout.course.load import load_course
 from handout.course.model import Course
 from handout.course.settings import FILE
@@ -43,7 +44,7 @@ def course_of(grades: Path, named: Path | None) -> Course:
             raise Problem(f'{belongs}, and not to "{course.name}"; use another folder for these grades, '
                           f"or delete {grades / LINK} to change the course.")
         return course
-    found = [place for place in places if (place / FILE).is_file()]
+    found = [place for place in places if is_there(place / FILE)]
     if not found:
         raise Problem(f"{belongs}, which is not there; name its new place with --course.")
     course = load_course(found[0])
@@ -55,7 +56,7 @@ def course_of(grades: Path, named: Path | None) -> Course:
 
 def _read_link(grades: Path) -> Link | None:
     path = grades / LINK
-    if not path.exists():
+    if not is_there(path):
         return None
     try:
         fields = json.loads(plain_text(path.read_bytes()))

@@ -4,12 +4,14 @@
 from collections import Counter
 from pathlib import Path
 
+from handout.course.disk import is_there
+from handout.course.entries import Mistake, nearest
 from handout.course.folder import own_files, own_labs, own_tests
 from handout.course.model import Course
 from handout.course.record import Points, read_record
-from handout.course.settings import FILE, Mistake, Settings, nearest, read_settings
+from handout.course.settings import FILE, Settings, read_settings
 from handout.course.tests import Test, declared_tests, stage_of
-from handout.files import read_text
+from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem
 
@@ -17,7 +19,7 @@ from handout.problem import Problem
 def folder_of(path: Path) -> Path:
     """`path` is the course's folder or its course.toml."""
     folder = path.parent if path.name == FILE else path
-    if not (folder / FILE).is_file():
+    if not is_there(folder / FILE):
         raise Problem(f"{path} is not a course: name a folder with a file {FILE}, such as examples/ten-weeks/.")
     return folder.resolve()
 
@@ -57,11 +59,22 @@ def _join(folder: Path, root: Path, settings: Settings) -> Course:
     places += tuple(f"handout/pages/{stage}{end}" for lab in idle for stage in lab.stages for end in ".-")
     return Course(folder=folder, root=root, name=settings.name, skeleton=settings.skeleton, shares=settings.shares,
                   released=_released(settings), points=settings.points, dropped=settings.dropped, counting=settings.counting,
-                  race_is_rule=settings.race_is_rule,
+                  race_is_rule=settings.race_is_rule, schedule=settings.schedule, seeds=settings.seeds,
+                  key=_key_of(settings, folder, files),
                   labs=[lab for lab in labs if lab not in idle], declared=declared, record=record,
                   files={path: text for path, text in files.items() if not path.startswith(places)},
                   unused=[f"{lab.folder}/" for lab in idle] + [
                       test.name for test in own if test.stage not in settings.shares and not test.path.startswith(places)])
+
+
+def _key_of(settings: Settings, folder: Path, files: Files) -> Path | None:
+    """The key need not be there: a grader needs it, and one who only makes handouts does not."""
+    if not settings.key:
+        return None
+    key = (folder / settings.key).resolve()
+    if any(key == (folder / path).resolve() for path in files):
+        raise Mistake(f"the key {settings.key} lies among the files that students may get; move it beside {FILE}.")
+    return key
 
 
 def _check_stages(settings: Settings, labs: list[Lab]) -> None:

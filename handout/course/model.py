@@ -8,6 +8,7 @@ from pathlib import Path
 
 from handout.course.published import PUBLISHED, SCHEMA
 from handout.course.record import Points
+from handout.course.schedule import Schedule
 from handout.course.tests import Test
 from handout.files import Files
 from handout.labs import Lab, lab_of, labs_until
@@ -25,6 +26,9 @@ class Course:
     dropped: list[str]
     counting: str  # "by-share", "by-mistake" or "strict"; empty if the course does not say
     race_is_rule: bool
+    schedule: Schedule
+    seeds: int  # of each test in a grading; 0 if the course does not say
+    key: Path | None  # the file of the course key
     labs: list[Lab]  # all of Raftlab, and the own labs that the course uses
     files: Files  # the own tests, pages and labs, by their paths in the tree
     declared: list[Test]  # all tests of the labs, with the points in their sources
@@ -71,7 +75,7 @@ class Course:
         return self._json(stages, public, "")
 
     def for_staff(self, with_folder: bool) -> str:
-        """Returns the course.json of a tree that has the hidden tests."""
+        """Returns the course.json of a tree that has the hidden tests. An autograder gets no folder and no dates."""
         return self._json(self.stages, {test.name for test in self.declared}, str(self.folder) if with_folder else "")
 
     def with_index(self, tree: Files, course_json: str) -> Files:
@@ -92,9 +96,16 @@ class Course:
             "schema": SCHEMA, "name": self.name, "skeleton": self.skeleton, "folder": folder,
             **({"counting": self.counting} if self.counting else {}),
             **({"race_is_rule": True} if self.race_is_rule else {}),
+            **({"grading": self._grading()} if folder else {}),
             "stages": [about(stage) for stage in stages],
             "points": [{"test": test, "points": points} for test, points in self.points.items() if test in present],
             "dropped": [test for test in self.dropped if test in present]}, indent=1, ensure_ascii=False) + "\n"
+
+    def _grading(self) -> dict[str, object]:
+        """Returns CourseGrading of tools/runner/course.h."""
+        return {"assignments": [assignment.as_json() for assignment in self.schedule.assignments],
+                "late": [{"what": key.replace("_", " "), "value": value} for key, value in self.schedule.late.items()],
+                "time_zone": self.schedule.time_zone, "seeds": self.seeds, "key": str(self.key or "")}
 
     def _included_by(self, stage: str) -> list[Lab]:
         """Returns the labs whose code or tests the stage needs in order to compile."""

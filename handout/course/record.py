@@ -4,6 +4,7 @@
 import re
 from pathlib import Path
 
+from handout.course.disk import is_there
 from handout.course.tests import stage_of
 from handout.files import bytes_of, plain_text, write_whole
 from handout.problem import Problem
@@ -17,7 +18,7 @@ Points = dict[str, float]  # by test
 def read_record(folder: Path) -> Points | None:
     """Returns None before the course's first command."""
     path = folder / RECORD
-    if not path.exists():
+    if not is_there(path):
         return None
     mark, *lines = [line.strip() for line in plain_text(path.read_bytes()).strip().split("\n")]
     if mark != _MARK:

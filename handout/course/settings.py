@@ -1,28 +1,25 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The only parser of course.toml. It checks the form of each entry; load.py compares the entries with the labs."""
 
-import difflib
 import re
 import tomllib
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+from handout.course.entries import Mistake, Table, nearest, text_in
+from handout.course.schedule import Schedule, read_schedule
 from handout.files import plain_text
 
 FILE = "course.toml"
 _FORMAT = 1
-_TABLES = ("stages", "points")
-_KEYS = ("format", "name", "skeleton", "counting", "races", "released", "dropped", *_TABLES)
+_TABLES = ("stages", "points", "late", "assignments")
+_KEYS = ("format", "name", "skeleton", "counting", "races", "released", "dropped", "time_zone", "seeds", "key",
+         *_TABLES)
 _SKELETONS = ("guided", "bare")
 _COUNTINGS = ("by-share", "by-mistake", "strict")
 _MOST_POINTS = 1_000_000
-
-Table = dict[str, object]
-
-
-class Mistake(Exception):
-    """A wrong entry. Its argument is a sentence, without the name of the file."""
+_MOST_SEEDS = 100_000
 
 
 @dataclass(frozen=True)
@@ -35,15 +32,9 @@ class Settings:
     dropped: list[str]
     counting: str  # empty if the course does not say
     race_is_rule: bool
-
-
-def nearest(word: str, valid: Collection[str]) -> str:
-    """Returns the most similar valid word. The name of a test may lack its suite."""
-    def likeness(other: str) -> float:
-        forms = [other] if "." in word else [other, other.rpartition(".")[2]]
-        return max(difflib.SequenceMatcher(None, word.lower(), form.lower()).ratio() for form in forms)
-
-    return max(valid, key=likeness)
+    schedule: Schedule
+    seeds: int  # of each test in a grading; 0 if the course does not say
+    key: str  # the path of the course key, from the course's folder; empty if the course names none
 
 
 def read_settings(path: Path) -> Settings:
@@ -52,20 +43,22 @@ def read_settings(path: Path) -> Settings:
     for key in table:
         if key not in _KEYS:
             raise Mistake(f"there is no key {key}; the nearest is {nearest(key, _KEYS)}.")
-    name, skeleton = _text(table, "name", ""), _text(table, "skeleton", _SKELETONS[0])
+    name, skeleton = text_in(table, "name", ""), text_in(table, "skeleton", _SKELETONS[0])
     if not name.strip() or re.search("[\0-\x1f\x7f]", name):
         raise Mistake('the course needs a name of one line, as in name = "Distributed Systems".')
     if skeleton not in _SKELETONS:
         raise Mistake(f"the skeleton is guided or bare, and not {skeleton}; the nearest is {nearest(skeleton, _SKELETONS)}.")
-    counting = _text(table, "counting", "")
+    counting = text_in(table, "counting", "")
     if "counting" in table and counting not in _COUNTINGS:
         raise Mistake(f"the counting is {' or '.join(_COUNTINGS)}, and not {counting!r}.")
-    races = _text(table, "races", "warning")
+    races = text_in(table, "races", "warning")
     if races not in ("warning", "rule"):
         raise Mistake(f"races are a warning or a rule, and not {races!r}.")
+    shares = _shares(table)
     return Settings(name=name.strip(), skeleton=skeleton, counting=counting, race_is_rule=races == "rule",
-                    shares=_shares(table), points=_points(table),
-                    released=_text(table, "released", "") if "released" in table else None, dropped=_dropped(table))
+                    shares=shares, points=_points(table), schedule=read_schedule(table, shares, _KEYS),
+                    seeds=_seeds(table), key=text_in(table, "key", ""),
+                    released=text_in(table, "released", "") if "released" in table else None, dropped=_dropped(table))
 
 
 def _parse(path: Path) -> Table:
@@ -86,8 +79,14 @@ def _about_syntax(lines: list[str], error: tomllib.TOMLDecodeError) -> str:
     place = re.search(r"line (\d+)", str(error))  # before Python 3.14, the error has no field for it
     number = min(int(place[1]), len(lines)) if place else len(lines)
     line, earlier = lines[number - 1], [key_of(line) for line in lines[:number - 1]]
+    # Each assignment has the same keys, so only the lines of the last one can be repeated.
+    start = max((at + 1 for at, key in enumerate(earlier) if key.startswith("[[")), default=0)
+    if not key_of(line).startswith("[") or key_of(line).startswith("[["):
+        earlier[:start] = [""] * start
     if key_of(line) and key_of(line) in earlier:
         return f"{key_of(line)} is there twice, in lines {earlier.index(key_of(line)) + 1} and {number}; keep one."
+    if key_of(line) in ("due", "last_day"):
+        return f'line {number} cannot be read: `{line.strip()}`; write it as in {key_of(line)} = "2026-10-01 23:59".'
     return (f"line {number} cannot be read: `{line.strip()}`; write KEY = VALUE, with a number such as 7.5, "
             'a "text" in straight quotes, or a ["list", "of texts"].')
 
@@ -100,11 +99,13 @@ def _check_format(number: object) -> None:
         raise Mistake(f"there is no format {number!r}; write format = {_FORMAT}.")
 
 
-def _text(table: Table, key: str, default: str) -> str:
-    value = table.get(key, default)
-    if not isinstance(value, str):
-        raise Mistake(f"{key} must be a text in quotes, and not {value}.")
-    return value
+def _seeds(table: Table) -> int:
+    seeds = table.get("seeds")
+    if seeds is None:
+        return 0
+    if isinstance(seeds, bool) or not isinstance(seeds, int) or not 1 <= seeds <= _MOST_SEEDS:
+        raise Mistake(f"seeds is a whole number from 1 to {_MOST_SEEDS:,}, as in seeds = 20, and not {seeds!r}.")
+    return seeds
 
 
 def _entries(table: Table, prefix: str = "") -> Iterator[tuple[str, object]]:

@@ -15,7 +15,26 @@ from handout.labs import load_labs
 from handout.problem import Problem
 
 # The arguments of settle(), and a part of the sentence.
+ONE = '[[assignments]];stages = ["2A"]'
+ZONE = 'time_zone = "Europe/Berlin"'
 WRONG_ENTRIES = [
+    ({"top": 'time_zone = "Berlin"'}, "the nearest is Europe/Berlin."),
+    ({"top": 'time_zone = "../x"'}, "no time zone '../x'"),
+    ({"top": "seeds = 0"}, "seeds is a whole number"),
+    ({"points": '[assignments];stages = ["2A"]'}, "in double brackets"),
+    ({"points": '[[assignments]];name = "Raft"'}, "needs its stages"),
+    ({"points": '[[assignments]];stages = ["2B"]'}, "2B, which is not in [stages]"),
+    ({"points": f"{ONE};{ONE}"}, "a stage can be in only one"),
+    ({"points": f"{ONE};weight = 3"}, "weighs as much as its stages"),
+    ({"points": f"{ONE};{ZONE}"}, "move it to the top"),
+    ({"points": f"{ONE};due = 2026-10-01"}, "due of 2A has no time zone"),
+    ({"top": ZONE, "points": f'{ONE};due = "1.10.26"'}, 'write it as in "2026-10-01 23:59"'),
+    ({"top": ZONE, "points": f'{ONE};due = "2026-02-30"'}, "no such date"),
+    ({"top": ZONE, "points": f"{ONE};due = 2026-10-01;{ONE};due = 2026-10-02 noon"}, 'write it as in due = "'),
+    ({"top": ZONE, "points": f"{ONE};due = 2026-10-02;last_day = 2026-10-01"}, "before its due date"),
+    ({"stages": "2A = 50;2B = 50", "points": f'{ONE};name = "Lab 2B"'}, "stands for 2B already"),
+    ({"points": "[late];percent_per_day = 10"}, "the nearest is percent_a_day."),
+    ({"points": "[late];grace_minutes = -1"}, "needs a number from 0"),
     ({"top": 'skelton = "bare"'}, "no key skelton; the nearest is skeleton."),
     ({"top": 'skeleton = "bear"'}, "the nearest is bare."),
     ({"top": "format = 2;term = 1"}, "it has format 2"),
@@ -73,6 +92,29 @@ class FolderTest(CourseCase):
             (action or self.load)()
         self.assertIn(part, str(caught.exception))
         self.assertNotIn("\n", str(caught.exception))
+
+    def test_each_form_of_a_date_ends_at_the_same_second(self):
+        for due in ("2026-10-01", '"2026-10-01"', '"2026-10-01 23:59"', "2026-10-01T23:59:00", "2026-10-01T21:59:59Z",
+                    '"2026-10-01 17:59 -04:00"'):
+            self.settle(top=ZONE, points=f"{ONE};due = {due}")
+            stated = self.load().schedule.assignments[0].as_json()
+            self.assertEqual((stated["due"], stated["time_zone"]), (1790891999, "Europe/Berlin"), due)
+
+    def test_only_the_staff_get_dates_and_key(self):
+        self.settle(top=f'{ZONE};key = "course.key"', points=f"{ONE};due = 2026-10-01")
+        course = self.load()
+        self.assertIn("grading", json.loads(course.for_staff(with_folder=True)))
+        for text in (course.for_staff(with_folder=False), course.for_students(["2A"])):
+            self.assertNotIn("grading", json.loads(text))
+        self.write("handout/pages/course.key", "a secret")
+        self.settle(top='key = "handout/pages/course.key"')
+        self.assert_refused("lies among the files that students may get")
+
+    def test_a_test_that_cannot_be_read_is_not_absent(self):
+        self.settle()
+        (self.folder / "tests/raft").mkdir(parents=True)
+        (self.folder / "tests/raft/raft_2a_hidden_test.cc").symlink_to("/no/such/disk")
+        self.assertRaises(OSError, self.load)
 
     def test_wrong_entries(self):
         for entries, part in WRONG_ENTRIES:

@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import NoReturn
 
 from handout.course.changes import report_changes
+from handout.course.entries import nearest
 from handout.course.load import check_stage, load_course
 from handout.course.model import Course
-from handout.course.settings import nearest
 from handout.labs import ROOT, load_labs, stages_of
 from handout.problem import FAILED, USAGE, Problem, exit_on_problem
 from handout.release import Order, release

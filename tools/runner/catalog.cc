@@ -189,7 +189,8 @@ absl::StatusOr<std::vector<UsualCost>> LoadCosts(const Site& site) {
   for (const Lab& lab : *labs) {
     const std::string path = absl::StrCat("tests/", lab.folder, "/costs.csv");
     const auto csv = ReadTextFile(absl::StrCat(site.root, "/", path));
-    if (!csv.ok()) continue;  // nobody has measured this lab yet
+    if (absl::IsNotFound(csv.status())) continue;  // nobody has measured this lab yet
+    if (!csv.ok()) return csv.status();
     const auto costs = ParseCosts(*csv, path);
     if (!costs.ok()) return costs.status();
     all.insert(all.end(), costs->begin(), costs->end());

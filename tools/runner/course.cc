@@ -3,7 +3,6 @@
 #include "runner/course.h"
 
 #include <algorithm>
-#include <filesystem>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -15,6 +14,12 @@ namespace grading {
 const CourseStage* Course::FindStage(std::string_view stage) const {
   const auto found = std::ranges::find(stages, stage, &CourseStage::name);
   return found == stages.end() ? nullptr : &*found;
+}
+
+double Course::WeightOf(const Stage& stage) const {
+  if (!exists()) return stage.percent;
+  const CourseStage* const own = FindStage(stage.name);
+  return own == nullptr ? 0 : own->share;
 }
 
 Countings Course::countings() const {
@@ -40,10 +45,11 @@ void Course::Apply(std::vector<Test>* all) const {
 
 absl::StatusOr<Course> ReadCourse(const std::string& root) {
   const std::string path = root + "/course.json";
-  std::error_code ignored;
-  if (!std::filesystem::exists(path, ignored)) return Course();
-  absl::StatusOr<nlohmann::json> json =
-      labgob::OpenDocument("raftlab-course-1", ReadTextFile(path).value_or(""));
+  const absl::StatusOr<std::string> text = ReadTextFile(path);
+  if (absl::IsNotFound(text.status())) return Course();
+  if (!text.ok()) return text.status();
+  absl::StatusOr<nlohmann::json> json = labgob::OpenDocument("raftlab-course-1", *text);
+  if (json.ok()) json->emplace("grading", labgob::ToJson(CourseGrading()));
   if (json.ok()) json->emplace("counting", "");
   if (json.ok()) json->emplace("race_is_rule", false);
   absl::StatusOr<Course> course = json.ok() ? labgob::FromJson<Course>(*json) : json.status();

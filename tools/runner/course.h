@@ -14,6 +14,7 @@
 #include <boost/describe.hpp>
 
 #include "absl/status/statusor.h"
+#include "runner/results/assignment.h"
 #include "runner/results/results.h"
 #include "runner/results/way.h"
 
@@ -33,6 +34,23 @@ struct ChangedPoints {
 };
 BOOST_DESCRIBE_STRUCT(ChangedPoints, (), (test, points))
 
+// An entry of the course's table [late]. `what` is the title of the same row in deadlines.csv.
+struct LateSetting {
+  std::string what;  // "percent a day", "free days" or "grace minutes"
+  double value = 0;
+};
+BOOST_DESCRIBE_STRUCT(LateSetting, (), (what, value))
+
+// The part of a course that only the staff's own tree has. No published course.json contains it.
+struct CourseGrading {
+  std::vector<Assignment> assignments;  // only those that course.toml states
+  std::vector<LateSetting> late;
+  std::string time_zone;  // of all times that name none; empty: the machine's
+  int seeds = 0;          // of each test; 0 if the course does not say
+  std::string key;        // the path of the course key; empty if the course names none
+};
+BOOST_DESCRIBE_STRUCT(CourseGrading, (), (assignments, late, time_zone, seeds, key))
+
 // Without a course, all fields are empty and the functions change nothing.
 struct Course {
   std::string name;
@@ -43,17 +61,22 @@ struct Course {
   std::vector<std::string> dropped;
   std::string counting;  // one of kWayNames; empty if the course does not say
   bool race_is_rule = false;
+  CourseGrading grading;
 
   bool exists() const { return !stages.empty(); }
   // Null if the course does not use the stage.
   const CourseStage* FindStage(std::string_view stage) const;
+  // The stage's share of the course, or 0 if the course lacks it. Without a course, it is the stage's
+  // share of its lab.
+  double WeightOf(const Stage& stage) const;
   Countings countings() const;
   // Removes all that the course does not use, and gives the rest its worth in the course.
   void Apply(std::vector<Stage>* all) const;
   void Apply(std::vector<Test>* all) const;
 };
 BOOST_DESCRIBE_STRUCT(Course, (),
-                      (name, skeleton, folder, stages, points, dropped, counting, race_is_rule))
+                      (name, skeleton, folder, stages, points, dropped, counting, race_is_rule,
+                       grading))
 
 // The course of the tree `root`.
 absl::StatusOr<Course> ReadCourse(const std::string& root);

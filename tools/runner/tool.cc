@@ -67,7 +67,9 @@ int RunTool(int argc, char** argv, const std::vector<AddSubcommand>& subcommands
   } catch (const CLI::ParseError& error) {
     return Complain(UsageError(app, error));
   }
-  return actions.at(app.get_subcommands().front()->get_name())(Site::Find());
+  const int code = actions.at(app.get_subcommands().front()->get_name())(Site::Find());
+  const absl::Status printed = CheckStandardOutput();
+  return printed.ok() ? code : Complain(printed);
 }
 
 }  // namespace grading

@@ -3,6 +3,7 @@
 #include "runner/results/terminal.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <sys/ioctl.h>
@@ -12,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
+#include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "sim/world/wrap.h"
 
@@ -22,11 +24,19 @@ constexpr absl::Duration kRedraw = absl::Milliseconds(100);
 constexpr absl::Duration kPlainLine = absl::Seconds(4);
 constexpr int kBarWidth = 24;
 
+int error_of_print = 0;  // the errno of a failed Print()
+
 }  // namespace
 
 void Print(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), stdout);
-  std::fflush(stdout);
+  const bool is_taken = std::fwrite(text.data(), 1, text.size(), stdout) == text.size();
+  if (!is_taken || std::fflush(stdout) != 0) error_of_print = errno;
+}
+
+absl::Status CheckStandardOutput() {
+  Print("");
+  if (error_of_print == 0 && std::ferror(stdout) == 0) return absl::OkStatus();
+  return FileError("write to", "standard output", error_of_print != 0 ? error_of_print : EIO);
 }
 
 int Complain(const absl::Status& status) {

@@ -20,6 +20,9 @@ enum ExitCode { kPassed = 0, kFailed = 1, kUsage = 2, kFault = 3, kInterrupted =
 
 void Print(std::string_view text);
 
+// An error if any text for standard output was lost, as on a full disk.
+absl::Status CheckStandardOutput();
+
 // Prints "lab: <the status's message>" on standard error. Returns the exit code for the status.
 int Complain(const absl::Status& status);
 

@@ -7,8 +7,6 @@
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <memory>
 #include <sys/stat.h>
 #include <system_error>
@@ -102,13 +100,34 @@ std::optional<std::string> ReadFileBelow(const std::string& root, const std::str
 }
 
 absl::StatusOr<std::string> ReadTextFile(const std::string& path) {
-  std::error_code error;
-  if (std::filesystem::is_directory(path, error)) {
-    return absl::NotFoundError(absl::StrCat("cannot read ", path, ": it is a folder"));
+  const File file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.number() < 0) {
+    if (errno != ENOENT) return FileError("read", path, errno);
+    const absl::Status dangling = PathExists(path).status();
+    return dangling.ok() ? absl::NotFoundError(absl::StrCat("cannot read ", path)) : dangling;
   }
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return absl::NotFoundError(absl::StrCat("cannot read ", path));
-  return std::string(std::istreambuf_iterator<char>(file), {});
+  std::string content;
+  char block[1 << 14];
+  while (const ssize_t got = read(file.number(), block, sizeof block)) {
+    if (got < 0 && errno != EINTR) return FileError("read", path, errno);
+    if (got > 0) content.append(block, static_cast<size_t>(got));
+  }
+  return content;
+}
+
+absl::Status FileError(const char* verb, const std::string& path, int error) {
+  return absl::UnavailableError(
+      absl::StrCat("cannot ", verb, " ", path, ": ", std::generic_category().message(error), "."));
+}
+
+absl::StatusOr<bool> PathExists(const std::string& path) {
+  struct stat found = {};
+  if (lstat(path.c_str(), &found) != 0) {
+    if (errno == ENOENT) return false;
+    return FileError("read", path, errno);
+  }
+  if (!S_ISLNK(found.st_mode) || stat(path.c_str(), &found) == 0) return true;
+  return FileError("follow the link", path, errno);
 }
 
 absl::Status WriteNewFile(const std::string& root, const std::string& path,

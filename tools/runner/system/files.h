@@ -24,8 +24,16 @@ std::optional<std::string> ReadRegularFile(int folder, const std::string& name, 
 std::optional<std::string> ReadFileBelow(const std::string& root, const std::string& path,
                                          int64_t most);
 
-// The content of a trusted file: it follows links, and has no limit. NotFound: "cannot read PATH".
+// The content of a trusted file: it follows links, and has no limit. Only a file that is not there
+// gives NotFound: "cannot read PATH". Any other error is Unavailable, with a whole sentence.
 absl::StatusOr<std::string> ReadTextFile(const std::string& path);
+
+// The Unavailable error "cannot VERB PATH: REASON.", for the value of errno.
+absl::Status FileError(const char* verb, const std::string& path, int error);
+
+// False only for "no such file". A link that leads nowhere is an error, because its target may lie
+// on a disk that is not mounted.
+absl::StatusOr<bool> PathExists(const std::string& path);
 
 // Creates a new file and its folders below the folder `root`. REQUIRES: `path` is relative and has
 // no "..". Other programs that can write below `root` cannot redirect the file to another place.

@@ -8,30 +8,57 @@
 #include <fcntl.h>
 #include <filesystem>
 #include <sys/stat.h>
-#include <system_error>
 #include <unistd.h>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "runner/system/files.h"
 
 namespace grading {
+namespace {
+
+// Does the error show a wrong path, and no fault of the machine?
+bool IsWrongPath(int error) { return error == ENOENT || error == ENOTDIR || error == ENAMETOOLONG; }
+
+std::string TemporaryFor(const std::string& path) {
+  return absl::StrCat(path, ".", getpid(), ".tmp");
+}
+
+int CreateTemporary(const std::string& temporary) {
+  return open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+}
+
+// Returns 0, or the value of errno. std::filesystem::create_directories() would take a folder that it
+// cannot read for one that is absent, and then report another error.
+int MakeFolders(const std::filesystem::path& path) {
+  struct stat found = {};
+  if (stat(path.c_str(), &found) == 0) return S_ISDIR(found.st_mode) ? 0 : ENOTDIR;
+  if (errno != ENOENT) return errno;
+  if (const int error = path.has_parent_path() ? MakeFolders(path.parent_path()) : 0) return error;
+  return mkdir(path.c_str(), 0777) == 0 || errno == EEXIST ? 0 : errno;
+}
+
+}  // namespace
 
 absl::StatusOr<OutputFile> OutputFile::Open(const std::string& option, const std::string& path) {
-  const auto error = [&](const std::string& why) {
+  const auto wrong = [&](const std::string& why) {
     return absl::InvalidArgumentError(
         absl::StrCat("cannot write ", option, " ", path, ": ", why,
                      "; name a file in a folder that you can write."));
   };
-  if (path.empty()) return error("the name is empty");
+  const auto failure = [&](int error) {
+    return IsWrongPath(error) ? wrong(std::strerror(error)) : FileError("write", path, error);
+  };
+  if (path.empty()) return wrong("the name is empty");
   struct stat found = {};
   const bool exists = stat(path.c_str(), &found) == 0;
-  if (exists && S_ISDIR(found.st_mode)) return error("it is a folder");
+  if (!exists && errno != ENOENT) return failure(errno);
+  if (exists && S_ISDIR(found.st_mode)) return wrong("it is a folder");
   const bool direct = exists && !S_ISREG(found.st_mode);
-  if (exists && access(path.c_str(), W_OK) != 0) return error(std::strerror(errno));
-  const std::string temporary = direct ? "" : absl::StrCat(path, ".", getpid(), ".tmp");
-  const int file = direct ? open(path.c_str(), O_WRONLY | O_CLOEXEC)
-                          : open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  if (file < 0) return error(std::strerror(errno));
+  if (exists && access(path.c_str(), W_OK) != 0) return failure(errno);
+  const std::string temporary = direct ? "" : TemporaryFor(path);
+  const int file = direct ? open(path.c_str(), O_WRONLY | O_CLOEXEC) : CreateTemporary(temporary);
+  if (file < 0) return failure(errno);
   return OutputFile(path, temporary, file);
 }
 
@@ -63,16 +90,18 @@ absl::Status OutputFile::Write(std::string_view text) {
 }
 
 absl::Status WriteReport(const std::string& path, std::string_view text) {
-  absl::StatusOr<OutputFile> file = OutputFile::Open("--out", path);
-  return file.ok() ? file->Write(text) : file.status();
+  const std::string temporary = TemporaryFor(path);
+  const int file = CreateTemporary(temporary);
+  if (file < 0) return FileError("write", path, errno);
+  return OutputFile(path, temporary, file).Write(text);
 }
 
 absl::Status MakeFolder(const std::string& option, const std::string& path) {
-  std::error_code error;
-  std::filesystem::create_directories(path, error);
-  if (!error && std::filesystem::is_directory(path)) return absl::OkStatus();
+  const int error = MakeFolders(path);
+  if (error == 0) return absl::OkStatus();
+  if (!IsWrongPath(error)) return FileError("make the folder", path, error);
   return absl::InvalidArgumentError(absl::StrCat("cannot make the folder ", option, " ", path, ": ",
-                                                 error ? error.message() : "it is a file",
+                                                 std::strerror(error),
                                                  "; name one that you can write."));
 }
 

@@ -16,7 +16,8 @@ namespace grading {
 
 class OutputFile {
  public:
-  // `option` is the option with the path, for the message of the InvalidArgument.
+  // A path that names no possible file is InvalidArgument, and its message names `option`. Any other
+  // error is a fault of the machine.
   static absl::StatusOr<OutputFile> Open(const std::string& option, const std::string& path);
 
   OutputFile(OutputFile&& other) noexcept;
@@ -26,6 +27,8 @@ class OutputFile {
   absl::Status Write(std::string_view text);
 
  private:
+  friend absl::Status WriteReport(const std::string& path, std::string_view text);
+
   OutputFile(std::string path, std::string temporary, int file)
       : path_(std::move(path)), temporary_(std::move(temporary)), file_(file) {}
 
@@ -34,7 +37,8 @@ class OutputFile {
   int file_;
 };
 
-// Opens and writes a file in the folder of --out.
+// Writes a file in the folder of --out. Its permissions follow the umask. It replaces the file of
+// another user too, so that several users can share the folder.
 absl::Status WriteReport(const std::string& path, std::string_view text);
 
 // Makes the folder and all missing folders above it.
