@@ -3,28 +3,37 @@
 #include "grading/arrivals.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <functional>
 #include <iterator>
 #include <map>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/regrade.h"
 #include "grading/submissions/downloads.h"
+#include "grading/submissions/entries.h"
+#include "grading/submissions/file_names.h"
 #include "grading/submissions/unpack.h"
+#include "grading/tables/folders.h"
 #include "grading/tables/times.h"
 #include "grading/term/store.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {
 
 // Platforms give the downloads of all assignments the same name, so the stages count too.
-std::string KeyOfPaths(const std::vector<std::string>& paths, const GradeOptions& options) {
+absl::StatusOr<std::string> KeyOfPaths(const std::vector<std::string>& paths,
+                                       const GradeOptions& options) {
   std::string key = options.stages;
   for (const std::string& path : paths) {
-    std::error_code ignored;
-    absl::StrAppend(&key, " ", std::filesystem::weakly_canonical(path, ignored).string());
+    std::error_code error;
+    absl::StrAppend(&key, " ", std::filesystem::weakly_canonical(path, error).string());
+    if (error) return FileError("read", path, error.value());
   }
   return key;
 }
@@ -33,8 +42,10 @@ absl::Status AddPath(const std::string& path, const GradeOptions& options,
                      const std::vector<std::string>& editable,
                      std::vector<SubmissionPath>* submissions, Remarks* remarks) {
   const std::string& out = options.out;
-  if (const std::vector<SubmissionPath> stored = StoredSubmissionsAt(path, out); !stored.empty()) {
-    submissions->insert(submissions->end(), stored.begin(), stored.end());
+  const auto stored = StoredSubmissionsAt(path, out);
+  if (!stored.ok()) return stored.status();
+  if (!stored->empty()) {
+    submissions->insert(submissions->end(), stored->begin(), stored->end());
     return absl::OkStatus();
   }
   // The parts of a plan need their files until the last one is graded.
@@ -43,9 +54,10 @@ absl::Status AddPath(const std::string& path, const GradeOptions& options,
   if (!unpacked.ok()) return unpacked.status();
   const auto found = FindSubmissions(*unpacked, editable);
   if (!found.ok()) return found.status();
-  std::error_code ignored;
   for (const SubmissionPath& one : found->submissions) {
-    if (std::filesystem::equivalent(one.path, out, ignored)) {
+    const absl::StatusOr<bool> has_grades = AreSameFile(one.path, out);
+    if (!has_grades.ok()) return has_grades.status();
+    if (*has_grades) {
       remarks->push_back(Quoted(one.name) + " is not graded, because it has the grades.");
     } else {
       submissions->push_back(one);
@@ -53,6 +65,27 @@ absl::Status AddPath(const std::string& path, const GradeOptions& options,
   }
   remarks->insert(remarks->end(), found->remarks.begin(), found->remarks.end());
   for (std::string& remark : *remarks) remark = absl::StrCat(path, ": ", remark);
+  return absl::OkStatus();
+}
+
+// A grader who may not read a submission must learn this before any grade changes. The grading itself
+// reports all other failures.
+absl::Status CheckAccess(const SubmissionPath& from, const std::vector<std::string>& editable) {
+  std::vector<std::string> paths;
+  for (const LooseFile& file : from.loose) paths.push_back(file.path);
+  if (paths.empty()) paths.push_back(from.path);
+  for (const std::string& path : paths) {
+    struct stat found = {};
+    if (lstat(path.c_str(), &found) != 0) return FileError("read", path, errno);
+    if (S_ISREG(found.st_mode) && access(path.c_str(), R_OK) != 0) {
+      return FileError("read", path, errno);
+    }
+    if (!S_ISDIR(found.st_mode)) continue;
+    const auto is_solution = [&](std::string_view file) {
+      return ResemblesAny(LastPart(std::string(file)), editable);
+    };
+    if (absl::Status status = ReadFolder(path, is_solution).status(); !status.ok()) return status;
+  }
   return absl::OkStatus();
 }
 
@@ -87,8 +120,11 @@ absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& opt
     if (one.handed_in == 0 && one.number == 0) one.handed_in = collected->last_second;
   }
   absl::Status status = CheckNames(submissions);
+  for (const SubmissionPath& one : submissions) status.Update(CheckAccess(one, editable));
   for (const auto& [path, of_path] : remarks) {
-    if (status.ok()) status = WriteRemarks(options.out, KeyOfPaths({path}, options), of_path);
+    const absl::StatusOr<std::string> key = KeyOfPaths({path}, options);
+    status.Update(key.status());
+    if (status.ok()) status = WriteRemarks(options.out, *key, of_path);
   }
   if (!status.ok()) return status;
   return submissions;
@@ -102,7 +138,9 @@ absl::Status MarkUnfinished(const GradeOptions& options, bool is_unfinished) {
       absl::StrCat("The grading of ", has_parts ? "the plan" : absl::StrJoin(paths, " "),
                    " is not finished, so grades may be missing or old: ",
                    has_parts ? "grade its parts, and merge them." : "type its command again.");
-  return WriteRemarks(options.out, "unfinished " + (has_parts ? "" : KeyOfPaths(paths, options)),
+  const absl::StatusOr<std::string> key = has_parts ? std::string() : KeyOfPaths(paths, options);
+  if (!key.ok()) return key.status();
+  return WriteRemarks(options.out, "unfinished " + *key,
                       is_unfinished ? Remarks{remark} : Remarks());
 }
 

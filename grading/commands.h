@@ -88,7 +88,7 @@ int GradeCommand(const GradeOptions& options, const Site& site);
 int ExportCommand(const ExportOptions& options, const Site& site);
 int MutantsCommand(const MutantsOptions& options, const Site& site);
 // These commands also replace this process by another program.
-int GradescopeCommand(const AutograderOptions& options, const Site& site);
+int GradescopeCommand(const AutograderOptions& given, const Site& site);
 
 }  // namespace grading
 

@@ -3,7 +3,7 @@
 #include "grading/course_site.h"
 
 #include <filesystem>
-#include <fstream>
+#include <sstream>
 
 #include "absl/strings/str_cat.h"
 #include "runner/course.h"
@@ -14,9 +14,16 @@
 namespace grading {
 namespace {
 
-bool RemembersCourse(const std::string& grades) {
-  std::error_code ignored;
-  return !grades.empty() && std::filesystem::exists(grades + "/course-link.json", ignored);
+absl::StatusOr<bool> RemembersCourse(const std::string& grades) {
+  if (grades.empty()) return false;
+  // A path that leads through a file is no folder of grades, and its command says so.
+  std::error_code error;
+  const bool is_linked =
+      std::filesystem::exists(std::filesystem::symlink_status(grades + "/course-link.json", error));
+  const bool is_absent =
+      error == std::errc::no_such_file_or_directory || error == std::errc::not_a_directory;
+  if (error && !is_absent) return FileError("read", grades + "/course-link.json", error.value());
+  return is_linked;
 }
 
 // Changes `site` into that of the course, and returns an exit code.
@@ -33,7 +40,9 @@ int PrepareCourseSite(const CourseRequest& request, Site* site) {
   if (!code.ok()) return Complain(code.status());
   if (*code != kPassed) return *code;
   // The lines of the answer are the root, the build folder, and the labs that have programs there.
-  std::ifstream lines(answer);
+  const absl::StatusOr<std::string> text = ReadTextFile(answer);
+  if (!text.ok()) return Complain(text.status());
+  std::istringstream lines(*text);
   std::getline(lines, site->root);
   std::getline(lines, site->build);
   site->labs.clear();
@@ -44,7 +53,9 @@ int PrepareCourseSite(const CourseRequest& request, Site* site) {
 }  // namespace
 
 int RunInCourse(const CourseRequest& request, const Site& framework, const Action& action) {
-  if (request.folder.empty() && !RemembersCourse(request.grades)) return action(framework);
+  const absl::StatusOr<bool> is_remembered = RemembersCourse(request.grades);
+  if (!is_remembered.ok()) return Complain(is_remembered.status());
+  if (request.folder.empty() && !*is_remembered) return action(framework);
   Site site = framework;
   const int code = PrepareCourseSite(request, &site);
   return code == kPassed ? action(site) : code;

@@ -1,12 +1,13 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <fcntl.h>
-#include <filesystem>
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
@@ -15,12 +16,14 @@
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "grading/commands.h"
+#include "grading/course_grading.h"
 #include "grading/export_folder.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/mail.h"
@@ -59,21 +62,41 @@ absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades
   return mailbox;
 }
 
+// The stage or the assignment that was asked for, or the only assignment that has points.
+absl::StatusOr<Assignment> ChooseSubject(const ExportOptions& options, const ClassGrades& grades) {
+  if (std::ranges::count(grades.stages, options.stage) > 0) return LoneStage(options.stage);
+  std::vector<Assignment> begun = grades.assignments;
+  std::erase_if(begun, [&](const Assignment& it) { return !HasBegun(grades, it); });
+  if (options.stage.empty() && begun.size() == 1) return begun.front();
+  std::vector<std::string> names = grades.stages;
+  for (const Assignment& assignment : begun) {
+    if (IsCalled(assignment, options.stage)) return assignment;
+    if (std::ranges::count(names, assignment.name) == 0) names.push_back(assignment.name);
+  }
+  return absl::InvalidArgumentError(
+      absl::StrCat(options.format, " is of one stage or assignment: name it with --stage; ",
+                   options.out_dir, " has ", absl::StrJoin(names, ", "), "."));
+}
+
 absl::StatusOr<std::string> Worksheet(const ExportOptions& options, const ClassGrades& grades,
                                       Remarks* remarks) {
-  const auto stage = ChooseStage(options, grades);
-  if (!stage.ok()) return stage.status();
+  const auto subject = ChooseSubject(options, grades);
+  if (!subject.ok()) return subject.status();
   if (options.roster.empty()) {
     return absl::InvalidArgumentError(
         "worksheet fills in the grading worksheet of a Moodle assignment: name it with --roster.");
   }
-  return MoodleWorksheet(grades, options.roster, *stage, remarks);
+  return MoodleWorksheet(grades, options.roster, *subject, remarks);
 }
 
 absl::StatusOr<std::string> ForClassroom50(const Grade& grade) {
   constexpr int64_t kLargestResult = 10 << 20;
-  return Classroom50Result(
-      grade, ReadRegularFile(AT_FDCWD, grade.source + "/result.json", kLargestResult).value_or(""));
+  const std::string path = grade.source + "/result.json";
+  // The student may have put anything in the place of that file, and may have handed in an archive.
+  const std::set<int> errors_of_absence = {ENOENT, ENOTDIR, ELOOP, EINVAL, EFBIG};
+  const std::optional<std::string> earlier = ReadRegularFile(AT_FDCWD, path, kLargestResult);
+  if (!earlier && !errors_of_absence.contains(errno)) return FileError("read", path, errno);
+  return Classroom50Result(grade, earlier.value_or(""));
 }
 
 std::map<std::string, Format> Formats(const ExportOptions& options, const ColumnWishes& wishes,
@@ -155,6 +178,8 @@ absl::StatusOr<const Grade*> ChooseGrade(const ExportOptions& options, const Ter
   }
   const auto named = std::ranges::find(grades, options.submission, &Grade::submission);
   if (named != grades.end()) return &*named;
+  const auto identified = std::ranges::find(grades, options.submission, &Grade::identifier);
+  if (identified != grades.end()) return &*identified;
   const auto later = term.students_of.find(options.submission);
   if (later != term.students_of.end()) return &grades[later->second.front()];
   std::vector<std::string> names;
@@ -195,9 +220,10 @@ void PrintRemarks(const Term& term, const Remarks& more) {
 }
 
 absl::StatusOr<Store> ReadGradedStore(const std::string& out_dir) {
-  if (std::filesystem::exists(out_dir + "/grades.json") ||
-      std::filesystem::exists(out_dir + "/received")) {
-    return ReadStore(out_dir);
+  for (const char* name : {"/grades.json", "/received"}) {
+    const absl::StatusOr<bool> exists = PathExists(out_dir + name);
+    if (!exists.ok()) return exists.status();
+    if (*exists) return ReadStore(out_dir);
   }
   return ReadClass(out_dir).status();
 }
@@ -233,12 +259,14 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
   }
   const FolderLock lock(options.out_dir, options.format == "all" ? FolderLock::Use::kAlone
                                                                  : FolderLock::Use::kShared);
+  if (!lock.status().ok()) return lock.status();
   const absl::StatusOr<Store> store = ReadGradedStore(options.out_dir);
   if (!store.ok()) return store.status();
   absl::StatusOr<Catalog> catalog = LoadCatalog(site);
   if (!catalog.ok()) return catalog.status();
   if (absl::Status status = AddUnbuiltStages(site, &*catalog); !status.ok()) return status;
-  const auto tables = ReadTables(catalog->stages, options.out_dir, options.roster);
+  UseTimeZoneOf(catalog->course);
+  const auto tables = ReadTables(*catalog, options.out_dir, options.roster);
   if (!tables.ok()) return tables.status();
   Term term = CountTerm(*catalog, *tables, *store);
   if (is_folder) {

@@ -3,7 +3,6 @@
 #include "grading/export_folder.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -13,11 +12,21 @@
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/similarity.h"
+#include "grading/tables/folders.h"
 #include "grading/term/term.h"
 #include "runner/results/terminal.h"
 
 namespace grading {
 namespace {
+
+// The stage that was asked for, or the only one of the class.
+absl::StatusOr<std::string> ChooseStage(const ExportOptions& options, const ClassGrades& grades) {
+  if (options.stage.empty() && grades.stages.size() == 1) return grades.stages.front();
+  if (std::ranges::count(grades.stages, options.stage) > 0) return options.stage;
+  return absl::InvalidArgumentError(
+      absl::StrCat(options.format, " is of one stage: name it with --stage; ", options.out_dir,
+                   " has ", absl::StrJoin(grades.stages, ", "), "."));
+}
 
 // Writes the graded files for a program that finds copied code.
 absl::Status ExportFiles(const ExportOptions& options, const Site& site,
@@ -43,8 +52,9 @@ absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades) {
     return absl::InvalidArgumentError(
         "all --anonymous writes a folder of its own: name it with --out, as in --out pages/.");
   }
-  std::error_code ignored;
-  if (std::filesystem::equivalent(options.out, options.out_dir, ignored)) {
+  const absl::StatusOr<bool> is_same = AreSameFile(options.out, options.out_dir);
+  if (!is_same.ok()) return is_same.status();
+  if (*is_same) {
     return absl::InvalidArgumentError(
         "all --anonymous would replace the grades: name another --out.");
   }
@@ -65,14 +75,6 @@ absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades) {
 
 bool IsFolderFormat(const std::string& format) {
   return format == "all" || format == "jplag" || format == "dolos";
-}
-
-absl::StatusOr<std::string> ChooseStage(const ExportOptions& options, const ClassGrades& grades) {
-  if (options.stage.empty() && grades.stages.size() == 1) return grades.stages.front();
-  if (std::ranges::count(grades.stages, options.stage) > 0) return options.stage;
-  return absl::InvalidArgumentError(
-      absl::StrCat(options.format, " is of one stage: name it with --stage; ", options.out_dir,
-                   " has ", absl::StrJoin(grades.stages, ", "), "."));
 }
 
 absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Store& store,

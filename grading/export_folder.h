@@ -8,7 +8,6 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "grading/commands.h"
 #include "grading/reports/columns.h"
 #include "grading/term/term.h"
@@ -21,9 +20,6 @@ bool IsFolderFormat(const std::string& format);
 // `grades` were counted from `store`. They may get more remarks.
 absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Store& store,
                           const ColumnWishes& wishes, Term* term);
-
-// For formats of one stage: the one that was asked for, or the only one of the class.
-absl::StatusOr<std::string> ChooseStage(const ExportOptions& options, const ClassGrades& grades);
 
 }  // namespace grading
 

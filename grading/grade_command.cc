@@ -5,17 +5,20 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "grading/arrivals.h"
 #include "grading/commands.h"
+#include "grading/course_grading.h"
 #include "grading/course_site.h"
 #include "grading/grade_class.h"
 #include "grading/make_plan.h"
@@ -23,6 +26,8 @@
 #include "grading/regrade.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/grade_view.h"
+#include "grading/students/owners.h"
+#include "grading/submissions/crypto.h"
 #include "grading/term/folder_lock.h"
 #include "grading/term/term.h"
 #include "grading/term/way_of_counting.h"
@@ -236,9 +241,8 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
 }
 
 // Counts all grades of the folder, and writes the reports.
-absl::StatusOr<Term> Finish(const Prepared& prepared) {
+absl::StatusOr<Term> Finish(const Prepared& prepared, bool is_unfinished) {
   const std::string& out = prepared.options.out;
-  const bool is_unfinished = prepared.options.merge && !PartsLeft(out).empty();
   if (absl::Status status = MarkUnfinished(prepared.options, is_unfinished); !status.ok())
     return status;
   absl::StatusOr<Store> store = ReadStore(out);
@@ -272,10 +276,12 @@ int SavePlan(const GradeOptions& options, const GradingPlan& plan,
 
 int Merge(const Prepared& prepared) {
   const std::string& out = prepared.options.out;
-  const absl::StatusOr<Term> term = Finish(prepared);
+  const absl::StatusOr<std::vector<int>> parts = PartsLeft(out);
+  if (!parts.ok()) return Complain(parts.status());
+  const std::vector<int>& left = *parts;
+  const absl::StatusOr<Term> term = Finish(prepared, /*is_unfinished=*/!left.empty());
   if (!term.ok()) return Complain(term.status());
   PrintBalance(*term);
-  const std::vector<int> left = PartsLeft(out);
   if (left.empty()) {
     Print(absl::StrCat("All parts are graded: see ", out, "/grades.html\n"));
     return ExitCodeOf(term->grades);
@@ -300,6 +306,40 @@ absl::Status ChooseCounting(Prepared* prepared) {
   return absl::OkStatus();
 }
 
+// Reads the key before anything is written, and says if the folder has begun with another one.
+absl::Status CheckKey(Prepared* prepared) {
+  const GradeOptions& options = prepared->options;
+  if (absl::StrContains(options.campaign.seeds, "..")) return absl::OkStatus();
+  const std::string path = options.key.empty() ? options.out + "/course.key" : options.key;
+  const absl::StatusOr<bool> exists = PathExists(path);
+  if (!exists.ok()) return exists.status();
+  std::string commitment;  // a key that the grading will make has none yet
+  if (*exists || !options.key.empty()) {
+    const absl::StatusOr<std::string> key = ReadKeyFile(path);
+    if (!key.ok()) return key.status();
+    commitment = KeyCommitment(*key);
+  }
+  const std::string& earlier = prepared->store.settings.seed_commitment;
+  if (earlier.empty() || earlier == commitment) return absl::OkStatus();
+  prepared->tables.remarks.push_back(
+      absl::StrCat("The last grading had another key than ", path,
+                   ", so the seeds are new. If you did not mean "
+                   "that, name the earlier key with --key, and grade again."));
+  return absl::OkStatus();
+}
+
+// The students of an export from Gradescope have seen the points of an autograder.
+void QuestionSeeds(const std::vector<SubmissionPath>& submissions, Prepared* prepared) {
+  const auto is_from_gradescope = [](const SubmissionPath& it) {
+    return !GradescopesName(it.name).empty();
+  };
+  if (std::ranges::none_of(submissions, is_from_gradescope)) return;
+  const GradeOptions& options = prepared->options;
+  std::ranges::move(
+      QuestionSeedsOfAutograder(prepared->catalog.course, options.campaign.seeds, options.key),
+      std::back_inserter(prepared->tables.remarks));
+}
+
 absl::Status Prepare(const Site& site, Prepared* prepared) {
   GradeOptions& options = prepared->options;
   const bool has_plan = options.part > 0 || options.merge;
@@ -318,6 +358,9 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   auto catalog = LoadCatalog(site);
   if (!catalog.ok()) return catalog.status();
   prepared->catalog = *std::move(catalog);
+  const Course& course = prepared->catalog.course;
+  UseTimeZoneOf(course);
+  if (!has_plan) UseSeedsOf(course, &options.campaign.seeds, &options.key);
   const absl::Status planned = MakePlan(options, site, prepared->catalog, &prepared->plan);
   if (!planned.ok()) return planned;
   if (absl::Status status = AddUnbuiltStages(site, &prepared->catalog); !status.ok()) return status;
@@ -331,10 +374,10 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   if (!store.ok()) return store.status();
   prepared->store = *std::move(store);
   if (absl::Status status = ChooseCounting(prepared); !status.ok()) return status;
-  auto tables = ReadTables(prepared->catalog.stages, options.out, "");
+  auto tables = ReadTables(prepared->catalog, options.out, "");
   if (!tables.ok()) return tables.status();
   prepared->tables = *std::move(tables);
-  return absl::OkStatus();
+  return CheckKey(prepared);
 }
 
 absl::StatusOr<std::vector<SubmissionPath>> FindAll(const Prepared& prepared) {
@@ -369,7 +412,7 @@ int GradeAndReport(const Prepared& prepared, const std::vector<SubmissionPath>& 
     const absl::Status removed = RemovePart(options.out, options.part);
     return removed.ok() ? kPassed : Complain(removed);
   }
-  const absl::StatusOr<Term> term = Finish(prepared);
+  const absl::StatusOr<Term> term = Finish(prepared, /*is_unfinished=*/false);
   if (!term.ok()) return Complain(term.status());
   Print(LinesOf(*term, submissions, graded->kept));
   PrintBalance(*term);
@@ -390,13 +433,13 @@ int GradeInFolder(const GradeOptions& given, const Site& site) {
   if (!options.merge) submissions = FindAll(prepared);
   status = submissions.status();
   if (status.ok()) status = CheckSandbox(options, found);
-  if (status.ok()) status = MakeFolder("--out", options.out);
   if (status.ok()) status = ReadKey(options, &prepared.plan, &prepared.store);
   if (status.ok() && options.part == 0) status = RememberCourse(site, options.out);
   if (status.ok() && options.part == 0) status = ConvertStore(options.out, prepared.store);
   if (status.ok() && options.part == 0) status = KeepDecisions(prepared);
   if (status.ok() && options.part == 0) status = MarkUnfinished(options, true);
   if (!status.ok()) return Complain(status);
+  QuestionSeeds(*submissions, &prepared);
   prepared.store.results.clear();  // the processes that grade need no copy of them
   if (options.merge) return Merge(prepared);
   if (options.plan) return SavePlan(options, prepared.plan, *submissions);
@@ -407,12 +450,15 @@ int GradeInFolder(const GradeOptions& given, const Site& site) {
 
 int GradeCommand(const GradeOptions& options, const Site& site) {
   // The folder must be there for its lock. A refused command leaves no empty one.
-  std::error_code ignored;
-  const bool is_new = std::filesystem::create_directories(options.out, ignored);
+  const absl::StatusOr<bool> existed = PathExists(options.out);
+  absl::Status status = options.out.empty() ? absl::OkStatus() : MakeFolder("--out", options.out);
+  status.Update(existed.status());
+  if (!status.ok()) return Complain(status);
   const FolderLock lock(options.out,
                         options.part > 0 ? FolderLock::Use::kShared : FolderLock::Use::kAlone);
-  const int code = GradeInFolder(options, site);
-  if (is_new) std::filesystem::remove(options.out, ignored);
+  const int code = lock.status().ok() ? GradeInFolder(options, site) : Complain(lock.status());
+  std::error_code is_not_empty;
+  if (!*existed) std::filesystem::remove(options.out, is_not_empty);
   return code;
 }
 

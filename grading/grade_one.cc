@@ -30,12 +30,11 @@ std::vector<Stage> StagesOf(const GradingPlan& plan, const SubmissionPath& from)
 // The result of the stage before any file is read.
 StoredResult PlannedResult(const GradingPlan& plan, const SubmissionPath& from, const Arrival& git,
                            const Stage& stage) {
-  const std::string& assignment = plan.catalog.stages.back().name;
   StoredResult result = {.submission = from.name,
                          .source = from.path,
                          .owners = from.owners,
                          .has_namesake = from.has_namesake,
-                         .receipts = {ReceiptOf(from, git, assignment)}};
+                         .receipts = {ReceiptOf(from, git, plan.catalog.stages)}};
   BeginResult(plan, stage, &result);
   return result;
 }
@@ -173,7 +172,8 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
   if (!stored.ok()) return stored.status();
   for (const StoredResult& old : *stored) {
     const bool is_asked = std::ranges::count(stages, old.stage(), &Stage::name);
-    if (is_asked && old.is_fault()) RemoveResult(out_dir, old);
+    if (!is_asked || !old.is_fault()) continue;
+    if (absl::Status removed = RemoveResult(out_dir, old); !removed.ok()) return removed;
   }
   const auto is_superseded = [&](const StoredResult& old, const StoredResult& result) {
     const Sdk sdk = SdkOfStage(plan, result.score.stage, site);
@@ -217,7 +217,7 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
     }
     status = WriteResult(out_dir, result, builds->at(result.score.stage.program).folder);
     for (const StoredResult& old : *stored) {
-      if (status.ok() && is_superseded(old, result)) RemoveResult(out_dir, old);
+      if (status.ok() && is_superseded(old, result)) status = RemoveResult(out_dir, old);
     }
   }
   if (!status.ok()) return status;

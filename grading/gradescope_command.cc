@@ -15,6 +15,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "grading/commands.h"
+#include "grading/course_grading.h"
 #include "grading/course_site.h"
 #include "grading/reports/platforms.h"
 #include "grading/submissions/crypto.h"
@@ -122,7 +123,11 @@ std::string Or(const std::string& given, const std::string& otherwise) {
 
 }  // namespace
 
-int GradescopeCommand(const AutograderOptions& options, const Site& site) {
+int GradescopeCommand(const AutograderOptions& given, const Site& site) {
+  const absl::StatusOr<Course> course = ReadCourse(site.root);
+  if (!course.ok()) return Complain(course.status());
+  AutograderOptions options = given;
+  UseSeedsOf(*course, &options.seeds, &options.key_file);
   const auto stages = StagesOf(options, site);
   if (!stages.ok()) return Complain(stages.status());
   std::string seeds = Or(options.seeds, kDefaultGradeSeeds);
@@ -136,8 +141,6 @@ int GradescopeCommand(const AutograderOptions& options, const Site& site) {
   if (!checked.ok()) return Complain(checked);
   const auto key = KeyFileOf(options, out);
   if (!key.ok()) return Complain(key.status());
-  const absl::StatusOr<Course> course = ReadCourse(site.root);
-  if (!course.ok()) return Complain(course.status());
   const auto costs = LoadCosts(site);
   if (!costs.ok()) return Complain(costs.status());
   const int wanted = static_cast<int>(ParseSeeds(seeds)->size());
@@ -149,6 +152,13 @@ int GradescopeCommand(const AutograderOptions& options, const Site& site) {
       "At Gradescope, select the container with %.1f CPU. It has time for about %d seeds.%s\n",
       container.cpus, container.seeds,
       container.seeds < wanted ? " For more, raise --minutes." : ""));
+  if (container.seeds < static_cast<int>(ParseSeeds(seeds)->size())) {
+    Print("If the time ends before the last seed, students may see other points than they get.\n");
+  }
+  for (const std::string& remark : QuestionSeedsOfAutograder(*course, seeds, *key)) {
+    Print(remark + "\n");
+  }
+  if (absl::Status printed = CheckStandardOutput(); !printed.ok()) return Complain(printed);
   std::vector<std::string> words = {
       "autograder", *stages, seeds, minutes, visibility, *key, std::filesystem::absolute(out)};
   if (!course->folder.empty()) words.push_back("--course=" + course->folder);

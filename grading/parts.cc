@@ -7,7 +7,9 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "grading/make_plan.h"
+#include "grading/tables/folders.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -54,9 +56,8 @@ absl::StatusOr<T> ReadJson(const std::string& path) {
 
 absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
                         const std::vector<SubmissionPath>& submissions) {
-  std::error_code error;
-  std::filesystem::remove_all(PartsFolder(options.out), error);
-  absl::Status status = MakeFolder("--out", PartsFolder(options.out));
+  absl::Status status = RemoveTree(PartsFolder(options.out));
+  if (status.ok()) status = MakeFolder("--out", PartsFolder(options.out));
   if (!status.ok()) return status;
   status =
       WriteJson(SavedPlan{.stages = options.stages,
@@ -78,6 +79,7 @@ absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
 
 absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string>* early_stages) {
   const auto plan = ReadJson<SavedPlan>(PathOf(options->out, "plan"));
+  if (absl::IsUnavailable(plan.status())) return plan.status();
   if (!plan.ok()) {
     return absl::InvalidArgumentError(absl::StrCat("there is no plan in ", options->out,
                                                    ": `./lab grade SUBMISSIONS --out ",
@@ -97,24 +99,22 @@ absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string
 
 absl::StatusOr<SubmissionPath> ReadPart(const std::string& out, int number) {
   auto part = ReadJson<SubmissionPath>(PathOf(out, absl::StrCat(number)));
-  if (part.ok()) return part;
+  if (part.ok() || absl::IsUnavailable(part.status())) return part;
   return absl::InvalidArgumentError(
       absl::StrCat("--part ", number, ": there is no such part, or it has been graded already."));
 }
 
 absl::Status RemovePart(const std::string& out, int number) {
-  std::error_code error;
-  std::filesystem::remove(PathOf(out, absl::StrCat(number)), error);
-  return error ? absl::UnavailableError(absl::StrCat("cannot write to ", out, "."))
-               : absl::OkStatus();
+  return RemoveTree(PathOf(out, absl::StrCat(number)));
 }
 
-std::vector<int> PartsLeft(const std::string& out) {
+absl::StatusOr<std::vector<int>> PartsLeft(const std::string& out) {
+  const auto names = ListNames(PartsFolder(out));
+  if (!names.ok()) return names.status();
   std::vector<int> numbers;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(PartsFolder(out), error)) {
+  for (const std::string& name : *names) {
     int number = 0;
-    if (absl::SimpleAtoi(entry.path().stem().string(), &number)) numbers.push_back(number);
+    if (absl::SimpleAtoi(absl::StripSuffix(name, ".json"), &number)) numbers.push_back(number);
   }
   std::ranges::sort(numbers);
   return numbers;

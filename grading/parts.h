@@ -33,7 +33,7 @@ absl::StatusOr<SubmissionPath> ReadPart(const std::string& out, int number);
 absl::Status RemovePart(const std::string& out, int number);
 
 // The numbers of the parts that are still to do.
-std::vector<int> PartsLeft(const std::string& out);
+absl::StatusOr<std::vector<int>> PartsLeft(const std::string& out);
 
 }  // namespace grading
 

@@ -12,16 +12,12 @@
 #include "grading/reports/grade_view.h"
 #include "grading/stage_runs.h"
 #include "grading/students/owners.h"
+#include "grading/tables/folders.h"
 #include "grading/term/store.h"
 #include "runner/system/files.h"
 
 namespace grading {
 namespace {
-
-bool IsSameFolder(const std::string& a, const std::string& b) {
-  std::error_code ignored;
-  return std::filesystem::equivalent(a, b, ignored);
-}
 
 // Will the build or the runs make this finding again, if it still holds?
 bool IsOfGrading(const Finding& finding) {
@@ -76,7 +72,9 @@ absl::StatusOr<std::vector<StoredResult>> ReadCurrentResults(const std::string& 
                                                              const std::string& name) {
   const std::string at_gradescope = GradescopesName(name);
   std::vector<StoredResult> related;
-  for (const std::string& other : StoredNames(out_dir)) {
+  const auto names = StoredNames(out_dir);
+  if (!names.ok()) return names.status();
+  for (const std::string& other : *names) {
     const bool is_renamed = !at_gradescope.empty() && GradescopesName(other) == at_gradescope;
     if (other != name && !is_renamed) continue;
     const auto results = ReadResults(out_dir, other);
@@ -135,9 +133,9 @@ class Regrade {
     const StoredResult& first = *version->stored.begin()->second;
     const SubmissionPath from = {first.submission, FolderOf(out_dir_, first) + "/files"};
     absl::StatusOr<Submission> taken = Submission();
-    if (std::filesystem::exists(from.path)) {
-      taken = TakeForPlan(plan_, from, site_, sandbox_, scratch->path());
-    }
+    const absl::StatusOr<bool> has_files = PathExists(from.path);
+    if (!has_files.ok()) return has_files.status();
+    if (*has_files) taken = TakeForPlan(plan_, from, site_, sandbox_, scratch->path());
     if (!taken.ok()) return taken.status();
     for (const auto& [stage, stored] : version->stored) {
       const std::string why =
@@ -169,8 +167,7 @@ class Regrade {
         KeepReceipts(other, result);
     }
     const absl::Status status = WriteResult(out_dir_, *result, files);
-    if (status.ok()) RemoveResult(out_dir_, stored);
-    return status;
+    return status.ok() ? RemoveResult(out_dir_, stored) : status;
   }
 
   const GradingPlan& plan_;
@@ -188,16 +185,23 @@ SubmissionPath StoredSubmission(const std::string& name, const std::string& out_
 }
 
 bool IsStored(const SubmissionPath& from, const std::string& out_dir) {
-  return IsSameFolder(from.path, StoredSubmission(from.name, out_dir).path);
+  const std::string path = StoredSubmission(from.name, out_dir).path;
+  // Only the part of a plan may spell the folder in another way than its maker did.
+  return from.path == path || AreSameFile(from.path, path).value_or(false);
 }
 
-std::vector<SubmissionPath> StoredSubmissionsAt(const std::string& path,
-                                                const std::string& out_dir) {
-  const bool wants_all = IsSameFolder(path, ReceivedFolder(out_dir));
+absl::StatusOr<std::vector<SubmissionPath>> StoredSubmissionsAt(const std::string& path,
+                                                                const std::string& out_dir) {
+  const auto names = StoredNames(out_dir);
+  if (!names.ok()) return names.status();
+  const absl::StatusOr<bool> wants_all = AreSameFile(path, ReceivedFolder(out_dir));
+  if (!wants_all.ok()) return wants_all.status();
   std::vector<SubmissionPath> found;
-  for (const std::string& name : StoredNames(out_dir)) {
+  for (const std::string& name : *names) {
     SubmissionPath stored = StoredSubmission(name, out_dir);
-    if (wants_all || IsSameFolder(path, stored.path)) found.push_back(std::move(stored));
+    const absl::StatusOr<bool> is_wanted = *wants_all ? wants_all : AreSameFile(path, stored.path);
+    if (!is_wanted.ok()) return is_wanted.status();
+    if (*is_wanted) found.push_back(std::move(stored));
   }
   return found;
 }

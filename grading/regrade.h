@@ -25,8 +25,8 @@ bool IsStored(const SubmissionPath& from, const std::string& out_dir);
 
 // All stored submissions if `path` is the folder received/ of `out_dir`, or one if it is a folder in
 // there. Empty for any other path.
-std::vector<SubmissionPath> StoredSubmissionsAt(const std::string& path,
-                                                const std::string& out_dir);
+absl::StatusOr<std::vector<SubmissionPath>> StoredSubmissionsAt(const std::string& path,
+                                                                const std::string& out_dir);
 
 // Grades each outdated version of the submission again, in the stages of the plan. Returns false if
 // nothing ran. A version whose files cannot be graded keeps its result, and gets a remark. Errors are

@@ -3,7 +3,6 @@
 #include "grading/reports/anonymous.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <random>
 #include <set>
 #include <string_view>
@@ -15,6 +14,7 @@
 #include "grading/reports/export.h"
 #include "grading/students/owners.h"
 #include "grading/tables/table.h"
+#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
 namespace grading {
@@ -66,7 +66,9 @@ absl::StatusOr<Anonymizer> Anonymizer::Make(const ClassGrades& grades, const std
   const std::string path = out_dir + "/names.csv";
   Anonymizer anonymizer;
   std::set<std::string> codes;
-  if (std::filesystem::exists(path)) {
+  const absl::StatusOr<bool> has_codes = PathExists(path);
+  if (!has_codes.ok()) return has_codes.status();
+  if (*has_codes) {
     const TableForm form = {.columns = {{Header()[0]}, {Header()[1]}},
                             .wanted = "\"code,submission\""};
     const auto table = ReadTable(path, form);
@@ -122,7 +124,7 @@ void Anonymizer::Hide(Grade* grade) const {
     ReplaceWord(grade->submission, names.code, text);
     for (const std::string& word : names.words) ReplaceWord(word, names.code, text);
   }
-  grade->submission = names.code;
+  grade->submission = grade->identifier = names.code;
   grade->source.clear();
   grade->owners.clear();
   grade->student = {};

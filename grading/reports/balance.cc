@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -36,9 +37,8 @@ Balance BalanceOf(const ClassGrades& grades) {
   balance.graded = static_cast<int>(graded.size());
   for (const std::string& stage : grades.stages) {
     const auto absent = std::ranges::count_if(graded, [&](const Grade* grade) {
-      const StageScore* score = StageOf(*grade, stage);
-      if (IsExcused(*grade, stage)) return false;
-      return score == nullptr || score->tests.empty();
+      if (const StageScore* score = StageOf(*grade, stage)) return score->tests.empty();
+      return CellFor(*grade, LoneStage(stage)).standing == Standing::kMissing;
     });
     if (absent > 0) balance.absent_in_stage.emplace_back(stage, absent);
   }

@@ -14,6 +14,7 @@
 #include "grading/reports/class.js.h"
 #include "grading/reports/class_stats.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
 #include "grading/tables/text.h"
@@ -42,19 +43,40 @@ std::string Cell(const std::string& sort_by, const std::string& markup, Align al
 
 std::string Value(std::optional<double> percent) { return percent ? Number(*percent) : ""; }
 
-// The stage's points, and a strip with a coloured mark for each test.
-std::string StageCell(const Grade& grade, const std::string& name) {
+// The columns of the table: each stage, and after its stages each assignment that has several.
+std::vector<Assignment> ColumnsOfTable(const ClassGrades& grades) {
+  std::vector<Assignment> columns;
+  for (const Assignment& assignment : grades.assignments) {
+    if (assignment.stages.size() > 1 && HasBegun(grades, assignment)) {
+      for (const std::string& stage : assignment.stages) columns.push_back(LoneStage(stage));
+    }
+    columns.push_back(assignment);
+  }
+  return columns;
+}
+
+// The points. Those of one stage get a strip with a coloured mark for each test.
+std::string PointsCell(const Grade& grade, const Assignment& column) {
+  const AssignmentCell cell = CellFor(grade, column);
+  if (cell.standing != Standing::kPoints) {
+    const bool is_missing = cell.standing == Standing::kMissing;
+    const char* const look = is_missing ? "class=\"fail\"" : "class=\"soft\"";
+    return Cell(is_missing ? "0" : "", Element("span", look, StandingName(cell.standing)),
+                Align::kRight);
+  }
+  if (column.stages.size() > 1) {
+    return Cell(Number(cell.points), Element("b", "", Number(cell.points)), Align::kRight);
+  }
+  const std::string& name = column.stages.front();
   const StageScore* stage = StageOf(grade, name);
-  if (IsExcused(grade, name)) return Cell("", "excused", Align::kRight);
-  if (stage == nullptr) return Cell("", "\u2013", Align::kRight);
   std::string strip = "<span class=\"strip\" aria-hidden=\"true\">";
   for (const TestView& test : TestsOf(grade, *stage)) {
     absl::StrAppend(&strip, "<i class=\"", ColourOf(test), "\" title=\"",
                     XmlEscape(absl::StrCat(test.score->test, ": ", test.verdict)), "\"></i>");
   }
   const std::string late = LatenessOf(grade, name);
-  return Cell(Value(StagePercent(*stage)),
-              absl::StrCat(PercentText(StagePercent(*stage)), strip, "</span>",
+  return Cell(Number(cell.points),
+              absl::StrCat(Number(cell.points), strip, "</span>",
                            late.empty() ? "" : Element("small", "class=\"part\"", late)),
               Align::kRight);
 }
@@ -81,6 +103,7 @@ std::string FindingsCell(const Grade& grade) {
 // findings.
 std::string FilterText(const Grade& grade, const std::string& who) {
   std::set<std::string> words;
+  if (!StagesThatAre(Standing::kMissing, grade).empty()) words.insert("missing");
   for (const StageScore& stage : grade.sheet.stages) {
     if (!LatenessOf(grade, stage.stage.name).empty()) words.insert("late");
     for (const TestView& test : TestsOf(grade, stage)) {
@@ -98,7 +121,7 @@ std::string FilterText(const Grade& grade, const std::string& who) {
   return Folded(text);
 }
 
-std::string SubmissionRow(const ClassGrades& grades, const Grade& grade) {
+std::string SubmissionRow(const std::vector<Assignment>& columns, const Grade& grade) {
   const std::string name = XmlEscape(grade.submission);
   const Student& student = grade.student;
   std::string who = student.student;  // "Lovelace, Ada (section A)"
@@ -112,14 +135,27 @@ std::string SubmissionRow(const ClassGrades& grades, const Grade& grade) {
           ? name
           : absl::StrCat("<a href=\"submissions/", name, "/report.html\">", name, "</a>"),
       who.empty() ? "" : "<br>" + Element("span", "class=\"soft\"", who), "</th>");
-  for (const std::string& stage : grades.stages) row += StageCell(grade, stage);
+  for (const Assignment& column : columns) row += PointsCell(grade, column);
   const std::optional<double> total = TotalPercent(grade);
   absl::StrAppend(&row, Cell(Value(total), "<b>" + PercentText(total) + "</b>", Align::kRight),
                   StatusCell(grade), FindingsCell(grade));
   return row + "</tr>\n";
 }
 
+// Of the students who have points.
+std::optional<double> MeanOf(const ClassGrades& grades, const Assignment& column) {
+  double sum = 0;
+  int count = 0;
+  for (const Grade& grade : grades.grades) {
+    const std::optional<double> points = PointsOfCell(CellFor(grade, column));
+    sum += points.value_or(0);
+    count += points ? 1 : 0;
+  }
+  return count > 0 ? std::optional(sum / count) : std::nullopt;
+}
+
 std::string GradesTable(const ClassGrades& grades) {
+  const std::vector<Assignment> columns = ColumnsOfTable(grades);
   std::string text = absl::StrCat(
       R"(<section>
 <h2>Students</h2>
@@ -129,23 +165,19 @@ std::string GradesTable(const ClassGrades& grades) {
 <div class="scroll" tabindex="0"><table id="grades" class="sorts">
 <thead><tr>)",
       Header("submission", Align::kLeft));
-  for (const std::string& stage : grades.stages) text += Header(stage, Align::kRight, "descending");
+  for (const Assignment& column : columns) text += Header(column.name, Align::kRight, "descending");
   absl::StrAppend(&text, Header("total", Align::kRight, "descending"),
                   Header("status", Align::kLeft), Header("findings", Align::kLeft, "descending"),
                   "</tr></thead>\n<tbody>\n");
   // Grades that are not final come first.
   for (const bool open : {true, false}) {
     for (const Grade& grade : grades.grades) {
-      if (NeedsALook(grade) == open) text += SubmissionRow(grades, grade);
+      if (NeedsALook(grade) == open) text += SubmissionRow(columns, grade);
     }
   }
   text += "</tbody>\n<tfoot><tr><th scope=\"row\">mean</th>";
-  const std::vector<StageStats> all = StatsOfStages(grades);
-  for (const std::string& stage : grades.stages) {
-    const auto stats = std::ranges::find(all, stage, &StageStats::stage);
-    absl::StrAppend(&text, "<td class=\"n\">",
-                    stats == all.end() || stats->graded == 0 ? "\u2013" : Number(stats->mean),
-                    "</td>");
+  for (const Assignment& column : columns) {
+    absl::StrAppend(&text, "<td class=\"n\">", PercentText(MeanOf(grades, column)), "</td>");
   }
   return text + "<td colspan=\"3\"></td></tr></tfoot>\n</table></div>\n</section>\n";
 }

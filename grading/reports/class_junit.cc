@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/lost_points.h"
 #include "runner/results/junit_file.h"
 #include "runner/system/plain_text.h"
@@ -50,7 +51,11 @@ void AddGrade(const Grade& grade, JunitFile* file) {
   for (const StageScore& stage : grade.sheet.stages) {
     for (const TestView& test : TestsOf(grade, stage)) AddTest(suite, grade, test);
   }
-  suite.append_child("system-out").text().set(LostPointsText(grade).c_str());
+  std::string points = LostPointsText(grade);
+  for (const std::string& stage : StagesThatAre(Standing::kMissing, grade)) {
+    absl::StrAppend(&points, stage, ": missing\n");
+  }
+  suite.append_child("system-out").text().set(points.c_str());
 }
 
 }  // namespace

@@ -4,12 +4,15 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 
 namespace grading {
 namespace {
@@ -30,24 +33,41 @@ bool NamesStage(const std::string& title, const std::string& stage) {
   return false;
 }
 
-bool HasOneOf(const Column* column, const std::set<std::string>& wanted) {
-  return std::ranges::any_of(WordsIn(column->title),
-                             [&](const std::string& word) { return wanted.contains(word); });
+// "Lab 1: a server" has the name "Lab 1". "Lab 1A" and "Lab 12" do not.
+bool HasName(const std::string& title, const std::string& name) {
+  const std::string text = " " + Folded(title) + " ", form = Folded(name);
+  for (size_t at = text.find(form); at != text.npos; at = text.find(form, at + 1)) {
+    const bool is_part =
+        absl::ascii_isalnum(text[at - 1]) || absl::ascii_isalnum(text[at + form.size()]);
+    if (!is_part) return true;
+  }
+  return false;
 }
 
-Columns ColumnsOfStage(const Roster& roster, const std::string& stage) {
+bool IsOtherWork(const std::string& title) {
+  static const auto* const words =
+      new std::set<std::string>{"quiz", "exam", "reading", "midterm", "survey", "prelab", "pre"};
+  return std::ranges::any_of(WordsIn(title),
+                             [](const std::string& word) { return words->contains(word); });
+}
+
+Columns ColumnsThat(const Roster& roster, absl::FunctionRef<bool(const std::string&)> fits) {
   Columns found;
   for (const Column& column : roster.columns) {
-    const bool is_other_work =
-        HasOneOf(&column, {"quiz", "exam", "reading", "midterm", "survey", "prelab", "pre"});
-    if (NamesStage(column.title, stage) && !is_other_work) found.push_back(&column);
+    if (fits(column.title) && !IsOtherWork(column.title)) found.push_back(&column);
   }
   return found;
+}
+
+bool NamesAllStages(const std::string& title, const Assignment& assignment) {
+  return std::ranges::all_of(assignment.stages,
+                             [&](const std::string& stage) { return NamesStage(title, stage); });
 }
 
 // The title may lack Canvas's number, or be only that number.
 Columns ColumnsWithTitle(const Roster& roster, const std::string& title) {
   Columns found;
+  if (title.empty()) return found;
   for (const Column& column : roster.columns) {
     if (KeyOf(column.title) == KeyOf(title)) return {&column};
     const size_t number = column.title.rfind(" (");
@@ -60,58 +80,181 @@ Columns ColumnsWithTitle(const Roster& roster, const std::string& title) {
   return found;
 }
 
-absl::Status AskForTitle(const std::string& stage, const Columns& columns) {
+// The name that a course has given goes before the names of the stages.
+Columns ColumnsOfAssignment(const Roster& roster, const Assignment& assignment) {
+  const auto has_name = [&](const std::string& it) { return HasName(it, assignment.name); };
+  Columns found;
+  if (assignment.name != absl::StrJoin(assignment.stages, "+")) {
+    found = ColumnsWithTitle(roster, assignment.name);
+    if (found.empty()) found = ColumnsThat(roster, has_name);
+  }
+  if (!found.empty()) return found;
+  return ColumnsThat(roster, [&](const std::string& it) { return NamesAllStages(it, assignment); });
+}
+
+absl::Status AskForTitle(const std::string& subject, const Columns& columns) {
   std::vector<std::string> titles;
   for (const Column* column : columns) titles.push_back(Quoted(column->title));
   return absl::InvalidArgumentError(absl::StrCat(
-      "several columns of the roster could be that of ", stage, ": ", SomeOf(titles, 5),
-      ". Choose one, as in --title '", stage, "=", columns[0]->title, "'."));
+      "several columns of the roster could be that of ", subject, ": ", SomeOf(titles, 5),
+      ". Choose one, as in --title '", subject, "=", columns[0]->title, "'."));
 }
 
-absl::StatusOr<Column> ChooseColumn(const Roster& roster, const std::string& stage,
-                                    const Column& wish, Remarks* remarks) {
-  const Columns found =
-      wish.title.empty() ? ColumnsOfStage(roster, stage) : ColumnsWithTitle(roster, wish.title);
-  if (found.size() > 1) return AskForTitle(stage, found);
-  Column column = found.empty() ? Column{.title = wish.title} : *found[0];
-  if (column.title.empty()) column.title = "Lab " + stage;
-  if (wish.possible > 0) column.possible = wish.possible;
-  std::string more;
-  if (column.possible <= 0) {
-    column.possible = 100;
-    more = absl::StrCat(" For another maximum, add --maximum ", stage, "=20.");
+// A word for a command line, which needs no quotes.
+std::string WordFor(const Assignment& subject) { return absl::StrJoin(subject.stages, "+"); }
+
+class ColumnChooser {
+ public:
+  ColumnChooser(const ClassGrades& grades, const ColumnWishes& wishes, Remarks* remarks)
+      : grades_(grades), roster_(grades.roster), wishes_(wishes), remarks_(remarks) {}
+
+  absl::StatusOr<std::vector<ChosenColumn>> ChooseAll() {
+    // The columns keep the order of the class's stages, whatever the order of the semester is.
+    std::set<const Assignment*> done;
+    for (const std::string& stage : grades_.stages) {
+      for (const Assignment& assignment : grades_.assignments) {
+        if (std::ranges::count(assignment.stages, stage) == 0) continue;
+        absl::Status status;
+        if (done.insert(&assignment).second) status = ChooseForAssignment(assignment);
+        if (status.ok() && assignment.stages.size() > 1) status = ChooseForPart(assignment, stage);
+        if (!status.ok()) return status;
+      }
+    }
+    for (const auto& [word, wish] : wishes_) {
+      const auto is_meant = [&called = word](const ChosenColumn& it) {
+        return IsCalled(it.subject, called);
+      };
+      if (std::ranges::any_of(chosen_, is_meant)) continue;
+      remarks_->push_back(absl::StrCat("The option for ", word, " is not used, because only ",
+                                       absl::StrJoin(grades_.stages, ", "),
+                                       " is graded, and no assignment has that name."));
+    }
+    return chosen_;
   }
-  if (found.empty() && !roster.columns.empty()) {
-    absl::StrAppend(&more, " The roster has no such column; --title '", stage, "=...' names one.");
+
+ private:
+  // The options may call one subject by its name and by its stages.
+  Column WishFor(const Assignment& subject) const {
+    Column joined;
+    for (const auto& [word, wish] : wishes_) {
+      if (!IsCalled(subject, word)) continue;
+      if (!wish.title.empty()) joined.title = wish.title;
+      if (wish.possible > 0) joined.possible = wish.possible;
+    }
+    return joined;
   }
-  remarks->push_back(absl::StrCat(stage, " goes to the column ", Quoted(column.title), ", with ",
-                                  Number(column.possible), " points at most.", more));
-  return column;
-}
+
+  absl::Status ChooseForAssignment(const Assignment& assignment) {
+    Columns found = ColumnsOfAssignment(roster_, assignment);
+    if (assignment.stages.size() == 1 || WishFor(assignment) != Column()) {
+      return Add(assignment, found);
+    }
+    bool has_columns_of_stages = false;
+    for (const std::string& stage : assignment.stages) {
+      const Column wish = WishFor(LoneStage(stage));
+      // An option may have given the assignment's column to one of its stages.
+      for (const Column* taken : ColumnsWithTitle(roster_, wish.title)) std::erase(found, taken);
+      has_columns_of_stages |= wish != Column() || !ColumnsOfPart(assignment, stage).empty();
+    }
+    const bool needs_new_column = assignment.is_of_course && !has_columns_of_stages;
+    return found.empty() && !needs_new_column ? absl::OkStatus() : Add(assignment, found);
+  }
+
+  // A column that names the whole assignment is never that of one stage.
+  Columns ColumnsOfPart(const Assignment& assignment, const std::string& stage) const {
+    return ColumnsThat(roster_, [&](const std::string& title) {
+      return NamesStage(title, stage) && !NamesAllStages(title, assignment);
+    });
+  }
+
+  absl::Status ChooseForPart(const Assignment& assignment, const std::string& stage) {
+    Columns found = ColumnsOfPart(assignment, stage);
+    const auto whole = std::ranges::find(chosen_, assignment, &ChosenColumn::subject);
+    if (whole == chosen_.end()) return Add(LoneStage(stage), found);
+    std::erase_if(found, [&](const Column* it) { return it->title == whole->column.title; });
+    const bool is_wanted = !found.empty() || WishFor(LoneStage(stage)) != Column();
+    return is_wanted ? Add(LoneStage(stage), found) : absl::OkStatus();
+  }
+
+  // `found` are the columns whose titles name the subject.
+  absl::Status Add(const Assignment& subject, Columns found) {
+    const Column wish = WishFor(subject);
+    const std::string word = WordFor(subject);
+    if (!wish.title.empty()) found = ColumnsWithTitle(roster_, wish.title);
+    if (found.size() > 1) return AskForTitle(word, found);
+    Column column = found.empty() ? Column{.title = wish.title} : *found[0];
+    if (column.title.empty()) column.title = subject.name == word ? "Lab " + word : subject.name;
+    if (wish.possible > 0) column.possible = wish.possible;
+    std::string more;
+    if (column.possible <= 0) {
+      column.possible = 100;
+      more = absl::StrCat(" For another maximum, add --maximum ", word, "=20.");
+    }
+    if (found.empty() && !roster_.columns.empty()) {
+      absl::StrAppend(&more, " The roster has no such column; --title '", word, "=...' names one.");
+    }
+    if (wish.title.empty()) more += QuestionTitle(subject, column.title);
+    if (absl::Status status = CheckIsFree(subject, column.title); !status.ok()) return status;
+    remarks_->push_back(absl::StrCat(subject.name, " goes to the column ", Quoted(column.title),
+                                     ", with ", Number(column.possible), " points at most.", more));
+    RemarkOnIncompleteCells(grades_, subject, remarks_);
+    chosen_.push_back({subject, std::move(column)});
+    return absl::OkStatus();
+  }
+
+  std::string QuestionTitle(const Assignment& subject, const std::string& title) const {
+    for (const Stage& other : grades_.all_stages) {
+      const bool is_own = std::ranges::count(subject.stages, other.name) > 0;
+      if (is_own || !NamesStage(title, other.name)) continue;
+      return absl::StrCat(" Its title also names ", other.name, ", whose points it does not get. ",
+                          kHowToJoin);
+    }
+    return "";
+  }
+
+  absl::Status CheckIsFree(const Assignment& subject, const std::string& title) const {
+    const auto has_it = [&](const ChosenColumn& it) { return it.column.title == title; };
+    if (std::ranges::none_of(chosen_, has_it)) return absl::OkStatus();
+    const std::string word = WordFor(subject);
+    return absl::InvalidArgumentError(
+        absl::StrCat("the column ", Quoted(title), " would get the points of two stages. ",
+                     kHowToJoin, " Otherwise give ", word, " a column of its own, as in --title '",
+                     word, "=Lab ", word, "'."));
+  }
+
+  static constexpr char kHowToJoin[] =
+      "If they are one assignment, say so in course.toml, or with a row such as \"2A+2B\" in "
+      "deadlines.csv.";
+
+  const ClassGrades& grades_;
+  const Roster& roster_;
+  const ColumnWishes& wishes_;
+  Remarks* remarks_;
+  std::vector<ChosenColumn> chosen_;
+};
 
 }  // namespace
 
-absl::StatusOr<std::vector<Column>> ChooseColumns(const ClassGrades& grades,
-                                                  const ColumnWishes& wishes, Remarks* remarks) {
-  for (const auto& [stage, wish] : wishes) {
-    if (std::ranges::count(grades.stages, stage) > 0) continue;
-    remarks->push_back(absl::StrCat("The option for ", stage, " is not used, because only ",
-                                    absl::StrJoin(grades.stages, ", "), " is graded."));
+absl::StatusOr<std::vector<ChosenColumn>> ChooseColumns(const ClassGrades& grades,
+                                                        const ColumnWishes& wishes,
+                                                        Remarks* remarks) {
+  return ColumnChooser(grades, wishes, remarks).ChooseAll();
+}
+
+void RemarkOnIncompleteCells(const ClassGrades& grades, const Assignment& subject,
+                             Remarks* remarks) {
+  if (subject.stages.size() == 1) return;
+  std::vector<std::string> students;
+  for (const Grade& grade : grades.grades) {
+    const AssignmentCell cell = CellFor(grade, subject);
+    if (cell.standing == Standing::kPoints) continue;
+    if (std::ranges::count(cell.parts, Standing::kPoints, &CellPart::standing) == 0) continue;
+    students.push_back(grade.submission);
   }
-  std::vector<Column> columns;
-  for (const std::string& stage : grades.stages) {
-    const auto wish = wishes.find(stage);
-    const auto column =
-        ChooseColumn(grades.roster, stage, wish == wishes.end() ? Column() : wish->second, remarks);
-    if (!column.ok()) return column.status();
-    if (std::ranges::count(columns, column->title, &Column::title) > 0) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "the column ", Quoted(column->title), " would get the points of two stages. Give ", stage,
-          " a column of its own, as in --title '", stage, "=Lab ", stage, "'."));
-    }
-    columns.push_back(*column);
-  }
-  return columns;
+  if (students.empty()) return;
+  remarks->push_back(
+      absl::StrCat("The cell of ", subject.name, " stays as it is for ", SomeOf(students, 5),
+                   ", because one of its stages is not graded yet, or not yet due."));
 }
 
 }  // namespace grading

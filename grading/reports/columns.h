@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Chooses the gradebook's column for each stage.
+// Chooses the gradebook's column for each assignment and stage.
 
 #ifndef RAFTLAB_GRADING_REPORTS_COLUMNS_H_
 #define RAFTLAB_GRADING_REPORTS_COLUMNS_H_
@@ -15,15 +15,29 @@
 
 namespace grading {
 
-// The options --title and --maximum, by stage. A field that is empty or 0 was not given.
+// The options --title and --maximum, by stage or assignment. A field that is empty or 0 was not given.
 using ColumnWishes = std::map<std::string, Column>;
 
-// Returns a column with its maximum for each of the class's stages. By default, it is the roster's
-// column with the stage in its title, as in "Lab 2A (12345)", which is Canvas's assignment 12345.
-// A column of a quiz or an exam is never chosen. Without any column, it is "Lab 2A" of 100 points.
+struct ChosenColumn {
+  Assignment subject;  // an assignment of the class, or one stage of it
+  Column column;       // with its maximum
+};
+
+// Returns the columns for all that the class has points in. By default, a column is the roster's one
+// with the subject in its title, as in "Lab 2A (12345)", which is Canvas's assignment 12345. A column
+// of a quiz or an exam is never chosen. Without any column, it is "Lab 2A" of 100 points.
+//
+// An assignment of several stages fills its own column, and those that the roster has for its stages.
+// If it has no column, each of its stages gets one.
+//
 // Each column gets a remark. If several columns could be meant, the error asks for --title.
-absl::StatusOr<std::vector<Column>> ChooseColumns(const ClassGrades& grades,
-                                                  const ColumnWishes& wishes, Remarks* remarks);
+absl::StatusOr<std::vector<ChosenColumn>> ChooseColumns(const ClassGrades& grades,
+                                                        const ColumnWishes& wishes,
+                                                        Remarks* remarks);
+
+// A remark if the subject has students with points in some stages, whose cells still get no points.
+void RemarkOnIncompleteCells(const ClassGrades& grades, const Assignment& subject,
+                             Remarks* remarks);
 
 }  // namespace grading
 

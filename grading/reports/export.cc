@@ -3,8 +3,6 @@
 #include "grading/reports/export.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <system_error>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
@@ -12,6 +10,7 @@
 #include "grading/reports/grade_json.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
+#include "grading/tables/folders.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -55,9 +54,8 @@ absl::Status WriteGrade(const Grade& grade, const std::string& out_dir) {
   const std::string folder = FolderOf(out_dir, grade.submission);
   status = MakeFolder("--out", folder);
   if (!status.ok()) return status;
-  status.Update(WriteReport(folder + "/report.html", StudentHtml(grade)));
-  status.Update(WriteReport(folder + "/grade.json", GradeJson(grade)));
-  return status;
+  status = WriteReport(folder + "/report.html", StudentHtml(grade));
+  return status.ok() ? WriteReport(folder + "/grade.json", GradeJson(grade)) : status;
 }
 
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
@@ -73,9 +71,8 @@ absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out
     status.Update(WriteReport(out_dir + "/canvas.csv", CanvasCsv(grades, *columns, &choices)));
     status.Update(WriteReport(out_dir + "/moodle.csv", MoodleCsv(grades, *columns, &choices)));
   } else {
-    std::error_code ignored;
-    std::filesystem::remove(out_dir + "/canvas.csv", ignored);
-    std::filesystem::remove(out_dir + "/moodle.csv", ignored);
+    status.Update(RemoveTree(out_dir + "/canvas.csv"));
+    status.Update(RemoveTree(out_dir + "/moodle.csv"));
   }
   status.Update(WriteReport(out_dir + "/junit.xml", ClassJunit(grades)));
   return status;
@@ -84,10 +81,11 @@ absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out
 absl::StatusOr<ClassGrades> ReadClass(const std::string& out_dir) {
   const std::string path = out_dir + "/grades.json";
   const absl::StatusOr<std::string> text = ReadTextFile(path);
-  if (!text.ok()) {
+  if (absl::IsNotFound(text.status())) {
     return absl::InvalidArgumentError(
         absl::StrCat(text.status().message(), "; name the folder that `./lab grade --out` wrote."));
   }
+  if (!text.ok()) return text.status();
   absl::StatusOr<ClassGrades> grades = ClassFromJson(*text);
   if (!grades.ok()) return BadFile(path, grades.status(), kRemoveIt);
   for (const Grade& grade : grades->grades) {
@@ -108,7 +106,7 @@ std::string FolderOf(const std::string& out_dir, const Origin& origin) {
 
 absl::StatusOr<Grade> ReadGradeFile(const std::string& path, const std::string& cure) {
   const absl::StatusOr<std::string> text = ReadTextFile(path);
-  if (!text.ok()) return absl::NotFoundError(absl::StrCat(text.status().message(), "."));
+  if (!text.ok()) return text.status();
   absl::StatusOr<Grade> grade = GradeFromJson(*text);
   return grade.ok() ? grade : BadFile(path, grade.status(), cure);
 }

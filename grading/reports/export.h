@@ -43,7 +43,7 @@ absl::StatusOr<ClassGrades> ReadClass(const std::string& out_dir);
 // Reads submissions/NAME/grade.json. NotFound if there is none.
 absl::StatusOr<Grade> ReadGrade(const std::string& out_dir, const std::string& submission);
 
-// `cure` ends the sentence about a damaged file.
+// `cure` ends the sentence about a damaged file. NotFound only if there is no such file.
 absl::StatusOr<Grade> ReadGradeFile(const std::string& path, const std::string& cure);
 
 // The folder of the stored result with this origin.

@@ -17,8 +17,8 @@ namespace {
 
 using Document = nlohmann::json;
 
-constexpr char kGradeSchema[] = "raftlab-grade-7";
-constexpr char kClassSchema[] = "raftlab-class-7";
+constexpr char kGradeSchema[] = "raftlab-grade-8";
+constexpr char kClassSchema[] = "raftlab-class-8";
 
 // Adds the fields of an empty T that the object lacks.
 template <typename T>
@@ -137,6 +137,18 @@ void ClassToFormat7(Document& grades) {
   ForEachIn(grades, "countings", WayToFormat7);
 }
 
+void GradeToFormat8(Document& grade) {
+  AddNewFields<Grade>({"identifier", "cells"}, grade);
+  ForEachIn(grade, "origins", [](Document& origin) {
+    ForEachIn(origin, "arrivals", [](Document& it) { AddNewFields<Arrival>({"stages"}, it); });
+  });
+}
+
+void ClassToFormat8(Document& grades) {
+  AddNewFields<ClassGrades>({"assignments"}, grades);
+  ForEachIn(grades, "grades", GradeToFormat8);
+}
+
 struct DocumentKind {
   const char* name;  // for sentences
   std::string schema;
@@ -190,18 +202,19 @@ std::string ClassJson(const ClassGrades& grades) {
 }
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
-  return Read<Grade>(text, {"a grade",
-                            kGradeSchema,
-                            GradeToFormat3,
-                            {GradeToFormat4, GradeToFormat5, GradeToFormat6, GradeToFormat7}});
+  return Read<Grade>(
+      text, {"a grade",
+             kGradeSchema,
+             GradeToFormat3,
+             {GradeToFormat4, GradeToFormat5, GradeToFormat6, GradeToFormat7, GradeToFormat8}});
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
-  return Read<ClassGrades>(text,
-                           {"the grades of a class",
-                            kClassSchema,
-                            ClassToFormat3,
-                            {ClassToFormat4, ClassToFormat5, ClassToFormat6, ClassToFormat7}});
+  return Read<ClassGrades>(
+      text, {"the grades of a class",
+             kClassSchema,
+             ClassToFormat3,
+             {ClassToFormat4, ClassToFormat5, ClassToFormat6, ClassToFormat7, ClassToFormat8}});
 }
 
 std::string EarlierFormatOf(std::string_view text) {

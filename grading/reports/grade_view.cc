@@ -140,6 +140,22 @@ std::string RulesBrokenInHiddenTests(const Grade& grade, const StageScore& stage
   return absl::StrJoin(sentences, " ");
 }
 
+// The stages stay in the order in which the labs list them, because Autolab's scoreboard and
+// Gradescope's numbers go by position.
+void AddMissingStages(Grade* grade) {
+  std::vector<StageScore>& stages = grade->sheet.stages;
+  for (const AssignmentCell& cell : grade->cells) {
+    for (const CellPart& part : cell.parts) {
+      if (part.standing != Standing::kMissing || StageOf(*grade, part.stage) != nullptr) continue;
+      const auto place = std::ranges::upper_bound(
+          stages, part.stage, {}, [](const StageScore& it) { return it.stage.name; });
+      const Stage stage = {
+          .name = part.stage, .lab = part.lab, .percent = part.percent, .title = part.title};
+      stages.insert(place, {.stage = stage, .possible = 100});
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<TestView> TestsOf(const Grade& grade, const StageScore& stage) {
@@ -221,20 +237,22 @@ std::optional<double> StagePercent(const StageScore& stage) {
 
 std::optional<double> TotalPercent(const Grade& grade) {
   const auto graded = [](const StageScore& stage) { return stage.possible > 0; };
-  if (std::ranges::none_of(grade.sheet.stages, graded)) return std::nullopt;
+  if (grade.sheet.labs.empty() || std::ranges::none_of(grade.sheet.stages, graded)) {
+    return std::nullopt;
+  }
   const auto course = std::ranges::find(grade.sheet.labs, kWholeCourse, &LabScore::lab);
   if (course != grade.sheet.labs.end()) return course->percent;
   double sum = 0;
   for (const LabScore& lab : grade.sheet.labs) sum += lab.percent;
-  return sum / static_cast<double>(std::max<size_t>(1, grade.sheet.labs.size()));
+  return sum / static_cast<double>(grade.sheet.labs.size());
 }
 
 bool AsksForALook(const Finding& finding) {
-  static const auto* const kinds =
-      new std::set<std::string>{kAmbiguous,      kUncommitted,    kSkeleton,     kLateWithoutTime,
-                                kOtherTests,     kUnclearStudent, kDoubtfulDate, kOtherBranch,
-                                kUngradedCommit, kDraft,          kOldDecision,  kImplausible,
-                                kOurSolution,    kUnbuiltCommit,  kOlderTests,   kUnequalTests};
+  static const auto* const kinds = new std::set<std::string>{
+      kAmbiguous,      kUncommitted,  kSkeleton,    kLateWithoutTime, kOtherTests,
+      kUnclearStudent, kDoubtfulDate, kOtherBranch, kUngradedCommit,  kDraft,
+      kOldDecision,    kImplausible,  kOurSolution, kUnbuiltCommit,   kOlderTests,
+      kUnequalTests,   kUnclearRow};
   return finding.severity == Finding::Severity::kError || kinds->contains(finding.kind);
 }
 
@@ -281,6 +299,7 @@ std::string NameOf(const Grade& grade) {
 
 Grade ForStudents(const Grade& grade) {
   Grade shown = grade;
+  if (HasReport(grade)) AddMissingStages(&shown);
   std::vector<std::pair<std::string, std::string>> names;  // hidden tests and their replacements
   for (StageScore& stage : shown.sheet.stages) {
     TestScore sum = {.test = absl::StrCat("hidden tests of ", stage.stage.name),

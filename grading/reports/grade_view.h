@@ -84,6 +84,7 @@ inline constexpr char kOldDecision[] = "old-decision";
 inline constexpr char kImplausible[] = "implausible";
 inline constexpr char kOurSolution[] = "our-solution";
 inline constexpr char kUnbuiltCommit[] = "unbuilt-commit";
+inline constexpr char kUnclearRow[] = "unclear-row";
 bool AsksForALook(const Finding& finding);
 
 // Has a limit of real time cost points of this test? Then a busy machine may be the cause.
@@ -104,7 +105,8 @@ bool HasHandedIn(const Grade& grade);
 std::string NameOf(const Grade& grade);
 
 // The grade as its student may see it. All hidden tests of a stage become one line, and their names
-// appear nowhere. The title of that line has the rules that the submission has broken in them.
+// appear nowhere. The title of that line has the rules that the submission has broken in them. A
+// missing stage is in the sheet, with 0 points and no tests.
 Grade ForStudents(const Grade& grade);
 
 // The state of the grade in a few words: "graded", "needs a look", "build failed", "nothing to

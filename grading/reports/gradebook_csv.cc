@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/csv_row.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_cells.h"
 #include "grading/reports/lost_points.h"
 #include "grading/students/owners.h"
@@ -21,21 +22,24 @@ namespace {
 
 constexpr size_t kMostFeedback = 4000;  // of errors, and of tests; the lost points are never cut
 
-std::optional<double> StageColumn(const Grade& grade, const std::string& stage) {
-  const StageScore* score = StageOf(grade, stage);
-  return score == nullptr ? std::nullopt : StagePercent(*score);
+void AddPlainCell(const AssignmentCell& cell, CsvRow* row) {
+  if (cell.standing == Standing::kExcused) {
+    row->Text(kExcusedCell);
+  } else {
+    row->Points(PointsOfCell(cell));
+  }
 }
 
-std::optional<double> PointsIn(const Column& column, const Grade& grade, const std::string& stage) {
-  const std::optional<double> percent = StageColumn(grade, stage);
+std::optional<double> PointsIn(const Column& column, const AssignmentCell& cell) {
+  const std::optional<double> percent = PointsOfCell(cell);
   return percent ? std::optional(*percent * column.possible / 100) : std::nullopt;
 }
 
-// `cells` are the present grades or comments of the stage's column.
+// `cells` are the present grades or comments of the subject's column.
 GradebookCell CellOf(const std::vector<std::string>& cells, const Grade& grade,
-                     const std::string& stage) {
+                     const Assignment& subject) {
   const auto row = static_cast<size_t>(grade.roster_row);
-  return {absl::StrCat(NameOf(grade), " in ", stage),
+  return {absl::StrCat(NameOf(grade), " in ", subject.name),
           grade.in_roster && row < cells.size() ? cells[row] : ""};
 }
 
@@ -51,11 +55,16 @@ std::vector<std::string> LabsOf(const ClassGrades& grades) {
 
 std::optional<double> LabCell(const Grade& grade, const std::string& lab) {
   const auto score = std::ranges::find(grade.sheet.labs, lab, &LabScore::lab);
-  if (score == grade.sheet.labs.end()) return std::nullopt;
-  const bool graded = std::ranges::any_of(grade.sheet.stages, [&](const StageScore& stage) {
-    return stage.stage.lab == lab && stage.possible > 0;
+  return score == grade.sheet.labs.end() ? std::nullopt : std::optional(score->percent);
+}
+
+// The assignments with points that the columns of the stages do not show under their own names.
+std::vector<Assignment> FurtherAssignments(const ClassGrades& grades) {
+  std::vector<Assignment> further = grades.assignments;
+  std::erase_if(further, [&](const Assignment& it) {
+    return it.name == it.stages.front() || !HasBegun(grades, it);
   });
-  return graded ? std::optional(score->percent) : std::nullopt;
+  return further;
 }
 
 // A student without any id gets the submission's name as login, which is often right.
@@ -78,16 +87,15 @@ std::string PlainCsv(const ClassGrades& grades) {
   for (const std::string& lab : LabsOf(grades)) header.push_back("lab " + lab);
   header.insert(header.end(), {"total", "errors", "warnings", "digest"});
   header.insert(header.end(), {"student", "login", "sid", "id", "email", "section", "look"});
+  header.insert(header.end(), {"identifier", "missing", "not yet due"});
+  const std::vector<Assignment> further = FurtherAssignments(grades);
+  for (const Assignment& assignment : further) header.push_back("assignment " + assignment.name);
   std::string text = CsvHeader(header);
   for (const Grade& grade : grades.grades) {
     CsvRow row;
     row.Text(grade.submission).Text(StatusOf(grade));
     for (const std::string& stage : grades.stages) {
-      if (IsExcused(grade, stage)) {
-        row.Text(kExcusedCell);
-      } else {
-        row.Points(StageColumn(grade, stage));
-      }
+      AddPlainCell(CellFor(grade, LoneStage(stage)), &row);
     }
     for (const std::string& lab : LabsOf(grades)) row.Points(LabCell(grade, lab));
     row.Points(TotalPercent(grade));
@@ -98,17 +106,22 @@ std::string PlainCsv(const ClassGrades& grades) {
     const Student& student = grade.student;
     row.Text(grade.digest).Text(student.student).Text(student.sis_login_id);
     row.Text(student.sis_user_id).Text(student.id).Text(student.email).Text(student.section);
-    text += row.Text(absl::StrJoin(StagesToLookAt(grade), " ")).str();
+    row.Text(absl::StrJoin(StagesToLookAt(grade), " ")).Text(grade.identifier);
+    for (const Standing standing : {Standing::kMissing, Standing::kNotDue}) {
+      row.Text(absl::StrJoin(StagesThatAre(standing, grade), " "));
+    }
+    for (const Assignment& assignment : further) AddPlainCell(CellFor(grade, assignment), &row);
+    text += row.str();
   }
   return text;
 }
 
-std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& columns,
+std::string CanvasCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
                       Remarks* remarks) {
   std::vector<std::string> header = {"Student", "ID", "SIS User ID", "SIS Login ID", "Section"};
   CsvRow possible;
   possible.Text("Points Possible").Text("").Text("").Text("").Text("");
-  for (const Column& column : columns) {
+  for (const auto& [subject, column] : columns) {
     header.push_back(column.title);
     possible.Points(column.possible);
   }
@@ -118,13 +131,13 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& colu
     CsvRow row;
     row.Text(student.student).Text(student.id).Text(student.sis_user_id);
     row.Text(student.sis_login_id).Text(student.section);
-    for (size_t i = 0; i < columns.size(); ++i) {
-      const std::string& stage = grades.stages[i];
-      const GradebookCell cell = CellOf(columns[i].cells, grade, stage);
-      if (IsExcused(grade, stage)) {
-        AddExcuseForCanvas(cell, &row, remarks);
+    for (const auto& [subject, column] : columns) {
+      const AssignmentCell cell = CellFor(grade, subject);
+      const GradebookCell old = CellOf(column.cells, grade, subject);
+      if (cell.standing == Standing::kExcused) {
+        AddExcuseForCanvas(old, &row, remarks);
       } else {
-        AddPoints(cell, PointsIn(columns[i], grade, stage), /*most=*/std::nullopt, &row, remarks);
+        AddPoints(old, PointsIn(column, cell), /*most=*/std::nullopt, &row, remarks);
       }
     }
     text += row.str();
@@ -132,10 +145,10 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<Column>& colu
   return text;
 }
 
-std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& columns,
+std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
                       Remarks* remarks) {
   std::vector<std::string> header = {"Username", "Email address"};
-  for (const Column& column : columns) {
+  for (const auto& [subject, column] : columns) {
     header.insert(header.end(), {column.title, column.title + " feedback"});
   }
   std::string text = CsvHeader(header);
@@ -157,18 +170,18 @@ std::string MoodleCsv(const ClassGrades& grades, const std::vector<Column>& colu
       remarks->push_back(absl::StrCat(NameOf(grade), " has no ", word,
                                       ", so Moodle cannot find the students by that column."));
     }
-    for (size_t i = 0; i < columns.size(); ++i) {
-      const std::string& stage = grades.stages[i];
-      const std::optional<double> points = PointsIn(columns[i], grade, stage);
-      const GradebookCell cell = CellOf(columns[i].cells, grade, stage);
-      const bool is_excused = IsExcused(grade, stage);
+    for (const auto& [subject, column] : columns) {
+      const AssignmentCell cell = CellFor(grade, subject);
+      const std::optional<double> points = PointsIn(column, cell);
+      const GradebookCell old = CellOf(column.cells, grade, subject);
+      const bool is_excused = cell.standing == Standing::kExcused;
       if (is_excused) {
-        AddExcuseForMoodle(cell, &row, remarks);
+        AddExcuseForMoodle(old, &row, remarks);
       } else {
-        AddPoints(cell, points, columns[i].possible, &row, remarks);
+        AddPoints(old, points, column.possible, &row, remarks);
       }
-      AddComment(CellOf(columns[i].comments, grade, stage),
-                 points || is_excused ? std::optional(Feedback(grade, stage)) : std::nullopt, &row,
+      AddComment(CellOf(column.comments, grade, subject),
+                 points || is_excused ? std::optional(Feedback(grade, cell)) : std::nullopt, &row,
                  remarks);
     }
     text += row.str();
@@ -198,6 +211,15 @@ std::string Feedback(const Grade& whole, const std::string& stage) {
   }
   return CutText(PlainText(text), kMostFeedback) + LostPointsText(grade, *score) +
          CutText(PlainText(tests), kMostFeedback);
+}
+
+std::string Feedback(const Grade& whole, const AssignmentCell& cell) {
+  std::vector<std::string> texts;
+  if (cell.parts.size() > 1 && cell.standing == Standing::kPoints) {
+    texts.push_back(absl::StrCat(cell.assignment, ": ", Number(cell.points), " of 100 points"));
+  }
+  for (const CellPart& part : cell.parts) texts.push_back(Feedback(whole, part.stage));
+  return absl::StrJoin(texts, "\n\n");
 }
 
 }  // namespace grading

@@ -57,6 +57,10 @@ std::string PointsOf(const Grade& grade) {
         stage.possible > 0 ? LostPointsText(grade, stage) : stage.stage.name + ": not graded yet\n";
   }
   for (const std::string& stage : ExcusedStages(grade)) text += stage + ": excused\n";
+  for (const AssignmentCell& cell : grade.cells) {
+    if (cell.parts.size() == 1 || cell.standing != Standing::kPoints) continue;
+    absl::StrAppend(&text, cell.assignment, " together: ", Number(cell.points), " of 100 points\n");
+  }
   return text;
 }
 
@@ -89,11 +93,12 @@ std::string AddressOf(const Grade& grade, const std::string& domain) {
 
 // `headers` are those about the sender and the receiver.
 std::string MessageFor(const Grade& grade, const std::string& headers) {
+  const Grade shown = ForStudents(grade);
   std::vector<std::string> stages = ExcusedStages(grade);
-  for (const StageScore& stage : grade.sheet.stages) stages.push_back(stage.stage.name);
+  for (const StageScore& stage : shown.sheet.stages) stages.push_back(stage.stage.name);
   std::ranges::sort(stages);
   const std::string text =
-      absl::StrCat("These are your grades:\n\n", PointsOf(ForStudents(grade)),
+      absl::StrCat("These are your grades:\n\n", PointsOf(shown),
                    "\nThe attached page explains each lost point. Open it in a browser.\n");
   return absl::StrCat(
       headers, "Subject: ", HeaderText("Grades of " + absl::StrJoin(stages, " ")),

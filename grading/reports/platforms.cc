@@ -178,7 +178,7 @@ Json GithubStage(const Grade& grade, const StageScore& stage) {
   for (const Json& test : tests) sum += test["score"].get<double>();
   if (sum < 0) tests.push_back(GithubTest("a stage has at least 0 points", "pass", -sum, "", ""));
   const auto passed = [](const Json& test) { return test["status"] == "pass"; };
-  const char* status = std::ranges::all_of(tests, passed) ? "pass" : "fail";
+  const char* status = !tests.empty() && std::ranges::all_of(tests, passed) ? "pass" : "fail";
   return {{"version", 1},
           {"status", grade.build.ok && stage.possible > 0 ? status : "error"},
           {"max_score", stage.possible > 0 ? 100 : 0},

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
-#include <system_error>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "grading/reports/csv_row.h"
 #include "grading/reports/export.h"
+#include "grading/tables/folders.h"
 #include "runner/sdk.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -22,16 +22,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kSkeletonFolder[] = "skeleton";
-
-// The files below the folder, as paths in it.
-std::vector<std::string> FilesBelow(const fs::path& folder) {
-  std::vector<std::string> files;
-  for (const auto& entry : fs::recursive_directory_iterator(folder)) {
-    if (entry.is_regular_file()) files.push_back(fs::relative(entry.path(), folder));
-  }
-  std::ranges::sort(files);
-  return files;
-}
 
 // Writes the whole skeleton of each lab in `folders`, because students may move its code to any file.
 absl::Status WriteSkeletons(const std::set<std::string>& folders, const std::string& tree,
@@ -55,7 +45,9 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
   const fs::path to = request.to;
   absl::Status status = MakeFolder("--out", to);
   if (!status.ok()) return status;
-  if (!fs::is_empty(to)) {
+  const auto present = ListNames(to);
+  if (!present.ok()) return present.status();
+  if (!present->empty()) {
     return absl::InvalidArgumentError(
         absl::StrCat("--out ", request.to, ": the folder has files; name a new one."));
   }
@@ -65,20 +57,18 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
     const auto origin = std::ranges::find(grade.origins, request.stage, &Origin::stage);
     if (origin == grade.origins.end() || !written.insert(origin->submission).second) continue;
     fs::path files = FolderOf(request.out_dir, *origin) + "/files";
+    auto paths = ListFilesBelow(files);
     // A folder of format 3 has them only in the student's folder.
-    if (!fs::exists(files)) {
+    if (paths.ok() && paths->empty()) {
       files = fs::path(FolderOf(request.out_dir, origin->submission)) / "files" / request.stage;
+      paths = ListFilesBelow(files);
     }
-    if (!fs::exists(files)) continue;
-    std::error_code error;
-    const fs::path copy = to / "submissions" / grade.submission;
-    fs::create_directories(copy, error);
-    if (!error) fs::copy(files, copy, fs::copy_options::recursive, error);
-    if (error) {
-      return absl::UnavailableError(
-          absl::StrCat("cannot write ", copy.string(), ": ", error.message(), "."));
+    if (!paths.ok()) return paths.status();
+    for (const std::string& path : *paths) {
+      status = CopyWholeFile(files / path, to / "submissions" / grade.submission / path);
+      if (!status.ok()) return status;
+      folders.insert(fs::path(path).parent_path());
     }
-    for (const std::string& path : FilesBelow(files)) folders.insert(fs::path(path).parent_path());
   }
   if (folders.empty()) {
     return absl::InvalidArgumentError(
@@ -90,14 +80,15 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
 // Joins the files below the folder, and removes it.
 absl::Status Join(const fs::path& folder, const fs::path& file) {
   std::string joined;
-  for (const std::string& path : FilesBelow(folder)) {
+  const auto paths = ListFilesBelow(folder);
+  if (!paths.ok()) return paths.status();
+  for (const std::string& path : *paths) {
     const auto text = ReadTextFile(folder / path);
     if (!text.ok()) return text.status();
     absl::StrAppend(&joined, "// ", path, "\n", *text, "\n");
   }
-  std::error_code error;
-  fs::remove_all(folder, error);
-  return WriteReport(file, joined);
+  const absl::Status status = RemoveTree(folder);
+  return status.ok() ? WriteReport(file, joined) : status;
 }
 
 }  // namespace
@@ -118,12 +109,12 @@ absl::StatusOr<std::string> WriteForDolos(const ClassGrades& grades,
   status = Join(to / kSkeletonFolder, to / "skeleton.cc");
   std::string info = CsvHeader({"filename", "full_name", "ignored"}) +
                      CsvRow().Text("skeleton.cc").Text(kSkeletonFolder).Text("true").str();
-  for (const Grade& grade : grades.grades) {
-    const fs::path folder = to / "submissions" / grade.submission;
-    if (!status.ok() || !fs::exists(folder)) continue;
-    const std::string file = absl::StrCat("submissions/", grade.submission, ".cc");
-    status = Join(folder, to / file);
-    info += CsvRow().Text(file).Text(grade.submission).Text("").str();
+  const auto names = ListFolders(to / "submissions");
+  if (!names.ok()) return names.status();
+  for (const std::string& name : *names) {
+    const std::string file = absl::StrCat("submissions/", name, ".cc");
+    if (status.ok()) status = Join(to / "submissions" / name, to / file);
+    info += CsvRow().Text(file).Text(name).Text("").str();
   }
   status.Update(WriteReport(to / "info.csv", info));
   if (!status.ok()) return status;

@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/student.js.h"
@@ -27,6 +28,26 @@ namespace {
 constexpr size_t kMostOfAReport = 60'000;
 constexpr size_t kMostOfTheBuild = 100'000;
 
+std::string StandingText(Standing standing, double points) {
+  return standing == Standing::kPoints ? Number(points) + " of 100" : StandingName(standing);
+}
+
+// A card for each assignment that the student has reached, and for each of its stages.
+std::string CardsOfCells(const Grade& grade) {
+  std::string text;
+  for (const AssignmentCell& cell : grade.cells) {
+    const auto is_ahead = [](const CellPart& it) { return it.standing == Standing::kNotDue; };
+    if (std::ranges::all_of(cell.parts, is_ahead)) continue;
+    if (cell.assignment != cell.parts.front().stage) {
+      text += Card(cell.assignment, StandingText(cell.standing, cell.points));
+    }
+    for (const CellPart& part : cell.parts) {
+      text += Card(part.stage, StandingText(part.standing, part.points));
+    }
+  }
+  return text;
+}
+
 std::string Head(const Grade& grade) {
   std::string text = absl::StrCat("<header>\n", Element("h1", "dir=\"auto\"", NameOf(grade)),
                                   "\n<p>", Badge(StatusOf(grade)), "</p>\n");
@@ -40,23 +61,14 @@ std::string Head(const Grade& grade) {
   }
   text += "<div class=\"cards\">\n";
   for (const LabScore& lab : grade.sheet.labs) {
-    if (lab.lab == kWholeCourse) {
-      text += Card("Course so far", PercentText(TotalPercent(grade)));
-      continue;
-    }
-    bool graded = false;
-    for (const StageScore& stage : grade.sheet.stages) {
-      graded |= stage.stage.lab == lab.lab && stage.possible > 0;
-    }
-    text += Card("Lab " + lab.lab, graded ? Number(lab.percent) + "%" : "not graded");
+    text += lab.lab == kWholeCourse ? Card("Course so far", Number(lab.percent))
+                                    : Card("Lab " + lab.lab, Number(lab.percent) + "%");
   }
-  for (const StageScore& stage : grade.sheet.stages) {
-    text += Card(stage.stage.name, stage.possible > 0 ? absl::StrCat(Number(stage.points), " of ",
-                                                                     Number(stage.possible))
-                                                      : "not graded");
+  absl::StrAppend(&text, CardsOfCells(grade), "</div>\n");
+  if (const auto ahead = StagesThatAre(Standing::kNotDue, grade); !ahead.empty()) {
+    text += Element("p", "class=\"soft\"", "Not yet due: " + absl::StrJoin(ahead, ", ")) + "\n";
   }
-  for (const std::string& stage : ExcusedStages(grade)) text += Card(stage, "excused");
-  return text + "</div>\n</header>\n";
+  return text + "</header>\n";
 }
 
 std::string TestRow(const TestView& test) {
@@ -204,8 +216,9 @@ const TestScore* ScoreOf(const Grade& grade, const std::string& test) {
 
 Countings CountingsOf(const Grade& grade) {
   Countings countings;
-  for (const StageScore& score : grade.sheet.stages)
-    countings.push_back({score.stage.name, score.way});
+  for (const StageScore& score : grade.sheet.stages) {
+    if (!score.tests.empty()) countings.push_back({score.stage.name, score.way});
+  }
   return countings;
 }
 

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "grading/reports/csv_row.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_cells.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/students/titles.h"
@@ -16,7 +17,7 @@
 namespace grading {
 
 absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
-                                            const std::string& stage, Remarks* remarks) {
+                                            const Assignment& subject, Remarks* remarks) {
   const PlatformTitles& known = KnownTitles();
   absl::StatusOr<Table> table = ReadWorksheet(path, known.grade);
   if (!table.ok()) return table.status();
@@ -27,12 +28,14 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
   for (const Grade& grade : grades.grades) {
     if (grade.in_roster && !grade.student.id.empty()) by_id[grade.student.id] = &grade;
   }
+  RemarkOnIncompleteCells(grades, subject, remarks);
   std::string text = CsvHeader(table->titles);
   for (const TableRow& row : table->rows) {
     const auto found = by_id.find(row[ids]);
-    const StageScore* score = found == by_id.end() ? nullptr : StageOf(*found->second, stage);
-    const bool is_graded = score != nullptr && score->possible > 0;
-    const bool is_excused = found != by_id.end() && IsExcused(*found->second, stage);
+    const AssignmentCell cell =
+        found == by_id.end() ? AssignmentCell() : CellFor(*found->second, subject);
+    const bool is_graded = cell.standing == Standing::kPoints;
+    const bool is_excused = cell.standing == Standing::kExcused;
     const double maximum = ParseNumber(row[maxima]).value_or(0);
     if (is_graded && maximum <= 0) {
       return absl::InvalidArgumentError(
@@ -47,13 +50,13 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
         continue;
       }
       const Grade& grade = *found->second;
-      const GradebookCell cell = {absl::StrCat(NameOf(grade), " in ", stage), row.saved[i]};
+      const GradebookCell old = {absl::StrCat(NameOf(grade), " in ", subject.name), row.saved[i]};
       if (i == feedback) {
-        AddComment(cell, Feedback(grade, stage), &filled, remarks);
+        AddComment(old, Feedback(grade, cell), &filled, remarks);
       } else if (is_excused) {
-        AddExcuseForMoodle(cell, &filled, remarks);
+        AddExcuseForMoodle(old, &filled, remarks);
       } else {
-        AddPoints(cell, score->points * maximum / 100, maximum, &filled, remarks);
+        AddPoints(old, cell.points * maximum / 100, maximum, &filled, remarks);
       }
     }
     text += filled.str();

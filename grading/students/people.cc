@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "grading/students/accounts.h"
 #include "grading/students/owners.h"
@@ -94,6 +95,37 @@ std::vector<size_t> People::SendersOf(const std::string& submission,
 
 std::vector<size_t> People::FindWord(const std::string& word) const {
   return directory_.FindWord(word).persons;
+}
+
+std::set<size_t> People::TeamOf(const std::string& submission) const {
+  const std::string key = SubmissionKey(submission), of_stage = key + ":";
+  std::set<size_t> team;
+  if (const auto found = senders_.find(key); found != senders_.end()) {
+    team.insert(found->second.begin(), found->second.end());
+  }
+  if (const auto found = listed_.find(key); found != listed_.end()) {
+    team.insert(found->second.begin(), found->second.end());
+  }
+  for (auto it = listed_.lower_bound(of_stage);
+       it != listed_.end() && it->first.starts_with(of_stage); ++it) {
+    team.insert(it->second.begin(), it->second.end());
+  }
+  return team;
+}
+
+std::vector<size_t> People::InSection(const std::string& section) const {
+  const std::set<std::string> keys = {KeyOf(section), KeyOf("section " + section)};
+  std::vector<size_t> members;
+  for (size_t i = 0; i < persons_.size(); ++i) {
+    const std::string& cell = persons_[i].student.section;
+    // Canvas writes several sections as "A and B", or as "A, B, and C".
+    std::vector<std::string> names =
+        absl::StrSplit(absl::StrReplaceAll(cell, {{" and ", ","}}), ',', absl::SkipWhitespace());
+    if (!cell.empty()) names.push_back(cell);
+    const auto is_it = [&](const std::string& name) { return keys.contains(KeyOf(name)); };
+    if (std::ranges::any_of(names, is_it)) members.push_back(i);
+  }
+  return members;
 }
 
 size_t People::AddPerson(const Student& student) {

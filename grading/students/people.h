@@ -55,6 +55,12 @@ class People {
   // The persons that an id, a login, an address or a full name can mean.
   std::vector<size_t> FindWord(const std::string& word) const;
 
+  // Everybody who is a sender of the submission in some stage, or whom the roster makes one.
+  std::set<size_t> TeamOf(const std::string& submission) const;
+
+  // The persons in the section with this name. A student of Canvas may be in several sections.
+  std::vector<size_t> InSection(const std::string& section) const;
+
  private:
   size_t AddPerson(const Student& student);
   void AddFacts(size_t person, const Student& facts);

@@ -3,19 +3,23 @@
 #include "grading/submissions/crypto.h"
 
 #include <cerrno>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <filesystem>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
 #include <set>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "runner/seeds.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {
@@ -28,6 +32,29 @@ uint64_t SeedOf(std::string_view digest) {
     number = (number << 8) | static_cast<unsigned char>(byte);
   }
   return number & kLargestSeed;
+}
+
+// A group that may write into the key's folder is that of the graders, who all need the key.
+absl::StatusOr<mode_t> ModeOfKey(const std::string& path) {
+  const std::string folder = std::filesystem::path(path).parent_path() / ".";
+  struct stat found = {};
+  if (stat(folder.c_str(), &found) != 0) return FileError("write", path, errno);
+  const bool is_of_group = (found.st_mode & (S_IWGRP | S_IWOTH)) == S_IWGRP;
+  const bool key_gets_group = (found.st_mode & S_ISGID) != 0 || found.st_gid == getegid();
+  return is_of_group && key_gets_group ? 0640 : 0600;
+}
+
+absl::Status KeyNotOpened(const std::string& path, int error) {
+  const absl::Status failure = FileError("read the course key", path, error);
+  if (error == EACCES) {
+    return absl::UnavailableError(absl::StrCat(
+        failure.message(), " Ask its owner to share it with your group: chmod g+r ", path));
+  }
+  if (error != ENOENT) return failure;
+  if (absl::Status dangling = PathExists(path).status(); !dangling.ok()) return dangling;
+  return absl::InvalidArgumentError(absl::StrCat(
+      "there is no course key ", path, ". If your course has a key already, copy it there. ",
+      "Otherwise make one with: openssl rand -hex 32 > ", path.empty() ? "course.key" : path));
 }
 
 }  // namespace
@@ -73,39 +100,48 @@ std::vector<uint64_t> DeriveSeeds(std::string_view key, int count) {
 std::string KeyCommitment(std::string_view key) { return Sha256Hex(key); }
 
 absl::Status MakeKeyFile(const std::string& path) {
-  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (file < 0 && errno == EEXIST) return absl::OkStatus();
+  const absl::StatusOr<bool> exists = PathExists(path);
+  if (!exists.ok() || *exists) return exists.status();
   unsigned char bytes[kDigestBytes];
-  const bool drawn = RAND_bytes(bytes, sizeof(bytes)) == 1;
+  if (RAND_bytes(bytes, sizeof(bytes)) != 1) std::abort();  // a key that can be guessed is none
   const std::string key = absl::BytesToHexString(absl::string_view(
                               reinterpret_cast<const char*>(bytes), sizeof(bytes))) +
                           "\n";
-  const bool written =
-      file >= 0 && drawn && write(file, key.data(), key.size()) == static_cast<ssize_t>(key.size());
-  const std::string why = std::strerror(errno);
-  if (file >= 0) close(file);
-  if (written) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      absl::StrCat("cannot write a new course key to ", path, ": ", why, "."));
+  const absl::StatusOr<mode_t> mode = ModeOfKey(path);
+  if (!mode.ok()) return mode.status();
+  // The key gets its name only when it is complete, because no command ever replaces a key.
+  const std::string unfinished = absl::StrCat(path, ".", getpid(), ".tmp");
+  const int file = open(unfinished.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, *mode);
+  if (file < 0) return FileError("write", path, errno);
+  errno = ENOSPC;  // the cause of a short write
+  bool is_done = write(file, key.data(), key.size()) == static_cast<ssize_t>(key.size());
+  is_done &= close(file) == 0;
+  // Unlike rename(), link() keeps a key that has come meanwhile. Some disks have no hard links.
+  if (is_done && link(unfinished.c_str(), path.c_str()) != 0 && errno != EEXIST) {
+    is_done = std::rename(unfinished.c_str(), path.c_str()) == 0;
+  }
+  const absl::Status status = is_done ? absl::OkStatus() : FileError("write", path, errno);
+  unlink(unfinished.c_str());
+  return status;
 }
 
 absl::StatusOr<std::string> ReadKeyFile(const std::string& path) {
   const auto error = [&](const std::string& why) {
     return absl::InvalidArgumentError(absl::StrCat("the course key ", path, " ", why));
   };
-  const std::string advice =
-      absl::StrCat("; make one with: openssl rand -hex 32 > ", path.empty() ? "course.key" : path);
+  // Another key gives other seeds, so a key that is there must never be replaced.
+  const char* const advice = "; name the right file, or restore it from your backup.";
   const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return error(absl::StrCat("cannot be read: ", std::strerror(errno), advice));
+  if (file < 0) return KeyNotOpened(path, errno);
   std::string key(kLongestKey + 1, '\0');
   size_t length = 0;
   ssize_t got = 0;
   while (length < key.size() && (got = read(file, key.data() + length, key.size() - length)) > 0) {
     length += static_cast<size_t>(got);
   }
-  const std::string why = std::strerror(errno);
+  const int why = errno;
   close(file);
-  if (got < 0) return error(absl::StrCat("cannot be read: ", why, advice));
+  if (got < 0) return FileError("read the course key", path, why);
   if (length > kLongestKey) {
     return error(absl::StrCat("is longer than ", kLongestKey, " bytes", advice));
   }

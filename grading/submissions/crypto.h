@@ -38,7 +38,8 @@ std::vector<uint64_t> DeriveSeeds(std::string_view key, int count);
 // was already fixed.
 std::string KeyCommitment(std::string_view key);
 
-// Writes a new key that only the owner of the file can read. An existing file is kept.
+// Writes a new key that only its owner can read, and the group that may write into its folder. An
+// existing file is kept.
 absl::Status MakeKeyFile(const std::string& path);
 
 // The bytes of the file without white space at the end. An error is a sentence with advice for the

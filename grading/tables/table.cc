@@ -5,15 +5,17 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
-#include <fstream>
+#include <fcntl.h>
 #include <set>
+#include <unistd.h>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "runner/system/csv.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {
@@ -159,19 +161,24 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
 }
 
 absl::StatusOr<Table> ReadTable(const std::string& path, const TableForm& form) {
-  std::ifstream file(path, std::ios::binary);
-  std::string why = file ? "" : std::strerror(errno);
-  std::error_code ignored;
-  if (std::filesystem::is_directory(path, ignored)) why = "it is a folder";
+  const auto wrong = [&](const std::string& why) {
+    return absl::InvalidArgumentError(absl::StrCat("cannot read ", path, ": ", why, "."));
+  };
+  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) {
+    return errno == ENOENT ? wrong(std::strerror(errno)) : FileError("read", path, errno);
+  }
+  const absl::Cleanup close_it = [file] { close(file); };
   std::string bytes;
-  for (char block[1 << 16]; why.empty() && file.read(block, sizeof block).gcount() > 0;) {
-    bytes.append(block, static_cast<size_t>(file.gcount()));
+  char block[1 << 16];
+  while (const ssize_t got = read(file, block, sizeof block)) {
+    if (got < 0 && errno != EINTR) return FileError("read", path, errno);
+    if (got > 0) bytes.append(block, static_cast<size_t>(got));
     if (bytes.size() > kLargestTable) {
-      why = absl::StrCat("it has more than ", kLargestTable >> 20, " MiB");
+      return wrong(absl::StrCat("it has more than ", kLargestTable >> 20, " MiB"));
     }
   }
-  if (why.empty()) return ParseTable(bytes, path, form);
-  return absl::InvalidArgumentError(absl::StrCat("cannot read ", path, ": ", why, "."));
+  return ParseTable(bytes, path, form);
 }
 
 absl::Status LacksColumn(const Table& table, const std::string& title, const TableForm& form) {

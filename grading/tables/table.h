@@ -56,7 +56,8 @@ struct TableForm {
   Titles free_text = {};        // as the last column, it may have separators without quotes
 };
 
-// An error is InvalidArgument, with a sentence that names the file and the way out.
+// An error is InvalidArgument, with a sentence that names the file and the way out. A file that is
+// there, but cannot be read, gives Unavailable.
 absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name,
                                  const TableForm& form);
 absl::StatusOr<Table> ReadTable(const std::string& path, const TableForm& form);

@@ -196,8 +196,11 @@ void Settle(StudentGrade* grade, Ledger* ledger) {
     for (const Notice& it : stage.notices) {
       if (AsksForALook({it.severity, it.kind})) doubts.push_back({it.kind, it.facts});
     }
+    const bool has_unclear_row = std::ranges::count(doubts, kUnclearRow, &Doubt::kind) > 0;
     for (const Rule* review : stage.reviews) {
-      stage.is_settled |= !stage.version || ledger->Covers(*review, stage.result()->digest, doubts);
+      const bool covers = !stage.version || ledger->Covers(*review, stage.result()->digest, doubts);
+      // A "set" may itself be the unclear row, so only an "ok" can accept such a row.
+      stage.is_settled |= covers && (!has_unclear_row || review->kind == Kind::kAccept);
     }
   }
 }

@@ -33,9 +33,7 @@ std::weak_ordering ByRankOrNumber(const Attempt& a, const Attempt& b) {
   return x.number <=> y.number;
 }
 
-std::weak_ordering ByAssignment(const Attempt& a, const Attempt& b) {
-  return a.receipt.assignment <=> b.receipt.assignment;
-}
+std::weak_ordering ByAssignment(const Attempt& a, const Attempt& b) { return a.place <=> b.place; }
 
 // A row "handed in" may have given some attempts a time. Those that still have none come last.
 std::weak_ordering ByKnownTime(const Attempt& a, const Attempt& b) {
@@ -76,7 +74,7 @@ Attempt TipOf(const std::vector<Attempt>& commits) {
   return *std::ranges::max_element(commits, {}, [](const Attempt& it) {
     const Receipt& receipt = it.receipt;
     return std::tuple(!receipt.history.empty(), receipt.time, receipt.number,
-                      receipt.policy == LatePolicy(), receipt.assignment);
+                      receipt.policy == LatePolicy(), it.place);
   });
 }
 
@@ -85,8 +83,7 @@ Attempt TipOf(const std::vector<Attempt>& commits) {
 std::vector<Attempt> WholeHistory(std::vector<Attempt> commits) {
   const Attempt tip = TipOf(commits);
   const std::vector<Commit>& history = tip.receipt.history;
-  std::string assignment = tip.receipt.assignment;
-  for (const Attempt& it : commits) assignment = std::min(assignment, it.receipt.assignment);
+  const Attempt first = std::ranges::min(commits, {}, &Attempt::place);
   for (const Commit& commit : history) {
     const auto is_it = [&](const Attempt& it) { return it.receipt.commit == commit.id; };
     if (std::ranges::any_of(commits, is_it)) continue;
@@ -101,7 +98,8 @@ std::vector<Attempt> WholeHistory(std::vector<Attempt> commits) {
     const auto known = std::ranges::find(history, it.receipt.commit, &Commit::id);
     // Nothing follows a graded commit that a rebase has removed.
     it.dates = known != history.end() ? *known : Commit{.followed = INT32_MAX};
-    it.receipt.assignment = assignment;
+    it.receipt.assignment = first.receipt.assignment;
+    it.place = first.place;
     it.receipt.doubts = tip.receipt.doubts;
     it.receipt.history.clear();
   }
@@ -148,16 +146,17 @@ void MarkChoices(std::vector<Attempt>* attempts) {
 }
 
 void MarkLaterAssignments(const LateTerms& terms, std::vector<Attempt>* attempts) {
-  std::string first = attempts->front().receipt.assignment;
+  const Attempt* first = &attempts->front();
   for (const Attempt& it : *attempts) {
     // The repository of a later assignment may begin with an old commit of its template.
-    if (it.is_commit()) first = std::min(first, it.receipt.assignment);
+    if (it.is_commit() && it.place < first->place) first = &it;
   }
-  const std::optional<UnixTime> deadline = terms.DeadlineOf(first);
+  const std::string& own = first->receipt.assignment;
+  const std::optional<UnixTime> deadline = terms.DeadlineOf(own);
   for (Attempt& attempt : *attempts) {
-    const std::string& assignment = attempt.receipt.assignment;
-    const bool is_due_with_first = deadline && deadline == terms.DeadlineOf(assignment);
-    attempt.is_for_later = assignment > first && !is_due_with_first;
+    const bool is_due_with_first =
+        deadline && deadline == terms.DeadlineOf(attempt.receipt.assignment);
+    attempt.is_for_later = attempt.place > first->place && !is_due_with_first;
   }
 }
 
@@ -178,7 +177,9 @@ void UseWrittenTimes(const LateTerms& terms, std::vector<Attempt>* attempts) {
       for (Attempt& it : *attempts) {
         const bool is_meant =
             is_new ? it.result->digest == meant->digest : rule->IsAbout(it.result);
-        if (!it.is_graded || !is_meant) continue;
+        // Of two rows about the same files, the lower one holds. All rules are in one list.
+        const bool has_lower_row = it.written != nullptr && it.written > rule;
+        if (!it.is_graded || !is_meant || has_lower_row) continue;
         it.time = rule->time;
         it.written = rule;
       }
@@ -192,7 +193,10 @@ std::vector<Attempt> AttemptsOf(const std::vector<StoredResult>& results, const 
   std::vector<Attempt> attempts;
   for (const StoredResult& result : results) {
     for (const Receipt& receipt : result.receipts) {
-      attempts.push_back({.result = &result, .receipt = receipt, .time = receipt.time});
+      Attempt attempt = {.result = &result, .receipt = receipt, .time = receipt.time};
+      terms.assignments->Label(&attempt.receipt);
+      attempt.place = terms.assignments->PlaceOf(attempt.receipt.assignment);
+      attempts.push_back(std::move(attempt));
     }
   }
   AddHistories(&attempts);

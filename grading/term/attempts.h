@@ -21,6 +21,7 @@ struct Attempt {
   bool is_graded = true;
   std::optional<UnixTime> time;   // of the receipt, or as written
   const Rule* written = nullptr;  // the row that has `time`
+  size_t place = 0;               // of the receipt's assignment, in the order of the semester
   bool is_for_later = false;      // it was made for a later assignment than the first attempt
   Commit dates = {};              // from the newest history, if this is a commit
 

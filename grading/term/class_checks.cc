@@ -100,11 +100,14 @@ void CompareConditions(Entrants entrants) {
 
 // Canvas's mark for lateness is about the later assignment, so it says nothing about this stage.
 void MarkLaterArrivals(const Entrants& entrants, const Assignments& assignments) {
-  std::set<std::string> all;
-  for (const Entrant& it : entrants) all.insert(it.grade->version->receipt.assignment);
+  if (entrants.empty()) return;
+  std::string first = entrants.front().grade->version->receipt.assignment;
+  for (const Entrant& it : entrants) {
+    first = assignments.Earlier(first, it.grade->version->receipt.assignment);
+  }
   for (const Entrant& it : entrants) {
     const std::string& assignment = it.grade->version->receipt.assignment;
-    if (assignments.AreJoined(assignment, *all.begin())) continue;
+    if (assignments.AreJoined(assignment, first)) continue;
     if (!IsFromCanvas(it.result().owners)) continue;
     for (Notice& notice : it.grade->notices) {
       if (notice.kind != kNoTime) continue;
@@ -182,7 +185,7 @@ void RemarkOnTeams(const std::string& stage, const Entrants& entrants, Remarks* 
     if (deadlines.size() == 1) continue;
     remarks->push_back(absl::StrCat(
         "The members of ", team, " have different deadlines for ", stage, ": ", SomeOf(names, 5),
-        ". A row of deadlines.csv that names ", team, " holds for all of them."));
+        ". A row of deadlines.csv that names \"all of ", team, "\" holds for all of them."));
   }
 }
 

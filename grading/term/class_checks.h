@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "grading/tables/text.h"
-#include "grading/term/rules.h"
+#include "grading/term/assignments.h"
 #include "grading/term/student_grade.h"
 
 namespace grading {

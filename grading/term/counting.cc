@@ -12,6 +12,7 @@
 #include "grading/term/adjustments.h"
 #include "grading/term/free_days.h"
 #include "grading/term/late_terms.h"
+#include "grading/term/unclear_rows.h"
 
 namespace grading {
 namespace {
@@ -57,8 +58,8 @@ void CountTests(StoredResult* result, ClassCount* count) {
 
 // The stage's weight in TotalPercent(), up to a common factor.
 double WeightOf(const Stage& stage, const Course& course, double percent_of_lab) {
-  if (const CourseStage* in_course = course.FindStage(stage.name)) return in_course->share;
-  return course.exists() || stage.percent == 0 ? 0 : stage.percent / percent_of_lab;
+  const double weight = course.WeightOf(stage);
+  return course.exists() || weight == 0 ? weight : weight / percent_of_lab;
 }
 
 // Groups the results by assignment and stage. The assignments are in the order of their deadlines.
@@ -71,12 +72,12 @@ std::vector<AssignmentResults> ByAssignment(const std::vector<StoredResult>& res
     const Stage& stage = of_stage.front().score.stage;
     percents[stage.lab] += stage.percent;
   }
-  std::map<std::pair<std::optional<UnixTime>, std::string>, AssignmentResults> by_deadline;
+  std::map<std::pair<std::optional<UnixTime>, size_t>, AssignmentResults> by_deadline;
   for (auto& [name, of_stage] : by_stage) {
     const Stage& stage = of_stage.front().score.stage;
     const double weight = WeightOf(stage, course, percents[stage.lab]);
-    const std::string first = terms.assignments.StagesWith(name).front();
-    by_deadline[{terms.DeadlineOf(name), first}].push_back({std::move(of_stage), weight});
+    const size_t place = terms.assignments->PlaceOf(terms.assignments->StagesWith(name).front());
+    by_deadline[{terms.DeadlineOf(name), place}].push_back({std::move(of_stage), weight});
   }
   std::vector<AssignmentResults> assignments;
   for (auto& [key, stages] : by_deadline) assignments.push_back(std::move(stages));
@@ -115,13 +116,58 @@ std::vector<Excuse> TakeExcuses(StudentFacts* facts, ClassCount* count) {
     return true;
   });
   std::vector<Excuse> excuses;
-  for (const auto& [stage, rule] : rows) excuses.push_back({stage, rule->comment});
+  excuses.reserve(rows.size());
+  for (const auto& [stage, rule] : rows) {
+    // A reason is private, and a row for several students may have been written about one of them.
+    excuses.push_back({stage, rule->names_one_alone ? rule->comment : ""});
+  }
   return excuses;
+}
+
+// A row "handed in" that has found no files may have lost them to another row of its stage.
+std::vector<RivalRows> RivalTimes(const LateTerms& terms, const std::vector<Choice>& choices) {
+  std::vector<RivalRows> rivals;
+  for (const Choice& choice : choices) {
+    for (const Rule* lost : terms.handed_in) {
+      if (lost->stage != choice.result->stage() || choice.written.contains(lost)) continue;
+      for (const auto& [used, files] : choice.written) {
+        const bool has_same_files = lost->files.empty() || files.starts_with(lost->files.front());
+        if (has_same_files) rivals.push_back({lost, used});
+      }
+    }
+  }
+  return rivals;
+}
+
+// A second extension often stands below the first. So two dates need a look only in the stages whose
+// points would differ without the row that holds.
+void QuestionRivalDates(const RivalRows& rivals, const StudentFacts& facts,
+                        const std::vector<Choice>& choices, StudentGrade* grade,
+                        ClassCount* count) {
+  std::vector<const Rule*> rules = facts.rules;
+  std::erase_if(rules, [&](const Rule* it) { return it->place == rivals.later->place; });
+  std::set<std::string> made_already;
+  const LateTerms terms = TermsOf(rules, count->assignments, &made_already);
+  const auto assignments = ByAssignment(facts.results, count->catalog.course, terms);
+  for (const Choice& other : ChooseVersions(assignments, terms)) {
+    const std::string& stage = other.result->stage();
+    const auto chosen =
+        std::ranges::find(choices, stage, [](const Choice& it) { return it.result->stage(); });
+    if (chosen->points != other.points) QuestionRivals(rivals, stage, grade, &count->remarks);
+  }
+}
+
+std::map<std::string, UnixTime> EndsOf(const LateTerms& terms) {
+  std::map<std::string, UnixTime> ends = terms.deadlines;
+  ends.insert(terms.last_days.begin(), terms.last_days.end());  // only where there is no deadline
+  for (auto& [stage, end] : ends) end += terms.grace_seconds;
+  return ends;
 }
 
 }  // namespace
 
 StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
+  const std::vector<const Rule*> all_rules = facts.rules;
   StudentGrade grade = {.excuses = TakeExcuses(&facts, count)};
   for (StoredResult& result : facts.results) CountTests(&result, count);
 
@@ -136,6 +182,12 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
 
   CheckWrittenTimes(choices, terms, &grade, count);
   Adjust(facts, &grade, count);
+  QuestionRows(all_rules, &grade, &count->remarks);
+  for (const std::vector<RivalRows>& all : {terms.rivals, RivalTimes(terms, choices)}) {
+    for (const RivalRows& it : all) QuestionRivalDates(it, facts, choices, &grade, count);
+  }
+  grade.ends = EndsOf(terms);
+  // Reports list the stages as the labs do. Scripts rely on that, and it says nothing about time.
   std::ranges::sort(grade.stages, {}, &StageGrade::name);
   return grade;
 }

@@ -4,7 +4,8 @@
 //
 //   1. Count the points of each result with today's weights of the tests.
 //   2. Choose the version of each stage, and subtract its late days (choice.h, free_days.h).
-//   3. Apply the rows that people have written (adjustments.h).
+//   3. Apply the rows that people have written (adjustments.h), and question those that may not
+//      mean what their authors thought (unclear_rows.h).
 
 #ifndef RAFTLAB_GRADING_TERM_COUNTING_H_
 #define RAFTLAB_GRADING_TERM_COUNTING_H_
@@ -13,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "grading/term/assignments.h"
 #include "grading/term/choice.h"
 #include "grading/term/decisions.h"
 #include "grading/term/rules.h"
@@ -27,7 +29,7 @@ namespace grading {
 struct ClassCount {
   const Catalog& catalog;
   std::set<std::string> graded;  // the stages that anybody has results for
-  Assignments assignments;
+  const Assignments& assignments;
   Ledger ledger;
   std::set<std::string> remarks;  // about rules without effect
   std::set<NeededCommit> commits;

@@ -7,6 +7,8 @@
 
 #include <string>
 
+#include "absl/status/status.h"
+
 namespace grading {
 
 // Holds the lock until it is destroyed, or the process ends. A folder that does not exist, or lies
@@ -22,7 +24,11 @@ class FolderLock {
   FolderLock& operator=(const FolderLock&) = delete;
   ~FolderLock();
 
+  // An error if the folder is there, but cannot be opened.
+  const absl::Status& status() const { return status_; }
+
  private:
+  absl::Status status_;
   int file_ = -1;
 };
 

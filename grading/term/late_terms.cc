@@ -3,6 +3,7 @@
 #include "grading/term/late_terms.h"
 
 #include <algorithm>
+#include <cmath>
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
@@ -12,26 +13,33 @@ namespace grading {
 namespace {
 
 // The class's own terms, without any extension.
-LateTerms TermsOfClass(const std::vector<Rule>& rules) {
+LateTerms TermsOfClass(const std::vector<Rule>& rules, const Assignments& assignments) {
   std::vector<const Rule*> for_everybody;
   for (const Rule& rule : rules) {
     if (rule.who.empty()) for_everybody.push_back(&rule);
   }
   std::set<std::string> ignored;  // the terms of each student make the same remarks
-  return TermsOf(for_everybody, Assignments(rules), &ignored);
+  return TermsOf(for_everybody, assignments, &ignored);
 }
 
 void QuestionEqualDeadlines(const LateTerms& terms, Remarks* remarks) {
   std::map<UnixTime, std::vector<std::string>> by_deadline;
   for (const auto& [stage, deadline] : terms.deadlines) by_deadline[deadline].push_back(stage);
   for (const auto& [deadline, stages] : by_deadline) {
-    if (terms.assignments.StagesWith(stages.front()).size() == stages.size()) continue;
+    if (terms.assignments->StagesWith(stages.front()).size() == stages.size()) continue;
     remarks->push_back(absl::StrCat(
         absl::StrJoin(stages, " and "),
         " have the same deadline, but a late submission uses free days for each of them. If they "
         "are one assignment, give them one row \"",
-        absl::StrJoin(stages, "+"), "\" in deadlines.csv."));
+        absl::StrJoin(stages, "+"), "\" in deadlines.csv, or one entry in course.toml."));
   }
+}
+
+// The table is the place for exceptions from course.toml, and a member's row is one from the team's.
+bool Contradicts(const Rule& later, const Rule& earlier) {
+  if (later.time == earlier.time && later.number == earlier.number) return false;
+  const bool is_narrower = later.scope == Rule::Scope::kStudents && later.reach < earlier.reach;
+  return !earlier.is_of_course && !is_narrower;
 }
 
 }  // namespace
@@ -44,17 +52,18 @@ std::optional<UnixTime> LateTerms::DeadlineOf(const std::string& stage) const {
 LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assignments,
                   std::set<std::string>* remarks) {
   using Kind = Rule::Kind;
-  LateTerms terms = {.assignments = assignments};
+  LateTerms terms = {.assignments = &assignments};
   // The student's own rules come last in this map.
-  std::map<std::tuple<bool, Kind, std::string>, const Rule*> last;
+  std::map<std::tuple<Rule::Scope, Kind, std::string>, const Rule*> last;
   for (const Rule* rule : rules) {
     if (rule->kind == Kind::kHandedIn) terms.handed_in.push_back(rule);
     if (!rule->is_late_term()) continue;
     // A date for one stage of an assignment holds for all its stages.
     for (const std::string& stage : assignments.StagesWith(rule->stage)) {
-      const Rule*& known = last[{!rule->who.empty(), rule->kind, stage}];
+      const Rule*& known = last[{rule->scope, rule->kind, stage}];
       if (known != nullptr && known->place != rule->place) {
         remarks->insert(known->NotUsed(absl::StrCat(rule->place, " replaces it")));
+        if (Contradicts(*rule, *known)) terms.rivals.push_back({known, rule});
       }
       known = rule;
     }
@@ -64,8 +73,12 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
     if (rule->kind == Kind::kLastDay) terms.last_days[stage] = rule->time;
     if (rule->kind == Kind::kPercentADay) terms.percent_a_day = rule->number;
     if (rule->kind == Kind::kFreeDays) terms.free_days = rule->number;
+    if (rule->kind == Kind::kGraceMinutes) {
+      constexpr double kMostMinutes = 1e9;  // keeps the sum with a deadline in range
+      terms.grace_seconds = std::llround(60 * std::min(rule->number, kMostMinutes));
+    }
     if (rule->kind != Kind::kDeadline) continue;
-    if (rule->time < terms.DeadlineOf(stage)) {
+    if (rule->scope == Rule::Scope::kStudents && rule->time < terms.DeadlineOf(stage)) {
       remarks->insert(absl::StrCat(rule->place, " gives ", rule->who, " an earlier deadline for ",
                                    stage, " than the class has. Is it an old extension?"));
     }
@@ -75,24 +88,26 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
   return terms;
 }
 
-Remarks QuestionDeadlines(const std::vector<Rule>& rules, const std::set<std::string>& graded) {
+Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& assignments,
+                          const std::set<std::string>& graded) {
   const auto has = [&](Rule::Kind kind) {
     return std::ranges::count(rules, kind, &Rule::kind) > 0;
   };
   if (!has(Rule::Kind::kDeadline)) {
     if (!has(Rule::Kind::kPercentADay) && !has(Rule::Kind::kFreeDays)) return {};
-    return {"deadlines.csv has no deadline, so its rules for late days are not used."};
+    return {"No stage has a deadline, so the rules for late days are not used."};
   }
   Remarks remarks;
   if (!has(Rule::Kind::kPercentADay)) {
-    remarks.emplace_back("deadlines.csv has no row \"percent a day\", so late days cost nothing.");
+    remarks.emplace_back(
+        "There are deadlines, but no \"percent a day\", so late days cost nothing.");
   }
-  const LateTerms terms = TermsOfClass(rules);
+  const LateTerms terms = TermsOfClass(rules, assignments);
   for (const std::string& stage : graded) {
     if (terms.deadlines.contains(stage) || terms.last_days.contains(stage)) continue;
     remarks.push_back(absl::StrCat(
-        stage, " has no deadline for the class, although deadlines.csv has other deadlines. So ",
-        stage, " is never late."));
+        stage, " has no deadline for the class, although there are other deadlines. So ", stage,
+        " is never late."));
   }
   QuestionEqualDeadlines(terms, &remarks);
   return remarks;

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The rows of deadlines.csv as they hold for one student.
+// The dates and the late policy as they hold for one student.
 //
 // Internal: this header may change in any release.
 
@@ -14,30 +14,41 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "grading/term/assignments.h"
 #include "grading/term/rules.h"
 #include "grading/term/stored_result.h"
 
 namespace grading {
 
+// Two rows about the same thing. Only the later one holds.
+struct RivalRows {
+  const Rule* earlier;
+  const Rule* later;
+};
+
 struct LateTerms {
+  const Assignments* assignments = nullptr;
   std::map<std::string, UnixTime> deadlines;    // the last second, by stage
   std::map<std::string, UnixTime> last_days;    // the same; later work earns nothing
   std::map<std::string, absl::TimeZone> zones;  // of the deadlines
-  Assignments assignments;
-  std::vector<const Rule*> handed_in;  // times that people have written
+  std::vector<const Rule*> handed_in;           // times that people have written
   double percent_a_day = 0;
-  double free_days = 0;  // that are left
+  double free_days = 0;           // that are left
+  int64_t grace_seconds = 0;      // each deadline and last day ends so much later
+  std::vector<RivalRows> rivals;  // those with different values
 
   std::optional<UnixTime> DeadlineOf(const std::string& stage) const;
 };
 
-// `rules` are those for everybody and those for the student, in the order of their rows. A student's
-// own rule replaces that for everybody, and a later row replaces an earlier one.
+// `rules` are all that apply to the student, in the order of their rows. A rule of a narrower scope
+// replaces that of a wider one, and a later row replaces an earlier one. The terms refer to the rules
+// and to `assignments`.
 LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assignments,
                   std::set<std::string>* remarks);
 
 // Remarks on rows that seem to be missing. `graded` has the stages that anybody has results for.
-Remarks QuestionDeadlines(const std::vector<Rule>& rules, const std::set<std::string>& graded);
+Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& assignments,
+                          const std::set<std::string>& graded);
 
 }  // namespace grading
 

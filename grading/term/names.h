@@ -16,12 +16,17 @@ namespace grading {
 
 struct NamedPerson {
   std::string name;  // a SafeName(); unique, even if case is ignored
+  // In a table, it means only this person. It is `name`, unless a folder has kept a name that means
+  // somebody else, too.
+  std::string identifier;
+  // Up to format 7, one member of a team had the name of its submission. Old rows may rely on that.
+  std::string former_name;
   std::vector<Past> history;
 };
 
-// A student has the name of a submission: the one that has a folder already, or else the first. In
-// a team, one member has that name, and the others add their login to it. A student without a
-// submission is named by login, address or name.
+// A student has the name of a submission: the one that has a folder already, or else the first. The
+// members of a team add their logins to it. A student without a submission is named by login, address
+// or name. A name that has a folder stays.
 //
 // `before` has the grades that were last written. The result has one element for each person.
 std::vector<NamedPerson> NamePeople(const People& people,

@@ -46,21 +46,22 @@ bool MayBeLate(const Attempt& it, const Due& due, bool follows_late) {
 }  // namespace
 
 double Due::LateDays(std::optional<UnixTime> time) const {
-  if (!deadline || time <= deadline) return 0;
+  if (!deadline || !time || *time - grace_seconds <= *deadline) return 0;
   const auto civil = [this](UnixTime unix_time) {
     return absl::ToCivilSecond(absl::FromUnixSeconds(unix_time), zone);
   };
-  const auto seconds = static_cast<double>(civil(*time) - civil(*deadline));
+  const auto seconds = static_cast<double>(civil(*time - grace_seconds) - civil(*deadline));
   return std::max(1.0, std::ceil(seconds / (24 * 60 * 60)));
 }
 
 bool Due::IsClosed(std::optional<UnixTime> time) const {
-  return last_day && time > std::max(last_day, deadline);
+  return last_day && time && *time - grace_seconds > std::max(last_day, deadline);
 }
 
 Due DueOf(const std::vector<Attempt>& attempts, const LateTerms& terms, const LatePolicy& policy) {
   const std::string& stage = attempts.front().result->stage();
-  Due due = {.deadline = ExtendedDeadline(stage, attempts, terms)};
+  Due due = {.deadline = ExtendedDeadline(stage, attempts, terms),
+             .grace_seconds = terms.grace_seconds};
   if (terms.zones.contains(stage)) due.zone = terms.zones.at(stage);
   if (!policy.uses_zone_of_deadline) due.zone = absl::LocalTimeZone();
   if (terms.last_days.contains(stage)) due.last_day = terms.last_days.at(stage);

@@ -18,6 +18,7 @@ struct Due {
   std::optional<UnixTime> deadline;
   std::optional<UnixTime> last_day;
   absl::TimeZone zone;
+  int64_t grace_seconds = 0;  // a hand-in counts as if it had come so much earlier
 
   // Begun days. They follow the clock on the wall, so the change to summer time adds none. An
   // unknown time has no late days.

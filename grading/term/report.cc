@@ -81,6 +81,7 @@ std::string Reason(const Past& before, const Past& now) {
 Grade ReportOf(const StudentGrade& grade) {
   Grade report = ReportOfLastGrading(grade);
   report.submission = grade.name;
+  report.identifier = grade.identifier;
   report.student = grade.student;
   report.in_roster = grade.roster_row.has_value();
   report.roster_row = grade.roster_row.value_or(0);
@@ -97,12 +98,12 @@ Grade ReportOf(const StudentGrade& grade) {
     if (report.results.fault.empty()) report.results.fault = runs.fault;
   }
   report.framework = JoinFrameworks(frameworks);
-  for (const auto& [stage, reason] : grade.excuses) {
+  for (const auto& [stage, reason, notices] : grade.excuses) {
     const std::string text = absl::StrCat(stage, " is excused, and counts for no total",
                                           reason.empty() ? "" : ": ", reason, ".");
     AddNotice({.kind = kExcused, .text = text}, stage, &report);
+    for (const Notice& notice : notices) AddNotice(notice, stage, &report);
   }
-  CountLabs(&report.sheet);
   return report;
 }
 

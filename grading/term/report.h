@@ -18,7 +18,7 @@
 namespace grading {
 
 // A report has some facts only once, such as the build. They come from the stage that was graded
-// last. The report has no history yet.
+// last. The report has no cells, totals or history yet.
 Grade ReportOf(const StudentGrade& grade);
 
 // Adds the stages whose points or files have changed to the report's history, with the reason.

@@ -3,7 +3,9 @@
 #include "grading/term/result_document.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "grading/reports/grade_view.h"
@@ -22,7 +24,8 @@ constexpr LatePolicy kPolicyUpToFormat6 = {.uses_zone_of_deadline = false,
                                            .spares_free_days = false};
 
 Receipt ReceiptIn(const Arrival& arrival) {
-  Receipt receipt = {.assignment = arrival.assignment,
+  Receipt receipt = {.stages = arrival.stages,
+                     .assignment = arrival.assignment,
                      .time = UnlessZero(arrival.time),
                      .late = arrival.late,
                      .draft = arrival.draft,
@@ -45,6 +48,7 @@ Receipt ReceiptIn(const Arrival& arrival) {
 
 Arrival ArrivalFor(const Receipt& receipt) {
   return {.assignment = receipt.assignment,
+          .stages = receipt.stages,
           .time = receipt.time.value_or(0),
           .number = receipt.rank.value_or(receipt.number.value_or(0)),
           .late = receipt.late,
@@ -99,6 +103,18 @@ StoredResult ResultOfStage(const Grade& document, const Origin& origin, const St
                 [&](const TestResult& it) { return it.test.stage != result.stage(); });
   if (!result.is_fault()) result.runs.fault.clear();
   return result;
+}
+
+// Has the grading that left `receipt` in `result` also made `other`?
+bool IsOfSameGrading(const StoredResult& result, const Receipt& receipt,
+                     const StoredResult& other) {
+  // A plain folder has nothing but its files that tells two hand-ins apart.
+  const bool is_plain = !receipt.time && !receipt.number && receipt.commit.empty();
+  if (is_plain && other.upload_digest != result.upload_digest) return false;
+  const auto hand_in = [](const Receipt& it) {
+    return std::tie(it.assignment, it.time, it.number, it.commit);
+  };
+  return std::ranges::count(other.receipts, hand_in(receipt), hand_in) > 0;
 }
 
 // Was `name` made from `given`, with a '_' for each byte outside of ASCII?
@@ -166,6 +182,19 @@ Grade DocumentOf(const StoredResult& result) {
 std::optional<StoredResult> ResultIn(const Grade& document) {
   if (document.origins.size() != 1 || document.sheet.stages.size() != 1) return std::nullopt;
   return ResultOfStage(document, document.origins.front(), document.sheet.stages.front());
+}
+
+void RestoreStagesOfReceipts(std::vector<StoredResult>* results) {
+  for (StoredResult& result : *results) {
+    for (Receipt& receipt : result.receipts) {
+      if (!receipt.stages.empty()) continue;
+      std::set<std::string> stages = {receipt.assignment};
+      for (const StoredResult& other : *results) {
+        if (IsOfSameGrading(result, receipt, other)) stages.insert(other.stage());
+      }
+      receipt.stages = {stages.begin(), stages.end()};
+    }
+  }
 }
 
 std::vector<StoredResult> ResultsInside(const Grade& report) {

@@ -22,6 +22,10 @@ Grade DocumentOf(const StoredResult& result);
 // Reads a document of received/. Nothing if it does not have exactly one stage.
 std::optional<StoredResult> ResultIn(const Grade& document);
 
+// Up to format 7, a receipt names only one of the stages that were graded together. The others show
+// in the results that have the same receipt. REQUIRES: all results are of one submission.
+void RestoreStagesOfReceipts(std::vector<StoredResult>* results);
+
 // Up to format 3, a student's report was the only home of the results. Returns them without late
 // days and adjustments. Empty for a later report, whose results are in received/.
 std::vector<StoredResult> ResultsInside(const Grade& report);

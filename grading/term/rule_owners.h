@@ -14,12 +14,12 @@
 namespace grading {
 
 // Returns the rules of each person, with those for everybody, in the order of their rows. The name
-// of a team's submission stands for all its members. A row that names nobody, or several different
-// students, gets a remark.
-std::vector<std::vector<const Rule*>> RulesOfPeople(const std::vector<Rule>& rules,
-                                                    const People& people,
+// of a team's submission stands for all its members, and so does "all of NAME". A row that names
+// nobody, or several different students, gets a remark. Each rule learns its scope and its reach, and
+// whether its name can be read in two ways.
+std::vector<std::vector<const Rule*>> RulesOfPeople(const People& people,
                                                     const std::vector<NamedPerson>& named,
-                                                    Remarks* remarks);
+                                                    std::vector<Rule>* rules, Remarks* remarks);
 
 }  // namespace grading
 

@@ -19,21 +19,19 @@
 #include "grading/tables/table.h"
 #include "grading/tables/times.h"
 #include "runner/names.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {
 
 Titles WhoTitles() { return {"submission", "student", "who", "login", "email", "id", "name"}; }
 
-bool JoinsStages(const Rule& rule) {
-  const bool is_deadline_of_class = rule.kind == Rule::Kind::kDeadline && rule.who.empty();
-  return is_deadline_of_class && rule.stages_of_row.size() > 1;
-}
-
 // A column that matters is never ignored because of a misspelt title.
 absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& form, size_t needed,
                                     Remarks* remarks) {
-  if (!std::filesystem::exists(path)) return Table();
+  const absl::StatusOr<bool> exists = PathExists(path);
+  if (!exists.ok()) return exists.status();
+  if (!*exists) return Table();
   absl::StatusOr<Table> table = ReadTable(path, form);
   if (!table.ok()) return table;
   table->name = std::filesystem::path(path).filename();
@@ -77,16 +75,24 @@ absl::StatusOr<std::string> ParseStage(const std::vector<Stage>& stages, const s
       absl::StrCat("no stage is called ", shown, absl::StripSuffix(NearestHint(text, names), ".")));
 }
 
-// Reads one stage, or several as in "2A+2B". The result is sorted.
-absl::StatusOr<std::vector<std::string>> ParseStages(const std::vector<Stage>& stages,
+// Reads one stage, several as in "2A+2B", or the name of an assignment. The stages get the order of
+// the catalog.
+absl::StatusOr<std::vector<std::string>> ParseStages(const Catalog& catalog,
                                                      const std::string& text) {
-  std::set<std::string> names;
-  for (const absl::string_view part : absl::StrSplit(text, '+')) {
-    const absl::StatusOr<std::string> name = ParseStage(stages, Trimmed(std::string(part)));
-    if (!name.ok()) return name.status();
-    names.insert(*name);
+  for (const Assignment& assignment : catalog.course.grading.assignments) {
+    if (KeyOf(assignment.name) == KeyOf(text)) return assignment.stages;
   }
-  return std::vector<std::string>(names.begin(), names.end());
+  std::set<std::string> named;
+  for (const absl::string_view part : absl::StrSplit(text, '+')) {
+    const auto name = ParseStage(catalog.stages, Trimmed(std::string(part)));
+    if (!name.ok()) return name.status();
+    named.insert(*name);
+  }
+  std::vector<std::string> names;
+  for (const Stage& stage : catalog.stages) {
+    if (named.contains(stage.name)) names.push_back(stage.name);
+  }
+  return names;
 }
 
 // Adds a rule for each stage that the row names, or one rule if it is about the whole term.
@@ -98,7 +104,19 @@ void AddRules(Rule rule, std::vector<Rule>* rules) {
   }
 }
 
-// Reads "+5", "-10", "20%", "set 80", "ok" or "excused".
+// A number without a sign has always added points, but its author may have meant the whole grade.
+// Spreadsheets remove a plus when they save a number, so "add" is a second clear form.
+void QuestionBareNumber(Rule* rule) {
+  const std::string number = absl::StrCat(rule->number);
+  const std::string written = number + (rule->kind == Rule::Kind::kAddPercent ? "%" : "");
+  const std::string text =
+      absl::StrCat(rule->place, " has no sign, so it adds ", written,
+                   " to the points. Write \"set ", number, "\" to replace the points, or \"+",
+                   written, "\" (in a spreadsheet \"add ", written, "\") to add to them.");
+  rule->unclear.push_back({text, text});
+}
+
+// Reads "+5", "add 5", "-10", "20%", "set 80", "ok" or "excused".
 bool ParsePoints(const std::string& cell, Rule* rule) {
   const std::string folded = Folded(cell);
   absl::string_view text = folded;
@@ -110,16 +128,20 @@ bool ParsePoints(const std::string& cell, Rule* rule) {
     rule->kind = Rule::Kind::kExcuse;
     return true;
   }
+  const bool says_add = absl::ConsumePrefix(&text, "add");
   for (const char* word : {"set to", "set", "="}) {
-    if (absl::ConsumePrefix(&text, word)) rule->kind = Rule::Kind::kSet;
+    if (!says_add && absl::ConsumePrefix(&text, word)) rule->kind = Rule::Kind::kSet;
   }
   if (absl::ConsumeSuffix(&text, "%")) {
     if (rule->kind == Rule::Kind::kSet) return false;
     rule->kind = Rule::Kind::kAddPercent;
   }
   const std::optional<double> number = ParseNumber(std::string(text));
-  rule->number = number.value_or(0);
-  return number.has_value();
+  if (!number) return false;
+  rule->number = *number;
+  const char first = folded.front();
+  if (absl::ascii_isdigit(first) || first == '.' || first == ',') QuestionBareNumber(rule);
+  return true;
 }
 
 // Reads the optional column "files".
@@ -141,7 +163,7 @@ bool IsSplitNumber(const Table& table, const std::string& comment) {
          std::ranges::all_of(digits, absl::ascii_isdigit);
 }
 
-absl::Status ReadAdjustments(const std::vector<Stage>& stages, const std::string& out_dir,
+absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
                              std::vector<Rule>* rules, Remarks* remarks) {
   const Titles comments = {"comment", "comments", "reason"};
   const TableForm form = {.columns = {WhoTitles(), {"stage"}, {"points"}, comments, {"files"}},
@@ -152,7 +174,7 @@ absl::Status ReadAdjustments(const std::vector<Stage>& stages, const std::string
   const ColumnNumber who = table->Find(form.columns[0]), stage = table->Find(form.columns[1]);
   const ColumnNumber points = table->Find(form.columns[2]), comment = table->Find(comments);
   for (const TableRow& row : table->rows) {
-    const auto names = ParseStages(stages, row[stage]);
+    const auto names = ParseStages(catalog, row[stage]);
     if (!names.ok()) return WrongRow(*table, row, std::string(names.status().message()));
     Rule rule = {.place = table->PlaceOf(row),
                  .who = row[who],
@@ -180,12 +202,20 @@ absl::Status ReadAdjustments(const std::vector<Stage>& stages, const std::string
   return absl::OkStatus();
 }
 
-// Reads the columns "what" and "value". The error continues a sentence.
-absl::Status ParseDeadline(const std::vector<Stage>& stages, const std::string& what,
-                           const std::string& value, DateOrder order, Rule* rule) {
+// The kind of a row about the late policy. Nothing for a row about a date.
+std::optional<Rule::Kind> KindOfPolicy(const std::string& what) {
   const std::string key = KeyOf(what);
-  if (key == "percentaday" || key == "percentperday" || key == "freedays") {
-    rule->kind = key == "freedays" ? Rule::Kind::kFreeDays : Rule::Kind::kPercentADay;
+  if (key == "percentaday" || key == "percentperday") return Rule::Kind::kPercentADay;
+  if (key == "freedays") return Rule::Kind::kFreeDays;
+  if (key == "graceminutes" || key == "minutesofgrace") return Rule::Kind::kGraceMinutes;
+  return std::nullopt;
+}
+
+// Reads the columns "what" and "value". The error continues a sentence.
+absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
+                           const std::string& value, DateOrder order, Rule* rule) {
+  if (const std::optional<Rule::Kind> kind = KindOfPolicy(what)) {
+    rule->kind = *kind;
     rule->number = ParseNumber(std::string(absl::StripSuffix(Folded(value), "%"))).value_or(-1);
     if (rule->number >= 0) return absl::OkStatus();
     return absl::InvalidArgumentError("the value is a number from 0 on");
@@ -198,11 +228,11 @@ absl::Status ParseDeadline(const std::vector<Stage>& stages, const std::string& 
   if (absl::ConsumePrefix(&rest, "handedin")) rule->kind = Rule::Kind::kHandedIn;
   if (absl::ConsumePrefix(&rest, "lastday")) rule->kind = Rule::Kind::kLastDay;
   const auto names =
-      ParseStages(stages, rest == first ? what : absl::AsciiStrToUpper(rest) + what.substr(plus));
+      ParseStages(catalog, rest == first ? what : absl::AsciiStrToUpper(rest) + what.substr(plus));
   if (!names.ok()) {
     return absl::InvalidArgumentError(absl::StrCat(
         names.status().message(),
-        R"(; a row is about a stage, "2A+2B", "percent a day", "free days", "last day 2A" or "handed in 2A")"));
+        R"(; a row is about a stage, "2A+2B", "percent a day", "free days", "grace minutes", "last day 2A" or "handed in 2A")"));
   }
   rule->stages_of_row = *names;
   if (rule->kind == Rule::Kind::kHandedIn && rule->who.empty()) {
@@ -218,7 +248,7 @@ absl::Status ParseDeadline(const std::vector<Stage>& stages, const std::string& 
   return absl::OkStatus();
 }
 
-absl::Status ReadDeadlines(const std::vector<Stage>& stages, const std::string& out_dir,
+absl::Status ReadDeadlines(const Catalog& catalog, const std::string& out_dir,
                            std::vector<Rule>* rules, Remarks* remarks) {
   const Titles values = {"value", "time", "date", "deadline"};
   const TableForm form = {
@@ -233,7 +263,7 @@ absl::Status ReadDeadlines(const std::vector<Stage>& stages, const std::string& 
   const DateOrder order = OrderOfDates(texts);
   for (const TableRow& row : table->rows) {
     Rule rule = {.place = table->PlaceOf(row), .who = row[who]};
-    const absl::Status status = ParseDeadline(stages, row[what], row[value], order, &rule);
+    const absl::Status status = ParseDeadline(catalog, row[what], row[value], order, &rule);
     if (!status.ok()) return WrongRow(*table, row, std::string(status.message()));
     if (rule.stages_of_row.empty() && IsSplitNumber(*table, row[table->Find(form.columns[3])])) {
       return WrongRow(*table, row, "a decimal comma has split the value; write it as in 2.5");
@@ -252,16 +282,44 @@ absl::Status ReadDeadlines(const std::vector<Stage>& stages, const std::string& 
   return absl::OkStatus();
 }
 
+absl::Status AddRulesOfCourse(const CourseGrading& course, std::vector<Rule>* rules) {
+  for (const auto& [what, value] : course.late) {
+    const std::optional<Rule::Kind> kind = KindOfPolicy(what);
+    if (!kind) return absl::InternalError(absl::StrCat("course.json has the setting ", what, "."));
+    const std::string place = absl::StrCat("The value of \"", what, "\" in course.toml");
+    rules->push_back({.kind = *kind, .place = place, .number = value, .is_of_course = true});
+  }
+  for (const Assignment& assignment : course.assignments) {
+    Rule rule = {.stages_of_row = assignment.stages, .is_of_course = true};
+    if (!assignment.time_zone.empty() && !absl::LoadTimeZone(assignment.time_zone, &rule.zone)) {
+      return absl::FailedPreconditionError(absl::StrCat("this machine does not know the time zone ",
+                                                        assignment.time_zone, "; install tzdata."));
+    }
+    const auto add = [&](Rule::Kind kind, const char* what, int64_t time) {
+      rule.kind = kind;
+      rule.place = absl::StrCat("The ", what, " of ", assignment.name, " in course.toml");
+      rule.time = time;
+      if (time != 0) AddRules(rule, rules);
+    };
+    add(Rule::Kind::kDeadline, "due date", assignment.due);
+    add(Rule::Kind::kLastDay, "last day", assignment.last_day);
+  }
+  return absl::OkStatus();
+}
+
 // A stage of two assignments would have two deadlines.
-absl::Status CheckAssignments(const std::vector<Rule>& rules) {
-  const Assignments assignments(rules);
+absl::Status CheckAssignments(const CourseGrading& course, const std::vector<Rule>& rules) {
+  std::map<std::string, std::vector<std::string>> joined;  // by each of the stages
+  for (const Assignment& assignment : course.assignments) {
+    for (const std::string& stage : assignment.stages) joined[stage] = assignment.stages;
+  }
   for (const Rule& rule : rules) {
-    if (!JoinsStages(rule)) continue;
-    const std::vector<std::string> joined = assignments.StagesWith(rule.stage);
-    if (joined == rule.stages_of_row) continue;
+    if (!rule.joins_stages()) continue;
+    const auto& first = joined.emplace(rule.stage, rule.stages_of_row).first->second;
+    if (std::ranges::is_permutation(first, rule.stages_of_row)) continue;
     return absl::InvalidArgumentError(absl::StrCat(
-        rule.place, ": ", rule.stage, " is in the assignments ", absl::StrJoin(joined, "+"),
-        " and ", absl::StrJoin(rule.stages_of_row, "+"), ", but a stage can be in only one."));
+        rule.place, ": ", rule.stage, " is in the assignments ", absl::StrJoin(first, "+"), " and ",
+        absl::StrJoin(rule.stages_of_row, "+"), ", but a stage can be in only one."));
   }
   return absl::OkStatus();
 }
@@ -287,23 +345,13 @@ std::string Rule::NotUsed(const std::string& why) const {
   return absl::StrCat(place, " is not used, because ", why, ".");
 }
 
-Assignments::Assignments(const std::vector<Rule>& rules) {
-  for (const Rule& rule : rules) {
-    if (JoinsStages(rule)) joined_.emplace(rule.stage, rule.stages_of_row);
-  }
-}
-
-std::vector<std::string> Assignments::StagesWith(const std::string& stage) const {
-  const auto found = joined_.find(stage);
-  return found == joined_.end() ? std::vector{stage} : found->second;
-}
-
-absl::StatusOr<std::vector<Rule>> ReadRules(const std::vector<Stage>& stages,
-                                            const std::string& out_dir, Remarks* remarks) {
+absl::StatusOr<std::vector<Rule>> ReadRules(const Catalog& catalog, const std::string& out_dir,
+                                            Remarks* remarks) {
   std::vector<Rule> rules;
-  absl::Status status = ReadAdjustments(stages, out_dir, &rules, remarks);
-  if (status.ok()) status = ReadDeadlines(stages, out_dir, &rules, remarks);
-  if (status.ok()) status = CheckAssignments(rules);
+  absl::Status status = AddRulesOfCourse(catalog.course.grading, &rules);
+  if (status.ok()) status = ReadAdjustments(catalog, out_dir, &rules, remarks);
+  if (status.ok()) status = ReadDeadlines(catalog, out_dir, &rules, remarks);
+  if (status.ok()) status = CheckAssignments(catalog.course.grading, rules);
   if (!status.ok()) return status;
   std::map<std::string, int> seen;
   for (Rule& rule : rules) rule.copies = seen[rule.Key()]++;

@@ -2,13 +2,12 @@
 //
 // The two tables that people write into the folder of the grades: adjustments.csv and
 // deadlines.csv. They may change during a term. Then the points are counted again, without a test.
-// docs/deadlines.md has their formats.
+// docs/deadlines.md has their formats. The dates and the late policy of course.toml become rules, too.
 
 #ifndef RAFTLAB_GRADING_TERM_RULES_H_
 #define RAFTLAB_GRADING_TERM_RULES_H_
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -16,6 +15,7 @@
 #include "absl/time/time.h"
 #include "grading/tables/text.h"
 #include "grading/term/stored_result.h"
+#include "runner/catalog.h"
 
 namespace grading {
 
@@ -34,7 +34,18 @@ struct Rule {
     // Stored decisions have the numbers of the kinds above.
     kLastDay,
     kExcuse,
+    kGraceMinutes,
   };
+  // A date for a narrower scope is an exception from that for a wider one.
+  enum class Scope { kClass, kSection, kStudents };
+
+  // Why the row may not mean what its author thought, with the clear forms. Students see `text` in
+  // their reports, so only `remark` names anybody.
+  struct Unclear {
+    std::string text;
+    std::string remark;
+  };
+
   Kind kind = Kind::kAdd;
   std::string place;  // "deadlines.csv, row 3"
   std::string who;    // as written; empty for everybody
@@ -49,12 +60,22 @@ struct Rule {
   // "files", or else from the store. Empty for a new row.
   std::vector<std::string> files;
   int copies = 0;  // of this row before it; a row that is written again is a new decision
+  bool is_of_course = false;  // it comes from course.toml
+  std::vector<Unclear> unclear;
+  // RulesOfPeople() sets these.
+  Scope scope = Scope::kClass;
+  size_t reach = 0;  // the number of students that it applies to
+  bool names_one_alone = false;
 
   bool is_adjustment() const { return kind >= Kind::kAdd && kind <= Kind::kAccept; }
   bool is_review() const { return kind == Kind::kSet || kind == Kind::kAccept; }
   // Does it say when work is late, or what that costs?
   bool is_late_term() const {
     return !is_adjustment() && kind != Kind::kHandedIn && kind != Kind::kExcuse;
+  }
+  // Is it a deadline of the class that makes several stages one assignment?
+  bool joins_stages() const {
+    return kind == Kind::kDeadline && who.empty() && stages_of_row.size() > 1;
   }
   // Is it about the files of some students? A row for everybody is not.
   bool is_decision() const { return !who.empty() && (is_adjustment() || kind == Kind::kHandedIn); }
@@ -66,29 +87,13 @@ struct Rule {
   std::string NotUsed(const std::string& why) const;
 };
 
-// The stages that are handed in together: they have one deadline, and use the same free days. A
-// deadline of the class that names several stages joins them.
-class Assignments {
- public:
-  Assignments() = default;
-  explicit Assignments(const std::vector<Rule>& rules);
-
-  // The stages of this stage's assignment, by name. A stage that no row joins is there alone.
-  std::vector<std::string> StagesWith(const std::string& stage) const;
-  bool AreJoined(const std::string& a, const std::string& b) const {
-    return StagesWith(a) == StagesWith(b);
-  }
-
- private:
-  std::map<std::string, std::vector<std::string>> joined_;  // by each of the stages
-};
-
 // The word for the files of a result in Rule::files.
 std::string FilesWord(const StoredResult* result);
 
-// Reads the tables in `out_dir` that are there. An error names the row and the way out.
-absl::StatusOr<std::vector<Rule>> ReadRules(const std::vector<Stage>& stages,
-                                            const std::string& out_dir, Remarks* remarks);
+// Returns the course's rules, and then those of the tables in `out_dir` that are there. An error
+// names the row and the way out.
+absl::StatusOr<std::vector<Rule>> ReadRules(const Catalog& catalog, const std::string& out_dir,
+                                            Remarks* remarks);
 
 }  // namespace grading
 

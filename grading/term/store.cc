@@ -3,13 +3,17 @@
 #include "grading/term/store.h"
 
 #include <algorithm>
+#include <cerrno>
+#include <cstdio>
 #include <filesystem>
 #include <set>
+#include <unistd.h>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
+#include "grading/tables/folders.h"
 #include "grading/term/decisions_document.h"
 #include "grading/term/result_document.h"
 #include "labgob/json.h"
@@ -40,7 +44,8 @@ constexpr char kDecisionsFile[] = "received/decisions.json";
 absl::Status ReadDecisions(const std::string& out_dir, Store* store) {
   const std::string path = absl::StrCat(out_dir, "/", kDecisionsFile);
   const auto text = ReadTextFile(path);
-  if (!text.ok()) return absl::OkStatus();
+  if (absl::IsNotFound(text.status())) return absl::OkStatus();
+  if (!text.ok()) return text.status();
   absl::StatusOr<Decisions> decisions = DecisionsFromJson(*text, store->students);
   if (!decisions.ok()) {
     return absl::InvalidArgumentError(
@@ -55,31 +60,20 @@ std::string RemarksPath(const std::string& out_dir) { return out_dir + "/receive
 
 absl::StatusOr<StoredRemarks> ReadRemarks(const std::string& out_dir) {
   const auto text = ReadTextFile(RemarksPath(out_dir));
-  if (!text.ok()) return StoredRemarks();
+  if (absl::IsNotFound(text.status())) return StoredRemarks();
+  if (!text.ok()) return text.status();
   auto stored = labgob::ReadDocument<StoredRemarks>(kRemarksSchema, *text);
   if (stored.ok()) return stored;
   return absl::InvalidArgumentError(absl::StrCat(
       RemarksPath(out_dir), " cannot be read: ", stored.status().message(), "; remove it."));
 }
 
-// The names of the folders in `folder`, in their order.
-std::set<std::string> FoldersIn(const std::string& folder) {
-  std::set<std::string> names;
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator(folder, error)) {
-    if (entry.is_directory(error)) names.insert(entry.path().filename());
-  }
-  return names;
-}
-
-absl::Status CannotWrite(const std::string& path, const std::error_code& error) {
-  return absl::UnavailableError(absl::StrCat("cannot write ", path, ": ", error.message(), "."));
-}
-
 absl::Status ReadStudents(const std::string& out_dir, Store* store) {
   std::set<std::string> stored;
   for (const StoredResult& result : store->results) stored.insert(FolderOf(out_dir, result));
-  for (const std::string& name : FoldersIn(out_dir + "/submissions")) {
+  const auto names = ListFolders(out_dir + "/submissions");
+  if (!names.ok()) return names.status();
+  for (const std::string& name : *names) {
     absl::StatusOr<Grade> grade = ReadGrade(out_dir, name);
     if (absl::IsNotFound(grade.status())) continue;
     if (!grade.ok()) return grade.status();
@@ -92,7 +86,8 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
                              .findings = grade->findings,
                              .sheet = grade->sheet,
                              .settled = grade->settled,
-                             .history = grade->history};
+                             .history = grade->history,
+                             .cells = grade->cells};
   }
   return absl::OkStatus();
 }
@@ -100,31 +95,39 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
 // Copies a document of an earlier format to originals/FORMAT/. An earlier copy stays.
 absl::Status KeepOriginal(const std::string& out_dir, const std::string& path) {
   const auto text = ReadTextFile(absl::StrCat(out_dir, "/", path));
-  const std::string format = text.ok() ? EarlierFormatOf(*text) : "";
+  if (absl::IsNotFound(text.status())) return absl::OkStatus();
+  if (!text.ok()) return text.status();
+  const std::string format = EarlierFormatOf(*text);
   if (format.empty() || format == kDecisionsSchema) return absl::OkStatus();
-  std::string copy = absl::StrCat(out_dir, "/originals/", format, "/", path);
-  while (fs::exists(copy) && ReadTextFile(copy) != text) copy += "+";
-  const absl::Status status = MakeFolder("--out", fs::path(copy).parent_path());
-  return status.ok() ? WriteReport(copy, *text) : status;
+  for (std::string copy = absl::StrCat(out_dir, "/originals/", format, "/", path);; copy += "+") {
+    const auto earlier = ReadTextFile(copy);
+    if (absl::IsNotFound(earlier.status())) {
+      const absl::Status status = MakeFolder("--out", fs::path(copy).parent_path());
+      return status.ok() ? WriteReport(copy, *text) : status;
+    }
+    if (!earlier.ok() || *earlier == *text) return earlier.status();
+  }
 }
 
 // The student's own document changes last. Until then, the next command finds the results in it.
 absl::Status ConvertStudent(const std::string& out_dir, const std::string& name) {
   absl::StatusOr<Grade> grade = ReadGrade(out_dir, name);
   if (!grade.ok()) return grade.status();
-  absl::Status status;
   std::vector<Origin> origins;
   for (const StoredResult& result : ResultsInside(*grade)) {
     origins.push_back(DocumentOf(result).origins.front());
     origins.back().arrivals.clear();
     const std::string home = FolderOf(out_dir, result);
-    if (!status.ok() || fs::exists(home + "/grade.json")) continue;
+    const absl::StatusOr<bool> is_stored = PathExists(home + "/grade.json");
+    if (!is_stored.ok()) return is_stored.status();
+    if (*is_stored) continue;
     const std::string files = absl::StrCat(FolderOf(out_dir, name), "/files/", result.stage());
-    if (fs::exists(files)) status = LinkFiles(files, home + "/files");
+    absl::Status status = LinkFiles(files, home + "/files");
     if (status.ok()) status = WriteResult(out_dir, result, "");
+    if (!status.ok()) return status;
   }
   grade->origins = origins;
-  return status.ok() ? WriteGrade(*grade, out_dir) : status;
+  return WriteGrade(*grade, out_dir);
 }
 
 }  // namespace
@@ -137,19 +140,23 @@ std::string FolderOf(const std::string& out_dir, const StoredResult& result) {
       Origin{.stage = result.stage(), .files = result.digest, .submission = result.submission});
 }
 
-std::set<std::string> StoredNames(const std::string& out_dir) {
-  return FoldersIn(ReceivedFolder(out_dir));
+absl::StatusOr<std::set<std::string>> StoredNames(const std::string& out_dir) {
+  return ListFolders(ReceivedFolder(out_dir));
 }
 
 absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
   Store store;
-  if (fs::exists(out_dir + "/grades.json")) {
+  const absl::StatusOr<bool> has_settings = PathExists(out_dir + "/grades.json");
+  if (!has_settings.ok()) return has_settings.status();
+  if (*has_settings) {
     absl::StatusOr<ClassGrades> settings = ReadClass(out_dir);
     if (!settings.ok()) return settings.status();
     store.settings = *std::move(settings);
     store.settings.grades.clear();
   }
-  for (const std::string& submission : StoredNames(out_dir)) {
+  const auto submissions = StoredNames(out_dir);
+  if (!submissions.ok()) return submissions.status();
+  for (const std::string& submission : *submissions) {
     absl::StatusOr<std::vector<StoredResult>> results = ReadResults(out_dir, submission);
     if (!results.ok()) return results.status();
     std::ranges::move(*results, std::back_inserter(store.results));
@@ -170,8 +177,8 @@ absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
   // The conversion of the decisions needs the reports, which the command will soon replace.
   if (status.ok()) status = WriteDecisions(out_dir, store.decisions);
   for (const auto& [name, student] : store.students) {
-    if (status.ok())
-      status = KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json"));
+    if (!status.ok() || !student.cells.empty()) continue;  // only today's format has cells
+    status = KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json"));
   }
   for (const std::string& name : store.unconverted) {
     if (status.ok()) status = ConvertStudent(out_dir, name);
@@ -183,7 +190,9 @@ absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir
                                                       const std::string& submission) {
   const std::string folder = absl::StrCat(ReceivedFolder(out_dir), "/", submission);
   std::vector<StoredResult> results;
-  for (const std::string& name : FoldersIn(folder)) {
+  const auto names = ListFolders(folder);
+  if (!names.ok()) return names.status();
+  for (const std::string& name : *names) {
     const std::string home = absl::StrCat(folder, "/", name);
     const absl::StatusOr<Grade> document =
         ReadGradeFile(home + "/grade.json", "remove its folder, and grade that submission again.");
@@ -196,6 +205,7 @@ absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir
     }
     results.push_back(*std::move(result));
   }
+  RestoreStagesOfReceipts(&results);
   return results;
 }
 
@@ -204,18 +214,17 @@ absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
   const fs::path home = FolderOf(out_dir, result);
   if (absl::Status status = MakeFolder("--out", home); !status.ok()) return status;
   for (const TakenFile& file : files.empty() ? std::vector<TakenFile>() : result.files) {
-    const fs::path to = home / "files" / file.path;
-    std::error_code error;
-    fs::create_directories(to.parent_path(), error);
-    fs::copy_file(fs::path(files) / file.path, to, fs::copy_options::overwrite_existing, error);
-    if (error) return CannotWrite(to, error);
+    absl::Status status = CopyWholeFile(fs::path(files) / file.path, home / "files" / file.path);
+    if (!status.ok()) return status;
   }
   return WriteReport(home / "grade.json", GradeJson(DocumentOf(result)));
 }
 
-void RemoveResult(const std::string& out_dir, const StoredResult& result) {
-  std::error_code ignored;
-  fs::remove_all(FolderOf(out_dir, result), ignored);
+absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result) {
+  // The document goes first, so that no result is ever left without its files.
+  const std::string home = FolderOf(out_dir, result);
+  const absl::Status status = RemoveTree(home + "/grade.json");
+  return status.ok() ? RemoveTree(home) : status;
 }
 
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,
@@ -239,15 +248,22 @@ absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisio
 }
 
 absl::Status LinkFiles(const std::string& from, const std::string& to) {
-  std::error_code error;
-  // Some disks have no hard links.
-  for (const auto how : {fs::copy_options::create_hard_links, fs::copy_options::none}) {
-    fs::remove_all(to, error);
-    if (!error) fs::create_directories(to, error);
-    if (!error) fs::copy(from, to, how | fs::copy_options::recursive, error);
-    if (!error) return absl::OkStatus();
+  const auto paths = ListFilesBelow(from);
+  if (!paths.ok()) return paths.status();
+  const fs::path unfinished = to + ".tmp";
+  absl::Status status = RemoveTree(unfinished);
+  for (const std::string& path : *paths) {
+    const fs::path original = fs::path(from) / path, copy = unfinished / path;
+    if (status.ok()) status = MakeFolder("--out", copy.parent_path());
+    // Some disks have no hard links, and Linux may refuse a link to the file of another user.
+    if (status.ok() && link(original.c_str(), copy.c_str()) != 0) {
+      status = CopyWholeFile(original, copy);
+    }
   }
-  return CannotWrite(to, error);
+  if (status.ok()) status = RemoveTree(to);
+  if (!status.ok() || paths->empty()) return status;
+  if (std::rename(unfinished.c_str(), to.c_str()) != 0) return FileError("write", to, errno);
+  return absl::OkStatus();
 }
 
 }  // namespace grading

@@ -43,7 +43,7 @@ std::string ReceivedFolder(const std::string& out_dir);
 std::string FolderOf(const std::string& out_dir, const StoredResult& result);
 
 // Reads everything and changes nothing. An empty store if the folder does not exist. A document of
-// an unknown format is an error.
+// an unknown format is an error, and so is any file or folder that cannot be read.
 absl::StatusOr<Store> ReadStore(const std::string& out_dir);
 
 // Brings a folder of an earlier format into today's, and keeps a copy of each original document.
@@ -51,7 +51,7 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir);
 absl::Status ConvertStore(const std::string& out_dir, const Store& store);
 
 // The names of the submissions that have results.
-std::set<std::string> StoredNames(const std::string& out_dir);
+absl::StatusOr<std::set<std::string>> StoredNames(const std::string& out_dir);
 
 // The results of one submission.
 absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
@@ -60,7 +60,7 @@ absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir
 // `files` is the folder that has the result's files. If it is empty, the stored files stay.
 absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
                          const std::string& files);
-void RemoveResult(const std::string& out_dir, const StoredResult& result);
+absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result);
 
 // Replaces the remarks about the download with this name.
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,
@@ -68,7 +68,8 @@ absl::Status WriteRemarks(const std::string& out_dir, const std::string& downloa
 
 absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisions);
 
-// Replaces the folder `to` by a copy of the folder `from`. On the disk they share their files.
+// Replaces the folder `to` by a copy of the folder `from`. On the disk they share their files. The
+// copy appears only when it is complete. If `from` is absent or empty, `to` is only removed.
 absl::Status LinkFiles(const std::string& from, const std::string& to);
 
 }  // namespace grading

@@ -17,7 +17,7 @@ namespace {
 // The other fields are the newest download's facts about this hand-in.
 auto IdentityOf(const Receipt& it) {
   return std::tie(it.time, it.number, it.rank, it.assignment, it.late, it.draft, it.chosen,
-                  it.extension, it.commit, it.ref);
+                  it.extension, it.commit, it.ref, it.stages);
 }
 
 bool HasAddress(const StoredResult& result) {
@@ -43,8 +43,11 @@ std::set<std::string> TestNames(const StoredResult& result) {
 
 }  // namespace
 
-Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git, const std::string& assignment) {
-  Receipt receipt = {.assignment = assignment, .commit = git.commit, .doubts = git.doubts};
+Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git,
+                  const std::vector<Stage>& graded_together) {
+  Receipt receipt = {
+      .assignment = graded_together.back().name, .commit = git.commit, .doubts = git.doubts};
+  for (const Stage& stage : graded_together) receipt.stages.push_back(stage.name);
   const bool is_from_platform = from.handed_in != 0 || from.number != 0;
   if (!git.commit.empty() && !is_from_platform) {
     receipt.time = UnlessZero(git.time);

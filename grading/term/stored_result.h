@@ -36,7 +36,10 @@ struct LatePolicy {
 
 // What a download or a repository says about one hand-in.
 struct Receipt {
-  std::string assignment;  // the last of the stages that were graded together
+  std::vector<std::string> stages;  // that were graded together, as the labs list them
+  // The last of these stages names the assignment that the files were handed in for. The order of the
+  // semester may change after a grading, so each count chooses it anew (Assignments::Label).
+  std::string assignment;
   std::optional<UnixTime> time;
   // Grows with each hand-in: Canvas's number of the upload, or the place of a commit in its history.
   std::optional<int64_t> number;
@@ -100,7 +103,8 @@ inline std::optional<int64_t> UnlessZero(int64_t number) {
 
 // The receipt that a download shows. `git` has the commit of the files, if there is one. A student
 // can set its date, so that date counts only if no platform has taken the files.
-Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git, const std::string& assignment);
+Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git,
+                  const std::vector<Stage>& graded_together);
 
 // Adds the receipts and the senders of `stored`, an earlier result of the same files, to `result`.
 void KeepReceipts(const StoredResult& stored, StoredResult* result);

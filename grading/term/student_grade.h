@@ -8,6 +8,7 @@
 #ifndef RAFTLAB_GRADING_TERM_STUDENT_GRADE_H_
 #define RAFTLAB_GRADING_TERM_STUDENT_GRADE_H_
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -56,15 +57,19 @@ struct StageGrade {
 // A stage that does not count for this student.
 struct Excuse {
   std::string stage;
-  std::string reason;
+  std::string reason;           // empty unless its row names this student alone
+  std::vector<Notice> notices;  // about that row
 };
 
 struct StudentGrade {
   std::string name;  // of the student's folder
+  std::string identifier;
   Student student;
   std::optional<int> roster_row;   // the place among the roster's students
   std::vector<StageGrade> stages;  // by name
   std::vector<Excuse> excuses;     // these stages are not among `stages`
+  // By stage, the last second at which the student's work is on time.
+  std::map<std::string, UnixTime> ends;
 
   // Null if the student has no points in the stage.
   StageGrade* Find(const std::string& stage) {

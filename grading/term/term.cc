@@ -18,21 +18,25 @@
 #include "absl/time/clock.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/students/directory.h"
 #include "grading/students/owners.h"
 #include "grading/students/people.h"
 #include "grading/students/roster.h"
+#include "grading/tables/folders.h"
 #include "grading/tables/times.h"
 #include "grading/term/adjustments.h"
 #include "grading/term/class_checks.h"
 #include "grading/term/counting.h"
-#include "grading/term/course_points.h"
+#include "grading/term/course_remarks.h"
+#include "grading/term/gradebook_changes.h"
 #include "grading/term/late_terms.h"
 #include "grading/term/names.h"
 #include "grading/term/report.h"
 #include "grading/term/rule_owners.h"
 #include "grading/term/way_of_counting.h"
+#include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -94,6 +98,7 @@ std::vector<StudentGrade> CountPeople(const People& people, const std::vector<Na
     const bool is_empty = grade.stages.empty() && grade.excuses.empty();
     if (is_empty && !person.in_roster) continue;
     grade.name = named[i].name;
+    grade.identifier = named[i].identifier;
     grade.student = person.student;
     if (person.in_roster) grade.roster_row = static_cast<int>(i);
     if (person.is_doubtful) MarkUnclearStudent(&grade);
@@ -112,21 +117,52 @@ std::vector<std::string> StagesWithPoints(std::set<std::string> stages,
   return {stages.begin(), stages.end()};
 }
 
-// Adds the reports with their histories to the term, and a line for each change of points.
+// A course has all its assignments in the gradebook. Without one, the catalog has all of Raftlab's
+// stages, so only a date, points or an excuse show that the class has an assignment.
+std::vector<Assignment> AssignmentsOfGradebook(const ClassCount& count, const ClassGrades& reports,
+                                               const std::vector<StudentGrade>& grades) {
+  std::set<std::string> used(reports.stages.begin(), reports.stages.end());
+  for (const CourseStage& stage : count.catalog.course.stages) used.insert(stage.name);
+  for (const StudentGrade& grade : grades) {
+    for (const Excuse& excuse : grade.excuses) used.insert(excuse.stage);
+  }
+  std::vector<Assignment> assignments = count.assignments.all();
+  std::erase_if(assignments, [&](const Assignment& it) {
+    const bool has_date = it.due != 0 || it.last_day != 0;
+    return !has_date && std::ranges::find_first_of(it.stages, used) == it.stages.end();
+  });
+  return assignments;
+}
+
+// Adds the reports with their cells and histories to the term, and a line for each change of points.
 void AddReports(const std::vector<StudentGrade>& grades, const std::vector<NamedPerson>& named,
-                Term* term) {
+                const Course& course, absl::Time now, Term* term) {
   std::map<std::string, const NamedPerson*> by_name;
   for (const NamedPerson& person : named) by_name[person.name] = &person;
-  const absl::Time now = absl::Now();
   for (const StudentGrade& grade : grades) {
-    Grade& report = term->grades.grades.emplace_back(ReportOf(grade));
+    Grade report = ReportOf(grade);
+    TimeLeft time_left;
+    for (const auto& [stage, end] : grade.ends) time_left[stage] = end - absl::ToUnixSeconds(now);
+    FillCells(term->grades, course, time_left, &report);
     report.history = by_name.at(grade.name)->history;
     std::ranges::move(Remember(now, &report), std::back_inserter(term->changes));
+    term->grades.grades.push_back(std::move(report));
+  }
+}
+
+void AddChangesOfGradebook(const Store& store, Term* term) {
+  for (const Grade& grade : term->grades.grades) {
+    const auto before = store.students.find(grade.submission);
+    if (before == store.students.end()) continue;
+    std::ranges::move(ChangesOfGradebook(before->second, grade, term->grades),
+                      std::back_inserter(term->changes));
   }
 }
 
 Remarks QuestionTimeZone(const std::vector<Rule>& rules, const std::string& zone_before) {
-  const bool has_deadlines = std::ranges::count(rules, Rule::Kind::kDeadline, &Rule::kind) > 0;
+  const bool has_deadlines = std::ranges::any_of(rules, [](const Rule& it) {
+    return it.kind == Rule::Kind::kDeadline && !it.is_of_course;  // a course names its zone
+  });
   const bool has_changed = !zone_before.empty() && zone_before != ZoneText();
   if (!has_deadlines || !has_changed) return {};
   return {absl::StrCat("The deadlines were read in the time zone ", zone_before,
@@ -169,54 +205,63 @@ absl::Status WriteStudent(const Grade& grade, const Store& store, const std::str
   const std::vector<Origin> none;
   const std::vector<Origin>& before = found == store.students.end() ? none : found->second.origins;
   const fs::path files = FolderOf(out_dir, grade.submission) + "/files";
-  std::error_code ignored;
   for (const Origin& old : before) {
-    const auto now = std::ranges::find(grade.origins, old.stage, &Origin::stage);
-    const bool stays = now != grade.origins.end() && now->files == old.files;
-    if (!stays && IsSubmissionName(old.stage)) fs::remove_all(files / old.stage, ignored);
+    if (OriginOf(grade, old.stage) != nullptr || !IsSubmissionName(old.stage)) continue;
+    if (absl::Status status = RemoveTree(files / old.stage); !status.ok()) return status;
   }
   for (const Origin& origin : grade.origins) {
-    const std::string from = FolderOf(out_dir, origin) + "/files";
-    if (fs::exists(files / origin.stage) || !fs::exists(from)) continue;
-    if (absl::Status status = LinkFiles(from, files / origin.stage); !status.ok()) return status;
+    const auto old = std::ranges::find(before, origin.stage, &Origin::stage);
+    absl::StatusOr<bool> is_there = false;
+    if (old != before.end() && old->files == origin.files) {
+      is_there = PathExists(files / origin.stage);
+    }
+    if (!is_there.ok()) return is_there.status();
+    if (*is_there) continue;
+    absl::Status status = LinkFiles(FolderOf(out_dir, origin) + "/files", files / origin.stage);
+    if (!status.ok()) return status;
   }
   return WriteGrade(grade, out_dir);
 }
 
-// Other files in the folder are a person's, and stay.
-void RemoveStudent(const fs::path& folder) {
-  std::error_code ignored;
-  for (const char* name : {"grade.json", "report.html", "files"}) {
-    fs::remove_all(folder / name, ignored);
+// Other files in the folder are a person's, and stay. The document goes last, so that the next
+// command finds the folder again after a failure.
+absl::Status RemoveStudent(const fs::path& folder) {
+  for (const char* name : {"files", "report.html", "grade.json"}) {
+    if (absl::Status status = RemoveTree(folder / name); !status.ok()) return status;
   }
-  fs::remove(folder, ignored);
+  std::error_code is_not_empty;
+  fs::remove(folder, is_not_empty);
+  return absl::OkStatus();
 }
 
 }  // namespace
 
-absl::StatusOr<TermTables> ReadTables(const std::vector<Stage>& stages, const std::string& out_dir,
+absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string& out_dir,
                                       const std::string& roster) {
   TermTables tables;
   const std::string own = out_dir + "/roster.csv";
-  std::error_code ignored;
-  const bool is_other = !roster.empty() && !fs::equivalent(roster, own, ignored);
-  if (fs::exists(own)) {
+  const absl::StatusOr<bool> has_own = PathExists(own);
+  if (!has_own.ok()) return has_own.status();
+  const absl::StatusOr<bool> names_own = AreSameFile(roster, own);
+  if (!names_own.ok()) return names_own.status();
+  if (*has_own) {
     auto read = ReadRoster(own, &tables.remarks);
     if (!read.ok()) return read.status();
     tables.roster = *std::move(read);
   }
-  if (is_other) {
+  if (!roster.empty() && !*names_own) {
     auto read = ReadRoster(roster, &tables.remarks);
     if (!read.ok()) return read.status();
     tables.other_rows = std::exchange(tables.roster, *std::move(read)).students;
   }
-  auto rules = ReadRules(stages, out_dir, &tables.remarks);
+  auto rules = ReadRules(catalog, out_dir, &tables.remarks);
   if (!rules.ok()) return rules.status();
   tables.rules = *std::move(rules);
   return tables;
 }
 
-Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store) {
+Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store,
+               absl::Time now) {
   Term term = {.grades = store.settings};
   ClassGrades& reports = term.grades;
   reports.remarks = store.remarks;
@@ -226,20 +271,23 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   add_remarks(tables.remarks);
 
   // Who has handed in what, and whom does each row name?
-  ClassCount count = {.catalog = catalog,
-                      .assignments = Assignments(tables.rules),
-                      .ledger = Ledger(store.decisions)};
   const std::vector<const StoredResult*> results = CurrentResults(store.results);
   std::vector<SignedSubmission> submissions;
+  std::set<std::string> graded;
   for (const StoredResult* result : results) {
     submissions.push_back(Signed(*result));
-    count.graded.insert(result->stage());
+    graded.insert(result->stage());
   }
+  const Assignments assignments(catalog, tables.rules, graded);
+  ClassCount count = {.catalog = catalog,
+                      .graded = graded,
+                      .assignments = assignments,
+                      .ledger = Ledger(store.decisions)};
   reports.roster = WithKnownTeams(tables, store.settings.roster, &reports.remarks);
   const People people(reports.roster.students, tables.other_rows, submissions);
   const std::vector<NamedPerson> named = NamePeople(people, store.students);
-  const std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
-  const auto rules = RulesOfPeople(rows, people, named, &reports.remarks);
+  std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
+  const auto rules = RulesOfPeople(people, named, &rows, &reports.remarks);
   const auto facts_of = [&](size_t person) {
     StudentFacts facts = {.rules = rules[person]};
     for (const size_t i : people.all()[person].signed_ones) facts.results.push_back(*results[i]);
@@ -250,7 +298,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
 
   // Each grade alone, and then the doubts that only the class shows. The reviews must see them all.
   std::vector<StudentGrade> grades = CountPeople(people, named, facts_of, &count, &term);
-  add_remarks(QuestionDeadlines(rows, count.graded));
+  add_remarks(QuestionDeadlines(rows, assignments, graded));
   add_remarks(count.remarks);
   add_remarks(people.remarks());
   add_remarks(QuestionTimeZone(rows, store.settings.time_zone));
@@ -262,9 +310,11 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
 
   reports.all_stages = catalog.stages;
   reports.time_zone = ZoneText();
-  AddReports(grades, named, &term);
-  CountCourse(catalog, &reports);
+  reports.assignments = AssignmentsOfGradebook(count, reports, grades);
+  AddReports(grades, named, catalog.course, now, &term);
+  RemarkOnCourse(catalog, &reports);
   RemarkOnMixedCounting(&reports);
+  AddChangesOfGradebook(store, &term);
   AddLostGrades(store, &term);
   term.decisions = count.ledger.all();
   term.commits = std::move(count.commits);
@@ -297,7 +347,8 @@ absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_di
     if (HasReport(grades->grades[i])) names.insert(grades->grades[i].submission);
   }
   for (const auto& [name, before] : store.students) {
-    if (!names.contains(name)) RemoveStudent(FolderOf(out_dir, name));
+    if (names.contains(name)) continue;
+    if (absl::Status status = RemoveStudent(FolderOf(out_dir, name)); !status.ok()) return status;
   }
   Remarks choices;
   if (const auto columns = ChooseColumns(*grades, wishes, &choices); columns.ok()) {

@@ -13,6 +13,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/time/clock.h"
 #include "grading/reports/columns.h"
 #include "grading/term/choice.h"
 #include "grading/term/rules.h"
@@ -31,7 +32,7 @@ struct TermTables {
 };
 
 // Reads the tables in `out_dir`. `roster` is the path of another roster, or empty.
-absl::StatusOr<TermTables> ReadTables(const std::vector<Stage>& stages, const std::string& out_dir,
+absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string& out_dir,
                                       const std::string& roster);
 
 struct Term {
@@ -47,7 +48,9 @@ struct Term {
 // The changes under a title, for the terminal. Empty if there are none.
 std::string ChangesText(const Term& term);
 
-Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store);
+// `now` decides whether absent work is missing or not yet due. The points of a stage never depend on it.
+Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store,
+               absl::Time now = absl::Now());
 
 // Writes the files of each student and of the class. Removes the folders in submissions/ that are no
 // longer any student's. If the columns of the gradebook are unclear, the grades get a remark.

@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """A term with a course: the grades follow its file, and remember it."""
 
+import json
 import shutil
 import unittest
 
@@ -45,6 +46,24 @@ class GradesTest(CourseCase):
         self.assertIn(f"Some grades of 1A were made without {first}", self.tool("export", "all", "grades"))
         self.assertNotRegex(self.grade(), "as before|were made without")
         self.assertIn(first, report.read_text())
+
+        # The table's time is in the course's zone, too.
+        plan = ('[[assignments]];name = "Server";stages = ["1A", "1C"];due = "2026-10-01 23:59";'
+                "[late];percent_a_day = 10;grace_minutes = ")
+        (self.work / "grades/adjustments.csv").unlink()
+        (self.work / "grades/deadlines.csv").write_text("what,who,value\nhanded in Server,ada,2026-10-02 00:10\n")
+        for minutes, points in ((5, "90"), (15, "100")):
+            self.settle(STAGES, top='time_zone = "Europe/Berlin"', points=f"{plan}{minutes}")
+            row = self.exported()["ada"]
+            self.assertEqual((row["assignment Server"], row["not yet due"]), (points, "1B 2A"))
+
+        # The course gives the seeds and the key.
+        self.settle(STAGES, top='seeds = 2;key = "course.key"')
+        words = ["grade", "class", "--stages", "1A", "--out", "grades"]
+        self.assertIn("copy it there", self.tool(*words, code=2))
+        shutil.move(self.work / "grades/course.key", self.folder)
+        self.assertIn(f"Seeds come from {self.folder}/course.key", self.tool(*words, "--plan"))
+        self.assertEqual(json.loads((self.work / "grades/parts/plan.json").read_text())["seeds"], "2")
 
         self.folder.rename(self.work / "moved")
         self.assertIn("name its new place with --course", self.tool("export", "csv", "grades", code=2))

@@ -8,7 +8,7 @@ target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT
 
 raftlab_unit_test(term_test
   SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
-          term_regrade_test.cc term_rules_test.cc DEPS term)
+          term_gradebook_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc DEPS term)
 target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 raftlab_unit_test(submissions_test

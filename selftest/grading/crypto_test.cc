@@ -85,8 +85,8 @@ TEST_F(KeyFile, IsMadeOnce) {
 }
 
 TEST_F(KeyFile, WhatIsWrongIsSaid) {
-  EXPECT_THAT(ReadKeyFile(path_).status().message(),
-              HasSubstr("cannot be read: No such file or directory; make one with: openssl"));
+  EXPECT_THAT(ReadKeyFile(path_).status().message(), HasSubstr("Otherwise make one with: openssl"));
+  EXPECT_THAT(Read("short").status().message(), testing::Not(HasSubstr("openssl")));
   EXPECT_THAT(ReadKeyFile(testing::TempDir()).status().message(), HasSubstr("Is a directory"));
   EXPECT_THAT(Read("\n\n").status().message(), HasSubstr("is empty"));
   EXPECT_THAT(Read("0123456789abcde\n").status().message(),

@@ -23,6 +23,7 @@ namespace grading {
 namespace {
 
 using ::testing::ElementsAre;
+using ::testing::Field;
 using ::testing::HasSubstr;
 
 constexpr char kRoster[] =
@@ -51,7 +52,7 @@ ClassGrades ClassWith(const std::string& roster) {
   return grades;
 }
 
-std::vector<Column> ColumnsFor(const ClassGrades& grades, const ColumnWishes& wishes = {}) {
+std::vector<ChosenColumn> ColumnsFor(const ClassGrades& grades, const ColumnWishes& wishes = {}) {
   Remarks ignored;
   return ChooseColumns(grades, wishes, &ignored).value();
 }
@@ -164,7 +165,8 @@ TEST(GradebookTest, AnUnclearColumnIsNotGuessed) {
   EXPECT_THAT(ChooseColumns(grades, {}, &remarks).status().message(),
               HasSubstr("Choose one, as in --title '2A=Lab 2A (1)'"));
   EXPECT_THAT(ColumnsFor(grades, {{"2A", {"2a again"}}, {"2B", {.possible = 30}}}),
-              ElementsAre(Column{"2A again (2)", 6}, Column{"Lab 2B (3)", 30}));
+              ElementsAre(Field(&ChosenColumn::column, Column{"2A again (2)", 6}),
+                          Field(&ChosenColumn::column, Column{"Lab 2B (3)", 30})));
   grades.roster.columns = {{"Labs 2A and 2B"}};
   EXPECT_THAT(ChooseColumns(grades, {}, &remarks).status().message(), HasSubstr("of two stages"));
 }
@@ -179,7 +181,7 @@ TEST(GradebookTest, MoodlesWorksheetIsFilledIn) {
     grades.grades[5].in_roster = true;  // it has 70 points
     grades.grades[5].student.id = "P 1";
     Remarks remarks;
-    const auto filled = MoodleWorksheet(grades, path, "2A", &remarks);
+    const auto filled = MoodleWorksheet(grades, path, LoneStage("2A"), &remarks);
     std::remove(path.c_str());
     return filled.ok() ? *filled : std::string(filled.status().message());
   };
@@ -197,7 +199,8 @@ TEST(GradebookTest, MoodlesWorksheetIsFilledIn) {
 TEST(GradebookTest, AnEmptyClass) {
   EXPECT_EQ(
       PlainCsv({}),
-      "submission,status,total,errors,warnings,digest,student,login,sid,id,email,section,look\r\n");
+      "submission,status,total,errors,warnings,digest,student,login,sid,id,email,section,look,"
+      "identifier,missing,not yet due\r\n");
 }
 
 TEST(GradebookTest, AnAbridgedClassIsEnough) {

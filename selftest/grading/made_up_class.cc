@@ -84,6 +84,7 @@ int Main(int argc, char** argv) {
   ClassGrades grades = SomeClass();
   grades.grades.push_back(Megabyte());
   if (argc == 4) grades = LargeClass(std::atoi(argv[2]), std::atoi(argv[3]));
+  FillGradebook(&grades);
   const absl::Status status = WriteReports(grades, argv[1]);
   if (!status.ok()) std::fprintf(stderr, "%s\n", status.ToString().c_str());
   return status.ok() ? 0 : 1;

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "grading/reports/gradebook.h"
 #include "runner/results/grade.h"
 #include "selftest/runner/some_results.h"
 
@@ -69,6 +70,16 @@ inline Grade MakeUnbuilt(const std::string& name, const std::string& output) {
   return grade;
 }
 
+// Makes each stage an assignment, and gives each grade its cells.
+inline void FillGradebook(ClassGrades* grades) {
+  grades->assignments.clear();
+  for (const std::string& stage : grades->stages) grades->assignments.push_back(LoneStage(stage));
+  for (Grade& grade : grades->grades) {
+    grade.identifier = grade.submission;
+    FillCells(*grades, Course(), {}, &grade);
+  }
+}
+
 inline ClassGrades SomeClass() {
   using enum Verdict;
   const std::vector<Verdict> pass = {kPass, kPass, kPass, kPass};
@@ -119,6 +130,7 @@ inline ClassGrades SomeClass() {
   grades.all_stages = SomeStages();
   grades.grades = {build_error, empty,   faulty, findings, hostile,
                    partial,     perfect, capped, skipped,  hidden};
+  FillGradebook(&grades);
   return grades;
 }
 

@@ -122,15 +122,14 @@ TEST_F(ArrivalsTest, ACommitThatMayWinIsAskedFor) {
 
 TEST_F(ArrivalsTest, ImplausibleResultsAreQuestioned) {
   for (const char* name : {"ada", "bob", "cy"}) Arrive(name, 100, {.time = October(1)});
-  Write("adjustments.csv", "submission,stage,points\nada,2A,80\n");
+  Write("adjustments.csv", "submission,stage,points\nada,2A,+80\n");
   Due("2A,bob,2026-09-30\n");
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=180 look", "bob 2A=90", "cy 2A=100"));
   EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("gives bob an earlier deadline"),
                                            "More than 100 points in 2A: ada (180)."));
   for (const char* year : {"2025", "2027"}) {
     Due(absl::StrCat("2A,,", year, "-10-01\n"));
-    EXPECT_THAT(ReasonsToLook(GradeOf("cy")),
-                ElementsAre(HasSubstr("Is one of these dates wrong?")));
+    EXPECT_THAT(ReasonsToLook(GradeOf("cy")), Contains(HasSubstr("Is one of these dates wrong?")));
   }
   Due("2A,,2026-09-29\n");
   EXPECT_THAT(Class().remarks, Contains(HasSubstr("3 of 3 students are late")));
@@ -173,7 +172,8 @@ TEST_F(ArrivalsTest, EachRowOfATeamNamesItsStudent) {
   Arrive("team", 100, {.time = October(3)});
   EXPECT_THAT(Class().remarks, IsEmpty());
   Due("2A,eli,2026-10-05\n");
-  EXPECT_THAT(PlainCsv(Class()), testing::ContainsRegex("team,graded,100,[^\n]*,Eli Fern,eli,75,"));
+  EXPECT_THAT(PlainCsv(Class()),
+              testing::ContainsRegex("team-eli,graded,100,[^\n]*,Eli Fern,eli,75,"));
   EXPECT_THAT(PlainCsv(Class()),
               testing::ContainsRegex("-fay,graded,80,[^\n]*,Fay Sorrel,fay,76,"));
   EXPECT_THAT(Class().remarks,
@@ -189,13 +189,13 @@ TEST_F(ArrivalsTest, EachExportHasItsWayToExcuse) {
   Write("adjustments.csv", "submission,stage,points\na@x,2A,excused\n");
   const ClassGrades grades = Class();
   Remarks remarks;
-  const std::vector<Column> columns = ChooseColumns(grades, {}, &remarks).value();
+  const std::vector<ChosenColumn> columns = ChooseColumns(grades, {}, &remarks).value();
   remarks.clear();
   EXPECT_THAT(PlainCsv(grades), HasSubstr(",EX,"));
   EXPECT_THAT(CanvasCsv(grades, columns, &remarks), HasSubstr("Ada,1,,,,EX\r"));
   EXPECT_THAT(MoodleCsv(grades, columns, &remarks), HasSubstr(",a@x,12,2A: excused\r"));
   const std::string sheet = folder_ / "sheet.csv";
-  EXPECT_THAT(MoodleWorksheet(Class(sheet), sheet, "2A", &remarks).value(),
+  EXPECT_THAT(MoodleWorksheet(Class(sheet), sheet, LoneStage("2A"), &remarks).value(),
               HasSubstr("a@x,,20,2A: excused\r"));
   EXPECT_THAT(remarks, ElementsAre("Ada in 2A: EX replaces the grade \"12\".",
                                    HasSubstr("Tick \"Exclude\""), HasSubstr("Tick \"Exclude\"")));
@@ -211,7 +211,7 @@ TEST_F(ArrivalsTest, AnExportKeepsOrNamesWhatTheGradebookHas) {
   Write("adjustments.csv", "submission,stage,points\na@x,2A,+10\n");
   const ClassGrades grades = Class();
   Remarks remarks;
-  const std::vector<Column> columns = ChooseColumns(grades, {}, &remarks).value();
+  const std::vector<ChosenColumn> columns = ChooseColumns(grades, {}, &remarks).value();
   remarks.clear();
   const std::string canvas = CanvasCsv(grades, columns, &remarks);
   for (const char* row : {"Ada,1,,,,22\r", "Bob,2,,,,EX\r", "Cy,3,,,,20\r", "Di,4,,,,7.5\r"}) {
@@ -220,7 +220,7 @@ TEST_F(ArrivalsTest, AnExportKeepsOrNamesWhatTheGradebookHas) {
   EXPECT_THAT(remarks, ElementsAre("Ada in 2A: 22 replaces the grade \"12\".",
                                    HasSubstr("Bob in 2A is excused")));
   const std::string moodle = MoodleCsv(grades, columns, &remarks);
-  for (const char* row : {",a@x,20,", ",unknown-q_1,20,", ",d@x,7.5,- on paper\r"}) {
+  for (const char* row : {",a@x,20,", ",unknown-q_1-Cy,20,", ",d@x,7.5,- on paper\r"}) {
     EXPECT_THAT(moodle, HasSubstr(row));
   }
   EXPECT_THAT(remarks, Contains(HasSubstr("replaces the comment \"by hand\"")));

@@ -62,9 +62,9 @@ class TermFixture : public FolderFixture {
   }
 
   Term CountOnly(const std::string& roster = "") {
-    const auto tables = ReadTables(catalog_.stages, folder_, roster);
+    const auto tables = ReadTables(catalog_, folder_, roster);
     EXPECT_TRUE(tables.ok()) << tables.status();
-    return CountTerm(catalog_, tables.value_or(TermTables()), store_);
+    return CountTerm(catalog_, tables.value_or(TermTables()), store_, now_);
   }
   // Counts the class as a command does, and keeps the histories and decisions for the next call.
   Term Count(const std::string& roster = "") {
@@ -77,9 +77,7 @@ class TermFixture : public FolderFixture {
     return term;
   }
   ClassGrades Class(const std::string& roster = "") { return Count(roster).grades; }
-  std::string WhyNot() {
-    return std::string(ReadTables(catalog_.stages, folder_, "").status().message());
-  }
+  std::string WhyNot() { return std::string(ReadTables(catalog_, folder_, "").status().message()); }
 
   Grade GradeOf(const std::string& name) {
     const ClassGrades grades = Class();
@@ -110,6 +108,7 @@ class TermFixture : public FolderFixture {
   Catalog catalog_ = {.stages = SomeStages(), .tests = SomeTests()};
   Store store_;
   UnixTime clock_ = 0;  // of the gradings
+  absl::Time now_ = absl::FromCivil(absl::CivilDay(2027, 2, 1), absl::UTCTimeZone());
 };
 
 }  // namespace grading

@@ -137,7 +137,7 @@ class OrderTest : public TermFixture, public testing::WithParamInterface<Source>
     result.has_namesake = from.has_namesake;
     result.digest = files;
     result.judge = judge_;
-    result.receipts = {ReceiptOf(from, git, "2A")};
+    result.receipts = {ReceiptOf(from, git, {result.score.stage})};
     std::erase_if(store_.results, [&](const StoredResult& old) {
       const bool is_same = old.submission == from.name && old.digest == files;
       if (is_same) KeepReceipts(old, &result);

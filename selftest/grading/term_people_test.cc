@@ -88,7 +88,7 @@ TEST_F(PeopleTest, EachMemberOfATeamHasAGrade) {
                                       "name Ada", "sid 0", "email ada@x.edu"};
   HandIn("alone", "2B", 70).owners = {"name Bob", "email bob@x.edu"};
   Write("adjustments.csv", "submission,stage,points\nteam,2A,-10\nbob,2A,-5\n");
-  EXPECT_THAT(Rows(), ElementsAre("team ada@x.edu 2A=90", "team-bob bob@x.edu 2A=85 2B=70"));
+  EXPECT_THAT(Rows(), ElementsAre("team-ada ada@x.edu 2A=90", "team-bob bob@x.edu 2A=85 2B=70"));
 }
 
 TEST_F(PeopleTest, ATeamMayChangeItsMembers) {
@@ -96,8 +96,8 @@ TEST_F(PeopleTest, ATeamMayChangeItsMembers) {
   HandIn("team", "2B", 70).owners = {"email ada@x.edu", "email cy@x.edu"};
   HandIn("Bob_submission_2", "2B", 30).owners = {"email bob@x.edu"};
   Write("adjustments.csv", "submission,stage,points\nteam,2B,-10\nsubmission_2,2B,+1\n");
-  EXPECT_THAT(Rows(), ElementsAre("team ada@x.edu 2A=100 2B=60", "team-bob bob@x.edu 2A=100 2B=31",
-                                  "team-cy cy@x.edu 2B=60"));
+  EXPECT_THAT(Rows(), ElementsAre("team-ada ada@x.edu 2A=100 2B=60",
+                                  "team-bob bob@x.edu 2A=100 2B=31", "team-cy cy@x.edu 2B=60"));
 }
 
 TEST_F(PeopleTest, AMemberWhoLeavesAtGradescopeLosesTheTeamsSubmission) {
@@ -116,7 +116,7 @@ TEST_F(PeopleTest, TheRosterCanNameAPartnerForOneStage) {
   HandIn("q_1", "2A", 100);
   HandIn("q_1", "2B", 70);
   Write("adjustments.csv", "submission,stage,points\nq_1,2B,-10\n");
-  EXPECT_THAT(Rows(), ElementsAre("q_1 2A=100 2B=60", "q_1-bob 2A=100"));
+  EXPECT_THAT(Rows(), ElementsAre("q_1-ada 2A=100 2B=60", "q_1-bob 2A=100"));
 }
 
 TEST_F(PeopleTest, TwoSubmissionsWithoutAnOrderNeedALook) {

@@ -103,8 +103,9 @@ TEST_F(RulesTest, ARowNamesAStudentInAnyWay) {
         "Eli Orr,4005,0075,eorr,eli@x.edu\nEli Orr,4006,0076,eorr2,orr@x.edu\n");
   HandIn("quillada_4001", "2A", 60).owners = {"name quillada", "id 4001"};
   Adjust(
-      "AQ,2A,1,\n4001,2A,1,\n71,2A,1,\nAda@x.edu,2A,1,\nAda Quill,2A,1,\nquillada_4001 ,2A,1,\n"
-      "eorr,2A,set 70,oral exam\n,2A,1,\nEli Orr,2A,5,\naqq,2A,5,\naq,2B,-5,\n");
+      "AQ,2A,+1,a\n4001,2A,+1,b\n71,2A,+1,c\nAda@x.edu,2A,+1,d\nAda Quill,2A,+1,e\n"
+      "quillada_4001 ,2A,+1,f\neorr,2A,set 70,oral exam\n,2A,+1,\nEli Orr,2A,+5,\naqq,2A,+5,\n"
+      "aq,2B,-5,\n");
   EXPECT_THAT(Rows(), ElementsAre("quillada_4001 ada@x.edu 2A=67", "eorr eli@x.edu 2A=70",
                                   "eorr2 orr@x.edu"));
   EXPECT_THAT(
@@ -144,8 +145,8 @@ TEST_F(RulesTest, LateDaysCost) {
   SetDeadlines("handed in 2A,ada,2026-10-02 12:00\n");
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=54 2B=90", "bob 2A=48 2B=90"));
   SetDeadlines("2A,,2026-10-05 23:59\n");
-  EXPECT_THAT(Class().remarks, ElementsAre("deadlines.csv, row 2 is not used, because "
-                                           "deadlines.csv, row 5 replaces it."));
+  EXPECT_THAT(Class().remarks, Contains("deadlines.csv, row 2 is not used, because "
+                                        "deadlines.csv, row 5 replaces it."));
 }
 
 TEST_F(RulesTest, ALaterSubmissionNeverMakesAPunctualStageLate) {
@@ -215,7 +216,7 @@ TEST_F(RulesTest, AnExcusedStageIsInNoTotalAndUsesNoFreeDays) {
   Count();
   Adjust("ada,2A,excused,ill\nbob,2B,EX,\nada,2A,+5,\n");
   EXPECT_THAT(Count().changes, Contains("ada 2A: from 0 to no grade (excused)"));
-  EXPECT_THAT(Rows(), ElementsAre("ada 2B=70", "bob 2A=60"));
+  EXPECT_THAT(Rows(), ElementsAre("ada 2B=70 look", "bob 2A=60"));
   EXPECT_EQ(TotalPercent(GradeOf("ada")), 70);
   EXPECT_EQ(TotalPercent(GradeOf("bob")), 60);
   EXPECT_THAT(Class().remarks,

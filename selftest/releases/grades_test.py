@@ -97,6 +97,15 @@ class GradesTest(SampleCase):
                     self.assertEqual({name: grade["settled"] for name, grade in grades_in(folder).items()}, settled)
                     self.assertEqual(stage_points(folder / "grades.csv", ["status"]), statuses)
 
+    def test_the_last_folder_of_format_7_keeps_its_columns(self):
+        folder = self.unpack("grades-976fb4c4")
+        stored, before = grades_in(folder), files_of(folder)
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        self.assert_kept(stored, folder)
+        self.assert_originals(before, folder)
+        old, new = before["grades.csv"].splitlines(), (folder / "grades.csv").read_bytes().splitlines()
+        self.assertEqual([line[:len(known)] for known, line in zip(old, new, strict=True)], old)
+
     def test_an_old_decision_knows_its_result(self):
         folder = self.unpack("grades-7")
         original = (folder / "received/decisions.json").read_bytes()

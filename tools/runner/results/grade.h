@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "runner/results/assignment.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
@@ -84,7 +85,8 @@ BOOST_DESCRIBE_STRUCT(Sighting, (), (last_upload, file_date, assignment))
 
 // One hand-in of some files, as a download has shown it. Times are Unix times, and 0 if unknown.
 struct Arrival {
-  std::string assignment;  // the last of the stages that were graded together
+  std::string assignment;           // the last of `stages`, as the labs list them
+  std::vector<std::string> stages;  // that were graded together; empty before format 8
   int64_t time = 0;
   int64_t number = 0;      // grows with each hand-in: Canvas's number of the upload; 0 if unknown
   bool late = false;       // the platform says so
@@ -103,8 +105,8 @@ struct Arrival {
   bool operator==(const Arrival&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Arrival, (),
-                      (assignment, time, number, late, draft, chosen, extension, converted, commit,
-                       ref, history, doubts, active, has_our_solution, is_of_format_6))
+                      (assignment, stages, time, number, late, draft, chosen, extension, converted,
+                       commit, ref, history, doubts, active, has_our_solution, is_of_format_6))
 
 // The submission of a stage, and all that its runs depend on. The stage is run again only if
 // `files`, `judge` or `plan` has changed.
@@ -162,6 +164,46 @@ struct Student {
 BOOST_DESCRIBE_STRUCT(Student, (),
                       (submission, student, id, sis_user_id, sis_login_id, section, email))
 
+// The state of a student's stage or assignment in the gradebook.
+enum class Standing {
+  kPoints,
+  kMissing,  // it was due, and counts as 0
+  // These three count for no total.
+  kExcused,
+  kNotDue,
+  kNotGraded,  // it was due, but the staff have not graded it yet, or the framework has failed
+};
+
+// In the order of the enum.
+inline constexpr std::string_view kStandingNames[] = {"points", "missing", "excused", "not yet due",
+                                                      "not graded"};
+
+// One stage in a cell of the gradebook.
+struct CellPart {
+  std::string stage;
+  std::string title;
+  std::string lab;
+  double percent = 0;  // of its lab
+  double weight = 0;   // in its assignment, and in the total of a course
+  Standing standing = Standing::kNotDue;
+  double points = 0;  // of 100
+
+  bool counts() const { return standing == Standing::kPoints || standing == Standing::kMissing; }
+  bool operator==(const CellPart&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(CellPart, (), (stage, title, lab, percent, weight, standing, points))
+
+// The gradebook's cell for one student and one assignment (grading/reports/gradebook.h).
+struct AssignmentCell {
+  std::string assignment;
+  Standing standing = Standing::kNotDue;
+  double points = 0;  // of 100, if `standing` is kPoints
+  std::vector<CellPart> parts;
+
+  bool operator==(const AssignmentCell&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(AssignmentCell, (), (assignment, standing, points, parts))
+
 // The report of one student's grade (grading/term/report.h). Its JSON is also the file format of a
 // stored result (grading/term/result_document.h). A student's stages may come from different
 // submissions. Then `source`, `owners`, `digest`, `compiler`, `raft`, `files` and `build` are of the
@@ -191,13 +233,17 @@ struct Grade {
   int roster_row = 0;                // the place among the roster's students
   std::vector<std::string> settled;  // stages that a person has decided
   std::vector<Past> history;         // each time that the points or the files of a stage changed
+  // In a table, this name means exactly this student. It differs from `submission` only if that is
+  // also the name of a team's submission.
+  std::string identifier;
+  std::vector<AssignmentCell> cells;  // one for each of the class's assignments
 
   bool operator==(const Grade&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Grade, (),
                       (submission, source, owners, has_namesake, digest, framework, compiler, raft,
                        origins, findings, files, build, results, sheet, student, in_roster,
-                       roster_row, settled, history))
+                       roster_row, settled, history, identifier, cells))
 
 // A column of the gradebook, for an assignment.
 struct Column {
@@ -239,21 +285,27 @@ struct ClassGrades {
       time_zone;  // the machine's offsets in January and July, when points were last counted
   std::vector<Stage> all_stages;  // of all labs
   Roster roster;
-  std::vector<Grade> grades;         // one for each student, by name
-  std::vector<std::string> remarks;  // about input that was not used, or needs attention
-  Countings countings;               // the way that the folder has begun each stage with
+  std::vector<Grade> grades;            // one for each student, by name
+  std::vector<std::string> remarks;     // about input that was not used, or needs attention
+  Countings countings;                  // the way that the folder has begun each stage with
+  std::vector<Assignment> assignments;  // of the gradebook, in the order of the semester
 
   bool operator==(const ClassGrades&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ClassGrades, (),
                       (stages, strategy, seeds, seed_policy, seed_commitment, seed_proofs,
-                       time_zone, all_stages, roster, grades, remarks, countings))
+                       time_zone, all_stages, roster, grades, remarks, countings, assignments))
 
 }  // namespace grading
 
 template <>
 struct labgob::EnumNames<grading::Finding::Severity> {
   static constexpr const auto& names = grading::kSeverityNames;
+};
+
+template <>
+struct labgob::EnumNames<grading::Standing> {
+  static constexpr const auto& names = grading::kStandingNames;
 };
 
 #endif  // RAFTLAB_RUNNER_RESULTS_GRADE_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/term/course_points.h"
+#include "grading/term/course_remarks.h"
 
 #include <algorithm>
 #include <set>
@@ -13,23 +13,6 @@
 
 namespace grading {
 namespace {
-
-void AddCourseScore(const Course& course, const std::vector<std::string>& graded, Grade* grade) {
-  double earned = 0;
-  double possible = 0;
-  for (const std::string& name : graded) {
-    const CourseStage* stage = course.FindStage(name);
-    const StageScore* score = StageOf(*grade, name);
-    if (stage == nullptr || IsExcused(*grade, name)) continue;
-    // A fault of the framework costs nothing.
-    if (score != nullptr && score->possible == 0) continue;
-    possible += stage->share;
-    if (score != nullptr) earned += stage->share * score->points;
-  }
-  if (grade->sheet.stages.empty()) return;
-  grade->sheet.labs.push_back(
-      {.lab = kWholeCourse, .percent = possible > 0 ? earned / possible : 0});
-}
 
 // A test may have come into the course after a grading.
 void RemarkOnUnrunTests(const Catalog& catalog, const std::string& stage, ClassGrades* grades) {
@@ -53,7 +36,7 @@ void RemarkOnUnrunTests(const Catalog& catalog, const std::string& stage, ClassG
 
 }  // namespace
 
-void CountCourse(const Catalog& catalog, ClassGrades* grades) {
+void RemarkOnCourse(const Catalog& catalog, ClassGrades* grades) {
   const Course& course = catalog.course;
   if (!course.exists()) return;
   grades->remarks.insert(
@@ -65,7 +48,6 @@ void CountCourse(const Catalog& catalog, ClassGrades* grades) {
     grades->remarks.push_back(absl::StrCat(
         stage, " is no stage of the course. Its stored points are shown, but count for no total."));
   }
-  for (Grade& grade : grades->grades) AddCourseScore(course, grades->stages, &grade);
 }
 
 }  // namespace grading

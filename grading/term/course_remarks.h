@@ -1,0 +1,18 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Remarks on stored results that do not fit the course.
+
+#ifndef RAFTLAB_GRADING_TERM_COURSE_REMARKS_H_
+#define RAFTLAB_GRADING_TERM_COURSE_REMARKS_H_
+
+#include "runner/catalog.h"
+#include "runner/results/grade.h"
+
+namespace grading {
+
+// Without a course, nothing changes.
+void RemarkOnCourse(const Catalog& catalog, ClassGrades* grades);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_COURSE_REMARKS_H_

@@ -1,0 +1,89 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/term/unclear_rows.h"
+
+#include "absl/strings/str_cat.h"
+#include "grading/reports/grade_view.h"
+
+namespace grading {
+namespace {
+
+// Adds the doubt to the stage, or with "" to all stages of the student.
+void AddUnclearRow(const std::string& stage, const std::string& facts, const std::string& text,
+                   StudentGrade* grade) {
+  const Notice notice = {Finding::Severity::kWarning, kUnclearRow, facts, text};
+  for (StageGrade& it : grade->stages) {
+    if (stage.empty() || it.name() == stage) it.notices.push_back(notice);
+  }
+  for (Excuse& it : grade->excuses) {
+    if (it.stage == stage) it.notices.push_back(notice);
+  }
+}
+
+bool ChangesPoints(const Rule& rule) {
+  return rule.is_adjustment() && rule.kind != Rule::Kind::kAccept;
+}
+
+// A row for one student may make an exception from a row for a team, or for the class.
+bool IsException(const Rule& rule, const Rule& from) {
+  return rule.scope > from.scope || rule.reach < from.reach;
+}
+
+bool AreContradictory(const Rule& earlier, const Rule& later) {
+  using enum Rule::Kind;
+  // An excuse holds wherever its row stands.
+  if (earlier.kind == kExcuse) return ChangesPoints(later) && !IsException(earlier, later);
+  if (IsException(later, earlier)) return false;
+  if (later.kind == kExcuse) return ChangesPoints(earlier);
+  return earlier.kind == kSet && later.kind == kSet && earlier.number != later.number;
+}
+
+// Such pairs do what the manual says, so they get only a remark.
+void RemarkOnPair(const Rule& earlier, const Rule& later, std::set<std::string>* remarks) {
+  if (!ChangesPoints(earlier) || !ChangesPoints(later) || earlier.kind == Rule::Kind::kSet) return;
+  if (later.kind == Rule::Kind::kSet) {
+    if (IsException(later, earlier)) return;
+    remarks->insert(earlier.NotUsed(absl::StrCat(later.place, " sets the points afterwards")));
+    return;
+  }
+  const bool is_same = earlier.kind == later.kind && earlier.number == later.number;
+  if (!is_same || earlier.comment != later.comment) return;
+  remarks->insert(absl::StrCat(later.place, " repeats ", earlier.place,
+                               " for the same student, and both count."));
+}
+
+}  // namespace
+
+void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
+                  std::set<std::string>* remarks) {
+  std::vector<const Rule*> before;  // the rows of adjustments.csv so far
+  for (const Rule* rule : rules) {
+    for (const Rule::Unclear& doubt : rule->unclear) {
+      remarks->insert(doubt.remark);
+      AddUnclearRow(rule->stage, rule->Key(), doubt.text, grade);
+    }
+    if (!ChangesPoints(*rule) && rule->kind != Rule::Kind::kExcuse) continue;
+    for (const Rule* earlier : before) {
+      if (earlier->stage != rule->stage) continue;
+      if (AreContradictory(*earlier, *rule)) {
+        QuestionRivals({earlier, rule}, rule->stage, grade, remarks);
+      } else {
+        RemarkOnPair(*earlier, *rule, remarks);
+      }
+    }
+    before.push_back(rule);
+  }
+}
+
+void QuestionRivals(const RivalRows& rows, const std::string& stage, StudentGrade* grade,
+                    std::set<std::string>* remarks) {
+  const Rule &earlier = *rows.earlier, &later = *rows.later;
+  const Rule& holds = earlier.kind == Rule::Kind::kExcuse ? earlier : later;
+  const std::string text =
+      absl::StrCat(earlier.place, " and ", later.place, " contradict each other, and ", holds.place,
+                   " holds. Remove one of the two.");
+  remarks->insert(text);
+  AddUnclearRow(stage, absl::StrCat(earlier.Key(), " ", later.Key()), text, grade);
+}
+
+}  // namespace grading

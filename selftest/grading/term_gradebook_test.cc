@@ -1,0 +1,258 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Assignments and their order, the cells of the gradebook, and rows that can be read in two ways.
+
+#include "grading/reports/gradebook.h"
+#include "grading/reports/gradebook_csv.h"
+#include "grading/reports/html_reports.h"
+#include "grading/reports/platforms.h"
+#include "selftest/grading/term_fixture.h"
+
+namespace grading {
+namespace {
+
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+
+class CellsTest : public TermFixture {
+ protected:
+  CellsTest() { catalog_.stages[1].percent = 25; }
+
+  void WriteAdjustments(const std::string& rows) {
+    Write("adjustments.csv", "submission,stage,points,comment\n" + rows);
+  }
+  void WriteDeadlines(const std::string& rows) {
+    Write("deadlines.csv", "what,submission,value\npercent a day,,10\n" + rows);
+  }
+  void HandInAsTeam() {
+    HandIn("team", "2A", 100, "2026-10-03 12:00").owners = {"email ada@x.edu", "email bob@x.edu"};
+  }
+  // Ada has both stages, and Bob has skipped 2B.
+  void HandInUnevenly() {
+    HandIn("ada", "2A", 100, "2026-10-01 12:00");
+    HandIn("ada", "2B", 70, "2026-10-01 12:00");
+    HandIn("bob", "2A", 100, "2026-10-01 12:00");
+  }
+  // Up to format 7, the first member's folder had the team's name.
+  void KeepOldName() { store_.students["team"] = {}; }
+
+  // The rows of the import, or the error.
+  std::string ForCanvas(const std::string& titles, const ColumnWishes& wishes = {}) {
+    const std::string empty(std::ranges::count(titles, ',') + 1, ',');
+    Write("roster.csv",
+          absl::StrCat("Student,SIS Login ID,", titles, "\nA,ada", empty, "\nB,bob", empty, "\n"));
+    const ClassGrades grades = Class();
+    const auto columns = ChooseColumns(grades, wishes, &remarks_);
+    if (!columns.ok()) return std::string(columns.status().message());
+    return CanvasCsv(grades, *columns, &remarks_);
+  }
+
+  Remarks remarks_;
+};
+
+TEST_F(CellsTest, AnOldFolderShowsWithWhichAssignmentFilesHaveCome) {
+  // The course has 2B before 1A. The receipts of format 7 name the last stage in the labs' order.
+  catalog_.stages.insert(catalog_.stages.begin(), {.name = "1A", .lab = "1", .percent = 50});
+  WriteDeadlines("2B,,2026-10-01\n1A,,2026-10-15\n");
+  HandIn("ada", "2B", 0).upload_digest = "first";
+  HandIn("ada", "2B", 100).upload_digest = "second";
+  StoredResult later = store_.results.back();
+  later.score.stage = catalog_.stages.front();
+  store_.results.push_back(later);
+  for (StoredResult& result : store_.results) result.receipts[0].rank.reset();
+  RestoreStagesOfReceipts(&store_.results);
+  EXPECT_THAT(Rows(), ElementsAre("ada 1A=100 2B=0 look"));
+}
+
+TEST_F(CellsTest, ASkippedStageCountsAsZeroAndIsNamed) {
+  HandInUnevenly();
+  const Grade bob = GradeOf("bob");
+  EXPECT_THAT(bob.sheet.labs, ElementsAre(LabScore{"2", 50}));
+  EXPECT_THAT(StudentHtml(bob), HasSubstr("2B</span><b>missing</b>"));
+  EXPECT_THAT(AutolabOutput(bob), HasSubstr(R"({"2A":100.0,"2B":0.0})"));
+  EXPECT_THAT(Classroom50Result(bob, R"({"classroom": "c", "submission": "s"})").value(),
+              HasSubstr("\"max-score\": 200"));
+  EXPECT_THAT(PlainCsv(Class()), HasSubstr("bob,graded,100,,50,50,"));
+}
+
+TEST_F(CellsTest, WorkIsMissingOnlyAfterTheStudentsOwnDeadline) {
+  HandInUnevenly();
+  WriteDeadlines("2B,,2026-10-08\n2B,bob,2027-03-01\n");
+  EXPECT_EQ(TotalPercent(GradeOf("bob")), 100);
+  EXPECT_THAT(StudentHtml(GradeOf("bob")), HasSubstr("Not yet due: 2B"));
+  now_ += absl::Hours(24 * 30);
+  EXPECT_THAT(Count().changes, ElementsAre("bob lab 2: from 100 to 50 (2B is missing)",
+                                           "bob total: from 100 to 50 (2B is missing)"));
+  EXPECT_THAT(Count().changes, IsEmpty());
+}
+
+TEST_F(CellsTest, EachCorrectionOfAnOldFolderIsPrinted) {
+  HandInUnevenly();
+  WriteAdjustments("ada,2A,+0,\n");
+  Count();
+  for (auto& [name, report] : store_.students) {  // as format 7 has counted them
+    report.cells.clear();
+    CountLabs(&report.sheet);
+  }
+  WriteAdjustments("ada,2A,0,\n");
+  EXPECT_THAT(Count().changes, ElementsAre(HasSubstr("ada 2A: needs a look now"),
+                                           "bob lab 2: from 100 to 50 (2B is missing)",
+                                           "bob total: from 100 to 50 (2B is missing)"));
+}
+
+TEST_F(CellsTest, AnAssignmentFillsItsColumn) {
+  HandInUnevenly();
+  EXPECT_THAT(ForCanvas("Lab 2A+2B (7)"), HasSubstr("If they are one assignment"));
+  WriteDeadlines("2A+2B,,2026-10-08\n");
+  EXPECT_THAT(
+      ForCanvas("Lab 2A+2B (7)", {{"2A+2B", {.possible = 50}}}),
+      testing::EndsWith("(7)\r\nPoints Possible,,,,,50\r\nA,,,ada,,42.5\r\nB,,,bob,,25\r\n"));
+  EXPECT_THAT(ForCanvas("Lab 2A,Lab 2B"), HasSubstr("B,,,bob,,100,\r\n"));
+  EXPECT_THAT(ForCanvas("Lab 2A,Labs 2A and 2B"), HasSubstr("B,,,bob,,50,100\r\n"));
+  EXPECT_THAT(ForCanvas("Other"), HasSubstr("Section,Lab 2A,Lab 2B\r\n"));
+  WriteAdjustments("ada,2A,excused,\nbob,2A+2B,excused,\n");
+  EXPECT_THAT(ForCanvas("Lab 2A+2B"), HasSubstr("A,,,ada,,70\r\nB,,,bob,,EX\r\n"));
+}
+
+TEST_F(CellsTest, HalfAnAssignmentIsNotExported) {
+  HandIn("ada", "2A", 100, "2026-10-01 12:00");
+  WriteDeadlines("2A+2B,,2026-10-08\n");
+  EXPECT_THAT(ForCanvas("Lab 2A+2B"), HasSubstr("A,,,ada,,\r\n"));
+  EXPECT_THAT(remarks_, Contains(HasSubstr("The cell of 2A+2B stays as it is for ada")));
+}
+
+TEST_F(CellsTest, ACourseNamesAnAssignmentAndTheTableWins) {
+  HandInUnevenly();
+  catalog_.course.stages = {{.name = "2A", .share = 75}, {.name = "2B", .share = 25}};
+  const int64_t due = ParseTime("2026-09-30")->last_second;
+  catalog_.course.grading = {.assignments = {{"Raft", {"2A", "2B"}, due, 0, "UTC"}},
+                             .late = {{"percent a day", 20}}};
+  EXPECT_THAT(ForCanvas("Raft quiz,Rafting,Assignment: Raft (Real)"), HasSubstr("bob,,60\r\n"));
+  WriteDeadlines("raft,,2026-10-01\n");
+  EXPECT_THAT(ForCanvas("Other"), HasSubstr("Section,Raft\r\n"));
+  EXPECT_THAT(ForCanvas("Other"), HasSubstr("bob,,75\r\n"));
+  EXPECT_THAT(Class().remarks, Contains("The due date of Raft in course.toml is not used, because "
+                                        "deadlines.csv, row 3 replaces it."));
+  EXPECT_FALSE(NeedsALook(GradeOf("bob")));
+}
+
+TEST_F(CellsTest, AStudentsDateGoesBeforeTheSectionsAndGraceMovesBoth) {
+  Write("roster.csv", "login,section\nada,A\nbob,A and B\ncy,B\n");
+  for (const char* name : {"ada", "bob", "cy"}) HandIn(name, "2A", 100, "2026-10-04 00:10");
+  const std::string rows = "2A,cy,2026-10-02\n2A,Section B,2026-10-03\n2A,,2026-10-01\n";
+  WriteDeadlines(rows);
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=70", "bob 2A=90", "cy 2A=80"));
+  WriteDeadlines(rows + "grace minutes,,15\n2A,section C,2026-10-09\n");
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=80", "bob 2A=100", "cy 2A=90"));
+  EXPECT_THAT(Class().remarks, Contains(HasSubstr("no student is in \"section C\"")));
+}
+
+TEST_F(CellsTest, EachLineMeansOneMemberOfATeam) {
+  HandInAsTeam();
+  WriteAdjustments("team-ada,2A,-10,\nteam-bob,2A,-10,\n");
+  EXPECT_THAT(Rows(), ElementsAre("team-ada ada@x.edu 2A=90", "team-bob bob@x.edu 2A=90"));
+  WriteAdjustments("team-ada,2A,excused,in hospital\n");
+  EXPECT_THAT(StudentHtml(GradeOf("team-ada")), HasSubstr("hospital"));
+  EXPECT_THAT(PointsOf("team-bob"), ElementsAre(100));
+  WriteAdjustments("team,2A,excused,in hospital\n");
+  for (const char* name : {"team-ada", "team-bob"}) {
+    EXPECT_TRUE(IsExcused(GradeOf(name), "2A"));
+    EXPECT_THAT(StudentHtml(GradeOf(name)), Not(HasSubstr("hospital")));
+  }
+}
+
+TEST_F(CellsTest, ATeamsNameThatIsALineKeepsItsMeaningAndNeedsALook) {
+  HandInAsTeam();
+  KeepOldName();
+  WriteAdjustments("team,2A,-10,\nteam-bob,2A,-10,\n");
+  EXPECT_THAT(Rows(), ElementsAre("team ada@x.edu 2A=90 look", "team-bob bob@x.edu 2A=80 look"));
+  EXPECT_EQ(GradeOf("team").identifier, "team-ada");
+  EXPECT_THAT(Class().remarks,
+              Contains(HasSubstr("Write \"team-ada\" for the student alone, or \"all of team\"")));
+  WriteAdjustments("team-ada,2A,-10,\nall of team,2A,-5,\n");
+  EXPECT_THAT(Rows(), ElementsAre("team ada@x.edu 2A=85", "team-bob bob@x.edu 2A=95"));
+  for (const char* row : {"team,2A,set 70,\n", "team,2A,excused,\n", "team,2B,excused,\n"}) {
+    WriteAdjustments(row);
+    EXPECT_TRUE(NeedsALook(GradeOf("team"))) << row;
+  }
+  WriteAdjustments("");
+  WriteDeadlines("2A,,2026-10-01\n2A,team,2026-10-03\n");
+  EXPECT_THAT(Rows(), ElementsAre("team ada@x.edu 2A=100 look", "team-bob bob@x.edu 2A=100 look"));
+}
+
+TEST_F(CellsTest, ALoginThatIsATeamsNameNeedsALook) {
+  Write("roster.csv", "login,submission\nada,ada\nbob,ada\n");
+  HandIn("ada", "2A", 100);
+  WriteAdjustments("ada,2A,-10,\n");
+  EXPECT_THAT(Rows(), ElementsAre("ada-ada 2A=90 look", "ada-bob 2A=90 look"));
+}
+
+TEST_F(CellsTest, NamesakesWithoutASubmissionHaveIdentifiers) {
+  Write("roster.csv", "email\nwei@x.edu\nwei@y.edu\n");
+  const ClassGrades grades = Class();
+  WriteAdjustments(absl::StrCat(grades.grades[0].identifier, ",2A,set 10,\n",
+                                grades.grades[1].identifier, ",2A,set 20,\n"));
+  EXPECT_THAT(Rows(), ElementsAre("wei_x.edu wei@x.edu 2A=10", "wei-2 wei@y.edu 2A=20"));
+}
+
+TEST_F(CellsTest, AMemberKeepsNameAndHistoryWhenARosterBringsALogin) {
+  HandInAsTeam();
+  WriteAdjustments("team-ada,2A,-10,\n");
+  Count();
+  Write("roster.csv", "login,email\naq,ada@x.edu\nbr,bob@x.edu\n");
+  EXPECT_THAT(Count().changes, IsEmpty());
+  EXPECT_THAT(PointsOf("team-ada"), ElementsAre(90));
+}
+
+TEST_F(CellsTest, ANumberWithoutASignNeedsALook) {
+  HandIn("ada", "2A", 60);
+  for (const auto& [points, row] : std::map<std::string, std::string>{{"0", "ada 2A=60 look"},
+                                                                      {"20", "ada 2A=80 look"},
+                                                                      {"50%", "ada 2A=90 look"},
+                                                                      {"+20", "ada 2A=80"},
+                                                                      {"Add 20", "ada 2A=80"},
+                                                                      {"add 50%", "ada 2A=90"},
+                                                                      {"(10)", "ada 2A=50"},
+                                                                      {"set 20", "ada 2A=20"}}) {
+    WriteAdjustments("ada,2A," + points + ",copied\n");
+    EXPECT_THAT(Rows(), ElementsAre(row)) << points;
+  }
+  WriteAdjustments("ada,2A,20,\nada,2A,ok,\n");
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=80"));
+  EXPECT_THAT(Class().remarks,
+              ElementsAre(HasSubstr("Write \"set 20\" to replace the points, or \"+20\"")));
+}
+
+TEST_F(CellsTest, RowsThatContradictEachOtherNeedALook) {
+  HandInAsTeam();
+  for (const auto& [rows, needs_a_look] :
+       std::map<std::string, bool>{{"ada,2A,set 70,\nteam-ada,2A,set 80,\n", true},
+                                   {"ada,2A,set 70,\nada,2A,set 70,\n", false},
+                                   {"ada,2A,set 70,\n,2A,set 80,\n", true},
+                                   {"team,2A,set 70,\nada,2A,set 80,\n", false},
+                                   {"ada,2A,excused,\nada,2A,set 80,\n", true},
+                                   {"ada,2A,-5,\nada,2A,excused,\n", true},
+                                   {"team,2A,-5,\nada,2A,excused,\n", false}}) {
+    WriteAdjustments(rows);
+    EXPECT_EQ(NeedsALook(GradeOf("team-ada")), needs_a_look) << rows;
+  }
+}
+
+TEST_F(CellsTest, TwoDatesNeedALookIfThePointsDependOnThem) {
+  HandIn("ada", "2A", 100, "2026-10-03 12:00");
+  for (const auto& [rows, row] : std::map<std::string, std::string>{
+           {"2A,ada,2026-10-05\n2A,ada,2026-10-02\n", "ada 2A=90 look"},
+           {"2A,ada,2026-10-05\n2A,ada,2026-10-09\n", "ada 2A=100"},
+           {"2A,,2026-10-02\n", "ada 2A=90 look"},
+           {"handed in 2A,ada,2026-10-01\nhanded in 2A,ada,2026-10-02\n", "ada 2A=90 look"}}) {
+    WriteDeadlines("2A,,2026-10-01\n" + rows);
+    EXPECT_THAT(Rows(), ElementsAre(row)) << rows;
+    EXPECT_THAT(Rows(), ElementsAre(row)) << "also at the next command: " << rows;
+  }
+}
+
+}  // namespace
+}  // namespace grading
