@@ -17,6 +17,8 @@
 #include "grading/submissions/archive_reader.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
+#include "grading/tables/folders.h"
+#include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 
@@ -244,13 +246,26 @@ absl::StatusOr<Entries> ReadArchive(const std::string& path, Wanted wanted) {
   const int file = open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
   struct stat found = {};
   if (file < 0 || fstat(file, &found) != 0) {
+    if (const int error = errno; error != ENOENT && error != ELOOP) {
+      if (file >= 0) close(file);
+      return FileError("read", path, error);
+    }
     Break("unreadable", absl::StrCat("it cannot be opened: ", std::strerror(errno)), &entries);
   } else if (!S_ISREG(found.st_mode)) {
     Break("no-archive", "it is neither a file nor a folder", &entries);
   } else if (found.st_size == 0) {
     Break("empty", "its file is empty", &entries);
   } else {
+    const absl::Time start = absl::Now();
     absl::StatusOr<Entries> read = ReadOpenArchive(file, wanted);
+    // To libarchive, a disk that fails looks like a damaged archive. The failure may have passed, so
+    // the archive gets a second try, unless it has used up the reader's time.
+    const bool has_time = absl::Now() - start < absl::Seconds(kReaderCpuSeconds) / 2;
+    if (read.ok() && !read->findings.empty()) {
+      if (absl::Status readable = CheckReadable(path); !readable.ok()) read = readable;
+      if (read.ok() && has_time && lseek(file, 0, SEEK_SET) == 0)
+        read = ReadOpenArchive(file, wanted);
+    }
     close(file);
     return read;
   }

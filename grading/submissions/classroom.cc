@@ -26,17 +26,17 @@ struct Member {
 };
 using Members = std::map<std::string, Member>;  // by folded account
 
-Members ReadMembers(const std::string& path, Remarks* remarks) {
-  std::error_code ignored;
-  if (!std::filesystem::exists(path, ignored)) return {};
+absl::StatusOr<Members> ReadMembers(const std::string& path, Remarks* remarks) {
+  if (!std::filesystem::exists(path)) return Members();
   const TableForm form = {.columns = {{"username"}, {"submission_tag"}, KnownTitles().email},
                           .wanted = "the table of Classroom 50, with the column username"};
   absl::StatusOr<Table> table = ReadTable(path, form);
   if (table.ok() && !table->Find(form.columns[0])) table = LacksColumn(*table, "username", form);
+  if (absl::IsUnavailable(table.status())) return table.status();
   if (!table.ok()) {
     remarks->push_back(
         absl::StrCat(Quoted(kClassroomScores), " is not used: ", table.status().message()));
-    return {};
+    return Members();
   }
   const StudentColumns columns(*table);
   const ColumnNumber review = table->Find({"review_url"});
@@ -69,8 +69,10 @@ std::string AccountAfterFolder(const std::string& folder, const std::string& nam
 
 }  // namespace
 
-void ReadClassroom(const std::string& folder, FoundSubmissions* found) {
-  const Members members = ReadMembers(absl::StrCat(folder, "/", kClassroomScores), &found->remarks);
+absl::Status ReadClassroom(const std::string& folder, FoundSubmissions* found) {
+  const auto read = ReadMembers(absl::StrCat(folder, "/", kClassroomScores), &found->remarks);
+  if (!read.ok()) return read.status();
+  const Members& members = *read;
   std::set<std::string> names, with_repository;
   for (const SubmissionPath& one : found->submissions) names.insert(Folded(one.name));
   std::map<std::string, std::string> accounts =
@@ -99,6 +101,7 @@ void ReadClassroom(const std::string& folder, FoundSubmissions* found) {
     }
     one.owners = OwnersOf(senders);
   }
+  return absl::OkStatus();
 }
 
 }  // namespace grading

@@ -11,6 +11,7 @@
 
 #include <string>
 
+#include "absl/status/status.h"
 #include "grading/submissions/submissions.h"
 
 namespace grading {
@@ -19,7 +20,7 @@ inline constexpr char kClassroomScores[] = "scores.csv";
 
 // Gives the submissions in `folder` their owners, if it is such a folder. A table kClassroomScores
 // is used, or gets a remark.
-void ReadClassroom(const std::string& folder, FoundSubmissions* found);
+absl::Status ReadClassroom(const std::string& folder, FoundSubmissions* found);
 
 }  // namespace grading
 

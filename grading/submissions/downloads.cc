@@ -138,8 +138,7 @@ void AddEntry(const std::string& path, const NamedEntry& entry, SubmissionPath* 
   submission->owners = OwnersOf({entry.sender});
   submission->late |= entry.late;
   submission->number = std::max(submission->number, entry.number);
-  std::error_code ignored;
-  if (entry.file.empty() || std::filesystem::is_directory(path, ignored)) {
+  if (entry.file.empty() || std::filesystem::is_directory(path)) {
     submission->path = path;
   } else {
     submission->path = absl::StrCat(path.substr(0, path.rfind('/') + 1), entry.submission);
@@ -156,10 +155,8 @@ Download FromNames(const std::string& folder, const std::vector<std::string>& en
   for (const std::string& entry : entries) {
     const auto found = named.find(entry);
     // A submission has loose files or one folder. Any further folder would be lost in it.
-    std::error_code ignored;
-    if (found == named.end() ||
-        (found->second.is_upload && uploads[found->second.submission] > 1 &&
-         std::filesystem::is_directory(absl::StrCat(folder, "/", entry), ignored))) {
+    if (found == named.end() || (found->second.is_upload && uploads[found->second.submission] > 1 &&
+                                 std::filesystem::is_directory(absl::StrCat(folder, "/", entry)))) {
       download.others.push_back(entry);
     } else if (found->second.is_upload) {
       AddEntry(absl::StrCat(folder, "/", entry), found->second,

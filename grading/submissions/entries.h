@@ -75,7 +75,7 @@ absl::StatusOr<Entries> ReadFolder(const std::string& path, Wanted wanted,
                                    BuildFolders build_folders = BuildFolders::kSkip);
 
 // The same for files that lie beside others: their own names, and their paths.
-Entries ReadLoose(const std::vector<LooseFile>& files, Wanted wanted);
+absl::StatusOr<Entries> ReadLoose(const std::vector<LooseFile>& files, Wanted wanted);
 
 // Reads an archive (archive_reader.h), and the archives in it. The content decides the format, not
 // the name. A child process with limits on time and memory reads the archive.

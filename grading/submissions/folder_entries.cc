@@ -26,8 +26,8 @@ struct CloseFolder {
 
 class Walk {
  public:
-  Walk(Wanted wanted, BuildFolders build_folders, Entries* entries)
-      : wanted_(wanted), build_folders_(build_folders), entries_(entries) {}
+  Walk(const std::string& root, Wanted wanted, BuildFolders build_folders, Entries* entries)
+      : root_(root), wanted_(wanted), build_folders_(build_folders), entries_(entries) {}
 
   // `folder` is open. The walk closes it.
   void Folder(int folder, const std::string& path, int depth) {
@@ -47,6 +47,9 @@ class Walk {
     close(folder);
   }
 
+  // The first file or folder that could not be read. It is not missing, so no grade may rest on it.
+  const absl::Status& status() const { return status_; }
+
  private:
   // Sorted by their bytes, independent of the file system's order.
   std::vector<std::string> Names(int folder, const std::string& path) {
@@ -57,11 +60,14 @@ class Walk {
       Unreadable(path);
       return names;
     }
+    errno = 0;  // only errno tells an error from the end of the list
     while (const dirent* entry = readdir(list.get())) {
       const std::string_view name = entry->d_name;
       if (name != "." && name != ".." && name != ".git") names.emplace_back(name);
+      errno = 0;
       if (names.size() > static_cast<size_t>(kMostEntries)) break;
     }
+    if (errno != 0) Unreadable(path);
     std::sort(names.begin(), names.end());
     return names;
   }
@@ -100,13 +106,12 @@ class Walk {
   }
 
   void Unreadable(const std::string& path) {
-    entries_->findings.push_back(
-        {.severity = Finding::Severity::kWarning,
-         .kind = "unreadable",
-         .text = absl::StrCat(path.empty() ? "the folder" : path,
-                              " cannot be read: ", std::strerror(errno), ".")});
+    const int error = errno;
+    status_.Update(FileError("read", absl::StrCat(root_, "/", path), error));
   }
 
+  const std::string& root_;
+  absl::Status status_;
   Wanted wanted_;
   const BuildFolders build_folders_;
   Entries* entries_;
@@ -154,22 +159,25 @@ absl::StatusOr<Entries> ReadFolder(const std::string& path, Wanted wanted,
                                    BuildFolders build_folders) {
   Entries entries;
   const int folder = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-  if (folder < 0) {
-    Break("unreadable", absl::StrCat("its folder cannot be opened: ", std::strerror(errno)),
-          &entries);
-    return entries;
-  }
-  Walk(wanted, build_folders, &entries).Folder(folder, "", 0);
+  if (folder < 0) return FileError("read", path, errno);
+  Walk walk(path, wanted, build_folders, &entries);
+  walk.Folder(folder, "", 0);
+  if (!walk.status().ok()) return walk.status();
   return entries;
 }
 
-Entries ReadLoose(const std::vector<LooseFile>& files, Wanted wanted) {
+absl::StatusOr<Entries> ReadLoose(const std::vector<LooseFile>& files, Wanted wanted) {
   Entries entries;
   for (const LooseFile& file : files) {
     std::error_code error;
     Entry entry{.path = file.name};
     entry.bytes = static_cast<int64_t>(std::filesystem::file_size(file.path, error));
-    if (wanted(file.name)) entry.content = ReadRegularFile(AT_FDCWD, file.path, kLargestFile);
+    if (error) return FileError("read", file.path, error.value());
+    if (wanted(file.name) && entry.bytes <= kLargestFile) {
+      entry.content = ReadRegularFile(AT_FDCWD, file.path, kLargestFile);
+      const bool is_link = !entry.content && errno == ELOOP;  // which is never followed
+      if (!entry.content && !is_link) return FileError("read", file.path, errno);
+    }
     entries.entries.push_back(std::move(entry));
   }
   return entries;

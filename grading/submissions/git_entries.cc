@@ -60,10 +60,7 @@ absl::StatusOr<bool> CopyRepository(const std::string& path, const std::string& 
       return false;
     }
     const auto content = ReadFileBelow(path, entry.path, kLargestRepository);
-    if (!content.has_value()) {
-      Break("unreadable", "its git repository cannot be read", entries);
-      return false;
-    }
+    if (!content.has_value()) return FileError("read", path + "/" + entry.path, errno);
     if (absl::Status status = WriteNewFile(to, entry.path, *content); !status.ok()) return status;
   }
   return true;
@@ -202,6 +199,8 @@ absl::StatusOr<Entries> ReadBundle(const std::string& path, const GitChoice& cho
   if (!scratch.ok()) return scratch.status();
   const std::string repository = scratch->path() + "/repository";
   const auto content = ReadRegularFile(AT_FDCWD, path, kLargestPacked);
+  const bool is_no_bundle = errno == EINVAL || errno == EFBIG || errno == ELOOP;
+  if (!content.has_value() && !is_no_bundle) return FileError("read", path, errno);
   if (!content.has_value()) {
     Break("unreadable", "its bundle cannot be read, or is too large", &entries);
     return entries;

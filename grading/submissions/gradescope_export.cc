@@ -100,6 +100,8 @@ absl::StatusOr<Download> ReadGradescopeExport(const std::string& folder,
         absl::StrCat(path, ": ", why, "; download the submissions from Gradescope again."));
   };
   const auto text = ReadRegularFile(AT_FDCWD, path, kLargestMetadata);
+  const bool is_no_table = errno == ENOENT || errno == EINVAL || errno == EFBIG || errno == ELOOP;
+  if (!text.has_value() && !is_no_table) return FileError("read", path, errno);
   if (!text.has_value()) return wrong("it cannot be read");
   std::set<std::string> unused(entries.begin(), entries.end());
   unused.erase(kGradescopeMetadata);

@@ -73,7 +73,9 @@ class Taker {
     const std::string& path = from.path;
     const auto wanted = [this](std::string_view file) { return IsWanted(file); };
     if (!from.loose.empty()) {
-      return SelectFromAny(ReadLoose(from.loose, wanted), [&](const Entry& archive) {
+      const absl::StatusOr<Entries> loose = ReadLoose(from.loose, wanted);
+      if (!loose.ok()) return loose.status();
+      return SelectFromAny(*loose, [&](const Entry& archive) {
         return std::ranges::find(from.loose, archive.path, &LooseFile::name)->path;
       });
     }
@@ -99,10 +101,8 @@ class Taker {
         *folder, [&](const Entry& archive) { return absl::StrCat(path, "/", archive.path); });
   }
 
-  static fs::file_status StatusOf(const fs::path& path) {
-    std::error_code error;
-    return fs::symlink_status(path, error);
-  }
+  // Throws for any error but "no such file". TakeSubmission() catches it.
+  static fs::file_status StatusOf(const fs::path& path) { return fs::symlink_status(path); }
   static bool IsBare(const std::string& path) {
     return fs::is_regular_file(StatusOf(path + "/HEAD")) &&
            fs::is_directory(StatusOf(path + "/objects")) &&
@@ -258,8 +258,12 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
                                           const Sandbox& sandbox, const std::string& destination,
                                           const std::set<std::string>& ours) {
   Submission entries;
-  const absl::StatusOr<Selections> selections =
-      Taker(from.git, editable, ours, sandbox, &entries).Take(from);
+  absl::StatusOr<Selections> selections;
+  try {
+    selections = Taker(from.git, editable, ours, sandbox, &entries).Take(from);
+  } catch (const fs::filesystem_error& failure) {
+    return FileError("read", failure.path1(), failure.code().value());
+  }
   if (!selections.ok()) return selections.status();
   const auto& [guessed, as_written] = *selections;
   absl::StatusOr<Submission> submission = WithFiles(entries, guessed, editable, destination);

@@ -19,12 +19,15 @@
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/unpack.h"
+#include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {
 
 namespace fs = std::filesystem;
+
+// These helpers throw a filesystem_error for any error but "no such file". FindSubmissions() catches it.
 
 // Returns the names in their order, without hidden ones.
 std::vector<std::string> EntriesOf(const fs::path& folder) {
@@ -34,24 +37,20 @@ std::vector<std::string> EntriesOf(const fs::path& folder) {
     const std::string name = at->path().filename();
     if (!name.starts_with('.') && name != "__MACOSX") names.push_back(name);
   }
+  if (error) throw fs::filesystem_error("cannot list", folder, error);
   std::ranges::sort(names);
   return names;
 }
 
-bool IsPlainFolder(const fs::path& path) {
-  std::error_code error;
-  return fs::is_directory(fs::symlink_status(path, error));
-}
+bool IsPlainFolder(const fs::path& path) { return fs::is_directory(fs::symlink_status(path)); }
 
 bool IsBareRepository(const fs::path& path) {
-  std::error_code error;
-  return fs::exists(path / "HEAD", error) && fs::is_directory(path / "objects", error) &&
-         fs::is_directory(path / "refs", error);
+  return fs::exists(fs::symlink_status(path / "HEAD")) && IsPlainFolder(path / "objects") &&
+         IsPlainFolder(path / "refs");
 }
 
 bool IsSubmission(const fs::path& folder, const std::vector<std::string>& editable) {
-  std::error_code error;
-  if (fs::exists(fs::symlink_status(folder / ".git", error)) || IsBareRepository(folder)) {
+  if (fs::exists(fs::symlink_status(folder / ".git")) || IsBareRepository(folder)) {
     return true;
   }
   return std::ranges::any_of(EntriesOf(folder), [&](const std::string& entry) {
@@ -65,12 +64,15 @@ bool IsSubmission(const fs::path& folder, const std::vector<std::string>& editab
 // Can the entry be a student's work? A link can: its grade says that it was not followed.
 bool MayBeSubmission(const fs::path& path) {
   using namespace std::string_view_literals;
-  std::error_code error;
-  if (!fs::is_regular_file(fs::symlink_status(path, error))) return true;
+  if (!fs::is_regular_file(fs::symlink_status(path))) return true;
   if (HasArchiveSuffix(path.string())) return true;
   if (path.has_extension()) return false;
   std::string head(262, '\0');
-  std::ifstream(path, std::ios::binary).read(head.data(), static_cast<int>(head.size()));
+  std::ifstream file(path, std::ios::binary);
+  if (!file || file.read(head.data(), static_cast<int>(head.size())).bad()) {
+    throw fs::filesystem_error("cannot read", path,
+                               std::error_code(errno, std::generic_category()));
+  }
   return head.starts_with("PK") || head.starts_with("\x1F\x8B") || head.ends_with("ustar"sv);
 }
 
@@ -145,6 +147,7 @@ absl::StatusOr<FoundSubmissions> InDownload(const fs::path& folder,
     }
     const absl::Status used = ApplyWorksheet(folder / entry, &found.submissions, &found.remarks);
     if (used.ok()) continue;
+    if (absl::IsUnavailable(used)) return used;
     found.remarks.push_back(absl::StrCat(Quoted(entry), " is not used: ", used.message()));
   }
   return std::move(found);
@@ -190,7 +193,7 @@ absl::StatusOr<FoundSubmissions> InFolder(const fs::path& folder,
     found.remarks.insert(found.remarks.end(), inner->remarks.begin(), inner->remarks.end());
   }
   JoinVersions(&found.submissions);
-  ReadClassroom(folder, &found);
+  if (absl::Status status = ReadClassroom(folder, &found); !status.ok()) return status;
   MarkNamesakes(&found.submissions);
   return found;
 }
@@ -216,15 +219,22 @@ absl::StatusOr<FoundSubmissions> FindSubmissions(const std::string& path,
   std::error_code error;
   // A symbolic link stands for its target. "/a/b/." gets the name b.
   const fs::path real = fs::canonical(path, error);
+  const bool is_absent =
+      error == std::errc::no_such_file_or_directory || error == std::errc::not_a_directory;
+  if (error && !is_absent) return FileError("read", path, error.value());
   if (error) {
     return absl::InvalidArgumentError(
         absl::StrCat("cannot read the submission ", PlainText(path), ": ", error.message(), "."));
   }
   absl::StatusOr<FoundSubmissions> found = FoundSubmissions();
-  if (fs::is_directory(real, error)) {
-    found = InFolder(real, editable);
-  } else {
-    Add(real, &*found);
+  try {
+    if (fs::is_directory(real)) {
+      found = InFolder(real, editable);
+    } else {
+      Add(real, &*found);
+    }
+  } catch (const fs::filesystem_error& failure) {
+    return FileError("read", failure.path1(), failure.code().value());
   }
   if (!found.ok()) return found;
   if (found->submissions.empty()) {

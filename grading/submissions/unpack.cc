@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <set>
 #include <unistd.h>
 
@@ -23,7 +22,10 @@
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/machine_faults.h"
 #include "grading/submissions/plain_files.h"
+#include "grading/tables/folders.h"
 #include "runner/own_files.h"
+#include "runner/system/files.h"
+#include "runner/system/output_file.h"
 #include "runner/system/process.h"
 
 namespace grading {
@@ -45,7 +47,7 @@ struct ChildReport {
 absl::StatusOr<ChildReport> ForEachEntry(const std::string& path, absl::FunctionRef<void()> prepare,
                                          absl::FunctionRef<void(archive*, archive_entry*)> take) {
   const int file = open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-  if (file < 0) return ChildReport();
+  if (file < 0) return FileError("read", path, errno);
   const absl::Cleanup close_it = [&] { close(file); };
   auto child = Child::Start([&] {
     ArchiveReader source;
@@ -100,7 +102,7 @@ std::string Extract(archive* source, archive_entry* entry, const fs::path& folde
   if (type != AE_IFREG || archive_entry_hardlink(entry) != nullptr) return "it is no regular file";
   const fs::path path = folder / *name;
   fs::create_directories(path.parent_path(), error);
-  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
   if (file < 0) return std::error_code(errno, std::generic_category()).message();
   const absl::Cleanup close_it = [&] { close(file); };
   if (archive_read_data_into_fd(source, file) == ARCHIVE_OK) {
@@ -123,7 +125,8 @@ bool IsCutZip(const std::string& path) {
   if (file.get() != 'P' || file.get() != 'K') return false;
   const std::streamoff size = file.seekg(0, std::ios::end).tellg();
   file.seekg(std::max<std::streamoff>(0, size - kLongestEnd));
-  const std::string end(std::istreambuf_iterator<char>(file), {});
+  std::string end(kLongestEnd, '\0');
+  end.resize(static_cast<size_t>(file.read(end.data(), kLongestEnd).gcount()));
   // An archive inside has an end record too, but that one does not end the file.
   const size_t record = end.rfind("PK\x05\x06");
   if (record == end.npos || end.size() < record + kEndRecord) return true;
@@ -168,8 +171,15 @@ absl::StatusOr<std::string> UnpackDownload(const std::string& path, const std::s
                                            const std::vector<std::string>& editable,
                                            Remarks* remarks) {
   std::error_code error;
-  if (!fs::is_regular_file(path, error)) return path;
+  const fs::file_status status = fs::status(path, error);
+  if (!fs::status_known(status)) return FileError("read", path, error.value());
+  if (!fs::is_regular_file(status)) return path;
   absl::StatusOr<ChildReport> list = ListEntries(path);
+  if (list.ok() && !list->is_whole) {
+    // To libarchive, a disk that fails looks like a damaged download, or like none.
+    if (absl::Status readable = CheckReadable(path); !readable.ok()) return readable;
+    list = ListEntries(path);  // the failure may have passed
+  }
   if (!list.ok()) return list.status();
   const std::string root = RemoveRoot(&list->texts);
   const std::vector<std::string> entries = FirstParts(list->texts);
@@ -181,6 +191,7 @@ absl::StatusOr<std::string> UnpackDownload(const std::string& path, const std::s
     return RefuseClass(path, authors);
   }
   const auto damaged = [&] {
+    if (absl::Status readable = CheckReadable(path); !readable.ok()) return readable;
     return absl::InvalidArgumentError(
         absl::StrCat(path, " is damaged or not complete: download it again."));
   };
@@ -188,12 +199,12 @@ absl::StatusOr<std::string> UnpackDownload(const std::string& path, const std::s
   // Platforms give all downloads the same name.
   const std::string mark = Sha256Hex(fs::canonical(path, error).string()).substr(0, 8);
   const fs::path to = fs::path(folder) / mark / SafeName(WithoutArchiveSuffix(LastPart(path)));
-  fs::remove_all(to, error);
-  fs::create_directories(to, error);
+  if (!error) fs::remove_all(to, error);
   if (error) {
-    return absl::InvalidArgumentError(
+    return absl::UnavailableError(
         absl::StrCat("cannot unpack ", path, " into ", to.string(), ": ", error.message(), "."));
   }
+  if (absl::Status made = MakeFolder("--out", to); !made.ok()) return made;
   const auto unpacked = ForEachEntry(
       path, [] {},
       [&](archive* source, archive_entry* entry) {
