@@ -32,6 +32,12 @@ raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(repositories COMMAND ${here}/repositories_test.sh ${tool})
 raftlab_check(regrade COMMAND ${here}/regrade_test.sh ${tool})
+add_library(failing_files MODULE failing_files.cc)
+target_link_libraries(failing_files PRIVATE ${CMAKE_DL_LIBS})
+target_compile_options(failing_files PRIVATE -U_FORTIFY_SOURCE)  # that would define open() and read() in its headers
+set(file_faults python3 -B ${here}/file_faults_test.py ${tool} $<TARGET_FILE:failing_files>)
+raftlab_check(file_faults NEEDS python3 COMMAND ${file_faults} Everyday)
+raftlab_check(file_faults_long LONG NEEDS python3 xz COMMAND ${file_faults} Long)
 raftlab_check(classroom50 NEEDS python3 COMMAND ${here}/classroom50_test.py)
 raftlab_check(own_files COMMAND ${here}/own_files_test.sh ${tool})
 raftlab_program(intake_list intake_list.cc grading)
