@@ -58,6 +58,7 @@ class GradesTest(CourseCase):
             self.assertEqual((row["assignment Server"], row["not yet due"]), (points, "1B 2A"))
 
         # The course gives the seeds and the key.
+        (self.work / "grades/deadlines.csv").unlink()
         self.settle(STAGES, top='seeds = 2;key = "course.key"')
         words = ["grade", "class", "--stages", "1A", "--out", "grades"]
         self.assertIn("copy it there", self.tool(*words, code=2))

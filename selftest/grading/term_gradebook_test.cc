@@ -195,7 +195,7 @@ TEST_F(CellsTest, NamesakesWithoutASubmissionHaveIdentifiers) {
   const ClassGrades grades = Class();
   WriteAdjustments(absl::StrCat(grades.grades[0].identifier, ",2A,set 10,\n",
                                 grades.grades[1].identifier, ",2A,set 20,\n"));
-  EXPECT_THAT(Rows(), ElementsAre("wei_x.edu wei@x.edu 2A=10", "wei-2 wei@y.edu 2A=20"));
+  EXPECT_THAT(Rows(), ElementsAre("wei-2 wei@y.edu 2A=10", "wei_x.edu wei@x.edu 2A=20"));
 }
 
 TEST_F(CellsTest, AMemberKeepsNameAndHistoryWhenARosterBringsALogin) {

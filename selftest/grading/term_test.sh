@@ -34,7 +34,7 @@ says 'ada  1A 100.0  (as before)'
 grade "$work/class/ada" --stages 1A,1B
 says '1 graded in'
 is ada "$(row ada)" graded,100,100,100,100
-is bob "$(row bob)" graded,100,,100,100
+is bob "$(row bob)" graded,100,,50,50
 grep -q '"judge"' "$grades/submissions/ada/grade.json" || fail "the grade does not say which judge it is of"
 
 # A dispute: the submission runs as it was graded, whatever the student has done to it since.
@@ -51,7 +51,7 @@ cp kvserver/server.cc "$work/class/bob/kvserver"
 
 # Late days and changes by hand need no test.
 printf 'what,submission,value\n1A,,2026-10-01 23:59\npercent a day,,10\n' >"$grades/deadlines.csv"
-printf 'submission,stage,points,comment\nbob,1A,-30,no report\nbod,1A,5,misspelled\n' >"$grades/adjustments.csv"
+printf 'submission,stage,points,comment\nbob,1A,-30,no report\nbod,1A,+5,misspelled\n' >"$grades/adjustments.csv"
 TZ=UTC exits 0 "$tool" export all "$grades"
 is ada "$(row ada | cut -d, -f 2,3)" 90,100
 is bob "$(row bob | cut -d, -f 2,3)" 70,
