@@ -23,6 +23,7 @@ from handout.course.model import Course
 from handout.course.published import PUBLISHED
 from handout.files import SHARED_MODULES, Files, bytes_of, read_text, sha256_of, write_whole
 from handout.marks import without_marked
+from handout.machine import compiler_jobs, user_cache
 from handout.problem import Problem, run_with_progress, say
 
 _MOST_LINES = 30  # of a compiler's output
@@ -64,8 +65,7 @@ def make_site(course: Course, build: Path, wanted: list[str], with_programs: boo
 def _locked_folder(root: Path, build: Path) -> Iterator[Path]:
     courses = build.parent / "courses"
     if not (build / "build.ninja").exists() or not os.access(build.parent, os.W_OK):  # an installed Raftlab
-        cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-        courses = cache / "raftlab/courses" / sha256_of(str(root))[:16]
+        courses = user_cache() / "courses" / sha256_of(str(root))[:16]
     courses.mkdir(parents=True, exist_ok=True)
     with open(courses / ".lock", "wb") as lock:
         try:
@@ -116,8 +116,7 @@ def _build(course: Course, workshop: Path, preset: str, labs: list[str]) -> Prog
     presets = [about["name"] for about in json.loads(read_text(workshop / "CMakePresets.json"))["configurePresets"]]
     preset = preset if preset in presets else "release"
     build = workshop / "build" / preset
-    ninja = ["ninja", "-C", str(build), "--quiet"]
-    ninja += ["-j", jobs] if (jobs := os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL")) else []
+    ninja = ["ninja", "-C", str(build), "--quiet", "-j", str(compiler_jobs())]
     refused = "CMake refuses the course's tests or labs"
     if not (build / "build.ninja").exists():
         _run(course, workshop, refused, ["cmake", "--preset", preset, "-DLAB_SOLUTION=ON"])
