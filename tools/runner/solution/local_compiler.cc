@@ -29,6 +29,15 @@ std::string WithoutLinesOf(const std::string& file, const std::string& output) {
   return absl::StrJoin(lines, "\n");
 }
 
+// A source that the machine could not compile is not broken, so the plan must not go on without it.
+bool IsStoppedByMachine(const ToolRun& run) {
+  for (const char* words : {"fatal error: Killed signal", "unable to execute command: Killed",
+                            "virtual memory exhausted", "No space left on device"}) {
+    if (absl::StrContains(run.output, words)) return true;
+  }
+  return absl::StartsWith(run.failure, "was killed");
+}
+
 }  // namespace
 
 ToolCommand LocalCompiler::CommandOf(const std::string& lab, Assertions assertions) const {
@@ -185,6 +194,10 @@ absl::StatusOr<ToolCommand> LocalCompiler::Prepare(const Unit& part, Assertions 
 }
 
 absl::Status LocalCompiler::Finish(const Unit& part, Assertions assertions, ToolRun run) {
+  if (!run.failure.empty() && IsStoppedByMachine(run)) {
+    return absl::UnavailableError(
+        absl::StrCat(run.output, "The compiler of ", part[0], " ", run.failure, "."));
+  }
   ObjectCache& cache = CacheOf(part[0], assertions);
   CompiledObject object = {.sources = part, .stem = cache.StemFor(part)};
   Compilation& compiled = object.compilation;
