@@ -70,7 +70,7 @@ class UpdateTest(unittest.TestCase):
                     raise KeyboardInterrupt
                 replace(*paths)
 
-            with mock.patch("os.replace", replace_or_stop), mock.patch("handout.update._compiles", return_value=True):
+            with mock.patch("os.replace", replace_or_stop), mock.patch("handout.update._broken_sources", return_value=[]):
                 with contextlib.suppress(KeyboardInterrupt):
                     complete_updates(self.root)
                     break

@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Reads commands.toml with Python 3.9 and 3.10, which have no tomllib, so that --help needs no installation.
 
-It knows only the part of TOML that the table uses. selftest/machine/old_python_test.py compares it with tomllib.
+It knows only the part of TOML that the table uses. A check compares its result with that of tomllib.
 """
 
 from __future__ import annotations
