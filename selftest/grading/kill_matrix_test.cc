@@ -174,7 +174,8 @@ TEST(KillMatrixTest, WhatHangsIsLetGoOnceItIsKilled) {
   const Failing hang{1, Verdict::kHang, 40'000};
   EXPECT_THAT(SeedsOf(RunAll(SamplePlan(), Bug(1), {{"Raft2A.A", hang}})), ElementsAre(1, 0, 0));
   // The runs go on if only tests of other stages have killed the mutant.
-  EXPECT_THAT(SeedsOf(RunAll(SamplePlan(), Bug(1, "2B"), {{"Raft2A.A", hang}})), ElementsAre(1, 20, 20));
+  EXPECT_THAT(SeedsOf(RunAll(SamplePlan(), Bug(1, "2B"), {{"Raft2A.A", hang}})),
+              ElementsAre(1, 20, 20));
 }
 
 TEST(KillMatrixTest, TheCostOfAKillIsThatOfTheRoundsUntilThen) {
@@ -212,8 +213,9 @@ TEST(KillMatrixTest, AControlMustPass) {
     EXPECT_EQ(FateOf(control, RunAll(SamplePlan(), control, {{"Raft2B.C", {9, verdict}}})),
               Fate::kFailed);
   }
-  EXPECT_EQ(FateOf(control, RunAll(SamplePlan(), control, {{"Raft2B.C", {9, Verdict::kFrameworkFault}}})),
-            Fate::kFault);
+  EXPECT_EQ(
+      FateOf(control, RunAll(SamplePlan(), control, {{"Raft2B.C", {9, Verdict::kFrameworkFault}}})),
+      Fate::kFault);
 }
 
 TEST(KillMatrixTest, AControlMustEarnAllPoints) {
@@ -245,7 +247,8 @@ TEST(KillMatrixTest, AnyTestMayKillAGeneratedEdit) {
   Mutant edit = Bug(2);
   edit.kind = "generated";
   for (const char* test : {"Raft2A.A", "Raft2B.C"}) {
-    EXPECT_EQ(FateOf(edit, RunAll(SamplePlan(), edit, {{test, {3, Verdict::kSafety}}})), Fate::kKilled);
+    EXPECT_EQ(FateOf(edit, RunAll(SamplePlan(), edit, {{test, {3, Verdict::kSafety}}})),
+              Fate::kKilled);
   }
   EXPECT_EQ(FateOf(edit, RunAll(SamplePlan(), edit, {})), Fate::kSurvived);
   EXPECT_FALSE(IsBad(FateOf(edit, {.problem = "does not compile"})));
@@ -257,7 +260,8 @@ TEST(KillMatrixTest, WhatCannotBeBuiltIsBroken) {
   result.output = "Hunk #1 FAILED";
   EXPECT_EQ(FateOf(Bug(2), result), Fate::kBroken);
   EXPECT_TRUE(IsBad(Fate::kBroken));
-  EXPECT_THAT(ZooSummary(SamplePlan(), {{Bug(2), result}}), HasSubstr("  it does not apply:\n    Hunk"));
+  EXPECT_THAT(ZooSummary(SamplePlan(), {{Bug(2), result}}),
+              HasSubstr("  it does not apply:\n    Hunk"));
 }
 
 TEST(KillMatrixTest, OnlyAListedRuleMayReportABug) {
@@ -311,7 +315,8 @@ TEST(KillMatrixTest, AResultIsReadBackAsItWasWritten) {
   ASSERT_TRUE(read.ok()) << read.status();
   EXPECT_EQ(*read, result);
   EXPECT_FALSE(MutantFromJson("{}").ok());
-  EXPECT_THAT(KillMatrixJson(SamplePlan().tests, {{Bug(1), result}}), HasSubstr("\"fate\": \"killed\""));
+  EXPECT_THAT(KillMatrixJson(SamplePlan().tests, {{Bug(1), result}}),
+              HasSubstr("\"fate\": \"killed\""));
 }
 
 TEST(KillMatrixTest, ThePageIsEscaped) {
