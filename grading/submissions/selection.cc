@@ -262,6 +262,11 @@ class Selector {
     for (const std::string& path : tree.too_large()) {
       selection_.excuses.push_back({Severity::kError, "too-large", TooLarge(ShowPath(path))});
     }
+    const auto is_source = [](const std::string& path) { return IsSource(path); };
+    if (const size_t sources = std::ranges::count_if(place.own, is_source);
+        sources > kMostTriedSources) {
+      selection_.excuses.push_back({Severity::kError, "too-many", TooMany(name, sources)});
+    }
     for (const auto& [path, text] : texts) {
       if (TopFolderOf(path) != name) selection_.outside[name].insert(path);
       // Another lab's files come from that lab's home, and not from an old copy beside this lab.
@@ -276,6 +281,12 @@ class Selector {
 
   static std::string TooLarge(const std::string& shown) {
     return absl::StrCat(shown, " has more than ", kLargestFile >> 10, " KiB and was not taken.");
+  }
+
+  static std::string TooMany(const std::string& lab, size_t sources) {
+    return absl::StrCat(lab, "/ has ", sources, " sources, and only ", kMostTriedSources,
+                        " were tried. For the files that a solution uses, the limit is ",
+                        kMostSolutionFiles, ".");
   }
 
   void ReportMissing() {

@@ -141,6 +141,16 @@ TEST_F(SelectionTest, TheFolderCountsIfOnlyTheSkeletonWasCommitted) {
   EXPECT_THAT(contents_, ElementsAre("work", "header"));
 }
 
+TEST_F(SelectionTest, SourcesThatAreNotTriedExplainAFailedBuild) {
+  Write("a/raft/raft.h", "header");
+  Write("a/raft/raft.cc", "work");
+  for (int i = 0; i < 128; ++i) Write(absl::StrCat("a/raft/part", i, ".cc"), "int part;");
+  const Submission taken = Take("a");
+  ASSERT_NE(taken.as_written, nullptr);
+  ASSERT_EQ(taken.as_written->excuses.size(), 1U);
+  EXPECT_THAT(taken.as_written->excuses[0].text, HasSubstr("sources, and only 128 were tried"));
+}
+
 TEST(AuthorsTest, AClassIsToldFromTheVersionsOfOneStudent) {
   const auto authors = [](const std::vector<std::string>& paths) {
     return SeveralAuthors(paths, {"raft/raft.cc", "raft/raft.h"});
