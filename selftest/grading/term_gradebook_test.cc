@@ -6,6 +6,7 @@
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/platforms.h"
+#include "grading/term/course_points.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {
@@ -252,6 +253,20 @@ TEST_F(CellsTest, TwoDatesNeedALookIfThePointsDependOnThem) {
     EXPECT_THAT(Rows(), ElementsAre(row)) << rows;
     EXPECT_THAT(Rows(), ElementsAre(row)) << "also at the next command: " << rows;
   }
+}
+
+TEST(CountCourseTest, WeighsTheStagesAndCountsAnAbsentOneAsZero) {
+  Catalog catalog;
+  catalog.stages = {{.name = "2A"}, {.name = "2B"}};
+  catalog.course.stages = {{.name = "2A", .share = 25}, {.name = "2B", .share = 75}};
+  ClassGrades grades;
+  grades.stages = {"2A", "2B"};
+  Grade& grade = grades.grades.emplace_back();
+  grade.sheet.stages = {{.stage = catalog.stages[0], .points = 80, .possible = 100}};
+  CountCourse(catalog, &grades);
+  const auto total = std::ranges::find(grade.sheet.labs, kWholeCourse, &LabScore::lab);
+  ASSERT_NE(total, grade.sheet.labs.end());
+  EXPECT_EQ(total->percent, 20);
 }
 
 }  // namespace
