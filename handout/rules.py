@@ -18,11 +18,11 @@ HEADING = "## Rules of the tests\n"
 QUESTIONS = "## Three questions\n"
 
 _TEXT = r'(?:"[^"\\]*"\s*)+'
-_ROW = re.compile(rf"""(?P<type>Rule|Conduct|OwnWork) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
+_ROW = re.compile(rf"""(?P<type>Rule|Conduct|MainTask|OwnWork) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
                        (?P<source>{_TEXT}), \s* (?P<sentence>{_TEXT})
                        (?: , \s* \{{ (?P<limits>[^{{}}]*) \}} (?: , \s* (?P<subject>[\w:]+|\{{\}})
                        (?: , \s* (?P<where>{_TEXT}) )? )? )? \s* \}};""", re.VERBOSE)
-_KINDS = {"Rule": "outcome", "Conduct": "conduct", "OwnWork": "own work"}
+_KINDS = {"Rule": "outcome", "Conduct": "conduct", "MainTask": "main task", "OwnWork": "main task"}
 _SECONDS = {"Seconds": 1.0, "Milliseconds": 1e-3, "Microseconds": 1e-6}
 
 
@@ -70,7 +70,7 @@ def _read_table(text: str, path: str, tables: Tables) -> None:
     namespace = re.search(r"namespace (?:\w+::)*(\w+) \{", text)
     if namespace is None:
         raise Problem(f"{path} has no namespace; see sim/rule.h.")
-    for begin in re.finditer(r"\b(?:Rule|Conduct|OwnWork)\s+(k\w+)", text):
+    for begin in re.finditer(r"\b(?:Rule|Conduct|MainTask|OwnWork)\s+(k\w+)", text):
         row = _ROW.match(text, begin.start())
         if row is None:
             raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
@@ -111,8 +111,9 @@ def section(tables: Tables, lab: Lab, stage: str) -> str:
     text = HEADING + "\nA failed test names the broken rule by its id."
     text += " If you break a rule of the kind *outcome*, the test fails. If you break a rule of the kind *conduct*,"
     text += " only the tests about this rule fail. Each broken rule also takes 2.5% to 10% of your points in the stage."
-    if any(rule.kind == "own work" for rule in tables.of_stage(stage)):
-        text += " A rule of the kind *own work* is like conduct, but takes half of the points: it checks the main task of this stage."
+    if any(rule.kind == "main task" for rule in tables.of_stage(stage)):
+        text += " The runs also count the occasions that need a *main task*. If your code leaves that task undone at most of them, you"
+        text += " lose half of the points."
     if not is_first:
         text += " The rules of this lab's earlier stages hold, too."
     elif lab.builds_on_in(stage):

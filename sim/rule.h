@@ -11,7 +11,8 @@
 //
 // A plain Rule is an outcome: a user of the service would see that it is broken. A row of the type
 // Conduct is a duty or a budget: if it is broken, a run can go on and still judge its own subject.
-// OwnWork is conduct that proves the work of its stage. docs/points.md has the price of each kind.
+// A MainTask is the work that its stage is about, which the runs measure (sim/world/occasions.h).
+// docs/points.md has the price of each kind.
 //
 // If one case of a rule does more or less harm than the others, it gets a row of its own. Its id is
 // that of the rule with one more part: "raft.snapshot-order.repeat".
@@ -59,11 +60,21 @@ struct BrokenRule {
   std::string source;
   std::string stage;
   bool is_conduct = false;
-  bool is_own_work = false;
+  bool is_own_work = false;  // it is a MainTask
 
   bool operator==(const BrokenRule&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(BrokenRule, (), (id, sentence, source, stage, is_conduct, is_own_work))
+
+// How often a main task was needed, and how often it was done then.
+struct Occasions {
+  std::string rule;  // its id
+  int64_t needed = 0;
+  int64_t done = 0;
+
+  bool operator==(const Occasions&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Occasions, (), (rule, needed, done))
 
 struct Rule {
   // Reports leave saves out of the last events, unless the broken rule is about them.
@@ -120,6 +131,7 @@ struct OwnWork : Conduct {
   }
 };
 #pragma GCC diagnostic pop
+using MainTask = OwnWork;  // the name on pages and in reports
 
 // The id of the rule that `id` is a case of, or else `id` itself.
 constexpr std::string_view WithoutCase(std::string_view id) {

@@ -17,8 +17,8 @@ namespace {
 
 using Document = nlohmann::json;
 
-constexpr char kGradeSchema[] = "raftlab-grade-8";
-constexpr char kClassSchema[] = "raftlab-class-8";
+constexpr char kGradeSchema[] = "raftlab-grade-9";
+constexpr char kClassSchema[] = "raftlab-class-9";
 
 // Adds the fields of an empty T that the object lacks.
 template <typename T>
@@ -149,6 +149,21 @@ void ClassToFormat8(Document& grades) {
   ForEachIn(grades, "grades", GradeToFormat8);
 }
 
+void RunToFormat9(Document& run) {
+  AddNewFields<Run>({"occasions"}, run);
+  ForEachIn(run, "behind", RunToFormat9);
+}
+
+void GradeToFormat9(Document& grade) {
+  if (!grade.contains("results") || !grade.contains("sheet")) return;
+  ForEachIn(grade["results"], "tests",
+            [](Document& test) { ForEachIn(test, "runs", RunToFormat9); });
+  ForEachIn(grade["sheet"], "stages",
+            [](Document& score) { AddNewFields<StageScore>({"occasions"}, score); });
+}
+
+void ClassToFormat9(Document& grades) { ForEachIn(grades, "grades", GradeToFormat9); }
+
 struct DocumentKind {
   const char* name;  // for sentences
   std::string schema;
@@ -202,19 +217,19 @@ std::string ClassJson(const ClassGrades& grades) {
 }
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
-  return Read<Grade>(
-      text, {"a grade",
-             kGradeSchema,
-             GradeToFormat3,
-             {GradeToFormat4, GradeToFormat5, GradeToFormat6, GradeToFormat7, GradeToFormat8}});
+  return Read<Grade>(text, {"a grade",
+                            kGradeSchema,
+                            GradeToFormat3,
+                            {GradeToFormat4, GradeToFormat5, GradeToFormat6, GradeToFormat7,
+                             GradeToFormat8, GradeToFormat9}});
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
-  return Read<ClassGrades>(
-      text, {"the grades of a class",
-             kClassSchema,
-             ClassToFormat3,
-             {ClassToFormat4, ClassToFormat5, ClassToFormat6, ClassToFormat7, ClassToFormat8}});
+  return Read<ClassGrades>(text, {"the grades of a class",
+                                  kClassSchema,
+                                  ClassToFormat3,
+                                  {ClassToFormat4, ClassToFormat5, ClassToFormat6, ClassToFormat7,
+                                   ClassToFormat8, ClassToFormat9}});
 }
 
 std::string EarlierFormatOf(std::string_view text) {

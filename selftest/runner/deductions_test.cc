@@ -146,8 +146,61 @@ TEST_F(DeductionsTest, EachRuleTakesItsShareOfWhatIsLeft) {
   BreakInBoth(0, {&kSaveTerm, &kOneVote, &kWork, &kEarlierWork}, &kSameEntry);
   EXPECT_NEAR(Score().points, 95 * 0.95 * 0.975 * 0.5 * 0.975 * 0.9, 1e-9);
   const std::string text = PointsText({stage_}, tests_, MakeResults(results_));
-  EXPECT_THAT(text, testing::HasSubstr("by work (own work):"));
+  EXPECT_THAT(text, testing::HasSubstr("by work (main task):"));
   EXPECT_THAT(text, testing::HasSubstr("by earlier-work (conduct):"));
+}
+
+constexpr sim::Conduct kBounded{"raft.bounded", Verdict::kBudget, "2C", "", ""};
+constexpr sim::MainTask kEverBounded{"raft.bounded.never", Verdict::kBudget, "2C", "", ""};
+
+class MainTaskTest : public DeductionsTest {
+ protected:
+  // Call this after Break(), which replaces the run.
+  void Count(size_t test, int64_t needed, int64_t done) {
+    results_[test].runs[0].occasions = {{std::string(kEverBounded.id), needed, done}};
+  }
+};
+
+TEST_F(MainTaskTest, OneEventDoesNotProveTheTask) {
+  Break(0, 1, {&kBounded});
+  Count(0, 30, 1);
+  Count(1, 10, 0);
+  EXPECT_EQ(Score().points, 47.5);
+  EXPECT_THAT(Score().deductions.back().why, testing::EndsWith("done at 1 of 40 occasions"));
+  EXPECT_THAT(PointsText({stage_}, tests_, MakeResults(results_)),
+              testing::EndsWith("52.5 lost by raft.bounded (conduct): seen in 1 test, fails 0\n"
+                                "          the main task (raft.bounded.never) was done at 1 of 40 "
+                                "occasions\n"));
+}
+
+TEST_F(MainTaskTest, OneRunWithoutTheTaskCostsOnlyItsOrdinaryRule) {
+  Break(0, 1, {&kEverBounded});
+  Count(0, 1, 0);
+  Count(1, 1, 1);
+  EXPECT_EQ(Score().points, 95);
+  Break(2, 1, {&kBounded});
+  EXPECT_EQ(Score().points, 95);
+  Count(2, 1, 0);
+  EXPECT_EQ(Score().points, 47.5);
+}
+
+TEST_F(MainTaskTest, MissedOccasionsCostNothingWithoutTheirBrokenRule) {
+  Count(0, 10, 0);
+  EXPECT_EQ(Score().points, 100);
+  Break(1, 1, {&kSaveTerm});
+  EXPECT_EQ(Score().points, 95);
+}
+
+TEST_F(MainTaskTest, TheOccasionsOfPassedRunsOutlastThoseRuns) {
+  Break(0, 1, {&kEverBounded});
+  Count(0, 1, 0);
+  Count(1, 5, 5);
+  StageScore score = Score();
+  Recount(tests_, {results_[0]}, &score);
+  EXPECT_EQ(score.points, 95);
+  score.occasions.clear();  // as in a result of an earlier release
+  Recount(tests_, {results_[0]}, &score);
+  EXPECT_EQ(score.points, 50);
 }
 
 TEST_F(DeductionsTest, ARunWithoutGradedTestsPrintsNoPoints) {

@@ -52,8 +52,8 @@ def fault_of_score(ablation, score):
 def points_of_bugs(stage, count, tool):
     """Grades the same sample of the stage's known bugs each time.
 
-    Two kinds are left out. A bug that breaks the rule of own work lacks the main task too, and nothing can earn less
-    than a bug that fails every test.
+    Two kinds are left out. A bug may miss the main task at most occasions too, and nothing can earn less than a bug
+    that fails every test.
     """
     lab = lab_of(stage, LABS)
     bugs = [path for path in mutants_of(lab)
@@ -62,7 +62,7 @@ def points_of_bugs(stage, count, tool):
     for path in random.Random(stage).sample(bugs, min(count, len(bugs))):
         files = solution_of(path, lab, lab.reference()).files
         score = grade(path.stem, files, [stage], SEEDS, tool)[stage]
-        if score.earned > 0 and not score.lacks_own_work:
+        if score.earned > 0 and not score.lacks_main_task:
             yield score.earned
 
 

@@ -29,6 +29,11 @@ class Prices(unittest.TestCase):
         self.assertGreaterEqual(score.earned, 90)
         self.assertEqual(score.shares, 1)
 
+    def test_a_slip_in_the_main_task_costs_only_its_rule(self):
+        score = score_of("R95_single_new_entry_waits", "2B", seeds=1)
+        self.assertEqual((score.lacks_main_task, score.open), (False, 0))
+        self.assertGreaterEqual(score_of("J55_only_map_tasks_have_a_deadline", "MB", seeds=3).earned, 75)
+
     def test_diverging_servers_cost_much_though_few_runs_show_them(self):
         self.assertLess(score_of("S50_first_entries_behind_the_snapshot", "2D", seeds=5).earned, 78)
 

@@ -37,7 +37,7 @@ class Score:
     earned: float
     open: float  # of the tests that have skipped most runs; a person might give these points
     shares: int  # the number of broken rules that have taken a share
-    lacks_own_work: bool
+    lacks_main_task: bool
 
 
 def finished(stage: str, handed_in_for: str) -> Files:
@@ -75,12 +75,11 @@ def grade(name: str, files: Files, stages: list[str], seeds: int, tool: str) -> 
         assert done.returncode in (0, 1), done.stdout + done.stderr
         result = json.loads((work / "grades/submissions" / name / "grade.json").read_text(encoding="utf-8"))
     assert result["build"]["ok"], f"{name} does not build:\n{result['build']['output']}"
-    runs = [part for test in result["results"]["tests"] for run in test["runs"] for part in [run, *run["behind"]]]
-    without_own_work = {run["rule"]["stage"] for run in runs if run["rule"]["is_own_work"]}
     scores = {}
     for stage in result["sheet"]["stages"]:
         stage_name = stage["stage"]["name"]
         open_points = sum(test["weight"] for test in stage["tests"] if not test["graded"])
+        lacks_task = any(2 * task["done"] < task["needed"] for task in stage["occasions"])
         scores[stage_name] = Score(earned=stage["points"], open=open_points, shares=len(stage["deductions"]),
-                                   lacks_own_work=stage_name in without_own_work)
+                                   lacks_main_task=lacks_task)
     return scores

@@ -72,10 +72,10 @@ class TreeTest(unittest.TestCase):
         listed = {rule.id for stage in stages for rule in TABLES.of_stage(stage)}
         self.assertEqual({rule.id for rule in TABLES.rules.values()} - listed, set())
 
-    def test_every_stage_has_a_rule_of_own_work(self):
+    def test_every_stage_has_a_main_task(self):
         stages = {stage for lab in load_labs() for stage in lab.stages}
         self.assertIn("SC", stages)
-        self.assertEqual(stages - {rule.stage for rule in TABLES.rules.values() if rule.kind == "own work"}, set())
+        self.assertEqual(stages - {rule.stage for rule in TABLES.rules.values() if rule.kind == "main task"}, set())
 
     def test_a_test_names_only_rules_that_its_pages_have_listed(self):
         for lab in load_labs():

@@ -65,6 +65,8 @@ void FailUnlessExcused(const Rule& rule, std::string message) {
 
 void SetStageOfTest(std::string_view stage) { ExcusesOfRun().stage = stage; }
 
+bool IsOfThisStage(const Rule& rule) { return rule.stage == ExcusesOfRun().stage; }
+
 bool IsOfLaterStage(const Rule& rule) { return IsLaterStage(rule.stage, ExcusesOfRun().stage); }
 
 const std::vector<Slip>& Slips() { return ExcusesOfRun().slips; }

@@ -43,6 +43,7 @@ void FailUnlessExcused(const Rule& rule, std::string message);
 
 // The harness calls this before the test begins.
 void SetStageOfTest(std::string_view stage);
+bool IsOfThisStage(const Rule& rule);
 bool IsOfLaterStage(const Rule& rule);
 
 // One for each rule, in the order of the run.

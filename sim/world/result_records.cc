@@ -15,6 +15,7 @@
 #include "sim/world/fiber_lists.h"
 #include "sim/world/impossible_values.h"
 #include "sim/world/marks.h"
+#include "sim/world/occasions.h"
 #include "sim/world/own_code.h"
 #include "sim/world/recorded_variables.h"
 #include "sim/world/scripted_run.h"
@@ -41,7 +42,7 @@ BOOST_DESCRIBE_STRUCT(RunResult, (),
                        hash, events, virtual_time, cpu_micros, real_micros, queued_micros,
                        waited_micros, peak_kilobytes, stats, situations, next_deviations, tape,
                        index, is_contradiction, is_about_operation, recording, story, seen,
-                       suspects, variables, why_no_variables, has_root_objects))
+                       suspects, variables, why_no_variables, has_root_objects, occasions))
 
 namespace {
 
@@ -176,6 +177,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
                    .index = failure.index,
                    .is_contradiction = !failure.lines.empty(),
                    .is_about_operation = failure.is_about_operation};
+  result.occasions = CountedOccasions();
   for (const Situation* situation : Situation::All()) {
     if (situation->reached()) result.situations.emplace_back(situation->id);
   }

@@ -100,6 +100,7 @@ struct RunResult {
   std::string variables;  // the answer to --var or --state
   std::string why_no_variables;
   bool has_root_objects = false;  // a server in the run's own process has called ShowVariables
+  std::vector<Occasions> occasions;
 };
 
 // Gives the result this rule and its verdict.

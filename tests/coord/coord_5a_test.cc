@@ -7,11 +7,13 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/occasions.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/steps.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
+#include "tests/raft/second_term.h"
 
 namespace tests {
 namespace {
@@ -205,7 +207,9 @@ LAB_TEST(Coord5A, LocalReads, 5, "Reads cost no messages between servers") {
   const int64_t before = calls_of_servers();
   for (int i = 0; i < kReads; ++i) cluster.Do(0, Get("/a"));
   const int64_t calls = calls_of_servers() - before;
-  if (calls < kReads / coord_rules::kLocalReads.count()) return;
+  const bool are_local = calls < kReads / coord_rules::kLocalReads.count();
+  sim::CountOccasion(coord_rules::kLocalReads, /*is_done=*/are_local);
+  if (are_local) return;
   cluster.Fail(coord_rules::kLocalReads,
                absl::StrFormat("during %d reads of one client, the servers called each other %d "
                                "times. A server answers a read from its own copy of the tree",
@@ -275,6 +279,16 @@ LAB_TEST(Coord5A, Windows, 3, "An input arrives between two critical sections") 
   SweepWork(cluster, [&](int client) {
     cluster.DoSometime(client, {Set("/a", cluster.NewText()), Get("/a")});
   });
+}
+
+LAB_TEST(Coord5A, LeadsAgain, 2, "A waiting request loses its index, and its server leads again") {
+  CoordCluster cluster(world, {.servers = 3, .clients = 3});
+  cluster.Do(0, Create("/a", cluster.NewText()));
+  const auto begin = [&](int client, int server) {
+    cluster.ConnectClient(client, {server});
+    cluster.Begin(client, {Set("/a", cluster.NewText())});
+  };
+  OverwriteWaitingRequests(cluster.servers(), {begin, [&] { cluster.EndWork(); }});
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/world/occasions.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/homes.h"
@@ -37,7 +38,9 @@ LAB_TEST(Coord5C, Events, 20, "Which change causes which event") {
   // An event that is only late breaks another rule.
   const absl::Time end = sim::Now() + 2 * coord_rules::kEventSoon.time();
   while (!has_heard() && sim::Now() < end) SleepMillis(100);
-  if (!has_heard()) {
+  const bool has_event = has_heard();
+  sim::CountOccasion(coord_rules::kSendsEvents, /*is_done=*/has_event);
+  if (!has_event) {
     cluster.Fail(coord_rules::kSendsEvents,
                  "the test has seen no event. Client 0 watches \"/first\" and the children of "
                  "\"/\". Client 1 has made that node, and client 0's Sync has returned since",

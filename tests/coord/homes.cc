@@ -5,6 +5,7 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/occasions.h"
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
 
@@ -14,8 +15,10 @@ namespace {
 void CheckEndsAtAll(CoordCluster& cluster, int reader, int client) {
   const absl::Time end = sim::Now() + coord_rules::kEndsSessions.time();
   for (; sim::Now() < end; SleepMillis(500)) {
-    if (NodesAtHome(cluster, reader, client) == 0) return;
+    if (NodesAtHome(cluster, reader, client) > 0) continue;
+    return sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/true);
   }
+  sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/false);
   cluster.Fail(
       coord_rules::kEndsSessions,
       absl::StrFormat("the test has seen no session end. The ephemeral nodes of the silent "
@@ -51,7 +54,9 @@ void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duratio
   const absl::Time end = sim::Now() + limit;
   while (true) {
     const bool is_late = sim::Now() > end;  // an earlier question may show an earlier tree
-    if (NodesAtHome(cluster, reader, client) == 0) return;
+    if (NodesAtHome(cluster, reader, client) == 0) {
+      return sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/true);
+    }
     if (is_late && has_no_faults) CheckEndsAtAll(cluster, reader, client);
     if (is_late) {
       cluster.Fail(coord_rules::kSessionEnds,

@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "sim/rules.h"
+#include "sim/world/occasions.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/situations.h"
 
@@ -138,6 +139,7 @@ std::optional<LockReply> LockClients::Ask(int client, Function function, absl::D
 bool LockClients::Acquire(int client, absl::Duration limit) {
   coord_situations::kWaits.ReachIf(owner_.value_or(client) != client);
   calls_before_[client] = CallsOf(client);
+  const bool meets_first_holder = turns_ == 1 && owner_.value_or(client) != client;
   const std::optional<LockReply> reply = Use(client, Function::kAcquire, limit);
   if (!reply.has_value()) return false;
   if (!reply->is_true) {
@@ -161,6 +163,9 @@ bool LockClients::Acquire(int client, absl::Duration limit) {
   ++turns_;
   cluster_.NoteProgress();
   CheckAlone(client);
+  if (meets_first_holder && !may_end_ && !has_faults_) {
+    sim::CountOccasion(coord_rules::kQueuesClients, /*is_done=*/true);
+  }
   return true;
 }
 
@@ -262,6 +267,7 @@ void LockClients::CheckAlone(int client) {
   for (int other = 0; other < clients_; ++other) {
     if (other == client || !Holds(other) || !Holds(client)) continue;
     const bool never_waits = turns_ == 2 && !may_end_ && !has_faults_;
+    if (never_waits) sim::CountOccasion(coord_rules::kQueuesClients, /*is_done=*/false);
     cluster_.Fail(never_waits ? coord_rules::kQueuesClients : coord_rules::kOneHolder,
                   absl::StrFormat("client %d has got the lock while client %d held it: for "
                                   "both, Holds() was true",

@@ -11,7 +11,8 @@
 namespace tests::coord_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
+using sim::MainTask;
+using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -43,7 +44,7 @@ inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",
     "A call returns within {0} while a majority is up and connected.", {absl::Seconds(20)}, {},
     "The handler of this request: its way to the leader, and its wait for the entry or the zxid. "
     "Then the clerk's check of a reply."};
-inline constexpr OwnWork kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
+inline constexpr MainTask kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
     "Reads are answered from the local copy. The servers make less than one call for every {0} "
     "reads.", {2}, {},
     "The handler's choice between the local copy and the log."};
@@ -74,7 +75,7 @@ inline constexpr Rule kSessionEnds{"coord.session-ends", kLiveness, "5B", "this 
     "{1}.", {2, absl::Seconds(5)}, {},
     "The leader's loop that looks for silent sessions, and the execution of the entry that ends "
     "one."};
-inline constexpr OwnWork kEndsSessions{"coord.session-ends.never", kLiveness, "5B", "this lab",
+inline constexpr MainTask kEndsSessions{"coord.session-ends.never", kLiveness, "5B", "this lab",
     "Silent sessions end at all: without a fault of a server, the nodes of a crashed client are "
     "gone at most {0} later than they should be.", {absl::Seconds(30)}, {},
     "The leader's loop that looks for silent sessions, and the execution of the entry that ends "
@@ -109,7 +110,7 @@ inline constexpr Rule kEventFirst{"coord.event-first", kLinearizability, "5C", "
     "A client hears of a watched change before any answer that shows the change.", {}, {},
     "The clerk's handling of a reply: it must deliver the events before the answers. Then the "
     "server's search for events."};
-inline constexpr OwnWork kSendsEvents{"coord.event-first.never", kLinearizability, "5C", "this lab",
+inline constexpr MainTask kSendsEvents{"coord.event-first.never", kLinearizability, "5C", "this lab",
     "Watches cause events at all: without a fault, a client that watches a new node and its "
     "parent hears of at least one of them.", {}, {},
     "The setting of a watch, the server's search for events, and the clerk's call of the client."};
@@ -123,7 +124,7 @@ inline constexpr Rule kOneHolder{"coord.one-holder", kSafety, "5D", "this lab",
     "Holds() is true for at most one client. A client stops before its session can end.", {}, {},
     "Acquire(): its check that the client's node is the first. Then Holds(), and the time until "
     "which the clerk trusts its session."};
-inline constexpr OwnWork kQueuesClients{"coord.one-holder.never", kSafety, "5D", "this lab",
+inline constexpr MainTask kQueuesClients{"coord.one-holder.never", kSafety, "5D", "this lab",
     "Acquire() waits: without a fault, the second client does not get the lock while the first one "
     "holds it.", {}, {},
     "Acquire(): it must make a node, and wait until that node is the first."};

@@ -94,6 +94,7 @@ struct Run {
   bool is_excused = false;          // the rule is one of conduct, and the run went on
   // The rest of an excused run: each further excused rule, and then its end, unless it has passed.
   std::vector<Run> behind;
+  std::vector<sim::Occasions> occasions;  // of the whole run, so its parts in `behind` have none
 
   // The verdict that counts for the test's points.
   sim::Verdict LastVerdict() const {
@@ -107,7 +108,7 @@ BOOST_DESCRIBE_STRUCT(Run, (),
                       (test, seed, strategy, schedule, isolated, verdict, message, rule, place,
                        may_be_memory_error, report, hash, events, virtual_seconds, cpu_ms, real_ms,
                        waited_ms, peak_kb, servers, rpcs, bytes, commits, warnings, notes, faults,
-                       stop_at, is_excused, behind))
+                       stop_at, is_excused, behind, occasions))
 
 struct Answer {
   int64_t id = -1;  // the job's

@@ -265,6 +265,7 @@ void FinishEnded(const std::string& reached, const std::set<std::string>& report
       AddRest(started, whole, &answer.run);
     }
     AddRaces(started, whole.races.empty() ? run.result.races : whole.races, &answer.run);
+    answer.run.occasions = whole.occasions;
     Print(answer);
   }
 }

@@ -188,5 +188,10 @@ LAB_TEST(Kv3A, LostProposal, 2, "A leader loses the entry of a write, and leads 
   cluster.Get(0, "k");
 }
 
+LAB_TEST(Kv3A, LeadsAgain, 2, "A waiting request loses its index, and its server leads again") {
+  KvCluster cluster(world, {.servers = 3, .clients = 3});
+  OverwriteRequestsOnKey(cluster, cluster.servers());
+}
+
 }  // namespace
 }  // namespace tests

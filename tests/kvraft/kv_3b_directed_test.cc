@@ -9,6 +9,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_workload.h"
@@ -87,6 +88,7 @@ constexpr int64_t kLimit = 1000;
 // Client 0 writes until each connected server has made a snapshot.
 void FillLog(KvCluster& cluster) {
   for (int i = 0; i < 25; ++i) cluster.Put(0, "filler", cluster.NewText(100));
+  cluster.AwaitSnapshots();
 }
 
 // Only these servers reach each other, and the clients reach only them.
@@ -115,6 +117,36 @@ LAB_TEST(Kv3B, AnyValues, 3, "Empty values and any bytes in the snapshot of anot
   cluster.ReadAllKeys(1);
   cluster.CheckMakesSnapshots();
   cluster.RestartAndReadOnSomeSeeds();
+}
+
+// The follower knows the client, but learns of its last write only from the snapshot.
+LAB_TEST(Kv3B, RepeatedAfterInstall, 2, "An old request arrives after a follower got a snapshot") {
+  KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kLimit});
+  Cluster& servers = cluster.servers();
+  cluster.Append(1, "k", cluster.NewText());
+  const int leader = servers.AwaitOneLeader();
+  const int follower = servers.After(leader);
+  const int third = servers.After(leader, 2);
+  UseOnly(cluster, {leader, third});
+  std::vector<labrpc::Call> requests;
+  cluster.network().Hold([&](const labrpc::Call& call) {
+    if (call.from == cluster.NodeOf(1) && IsRequest(call)) requests.push_back(call);
+    return false;
+  });
+  cluster.Append(1, "k", cluster.NewText());
+  cluster.network().Hold({});
+  FillLog(cluster);
+  cluster.CheckMakesSnapshots();
+
+  UseOnly(cluster, {leader, follower});
+  cluster.Put(0, "filler", cluster.NewText());
+  for (const labrpc::Call& request : requests) {
+    if (request.to == leader) cluster.network().Repeat(request);
+  }
+  SleepMillis(300);  // until the follower has applied the copies
+  // The third server lacks the last entries, so the follower must lead.
+  UseOnly(cluster, {follower, third});
+  cluster.Get(0, "k");
 }
 
 // The snapshot covers the indices of the deposed leader's entries, but it has other commands.

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_sweep.h"
@@ -87,8 +88,11 @@ void CheckDropsOldValues(KvCluster& cluster) {
   const int64_t before = LargestSnapshot(cluster.servers());
   for (int i = 0; i < kWrites; ++i) cluster.Put(0, "x", cluster.NewText(kValueBytes));
   for (int i = 0; i < kShortWrites; ++i) cluster.Put(0, "x", cluster.NewText());
+  sim::SleepFor(raft_rules::kServiceCompacts.time(1));
   const int64_t growth = LargestSnapshot(cluster.servers()) - before;
-  if (growth < kWrites * kValueBytes) return;
+  const bool drops_them = growth < kWrites * kValueBytes;
+  sim::CountOccasion(kvraft_rules::kDropsHistory, /*is_done=*/drops_them);
+  if (drops_them) return;
   cluster.servers().Fail(
       kvraft_rules::kDropsHistory,
       absl::StrFormat(

@@ -16,6 +16,7 @@
 #include "sim/check.h"
 #include "sim/rules.h"
 #include "sim/world/known_failure.h"
+#include "sim/world/occasions.h"
 #include "sim/world/overtime.h"
 #include "tests/cluster/history_picture.h"
 #include "tests/kvraft/rules.h"
@@ -36,6 +37,11 @@ KvInput::Kind KindOf(OperationKind kind) { return static_cast<KvInput::Kind>(kin
 OperationKind KindOf(KvInput::Kind kind) { return static_cast<OperationKind>(kind); }
 static_assert(static_cast<int>(OperationKind::kAppend) == static_cast<int>(KvInput::Kind::kAppend));
 static_assert(static_cast<int>(OperationKind::kPut) == static_cast<int>(KvInput::Kind::kPut));
+
+bool MayHaveCommitted(const std::vector<const Cluster*>& clusters) {
+  return std::ranges::any_of(
+      clusters, [](const Cluster* servers) { return servers->MayBeCommittedThrough() > 0; });
+}
 
 void RecordKvOrder(const linearizability::KvHistory& history, viewer::Recording& recording) {
   RecordOrder(linearizability::CheckKv(history, {.wants_order = true}), recording);
@@ -141,6 +147,7 @@ std::optional<std::string> KvClients::Await(size_t operation, absl::Duration lim
   KvOperation& done = history_[operation];
   done.output.value = reply->value;
   done.return_ns = world().now();
+  saved_bytes_ = 0;
   Record(operation);
   Returns(client, done.input.key);
   CheckReplicated(operation);
@@ -177,8 +184,9 @@ void KvClients::CheckReplicated(size_t operation) {
   if (done.input.kind == KvInput::Kind::kGet) return;
   // An entry may have another form for kUnusualBytes, which begin with a zero.
   const std::string text = done.input.value.substr(0, done.input.value.find('\0'));
-  claims_.Add(CarriedOutBy(static_cast<int>(done.client)), text,
-              [this, operation] { FailForLostWrite(operation); });
+  const std::vector<const Cluster*> clusters = CarriedOutBy(static_cast<int>(done.client));
+  sim::CountOccasion(kvraft_rules::kUsesLog, /*is_done=*/MayHaveCommitted(clusters));
+  claims_.Add(clusters, text, [this, operation] { FailForLostWrite(operation); });
 }
 
 void KvClients::FailForLostWrite(size_t operation) {
@@ -281,9 +289,27 @@ std::shared_ptr<const KvClients::Pending> KvClients::Begin(int client, Operation
 
 void KvClients::AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because,
                           const sim::Rule& rule) {
+  if (AwaitProgress(
+          limit, [&pending] { return pending.done; }, /*pause_millis=*/1))
+    return;
+  FailForLateness(rule, pending.operation, because);
+}
+
+bool KvClients::AwaitProgress(absl::Duration limit, const std::function<bool()>& is_done,
+                              int64_t pause_millis) {
+  constexpr int64_t kMostBytes = kvraft_rules::kProgress.count(1) << 20;
+  saved_bytes_ = 0;
   const absl::Time end = sim::Now() + limit;
-  while (!pending.done && sim::Now() < end) SleepMillis(1);
-  if (!pending.done) FailForLateness(rule, pending.operation, because);
+  while (!is_done() && sim::Now() < end) {
+    if (saved_bytes_ > kMostBytes) {
+      world().notes().push_back(absl::StrFormat(
+          "The test has stopped waiting, because the servers have saved %s MiB in vain.",
+          kvraft_rules::kProgress.Shown(1)));
+      return false;
+    }
+    SleepMillis(pause_millis);
+  }
+  return is_done();
 }
 
 void KvClients::FailForOpen(std::string_view because, const sim::Rule& rule) {

@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -77,6 +78,12 @@ class KvClients {
   // The same with a limit of the test's own.
   void AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because,
                  const sim::Rule& rule = kvraft_rules::kProgress);
+  // Waits until the condition holds, and returns true. Returns false after `limit`, or as soon as the
+  // servers have saved more than kvraft_rules::kProgress allows without any operation's return. Each
+  // save has the whole log, so the retries of a stuck solution would otherwise run into the limit of real
+  // time, which depends on the machine.
+  bool AwaitProgress(absl::Duration limit, const std::function<bool()>& is_done,
+                     int64_t pause_millis = 5);
   // Fails the run for an operation that is still open. `because` says why it should not be.
   [[noreturn]] void FailForOpen(std::string_view because,
                                 const sim::Rule& rule = kvraft_rules::kProgress);
@@ -112,6 +119,9 @@ class KvClients {
   virtual sim::Diagnosis DiagnoseResults(const std::vector<ClientWork>& work) = 0;
   const linearizability::KvHistory& history() const { return history_; }
 
+  // REQUIRES: called after each save of a server.
+  void NoteSave(sim::NodeId server) { saved_bytes_ += std::ssize(world().disk(server).state); }
+
   // Boots all clerks. Called at the end of the constructor.
   void BeginHistory();
   // Checks the history. Called at the beginning of the destructor.
@@ -145,6 +155,8 @@ class KvClients {
   std::vector<int64_t> calls_before_;  // calls of each client's node before its operation
   Claims claims_;
   int64_t texts_made_ = 0;
+  int64_t saved_bytes_ =
+      0;  // since the last return of an operation, or the begin of AwaitProgress()
   bool history_ended_ = false;
 };
 

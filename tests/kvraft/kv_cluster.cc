@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "kvraft/program.h"
 #include "labgob/labgob.h"
+#include "sim/world/occasions.h"
 #include "tests/cluster/live.h"
 #include "tests/kvraft/rules.h"
 
@@ -82,13 +83,18 @@ void KvCluster::HandleMessage(const labrpc::Call& call) {
 
 void KvCluster::HandleEvent(int server, const std::string& event, const std::string& bytes) {
   if (event == "boot") situations_.Boots(server);
-  if (event == "save") situations_.Saves(server);
-  if (event == "save") saved_since_.emplace(server, world().now());
-  if (event == "save" && saved_) saved_(server);
+  if (event == "save") {
+    NoteSave(server);
+    situations_.Saves(server);
+    compactions_.Saved(server, std::ssize(world().disk(server).state));
+    saved_since_.emplace(server, world().now());
+    if (saved_) saved_(server);
+  }
   if (event != "apply") return;
   absl::StatusOr<raft::ApplyMsg> step = labgob::Decode<raft::ApplyMsg>(bytes);
   if (!step.ok()) return;
   situations_.Applies(server, *step);
+  if (options_.max_raft_state > 0) compactions_.Applied(server, world().now());
   const auto saved = saved_since_.extract(server);
   if (step->index <= last_applied_) return;
   last_applied_ = step->index;
@@ -157,6 +163,13 @@ void KvCluster::CheckLogSizes() {
   servers_.CheckCompacts(options_.max_raft_state);
 }
 
+void KvCluster::AwaitSnapshots() {
+  const int64_t limit = options_.max_raft_state;
+  if (limit == 0) return;
+  // A single large entry may remain, because a service looks at the size only after an entry.
+  servers_.AwaitCompaction([&] { return servers_.LogSize() < 2 * limit; });
+}
+
 void KvCluster::CheckMakesSnapshots() {
   // These writes are twice as large as the largest allowed state.
   constexpr int kWrites = 2 * raft_rules::kServiceCompacts.count();
@@ -165,8 +178,10 @@ void KvCluster::CheckMakesSnapshots() {
   for (int write = 0; write < kWrites && !servers_.HasSavedSnapshot(); ++write) {
     Put(0, "filler", NewText(static_cast<size_t>(limit)));
   }
+  if (servers_.AwaitCompaction([this] { return servers_.HasSavedSnapshot(); })) return;
   const int64_t size = servers_.LogSize();
-  if (servers_.HasSavedSnapshot() || size <= raft_rules::kServiceCompacts.count() * limit) return;
+  if (size <= raft_rules::kServiceCompacts.count() * limit) return;
+  sim::CountOccasion(kvraft_rules::kMakesSnapshots, /*is_done=*/false);
   servers_.Fail(kvraft_rules::kMakesSnapshots,
                 absl::StrFormat("the test has seen no snapshot. The limit is %d bytes, and writes "
                                 "have made a server's Raft save %d bytes",

@@ -67,6 +67,8 @@ class KvCluster : public KvClients {
   // Checks that no saved Raft state exceeds eight times `max_raft_state`. If that is 0, checks that
   // there are no snapshots.
   void CheckLogSizes();
+  // Waits for a service that makes its snapshots some time after the entries. For a test that needs them.
+  void AwaitSnapshots();
   // Ends a test of snapshots. If no server has one yet, client 0 writes until the limit demands one.
   // REQUIRES: client 0 reaches a connected majority, and has no open operation.
   void CheckMakesSnapshots();
@@ -92,6 +94,8 @@ class KvCluster : public KvClients {
   CallJournal calls_;
   PauseBudget pauses_{kvraft_rules::kClerkPauses};
   KvWatch situations_;
+  CompactionWatch compactions_{kvraft_rules::kMakesSnapshots,
+                               raft_rules::kServiceCompacts.count() * options_.max_raft_state};
   Machines machines_;
   Cluster servers_;
   std::map<int, sim::Nanos> saved_since_;  // each server's first save after its last applied entry

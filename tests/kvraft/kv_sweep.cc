@@ -2,26 +2,29 @@
 
 #include "tests/kvraft/kv_sweep.h"
 
-#include <array>
 #include <memory>
+#include <vector>
 
 #include "tests/kvraft/rules.h"
 #include "tests/raft/crossings.h"
 #include "tests/raft/scenarios.h"
+#include "tests/raft/second_term.h"
 
 namespace tests {
 namespace {
 
-// Clients 0 and 1 append to one key. At the end, client 0 reads it.
-Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size) {
-  const auto pending = std::make_shared<std::array<std::shared_ptr<const KvClients::Pending>, 2>>();
+// The first `writers` clients append to one key. At the end, client 0 reads it.
+Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size, int writers = 2) {
+  const auto pending =
+      std::make_shared<std::vector<std::shared_ptr<const KvClients::Pending>>>(writers);
   const auto begin = [&clients, &servers, pending, text_size](int client, int server) {
     servers.ConnectClient(clients.NodeOf(client), {server});
     pending->at(static_cast<size_t>(client)) =
         clients.Begin(client, OperationKind::kAppend, "k", clients.NewText(text_size));
   };
-  const auto finish = [&clients, &servers, pending] {
-    for (const int client : {0, 1}) servers.ConnectClientToAll(clients.NodeOf(client));
+  const auto finish = [&clients, &servers, pending, writers] {
+    for (int client = 0; client < writers; ++client)
+      servers.ConnectClientToAll(clients.NodeOf(client));
     for (const auto& operation : *pending) {
       if (operation == nullptr) continue;
       clients.AwaitDone(*operation, kvraft_rules::kProgress, "all servers are up and connected");
@@ -29,7 +32,7 @@ Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size) {
     clients.Get(0, "k");
     clients.CheckHistory();
   };
-  for (const int client : {0, 1}) clients.Get(client, "k");
+  for (int client = 0; client < writers; ++client) clients.Get(client, "k");
   return {begin, finish};
 }
 
@@ -37,6 +40,10 @@ Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size) {
 
 void SweepKey(KvClients& clients, Cluster& servers, int plays) {
   SweepService(servers, WorkOnKey(clients, servers, 0), plays);
+}
+
+void OverwriteRequestsOnKey(KvClients& clients, Cluster& servers) {
+  OverwriteWaitingRequests(servers, WorkOnKey(clients, servers, 0, /*writers=*/3));
 }
 
 void CrossOnKey(KvClients& clients, Cluster& server, size_t text_size, int plays) {

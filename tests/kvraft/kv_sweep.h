@@ -15,6 +15,9 @@ void SweepKey(KvClients& clients, Cluster& servers, int plays);
 // `text_size` bytes or more, and the service makes snapshots unless this is 0.
 void CrossOnKey(KvClients& clients, Cluster& server, size_t text_size, int plays);
 
+// The same for tests/raft/second_term.h, with the clients 0 to 2.
+void OverwriteRequestsOnKey(KvClients& clients, Cluster& servers);
+
 }  // namespace tests
 
 #endif  // RAFTLAB_TESTS_KVRAFT_KV_SWEEP_H_

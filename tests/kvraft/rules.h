@@ -11,7 +11,8 @@
 namespace tests::kvraft_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
+using sim::MainTask;
+using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -29,7 +30,7 @@ inline constexpr Rule kWriteCommitted{"kv.write-committed", kSafety, "3A", "Raft
     "A write returns only after an entry with its unchanged text is committed.", {}, {},
     "The server's wait for its entry: another command may be at that index. Then the command that "
     "it builds, and the clerk's check of a reply."};
-inline constexpr OwnWork kUsesLog{"kv.write-committed.never", kSafety, "3A", "Raft paper, 8",
+inline constexpr MainTask kUsesLog{"kv.write-committed.never", kSafety, "3A", "Raft paper, 8",
     "The service uses Raft's log: no write returns before any entry at all is committed.", {}, {},
     "The server's handler of a write: it must give a command to Raft::Start(), and wait until that "
     "entry is applied."};
@@ -39,8 +40,8 @@ inline constexpr Rule kNeedsMajority{"kv.needs-majority", kSafety, "3A", "Raft p
     "The server's wait for its entry, and its answer if that wait fails. Then the clerk's check of "
     "a reply."};
 inline constexpr Rule kProgress{"kv.progress", kLiveness, "3A", "this lab",
-    "An operation returns within {0} while a majority is up and connected.",
-    {absl::Seconds(20)}, {},
+    "An operation returns within {0} while a majority is up and connected. The tests stop waiting "
+    "if the servers save {1} MiB meanwhile, and no operation returns.", {absl::Seconds(20), 4'000}, {},
     "The way from an applied entry to the waiting request, and the handler's check of "
     "Raft::Start(). Then the clerk's check of a reply."};
 inline constexpr Rule kProgressSoon{"kv.progress-soon", kLiveness, "3A", "this lab",
@@ -72,15 +73,15 @@ inline constexpr Conduct kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this 
     "it has at most {0} bytes.", {500}, {},
     "The state that the service gives to Raft::Snapshot(), and the data that each command adds to "
     "it."};
-inline constexpr OwnWork kDropsHistory{"kv.snapshot-size.history", kBudget, "3B", "Raft paper, 7",
+inline constexpr MainTask kDropsHistory{"kv.snapshot-size.history", kBudget, "3B", "Raft paper, 7",
     "A snapshot holds the state, and is no copy of the log: it does not keep all overwritten "
     "values.", {}, {},
     "The state that the service gives to Raft::Snapshot(): the current values and the data to "
     "detect duplicates, but no list of commands."};
-inline constexpr OwnWork kMakesSnapshots{
+inline constexpr MainTask kMakesSnapshots{
     "raft.service-compacts.on-writes", kBudget, "3B", "Raft paper, 7",
-    "The service makes snapshots: writes do not fill the log far beyond its limit without a "
-    "single one.", {}, {},
+    "The service makes snapshots again and again: a log that is far beyond its limit does not just "
+    "keep growing.", {}, {},
     "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
     "limit."};
 // clang-format on

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/world/occasions.h"
 #include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
@@ -63,6 +64,9 @@ LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") 
   service.Put(0, "first", service.NewText(), 0);
   const bool takes_old = service.Put(1, "first", service.NewText(), 0) == Outcome::kOk;
   const bool takes_future = service.Put(2, "first", service.NewText(), 7) == Outcome::kOk;
+  for (const bool is_taken : {takes_old, takes_future}) {
+    sim::CountOccasion(kvserver_rules::kChecksVersions, /*is_done=*/!is_taken);
+  }
   if (takes_old && takes_future) {
     service.Fail(kvserver_rules::kChecksVersions,
                  "the test has seen no check of versions. After a key's first Put, a Put with "

@@ -15,6 +15,7 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/world/excuses.h"
+#include "sim/world/occasions.h"
 #include "sim/world/overtime.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/rules.h"
@@ -126,10 +127,12 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
   work_[number].returned = world_.now();
   situations_.Returns(client, reply->error, world_.now());
   if (LastPut(client).id != put_before) finished_puts_.push_back(LastPut(client));
+  const int64_t puts =
+      args.kind == kvserver::OperationKind::kPut ? puts_sent_[Index(client)] - puts_before : 0;
+  if (puts > 1) sim::CountOccasion(kvserver_rules::kCallsAgain, /*is_done=*/true);
   if (answers_[Index(client)] == answers_before) {
-    const bool gave_up_at_once = args.kind == kvserver::OperationKind::kPut &&
-                                 puts_sent_[Index(client)] == puts_before + 1 &&
-                                 !sim::IsOfLaterStage(kvserver_rules::kCallsAgain);
+    const bool gave_up_at_once = puts == 1 && !sim::IsOfLaterStage(kvserver_rules::kCallsAgain);
+    if (gave_up_at_once) sim::CountOccasion(kvserver_rules::kCallsAgain, /*is_done=*/false);
     Fail(gave_up_at_once ? kvserver_rules::kCallsAgain : kvserver_rules::kAsksServer,
          absl::StrFormat("client %d's %s has returned without an answer from the server", client,
                          name),
@@ -264,9 +267,10 @@ void KvService::Acquire(int client, const std::string& lock) {
   Operate(client, {.kind = kvserver::OperationKind::kAcquire, .key = lock}, name);
   LogReturn(client, name, "returned");
   const auto [holder, is_free] = holders_.emplace(lock, client);
+  const bool is_occasion = meets_first_holder && network().reliable();
+  const bool never_waits = is_occasion && !is_free && sim::Now() - began < kShortestWait;
+  if (is_occasion) sim::CountOccasion(kvserver_rules::kWaitsForLock, /*is_done=*/!never_waits);
   if (is_free) return;
-  const bool never_waits =
-      meets_first_holder && network().reliable() && sim::Now() - began < kShortestWait;
   Fail(never_waits ? kvserver_rules::kWaitsForLock : kvserver_rules::kOneHolder,
        absl::StrFormat("client %d's %s has returned, but client %d holds the lock", client, name,
                        holder->second),

@@ -10,7 +10,8 @@
 namespace tests::kvserver_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
+using sim::MainTask;
+using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -23,7 +24,7 @@ inline constexpr Rule kAnswers{"kvserver.answers", kSafety, "1A", "this lab",
 inline constexpr Rule kOneWriter{"kvserver.one-writer", kSafety, "1A", "this lab",
     "Of several Puts with the same version, exactly one writes and returns kOk.", {}, {},
     "The server's handler of Put: it must compare the version and write under one lock."};
-inline constexpr OwnWork kChecksVersions{"kvserver.one-writer.never", kSafety, "1A", "this lab",
+inline constexpr MainTask kChecksVersions{"kvserver.one-writer.never", kSafety, "1A", "this lab",
     "The server checks versions: it does not accept both an old version and a future one.", {}, {},
     "The server's handler of Put: it must compare the request's version with the key's."};
 inline constexpr Rule kLinearizable{"kvserver.linearizable", kLinearizability, "1A", "this lab",
@@ -46,7 +47,7 @@ inline constexpr Rule kMaybe{"kvserver.maybe", kSafety, "1B", "this lab",
     "A Put that may have written returns kOk or kMaybe. It returns kMaybe only if the clerk "
     "cannot know the outcome.", {}, {},
     "The clerk's Put(): its result after a lost message. Only kVersion for a retry leaves a doubt."};
-inline constexpr OwnWork kCallsAgain{"kvserver.asks-server.again", kContract, "1B", "this lab",
+inline constexpr MainTask kCallsAgain{"kvserver.asks-server.again", kContract, "1B", "this lab",
     "A Put calls again if its first call gets no reply.", {}, {},
     "The clerk's Put(): it must call until a reply comes."};
 
@@ -54,7 +55,7 @@ inline constexpr Rule kOneHolder{"kvserver.one-holder", kSafety, "1C", "this lab
     "At most one client holds a lock.", {}, {},
     "Acquire(): only its own write means that it holds the lock. Then the name of each client, and "
     "the value that Release() writes."};
-inline constexpr OwnWork kWaitsForLock{"kvserver.one-holder.never", kSafety, "1C", "this lab",
+inline constexpr MainTask kWaitsForLock{"kvserver.one-holder.never", kSafety, "1C", "this lab",
     "Acquire() waits: on a good network, a second client does not get a lock at once while its "
     "first holder still has it.", {}, {},
     "Acquire(): it must read the key, and write only if the lock is free. Then the name of each "

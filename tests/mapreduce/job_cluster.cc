@@ -12,6 +12,7 @@
 #include "mapreduce/program.h"
 #include "sim/world/excuses.h"
 #include "sim/world/known_failure.h"
+#include "sim/world/occasions.h"
 #include "tests/mapreduce/diagnosis/blocked_step.h"
 #include "tests/mapreduce/diagnosis/evidence.h"
 #include "tests/mapreduce/diagnosis/wrong_data.h"
@@ -166,6 +167,11 @@ void JobCluster::CheckTasksAreShared() {
   }
   const auto has_run_all = [maps](const auto& worker) { return std::ssize(worker.second) == maps; };
   if (maps < 2 || maps_by_worker.size() < 2) return;
+  for (int map = 0; map < maps; ++map) {
+    const auto has_run_it = [map](const auto& worker) { return worker.second.contains(map); };
+    sim::CountOccasion(mapreduce_rules::kSharesTasks,
+                       /*is_done=*/!std::ranges::all_of(maps_by_worker, has_run_it));
+  }
   if (!std::ranges::all_of(maps_by_worker, has_run_all)) return;
   const bool is_about_faults = !sim::IsOfLaterStage(mapreduce_rules::kReassignsTasks);
   Fail(is_about_faults ? mapreduce_rules::kReassignsTasks : mapreduce_rules::kSharesTasks,

@@ -4,12 +4,15 @@
 // each test, and each final file at every moment.
 
 #include <functional>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
 #include "sim/world/known_failure.h"
+#include "sim/world/occasions.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/registry.h"
 #include "tests/mapreduce/diagnosis/blocked_step.h"
@@ -122,35 +125,49 @@ void CheckTakeOver(JobCluster& cluster, Task task, size_t attempt) {
   cluster.Fail(std::move(failure));
 }
 
-// A coordinator that gives a running task to any idle worker survives each crash without a timeout.
-void CheckWaitsForTimeout(JobCluster& cluster, Task task) {
+// Runs a job in which this task is slow, and another worker is idle. Describes a second attempt that
+// has not waited for the timeout.
+std::optional<std::string> FindHastyAttempt(JobCluster& cluster, Task task) {
+  constexpr absl::Duration kTimeout = absl::Seconds(20);
+  Workload patient(cluster.world(), {.timeout = kTimeout});
+  patient.SetTime(task, absl::Seconds(17));
+  cluster.Begin(patient);
+  cluster.Await([] { return false; });
   const std::vector<const Attempt*> attempts = cluster.job().AttemptsAt(task);
-  if (attempts.size() < 2) return;
-  const absl::Duration timeout = cluster.job().workload.shape().timeout;
+  if (attempts.size() < 2) return std::nullopt;
   const absl::Duration waited = absl::Nanoseconds(attempts[1]->began - attempts[0]->began);
-  if (waited >= timeout * mapreduce_rules::kReassignsTasks.count() / 100) return;
-  cluster.Fail(mapreduce_rules::kReassignsTasks,
-               absl::StrFormat("the test has seen no timeout. n%d began %s at %s, and n%d began it "
-                               "again at %s. No worker has failed, and the job's timeout is %s",
-                               attempts[0]->worker, task.Name(), shown::Time(attempts[0]->began),
-                               attempts[1]->worker, shown::Time(attempts[1]->began),
-                               absl::FormatDuration(timeout)));
+  if (waited >= kTimeout * mapreduce_rules::kReassignsTasks.count() / 100) return std::nullopt;
+  return absl::StrFormat(
+      "n%d began %s at %s, and n%d began it again at %s. No worker has failed, and the job's "
+      "timeout is %s",
+      attempts[0]->worker, task.Name(), shown::Time(attempts[0]->began), attempts[1]->worker,
+      shown::Time(attempts[1]->began), absl::FormatDuration(kTimeout));
+}
+
+// A coordinator that gives a running task to any idle worker survives each crash without a timeout.
+// If only one kind of task lacks its timeout, that is a single mistake.
+void CheckWaitsForTimeouts(JobCluster& cluster) {
+  std::vector<std::string> hasty;
+  for (const Task task : {Task{Task::kMap, 1}, Task{Task::kReduce, 1}}) {
+    const std::optional<std::string> attempt = FindHastyAttempt(cluster, task);
+    sim::CountOccasion(mapreduce_rules::kReassignsTasks, /*is_done=*/!attempt.has_value());
+    if (attempt.has_value()) hasty.push_back(*attempt);
+  }
+  if (hasty.size() == 1) cluster.Fail(mapreduce_rules::kKeepWork, hasty.back());
+  if (hasty.empty()) return;
+  cluster.Fail(mapreduce_rules::kReassignsTasks, "the test has seen no timeout. " + hasty.back());
 }
 
 LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not given away before its timeout") {
   sim::Enforce(mapreduce_rules::kKeepWork);
   JobCluster cluster(world, {.workers = 2, .checks_final_files = true});
+  CheckWaitsForTimeouts(cluster);
   // The maps together take longer than the timeout, and one worker waits for the last one.
   const absl::Duration time = absl::Milliseconds(5100);
   cluster.Begin(Workload(
       world,
       {.maps = 5, .reduces = 1, .shortest = time, .longest = time, .timeout = absl::Seconds(6)}));
   cluster.AwaitEnd();
-  Workload patient(world, {.timeout = absl::Seconds(20)});
-  patient.SetTime({Task::kReduce, 1}, absl::Seconds(17));
-  cluster.Begin(patient);
-  cluster.AwaitEnd();
-  CheckWaitsForTimeout(cluster, {Task::kReduce, 1});
 }
 
 LAB_TEST(JobMB, TakeOver, 12, "An idle worker takes over the task of a crashed worker") {

@@ -10,7 +10,8 @@
 namespace tests::mapreduce_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
+using sim::MainTask;
+using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -33,8 +34,8 @@ inline constexpr Rule kWork{"mapreduce.work", kContract, "MA", "this lab",
 inline constexpr Conduct kOnce{"mapreduce.once", kBudget, "MA", "this lab",
     "Without a fault, Map runs once for each input file, and Reduce once for each key.", {}, {},
     "The coordinator's note that a task has begun, and its timeout."};
-inline constexpr OwnWork kSharesTasks{"mapreduce.once.never", kBudget, "MA", "MapReduce paper, 3.1",
-    "The workers share the tasks: without a fault, they do not all run every map task.", {}, {},
+inline constexpr MainTask kSharesTasks{"mapreduce.once.never", kBudget, "MA", "MapReduce paper, 3.1",
+    "The workers share the tasks: without a fault, they do not all run the same map task.", {}, {},
     "The coordinator's choice of the next task, and its note that a task has begun."};
 inline constexpr Rule kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduce paper, 3.1",
     "Without a fault, no worker is idle for {0} while a task could begin. A reduce task could "
@@ -79,7 +80,7 @@ inline constexpr Conduct kKeepWork{"mapreduce.keep-work", kBudget, "MB", "this l
     "On a good network, the workers that have never crashed or paused run each task at most once, "
     "all together.", {}, {},
     "The coordinator's timeout for a task, and its handling of a late report."};
-inline constexpr OwnWork kReassignsTasks{
+inline constexpr MainTask kReassignsTasks{
     "mapreduce.keep-work.never", kBudget, "MB", "MapReduce paper, 3.3",
     "Tasks have an owner and a timeout. Without a fault, the workers do not all run every map "
     "task, and no task is given away within the first {0} percent of its timeout.", {10}, {},

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
 #include "sim/world/excuses.h"
+#include "sim/world/occasions.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -121,6 +122,9 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
     }
   }
   const MembersOracle::Share share = members_.ShareOf(votes, term, node);
+  // A server that gets its majority alone needs no election.
+  const bool is_occasion = !share.is_majority() || votes.size() > 1;
+  if (is_occasion) sim::CountOccasion(raft_rules::kHoldsElections, /*is_done=*/!ballots_.empty());
   if (share.is_majority()) return;
   // Without any election, no test can go on to its own subject.
   sim::Enforce(raft_rules::kHoldsElections);

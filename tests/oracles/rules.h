@@ -10,7 +10,8 @@
 namespace tests::raft_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
+using sim::MainTask;
+using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -40,7 +41,7 @@ inline constexpr Rule kMajorityVote{"raft.majority-vote", kSafety, "2A", "Raft p
     "counts once.", {}, {},
     "The handling of replies to RequestVote: which replies it counts, and how many make a "
     "majority. Each election must begin a new count."};
-inline constexpr OwnWork kHoldsElections{
+inline constexpr MainTask kHoldsElections{
     "raft.majority-vote.never", kSafety, "2A", "Raft paper, 5.2",
     "Servers hold an election: nobody leads before any server has asked for a vote.", {}, {},
     "The start of an election: a candidate asks all others, and leads only when their replies "
@@ -75,7 +76,7 @@ inline constexpr Rule kSameTerm{"raft.same-term", kLiveness, "2A", "Raft paper, 
 inline constexpr Rule kLeaderStays{"raft.leader-stays", kLiveness, "2A", "Raft paper, 5.6",
     "A leader keeps its term while a majority hears it and nothing else fails.", {}, {},
     "The terms that GetState() and Start() return. Then each place that ends the role of leader."};
-inline constexpr OwnWork kSendsHeartbeats{
+inline constexpr MainTask kSendsHeartbeats{
     "raft.leader-stays.never", kLiveness, "2A", "Raft paper, 5.2",
     "Leaders send heartbeats: a leader does not lose its term before any AppendEntries was sent.",
     {}, {},
@@ -106,7 +107,7 @@ inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper,
     "{2} in all.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}, {},
     "The path of an entry: Start(), the handler of AppendEntries, the handling of its reply, the "
     "commit rule, and the fiber that applies entries."};
-inline constexpr OwnWork kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
+inline constexpr MainTask kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
     "A leader sends the entries of its log to its followers.", {}, {},
     "The leader's request: it must carry the entries from nextIndex on. Then Start(), which must "
     "append the entry."};
@@ -223,10 +224,10 @@ inline constexpr Conduct kBytesAfterElection{"raft.bytes-after-election", kBudge
     "short command.", {50'000}, {},
     "The moment at which a server becomes leader: the initial value of nextIndex. Then the leader's "
     "choice of the entries to send, which must begin at nextIndex."};
-inline constexpr OwnWork kUsesNextIndex{
+inline constexpr MainTask kUsesNextIndex{
     "raft.bytes-after-election.whole-log", kBudget, "2B", "Raft paper, 5.3",
-    "Leaders use nextIndex at all: with a long log and a change of the leader, not every "
-    "AppendEntries begins with the first entry.", {}, {},
+    "Leaders use nextIndex: the bytes for a new command, and those after an election, do not both "
+    "grow with the whole log.", {}, {},
     "The leader's request: prevLogIndex is the follower's nextIndex - 1, and the entries begin at "
     "nextIndex."};
 inline constexpr Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
@@ -256,8 +257,8 @@ inline constexpr Conduct kSaveEntries{"raft.save-entries", kSafety, "2C", "Raft 
     "counts itself for that entry.", {}, Rule::kAboutSaves,
     "The handler of AppendEntries, and the leader's appending of an entry: both must save the log. "
     "If they do, the handler has taken a new entry for one that it has: check its indices."};
-inline constexpr OwnWork kSavesState{"raft.save-entries.never", kSafety, "2C", "Raft paper, Figure 2",
-    "Servers save their state: when an entry is committed, some server has called Save().", {},
+inline constexpr MainTask kSavesState{"raft.save-entries.never", kSafety, "2C", "Raft paper, Figure 2",
+    "Servers save their logs: between Start() and the commit, some server calls Save().", {},
     Rule::kAboutSaves,
     "The saving of the term, the vote and the log, after each change. Then the reading of the "
     "saved state at boot."};
@@ -297,16 +298,16 @@ inline constexpr Conduct kInstallResetsTimer{
     "The handler of InstallSnapshot: it restarts the election timer, before it looks at the "
     "snapshot."};
 inline constexpr Conduct kLogSize{"raft.log-size", kBudget, "2D", "this lab",
-    "The saved state stays below {0} bytes if the service makes a snapshot every {1} entries.",
-    {2'000, 10}, {},
+    "The saved state stays below {0} bytes if the service makes a snapshot every {1} entries. It "
+    "may be larger for {2}.", {2'000, 10, absl::Seconds(1)}, {},
     "Snapshot(): it must remove the covered entries from the log, and save the shorter log."};
 inline constexpr Rule kSavesSnapshots{"raft.log-size.no-snapshot", kBudget, "2D", "this lab",
     "A server saves the snapshots of its service, with a shorter log. Without them, no test of "
     "snapshots can pass.",
     {}, {}, "Snapshot(): it must save the snapshot together with the shorter log."};
-inline constexpr OwnWork kCompacts{"raft.log-size.never", kBudget, "2D", "Raft paper, 7",
-    "Servers compact their logs: the saved state does not grow through hundreds of entries "
-    "without ever becoming shorter.", {}, {},
+inline constexpr MainTask kCompacts{"raft.log-size.never", kBudget, "2D", "Raft paper, 7",
+    "Servers compact their logs again and again: a saved state that has outgrown its budget does "
+    "not just keep growing.", {}, {},
     "Snapshot(): it must remove the covered entries from the log, and save the shorter log."};
 inline constexpr Rule kSendsSnapshot{"raft.agreement.no-install", kLiveness, "2D", "Raft paper, 7",
     "A leader sends InstallSnapshot to a follower that has missed hundreds of entries.", {}, {},
@@ -328,9 +329,9 @@ inline constexpr Conduct kPreVoteFirst{"raft.pre-vote-first", kSafety, "2E", "di
     "The handling of replies to PreVote: which replies it counts. Each round must begin a new "
     "count, and the election timer must start a round first. Then the handler of AppendEntries: it "
     "must note that a leader was heard."};
-inline constexpr OwnWork kAsksForPreVotes{
+inline constexpr MainTask kAsksForPreVotes{
     "raft.pre-vote-first.never", kSafety, "2E", "dissertation, 9.6",
-    "Servers use PreVote: no election begins before any server has sent one.", {}, {},
+    "Servers use PreVote: a candidate has the yes of another server before it begins a term.", {}, {},
     "The election timer: it must start a round of PreVote, and not an election."};
 inline constexpr Conduct kPreVoteKeepsTerm{
     "raft.pre-vote-keeps-term", kSafety, "2E", "dissertation, 9.6",
@@ -419,7 +420,7 @@ inline constexpr Rule kChangeEnds{"raft.change-ends", kLiveness, "2F", "disserta
     "applied as kNoop, with the members.", {absl::Seconds(20)}, {},
     "The conditions under which a leader begins a change, and the servers to which it sends "
     "entries."};
-inline constexpr OwnWork kBeginsChanges{
+inline constexpr MainTask kBeginsChanges{
     "raft.change-ends.never", kLiveness, "2F", "dissertation, 4.1",
     "Leaders change the members: ChangeMembers() does not refuse every change.", {}, {},
     "ChangeMembers(): its conditions for a change, and the entry that it appends."};
@@ -458,7 +459,7 @@ inline constexpr Rule kJointPhaseEnds{"raft.joint-phase-ends", kLiveness, "2G", 
     "Any leader ends a joint phase without being asked, within {0}.", {absl::Seconds(10)}, {},
     "The step that ends a joint phase. It must run after each new commit index, and for a new "
     "leader."};
-inline constexpr OwnWork kBeginsJointPhases{
+inline constexpr MainTask kBeginsJointPhases{
     "raft.change-ends.no-joint-phase", kLiveness, "2G", "Raft paper, 6",
     "Leaders begin joint phases: ReplaceVoters() does not refuse every set of voters.", {}, {},
     "ReplaceVoters(): its conditions for a change, and the joint members that it appends."};
@@ -484,13 +485,13 @@ inline constexpr Conduct kReadSpeed{"raft.read-speed", kBudget, "2H", "this lab"
     "A read takes at most {0} on average.", {absl::Milliseconds(50)}, {},
     "The wait of a read: it must start a round of heartbeats at once, and wake up at each reply. "
     "Then the handling of replies to AppendEntries, which must wake it."};
-inline constexpr OwnWork kReadNoEntry{"raft.read-no-entry", kBudget, "2H", "dissertation, 6.4",
+inline constexpr MainTask kReadNoEntry{"raft.read-no-entry", kBudget, "2H", "dissertation, 6.4",
     "The log grows by fewer than {0} entries during {1} reads.", {10, 20}, {},
     "StartRead(): its condition for appending an entry."};
 
 inline constexpr Conduct kServiceCompacts{"raft.service-compacts", kBudget, "", "Raft paper, 7",
-    "Raft's saved state is at most {0} times as large as the limit that the service was given.",
-    {8}, {},
+    "Raft's saved state is at most {0} times as large as the limit that the service was given. "
+    "It may be larger for {1}.", {8, absl::Seconds(1)}, {},
     "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
     "limit. Then Raft's Snapshot(), which must save a shorter log."};
 inline constexpr Rule kServiceSnapshots{"raft.service-compacts.never", kBudget, "", "Raft paper, 7",

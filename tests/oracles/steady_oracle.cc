@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/occasions.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -158,6 +159,8 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
                         candidate, term, Seconds(now), term - 1));
   }
   const MembersOracle::Share yes = PreVotesOf(candidate, term);
+  const bool has_waited = yes.is_majority() || yes.present > 1;
+  if (!told) sim::CountOccasion(raft_rules::kAsksForPreVotes, /*is_done=*/has_waited);
   if (yes.is_majority()) return;
   if (told) {
     return FailForMessage(

@@ -7,6 +7,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "sim/world/occasions.h"
 #include "sim/world/scripted_run.h"
 #include "tests/paxos/rules.h"
 
@@ -208,6 +209,10 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
   const auto is_majority_up_to = [&](const Ballot& limit) {
     return CountUpTo(round, limit) + (asks_itself && own <= limit) >= majority();
   };
+  // Only a ballot with a rival shows a missing phase 1.
+  if (slot.rounds.size() > 1 && majority() > 1) {
+    sim::CountOccasion(paxos_rules::kRunsPhase1, /*is_done=*/!round.promises.empty());
+  }
   if (!round.had_majority.has_value()) {
     const bool skips_phase_1 = !has_seen_prepare_ && slot.rounds.size() > 1;
     return FailForMessage(

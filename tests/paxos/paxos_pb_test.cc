@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "sim/world/occasions.h"
 #include "tests/cluster/calls.h"
 #include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
@@ -27,7 +28,9 @@ void CrashAll(PaxosCluster& cluster) {
 
 // REQUIRES: a value is chosen, and some service still needs its slot.
 void CheckSomethingIsSaved(PaxosCluster& cluster) {
-  if (cluster.servers().LogSize() > 0 || cluster.servers().HasSavedSnapshot()) return;
+  const bool is_saved = cluster.servers().LogSize() > 0 || cluster.servers().HasSavedSnapshot();
+  sim::CountOccasion(paxos_rules::kSavesPromises, /*is_done=*/is_saved);
+  if (is_saved) return;
   cluster.servers().Fail(paxos_rules::kSavesPromises,
                          "the test has seen no save. A value is chosen, and all disks are empty");
 }

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/paxos/rules.h"
@@ -52,7 +53,9 @@ LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands
   const absl::Time began = sim::Now();
   const int64_t before = cluster.network().rpcs();
   for (int i = 0; i < kCommands; ++i) {
+    const int64_t prepares_before = prepares;
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5});
+    sim::CountOccasion(paxos_rules::kKeepsBallot, /*is_done=*/prepares == prepares_before);
   }
   if (prepares > 0) {
     cluster.Fail(

@@ -11,7 +11,8 @@
 namespace tests::paxos_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
+using sim::MainTask;
+using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -31,9 +32,9 @@ inline constexpr Conduct kPromisesFirst{
     "paxos.promises-first", kSafety, "PA", "Paxos Made Simple, 2.2",
     "A proposer begins phase 2 only after a majority has promised its ballot.", {}, {},
     "The proposer's count of the promises: which replies it counts, and how many make a majority."};
-inline constexpr OwnWork kRunsPhase1{
+inline constexpr MainTask kRunsPhase1{
     "paxos.promises-first.never", kSafety, "PA", "Paxos Made Simple, 2.2",
-    "Proposers run phase 1: two ballots do not compete for a slot before any Prepare was sent.",
+    "Proposers run phase 1: a ballot with a rival does not propose before any promise has come.",
     {}, {},
     "The proposer's loop: it must ask for promises before it proposes a value."};
 inline constexpr Conduct kHighestBallot{
@@ -90,7 +91,7 @@ inline constexpr Conduct kSaveFirst{"paxos.save-first", kSafety, "PB", "Paxos Ma
     {}, Rule::kAboutSaves,
     "The handlers of Prepare and Accept: each must save before it returns. Then the saved state, "
     "and its reading at boot."};
-inline constexpr OwnWork kSavesPromises{
+inline constexpr MainTask kSavesPromises{
     "paxos.save-first.never", kSafety, "PB", "Paxos Made Simple, 2.5",
     "Acceptors save their state: when a value is chosen, some server has called Save().",
     {}, Rule::kAboutSaves,
@@ -119,7 +120,7 @@ inline constexpr Rule kFillHoles{"paxos.fill-holes", kLiveness, "PC", "Paxos Mad
 inline constexpr Conduct kPrepareOnce{"paxos.prepare-once", kBudget, "PC", "Paxos Made Simple, 3",
     "A leader sends no further Prepare while nothing fails.", {}, {},
     "The leader's timer, and each place that ends its role."};
-inline constexpr OwnWork kKeepsBallot{
+inline constexpr MainTask kKeepsBallot{
     "paxos.prepare-once.never", kBudget, "PC", "Paxos Made Simple, 3",
     "A leader keeps its ballot: it does not send a Prepare for each command.", {}, {},
     "Start(): a leader proposes a command with phase 2 alone."};

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "sim/world/occasions.h"
 #include "tests/cluster/calls.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/scenarios.h"
@@ -62,18 +63,23 @@ bool Administrator::AskAnyone(const Question& question) {
 void Administrator::Insist(const std::function<bool()>& ask, const std::function<bool()>& is_done,
                            const std::string& what, bool replaces) {
   const absl::Time end = sim::Now() + raft_rules::kChangeEnds.time();
+  bool has_asked = false;
   while (!is_done()) {
     if (sim::Now() > end) {
+      const sim::Rule& rule = RuleOfLateChange(cluster_, replaces);
+      sim::CountOccasion(rule, /*is_done=*/false);
       cluster_.Fail(
-          RuleOfLateChange(cluster_, replaces),
-          absl::StrFormat("the test has tried for %s to %s, but the committed members are "
-                          "still %s",
-                          raft_rules::kChangeEnds.Shown(), what,
-                          raft::ToString(cluster_.CommittedMembers())));
+          rule, absl::StrFormat("the test has tried for %s to %s, but the committed members are "
+                                "still %s",
+                                raft_rules::kChangeEnds.Shown(), what,
+                                raft::ToString(cluster_.CommittedMembers())));
     }
     ask();
+    has_asked = true;
     SleepMillis(30);
   }
+  const sim::Rule& task = replaces ? raft_rules::kBeginsJointPhases : raft_rules::kBeginsChanges;
+  if (has_asked) sim::CountOccasion(task, /*is_done=*/true);
 }
 
 raft::StartReply Administrator::Begin(int leader, const Question& question,

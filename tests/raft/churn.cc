@@ -44,6 +44,7 @@ class Churn {
     stop_ = true;
     while (running_ > 0) ended_.Wait(sim::WaitKind::kJudge, {__FILE__, __LINE__});
     SleepMillis(1000);
+    cluster_.CheckCatchUpInSilence();
     CheckLog();
     cluster_.AwaitProgressOfMajority();
   }

@@ -89,10 +89,13 @@ int Cluster::StartOverWithLeader() {
 
 void Cluster::AwaitProgressOfMajority() {
   const int majority = HealMajority();
+  // A command right after the faults finds other bugs, so the seeds take turns.
+  if (world().options().seed % 2 == 0) CheckCatchUpInSilence();
   AwaitAgreement(NewCommand(), {.expected = majority, .retry = true});
 }
 
 void Cluster::ResetOracles() {
+  compactions_.StartOver();
   MakeAnew(*digest_, servers_, options_.steady);
   MakeAnew(*situations_, servers_, options_.steady, options_.founders);
   MakeAnew(messages_, world(), servers_, options_.steady, options_.founders);
@@ -158,7 +161,9 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   digest_->Applied(node, *msg, world().now());
   situations_->Applied(node, *msg);
   if (options_.service_config.has_value()) return messages_.Offered(node, msg->index);
+  if (msg->kind != raft::ApplyMsg::Kind::kSnapshot) last_entries_[Index(server)] = msg->index;
   const int64_t interval = SnapshotInterval(server);
+  if (interval > 0) compactions_.Applied(server, world().now());
   const bool snapshot_due = interval > 0 && msg->kind != raft::ApplyMsg::Kind::kSnapshot &&
                             (msg->index + 1) % interval == 0;
   if (!snapshot_due) return;
@@ -204,6 +209,7 @@ int64_t Cluster::CheckSnapshotOnDisk(int server) {
 
 void Cluster::Boot(int server) {
   newest_term_[Index(server)] = 0;
+  last_entries_[Index(server)] = 0;
   const NodeId node = NodeOf(server);
   if (options_.service_config.has_value()) {
     const bool has_snapshot = !world().disk(node).snapshot.empty();
@@ -252,6 +258,7 @@ std::optional<raft::StartReply> Cluster::Start(int server, const std::string& co
   situations_->Started(NodeOf(server), *reply);
   if (reply->is_leader) {
     ++starts_;
+    CheckTermAlone(reply->term);
     const sim::FailureContext context(Context());
     messages_.TookCommand(NodeOf(server), reply->term, reply->index, asked, Shown(command));
     if (messages_.other_rules() == nullptr)
@@ -335,6 +342,14 @@ void Cluster::CheckElected(int server, int64_t term) {
   messages_.CheckElected(term, NodeOf(server));
 }
 
+void Cluster::CheckTermAlone(int64_t term) {
+  if (size() > 1 || !runs_raft() || term >= 1) return;
+  FailUnlessExcused(raft_rules::kLeadOwnTerm,
+                    absl::StrFormat("%s says that it leads term %d. A single server, too, begins a "
+                                    "new term when it stands for election (section 5.2)",
+                                    NameOf(0), term));
+}
+
 std::optional<raft::GetStateReply> Cluster::AskState(int server) {
   // Answers may overtake each other. Compare this one only with terms known before the question.
   const int64_t newest_before = newest_term_[Index(server)];
@@ -350,6 +365,7 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
             "latest term server has seen, increases monotonically)",
             NodeOf(server), newest_before, reply->term));
   }
+  if (reply->is_leader) CheckTermAlone(reply->term);
   digest_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
   situations_->Says(NodeOf(server), reply->term, reply->is_leader);
   messages_.Says(NodeOf(server), reply->term, reply->is_leader);

@@ -38,6 +38,7 @@
 #include "tests/oracles/message_oracles.h"
 #include "tests/oracles/rules.h"
 #include "tests/oracles/servers.h"
+#include "tests/raft/compaction_watch.h"
 
 namespace tests {
 
@@ -197,7 +198,14 @@ class Cluster : public BasicCluster {
   // Waits until `servers` servers have applied `index`, and returns the command. Returns nothing if
   // a server is in a newer term than `start_term` (unless that is -1). Fails for raft_rules::kCatchUp.
   std::optional<std::string> AwaitApplied(int64_t index, int servers, int64_t start_term = -1);
-  // Fails the run if a server's Raft has saved far more than `max_raft_state`, the limit of its service.
+  // Waits without any command until each connected server has applied all that the leader has applied.
+  // A later command would hide a leader that forgets a follower while it has nothing new.
+  // REQUIRES: the connected servers run, reach each other, and are a majority.
+  void CheckCatchUpInSilence();
+  // Returns false if the condition does not hold within the time that a compaction may take.
+  bool AwaitCompaction(const std::function<bool()>& is_compacted);
+  // Fails the run if a server's Raft has saved far more than `max_raft_state`, the limit of its service,
+  // and does not compact it in time.
   void CheckCompacts(int64_t max_raft_state);
   // Commits enough commands for several snapshots, if the service makes any. One must then be saved.
   // REQUIRES: all servers are up and connected.
@@ -266,6 +274,12 @@ class Cluster : public BasicCluster {
   bool TermHasPassed(int64_t term);
   [[noreturn]] void FailAgreement(const std::string& command, const Agreement& agreement,
                                   absl::Duration waited, const std::vector<int64_t>& indices);
+  // Gives a few more commands. True if some request has carried an entry by then.
+  bool SendsEntriesUnderLoad();
+  // The connected server with the newest term, if it leads.
+  std::optional<int> FindLeader();
+  // Checks the term of a single server, which no message shows.
+  void CheckTermAlone(int64_t term);
   void CheckRpcBudget();
   void CheckSnapshotIsSaved();
   void NoteSave(int server);
@@ -292,10 +306,15 @@ class Cluster : public BasicCluster {
   bool has_begun_change_ = false;
   bool has_begun_replacement_ = false;
   std::vector<LastSave> last_saves_ = std::vector<LastSave>(Index(size()));
+  int64_t saves_ = 0;
+  CompactionWatch compactions_{raft_rules::kCompacts, raft_rules::kLogSize.count()};
+  // The last index that each server has applied as an entry, and not from a snapshot, since its boot.
+  std::vector<int64_t> last_entries_ = std::vector<int64_t>(Index(size()), 0);
   PerServer<std::optional<labrpc::Call>> last_appends_{servers_};  // only with `echoes`
   // From GetState, in the server's current life.
   std::vector<int64_t> newest_term_ = std::vector<int64_t>(Index(size()), 0);
   int64_t starts_ = 0;
+  int stuck_commands_ = 0;  // the last ones that were committed only after a retry
   int64_t commands_made_ = 0;
   int next_to_ask_ = 0;
   std::vector<Spared> spared_ = std::vector<Spared>(Index(size()));

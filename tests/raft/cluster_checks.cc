@@ -13,6 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/plural.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -21,6 +22,8 @@ namespace tests {
 namespace {
 
 constexpr int64_t kEntriesOfSeveralSnapshots = 3 * raft_rules::kLogSize.count(1);
+
+constexpr int kMostStuckCommands = 20;  // in a row, on a reliable network
 
 }  // namespace
 
@@ -134,6 +137,7 @@ int64_t Cluster::AwaitAgreement(const std::string& command, const Agreement& agr
   std::vector<int64_t> indices;  // that Start() returned
   absl::Duration limit = raft_rules::kAgreement.time();
   while (sim::Now() - began < limit) {
+    const int64_t saves_before = saves_;
     const std::optional<raft::StartReply> accepted = StartAnywhere(command);
     if (!accepted.has_value()) {
       constexpr absl::Duration kPause = absl::Milliseconds(50);
@@ -147,12 +151,19 @@ int64_t Cluster::AwaitAgreement(const std::string& command, const Agreement& agr
     while (sim::Now() - started < raft_rules::kAgreement.time(1)) {
       std::string applied;
       if (CountApplied(accepted->index, &applied) >= agreement.expected && applied == command) {
+        if (size() > 1) sim::CountOccasion(raft_rules::kSendsEntries, /*is_done=*/has_sent_entry_);
+        sim::CountOccasion(raft_rules::kSavesState, /*is_done=*/saves_ > saves_before);
+        if (indices.size() == 1) stuck_commands_ = 0;
         return accepted->index;
       }
       SleepMillis(20);
     }
+    // If every command needs a retry, the run must end by this rule, and not by its length.
+    const bool is_stuck = network().reliable() && last_committed() < accepted->index;
+    if (is_stuck && indices.size() == 1) ++stuck_commands_;
+    const bool may_retry = agreement.retry && stuck_commands_ < kMostStuckCommands;
     // Even on a good network, a candidate may end the term of a leader that it has not heard of.
-    if (!agreement.retry && !TermHasPassed(accepted->term)) {
+    if (!may_retry && !TermHasPassed(accepted->term)) {
       FailAgreement(command, agreement, sim::Now() - began, indices);
     }
   }
@@ -179,7 +190,9 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
     }
   }
   const bool has_followers = size() > 1 && runs_raft() && !has_founders();
-  const bool never_replicates = has_followers && !indices.empty() && !has_sent_entry_;
+  const bool has_sent_none = has_followers && !indices.empty() && !has_sent_entry_;
+  const bool never_replicates = has_sent_none && !SendsEntriesUnderLoad();
+  if (has_sent_none) sim::CountOccasion(raft_rules::kSendsEntries, /*is_done=*/!never_replicates);
   sim::Failure failure = sim::FailureOf(
       never_replicates ? raft_rules::kSendsEntries : raft_rules::kAgreement,
       absl::StrFormat("no agreement on %s after %.1f s: wanted %s to apply it, got %s. %s",
@@ -195,6 +208,12 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
     failure.diagnosis = {
         .seen = {"The command was applied at an index that Start() never returned for it."},
         .step = "The index that Start() returns, and the index in the ApplyMsg."};
+  }
+  if (has_sent_none && !never_replicates) {
+    failure.diagnosis = {
+        .seen = {"No request carried an entry until the test gave the leader more commands."},
+        .step =
+            "The leader's condition for sending entries: it must also send a single new entry."};
   }
   Fail(std::move(failure));
 }
@@ -220,6 +239,52 @@ std::optional<std::string> Cluster::AwaitApplied(int64_t index, int servers, int
                          Counted(count, "server"), index, raft_rules::kCatchUp.Shown(), servers));
   }
   return command;
+}
+
+std::optional<int> Cluster::FindLeader() {
+  std::optional<int> leader;
+  int64_t newest = -1;
+  for (int server = 0; server < size(); ++server) {
+    const auto state = connected(server) ? GetState(server) : std::nullopt;
+    if (!state.has_value() || state->term < newest) continue;
+    if (state->term > newest) leader.reset();
+    if (state->is_leader) leader = server;
+    newest = state->term;
+  }
+  return leader;
+}
+
+// The entries that the leader has applied are the measure, and not all committed ones: a new leader may
+// need a command before it knows that an entry of an earlier term is committed (section 5.4.2).
+void Cluster::CheckCatchUpInSilence() {
+  const sim::Rule& rule = raft_rules::kCatchUp;
+  const bool is_plain_raft = runs_raft() && !has_founders() && !has_service();
+  const absl::Duration time_left = absl::Nanoseconds(world().options().limit - world().now());
+  if (!is_plain_raft || time_left < rule.time() + raft_rules::kAgreement.time()) return;
+  const auto first_behind = [this](int64_t index) -> std::optional<int> {
+    for (int server = 0; server < size(); ++server) {
+      if (connected(server) && applies_.last_applied(NodeOf(server)) < index) return server;
+    }
+    return std::nullopt;
+  };
+  for (const absl::Time end = sim::Now() + rule.time(); first_behind(last_committed()).has_value();
+       SleepMillis(50)) {
+    const bool is_late = sim::Now() > end;
+    const std::optional<int> leader = FindLeader();
+    if (!leader.has_value()) {
+      if (is_late) return;  // the next command reports that
+      continue;
+    }
+    const int64_t index = last_entries_[Index(*leader)];
+    const std::optional<int> behind = first_behind(index);
+    if (!behind.has_value()) return;
+    if (!is_late) continue;
+    Fail(rule, absl::StrFormat("%s has applied only up to index %d, and its leader %s up to %d. No "
+                               "command has come for %s, and they are connected. A follower must "
+                               "catch up without a new command",
+                               NameOf(*behind), applies_.last_applied(NodeOf(*behind)),
+                               NameOf(*leader), index, rule.Shown()));
+  }
 }
 
 // The labs ask for tens of RPCs a second. Far more RPCs mean a loop without a pause.
@@ -249,7 +314,11 @@ bool Cluster::HasSavedSnapshot() {
 // A Raft that ignores Snapshot() would avoid the subject of each test with snapshots.
 void Cluster::CheckSnapshotIsSaved() {
   if (!options_.snapshots || last_committed() < kEntriesOfSeveralSnapshots) return;
-  if (HasSavedSnapshot()) return;
+  // A Raft may let some snapshots pass, as long as its state is within the budget.
+  const auto is_fine = [this] {
+    return HasSavedSnapshot() || LogSize() < raft_rules::kLogSize.count();
+  };
+  if (AwaitCompaction(is_fine)) return;
   Fail(raft_rules::kSavesSnapshots,
        absl::StrFormat("the services have made a snapshot every %d entries, up to index %d, but no "
                        "server has saved one. So the saved state grows without a limit",
@@ -265,13 +334,12 @@ void Cluster::AwaitSavedSnapshot() {
 
 void Cluster::CheckCompacts(int64_t max_raft_state) {
   const int64_t most = raft_rules::kServiceCompacts.count() * max_raft_state;
-  const int64_t size = LogSize();
-  if (size <= most) return;
+  if (AwaitCompaction([&] { return LogSize() <= most; })) return;
   FailUnlessExcused(
       HasSavedSnapshot() ? raft_rules::kServiceCompacts : raft_rules::kServiceSnapshots,
       absl::StrFormat("a server's Raft has saved %d bytes. With a limit of %d, the log must be "
-                      "compacted before it has %d",
-                      size, max_raft_state, most));
+                      "compacted to at most %d within %s",
+                      LogSize(), max_raft_state, most, raft_rules::kServiceCompacts.Shown(1)));
 }
 
 }  // namespace tests

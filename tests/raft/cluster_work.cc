@@ -9,6 +9,7 @@
 #include <functional>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/occasions.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 
@@ -22,13 +23,34 @@ constexpr int kCommandsInBurst = 25;
 }  // namespace
 
 void Cluster::NoteSave(int server) {
-  if (!options_.snapshots || has_compacted_) return;
-  // A conflict also shortens the log, but it brings no new snapshot.
+  ++saves_;
+  if (!options_.snapshots) return;
   const sim::Disk& disk = world().disk(NodeOf(server));
+  compactions_.Saved(server, std::ssize(disk.state));
+  if (has_compacted_) return;
+  // A conflict also shortens the log, but it brings no new snapshot.
   LastSave& last = last_saves_[Index(server)];
   const bool has_new_snapshot = !disk.snapshot.empty() && disk.snapshot != last.snapshot;
   has_compacted_ = has_new_snapshot && disk.state.size() < last.state_bytes;
   last = {.state_bytes = disk.state.size(), .snapshot = disk.snapshot};
+}
+
+bool Cluster::SendsEntriesUnderLoad() {
+  constexpr int kCommands = 5;
+  sim::Log(sim::Topic::kTest, "no entry has been sent so far; more commands follow");
+  for (int i = 0; i < kCommands; ++i) StartAnywhere(NewCommand());
+  const absl::Time end = sim::Now() + absl::Milliseconds(500);
+  while (!has_sent_entry_ && sim::Now() < end) SleepMillis(20);
+  return has_sent_entry_;
+}
+
+bool Cluster::AwaitCompaction(const std::function<bool()>& is_compacted) {
+  // A follower learns of the commit with the next heartbeat, and its disk may be slow.
+  const absl::Duration allowed =
+      has_service() ? raft_rules::kServiceCompacts.time(1) : raft_rules::kLogSize.time(2);
+  const absl::Time end = sim::Now() + 2 * allowed;
+  while (!is_compacted() && sim::Now() < end) SleepMillis(20);
+  return is_compacted();
 }
 
 void Cluster::CheckUsesNextIndex() {
@@ -47,6 +69,7 @@ void Cluster::CheckUsesNextIndex() {
   Connect(old_leader);
   AwaitAgreement(NewCommand(), {.expected = size(), .retry = true});
   if (messages_.has_seen_previous_entry()) return;
+  sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/false);
   Fail(raft_rules::kUsesNextIndex,
        absl::StrFormat("the test has seen no use of nextIndex. Two leaders have committed %d "
                        "entries, and each of their requests had prevLogIndex 0",
@@ -55,6 +78,7 @@ void Cluster::CheckUsesNextIndex() {
 
 void Cluster::CheckSomethingIsSaved() {
   if (LogSize() > 0 || HasSavedSnapshot()) return;
+  sim::CountOccasion(raft_rules::kSavesState, /*is_done=*/false);
   Fail(raft_rules::kSavesState,
        absl::StrFormat("the test has seen no save. Index %d is committed, and all disks are empty",
                        last_committed()));
@@ -83,13 +107,14 @@ void Cluster::CheckCompaction() {
   sim::Log(sim::Topic::kTest, "no log has been compacted so far; more commands follow");
   EndFaultsAndSchedule();
   CommitLongLog(size(), [this] { return has_compacted_; });
-  if (has_compacted_) return;
+  if (AwaitCompaction([this] { return has_compacted_; })) return;
   // A Raft may shorten its log in another save than that of the snapshot. Then the size decides.
   size_t smallest = world().disk(NodeOf(0)).state.size();
   for (int server = 1; server < size(); ++server) {
     smallest = std::min(smallest, world().disk(NodeOf(server)).state.size());
   }
   if (static_cast<int64_t>(smallest) < raft_rules::kLogSize.count()) return;
+  sim::CountOccasion(raft_rules::kCompacts, /*is_done=*/false);
   // Compaction is the main task of stage 2D, but not of another protocol that runs these tests.
   Fail(
       runs_raft() ? raft_rules::kCompacts : raft_rules::kSavesSnapshots,

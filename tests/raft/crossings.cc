@@ -140,6 +140,7 @@ void Crossings::BackUpAtLaggard() {
   const int leader = scenarios_.AwaitLeader();
   focus_ = cluster_.After(leader);
   holds_ = [](const Call&) { return true; };
+  for (int command = 0; command < options_.lag; ++command) work_.begin(0, leader);
   for (int command = 0; command < kCommandsToSnapshot; ++command) {
     work_.begin(0, leader);
     SleepMillis(command % 3 == 2 ? 30 : 0);
@@ -239,7 +240,7 @@ void Crossings::CrossOldRequests() {
   const bool is_alone = cluster_.size() == 1;
   if (!is_alone && options_.snapshots) {  // only a follower that was away gets a snapshot
     cluster_.Disconnect(cluster_.After(scenarios_.AwaitLeader()));
-    Operate(kCommandsToSnapshot);
+    Operate(kCommandsToSnapshot + options_.lag);
     cluster_.HealAll();
     work_.finish();
   }

@@ -31,6 +31,7 @@ class Crossings {
   struct Options {
     bool crashes = false;
     bool snapshots = false;
+    int lag = 0;  // as in snapshot_lag.h
   };
 
   // REQUIRES: the cluster has three servers, or it has one and a service.

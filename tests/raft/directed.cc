@@ -320,6 +320,8 @@ std::optional<Director::Taken> Director::Give(int leader) {
 
 void AgreeAgain(Cluster& cluster, Director& director) {
   director.Heal();
+  // A command right after the schedule finds other bugs, so the seeds take turns.
+  if (cluster.world().options().seed % 2 == 0) cluster.CheckCatchUpInSilence();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
 }
 

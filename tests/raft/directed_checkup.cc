@@ -13,6 +13,7 @@
 #include "sim/sim.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/load.h"
 #include "tests/raft/steady.h"
 
 namespace tests {
@@ -97,6 +98,8 @@ void Director::GiveUp(std::string_view what) {
                            ? static_cast<int>(cluster_.CommittedMembers().voters.size())
                            : cluster_.size();
     cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = voters, .retry = true});
+    // A retry is a second command, which may carry the first one along. A schedule often gives only one.
+    cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = voters, .retry = false});
   }
   if (!is_plain_raft) Skip(why);
   if (cluster_.has_commands() && cluster_.size() >= 3) CheckNewLeaderRepairs(cluster_);
@@ -105,6 +108,7 @@ void Director::GiveUp(std::string_view what) {
   cluster_.CheckReplyTerms();
   cluster_.StartOver();
   CheckLeaderStays(cluster_);
+  if (cluster_.has_commands()) CheckUnderLoad(cluster_);
   Skip(why);
 }
 

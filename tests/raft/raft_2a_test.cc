@@ -3,6 +3,8 @@
 // Lab 2A: leader election. Section 5.2.
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -41,6 +43,7 @@ LAB_TEST(Raft2A, LeaderStays, 4, "A leader stays while nothing fails") {
   for (int second = 1; second <= 20; ++second) {
     SleepMillis(1000);
     const int64_t now = cluster.CheckTerms();
+    sim::CountOccasion(raft_rules::kSendsHeartbeats, /*is_done=*/cluster.has_sent_heartbeat());
     if (now == term) continue;
     cluster.Fail(
         cluster.has_sent_heartbeat() ? raft_rules::kLeaderStays : raft_rules::kSendsHeartbeats,
@@ -87,8 +90,17 @@ LAB_TEST(Raft2A, ManyElections, 8, "Many elections among seven servers") {
 }
 
 LAB_TEST(Raft2A, SingleServer, 1, "A cluster of one") {
+  sim::Enforce(raft_rules::kLeadOwnTerm);
   Cluster cluster(world, {.servers = 1});
   cluster.AwaitOneLeader();
+  const int64_t term = cluster.CheckTerms();
+  sim::SleepFor(raft_rules::kTimerRuns.time());
+  const int64_t later = cluster.CheckTerms();
+  if (later == term && cluster.Leads(0)) return;
+  cluster.Fail(raft_rules::kLeaderStays,
+               absl::StrFormat("n0 led term %d alone, and %s later it does not lead that term. A "
+                               "leader does not stand for election, also if it hears nobody",
+                               term, raft_rules::kTimerRuns.Shown()));
 }
 
 LAB_TEST(Raft2A, AnySize, 8, "Elections among one to seven servers") {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -42,9 +43,13 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
   Cluster cluster(world, {.servers = 3});
   constexpr int kCommands = 20;
   constexpr int kSize = 5000;
+  constexpr int64_t kLogBytes = int64_t{kCommands} * kSize;
   for (int i = 0; i < kCommands; ++i) {
     cluster.AwaitAgreement(cluster.NewCommand().append(kSize, 'x'), {.expected = 3});
   }
+  // Each follower needs one copy of the log, and gets ten if each request has all entries.
+  sim::CountOccasion(raft_rules::kUsesNextIndex,
+                     /*is_done=*/cluster.network().bytes() < 2 * 5 * kLogBytes);
   cluster.CheckUsesNextIndex();
   // Messages to the old leader do not count, because it cannot be reached.
   const int old_leader = cluster.AwaitOneLeader();
@@ -59,6 +64,7 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
 
   const int64_t sent = received() - before;
   constexpr int64_t kAllowed = raft_rules::kBytesAfterElection.count();
+  sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/sent <= kAllowed);
   if (sent > kAllowed) {
     cluster.Fail(raft_rules::kBytesAfterElection,
                  absl::StrFormat(

@@ -6,6 +6,7 @@
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
+#include "tests/raft/snapshot_lag.h"
 
 namespace tests {
 namespace {
@@ -32,11 +33,13 @@ LAB_TEST(Raft2D, CrashSweepSnapshot, 7, "Servers crash around a snapshot") {
 
 LAB_TEST(Raft2D, CrashSweepInstall, 7, "Servers crash around the installation of a snapshot") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
+  const int64_t lag = MeasureLag(cluster);
   CrashSweep sweep(cluster);
   int64_t last = 0;
   const auto before = [&] {
     sweep.Elect();
     sweep.CutOff2();
+    for (int64_t i = 0; i < lag; ++i) cluster.Start(0, cluster.NewCommand());
     sweep.Commit(13);
     sweep.Wait(absl::Milliseconds(150));
     last = cluster.last_committed();

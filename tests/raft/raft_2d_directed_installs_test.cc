@@ -12,6 +12,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/snapshot_lag.h"
 
 namespace tests {
 namespace {
@@ -37,8 +38,10 @@ void CheckCatchesUp(Cluster& cluster, Director& director) {
 }
 
 // Commits entries up to `index` without the follower, and returns the leader's held snapshot for
-// it. Heartbeats travel, because some leaders send nothing else to a silent follower.
-std::optional<Call> HoldSnapshot(Director& director, int leader, int follower, int64_t index) {
+// it, which ends after index `after`. Heartbeats travel, because some leaders send nothing else to a
+// silent follower.
+std::optional<Call> HoldSnapshot(Director& director, int leader, int follower, int64_t index,
+                                 int64_t after = 0) {
   const size_t from = director.sent().size();
   director.Follow(leader, {3 - leader - follower}, [=](const Call& call) -> std::optional<Fate> {
     if (!IsBetween(call, leader, follower)) return std::nullopt;
@@ -52,7 +55,7 @@ std::optional<Call> HoldSnapshot(Director& director, int leader, int follower, i
   const auto is_sent = [&] {
     for (const Call& call : std::span(director.sent()).subspan(from)) {
       if (!IsBetween(call, leader, follower) || !IsRequest(call, kInstallSnapshot)) continue;
-      if (ReadInstallRequest(call).last_included_index > index - 10) snapshot = call;
+      if (ReadInstallRequest(call).last_included_index > after) snapshot = call;
     }
     return snapshot.has_value();
   };
@@ -63,10 +66,10 @@ std::optional<Call> HoldSnapshot(Director& director, int leader, int follower, i
 
 // Returns a held snapshot of the leader. Both other servers have begun a newer term since, and the
 // paused leader knows nothing of that. The reply to the snapshot will be held, too.
-std::optional<Call> HoldOldSnapshot(Cluster& cluster, Director& director, int leader,
-                                    int follower) {
+std::optional<Call> HoldOldSnapshot(Cluster& cluster, Director& director, int leader, int follower,
+                                    int64_t lag) {
   const int third = 3 - leader - follower;
-  const auto snapshot = HoldSnapshot(director, leader, follower, 12);
+  const auto snapshot = HoldSnapshot(director, leader, follower, 12 + lag);
   if (!snapshot.has_value()) return std::nullopt;
   cluster.Pause(leader);
   director.LimitPreVotes([=](const Call& call) { return IsBetween(call, third, follower); });
@@ -87,10 +90,11 @@ std::optional<Call> HoldOldSnapshot(Cluster& cluster, Director& director, int le
 LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "the reply to a snapshot arrives in its leader's next term");
-  director.Retry([&] {
+  SnapshotRetries retries(cluster, director);
+  retries.Retry([&](int64_t lag) {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
-    const auto snapshot = HoldOldSnapshot(cluster, director, leader, follower);
+    const auto snapshot = HoldOldSnapshot(cluster, director, leader, follower, lag);
     if (!snapshot.has_value()) return false;
     const Call late = director.DeliverAndAwaitReply(*snapshot);
     director.LimitPreVotes([=](const Call& call) { return call.from == leader; });
@@ -110,16 +114,17 @@ LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a rep
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a leader hears of a newer term only in a refusal");
+  SnapshotRetries retries(cluster, director);
   int tries = 0;
-  director.Retry([&] {
+  retries.Retry([&](int64_t lag) {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     if (++tries <= 2) {
-      return director.LetOvertake(follower, leader) && CommitUpTo(director, leader, 12) &&
+      return director.LetOvertake(follower, leader) && CommitUpTo(director, leader, 12 + lag) &&
              director.CheckRefusalDeposes(leader, follower, kInstallSnapshot);
     }
     // The leader sends no snapshot to a silent follower, so an earlier one is refused.
-    const auto snapshot = HoldOldSnapshot(cluster, director, leader, follower);
+    const auto snapshot = HoldOldSnapshot(cluster, director, leader, follower, lag);
     if (!snapshot.has_value()) return false;
     const Call refusal = director.DeliverAndAwaitReply(*snapshot);
     director.LoseAll();
@@ -136,10 +141,11 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
   sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a follower hears only snapshots of an old term");
-  director.Retry([&] {
+  SnapshotRetries retries(cluster, director);
+  retries.Retry([&](int64_t lag) {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
-    const auto held = HoldOldSnapshot(cluster, director, leader, follower);
+    const auto held = HoldOldSnapshot(cluster, director, leader, follower, lag);
     if (!held.has_value()) return false;
     const Call& snapshot = *held;
     const int64_t term = cluster.GetState(follower)->term;
@@ -170,11 +176,12 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
   const sim::Nanos recently = absl::ToInt64Nanoseconds(raft_rules::kInstallResetsTimer.time());
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a follower gets the same snapshot again and again");
-  director.Retry([&] {
+  SnapshotRetries retries(cluster, director);
+  retries.Retry([&](int64_t lag) {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader), third = cluster.After(leader, 2);
     director.Follow(leader, {third});
-    if (!CommitUpTo(director, leader, 12)) return false;
+    if (!CommitUpTo(director, leader, 12 + lag)) return false;
     std::vector<sim::Nanos> accepted;  // when the follower answered a snapshot of `term`
     const int64_t term = cluster.GetState(leader)->term;
     director.Follow(leader, {third, follower}, [&](const Call& call) -> std::optional<Fate> {
@@ -207,27 +214,32 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
 }
 
 // One follower is cut off and needs a snapshot. The other follower must still hear of the leader.
+void CheckAbsentFollower(Cluster& cluster, bool absent_is_first, int64_t lag) {
+  cluster.StartOverWithLeader();
+  SleepMillis(1000);  // a late candidate may still disturb the first election
+  const int leader = cluster.AwaitOneLeader();
+  const int64_t term = cluster.GetState(leader)->term;
+  int absent = cluster.After(leader), present = cluster.After(leader, 2);
+  if ((absent < present) != absent_is_first) std::swap(absent, present);
+  cluster.Disconnect(absent);
+  for (int i = 0; i < 25 + lag; ++i) cluster.Start(leader, cluster.NewCommand());
+  SleepMillis(5000);
+  if (cluster.GetState(present)->term == term && cluster.GetState(leader)->is_leader) return;
+  cluster.Fail(
+      raft_rules::kLeaderStays,
+      absl::StrFormat("n%d lost its lead of term %d, though it could always reach n%d. Only n%d "
+                      "was cut off, and needed a snapshot. A snapshot must not delay the "
+                      "heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
+                      leader, term, present, absent));
+}
+
 LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,
          "A leader stays while a follower needs a snapshot") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  for (const bool absent_is_first : {true, false}) {
-    cluster.StartOverWithLeader();
-    SleepMillis(1000);  // a late candidate may still disturb the first election
-    const int leader = cluster.AwaitOneLeader();
-    const int64_t term = cluster.GetState(leader)->term;
-    int absent = cluster.After(leader), present = cluster.After(leader, 2);
-    if ((absent < present) != absent_is_first) std::swap(absent, present);
-    cluster.Disconnect(absent);
-    for (int i = 0; i < 25; ++i) cluster.Start(leader, cluster.NewCommand());
-    SleepMillis(5000);
-    if (cluster.GetState(present)->term == term && cluster.GetState(leader)->is_leader) continue;
-    cluster.Fail(
-        raft_rules::kLeaderStays,
-        absl::StrFormat("n%d lost its lead of term %d, though it could always reach n%d. Only n%d "
-                        "was cut off, and needed a snapshot. A snapshot must not delay the "
-                        "heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
-                        leader, term, present, absent));
-  }
+  CheckAbsentFollower(cluster, /*absent_is_first=*/true, /*lag=*/0);
+  const int64_t lag = cluster.installs() > 0 ? 0 : MeasureLag(cluster);
+  if (lag > 0) CheckAbsentFollower(cluster, /*absent_is_first=*/true, lag);
+  CheckAbsentFollower(cluster, /*absent_is_first=*/false, lag);
   cluster.CheckInstallation();
 }
 
@@ -237,13 +249,14 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
   sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a second candidate asks a voter after the winner's snapshot");
-  director.Retry([&] {
+  SnapshotRetries retries(cluster, director);
+  retries.Retry([&](int64_t lag) {
     const int leader = cluster.StartOverWithLeader();
     const int voter = cluster.After(leader), third = cluster.After(leader, 2);
     const int64_t first_term = cluster.GetState(leader)->term;
     director.HoldBack(voter);
     director.Follow(leader, {third});
-    if (!CommitUpTo(director, leader, 12)) return false;
+    if (!CommitUpTo(director, leader, 12 + lag)) return false;
     director.Depose(leader, third);
     director.ShareTerms(leader, third);
     const std::vector<Call> requests =
@@ -255,7 +268,7 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     // Entries of the new term would make the voter's log better than the other candidate's.
     director.Follow(winner, {voter}, [=](const Call& call) {
       const bool is_new = IsRequest(call, kAppendEntries) &&
-                          ReadAppendRequest(call).prev_log_index <= 9 &&
+                          ReadAppendRequest(call).prev_log_index <= 9 + lag &&
                           ReadAppendRequest(call).last_term() == term;
       return is_new ? std::optional(Fate::kLose) : std::nullopt;
     });
@@ -275,14 +288,16 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
 LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "two snapshots reach a follower together");
+  SnapshotRetries retries(cluster, director);
   for (int round = 0; round < 6 && director.HasTimeForRound(); ++round) {
-    director.Retry([&] {
+    retries.Retry([&](int64_t lag) {
       const int leader = cluster.StartOverWithLeader();
       const int follower = cluster.After(leader);
-      // Two snapshots for the follower are held: one through index 9 and one through index 19.
-      const auto older = HoldSnapshot(director, leader, follower, 12);
+      // Two snapshots for the follower are held. Without a lag, they end at the indices 9 and 19.
+      const auto older = HoldSnapshot(director, leader, follower, 12 + lag);
       if (!older.has_value()) return false;
-      const auto newer = HoldSnapshot(director, leader, follower, 22);
+      const int64_t after = ReadInstallRequest(*older).last_included_index;
+      const auto newer = HoldSnapshot(director, leader, follower, 22 + 2 * lag, after);
       if (!newer.has_value()) return false;
       cluster.Pause(follower);
       for (const Call& snapshot : {*older, *newer}) director.Deliver(snapshot);
@@ -298,7 +313,7 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
 
 // A follower's service is busy with its own snapshot. Meanwhile its Raft gets a newer one, and
 // learns that later entries are committed. The oracles check the steps that the service then gets.
-void OvertakeBusyService(Cluster& cluster, Director& director) {
+void OvertakeBusyService(Cluster& cluster, Director& director, int64_t lag) {
   cluster.StartOver();
   const int leader = cluster.AwaitOneLeader();
   const int follower = cluster.After(leader);
@@ -306,7 +321,7 @@ void OvertakeBusyService(Cluster& cluster, Director& director) {
   if (CommitUpTo(director, leader, 11) &&
       director.TryAwait([&] { return cluster.has_stalled(); }, absl::Seconds(1))) {
     cluster.Disconnect(follower);
-    CommitUpTo(director, leader, 22);
+    CommitUpTo(director, leader, 22 + lag);
     cluster.Connect(follower);
     SleepMillis(1000);
   }
@@ -319,10 +334,11 @@ void OvertakeBusyService(Cluster& cluster, Director& director) {
 LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a follower's own snapshot meets a newer one of its leader");
+  SnapshotRetries retries(cluster, director);
   constexpr int kMostPushes = 4;
   int pushed = 0;  // tries in which the leader's snapshot came before the follower had made its own
   for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
-    director.Retry([&] {
+    retries.Retry([&](int64_t lag) {
       cluster.StartOver();
       const int leader = cluster.AwaitOneLeader();
       const int follower = cluster.After(leader);
@@ -349,7 +365,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
       director.Follow(leader, {third}, [=](const Call& call) {
         return installs(call) ? std::optional(Fate::kHold) : std::nullopt;
       });
-      if (!CommitUpTo(director, leader, 22)) return false;
+      if (!CommitUpTo(director, leader, 22 + lag)) return false;
       if (!director.TryAwait([&] { return director.FindHeld(installs).has_value(); },
                              absl::Seconds(3))) {
         return director.TryAgain(
@@ -362,7 +378,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
       return true;
     });
   }
-  OvertakeBusyService(cluster, director);
+  OvertakeBusyService(cluster, director, retries.lag());
   director.MaybeRestartAll();
   cluster.CheckInstallation();
 }
@@ -372,14 +388,15 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one"
 LAB_TEST(Raft2D, SnapshotWhileSending, 2, "A leader gets a new snapshot while it sends one") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a leader gets a new snapshot while it sends one");
+  SnapshotRetries retries(cluster, director);
   for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
-    director.Retry([&] {
+    retries.Retry([&](int64_t lag) {
       cluster.StartOver();
       const int leader = cluster.AwaitOneLeader();
       const int follower = cluster.After(leader);
       const int third = cluster.After(leader, 2);
       director.Follow(leader, {third});
-      if (!CommitUpTo(director, leader, 18)) return false;
+      if (!CommitUpTo(director, leader, 18 + lag)) return false;
       cluster.PauseAtSnapshot(leader);
       director.Give(leader);
       if (!director.TryAwait([&] { return cluster.paused(leader); }, absl::Seconds(1))) {

@@ -13,6 +13,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/crossings.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/snapshot_lag.h"
 
 namespace tests {
 
@@ -100,10 +101,20 @@ void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t inde
                       follower, index, since, request.last_log_term, request.last_log_index));
 }
 
-// A follower gets entries, and then a snapshot that covers only some of them. With `in_new_term`, the
-// last entries have a newer term than the snapshot. Returns false if that does not happen.
-// All servers first agree on the entries through index `common`.
-bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, int64_t common = 0) {
+struct Overlap {
+  bool in_new_term = false;  // the last entries have a newer term than the snapshot
+  int64_t common = 0;        // all servers first agree on the entries through this index
+  int64_t lag = 0;
+};
+
+// A follower gets entries, and then a snapshot that covers only some of them. Returns false if that does
+// not happen.
+bool KeepsWhatFollows(Cluster& cluster, Director& director, const Overlap& overlap) {
+  const bool in_new_term = overlap.in_new_term;
+  const int64_t common = overlap.common;
+  // The second snapshot has already one interval more than the lag needs.
+  const int64_t more = std::max<int64_t>(0, overlap.lag - 10);
+  const int64_t last_snapshot = 19 + more;
   const size_t from = director.sent().size();
   const int leader = cluster.StartOverWithLeader();
   while (cluster.last_committed() < common) {
@@ -114,7 +125,7 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
   // The follower gets entries, but the leader hears of no success. So nothing is committed.
   if (in_new_term) {
     director.LoseAll();
-    if (!GiveUpTo(director, leader, 20)) return false;
+    if (!GiveUpTo(director, leader, last_snapshot + 1)) return false;
     director.Depose(leader, third);
     director.Elect(leader, {follower, third}, [](const Call& call) {
       const bool succeeds = IsReply(call, kAppendEntries) && ReadAppendReply(call).success;
@@ -130,12 +141,12 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
       return travels ? Fate::kDeliver : Fate::kLose;
     });
   }
-  if (!GiveUpTo(director, leader, kBeyondTwoSnapshots)) return false;
+  if (!GiveUpTo(director, leader, kBeyondTwoSnapshots + more)) return false;
   const int64_t term = cluster.GetState(leader)->term;
   int64_t through = 0;
   const auto acknowledged = [&] {
     through = Acknowledged(director, from, leader, follower, term);
-    return through > (common > 0 ? 19 : 20);
+    return through > last_snapshot + (common > 0 ? 0 : 1);
   };
   if (!director.TryAwait(acknowledged, absl::Milliseconds(300)))
     return director.TryAgain("a follower acknowledged the entries of its leader");
@@ -144,7 +155,7 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
     if (call.to == follower && IsRequest(call, kAppendEntries)) {
       // Empty heartbeats keep the follower in its term. Only some later tries let them commit.
       const AppendRequest request = ReadAppendRequest(call);
-      if (request.entries.empty() && (request.prev_log_index < 19 || common > 0))
+      if (request.entries.empty() && (request.prev_log_index < last_snapshot || common > 0))
         return Fate::kDeliver;
     }
     const bool snapshot =
@@ -166,16 +177,25 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, bool in_new_term, in
 LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that follow it") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a snapshot covers only a part of the log of a follower");
+  SnapshotRetries retries(cluster, director);
   int tries = 0;
-  director.Retry([&] {
+  retries.Retry([&](int64_t lag) {
+    ++tries;
+    // The situation needs more unanswered entries than the leader keeps behind its snapshot. If it never
+    // sends so many, its followers never get a snapshot that ends within their logs.
+    constexpr int kTriesWithLag = 5;
+    if (lag > 0 && tries > kTriesWithLag) {
+      cluster.StartOverWithLeader();
+      return true;
+    }
     // Without answers, a leader with small batches gets only a few entries to the follower. So some
     // later tries begin right before the snapshot's last entry.
-    const int64_t common = ++tries > 2 && tries % 2 == 1 ? 18 : 0;
-    return KeepsWhatFollows(cluster, director, /*in_new_term=*/false, common);
+    const bool begins_late = lag == 0 && tries > 2 && tries % 2 == 1;
+    return KeepsWhatFollows(cluster, director, {.common = begins_late ? 18 : 0, .lag = lag});
   });
   // Some correct leaders never send a snapshot in this situation, so one try is enough.
   director.Forget();
-  KeepsWhatFollows(cluster, director, /*in_new_term=*/true);
+  KeepsWhatFollows(cluster, director, {.in_new_term = true, .lag = retries.lag()});
   director.MaybeRestartAll();
   cluster.CheckInstallation();
 }
@@ -183,9 +203,10 @@ LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that 
 LAB_TEST(Raft2D, AppliedTerms, 1, "The service gets a snapshot with the term of its last entry") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a follower gets entries of an earlier term");
-  director.Retry([&] {
+  SnapshotRetries retries(cluster, director);
+  retries.Retry([&](int64_t lag) {
     cluster.StartOver();
-    return director.CheckAppliedTerms(/*entries=*/11);
+    return director.CheckAppliedTerms(/*entries=*/11 + static_cast<int>(lag));
   });
   director.MaybeRestartAll();
   cluster.CheckInstallation();
@@ -218,15 +239,16 @@ bool DeliverOnlySnapshot(Director& director, size_t from, int leader, int follow
 LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later entries") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a follower gets a snapshot and no later entry");
+  SnapshotRetries retries(cluster, director);
   int tries = 0;
-  director.Retry([&] {
+  retries.Retry([&](int64_t lag) {
     const size_t from = director.sent().size();
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     const int third = cluster.After(leader, 2);
     director.Follow(leader, {third});
-    if (!GiveUpTo(director, leader, 12)) return false;
-    const auto compacted = [&] { return cluster.CountApplied(12) == 2; };
+    if (!GiveUpTo(director, leader, 12 + lag)) return false;
+    const auto compacted = [&] { return cluster.CountApplied(12 + lag) == 2; };
     if (!director.TryAwait(compacted, absl::Seconds(5)))
       return director.TryAgain("a majority applied the entries of its leader");
     if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
@@ -248,26 +270,32 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
 LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contradicts it") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a snapshot contradicts a follower's log");
+  SnapshotRetries retries(cluster, director);
   int tries = 0;
-  director.Retry([&] {
+  retries.Retry([&](int64_t lag) {
     const size_t from = director.sent().size();
     const int follower = cluster.StartOverWithLeader();
     const int leader = cluster.After(follower);
     const int third = cluster.After(follower, 2);
     director.LoseAll();
-    if (!GiveUpTo(director, follower, kBeyondTwoSnapshots + 10)) return false;
+    if (!GiveUpTo(director, follower, kBeyondTwoSnapshots + 10 + lag)) return false;
     director.Elect(leader, {third});
     // The other logs end with a snapshot, so the follower can get pre-votes after it.
-    constexpr int64_t kThirdSnapshot = 29;
-    if (!GiveUpTo(director, leader, kThirdSnapshot)) return false;
-    const auto compacted = [&] { return cluster.CountApplied(kThirdSnapshot) == 2; };
+    const int64_t end = 29 + lag;
+    if (!GiveUpTo(director, leader, end)) return false;
+    const auto compacted = [&] { return cluster.CountApplied(end) == 2; };
     if (!director.TryAwait(compacted, absl::Seconds(5)))
       return director.TryAgain("a majority applied the entries of its leader");
     if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
       return false;
     MaybeRestart(cluster, director, follower);
-    const VoteRequest request = director.AwaitVoteRequest(follower);
     const InstallRequest snapshot = *LastInstalled(director, from, leader, follower);
+    if (lag > 0 && snapshot.last_included_index < end && director.has_pre_votes()) {
+      // The leader has sent an older snapshot, so only the oracles can check the follower's log.
+      AgreeAgain(cluster, director);
+      return true;
+    }
+    const VoteRequest request = director.AwaitVoteRequest(follower);
     if (request.last_log_index != snapshot.last_included_index ||
         request.last_log_term != snapshot.last_included_term) {
       cluster.Fail(
@@ -289,7 +317,8 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
 LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapshot") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "old entries and an old snapshot arrive after a newer snapshot");
-  director.Retry([&] {
+  SnapshotRetries retries(cluster, director);
+  retries.Retry([&](int64_t lag) {
     const int leader = cluster.StartOverWithLeader();
     const int follower = cluster.After(leader);
     const int third = cluster.After(leader, 2);
@@ -299,7 +328,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
                            !ReadAppendRequest(call).entries.empty();
       return entries ? std::optional(Fate::kHold) : std::nullopt;
     });
-    if (!GiveUpTo(director, leader, 12)) return false;
+    if (!GiveUpTo(director, leader, 12 + lag)) return false;
     const auto to_follower = [=](const Call& call) {
       return IsBetween(call, leader, follower) && IsRequest(call);
     };
@@ -308,9 +337,11 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
       return director.TryAgain("the leader sent entries to the follower");
     }
     const Call old_entries = *director.FindHeld(to_follower);
-    if (!director.TryAwait([&] { return cluster.last_committed() >= 10; }, absl::Seconds(1))) {
+    if (!director.TryAwait([&] { return cluster.last_committed() >= 10 + lag; },
+                           absl::Seconds(1))) {
       return director.TryAgain("a majority applied the entries of its leader");
     }
+    const int64_t end = kBeyondTwoSnapshots + 2 * lag;
     bool holds = true;
     director.Follow(leader, {third, follower}, [=, &holds](const Call& call) {
       const bool first =
@@ -318,8 +349,8 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
       if (first) holds = false;
       return first ? std::optional(Fate::kHold) : std::nullopt;
     });
-    if (!GiveUpTo(director, leader, kBeyondTwoSnapshots)) return false;
-    const auto caught_up = [&] { return cluster.CountApplied(kBeyondTwoSnapshots) == 3; };
+    if (!GiveUpTo(director, leader, end)) return false;
+    const auto caught_up = [&] { return cluster.CountApplied(end) == 3; };
     const bool in_time = director.TryAwait(caught_up, absl::Seconds(3));
     director.SetRule([](const Call&) { return Fate::kLose; });  // the old rule refers to `holds`
     if (!in_time) return director.TryAgain("all servers applied the entries of the leader");
@@ -327,7 +358,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
     for (const Call& held : cluster.network().Held()) {
       if (IsRequest(held, kInstallSnapshot)) director.Deliver(held);
     }
-    CheckKeeps(cluster, director, follower, kBeyondTwoSnapshots,
+    CheckKeeps(cluster, director, follower, end,
                "an old AppendEntries and an old InstallSnapshot came. Applied entries are "
                "committed: neither message may replace them (section 7)");
     AgreeAgain(cluster, director);

@@ -2,6 +2,8 @@
 //
 // Lab 2D: log compaction. Section 7. The service makes a snapshot at every tenth index.
 
+#include <algorithm>
+
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
@@ -10,6 +12,7 @@
 #include "tests/raft/crossings.h"
 #include "tests/raft/rush.h"
 #include "tests/raft/scenarios.h"
+#include "tests/raft/snapshot_lag.h"
 #include "tests/raft/swarm.h"
 
 namespace tests {
@@ -18,10 +21,12 @@ namespace {
 // A log that is compacted every ten entries is never longer than this many bytes.
 constexpr int64_t kLongestLog = raft_rules::kLogSize.count();
 
+constexpr uint64_t kLongestLag = 280;
+
 enum class Fault { kNone, kDisconnect, kCrash };
 
 void CheckLogSize(Cluster& cluster) {
-  if (cluster.LogSize() < kLongestLog) return;
+  if (cluster.AwaitCompaction([&] { return cluster.LogSize() < kLongestLog; })) return;
   cluster.FailUnlessExcused(
       raft_rules::kLogSize,
       absl::StrFormat("a server's persisted Raft state has %d bytes, though the service "
@@ -50,7 +55,10 @@ void SnapshotAndInstall(sim::World& world, Fault fault, bool reliable) {
 
   // Four tests have faults, and each of their rounds takes long.
   const int rounds = fault == Fault::kNone ? 30 : 15;
+  uint64_t lag = 0;  // as in snapshot_lag.h
   for (int round = 0; round < rounds; ++round) {
+    const bool needs_more = fault != Fault::kNone && round >= 4 && cluster.installs() == 0;
+    if (needs_more && cluster.runs_raft()) lag = std::min(2 * lag + 10, kLongestLag);
     int victim = cluster.After(leader);
     int sender = leader;
     if (round % 3 == 1) std::swap(victim, sender);
@@ -61,7 +69,7 @@ void SnapshotAndInstall(sim::World& world, Fault fault, bool reliable) {
       cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
     }
     // Enough commands for a snapshot in some rounds, but not in all.
-    const uint64_t commands = 5 + cluster.chance().Choose(10, "commands");
+    const uint64_t commands = lag + 5 + cluster.chance().Choose(10, "commands");
     for (uint64_t i = 0; i < commands; ++i) cluster.Start(sender, cluster.NewCommand());
     cluster.AwaitAgreement(cluster.NewCommand(),
                            {.expected = fault == Fault::kNone ? 3 : 2, .retry = true});
@@ -161,15 +169,17 @@ LAB_TEST(Raft2D, AllAtOnce, 3, "Snapshots meet entries and commands") {
 
 LAB_TEST(Raft2D, Windows, 3, "An input arrives between two critical sections") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
+  const int lag = static_cast<int>(MeasureLag(cluster));
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
-  Sweep(cluster).Run({scenarios.LateFollower(15)});
+  Sweep(cluster).Run({scenarios.LateFollower(15 + lag)});
   cluster.CheckInstallation();
   cluster.AwaitSavedSnapshot();
 }
 
 LAB_TEST(Raft2D, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Crossings(cluster, Commands(cluster), {.crashes = true, .snapshots = true}).Run(4);
+  const int lag = static_cast<int>(MeasureLag(cluster));
+  Crossings(cluster, Commands(cluster), {.crashes = true, .snapshots = true, .lag = lag}).Run(4);
   cluster.CheckInstallation();
   cluster.AwaitSavedSnapshot();
 }

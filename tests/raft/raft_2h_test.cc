@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
@@ -29,7 +30,9 @@ void CheckReadsNeedNoEntries(Reads& reads) {
   const int64_t before = Write(cluster);
   for (int i = 0; i < kReads; ++i) reads.AwaitRead();
   const int64_t entries = Write(cluster) - before - 1;
-  if (entries < raft_rules::kReadNoEntry.count()) return;
+  const bool needs_no_entries = entries < raft_rules::kReadNoEntry.count();
+  sim::CountOccasion(raft_rules::kReadNoEntry, /*is_done=*/needs_no_entries);
+  if (needs_no_entries) return;
   cluster.FailUnlessExcused(
       raft_rules::kReadNoEntry,
       absl::StrFormat("%d reads have added %d entries to the log. Only the first read of a "

@@ -67,6 +67,7 @@ void RunRush(sim::World& world, const Rush& rush) {
   cluster.HealAll();
   cluster.AwaitOneLeader();
   if (!rush.commands) return;
+  cluster.CheckCatchUpInSilence();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
   cluster.CheckCompaction();
 }

@@ -44,8 +44,10 @@ void RunSwarm(sim::World& world, const Swarm& swarm) {
     cluster.AwaitOneLeader();
     return;
   }
+  cluster.CheckCatchUpInSilence();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = majority, .retry = true});
   cluster.HealAll();
+  cluster.CheckCatchUpInSilence();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
   cluster.CheckCompaction();
 }

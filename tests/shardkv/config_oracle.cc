@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
 #include "sim/world/excuses.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/plural.h"
 #include "tests/shardkv/rules.h"
 
@@ -50,6 +51,18 @@ std::optional<Gid> FindUnknownOwner(const Config& config) {
     if (config.groups.empty() ? gid != kNobody : !config.groups.contains(gid)) return gid;
   }
   return std::nullopt;
+}
+
+// A Join or Leave is an occasion to divide the shards. It is done if the result is nearly even, or at
+// least half of the way there: a wrong remainder is a mistake in the task, and not its absence.
+void CountDivision(const Config& before, const Config& after) {
+  if (after.groups == before.groups || after.shards.size() != before.shards.size()) return;
+  // With more groups, hardly a shard is left to divide.
+  if (after.groups.size() < 2 || 2 * after.groups.size() > after.shards.size()) return;
+  const int needed = FewestMoves(before, after.groups);
+  const int left = FewestMoves(after, after.groups);
+  if (needed < 2) return;
+  sim::CountOccasion(shardkv_rules::kDividesShards, /*is_done=*/2 * left <= needed);
 }
 
 }  // namespace
@@ -103,7 +116,13 @@ const sim::Rule& RuleOfWrongDivision(const Config& config) {
 
 void ConfigOracle::Compare(const Config& config, const std::string& from) {
   const auto [it, is_new] = known_.try_emplace(config.number, Known{config, from});
-  if (is_new || it->second.config == config) return;
+  if (is_new) {
+    const auto before = known_.find(config.number - 1);
+    const auto after = known_.find(config.number + 1);
+    if (before != known_.end()) CountDivision(before->second.config, config);
+    if (after != known_.end()) CountDivision(config, after->second.config);
+  }
+  if (it->second.config == config) return;
   sim::Failure failure = sim::FailureOf(
       shardkv_rules::kSameConfiguration,
       absl::StrFormat("%s has %s; %s has %s: a configuration is the same wherever it is "

@@ -12,7 +12,8 @@
 namespace tests::shardkv_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
+using sim::MainTask;
+using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -27,16 +28,16 @@ inline constexpr Conduct kBalance{"shard.balance", kContract, "4A", "this lab",
 inline constexpr Rule kHasOwner{"shard.balance.no-owner", kContract, "4A", "this lab",
     "Each shard is at one of the groups. Without groups, it is at kNobody.", {}, {},
     "The division of the shards after a Join or Leave: the shards of a group that has left."};
-inline constexpr OwnWork kDividesShards{"shard.balance.never", kContract, "4A", "this lab",
-    "The controller divides the shards: with several groups, one group does not keep all shards "
-    "in every configuration.", {}, {},
+inline constexpr MainTask kDividesShards{"shard.balance.never", kContract, "4A", "this lab",
+    "The controller divides the shards: a Join or Leave goes at least half of the way to an even "
+    "division.", {}, {},
     "The division of the shards after a Join: a new group must get shards of the others."};
 inline constexpr Conduct kFewestMoves{"shard.fewest-moves", kContract, "4A", "this lab",
     "A Join or Leave moves as few shards as possible.", {}, {},
     "The division of the shards: which groups keep one shard more than the others."};
-inline constexpr OwnWork kKeepsOwners{"shard.fewest-moves.never", kContract, "4A", "this lab",
-    "The controller rebalances, and does not divide from scratch: the result of a Join depends on "
-    "where the shards were.", {}, {},
+inline constexpr MainTask kKeepsOwners{"shard.fewest-moves.never", kContract, "4A", "this lab",
+    "The controller rebalances, and does not divide from scratch: most shards that need not move "
+    "in a Join stay where they are.", {}, {},
     "The division of the shards: it must begin with the owners of the last configuration."};
 inline constexpr Rule kSameConfiguration{"shard.same-configuration", kSafety, "4A", "this lab",
     "A configuration is the same wherever it is seen. It never changes, and is never undone.",
@@ -87,7 +88,7 @@ inline constexpr Rule kMoveEnds{"shard.move-ends", kLiveness, "4B", "this lab",
     "ever.", {absl::Seconds(10)}, {},
     "The loop that moves shards, the handler that it calls, and the entries that record each step "
     "of a move."};
-inline constexpr OwnWork kMovesShards{"shard.move-ends.never", kLiveness, "4B", "this lab",
+inline constexpr MainTask kMovesShards{"shard.move-ends.never", kLiveness, "4B", "this lab",
     "Shards move: a group serves the keys of groups that have left and are switched off.", {}, {},
     "The loop that asks for the next configuration, and the loop that moves shards. Then the "
     "clerk, which must ask for the newest configuration."};
@@ -119,7 +120,7 @@ inline constexpr Rule kSerializable{"shard.serializable", kLinearizability, "4C"
     "its call and its return.", {}, {},
     "The prepare step, with its locks and its reads. Then the decision, and the step that finishes "
     "a transaction in each group. Each must ignore a duplicate."};
-inline constexpr OwnWork kCommitsAtomically{
+inline constexpr MainTask kCommitsAtomically{
     "shard.serializable.never", kLinearizability, "4C", "this lab",
     "Groups decide together: without any fault or rival, a transaction that one group refuses "
     "changes nothing in another group.", {}, {},
@@ -153,7 +154,7 @@ inline constexpr Rule kLeaveUnderLoad{"shard.leave-under-load", kLiveness, "4D",
     "A group that leaves gives its shards away within {1}, even if clients never pause. After "
     "that, all open transactions return within {0}.", {absl::Seconds(10), absl::Seconds(3)}, {},
     "The prepare step: it must refuse new transactions while a configuration waits."};
-inline constexpr OwnWork kMovesWithTransactions{
+inline constexpr MainTask kMovesWithTransactions{
     "shard.leave-under-load.never", kLiveness, "4D", "this lab",
     "Shards still move in a service with transactions. Otherwise no transaction ever meets a move.",
     {}, {},

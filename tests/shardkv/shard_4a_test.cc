@@ -12,9 +12,11 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/world/excuses.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/raft/crossings.h"
 #include "tests/raft/scenarios.h"
+#include "tests/raft/second_term.h"
 #include "tests/shardkv/config_oracle.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -160,6 +162,14 @@ LAB_TEST(Shard4A, Move, 6, "A Move gives a shard to the named group") {
   CheckGroups(cluster, {});
 }
 
+int CountKept(const Config& before, const Config& after) {
+  int kept = 0;
+  for (size_t shard = 0; shard < std::min(before.shards.size(), after.shards.size()); ++shard) {
+    if (before.shards[shard] == after.shards[shard]) ++kept;
+  }
+  return kept;
+}
+
 // Lets a third group join twice, and swaps the shards of the first two groups in between. With few
 // moves, most shards stay at their owners, so the two results differ.
 // REQUIRES: the groups are 1 and 2.
@@ -180,7 +190,12 @@ void CheckLooksAtOwners(ShardCluster& cluster) {
   // Other rules report a wrong Move, Join or balance.
   if (second.shards != swapped || after_first.groups.size() != 3) return;
   if (FindImbalance(first) || FindImbalance(after_first)) return;
-  if (after_second.number <= second.number || after_second.shards != after_first.shards) return;
+  if (after_second.number <= second.number) return;
+  // Each Join can leave 7 shards where they are. A division from scratch leaves about 7 in both together.
+  constexpr int kFewestKept = 11;
+  const int kept = CountKept(first, after_first) + CountKept(second, after_second);
+  sim::CountOccasion(shardkv_rules::kKeepsOwners, /*is_done=*/kept >= kFewestKept);
+  if (after_second.shards != after_first.shards) return;
   cluster.Fail(
       shardkv_rules::kKeepsOwners,
       absl::StrFormat("the test has seen no rebalancing. Group 3 joined with the shards at "
@@ -353,8 +368,10 @@ LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader answers no Query") {
   CheckSame(cluster, wanted, cluster.Query(), "before");
 }
 
-LAB_TEST(Shard4A, Windows, 3, "An input arrives between two critical sections") {
-  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
+// Calls `play` with the work of `clients` clients, each of which lets new groups join.
+void PlayWithJoins(sim::World& world, int clients,
+                   const std::function<void(Cluster&, const Work&)>& play) {
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = clients});
   Groups wanted;
   int joining = 0;
   const auto join = [&](int client, int server) {
@@ -368,11 +385,20 @@ LAB_TEST(Shard4A, Windows, 3, "An input arrives between two critical sections") 
     });
   };
   const auto finish = [&] {
-    for (const int client : {0, 1}) cluster.ConnectControl(client, {0, 1, 2});
+    for (int client = 0; client < clients; ++client) cluster.ConnectControl(client, {0, 1, 2});
     while (joining > 0) SleepMillis(5);
   };
-  SweepService(cluster.controller(), {join, finish}, 12);
+  play(cluster.controller(), {join, finish});
   CheckGroups(cluster, wanted);
+}
+
+LAB_TEST(Shard4A, Windows, 3, "An input arrives between two critical sections") {
+  PlayWithJoins(world, 2,
+                [](Cluster& servers, const Work& work) { SweepService(servers, work, 12); });
+}
+
+LAB_TEST(Shard4A, LeadsAgain, 2, "A waiting request loses its index, and its server leads again") {
+  PlayWithJoins(world, 3, OverwriteWaitingRequests);
 }
 
 LAB_TEST(Shard4A, LostProposal, 2, "A leader loses the entry of a Join, and leads again") {

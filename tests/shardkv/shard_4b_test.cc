@@ -338,6 +338,13 @@ LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") 
   CheckShardsMove(cluster);
 }
 
+LAB_TEST(Shard4B, LeadsAgain, 1, "A waiting request loses its index, and its server leads again") {
+  ShardCluster cluster(world, {.groups = 2, .sizes = {3, 1}, .clients = 3, .controllers = 1});
+  cluster.Join({0});
+  OverwriteRequestsOnKey(cluster, cluster.group(0));
+  CheckShardsMove(cluster);
+}
+
 LAB_TEST(Shard4B, Crossings, 1, "Inputs arrive at bad moments, and old requests come again") {
   ShardCluster cluster(
       world, {.groups = 2, .sizes = {1, 1}, .clients = 2, .controllers = 1, .max_raft_state = 1});

@@ -9,6 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/raft/scenarios.h"
 #include "tests/shardkv/group_mail.h"
@@ -59,7 +60,10 @@ LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes at two groups, and anoth
   const std::string refused = two.cluster.NewText();
   const Steps steps = {Put(two.x, refused), Check(two.y, two.cluster.NewText())};
   const bool is_refused = two.transactions.Run(0, steps).refused_by.has_value();
-  if (is_refused && two.transactions.Run(0, {Get(two.x)}).seen == std::vector{refused}) {
+  const bool is_half_done =
+      is_refused && two.transactions.Run(0, {Get(two.x)}).seen == std::vector{refused};
+  if (is_refused) sim::CountOccasion(shardkv_rules::kCommitsAtomically, /*is_done=*/!is_half_done);
+  if (is_half_done) {
     two.transactions.Fail(shardkv_rules::kCommitsAtomically,
                           "the test has seen no common decision of two groups. Group 101 has "
                           "refused a transaction, but group 100 has carried out its Put");

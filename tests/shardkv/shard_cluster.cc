@@ -74,6 +74,7 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
       options_(options),
       past_(world, static_cast<size_t>(options.shards)),
       situations_(world, past_, changes_),
+      stuck_clerks_(world),
       machines_(world, MachinesOf(options)) {
   controller_ = MakeController("the controller", 0);
   ProgramConfig config{.role = Role::kGroup,
@@ -370,6 +371,7 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
     const Kind kind = has_snapshot ? Kind::kRestartFromSnapshot : Kind::kRestart;
     if (!world.disk(node).state.empty()) past_.Add({kind, node, world.now()});
   }
+  if (event == "save") NoteSave(node);
   if (event == "apply" && MayBeNews(node)) {
     auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
     if (msg.ok() && msg->kind == raft::ApplyMsg::Kind::kSnapshot) configs_.LoadedSnapshot(node);
@@ -401,6 +403,7 @@ void ShardCluster::HandleMessage(const labrpc::Call& call) {
   situations_.Observe(call);
   if (call.from < ControlNode(0)) return;
   pauses_.Check(call, world().now());
+  if (call.state == labrpc::Call::State::kRequestSent) stuck_clerks_.Calls(call.from);
   const int client = call.from - NodeOf(0);
   if (client < 0 || client >= clients()) return;
   const int group = GroupOf(call.to);

@@ -26,6 +26,7 @@
 #include "tests/shardkv/owner_oracle.h"
 #include "tests/shardkv/situations/group_history.h"
 #include "tests/shardkv/situations/shard_watch.h"
+#include "tests/shardkv/stuck_clerks.h"
 
 namespace tests {
 
@@ -61,6 +62,7 @@ class ShardCluster : public KvClients {
   int groups() const { return options_.groups; }
   labrpc::Network& network() override { return machines_.network(); }
   sim::Choices& chance() { return controller_->chance(); }
+  StuckClerks& stuck_clerks() { return stuck_clerks_; }
 
   // The group's id in configurations: 100, 101, ...
   static Gid GidOf(int group) { return 100 + group; }
@@ -204,6 +206,8 @@ class ShardCluster : public KvClients {
   // Tells the life of the key's shard (shard_life.h). The table of servers then begins with the move.
   void AddShard(const std::string& key, const std::optional<ShardMove>& move, sim::Nanos until,
                 sim::Diagnosis* diagnosis);
+  // Points to the adoption of configurations if some group is behind the controller.
+  void BlameAdoption(const std::optional<ShardMove>& move, sim::Diagnosis* diagnosis) const;
   std::vector<const Cluster*> GroupsOf(const std::optional<ShardMove>& move) const;
   // Fails the run if the last Move has certainly made this configuration, and has not moved its shard.
   void CheckLastMove(const Config& config);
@@ -227,6 +231,7 @@ class ShardCluster : public KvClients {
   shardkv::ControlArgs last_change_;
   std::vector<ClientWork> controls_;  // also the Queries
   ShardWatch situations_;
+  StuckClerks stuck_clerks_;
   std::vector<Elsewhere> writes_;
   std::map<sim::NodeId, int> first_groups_;  // of each clerk since BeginSteps()
   Machines machines_;

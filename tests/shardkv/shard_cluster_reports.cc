@@ -49,6 +49,7 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
   const std::optional<ShardMove> move = AwaitedMoveOf(past_, key);
   move.has_value() ? AddAdoptions(&diagnosis) : AddGroups(&diagnosis);
   AddShard(key, move, sim::kNever, &diagnosis);
+  BlameAdoption(move, &diagnosis);
   // The other group of the move may be the blocked one.
   const Cluster* blocked = &servers;
   for (const Cluster* other : GroupsOf(move)) {
@@ -57,6 +58,31 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
   }
   blocked->AddFacts(/*is_late=*/true, &diagnosis);
   return diagnosis;
+}
+
+void ShardCluster::BlameAdoption(const std::optional<ShardMove>& move,
+                                 sim::Diagnosis* diagnosis) const {
+  int64_t oldest = std::ssize(changes_);
+  int64_t newest = 0;
+  for (int group = 0; group < groups(); ++group) {
+    oldest = std::min(oldest, LastAdopted(group));
+    newest = std::max(newest, LastAdopted(group));
+  }
+  if (oldest == std::ssize(changes_)) return;
+  // A design that goes through the configurations shard by shard reports no adoption at all.
+  if (newest == 0 && move.has_value()) return;
+  const std::string adoption =
+      "The adoption of configurations: a leader asks the controller for the one after its own, "
+      "also if there are newer ones, and proposes it.";
+  // A group adopts nothing during a move, so a move that all groups know of is the likelier cause.
+  const bool may_wait_for_move = move.has_value() && move->number <= oldest;
+  if (diagnosis->step.empty()) {
+    diagnosis->step = adoption;
+  } else if (may_wait_for_move) {
+    diagnosis->step += " Then: " + adoption;
+  } else {
+    diagnosis->step = adoption + " Then: " + diagnosis->step;
+  }
 }
 
 std::vector<const Cluster*> ShardCluster::GroupsOf(const std::optional<ShardMove>& move) const {

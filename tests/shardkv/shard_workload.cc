@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "shardkv/config.h"
+#include "sim/world/occasions.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -97,7 +98,7 @@ void MoveKey(ShardCluster& cluster, const std::string& key, int group) {
 }
 
 void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule) {
-  if (cluster.HasSeenMove()) return;
+  if (cluster.HasSeenMove()) return sim::CountOccasion(rule, /*is_done=*/true);
   // The groups may still be many configurations behind. So one late move is no proof.
   constexpr int kTries = 3;
   constexpr absl::Duration kTimeForGet = absl::Seconds(5);
@@ -119,7 +120,9 @@ void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule) {
   const std::vector<int> others = LeaveAllTo(cluster, heir);
   for (int tries = 0; tries < kTries; ++tries) {
     if (!has_time()) return;
-    if (HoldsWithin(shardkv_rules::kMoveEnds.time(), [&] { return cluster.HasSeenMove(); })) return;
+    if (HoldsWithin(shardkv_rules::kMoveEnds.time(), [&] { return cluster.HasSeenMove(); })) {
+      return sim::CountOccasion(rule, /*is_done=*/true);
+    }
     for (const int group : others) cluster.CrashGroup(group);
     cluster.SetControllerLinks(heir, false);  // or else the controller could hold the data
     const auto get = cluster.Begin(kMain, OperationKind::kGet, key);
@@ -127,8 +130,9 @@ void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule) {
     for (const int group : others) cluster.RestartGroup(group);
     cluster.SetControllerLinks(heir, true);
     cluster.AwaitDone(*get, kvraft_rules::kProgress, "all groups are up and connected");
-    if (is_served) return;
+    if (is_served) return sim::CountOccasion(rule, /*is_done=*/true);
   }
+  sim::CountOccasion(rule, /*is_done=*/false);
   cluster.Fail(
       rule, absl::StrFormat("the test has seen no shard move. All groups but %d have left "
                             "the configuration more than %s ago. But it does not serve the key "
@@ -201,9 +205,9 @@ Workers::Workers(ShardCluster& cluster, const Options& options)
 
 void Workers::Stop(absl::Duration limit, const sim::Rule& rule) {
   stopped_ = true;
-  const absl::Time end = sim::Now() + limit;
-  while (working_ > 0 && sim::Now() < end) SleepMillis(5);
-  if (working_ > 0) cluster_.FailForOpen("all groups that have shards are up and connected", rule);
+  if (!cluster_.AwaitProgress(limit, [this] { return working_ == 0; })) {
+    cluster_.FailForOpen("all groups that have shards are up and connected", rule);
+  }
   cluster_.ReadAllKeys(kMain);
 }
 
@@ -211,7 +215,9 @@ void Workers::Stop(absl::Duration limit, const sim::Rule& rule) {
 void Workers::Work(int client) {
   const int64_t burst = work_.mix().burst;
   while (!stopped_) {
+    cluster_.stuck_clerks().Begins(cluster_.NodeOf(client));
     work_.RunOne(client, client - 1);
+    cluster_.stuck_clerks().Ends(cluster_.NodeOf(client));
     if (!cluster_.chance().Chance(1, static_cast<uint64_t>(burst), "pause")) continue;
     const absl::Duration pause =
         options_.pause + absl::Milliseconds(cluster_.chance().Choose(50, "pause-for"));

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
+#include "sim/world/occasions.h"
 #include "tests/storage/diagnosis/sector_picture.h"
 #include "tests/storage/diagnosis/words.h"
 #include "tests/storage/rules.h"
@@ -190,6 +191,7 @@ void FailForContents(const Evidence& evidence, const LogModel& model,
   const bool disk_was_sound = evidence.damage.empty() && evidence.errors.empty();
   const bool stores_no_vote =
       has_only_entries && promised.term > 0 && disk_was_sound && promised.snapshot_index == 0;
+  if (stores_no_vote) sim::CountOccasion(storage_rules::kKeepsVotes, /*is_done=*/false);
   sim::Failure failure =
       sim::FailureOf(stores_no_vote ? storage_rules::kKeepsVotes : RuleOf(mistake, evidence),
                      absl::StrFormat("Open() on n%d has %s", evidence.node, mistake.words));

@@ -13,6 +13,7 @@
 #include "sim/rules.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/excuses.h"
+#include "sim/world/occasions.h"
 #include "sim/world/overtime.h"
 #include "storage/folder.h"
 #include "tests/storage/diagnosis/words.h"
@@ -123,6 +124,7 @@ LogAnswer CallLog(sim::Host& host, sim::NodeId node, LogCall call, sim::StepResu
 
 std::string LogWatch::Start(const storage::ErrorPlan& errors) {
   life_ = {.errors = errors, .allowed = storage_rules::kFewBytes.count(2)};
+  life_.allowed_at_flush = life_.allowed;
   situations_.Started(disk_);
   return labgob::Encode(storage::FolderImage{.files = disk_.Files()});
 }
@@ -191,6 +193,7 @@ void LogWatch::Opened(const LogAnswer& answer) {
   }
   const bool had_open_changes = model_.newest() != model_.promised();
   if (!model_.GoBackTo(answer.contents)) FailForContents(evidence_, model_, answer.contents);
+  if (answer.contents.term > 0) sim::CountOccasion(storage_rules::kKeepsVotes, /*is_done=*/true);
   if (had_open_changes) situations_.Recovered(model_);
   model_.Keep({LogCall::Kind::kOpen, disk_.operations(), life_.error});
   life_.synced = disk_.operations();
@@ -208,6 +211,7 @@ void LogWatch::Flushed(const LogAnswer& answer) {
   model_.Keep({LogCall::Kind::kFlush, disk_.operations(), life_.error});
   if (std::exchange(life_.has_appended, false)) old_before_ = life_.synced;
   life_.synced = disk_.operations();
+  if (life_.error.empty()) CountCheapFlush();
   if (life_.error.empty() && life_.written > life_.allowed) {
     const std::string message =
         absl::StrFormat("the log has written %d bytes since Open(), and its calls allow %d",
@@ -218,6 +222,22 @@ void LogWatch::Flushed(const LogAnswer& answer) {
          "Then the log's note of the changes that it has already written: Flush() and Open() must "
          "set it");
   }
+}
+
+// The Flush() of a long log is an occasion to write only the changes. It is missed only with a broken
+// budget, because a log may write everything now and then.
+void LogWatch::CountCheapFlush() {
+  const int64_t written = life_.written - std::exchange(life_.written_at_flush, life_.written);
+  const int64_t allowed = life_.allowed - std::exchange(life_.allowed_at_flush, life_.allowed);
+  const storage::Contents& contents = model_.newest();
+  int64_t whole = std::ssize(contents.snapshot);
+  for (const std::string& entry : contents.entries) whole += std::ssize(entry);
+  if (whole < 2 * allowed) return;
+  const bool is_cheap = 2 * written <= whole;
+  if (!is_cheap && life_.written <= life_.allowed) return;
+  sim::CountOccasion(storage_rules::kFewBytes, is_cheap);
+  // A log without a term needs only the work of stage SA.
+  if (contents.term > 0) sim::CountOccasion(storage_rules::kWritesChanges, is_cheap);
 }
 
 // ---- Faults. ----

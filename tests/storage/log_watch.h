@@ -84,12 +84,15 @@ class LogWatch {
     std::string last_operation;                  // of that call, if it could harm durable data
     int64_t written = 0;                         // bytes, after Open()
     int64_t allowed = 0;
+    int64_t written_at_flush = 0;  // both numbers at the last successful Flush()
+    int64_t allowed_at_flush = 0;
     int64_t synced = 0;         // the disk's operations until the last successful Open() or Flush()
     bool has_appended = false;  // since then
   };
 
   void Opened(const storage::LogAnswer& answer);
   void Flushed(const storage::LogAnswer& answer);
+  void CountCheapFlush();
   void Allow(const std::string& bytes);
   void NoteCrash();
   // Adds an event to the run. `bytes` and `value` go into its hash.

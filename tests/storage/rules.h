@@ -14,7 +14,8 @@
 namespace tests::storage_rules {
 
 using sim::Conduct;
-using sim::OwnWork;
+using sim::MainTask;
+using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -39,7 +40,7 @@ inline constexpr Rule kFlushes{"storage.flushes", kLiveness, "SA", "this lab",
     "Flush() succeeds, unless the disk has reported an error since the start.",
     {}, Rule::kAboutSaves,
     "The place in Flush() that returns the error."};
-inline constexpr OwnWork kFewBytes{"storage.few-bytes", kBudget, "SA", "this lab",
+inline constexpr MainTask kFewBytes{"storage.few-bytes", kBudget, "SA", "this lab",
     "After Open(), a log writes at most {0} times the bytes that it gets. It may add {1} bytes for "
     "each call, and {2} bytes once.", {4, 512, 16'384}, Rule::kAboutSaves,
     "The bytes that Flush() writes: only the new ones."};
@@ -52,10 +53,14 @@ inline constexpr Rule kTogether{"storage.together", kSafety, "SB", "Raft paper, 
     "Term and vote change together. A snapshot and its index change together, and the entries "
     "begin right behind it.", {}, Rule::kAboutSaves,
     "The records for the term, the vote and the snapshot, and the order of their writes."};
-inline constexpr OwnWork kKeepsVotes{"storage.durable.no-vote", kSafety, "SB", "Raft paper, Figure 2",
+inline constexpr MainTask kKeepsVotes{"storage.durable.no-vote", kSafety, "SB", "Raft paper, Figure 2",
     "The log stores term and vote at all: Open() does not return all flushed entries without any "
     "term.", {}, Rule::kAboutSaves,
     "SaveTermAndVote(), the record that Flush() writes for it, and its reading in Open()."};
+inline constexpr MainTask kWritesChanges{"storage.few-bytes.rewrite", kBudget, "SB", "this lab",
+    "The log stays a log when it has a vote: a Flush() writes the changes, and not most of the "
+    "contents again.", {}, Rule::kAboutSaves,
+    "The bytes that Flush() writes for an entry, a vote and a truncation: one record for each."};
 inline constexpr Rule kAfterError{"storage.after-error", kSafety, "SB", "this lab",
     "After an error of the disk, Flush() and Open() succeed only if their result is durable.",
     {}, Rule::kAboutSaves,
@@ -69,7 +74,7 @@ inline constexpr Rule kHonest{"storage.honest", kSafety, "SC", "Protocol-Aware R
     "After damage to synced bytes, Open() returns the right contents or an error.",
     {}, Rule::kAboutSaves,
     "Open(): a bad record with flushed data behind it is no torn write."};
-inline constexpr OwnWork kNoticesDamage{"storage.honest.never", kSafety, "SC",
+inline constexpr MainTask kNoticesDamage{"storage.honest.never", kSafety, "SC",
     "Protocol-Aware Recovery (FAST 2018)",
     "The log detects damage at all: Open() reports or repairs it in the middle of a log.",
     {}, Rule::kAboutSaves,

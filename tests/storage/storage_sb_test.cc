@@ -8,6 +8,7 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/storage/log_bench.h"
 #include "tests/storage/rules.h"
@@ -259,9 +260,13 @@ LAB_TEST(LogSB, FewBytes, 3, "Votes and truncations are cheap, also after a snap
     log.AppendNew(1, 10);
     log.Flush();
     log.SaveTermAndVote(2 + round, 0);
+    log.Flush();
     log.TruncateFrom(log.contents().last_index());
     log.Flush();
   }
+  // The budget ends the run only now, so that all these calls count as occasions of the main task.
+  sim::Enforce(storage_rules::kFewBytes);
+  log.Flush();
   log.CutPower();
   log.Open();
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/storage/log_bench.h"
 #include "tests/storage/rules.h"
@@ -51,7 +52,10 @@ void CheckNoticesDamage(LogBench& log) {
     if (sector.number == 0) continue;  // a log of stage SA may already check the file's header
     log.GoBackTo(whole);
     log.Spoil(sector, SimulatedDisk::Damage::kOneBit);
-    ++openings[log.TryOpen()];
+    const LogBench::Opening opening = log.TryOpen();
+    ++openings[opening];
+    sim::CountOccasion(storage_rules::kNoticesDamage,
+                       /*is_done=*/opening != LogBench::Opening::kWrong);
   }
   using enum LogBench::Opening;
   if (openings[kRefused] == 0 && openings[kWrong] > openings[kRight]) {

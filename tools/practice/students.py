@@ -10,7 +10,7 @@ from pathlib import Path
 
 from handout.problem import Problem
 
-_SCHEMAS = ("raftlab-class-4", "raftlab-class-5", "raftlab-class-6", "raftlab-class-7", "raftlab-class-8")
+_SCHEMAS = tuple(f"raftlab-class-{number}" for number in range(4, 10))
 
 
 class Misuse(Problem):

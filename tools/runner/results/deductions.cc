@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "runner/results/by_mistake.h"
+#include "runner/results/main_task.h"
 
 namespace grading {
 namespace {
@@ -17,6 +18,15 @@ struct Share {
   double percent;
   const char* kind;
 };
+constexpr Share kShareOfMainTask = {50, "main task"};
+
+// One deduction, before its points are known.
+struct Charge {
+  Share share;
+  const Cause* cause;
+  const sim::Occasions* occasions = nullptr;
+};
+using Charges = std::map<std::string, Charge>;  // by the name of the rule
 
 Share ShareOf(const Run& run, const std::string& stage) {
   const sim::BrokenRule& rule = run.rule;
@@ -24,21 +34,48 @@ Share ShareOf(const Run& run, const std::string& stage) {
     return IsWrongAnswer(run.verdict) ? Share{10, "wrong answer"} : Share{5, "outcome"};
   const bool is_earlier = !rule.stage.empty() && rule.stage != "all" && rule.stage != stage;
   if (is_earlier) return {2.5, "conduct of an earlier stage"};
-  return rule.is_own_work ? Share{50, "own work"} : Share{5, "conduct"};
+  return rule.is_own_work ? kShareOfMainTask : Share{5, "conduct"};
+}
+
+// A run may miss a main task that most occasions show. That is one mistake in the task, so it costs
+// as the ordinary rule of which the task's rule is a case.
+void ChargeRule(const Cause& cause, const StageScore& score, Charges* charges) {
+  const std::string name = cause.name();
+  const sim::Occasions* const occasions = OccasionsOf(score, name);
+  if (occasions == nullptr || IsMissing(*occasions)) {
+    charges->emplace(name, Charge{ShareOf(cause.first(), score.stage.name), &cause, occasions});
+  } else {
+    charges->emplace(sim::WithoutCase(name), Charge{{5, "conduct"}, &cause, occasions});
+  }
+}
+
+// An imitation of the task may break only the ordinary rule in each run. Without any such rule, the
+// student would have no failure to replay, and so the task costs nothing.
+void ChargeMissingTask(const sim::Occasions& task, const std::vector<Cause>& causes,
+                       Charges* charges) {
+  const auto shows_it = [&task](const Cause& cause) {
+    return sim::WithoutCase(cause.first().rule.id) == sim::WithoutCase(task.rule);
+  };
+  const auto cause = std::ranges::find_if(causes, shows_it);
+  if (cause != causes.end()) charges->emplace(task.rule, Charge{kShareOfMainTask, &*cause, &task});
 }
 
 // A rule pays once, even if it has several causes, as crashes in several places are.
 void DeductByShare(std::vector<Cause> causes, StageScore* score) {
   std::ranges::sort(causes, {}, &Cause::key);
-  std::map<std::string, const Cause*> rules;
-  for (const Cause& cause : causes) rules.emplace(cause.name(), &cause);
-  for (const auto& [name, cause] : rules) {
+  Charges charges;
+  for (const Cause& cause : causes) ChargeRule(cause, *score, &charges);
+  for (const sim::Occasions& task : score->occasions) {
+    if (IsMissing(task)) ChargeMissingTask(task, causes, &charges);
+  }
+  for (const auto& [name, charge] : charges) {
     if (score->points <= 0) return;
-    const Share share = ShareOf(cause->first(), score->stage.name);
-    score->deductions.push_back({.cause = cause->key,
-                                 .why = absl::StrFormat("%s: %s takes %g%% of %.2f", share.kind,
-                                                        name, share.percent, score->points),
-                                 .points = score->points * share.percent / 100});
+    std::string why = absl::StrFormat("%s: %s takes %g%% of %.2f", charge.share.kind, name,
+                                      charge.share.percent, score->points);
+    if (charge.occasions != nullptr) why += "; the task was " + HowOftenDone(*charge.occasions);
+    score->deductions.push_back({.cause = charge.cause->key,
+                                 .why = std::move(why),
+                                 .points = score->points * charge.share.percent / 100});
     score->points -= score->deductions.back().points;
   }
 }

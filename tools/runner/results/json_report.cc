@@ -64,6 +64,7 @@ Json StageToJson(const Stage& stage, const Results& results, const ScoreSheet* s
     json["points"] = score.points;
     json["possible"] = score.possible;
     json["deductions"] = labgob::ToJson(score.deductions);
+    json["occasions"] = labgob::ToJson(score.occasions);
   }
   return json;
 }

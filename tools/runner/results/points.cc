@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "runner/results/deductions.h"
+#include "runner/results/main_task.h"
 
 namespace grading {
 namespace {
@@ -30,9 +31,9 @@ const char* PolicyOf(Way way) {
            "costs nothing.";
   }
   return "each broken rule then takes a share of the points that are left: 10% for a wrong answer, "
-         "2.5% for conduct of an earlier stage, 50% for the stage's own work, and else 5%. A rule "
-         "of conduct fails only the tests that are about it. A rule of a later stage costs "
-         "nothing.";
+         "2.5% for conduct of an earlier stage, and else 5%. The stage's main task takes 50% if it "
+         "is missing at most of its occasions. A rule of conduct fails only the tests that are "
+         "about it. A rule of a later stage costs nothing.";
 }
 
 // Divides the 100 points of a stage among its tests, whose own points add up to `sum`. Each weight
@@ -85,6 +86,7 @@ StageScore ScoreStage(const Stage& stage, const std::vector<Test>& tests,
     score.tests.push_back(ScoreTest(test, *result, weights.Next(test)));
     score.points += score.tests.back().points;
     score.possible += score.tests.back().weight;
+    AddOccasions(*result, &score.occasions);
   }
   return score;
 }

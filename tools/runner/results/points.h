@@ -79,10 +79,13 @@ struct StageScore {
   double possible = 0;  // 100, or 0 if the framework could not grade the submission at all
   Way way = Way::kByShare;
   std::vector<Deduction> deductions = {};
+  // Summed over all runs. A stored result keeps these sums, because it drops the runs that have passed.
+  std::vector<sim::Occasions> occasions = {};
 
   bool operator==(const StageScore&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(StageScore, (), (stage, tests, changes, points, possible, way, deductions))
+BOOST_DESCRIBE_STRUCT(StageScore, (),
+                      (stage, tests, changes, points, possible, way, deductions, occasions))
 
 // In a course, the last LabScore of a student's grade has this name, and is the total.
 inline constexpr char kWholeCourse[] = "course";

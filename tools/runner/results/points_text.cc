@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "runner/results/deductions.h"
+#include "runner/results/main_task.h"
 #include "runner/results/points.h"
 #include "runner/system/plain_text.h"
 
@@ -54,7 +55,9 @@ std::string StageLine(const StageScore& score, const std::vector<Test>& tests,
 const char* KindOf(const sim::BrokenRule& rule, const StageScore& score) {
   if (!rule.is_conduct || score.way == Way::kStrict) return "";
   const bool is_main_task = rule.is_own_work && rule.stage == score.stage.name;
-  return is_main_task && score.way == Way::kByShare ? " (own work)" : " (conduct)";
+  if (!is_main_task || score.way != Way::kByShare) return " (conduct)";
+  const sim::Occasions* const occasions = OccasionsOf(score, rule.id);
+  return occasions == nullptr || IsMissing(*occasions) ? " (main task)" : " (conduct)";
 }
 
 // A line for each mistake that the stage's tests have seen, the most expensive first.
@@ -86,6 +89,17 @@ std::string MistakeLines(const StageScore& score, const std::vector<Cause>& caus
 }
 
 }  // namespace
+
+std::string MissingTaskLines(const StageScore& score, std::string_view indent) {
+  std::string text;
+  if (score.way != Way::kByShare || score.deductions.empty()) return text;
+  for (const sim::Occasions& task : score.occasions) {
+    if (!IsMissing(task)) continue;
+    absl::StrAppend(&text, std::string(indent), "the main task (", task.rule, ") was ",
+                    HowOftenDone(task), "\n");
+  }
+  return PlainText(text);
+}
 
 double ShownPoints(const StageScore& score) {
   return score.points < score.possible ? RoundedDown(score.points) : score.points;
@@ -126,7 +140,7 @@ std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>
   for (const StageScore& score : sheet.stages) {
     const auto hidden = hidden_points.find(score.stage.name);
     text += StageLine(score, tests, hidden == hidden_points.end() ? 0 : hidden->second);
-    text += MistakeLines(score, causes);
+    text += MistakeLines(score, causes) + MissingTaskLines(score, "          ");
   }
   return text;
 }

@@ -7,6 +7,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "runner/results/causes.h"
@@ -34,6 +35,9 @@ double ShownPoints(const StageScore& score);
 // The price of each cause by its key, in tenths of a point that add up to the shown loss.
 std::map<std::string, double> ShownPrices(const std::vector<Cause>& causes,
                                           const StageScore& score);
+
+// A line with the numbers of each main task that is missing at most of its occasions.
+std::string MissingTaskLines(const StageScore& score, std::string_view indent);
 
 }  // namespace grading
 

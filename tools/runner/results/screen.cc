@@ -67,6 +67,7 @@ std::string StageRows(const ScoreSheet& sheet) {
                                    score.stage.name, ShownPoints(score), score.possible, passed,
                                    score.tests.size(),
                                    open > 0 ? absl::StrCat(", ", open, " have open points") : ""));
+    rows.back() += MissingTaskLines(score, "       ");
   }
   const size_t more = rows.size() - std::min(rows.size(), kMostStageRows);
   rows.resize(rows.size() - more);

@@ -59,7 +59,11 @@ void KvServer::RunLoop() {
     if (!event.has_value()) continue;
     if (const raft::ApplyMsg* step = std::get_if<raft::ApplyMsg>(&*event)) {
       desk_.Apply(*step);
+      applied_ = step->index;
       Compact(step->index);
+    } else if (std::holds_alternative<SnapshotDue>(*event)) {
+      is_snapshot_planned_ = false;
+      raft_->Snapshot(applied_, store_.Save());
     } else {
       desk_.Accept(std::get<Ticket>(*std::move(event)));
     }
@@ -69,6 +73,13 @@ void KvServer::RunLoop() {
 void KvServer::Compact(int64_t index) {
   const int64_t threshold = max_raft_state_ * kMoment.Between("percent", 0, 100) / 100;
   if (max_raft_state_ == 0 || std::cmp_less(persister_->state_size(), threshold)) return;
+  if (const int64_t millis = kMoment.OneOf("delay", {0, 0, 100, 1000}); millis > 0) {
+    if (std::exchange(is_snapshot_planned_, true)) return;
+    return sim::Go("timer", [this, millis] {
+      sim::SleepFor(absl::Milliseconds(millis));
+      inbox_.Send(SnapshotDue{});
+    });
+  }
   const auto hand_over = [raft = raft_, index, snapshot = store_.Save()] {
     raft->Snapshot(index, snapshot);
   };

@@ -27,7 +27,8 @@ class KvServer {
   KvServer& operator=(const KvServer&) = delete;
 
  private:
-  using Event = std::variant<Ticket, raft::ApplyMsg>;
+  struct SnapshotDue {};
+  using Event = std::variant<Ticket, raft::ApplyMsg, SnapshotDue>;
 
   Answer Handle(const Request& request);
   void LoadSavedSnapshot();
@@ -40,6 +41,8 @@ class KvServer {
   Store store_;
   Desk desk_;
   sim::Channel<Event> inbox_;
+  int64_t applied_ = 0;
+  bool is_snapshot_planned_ = false;
 };
 
 }  // namespace kvraft

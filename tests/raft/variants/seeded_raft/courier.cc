@@ -41,7 +41,7 @@ std::vector<ApplyMsg> Courier::TakeMessages() {
 ApplyMsg Courier::TakeStep() {
   using enum ApplyMsg::Kind;
   const Journal& journal = node_.state.journal;
-  if (const Position base = journal.base(); node_.delivered < base.index) {
+  if (const Position base = journal.covered(); node_.delivered < base.index) {
     node_.delivered = base.index;
     return {.kind = kSnapshot,
             .index = base.index,

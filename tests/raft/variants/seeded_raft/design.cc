@@ -58,6 +58,10 @@ void DrawStorage(Design& design) {
   design.saves_commit_index = kFormat.Flag("commit index");
   design.saves = kNumberOfSaves.OneOf("when", {kEachChange, kEachEvent, kInBackground});
   design.sends_unsaved_entries = kOwnEntries.Flag("at once");
+  // Both together would exceed the budget of the saved state.
+  design.old_entries = kOldEntries.OneOf("kept", {0, 0, 0, 5, 20, 30});
+  if (design.old_entries == 0)
+    design.uncompacted_entries = kOldEntries.OneOf("ignored", {0, 0, 25});
   design.snapshot_patience = Milliseconds(kRepeatingSnapshot.Between("patience", 0, 1000));
   design.holds_snapshot_back = kSilentFollower.Flag("holds back");
   design.commits_covered_snapshot = kCoveredSnapshot.Flag("commits");

@@ -51,6 +51,8 @@ struct Design {
   bool saves_commit_index = false;
   Saves saves = Saves::kEachChange;
   bool sends_unsaved_entries = false;
+  int64_t old_entries = 0;          // stay in the log, though the snapshot covers them
+  int64_t uncompacted_entries = 0;  // a snapshot that covers no more new entries is ignored
   absl::Duration snapshot_patience;
   bool holds_snapshot_back = false;
   bool commits_covered_snapshot = false;

@@ -18,9 +18,10 @@ struct DiskImage {
   int vote = -1;
   int64_t commit = 0;
   Position base;
+  Position covered;
   std::vector<LogEntry> entries;
 };
-BOOST_DESCRIBE_STRUCT(DiskImage, (), (term, vote, commit, base, entries))
+BOOST_DESCRIBE_STRUCT(DiskImage, (), (term, vote, commit, base, covered, entries))
 
 Durable ReadDurable(const Persister& persister, Members first_members) {
   DiskImage image;
@@ -30,8 +31,8 @@ Durable ReadDurable(const Persister& persister, Members first_members) {
   }
   return {.term = image.term,
           .vote = image.vote,
-          .commit = std::max(image.commit, image.base.index),
-          .journal = {image.base, persister.snapshot(), std::move(image.entries),
+          .commit = std::max(image.commit, image.covered.index),
+          .journal = {image.base, image.covered, persister.snapshot(), std::move(image.entries),
                       std::move(first_members)}};
 }
 
@@ -40,7 +41,7 @@ Disk::Disk(const Durable& state, const Design& design, Persister& persister, sim
       design_(design),
       persister_(persister),
       mutex_(mutex),
-      saved_base_(state.journal.base()),
+      saved_snapshot_(state.journal.covered()),
       saved_end_(state.journal.end()) {}
 
 void Disk::NoteLogChange() { ++changes_; }
@@ -86,9 +87,12 @@ void Disk::Save() ABSL_NO_THREAD_SAFETY_ANALYSIS {
                                .vote = state_.vote,
                                .commit = design_.saves_commit_index ? state_.commit : 0,
                                .base = journal.base(),
+                               .covered = journal.covered(),
                                .entries = journal.entries()});
   std::optional<std::string> snapshot;
-  if (std::exchange(saved_base_, journal.base()) != journal.base()) snapshot = journal.snapshot();
+  if (std::exchange(saved_snapshot_, journal.covered()) != journal.covered()) {
+    snapshot = journal.snapshot();
+  }
   if (in_background()) mutex_.Unlock();
   if (snapshot.has_value()) {
     persister_.Save(std::move(bytes), *std::move(snapshot));

@@ -57,7 +57,7 @@ class Disk {
   int64_t changes_ = 0;  // changes have the numbers 1, 2, 3 ...
   int64_t ballot_change_ = 0;
   int64_t saved_ = 0;
-  Position saved_base_;
+  Position saved_snapshot_;
   Position saved_end_;
 };
 

@@ -123,7 +123,7 @@ void Feed::Send(Position previous, std::vector<LogEntry> entries, bool is_batch)
 }
 
 void Feed::SendSnapshot() {
-  const Position base = journal_.base();
+  const Position base = journal_.covered();
   installing_ = true;
   next_ = base.index + 1;
   unacknowledged_.push_back(base.index);

@@ -31,6 +31,7 @@ inline constexpr tests::Freedom kFormat{"2C", "The format"};
 inline constexpr tests::Freedom kNumberOfSaves{"2C", "The number of saves"};
 inline constexpr tests::Freedom kOwnEntries{"2C", "The leader's own entries"};
 
+inline constexpr tests::Freedom kOldEntries{"2D", "Old entries"};
 inline constexpr tests::Freedom kRepeatingSnapshot{"2D", "Repeating a snapshot"};
 inline constexpr tests::Freedom kSilentFollower{"2D", "A silent follower"};
 inline constexpr tests::Freedom kCoveredSnapshot{"2D", "A snapshot that the log covers"};

@@ -8,10 +8,10 @@
 
 namespace raft {
 
-Journal::Journal(Position base, std::string snapshot, std::vector<LogEntry> entries,
-                 Members first_members)
-    : base_(base), snapshot_(std::move(snapshot)) {
-  members_[base.index] = MembersIn(snapshot_).value_or(std::move(first_members));
+Journal::Journal(Position base, Position covered, std::string snapshot,
+                 std::vector<LogEntry> entries, Members first_members)
+    : base_(base), covered_(covered), snapshot_(std::move(snapshot)) {
+  members_[covered.index] = MembersIn(snapshot_).value_or(std::move(first_members));
   for (LogEntry& entry : entries) Append(std::move(entry));
 }
 
@@ -30,7 +30,7 @@ int64_t Journal::FirstIndexFrom(int64_t term) const {
 }
 
 const Members& Journal::MembersAt(int64_t index) const {
-  return std::prev(members_.upper_bound(std::max(index, base_.index)))->second;
+  return std::prev(members_.upper_bound(std::max(index, covered_.index)))->second;
 }
 
 void Journal::Append(LogEntry entry) {
@@ -43,16 +43,19 @@ void Journal::RemoveFrom(int64_t index) {
   members_.erase(members_.lower_bound(index), members_.end());
 }
 
-void Journal::Rebase(Position base, std::string snapshot) {
-  Members members = MembersIn(snapshot).value_or(MembersAt(base.index));
-  if (Agrees(base)) {
+void Journal::Rebase(Position covered, std::string snapshot, int64_t old_entries) {
+  Members members = MembersIn(snapshot).value_or(MembersAt(covered.index));
+  Position base = covered;
+  if (Agrees(covered)) {
+    base = PositionAt(std::max(base_.index, covered.index - old_entries));
     entries_.erase(entries_.begin(), entries_.begin() + (base.index - base_.index));
   } else {
     RemoveFrom(base_.index + 1);
   }
-  members_.erase(members_.begin(), members_.upper_bound(base.index));
-  members_[base.index] = std::move(members);
+  members_.erase(members_.begin(), members_.upper_bound(covered.index));
+  members_[covered.index] = std::move(members);
   base_ = base;
+  covered_ = covered;
   snapshot_ = std::move(snapshot);
 }
 

@@ -31,10 +31,13 @@ BOOST_DESCRIBE_STRUCT(Position, (), (term, index))
 class Journal {
  public:
   // `first_members` count unless the snapshot has members.
-  Journal(Position base, std::string snapshot, std::vector<LogEntry> entries,
+  Journal(Position base, Position covered, std::string snapshot, std::vector<LogEntry> entries,
           Members first_members);
 
-  Position base() const { return base_; }  // the snapshot's last entry
+  Position base() const { return base_; }  // the last entry that the log has dropped
+  Position covered() const {
+    return covered_;
+  }  // the snapshot's last entry; the log may still have it
   Position end() const { return PositionAt(base_.index + std::ssize(entries_)); }
   const std::string& snapshot() const { return snapshot_; }
   const std::vector<LogEntry>& entries() const { return entries_; }
@@ -42,7 +45,7 @@ class Journal {
   Position PositionAt(int64_t index) const;
   // Compacted entries are committed, so they agree with every leader's log.
   bool Agrees(Position position) const;
-  // The first index after the snapshot with this term or a later one.
+  // The first index after the base with this term or a later one.
   int64_t FirstIndexFrom(int64_t term) const;
 
   const Members& members() const { return members_.rbegin()->second; }
@@ -51,11 +54,12 @@ class Journal {
 
   void Append(LogEntry entry);
   void RemoveFrom(int64_t index);
-  // Keeps the later entries if the log agrees with `base`.
-  void Rebase(Position base, std::string snapshot);
+  // If the log agrees with `covered`, it keeps the later entries, and up to `old_entries` earlier ones.
+  void Rebase(Position covered, std::string snapshot, int64_t old_entries);
 
  private:
   Position base_;
+  Position covered_;
   std::string snapshot_;
   std::vector<LogEntry> entries_;
   std::map<int64_t, Members> members_;  // by index; the first item belongs to the snapshot

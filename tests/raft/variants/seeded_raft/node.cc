@@ -27,7 +27,7 @@ Node::Node(std::vector<labrpc::ClientEnd> ends, int id, Persister& persister,
       design(DrawDesign(options)),
       state(ReadDurable(persister, FirstMembers(std::ssize(peers), options))),
       disk(state, design, persister, mutex),
-      delivered(state.journal.base().index) {
+      delivered(state.journal.covered().index) {
   ResetTimer();
 }
 

@@ -136,7 +136,7 @@ void Receiver::Install(const InstallSnapshotArgs& args) {
   state_.commit = base.index;
   if (node_.design.commits_covered_snapshot && state_.journal.Agrees(base)) return;
   sim::Log(sim::Topic::kSnap, "installed %d/%d", base.term, base.index);
-  state_.journal.Rebase(base, args.data);
+  state_.journal.Rebase(base, args.data, node_.design.old_entries);
   node_.disk.NoteLogChange();
 }
 

@@ -1,0 +1,47 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Counts the occasions to compact a log (sim/world/occasions.h), from the sizes of the saved states.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_TESTS_RAFT_COMPACTION_WATCH_H_
+#define RAFTLAB_TESTS_RAFT_COMPACTION_WATCH_H_
+
+#include <cstdint>
+#include <map>
+
+#include "sim/border.h"
+#include "sim/rule.h"
+
+namespace tests {
+
+// An occasion is a stretch of a server's life with many entries. It is done once the saves of the
+// stretch have removed at least half of the bytes that they have added. It is missed if the state
+// outgrows `most_bytes` before that. So neither a lazy compaction nor a bulky format counts as missing.
+class CompactionWatch {
+ public:
+  CompactionWatch(const sim::Rule& task, int64_t most_bytes)
+      : task_(task), most_bytes_(most_bytes) {}
+
+  void Saved(int server, int64_t state_bytes);
+  void Applied(int server, sim::Nanos now);
+  // All disks are empty again.
+  void StartOver() { stretches_.clear(); }
+
+ private:
+  struct Stretch {
+    int64_t state_bytes = 0;
+    int64_t added = 0;
+    int64_t removed = 0;
+    int64_t entries = 0;
+    sim::Nanos began = 0;  // the time of its first entry
+  };
+
+  const sim::Rule& task_;
+  const int64_t most_bytes_;
+  std::map<int, Stretch> stretches_;  // by server
+};
+
+}  // namespace tests
+
+#endif  // RAFTLAB_TESTS_RAFT_COMPACTION_WATCH_H_
