@@ -4,6 +4,8 @@
 #   raftlab_own_test_code(NAME LAB SOURCE...)         objects of a student's own tests, which the race detector does not see
 #   raftlab_test_program(NAME LAB HOST OBJECT...)     the lab's tests, with local_host or remote_host, and these objects
 #   raftlab_link_player(NAME LAB)                     adds the player of scenarios to such a program
+#
+# LAB_has_graded_scenarios is true if a course has a scenario among the lab's tests (tests/play/graded_scenario.h).
 
 # Each edit links a test program again, and gold takes half the time of the default linker. Newer systems may lack it.
 include(CheckLinkerFlag)
@@ -28,6 +30,17 @@ function(raftlab_add_own_tests lab)
   set_target_properties(${lab}_own PROPERTIES UNITY_BUILD OFF CXX_COMPILER_LAUNCHER "${launcher}")
 endfunction()
 
+# raftlab_find_moved_headers(TARGET LAB TREE): an instructor's test for release 0.5.0 includes the headers of diagnosis/
+# without that folder.
+function(raftlab_find_moved_headers target lab tree)
+  file(GLOB moved RELATIVE "${tree}" "${tree}/tests/${lab}/diagnosis/*.h")
+  foreach(header ${moved})
+    string(REPLACE /diagnosis/ / old ${header})
+    file(CONFIGURE OUTPUT moved_headers/${old} @ONLY CONTENT "#include \"@header@\"\n")
+    target_compile_options(${target} PRIVATE "-idirafter${CMAKE_CURRENT_BINARY_DIR}/moved_headers")
+  endforeach()
+endfunction()
+
 # raftlab_lab_program(NAME LAB HOST): a program with the lab's tests.
 function(raftlab_lab_program name lab host)
   set(folder ${PROJECT_BINARY_DIR}/${lab})
@@ -47,6 +60,9 @@ function(raftlab_lab_program name lab host)
   endif()
   set_source_files_properties(${folder}/joined.o ${folder}/covered.o PROPERTIES GENERATED ON)
   raftlab_test_program(${name} ${lab} ${host} ${objects})
+  if(name MATCHES "_play(_covered)?$" OR ${lab}_has_graded_scenarios)
+    raftlab_link_player(${name} ${lab})
+  endif()
   target_link_options(${name} PRIVATE ${raftlab_fast_linker} $<$<CXX_COMPILER_ID:GNU>:-fno-use-linker-plugin>)
   if(has_solution)
     add_dependencies(${name} ${lab}_server)
@@ -82,7 +98,6 @@ function(raftlab_add_twins lab)
   raftlab_lab_program(${lab}_tests_play_covered ${lab} local_host)
   raftlab_lab_program(${lab}_judge_play ${lab} remote_host)
   foreach(twin ${lab}_tests_play ${lab}_tests_play_covered ${lab}_judge_play)
-    raftlab_link_player(${twin} ${lab})
     set_target_properties(${twin} PROPERTIES EXCLUDE_FROM_ALL ON)
   endforeach()
 endfunction()

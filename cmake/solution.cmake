@@ -126,16 +126,22 @@ endfunction()
 
 # raftlab_add_solution(LAB): the targets of a lab's code. tools/runner/solution/home_outputs.h explains the files.
 #
-#   LAB_server           LAB/libLAB_server.so, which a host loads; LAB_joined and LAB_alone are other names of this step
+#   LAB_server           LAB/libLAB_server.so, which a host loads
+#   LAB_joined           the step that makes all these files; LAB_alone is another name of it
 #   LAB, LAB_program     libraries with the same objects, without program.cc and with it
 #   LAB_covered          LAB/covered.o
 function(raftlab_add_solution lab)
   set(folder ${PROJECT_BINARY_DIR}/${lab})
-  raftlab_build_step(${lab}_server ${lab} "" BYPRODUCTS
-                     lib${lab}_server.so joined.o program.o archived.txt solution_version.cc assertions.h)
+  raftlab_build_step(${lab}_joined ${lab} "" BYPRODUCTS joined.o program.o archived.txt solution_version.cc assertions.h)
   raftlab_build_step(${lab}_covered ${lab} "${unwatched_precompiled}" --covered BYPRODUCTS covered.o)
-  add_custom_target(${lab}_joined)
   add_custom_target(${lab}_alone)
+
+  # Only a library has a $<TARGET_FILE>. The step has linked this one already, so CMake's link only renews its date.
+  add_library(${lab}_server MODULE ${folder}/joined.o)
+  set(renew sh "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/renew_date.sh" ${folder}/lib${lab}_server.so)
+  set_target_properties(${lab}_server PROPERTIES LINKER_LANGUAGE CXX LIBRARY_OUTPUT_DIRECTORY ${folder}
+                        CXX_LINKER_LAUNCHER "${renew}")
+  add_dependencies(${lab}_server ${lab}_joined)
 
   # CMake cannot archive objects that it does not know. So the plan's objects are added to the archive that it has made.
   add_library(${lab} STATIC ${folder}/solution_version.cc)
@@ -145,7 +151,7 @@ function(raftlab_add_solution lab)
   add_library(${lab}_program STATIC ${folder}/program.o)
   target_link_libraries(${lab}_program PUBLIC ${lab})
   set_target_properties(${lab} ${lab}_program PROPERTIES LINKER_LANGUAGE CXX UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
-  foreach(target ${lab} ${lab}_program ${lab}_joined ${lab}_alone)
+  foreach(target ${lab} ${lab}_program ${lab}_alone)
     add_dependencies(${target} ${lab}_server)
   endforeach()
 endfunction()

@@ -15,6 +15,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
+#include "grading/changed_tests.h"
 #include "grading/commands.h"
 #include "grading/course_grading.h"
 #include "grading/export_folder.h"
@@ -268,6 +269,9 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
   UseTimeZoneOf(catalog->course);
   const auto tables = ReadTables(*catalog, options.out_dir, options.roster);
   if (!tables.ok()) return tables.status();
+  for (const std::string& remark : RemarkOnChangedTests(site, *catalog, *store, options.out_dir)) {
+    std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
+  }
   Term term = CountTerm(*catalog, *tables, *store);
   if (is_folder) {
     const absl::Status status = ExportFolder(options, site, *store, *wishes, &term);

@@ -31,9 +31,14 @@ def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
     for folder in (str(commit.root), f"{Path.home()}/"):
         if re.match("/.+/.", folder):
             yield from _lines_with(tree, re.escape(folder), "has a path of this machine")
-    for test in hidden_tests_of(commit):
+    yield from names_of_hidden_tests(hidden_tests_of(commit), tree)
+    given = commit.read([path for path in commit.paths if is_given_code(path, commit.labs)])
+    yield from lines_of_the_solution(commit.labs, given, tree)
+
+
+def names_of_hidden_tests(tests: list[str], tree: Files) -> Iterator[str]:
+    for test in tests:
         yield from _lines_with(tree, test.replace(".", r"(\.|_|, *)") + r"(?![A-Za-z0-9])", "names a hidden test")
-    yield from _lines_of_the_solution(commit, tree)
 
 
 def hidden_tests_of(commit: Commit) -> list[str]:
@@ -62,15 +67,17 @@ def secret_strings(commit: Commit, tree: Files) -> list[str]:
             + [name for test in hidden_tests_of(commit) for name in (test, test.replace(".", "_"))])
 
 
-def _lines_of_the_solution(commit: Commit, tree: Files) -> Iterator[str]:
+def is_given_code(path: str, labs: list[Lab]) -> bool:
+    is_for_staff = re.match("(bench|grading|selftest|handout|tests/[^/]*/(known_bugs|variants))/", path)
+    return path.endswith(CXX_SUFFIXES) and not is_for_staff and not any(lab.is_solution(path) for lab in labs)
+
+
+def lines_of_the_solution(labs: list[Lab], given: Files, tree: Files) -> Iterator[str]:
     """A line does not count if students also find it in the code of another folder. LAB/ and tests/LAB/ are one."""
     tree = {path: _squeezed(text) for path, text in tree.items()}
     everything = "\n".join(tree.values())
-    given = commit.read([path for path in commit.paths if path.endswith(CXX_SUFFIXES)
-                         and not re.match("(bench|grading|selftest|handout|tests/[^/]*/(known_bugs|variants))/", path)
-                         and not any(lab.is_solution(path) for lab in commit.labs)])
     words = set(everything.split())
-    for line, place in solution_lines(commit.labs).items():
+    for line, place in solution_lines(labs).items():
         if not words.issuperset(line.split()[1:-1]):  # this saves most of the slow searches
             continue
         if line in everything and not any(line in text and _folder_of(path) != _folder_of(place)

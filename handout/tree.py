@@ -99,7 +99,8 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
         wanted += [rf"(tests/)?{re.escape(lab.folder)}/[^/]*|tools/serve/labs/{re.escape(lab.folder)}\.cc"]
         wanted += [rf"tests/{re.escape(lab.folder)}/(diagnosis|situations|play)/[^/]*", _WITH_LAB.get(lab.folder, "")]
     later = [re.escape(stage.lower()) + "(_.*)?" for stage in stages_of(commit.labs) if stage not in stages]
-    unwanted = "|".join([rf".*_({'|'.join(['hidden', *later])})_test\.cc", *_held_back(commit.course, edition.stage)])
+    unwanted = "|".join([rf".*_({'|'.join(['hidden', *later])})_test\.(cc|play)",
+                         *_held_back(commit.course, edition.stage)])
     return [path for path in commit.paths if re.fullmatch("|".join(wanted), path) and not re.fullmatch(unwanted, path)
             and not any(lab.is_solution(path) for lab in labs) and not (course and is_secret(path))]
 

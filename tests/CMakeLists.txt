@@ -114,17 +114,14 @@ function(raftlab_graded_tests lab)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/course_sources.txt)
     file(STRINGS course_sources.txt alone)
     set_source_files_properties(${alone} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+    if(alone MATCHES "(^|;)${lab}/[^;]*_scenario(_hidden)?_test[.]cc" AND TARGET ${lab}_play)
+      set(${lab}_has_graded_scenarios ON)
+    endif()
   endif()
   # A hidden test must stay out of the students' package.
   list(FILTER tests INCLUDE REGEX "_hidden_test[.]cc$")
   set_source_files_properties(${tests} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  # An instructor's test for release 0.5.0 includes the headers of diagnosis/ without that folder.
-  file(GLOB moved RELATIVE ${PROJECT_SOURCE_DIR} ${lab}/diagnosis/*.h)
-  foreach(header ${moved})
-    string(REPLACE /diagnosis/ / old ${header})
-    file(CONFIGURE OUTPUT moved_headers/${old} @ONLY CONTENT "#include \"@header@\"\n")
-    target_compile_options(${lab}_test_objects PRIVATE -idirafter${CMAKE_CURRENT_BINARY_DIR}/moved_headers)
-  endforeach()
+  raftlab_find_moved_headers(${lab}_test_objects ${lab} ${PROJECT_SOURCE_DIR})
   # LAB_STAFF begin
   raftlab_add_old_tests(${lab}_test_objects ${lab} ${PROJECT_SOURCE_DIR})
   # LAB_STAFF end

@@ -10,7 +10,11 @@ from handout.course.changes import accept, report_changes
 from handout.course.link import course_of, remember
 from handout.course.load import load_course
 from handout.course.model import Course
+from handout.course.publish import publication_of
 from handout.course.record import RECORD
+from handout.course.runs import try_scenarios
+from handout.course.scenarios import ungraded_scenarios
+from handout.course.settings import FILE
 from handout.course.site import make_site
 from handout.files import bytes_of, write_whole
 from handout.problem import USAGE, Problem, exit_on_problem, say
@@ -19,7 +23,7 @@ from handout.problem import USAGE, Problem, exit_on_problem, say
 def show(arguments: argparse.Namespace) -> None:
     """The end of `./lab course`, after prepare()."""
     course = load_course(arguments.course)
-    sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _assignments(course)))
+    sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _own_tests(course) + _assignments(course)))
     sys.stdout.flush()
     for name in course.unused:
         say(f"{name} is not used, because its stage is not in [stages].")
@@ -27,21 +31,42 @@ def show(arguments: argparse.Namespace) -> None:
         accept(course)
         say(f"{RECORD} has the tests of this version.")
     if arguments.publish:
-        if not course.released:
-            raise Problem("the course has released no stage, so there is nothing to publish.")
-        write_whole(arguments.publish, bytes_of(course.for_students(course.released)))
-        say(f"wrote {arguments.publish}, with the stages {' '.join(course.released)}.")
+        _publish(course, arguments.publish)
 
 
 def prepare(arguments: argparse.Namespace) -> None:
     course = course_of(arguments.grades, arguments.course) if arguments.grades else load_course(arguments.course)
     report_changes(course)
+    for path in ungraded_scenarios(course.files):
+        say(f"{course.folder / path} is not graded. The name of a graded scenario has its stage, and ends with "
+            "_test.play or _hidden_test.play. An example for students belongs in the subfolder play/.")
     site = make_site(course, arguments.build, arguments.lab, not arguments.no_build)
+    if not arguments.no_build:
+        try_scenarios(course, {lab: site.build / f"tests/{lab}_tests" for lab in site.labs})
     arguments.answer.write_bytes(bytes_of("".join(f"{line}\n" for line in [site.root, site.build, *site.labs])))
 
 
 def link(arguments: argparse.Namespace) -> None:
     remember(load_course(arguments.course), arguments.grades)
+
+
+def _publish(course: Course, out: Path) -> None:
+    if not course.released:
+        raise Problem("the course has released no stage, so there is nothing to publish.")
+    if out.resolve() in [course.key, *(course.folder / path for path in [FILE, RECORD, *course.files])]:
+        raise Problem(f"--publish {out} would replace a file of the course; name another one, such as course.json.")
+    publication = publication_of(course)
+    if publication.problems:
+        raise Problem(*publication.problems, "nothing was published: repair the problems above.")
+    write_whole(out, bytes_of(publication.text))
+    for sentence in publication.obstacles:
+        say(f"WARNING: {sentence}")
+    for lab in course.own_labs:
+        for stage in (stage for stage in lab.stages if stage in course.released):
+            say(f"WARNING: your lab {lab.folder}/ cannot travel in the file. Give students of {stage} a handout: "
+                f"`./lab release {stage} --course FOLDER`.")
+    say(f"wrote {out}, with the stages {' '.join(course.released)}. Put it on a web server. "
+        f"Students then type: raftlab start {course.released[0]} my-labs --course ITS_ADDRESS")
 
 
 def _summary(course: Course) -> str:
@@ -64,7 +89,16 @@ def _assignments(course: Course) -> str:
              text_of(assignment.last_day)] for assignment in course.schedule.assignments]
     if not rows:
         return ""
-    rows.insert(0, ["assignment", "stages", "share", "due", "last day"])
+    return _table([["assignment", "stages", "share", "due", "last day"], *rows])
+
+
+def _own_tests(course: Course) -> str:
+    rows = [[test.name, f"{test.points:g}", "hidden" if test.hidden else "public", test.path]
+            for test in course.tests if test.path in course.files]
+    return _table([["your test", "points", "kind", "file"], *rows]) if rows else ""
+
+
+def _table(rows: list[list[str]]) -> str:
     widths = [max(len(cell) for cell in column) for column in zip(*rows)]
     return "\n" + "".join("  ".join(map(str.ljust, row, widths)).rstrip() + "\n" for row in rows)
 

@@ -8,6 +8,8 @@ from pathlib import Path, PurePosixPath
 
 from handout.course.disk import files_below
 from handout.course.entries import nearest
+from handout.course.scenarios import SUFFIX as SCENARIO
+from handout.course.scenarios import scenario_test
 from handout.course.tests import HIDDEN, Test, declared_tests
 from handout.files import Files, plain_text, read_text
 from handout.labs import Lab, lab_in, stages_of
@@ -53,11 +55,15 @@ def own_tests(folder: Path, files: Files, sources: Files, labs: list[Lab]) -> li
     """`sources` has Raftlab's tests, which the course's tests may include."""
     tests = []
     for path in (path for path in files if path.startswith("tests/")):
-        declared = declared_tests(path, sources | files)
+        lab = next(lab for lab in labs if lab.folder == path.split("/")[1])
+        if path.endswith(SCENARIO):
+            declared = [scenario_test(folder, path, files[path], lab, _suites_of(lab, sources))]
+        else:
+            declared = declared_tests(path, sources | files)
         if not declared and path.endswith(HIDDEN):
             raise Problem(f"{folder / path} has no line that begins with LAB_TEST(SUITE, NAME, POINTS, TITLE).")
         for test in declared:
-            _check_test(folder, test, next(lab for lab in labs if lab.folder == path.split("/")[1]))
+            _check_test(folder, test, lab)
         tests += declared
     return tests
 
@@ -65,6 +71,12 @@ def own_tests(folder: Path, files: Files, sources: Files, labs: list[Lab]) -> li
 def is_secret(path: str) -> bool:
     """A hidden test may have a header, with the same word in its name."""
     return path.startswith("tests/") and "hidden" in path.split("/", 2)[-1].lower()
+
+
+def _suites_of(lab: Lab, sources: Files) -> dict[str, str]:
+    paths = [path for path in sources if path.startswith(f"tests/{lab.folder}/")]
+    tests = [test for path in paths for test in declared_tests(path, sources)]
+    return {test.stage: test.name.partition(".")[0] for test in reversed(tests)}
 
 
 def _check_references(lab: Lab, labs: list[Lab]) -> None:
@@ -91,7 +103,8 @@ def _check_place(path: Path, name: str, root: Path, labs: list[Lab], own: list[s
 
 def _check_strays(folder: Path, files: Files, labs: list[Lab]) -> None:
     """A test or a page in another place would have no effect."""
-    for pattern in ("*_test.cc", f"*/*{HIDDEN}", f"*/*/*{HIDDEN}", "hidden*/*_test.cc"):
+    for pattern in ("*_test.cc", f"*/*{HIDDEN}", f"*/*/*{HIDDEN}", "hidden*/*_test.cc",
+                    f"*{SCENARIO}", f"*/*{SCENARIO}", f"*/*/*{SCENARIO}"):
         for path in folder.glob(pattern):
             if (name := path.relative_to(folder).as_posix()) not in files and not _BACKUP.fullmatch(name):
                 raise Problem(f"{path} lies in no folder that Raftlab reads; move it to tests/LAB/, such as tests/raft/.")
@@ -113,10 +126,12 @@ def _check_test(folder: Path, test: Test, lab: Lab) -> None:
         raise Problem(f"{path}: tests in a subfolder are not compiled; move the file to tests/{lab.folder}/.")
     if test.hidden:
         return
+    suffix = PurePosixPath(name).suffix if name.endswith(SCENARIO) else ".cc"
+    hidden = HIDDEN.replace(".cc", suffix)
     # A misspelt name would publish a hidden test.
     if is_secret(test.path) or difflib.get_close_matches("hidden", re.split("[_.-]", name.lower()), cutoff=0.8):
-        raise Problem(f"{path}: the name of a file with hidden tests must end with {HIDDEN}.")
-    if not re.fullmatch(rf".*_{test.stage.lower()}(_.*)?_test\.cc", name):
+        raise Problem(f"{path}: the name of a file with hidden tests must end with {hidden}.")
+    if not re.fullmatch(rf".*_{test.stage.lower()}(_.*)?_test\{suffix}", name):
         example = f"{lab.folder}_{test.stage.lower()}"
-        raise Problem(f"{path}: name the file {example}_own_test.cc if students get {test.name}, "
-                      f"or {example}{HIDDEN} if they do not.")
+        raise Problem(f"{path}: name the file {example}_own_test{suffix} if students get {test.name}, "
+                      f"or {example}{hidden} if they do not.")

@@ -9,18 +9,21 @@ from handout.course.entries import Mistake, nearest
 from handout.course.folder import own_files, own_labs, own_tests
 from handout.course.model import Course
 from handout.course.record import Points, read_record
+from handout.course.scenarios import sources_of_scenarios
 from handout.course.settings import FILE, Settings, read_settings
 from handout.course.tests import Test, declared_tests, stage_of
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem
 
+_LONGEST_KEY_PATH = 255  # bytes; the limit of Linux for one name
+
 
 def folder_of(path: Path) -> Path:
     """`path` is the course's folder or its course.toml."""
     folder = path.parent if path.name == FILE else path
     if not is_there(folder / FILE):
-        raise Problem(f"{path} is not a course: name a folder with a file {FILE}, such as examples/ten-weeks/.")
+        raise Problem(f"{path} is not a course: name a folder with a file {FILE}; `./lab course --new` writes one.")
     return folder.resolve()
 
 
@@ -31,7 +34,7 @@ def load_course(path: Path, root: Path = ROOT) -> Course:
         course = _join(folder, root, read_settings(folder / FILE))
         _check_each_stage_has_points(course)
     except Mistake as mistake:
-        raise Problem(f"{folder / FILE}: {mistake}") from mistake
+        raise Problem(f"{folder / FILE}: {mistake.sentence}") from mistake
     return course
 
 
@@ -52,6 +55,7 @@ def _join(folder: Path, root: Path, settings: Settings) -> Course:
     own = own_tests(folder, files, sources, labs)
     declared = [test for path in sources for test in declared_tests(path, sources)] + own
     _check_names_differ(folder, own, declared)
+    files |= _without_namesakes(folder, sources_of_scenarios(own, files), files)
     record = read_record(folder)
     _check_tests(settings, declared, record or {})
     idle = [lab for lab in labs if lab not in ours and lab.stages[0] not in settings.shares]
@@ -67,10 +71,18 @@ def _join(folder: Path, root: Path, settings: Settings) -> Course:
                       test.name for test in own if test.stage not in settings.shares and not test.path.startswith(places)])
 
 
+def _without_namesakes(folder: Path, made: Files, files: Files) -> Files:
+    for path in made.keys() & files.keys():
+        raise Problem(f"{folder / path}: Raftlab needs this name for the source of your scenario; rename the file.")
+    return made
+
+
 def _key_of(settings: Settings, folder: Path, files: Files) -> Path | None:
     """The key need not be there: a grader needs it, and one who only makes handouts does not."""
     if not settings.key:
         return None
+    if not settings.key.isprintable() or len(settings.key.encode()) > _LONGEST_KEY_PATH:
+        raise Mistake('key is the path of a file, as in key = "course.key".')
     key = (folder / settings.key).resolve()
     if any(key == (folder / path).resolve() for path in files):
         raise Mistake(f"the key {settings.key} lies among the files that students may get; move it beside {FILE}.")

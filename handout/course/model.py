@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from handout.course.published import PUBLISHED, SCHEMA
+from handout.course.published import PUBLISHED, TREE_SCHEMA
 from handout.course.record import Points
 from handout.course.schedule import Schedule
 from handout.course.tests import Test
@@ -54,6 +54,10 @@ class Course:
     def own_labs(self) -> list[Lab]:
         return [lab for lab in self.labs if lab.root == self.folder]
 
+    def test_sources(self, lab: str) -> list[str]:
+        """Returns the paths of the course's sources with tests for the lab in this folder."""
+        return [path for path in self.files if re.fullmatch(rf"tests/{lab}/[^/]*_test\.cc", path)]
+
     def stages_until(self, stage: str) -> list[str]:
         return self.stages[:self.stages.index(stage) + 1]
 
@@ -72,11 +76,15 @@ class Course:
     def for_students(self, stages: list[str]) -> str:
         """Returns a course.json with only these stages. It has the sum of the hidden tests, and none of their names."""
         public = {test.name for test in self.declared if test.stage in stages and not test.hidden}
-        return self._json(stages, public, "")
+        return self._json(stages, public, "", self._schedule(stages))
 
     def for_staff(self, with_folder: bool) -> str:
         """Returns the course.json of a tree that has the hidden tests. An autograder gets no folder and no dates."""
-        return self._json(self.stages, {test.name for test in self.declared}, str(self.folder) if with_folder else "")
+        names = {test.name for test in self.declared}
+        if not with_folder:
+            return self._json(self.stages, names, "", {})
+        return self._json(self.stages, names, str(self.folder),
+                          self._schedule(self.stages) | {"seeds": self.seeds, "key": str(self.key or "")})
 
     def with_index(self, tree: Files, course_json: str) -> Files:
         """Adds the files by which the tool and CMake follow the course."""
@@ -85,7 +93,7 @@ class Course:
         listed = {"tests/course_sources.txt": "\n".join(sources) + "\n"} if sources else {}
         return tree | listed | {PUBLISHED: course_json}
 
-    def _json(self, stages: list[str], present: set[str], folder: str) -> str:
+    def _json(self, stages: list[str], present: set[str], folder: str, grading: dict[str, object]) -> str:
         def about(stage: str) -> dict[str, object]:
             lab = sum(self.shares.get(name, 0) for name in lab_of(stage, self.labs).stages)
             return {"name": stage, "share": self.shares[stage], "percent": 100 * self.shares[stage] / lab,
@@ -93,19 +101,21 @@ class Course:
 
         tests = self.tests
         return json.dumps({
-            "schema": SCHEMA, "name": self.name, "skeleton": self.skeleton, "folder": folder,
+            "schema": TREE_SCHEMA, "name": self.name, "skeleton": self.skeleton, "folder": folder,
             **({"counting": self.counting} if self.counting else {}),
             **({"race_is_rule": True} if self.race_is_rule else {}),
-            **({"grading": self._grading()} if folder else {}),
+            **({"grading": grading} if grading else {}),
             "stages": [about(stage) for stage in stages],
             "points": [{"test": test, "points": points} for test, points in self.points.items() if test in present],
             "dropped": [test for test in self.dropped if test in present]}, indent=1, ensure_ascii=False) + "\n"
 
-    def _grading(self) -> dict[str, object]:
-        """Returns CourseGrading of tools/runner/course.h."""
-        return {"assignments": [assignment.as_json() for assignment in self.schedule.assignments],
+    def _schedule(self, stages: list[str]) -> dict[str, object]:
+        """Returns CourseGrading of tools/runner/course.h for students of these stages: without seeds and key."""
+        begun = [assignment for assignment in self.schedule.assignments
+                 if not assignment.stages or set(assignment.stages) & set(stages)]
+        return {"assignments": [assignment.as_json() for assignment in begun],
                 "late": [{"what": key.replace("_", " "), "value": value} for key, value in self.schedule.late.items()],
-                "time_zone": self.schedule.time_zone, "seeds": self.seeds, "key": str(self.key or "")}
+                "time_zone": self.schedule.time_zone, "seeds": 0, "key": ""}
 
     def _included_by(self, stage: str) -> list[Lab]:
         """Returns the labs whose code or tests the stage needs in order to compile."""

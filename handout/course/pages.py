@@ -4,6 +4,7 @@
 import re
 from pathlib import PurePosixPath
 
+from handout.course.dropped import without_dropped
 from handout.course.folder import PAGES
 from handout.course.model import Course
 from handout.files import Files, read_text
@@ -33,7 +34,7 @@ def fitted(course: Course, pages: Files) -> Files:
         is_dead = PAGES + link[2] in missing and (PAGES + link[2] not in pages or link[3] is None)
         return link[1] if is_dead else link[0]
 
-    return {path: _LINK.sub(mended, _without_dropped(course, text)) if path.endswith(".md") else text
+    return {path: _LINK.sub(mended, without_dropped(course.dropped, text)) if path.endswith(".md") else text
             for path, text in pages.items()}
 
 
@@ -54,15 +55,6 @@ def _excerpts(course: Course, pages: Files, missing: Files) -> Files:
             if anchor in anchors_of(section):
                 excerpts[path] = excerpts.get(path, f"# From the page of {PurePosixPath(path).stem}\n\n") + section
     return excerpts
-
-
-def _without_dropped(course: Course, text: str) -> str:
-    def table(rows: re.Match[str]) -> str:
-        gone = [test for test in course.dropped if f"| `{test}` |" in rows[0]]
-        kept = [row for row in rows[0].splitlines(True) if not any(row.startswith(f"| `{test}` |") for test in gone)]
-        return "".join(kept) + (f"\nYour course does not use {', '.join(f'`{test}`' for test in gone)}.\n" if gone else "")
-
-    return re.sub(r"(^\| `\w+\.\w+` \|.*\n)+", table, text, flags=re.MULTILINE)
 
 
 def about_course(course: Course, stages: list[str], tree: Files) -> str:

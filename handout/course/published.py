@@ -1,34 +1,126 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""course.json: the form of a course that programs read. tools/runner/course.h explains the fields."""
+"""course.json: the form of a course that programs read. tools/runner/course.h explains the fields of a tree's file.
 
+The file for students with the package (publish.py) has these fields more:
+
+    raftlab         the version that has written it
+    public_tests    the name and the points of each public test of the released stages, also of Raftlab's
+    files           the course's pages and public tests: each has its `path`, and its `text` or its bytes in `base64`
+
+Such a file may come from the network, so all of it is checked before anything is written.
+"""
+
+from __future__ import annotations
+
+import base64
 import json
-from dataclasses import dataclass
+import re
 from pathlib import Path
+from typing import Any, NamedTuple
 
-from handout.files import plain_text
+from handout.files import Files, plain_text, text_of
 from handout.problem import Problem
 
 PUBLISHED = "course.json"
-SCHEMA = "raftlab-course-1"
+SCHEMA = "raftlab-course-2"
+TREE_SCHEMA = "raftlab-course-1"  # up to 0.14.0, also that of a published file
+MOST_BYTES = 16 << 20
+MOST_FILES = 500
+# Only the last part has a dot, and not at its beginning. So no path leaves its folder, and no file is another's folder.
+PLACE = re.compile(r"(?=.{,200}\Z)(tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*/[\w+-][\w.+-]*\.\w+", re.ASCII)
+
+_NUMBER = (int, float)
+_STAGE = re.compile("[0-9A-Z]{2}")
+_TEST = re.compile(r"\w+\.\w+", re.ASCII)
+_POINTS = [{"test": _TEST, "points": _NUMBER}]
+_SHAPE_OF_TREE = {"name": str, "skeleton": re.compile("guided|bare"), "stages": [{"name": _STAGE}]}
+_ASSIGNMENT = {"name": str, "stages": [_STAGE], "due": int, "last_day": int, "time_zone": str, "weight": _NUMBER}
+_SHAPE = _SHAPE_OF_TREE | {
+    "folder": re.compile(""), "points": _POINTS, "dropped": [_TEST],
+    "stages": [{"name": _STAGE, "share": _NUMBER, "percent": _NUMBER, "hidden_points": _NUMBER}],
+    "grading": {"assignments": [_ASSIGNMENT], "late": [{"what": str, "value": _NUMBER}], "time_zone": str},
+    "raftlab": re.compile(r"[0-9.]{1,20}"), "public_tests": _POINTS, "files": [{"path": PLACE}]}
 
 
-@dataclass(frozen=True)
-class Published:
+class LaterFormat(Problem):
+    """The file is not damaged, so it must not be replaced."""
+
+
+class Published(NamedTuple):
     name: str
     skeleton: str
     stages: list[str]  # in the order of the term
     text: str  # the whole file
+    fields: dict[str, Any]  # all of the file, as JSON
+    files: Files
+
+    @property
+    def public_tests(self) -> dict[str, float]:
+        """The points by test. Empty in the earlier format."""
+        listed = self.fields["public_tests"] if self.fields["schema"] == SCHEMA else []
+        return {entry["test"]: entry["points"] for entry in listed}
 
 
 def read_published(path: Path) -> Published:
     """Reads a course.json, or that of a folder."""
     path = path / PUBLISHED if path.is_dir() else path
     try:
-        text = plain_text(path.read_bytes())
-        course = json.loads(text)
-        if course["schema"] != SCHEMA:
-            raise Problem(f"{path} has the format {course['schema']}, and this version of Raftlab reads {SCHEMA}.")
-        return Published(course["name"], course["skeleton"], [stage["name"] for stage in course["stages"]], text)
-    except (OSError, ValueError, KeyError, TypeError) as error:
-        raise Problem(f"{path} is not the {PUBLISHED} of a course. "
-                      f"An instructor writes it with `./lab course FOLDER --publish {PUBLISHED}`.") from error
+        with path.open("rb") as file:
+            return parse_published(file.read(MOST_BYTES + 1), str(path))
+    except OSError as error:
+        raise Problem(f"cannot read {path}: {error.strerror}.") from error
+
+
+def parse_published(data: bytes, origin: str) -> Published:
+    if len(data) > MOST_BYTES:
+        raise Problem(f"{origin} has more than {MOST_BYTES >> 20} MiB, which is the limit of a {PUBLISHED}.")
+    text = plain_text(data)
+    try:
+        fields = json.loads(text, parse_constant=int)  # int() refuses NaN and Infinity
+        json.dumps(fields, ensure_ascii=False, allow_nan=False).encode()  # refuses 1e999, and half of a surrogate pair
+        schema = fields["schema"]
+        if schema not in (SCHEMA, TREE_SCHEMA) and re.fullmatch(r"raftlab-course-\d{1,9}", schema):
+            raise LaterFormat(f"{origin} has the format {schema}, and this version of Raftlab reads {SCHEMA}; "
+                              "install the version that your course uses.")
+        optional = {key: _SHAPE[key] for key in ("dropped", "grading") if key in fields}
+        _check_shape(origin, "", fields, {SCHEMA: _SHAPE, TREE_SCHEMA: _SHAPE_OF_TREE | optional}[schema])
+        stages = [stage["name"] for stage in fields["stages"]]
+        if not stages or len(set(stages)) < len(stages):
+            raise _damaged(origin, "stages")
+        files = _files_in(origin, fields["files"]) if schema == SCHEMA else {}
+    except (ValueError, KeyError, TypeError, RecursionError) as error:
+        hint = "It is a web page: give the address of the file itself." if text.lstrip().startswith("<") else \
+            f"An instructor writes it with `./lab course FOLDER --publish {PUBLISHED}`."
+        raise Problem(f"{origin} is not the {PUBLISHED} of a course. {hint}") from error
+    return Published(fields["name"], fields["skeleton"], stages, text, fields, files)
+
+
+def _files_in(origin: str, entries: list[dict[str, Any]]) -> Files:
+    if len(entries) > MOST_FILES:
+        raise Problem(f"{origin} has {len(entries):,} files, and the limit is {MOST_FILES}.")
+    files = {entry["path"]: entry["text"] if "text" in entry else text_of(base64.b64decode(entry["base64"]))
+             for entry in entries}
+    if len(files) < len(entries) or not all(isinstance(text, str) for text in files.values()):
+        raise _damaged(origin, "files")
+    return files
+
+
+def _check_shape(origin: str, field: str, value: Any, shape: Any) -> None:
+    """A shape is a type, a pattern, a list with the shape of all its items, or a dict with the shapes of some keys."""
+    if isinstance(shape, dict) and isinstance(value, dict):
+        for key, inner in shape.items():
+            _check_shape(origin, f"{field}.{key}".lstrip("."), value.get(key), inner)
+    elif isinstance(shape, list) and isinstance(value, list):
+        for item in value:
+            _check_shape(origin, field, item, shape[0])
+    elif isinstance(shape, re.Pattern):
+        if not isinstance(value, str) or not shape.fullmatch(value):
+            raise _damaged(origin, field)
+    elif isinstance(shape, (dict, list)) or isinstance(value, bool) or not isinstance(value, shape):
+        raise _damaged(origin, field)
+    elif not isinstance(value, str) and not 0 <= value < 1e11:  # also a date, in seconds
+        raise _damaged(origin, field)
+
+
+def _damaged(origin: str, field: str) -> Problem:
+    return Problem(f"{origin} is damaged: its field {field} has a value that no course can have.")

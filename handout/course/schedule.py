@@ -69,7 +69,7 @@ def _check_keys(table: Table, title: str, valid: Collection[str], top_keys: Coll
 def _zone(name: str) -> tzinfo:
     try:
         return ZoneInfo(name)
-    except (KeyError, ValueError, IsADirectoryError) as error:
+    except (KeyError, ValueError, OSError) as error:
         known = available_timezones() or {"UTC"}
         raise Mistake(f"there is no time zone {name!r}; the nearest is {nearest(name[:100], known)}.") from error
 

@@ -3,6 +3,7 @@
 
 import re
 import tomllib
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -20,6 +21,8 @@ _SKELETONS = ("guided", "bare")
 _COUNTINGS = ("by-share", "by-mistake", "strict")
 _MOST_POINTS = 1_000_000
 _MOST_SEEDS = 100_000
+_MOST_BYTES = 256 << 10
+_MOST_DOTS = 1000
 
 
 @dataclass(frozen=True)
@@ -38,7 +41,15 @@ class Settings:
 
 
 def read_settings(path: Path) -> Settings:
-    table = _parse(path)
+    try:
+        return _settings_in(_parse(path))
+    except RecursionError as error:
+        raise Mistake("its lists or tables are nested too deeply.") from error
+    except ValueError as error:  # Python neither reads nor prints a number with thousands of digits
+        raise Mistake("one of its numbers has too many digits.") from error
+
+
+def _settings_in(table: Table) -> Settings:
     _check_format(table.get("format"))
     for key in table:
         if key not in _KEYS:
@@ -62,7 +73,14 @@ def read_settings(path: Path) -> Settings:
 
 
 def _parse(path: Path) -> Table:
-    text = plain_text(path.read_bytes()).replace("\N{NO-BREAK SPACE}", " ")  # as in text from a web page
+    with path.open("rb") as file:
+        data = file.read(_MOST_BYTES + 1)
+    if len(data) > _MOST_BYTES:
+        raise Mistake(f"it has more than {_MOST_BYTES >> 10} KiB, which no course needs.")
+    text = plain_text(data).replace("\N{NO-BREAK SPACE}", " ")  # as in text from a web page
+    # tomllib needs quadratic time and memory for the parts of a dotted key.
+    if any(line.count(".") > _MOST_DOTS and not line.lstrip().startswith("#") for line in text.split("\n")):
+        raise Mistake(f"one of its lines has more than {_MOST_DOTS:,} dots; divide a long list into several lines.")
     if undecoded := re.search("[\udc80-\udcff\0]", text):
         line = text.count("\n", 0, undecoded.start()) + 1
         raise Mistake(f"line {line} is not in the encoding UTF-8; save the file as UTF-8.")
@@ -155,7 +173,7 @@ def _dropped(table: Table) -> list[str]:
     dropped = table.get("dropped", [])
     if not isinstance(dropped, list) or not all(isinstance(test, str) for test in dropped):
         raise Mistake('dropped is a list of tests, as in dropped = ["Raft2B.Count"].')
-    for test in dropped:
-        if dropped.count(test) > 1:
+    for test, count in Counter(dropped).items():
+        if count > 1:
             raise Mistake(f"{test} is twice in dropped; keep one.")
     return dropped

@@ -9,8 +9,12 @@ from handout.files import Files
 from handout.problem import Problem
 
 HIDDEN = "_hidden_test.cc"
+HIDDEN_SCENARIO = "_hidden_test.play"
+# A source that tests may call, as in tests/CMakeLists.txt.
+SUPPORT = re.compile(r"tests/[^/]*/((diagnosis|situations)/)?[^/]*(?<!_test)\.cc")
 _COMMENT_OR_TEXT = re.compile(r'''//.*|/\*(?s:.*?)\*/|("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])')''')
-_DECLARATION = re.compile(r'''^[ \t]*(?: LAB_TEST \s*\( \s*(?P<suite>\w+)\s*, \s*(?P<name>\w+)\s*, (?P<points>[^,]*),
+_DECLARATION = re.compile(r'''^[ \t]*(?: LAB_(?:TEST|SCENARIO) \s*\( \s*(?P<suite>\w+)\s*,
+                                           \s*(?P<name>\w+)\s*, (?P<points>[^,]*),
                                        | \#include \s* "(?P<included>tests/[^"]*_test\.cc)"
                                        | \#(?:define|undef) [ ]+ (?P<macro>\w+) [ ]* (?P<value>\w*) [ ]*$ )''',
                           re.MULTILINE | re.VERBOSE)
@@ -28,7 +32,7 @@ class Test:
 
     @property
     def hidden(self) -> bool:
-        return self.path.endswith(HIDDEN)
+        return self.path.endswith((HIDDEN, HIDDEN_SCENARIO))
 
 
 def stage_of(test: str) -> str:

@@ -7,6 +7,7 @@ import re
 import zlib
 from collections.abc import Iterator
 
+from handout.course.published import PUBLISHED
 from handout.files import text_of
 from handout.labs import ROOT
 from handout.leaks import solution_lines
@@ -17,7 +18,9 @@ def secrets_in(site: Site) -> Iterator[str]:
     """Yields one sentence for each finding."""
     solution = {_essence(line): place for line, place in solution_lines(site.labs).items()}
     bugs = {path.stem for path in ROOT.glob("tests/*/known_bugs/*") if path.suffix in (".bug", ".patch")}
-    texts = {path: unpacked(text) for path, text in site.files.items()}
+    # The file for the package has its own search, because its tests may share lines with a solution's given code.
+    yield from site.problems
+    texts = {path: unpacked(text) for path, text in site.files.items() if path != f"downloads/{PUBLISHED}"}
     for path, text in sorted(texts.items()):
         if has_variables(text):
             yield f"{path} has the variables of a solution."

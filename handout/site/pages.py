@@ -2,14 +2,17 @@
 """The pages and the menu of a site: for the staff, for a course, or for the handout of a stage."""
 
 import html
+import json
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from handout.assignments import Assignment, assignments_in, late_policy_in
 from handout.course.load import load_course
 from handout.course.model import Course
 from handout.course.pages import pages_of
+from handout.course.publish import publication_of
 from handout.course.published import PUBLISHED
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of, stages_until
@@ -17,6 +20,7 @@ from handout.leaks import hidden_tests_in
 from handout.manual.contents import CONTENTS, STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links, without_markers
 from handout.marks import with_marked, without_marked
+from handout.problem import say
 from handout.release import unpack_command
 
 PAGES = "handout/pages/"
@@ -36,6 +40,10 @@ class Site:
     hidden_tests: list[str] = field(default_factory=list)
     shares: dict[str, float] = field(default_factory=dict)  # of a course: the percent of each stage
     downloads: Files = field(default_factory=dict)  # of a course, by their names
+    own_stages: list[str] = field(default_factory=list)  # of a course's own labs, which the package lacks
+    assignments: list[Assignment] = field(default_factory=list)
+    late_policy: str = ""
+    problems: list[str] = field(default_factory=list)  # of the file for the package
 
     @property
     def menu(self) -> Menu:
@@ -77,15 +85,34 @@ def site_of_course(folder: Path) -> Site:
     course = load_course(folder)
     hidden = [test.name for test in course.declared if test.hidden]
     site = Site(course.name, course.labs, course.released, pages_of(course, course.released), True, hidden, course.shares,
-                _downloads_of(course))
+                own_stages=[stage for lab in course.own_labs for stage in lab.stages])
+    if course.released:
+        _add_downloads(site, course)
     return _for_students(site, course.skeleton, own=[path for path in course.files if path.endswith(".md")])
 
 
-def _downloads_of(course: Course) -> Files:
-    """Returns the released handouts and updates that lie in the course's folder. A course without any uses the package."""
+def _add_downloads(site: Site, course: Course) -> None:
+    """Adds the released archives that lie in the course's folder. A stage without an archive needs the package."""
     paths = [course.folder / f"{kind}-{stage}.tar.gz" for stage in course.released for kind in ("handout", "update")]
-    archives = {path.name: read_text(path) for path in paths if path.is_file()}
-    return archives or ({PUBLISHED: course.for_students(course.released)} if course.released else {})
+    site.downloads = {path.name: read_text(path) for path in paths if path.is_file()}
+    publication = publication_of(course)
+    fields = json.loads(publication.text)
+    site.assignments, site.late_policy = assignments_in(fields), late_policy_in(fields)
+    uncovered = [stage for stage in site.stages if not _archives_of(site, stage)]
+    for stage in (stage for stage in uncovered if stage in site.own_stages):
+        say(f"WARNING: students cannot begin {stage} without its handout. Type `./lab release {stage} --course FOLDER "
+            f"--out FOLDER/handout-{stage}.tar.gz`, and write the site again.")
+    if set(uncovered) - set(site.own_stages):
+        site.downloads[PUBLISHED], site.problems = publication.text, publication.problems
+        for sentence in publication.obstacles:
+            say(f"WARNING: {sentence}")
+
+
+def _archives_of(site: Site, stage: str) -> list[str]:
+    """An update helps only students who could get an earlier handout."""
+    earlier = site.stages[:site.stages.index(stage) + 1]
+    has_handout = any(f"handout-{name}.tar.gz" in site.downloads for name in earlier)
+    return [name for name in site.downloads if has_handout and name.endswith(f"-{stage}.tar.gz")]
 
 
 def _for_students(site: Site, skeleton: str, own: Iterable[str] = ()) -> Site:
@@ -116,6 +143,7 @@ def _home_of(site: Site) -> str:
         "A failed test names the rule that your code has broken. You can repeat that run exactly, and draw it:", "",
         *(picture if _PICTURE in site.files else []),
         *([*_first_steps(site), "", "## Stages", "", *_stage_rows(site)] if site.stages else ["No stage is released yet."]), "",
+        *_assignment_rows(site),
         "## Read next", "", *others,
         "- [The simulated world](docs/world.md): fibers, locks, time and remote calls",
         f"- [When a test fails]({PAGES}when-a-test-fails.md): from a report to the bug",
@@ -125,30 +153,55 @@ def _home_of(site: Site) -> str:
 def _first_steps(site: Site) -> list[str]:
     first = site.stages[0] if site.shares else site.stages[-1]
     lines = ["## Begin", "", "You need Linux. On Windows or a Mac, [prepare your laptop](docs/other-systems.md) first.", ""]
-    handouts = [stage for stage in site.stages if f"handout-{stage}.tar.gz" in site.downloads]
-    stage = (handouts or [first])[0]
-    handout = f"handout-{stage}.tar.gz"
-    with_handout = ["```sh", unpack_command(handout), f"./lab test {stage}", "```", ""]
-    if PUBLISHED in site.downloads:
-        lines += [f"If your course uses the package, [install it](docs/install.md). Download {_download(PUBLISHED)}, and type:", "",
-                  "```sh", f"raftlab start {stage} my-labs --course {PUBLISHED} && cd my-labs", "raftlab test", "```", "",
-                  "If your course has given you a handout instead, type:", "", *with_handout]
+    handout = f"handout-{first}.tar.gz"
+    with_handout = ["```sh", unpack_command(handout), f"./lab test {first}", "```", ""]
+    if PUBLISHED in site.downloads and first not in site.own_stages:
+        lines += [f"[Install Raftlab](docs/install.md). Then type this, with the address of {_download(PUBLISHED)}, "
+                  "or with that file:", "", "```sh",
+                  f"raftlab start {first} my-labs --course {PUBLISHED} && cd my-labs", "raftlab test", "```", ""]
+        if handout in site.downloads:
+            lines += [f"Without the package, download {_download(handout)}, and type:", "", *with_handout]
     else:
-        lines += [f"Download {_download(handout)}, and type:" if handouts else "Get the handout from your course, and type:", "",
-                  *with_handout]
-    return [*lines, f"The tests fail until you write your part. [The page of {stage}]({PAGES}{stage}.md) explains the task."]
+        how = f"Download {_download(handout)}" if handout in site.downloads else "Get the handout from your course"
+        lines += [f"{how}, and type:", "", *with_handout]
+    return [*lines, "The tests fail until you write your part. "
+                    f"[The page of {first}]({PAGES}{first}.md) explains the task."]
 
 
 def _stage_rows(site: Site) -> list[str]:
     columns = {"stage": [f"[{stage}]({PAGES}{stage}.md)" for stage in site.stages],
                "subject": [_plain(lab_of(stage, site.labs).title(stage)) for stage in site.stages],
                "share": [f"{site.shares[stage]:g}%" if site.shares else "" for stage in site.stages],
-               "download": [", ".join(_download(name) for name in site.downloads if name.endswith(f"-{stage}.tar.gz"))
-                            for stage in site.stages]}
-    rows = zip(*([title, "---", *cells] for title, cells in columns.items() if any(cells)))
+               "begin with": [_ways_to_begin(site, stage) if site.shares else "" for stage in site.stages]}
     has_updates = any(name.startswith("update-") for name in site.downloads)
-    return [*(f"| {' | '.join(row)} |" for row in rows),
+    return [*_table_of(columns),
             *(["", "Unpack an update inside your folder, and type `./lab build`. All your edits stay."] if has_updates else [])]
+
+
+def _ways_to_begin(site: Site, stage: str) -> str:
+    ways = [_download(name) for name in site.downloads if name.endswith(f"-{stage}.tar.gz")]
+    if PUBLISHED in site.downloads and stage not in site.own_stages:
+        with_package = [name for name in site.stages if name not in site.own_stages]
+        is_first = stage == with_package[0]
+        ways.append(f"`raftlab start {stage} my-labs --course {PUBLISHED}`" if is_first else f"`raftlab next {stage}`")
+    return " or ".join(ways) or f"handout-{stage}.tar.gz, from your course"
+
+
+def _assignment_rows(site: Site) -> list[str]:
+    if not site.assignments:
+        return []
+    columns = {"assignment": [_plain(it.name) for it in site.assignments],
+               "stages": [", ".join(it.stages) for it in site.assignments],
+               "due": [it.due for it in site.assignments],
+               "last day": [it.last_day for it in site.assignments]}
+    late = [f"Late work: {site.late_policy}.", ""] if site.late_policy else []
+    return ["## Assignments", "", *_table_of(columns), "", *late]
+
+
+def _table_of(columns: dict[str, list[str]]) -> list[str]:
+    """Leaves out the empty columns."""
+    rows = zip(*([title, "---", *cells] for title, cells in columns.items() if any(cells)))
+    return [f"| {' | '.join(row)} |" for row in rows]
 
 
 def _download(name: str) -> str:

@@ -3,6 +3,11 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB=${to
     HANDOUT_WORK=${PROJECT_BINARY_DIR}/handout-test LAB_NO_PRACTICE=1 python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(course_folder COMMAND ${python} ${here}/folder_test.py)
+raftlab_check(course_published COMMAND ${python} ${here}/published_test.py)
+if(TARGET raftlab_student_package)  # only that build has the archives
+  raftlab_check(course_scenario COMMAND ${python} ${here}/linked_test.py Everyday)
+  raftlab_check(course_linked LONG COMMAND ${python} ${here}/linked_test.py Long)
+endif()
 if(LAB_SOLUTION)
   raftlab_check(course_handouts COMMAND ${python} ${here}/handouts_test.py)
   raftlab_check(course_grades COMMAND ${python} ${here}/grades_test.py)

@@ -67,6 +67,16 @@ WRONG_ENTRIES = [
     ({"top": 'dropped = ["Raft2A.Swam"]'}, "the nearest is Raft2A.Swarm."),
     ({"top": 'dropped = ["Raft2A.Swarm", "Raft2A.Swarm"]'}, "twice in dropped"),
     ({"top": 'dropped = ["Raft2A.Swarm"]', "points": "Raft2A.Swarm = 1"}, "is dropped, and also has points"),
+    ({"top": "dropped = " + "[" * 5000}, "nested too deeply"),
+    ({"points": "a." * 999 + "a = 1"}, "nested too deeply"),
+    ({"points": "a." * 50_000 + "a = 1"}, "more than 1,000 dots"),
+    ({"top": "seeds = " + "9" * 5000}, "too many digits"),
+    ({"top": "seeds = 0x" + "f" * 5000}, "too many digits"),
+    ({"top": "# " + "x" * 300_000}, "more than 256 KiB"),
+    ({"top": "x" * 100_000 + " = 1"}, "xxx...xxx"),
+    ({"top": 'skeleton = "two\\nlines"'}, "and not two lines"),
+    ({"top": 'key = "\\u0000"'}, "key is the path of a file"),
+    ({"top": f'time_zone = "{"x" * 5000}"'}, "there is no time zone"),
 ]
 SECRET = hidden_test("Raft2A", "Secret")
 WRONG_FILES = [
@@ -81,6 +91,14 @@ WRONG_FILES = [
     ("tests/raft/a_hidden_test.cc", hidden_test("Raft2a", "Secret"), "the nearest is 2A."),
     ("tests/raft/a_hidden_test.cc", hidden_test("Raft2A", "Swarm"), "has a test Raft2A.Swarm already"),
     ("tests/raft/a_hidden_test.cc", SECRET.replace("3", "-3"), "as a plain number"),
+    ("tests/raft/lost_hidden_test.play", "lab 2\n", "names no stage"),
+    ("tests/raft/raft_2a_hidden_test.play", "lab 2B\n", "change one of them"),
+    ("tests/raft/raft_2a_hidden_test.play", "lab 3A\n", "lies in the folder of lab 2"),
+    ("tests/raft/raft_2a_hiden_test.play", "", "must end with _hidden_test.play"),
+    ("tests/raft/raft_2a_swarm_test.play", "", "has a test Raft2A.Swarm already"),
+    ("tests/raft/play/raft_2a_hidden_test.play", "", "in a subfolder"),
+    ("tests/kvserver/kv_1a_hidden_test.play", "", "lab 1 has no scenarios"),
+    ("raft_2a_hidden_test.play", "", "move it to tests/LAB/"),
     (RECORD, "# raftlab-known-tests-2\n", "use the version of Raftlab that wrote it"),
     ("pages/weeks.md", "# Weeks\n", "move it to handout/pages/"),
 ]
@@ -100,12 +118,13 @@ class FolderTest(CourseCase):
             stated = self.load().schedule.assignments[0].as_json()
             self.assertEqual((stated["due"], stated["time_zone"]), (1790891999, "Europe/Berlin"), due)
 
-    def test_only_the_staff_get_dates_and_key(self):
-        self.settle(top=f'{ZONE};key = "course.key"', points=f"{ONE};due = 2026-10-01")
+    def test_only_the_staff_get_seeds_and_key(self):
+        self.settle(top=f'{ZONE};seeds = 7;key = "course.key"', points=f"{ONE};due = 2026-10-01")
         course = self.load()
-        self.assertIn("grading", json.loads(course.for_staff(with_folder=True)))
-        for text in (course.for_staff(with_folder=False), course.for_students(["2A"])):
-            self.assertNotIn("grading", json.loads(text))
+        of_staff = json.loads(course.for_staff(with_folder=True))["grading"]
+        self.assertEqual((of_staff["seeds"], of_staff["key"]), (7, f"{self.folder}/course.key"))
+        self.assertEqual(json.loads(course.for_students(["2A"]))["grading"], of_staff | {"seeds": 0, "key": ""})
+        self.assertNotIn("grading", json.loads(course.for_staff(with_folder=False)))
         self.write("handout/pages/course.key", "a secret")
         self.settle(top='key = "handout/pages/course.key"')
         self.assert_refused("lies among the files that students may get")
@@ -118,7 +137,7 @@ class FolderTest(CourseCase):
 
     def test_wrong_entries(self):
         for entries, part in WRONG_ENTRIES:
-            with self.subTest(entries):
+            with self.subTest(part):
                 self.settle(**entries)
                 self.assert_refused(part)
 

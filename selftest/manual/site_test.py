@@ -168,6 +168,15 @@ class StartPage(Case):
         self.assertIn("raftlab start 2A my-labs --course course.json", files["README.md"])
         self.assertNotRegex(files["downloads/course.json"], "2B|SecretBallot")
 
+    def test_a_released_stage_without_an_archive_begins_with_the_package(self):
+        write_files(self.work / "course", {"handout-2A.tar.gz": "", "course.toml": (
+            'name = "C"\ntime_zone = "UTC"\n[stages]\n2A = 50\n2B = 50\n'
+            '[[assignments]]\nname = "<Raft>"\nstages = ["2A", "2B"]\ndue = 2027-10-01\n')})
+        files = site_of_course(self.work / "course").files
+        self.assertIn("downloads/course.json", files)
+        self.assertRegex(files["README.md"], r"\| \[2B\].*`raftlab next 2B` \|")
+        self.assertIn("| &lt;Raft&gt; | 2A, 2B | Fri 2027-10-01 23:59 UTC |", files["README.md"])
+
 
 class Project(Case):
     def test_the_last_stage_of_each_lab_has_no_secret(self):

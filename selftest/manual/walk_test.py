@@ -6,6 +6,7 @@
   <!-- file: PATH -->    the walk "writing" begins with this file
 
 The walk "first" is part of the self-test. "grading" begins with the downloads of downloads.py. "writing" has a copy of the tree.
+"course" needs the installed packages, so selftest/package/course_walk_test.py types it.
 """
 
 import csv
@@ -61,7 +62,7 @@ class Walk(unittest.TestCase):
 class FirstCommands(Walk):
     def test_each_marker_has_a_walk(self):
         self.assertEqual(len(BLOCKS), len(re.findall("^<!-- (?:run|file)", "".join(PAGES), re.MULTILINE)))
-        self.assertEqual({walk for kind, walk, _ in BLOCKS if kind == "run"}, {"first", "grading", "writing"})
+        self.assertEqual({walk for kind, walk, _ in BLOCKS if kind == "run"}, {"first", "grading", "writing", "course"})
 
     def test_readme(self):
         self.link_tree()

@@ -13,6 +13,7 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab s
   raftlab_check(all_workspaces LONG RANK 5 COMMAND ${python} ${here}/workspaces_test.py --slow)
   raftlab_check(scenarios_in_workspaces LONG RANK 5 COMMAND ${python} ${here}/scenarios_test.py)
 endif()
+raftlab_check(course_walk LONG COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/course_walk_test.py)
 raftlab_check(packages LONG RANK 5 NEEDS dpkg-deb gdb lintian COMMAND ${python} ${here}/packages_test.py)
 foreach(release 12 13)
   raftlab_check(packages_on_debian_${release} SOAK COMMAND ${here}/bare_system.sh ${release})

@@ -9,14 +9,15 @@ import sys
 import unittest
 from pathlib import Path
 
-from installed import BUILD, InstalledCase, contents_of
+import course_in_folder
+from installed import BUILD, contents_of
 
 from handout.files import write_files
 from handout.labs import ROOT, load_labs
 from tools.install.package.sources import Sources
 
 
-class FolderTest(InstalledCase):
+class FolderTest(course_in_folder.CourseInFolder):
     @classmethod
     def install(cls, prefix: Path) -> None:
         for component in ("raftlab", "student"):

@@ -40,7 +40,7 @@ foreach(lab ${raftlab_labs})
   endif()
   raftlab_check(${lab}_situations_all_seeds LONG NEEDS python3 COMMAND ${situations} --all)
   set(isolated_determinism ${CMAKE_CURRENT_SOURCE_DIR}/isolated_determinism_test.sh $<TARGET_FILE:${lab}_tests>
-      $<TARGET_FILE:${lab}_judge> $<TARGET_FILE:node_host> ${PROJECT_BINARY_DIR}/${lab}/lib${lab}_server.so)
+      $<TARGET_FILE:${lab}_judge> $<TARGET_FILE:node_host> $<TARGET_FILE:${lab}_server>)
   set(kind)
   if(lab STREQUAL raft)
     set(kind QUICK)

@@ -18,7 +18,7 @@
 namespace tests::play {
 namespace {
 
-// No graded test is a scenario, so these rules are on no lab's page.
+// No graded test of Raftlab is a scenario, so these rules are on no lab's page.
 // clang-format off
 constexpr sim::Verdict kContract = sim::run_rules::kInterface.verdict;
 constexpr char kManual[] = "docs/scenarios.md";
@@ -134,14 +134,20 @@ void Narrator::EndAsUnexpected(const std::string& fact) {
 
 void Narrator::EndAsMisfit(const absl::Status& why) {
   AddRow("ending", "misfit", step(), Line(), std::string(why.message()));
-  FailScenario(kFit, absl::StrCat(Place(), " does not fit: ", why.message()));
+  const std::string message = absl::StrCat(Place(), " does not fit: ", why.message());
+  // The page of a stage does not demand the design that a course's scenario was written for.
+  if (script_.is_graded) sim::Fail(sim::Verdict::kSkip, message);
+  FailScenario(kFit, message);
 }
 
 void Narrator::EndAsUnreadable(int line, const absl::Status& why) {
   Log("the scenario cannot be read");
   AddRow("ending", "unreadable", 0, line, std::string(why.message()));
   const std::string place = line > 0 ? absl::StrCat(file_, ":", line) : file_;
-  FailScenario(kFormat, absl::StrCat(place, ": ", why.message()));
+  const std::string message = absl::StrCat(place, ": ", why.message());
+  // A mistake in a course's file must cost no student a point.
+  if (script_.is_graded) sim::Fail(sim::Verdict::kFrameworkFault, message);
+  FailScenario(kFormat, message);
 }
 
 int Narrator::StepAt(sim::Nanos time) const {

@@ -18,6 +18,7 @@
 #include "tests/harness/late_tests.h"
 #include "tests/harness/runner.h"
 #include "tests/play/common_steps.h"
+#include "tests/play/graded_scenario.h"
 #include "tests/play/narrator.h"
 
 namespace tests::play {
@@ -171,9 +172,30 @@ class Player {
   sim::Machine* judge_ = nullptr;
 };
 
+// A program has the player of only one lab.
+Lab& LabOfProgram() {
+  static auto* lab = new Lab;
+  return *lab;
+}
+
 }  // namespace
 
+bool RegisterGradedScenario(const GradedScenario& scenario, const Worth& worth) {
+  // The lab's initialiser may come after this one, so only the run reads the text.
+  const auto play = [scenario](sim::World& world) {
+    Script script = ParseScript(scenario.text, LabOfProgram().dialect);
+    script.stage = scenario.suite.substr(scenario.suite.size() - 2);
+    script.is_graded = true;
+    Player(world, LabOfProgram(), script, scenario.file).Run();
+  };
+  // The body stays, and a graded test of the same name replaces the own test.
+  RegisterLateTest(absl::StrCat(scenario.suite, ".", scenario.name), "", play);
+  AllTests().pop_back();
+  return Register(scenario.suite, scenario.name, worth, scenario.source, 1, nullptr);
+}
+
 bool RegisterScenarios(const Lab& lab) {
+  LabOfProgram() = lab;
   const char* const lines = std::getenv(("RAFTLAB_SCENARIOS_" + lab.folder).c_str());
   if (lines == nullptr) return true;
   for (const absl::string_view line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {

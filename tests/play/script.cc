@@ -222,10 +222,14 @@ class ScriptReader {
 Script ReadScript(const std::string& path, const Dialect& dialect) {
   const absl::StatusOr<std::string> text = ReadText(path);
   if (!text.ok()) return {.mistake = text.status()};
+  return ParseScript(*text, dialect);
+}
+
+Script ParseScript(const std::string& text, const Dialect& dialect) {
   Script script;
   ScriptReader reader(dialect, &script);
   int number = 0;
-  for (const absl::string_view line : absl::StrSplit(*text, '\n')) {
+  for (const absl::string_view line : absl::StrSplit(text, '\n')) {
     script.mistake = reader.ReadLine(++number, std::string(line));
     if (script.mistake.ok()) continue;
     script.line_of_mistake = number;

@@ -62,6 +62,7 @@ struct Script {
   std::set<std::string> options;
   std::optional<Takeover> takeover;
   std::vector<Step> steps;
+  bool is_graded = false;  // graded_scenario.h
 
   // The first mistake in the file. Line 0 stands for the file as a whole.
   absl::Status mistake;
@@ -69,6 +70,8 @@ struct Script {
 };
 
 Script ReadScript(const std::string& path, const Dialect& dialect);
+// REQUIRES: the text has plain line ends and spaces.
+Script ParseScript(const std::string& text, const Dialect& dialect);
 
 // These return InvalidArgument, with a sentence for the author of the scenario.
 absl::StatusOr<int> ParseNumber(const std::string& word, int least, int most);

@@ -10,6 +10,7 @@ from pathlib import Path
 from handout.problem import Fault, Problem, say
 from tools.launcher.browser import show_page
 from tools.launcher.call import Call
+from tools.launcher.table import STAFF
 
 _HEADING = re.compile(r"<(h[1-6])>(.*?)</\1>")
 _HEAD = """<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{title}</title>
@@ -78,6 +79,8 @@ def open_page(call: Call) -> None:
     root = call.workspace.root
     pages = [page for folder in ("handout/pages", "docs") for page in sorted((root / folder).glob("*.md"))]
     page = next((page for page in pages if page.stem.lower() == wanted), None)
+    if page is None and STAFF in call.workspace.audiences and STAFF in call.workspace.delegates:
+        call.workspace.delegates[STAFF](call.workspace, call.line)  # the staff's package has the whole manual
     if page is None:
         raise Problem(f"name one of these pages: {' '.join(page.stem for page in pages)}")
     try:

@@ -21,6 +21,7 @@ _SUITE = "Play"
 _MOST_BYTES = 256 << 10  # tests/play/script.h refuses a larger file
 # Links to the files that a command has named by their paths. So the replay command in a report finds its test.
 _NAMED = "build/scenarios"
+_COURSE = "course"  # in the view of a student's folder, with the files of the course
 
 
 def playable_labs(workspace: Workspace) -> list[str]:
@@ -34,9 +35,23 @@ def own_files(workspace: Workspace) -> list[Path]:
 
 def shipped_files(workspace: Workspace) -> list[Path]:
     """Returns those of the stages that the workspace has, in the order of the stages."""
-    paths = [path for lab in workspace.labs for path in _files_in(workspace.framework / "tests" / lab.folder / "play")]
+    paths = [path for top in (workspace.framework, workspace.root / _COURSE) for lab in workspace.labs
+             for path in _files_in(top / "tests" / lab.folder / "play")]
     stages = {stage for lab in workspace.labs for stage in lab.stages}
     return sorted((path for path in paths if stage_of(path) in stages), key=stage_of)
+
+
+def files_of_graded(workspace: Workspace, test: str) -> list[Path]:
+    """Returns the file of a course's test, if that test is a scenario. Its source has a similar name."""
+    declaration = f"LAB_SCENARIO({test.replace('.', ', ')},".encode(errors="replace")
+    sources = [path for top in (workspace.root, workspace.root / _COURSE)
+               for path in top.glob("tests/*/*_scenario_test.cc") if declaration in path.read_bytes()]
+    return [path.with_name(path.name.replace("_scenario_test.cc", f"_test{SUFFIX}")) for path in sources]
+
+
+def has_graded(workspace: Workspace, lab: str) -> bool:
+    """In a student's folder: does each test program of the lab need the player, for a scenario of the course?"""
+    return any((workspace.root / _COURSE / "tests" / lab).glob("*_scenario_test.cc"))
 
 
 def stage_of(path: Path) -> str:

@@ -36,7 +36,14 @@ def run_tests(call: Call) -> int:
 
 def submit(call: Call) -> None:
     """A grader leaves out a stray source that does not compile. So the files may be fine although no test builds."""
-    if "--no-tests" in call.line.values or len(call.labs) != 1 or _provide_both_ways(call.workspace, call.labs[0]):
+    from tools.launcher.assignments import with_stages_of_assignment  # `test` needs no dates
+
+    line = with_stages_of_assignment(call.workspace, call.line)
+    stages = line.value("STAGE").upper().split("+")
+    labs = [lab.folder for lab in call.workspace.labs if set(stages) & set(lab.stages)]
+    os.environ["RAFTLAB_LABS"] = "\n".join(labs)
+    call = call._replace(line=line, labs=labs, program=[*call.program[:2], *line.words])
+    if "--no-tests" in line.values or all(_provide_both_ways(call.workspace, lab) for lab in labs):
         call.become_program()
     say("submit goes on without tests.")
     program, command, *words = call.program

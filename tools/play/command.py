@@ -81,6 +81,7 @@ def _find_file(workspace: Workspace, word: str) -> Path | None:
         return path
     names = [word, scenarios.test_name(path)] if path.name == word else []
     files = [file.resolve() for name in names for file in scenarios.files_named(workspace, name)]
+    files += scenarios.files_of_graded(workspace, word)
     return next(iter(files), path if word.endswith(scenarios.SUFFIX) else None)
 
 

@@ -49,6 +49,11 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   if (absl::IsNotFound(text.status())) return Course();
   if (!text.ok()) return text.status();
   absl::StatusOr<nlohmann::json> json = labgob::OpenDocument("raftlab-course-1", *text);
+  // A published file has some fields more, for the launcher (handout/course/published.py).
+  if (!json.ok()) json = labgob::OpenDocument("raftlab-course-2", *text);
+  for (const char* key : {"raftlab", "public_tests", "files"}) {
+    if (json.ok()) json->erase(key);
+  }
   if (json.ok()) json->emplace("grading", labgob::ToJson(CourseGrading()));
   if (json.ok()) json->emplace("counting", "");
   if (json.ok()) json->emplace("race_is_rule", false);

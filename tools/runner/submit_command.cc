@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <map>
 #include <set>
 
 #include "absl/status/status.h"
@@ -245,21 +246,31 @@ void PrintTrial(const Stage& stage, FreshCopy* copy, const Site& site) {
   Print(text.ok() ? *text : absl::StrCat("No test has run: ", text.status().message(), "\n"));
 }
 
-absl::Status Submit(const std::string& stage, const std::string& out, bool runs_tests,
-                    const Site& site) {
-  const auto labs = LoadLabs(site.root);
-  if (!labs.ok()) return labs.status();
-  const std::vector<Stage> stages = StagesOf(*labs);
-  const auto found = std::ranges::find(stages, stage, &Stage::name);
-  if (found == stages.end()) {
-    Paths names;
-    for (const Stage& known : stages) names.push_back(known.name);
-    return absl::InvalidArgumentError(absl::StrCat("there is no stage ", stage, " here. There are ",
-                                                   absl::StrJoin(names, ", "), "."));
+// `names` is one stage, or the stages of an assignment: "2A+2B" (tools/launcher/assignments.py).
+absl::StatusOr<std::vector<Stage>> StagesNamed(const std::string& names,
+                                               const std::vector<Lab>& labs) {
+  const std::vector<Stage> all = StagesOf(labs);
+  std::vector<Stage> stages;
+  for (const std::string& name : Paths(absl::StrSplit(names, '+'))) {
+    const auto found = std::ranges::find(all, name, &Stage::name);
+    if (found == all.end()) {
+      Paths known;
+      for (const Stage& stage : all) known.push_back(stage.name);
+      return absl::InvalidArgumentError(absl::StrCat(
+          "there is no stage ", name, " here. There are ", absl::StrJoin(known, ", "), "."));
+    }
+    stages.push_back(*found);
   }
-  auto archive = OutputFile::Open("--out", out);
-  if (!archive.ok()) return archive.status();
-  const Sdk sdk = SdkOf(*labs, LabOf(*labs, found->program), /*reference_below=*/false, site.root);
+  return stages;
+}
+
+// The fresh copies of the labs, by their test programs. Each lab has other given files.
+using FreshCopies = std::map<std::string, FreshCopy>;
+
+// Adds the copy of the program's lab, and returns the files to pack for that lab.
+absl::StatusOr<Paths> BuildCopy(const std::string& program, const std::vector<Lab>& labs,
+                                const Site& site, FreshCopies* copies) {
+  const Sdk sdk = SdkOf(labs, LabOf(labs, program), /*reference_below=*/false, site.root);
   const Paths given = GivenFiles(sdk, site.root);
   if (absl::Status status = CheckOriginals(site.root, given); !status.ok()) return status;
   // The view of a student's folder has a link to that folder (tools/install/folder/view.py).
@@ -269,17 +280,56 @@ absl::Status Submit(const std::string& stage, const std::string& out, bool runs_
   PrintLines(UncompiledSources(&tree, *input));
   auto folder = ScratchFolder::Make();
   if (!folder.ok()) return folder.status();
-  Print("Building your files in a fresh copy.\n");
-  FreshCopy copy(*std::move(folder), *std::move(input), site);
+  FreshCopy& copy =
+      copies->try_emplace(program, *std::move(folder), *std::move(input), site).first->second;
   if (absl::Status status = copy.Fill(given); !status.ok()) return status;
-  const absl::StatusOr<Paths> files = copy.Build();
+  absl::StatusOr<Paths> files = copy.Build();
+  if (!files.ok()) return files;
+  if (absl::Status status = CheckLetterCase(*files, given); !status.ok()) return status;
+  return files;
+}
+
+// Returns the files of all these stages' labs. The copy of the first stage's lab gets them all.
+absl::StatusOr<Paths> BuildCopies(const std::vector<Stage>& stages, const std::vector<Lab>& labs,
+                                  const Site& site, FreshCopies* copies) {
+  Print("Building your files in a fresh copy.\n");
+  Paths all;
+  for (const Stage& stage : stages) {
+    if (copies->contains(stage.program)) continue;
+    const absl::StatusOr<Paths> files = BuildCopy(stage.program, labs, site, copies);
+    if (!files.ok()) return files;
+    const std::string& first = copies->at(stages.front().program).top();
+    for (const std::string& path : *files) {
+      if (std::ranges::count(all, path) > 0) continue;
+      all.push_back(path);
+      if (ReadTextFile(absl::StrCat(first, "/", path)).ok()) continue;
+      const std::string text = TextOfFile(absl::StrCat(copies->at(stage.program).top(), "/", path));
+      if (absl::Status status = WriteNewFile(first, path, text); !status.ok()) return status;
+    }
+  }
+  return all;
+}
+
+absl::Status Submit(const std::string& names, const std::string& out, bool runs_tests,
+                    const Site& site) {
+  const auto labs = LoadLabs(site.root);
+  if (!labs.ok()) return labs.status();
+  const absl::StatusOr<std::vector<Stage>> stages = StagesNamed(names, *labs);
+  if (!stages.ok()) return stages.status();
+  auto archive = OutputFile::Open("--out", out);
+  if (!archive.ok()) return archive.status();
+  FreshCopies copies;
+  const absl::StatusOr<Paths> files = BuildCopies(*stages, *labs, site, &copies);
   if (!files.ok()) return files.status();
-  absl::Status status = CheckLetterCase(*files, given);
-  if (status.ok()) status = Pack(copy.top(), *files, &*archive);
-  if (!status.ok()) return status;
+  const FreshCopy& copy = copies.at(stages->front().program);
+  if (absl::Status status = Pack(copy.top(), *files, &*archive); !status.ok()) return status;
   Print(absl::StrCat("Packed ", PlainText(absl::StrJoin(*files, ", ")), "\n"));
   Print(absl::StrCat("They build. Hand in ", out, runs_tests ? ".\n" : ". No test has run.\n"));
-  if (runs_tests) PrintTrial(*found, &copy, site);
+  for (const Stage& stage : *stages) {
+    if (!runs_tests || InterruptSignal() != 0) break;
+    if (stages->size() > 1) Print(stage.name + ": ");
+    PrintTrial(stage, &copies.at(stage.program), site);
+  }
   return absl::OkStatus();
 }
 

@@ -88,6 +88,10 @@ std::vector<Stage> WholeStages(const Catalog& catalog, const Campaign& campaign,
 std::string NextCommandText(const Site& site, const std::vector<Stage>& whole,
                             const Results& results) {
   if (whole.empty() || ExitCodeOf(results) != kPassed || !site.IsStudents()) return "";
+  // The launcher compares the folder's tests with its course (tools/install/folder/course_view.py).
+  if (const char* const lacking = std::getenv("RAFTLAB_LACKING_TESTS")) {
+    return absl::StrCat("\n", lacking, "\n");
+  }
   // The launcher knows the stages that a student's folder has not received yet.
   const char* const electives = std::getenv("RAFTLAB_ELECTIVES");
   return absl::StrCat("\nAll tests pass. Next: `./lab submit ", whole.back().name,

@@ -2,7 +2,8 @@
 # targets as a handout. It compiles only the student's files, and takes the rest from the installed package.
 cmake_minimum_required(VERSION 3.25)
 
-# From the view: share, folder, labs, published, and for each lab LAB_own_tests.
+# From the view: share, folder, labs, published, and for each lab LAB_own_tests, LAB_course_tests and
+# LAB_has_graded_scenarios. course_support has the other sources of the course (course_view.py).
 include("${CMAKE_SOURCE_DIR}/folder.cmake")
 cmake_path(SET prefix NORMALIZE "${share}/../..")
 set(programs "${prefix}lib/raftlab/programs")
@@ -111,6 +112,9 @@ function(raftlab_own_test_code name lab)
 endfunction()
 function(raftlab_test_program name lab host)
   add_executable(${name} $<TARGET_OBJECTS:nothing> ${ARGN})
+  if(TARGET ${lab}_course)
+    target_link_libraries(${name} PRIVATE ${lab}_course course_support)
+  endif()
   set(whole "${programs}/archives/lib${host}_archive.a" "${programs}/archives/lib${lab}_public_tests.a")
   # The lab's own archive comes first, because other labs may use the same names.
   set(support "${archives}")
@@ -118,6 +122,29 @@ function(raftlab_test_program name lab host)
   target_link_libraries(${name} PRIVATE -Wl,--whole-archive ${whole} -Wl,--no-whole-archive
     -Wl,--start-group ${support} ${archives} -Wl,--end-group ${framework})
 endfunction()
+
+# ---- The public tests of the course. They are graded tests, so the judge has them, and none of the student's code. ----
+
+function(add_course_code name kind)
+  add_library(${name} ${kind} ${ARGN})
+  target_compile_options(${name} PRIVATE ${unwatched_header} "-iquote${PROJECT_SOURCE_DIR}/course"
+                         "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/course/=")
+  # An include without a folder may mean a header of Raftlab, as if the source lay beside it.
+  foreach(source ${ARGN})
+    if(source MATCHES "^course/(tests/[^/]*)/")
+      set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS "-iquote${share}/${CMAKE_MATCH_1}")
+    endif()
+  endforeach()
+endfunction()
+foreach(lab ${labs})
+  if(${lab}_course_tests)
+    add_course_code(${lab}_course OBJECT ${${lab}_course_tests})
+    raftlab_find_moved_headers(${lab}_course ${lab} "${share}")
+    if(NOT TARGET course_support)
+      add_course_code(course_support STATIC ${course_support} $<TARGET_OBJECTS:nothing>)
+    endif()
+  endif()
+endforeach()
 
 # ---- The labs. ----
 

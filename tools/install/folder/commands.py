@@ -7,9 +7,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-from handout.course.published import Published, read_published
 from handout.problem import Problem, say
 from tools.install.folder import growth
+from tools.install.folder.course_source import Followed, fetch
 from tools.install.folder.record import CLONE
 from tools.install.folder.workspace import folder_of
 from tools.launcher.call import Call
@@ -41,11 +41,11 @@ def add_next(call: Call) -> None:
 
 def upgrade(call: Call) -> None:
     _make_resumable()
-    growth.upgrade(folder_of(call.workspace, call.line))
+    growth.upgrade(folder_of(call.workspace, call.line), _course_of(call))
 
 
-def _course_of(call: Call) -> Published | None:
-    return read_published(Path(call.line.value("--course"))) if "--course" in call.line.values else None
+def _course_of(call: Call) -> Followed | None:
+    return fetch(call.line.value("--course")) if "--course" in call.line.values else None
 
 
 def _earlier_folder_of(call: Call) -> Path | None:

@@ -6,14 +6,20 @@ The record is written last, and a merge may be repeated. So the same command res
 
 import json
 import os
+import re
 import shlex
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from tools.install.folder.course_news import advice_on, news_between
+from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
 from tools.install.folder.electives import note_on_electives
 from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, installed_version, read_record
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
-from handout.course.published import Published, read_published
+from handout.assignments import printable
+from handout.course.published import Published
 from handout.cut import skeleton_of
 from handout.files import MANIFEST, Files, read_text, write_files
 from handout.labs import ROOT, Lab, lab_of, labs_until, load_labs, stages_of
@@ -33,21 +39,24 @@ _FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".g
           ".vscode/settings.json": "settings.json", _CONTAINER: "devcontainer.json"}
 
 
-def list_stages(course: Published | None) -> None:
+def list_stages(followed: Followed | None) -> None:
+    course = followed.course if followed else None
     for lab in load_labs():
         stages = [stage for stage in lab.stages if course is None or stage in course.stages]
         if stages:
             print(f"Lab {lab.name}: {lab.title()}")
         for stage in stages:
             print(f"  {stage}  {lab.title(stage)}{'' if course or stage in lab.core else ' (elective)'}")
-    print(f"\nBegin with a stage and a new folder, as in: {RAFTLAB} start {course.stages[0] if course else '2A'} my-work")
+    first, option = (followed.course.stages[0], f" --course {shlex.quote(followed.source)}") if followed else ("2A", "")
+    print(f"\nBegin with a stage and a new folder, as in: {RAFTLAB} start {first} my-work{option}")
 
 
-def start(stage: str, folder: Path, skeleton: str | None, course: Published | None, earlier: Path | None) -> None:
+def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | None, earlier: Path | None) -> None:
     if (folder / RECORD).exists():
         raise Problem(f"{folder} is a folder of Raftlab already. There, `{RAFTLAB} next` adds the next stage.")
-    if earlier and course is None:
-        course = course_in(earlier)
+    if earlier and followed is None:
+        followed = stored_in(earlier)
+    course = followed.course if followed else None
     lab = _lab_of(stage, course)
     if course and skeleton and skeleton != course.skeleton:
         raise Problem(f"your course uses the {course.skeleton} skeleton, so leave out --skeleton.")
@@ -57,56 +66,88 @@ def start(stage: str, folder: Path, skeleton: str | None, course: Published | No
     is_fresh = lab.folder not in record.labs
     if is_fresh:
         files |= skeleton_of(lab, stage, record.skeleton == "bare")
-    _create(folder, files | ({COURSE: course.text} if course else {}))
+    # The folder may have an earlier download of the course. Any other file of that name is refused here.
+    stored_in(folder)
+    _create(folder, files)
+    write_course(folder, followed.files() if followed else {})
     with view_of(folder.resolve()) as view:
         _add(stage, lab, folder.resolve(), view, record)
     print(f"{folder} has stage {stage}. Write your code in its folder {lab.folder}/.")
     if stage != lab.stages[0] and is_fresh:
         print(f"{stage} needs the stages of lab {lab.name} before it, so you write those first. "
               "--from copies them from an earlier folder.")
+    if course:
+        print(_about_course(course), end="")
     print(f"\n  cd {shlex.quote(str(folder))}\n{_first_steps(stage)}")
 
 
-def add_next(folder: Path, stage: str | None, course: Published | None, earlier: Path | None) -> None:
+def add_next(folder: Path, stage: str | None, named: Followed | None, earlier: Path | None) -> None:
     with view_of(folder) as view:
         record = read_record(folder)
         check_version(record)
-        followed = course or course_in(folder)
-        if course:
-            write_files(folder, {COURSE: course.text})
-            record.skeleton = course.skeleton
-        if stage is None and followed is None and (note := note_on_electives(record.stage)):
+        old, new = old_and_new(folder, record, named)
+        course, news = new.course if new else None, news_between(old, new)
+        if stage is None and course is None and (note := note_on_electives(record.stage)):
             print(note, "You can still type that afterwards.", flush=True)
-        stage = stage or _stage_after(record.stage, followed)
-        lab = _lab_of(stage, followed)
-        files = take_over(earlier, lab, stage, record) if earlier else {}
-        _check_labs_below(lab, stage, record, f"{RAFTLAB} next {stage}", followed)
-        _refuse_to_overwrite(folder, files)
-        write_files(folder, files)
-        changed = _add(stage, lab, folder, view, record)
+        stage = stage or _stage_after(record.stage, course)
+        if stage is None and not (news and earlier is None):
+            raise Problem(_no_next_stage(record.stage, new))
+        with _following(folder, view, record, new):
+            changed = _add_stage(stage, folder, view, record, course, earlier) if stage else []
+    print(news, end="")
+    if stage is None:
+        print(f"{_no_next_stage(record.stage, new)} None of your files has changed.")
+        return
     print(f"The current stage is {stage}. " + (f"It has added code to {', '.join(changed)}." if changed else
                                                "None of your files has changed."))
     print(f"\n{_first_steps(stage)}")
 
 
-def upgrade(folder: Path) -> None:
+def upgrade(folder: Path, named: Followed | None) -> None:
     with view_of(folder) as view:
         record = read_record(folder)
         check_version(record, may_be_older=True)
         old, record.version = record.version, installed_version()
-        changed = _merge(record.labs, folder, view, record)
+        old_course, new_course = old_and_new(folder, record, named)
+        if named and record.stage not in named.course.stages:
+            raise Problem(f"that course does not have your stage {record.stage}. `{RAFTLAB} next STAGE --course FILE` "
+                          f"goes on with one of its stages: {' '.join(named.course.stages)}.")
+        with _following(folder, view, record, new_course):
+            changed = _merge(record.labs, folder, view, record)
         has_new_image = _rename_image(folder, old, record.version)
         write_files(folder, _with_git_settings(folder, ".gitattributes") | _with_way_to_launcher(folder))
-        record.write(folder)
-        refresh(view, folder, record)
+    print(news_between(old_course, new_course), end="")
     print(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
           + (f"New code is in {', '.join(changed)}." if changed else "Your code has not changed."))
     if has_new_image:
         print(f"{_CONTAINER} now names the image raftlab:{record.version}.")
 
 
-def course_in(folder: Path) -> Published | None:
-    return read_published(folder) if (folder / COURSE).exists() else None
+@contextmanager
+def _following(folder: Path, view: Path, record: Record, followed: Followed | None) -> Iterator[None]:
+    """The block works with this course. Unless it is refused, the folder keeps the course and the changed record."""
+    if followed:
+        record.skeleton = followed.course.skeleton
+    with taking(folder, followed):
+        yield
+    record.write(folder)
+    refresh(view, folder, record)
+
+
+def _add_stage(stage: str, folder: Path, view: Path, record: Record, course: Published | None,
+               earlier: Path | None) -> list[str]:
+    lab = _lab_of(stage, course)
+    files = take_over(earlier, lab, stage, record) if earlier else {}
+    _check_labs_below(lab, stage, record, f"{RAFTLAB} next {stage}", course)
+    _refuse_to_overwrite(folder, files)
+    write_files(folder, files)
+    return _add(stage, lab, folder, view, record)
+
+
+def _about_course(course: Published) -> str:
+    pages = [Path(path).stem for path in course.files if re.fullmatch(r"handout/pages/[^/]*\.md", path)]
+    hint = f" `{RAFTLAB} read PAGE` opens its pages: {' '.join(pages[:_MOST_NAMES])}." if pages else ""
+    return f"It follows the course {printable(course.name)}.{hint}\n{advice_on(course)}"
 
 
 def _rename_image(folder: Path, old: str, new: str) -> bool:
@@ -122,20 +163,26 @@ def _lab_of(stage: str, course: Published | None) -> Lab:
     labs = load_labs()
     if course and stage not in course.stages:
         raise Problem(f"your course has not released a stage {stage}; its stages are {' '.join(course.stages)}. "
-                      f"Give a newer {COURSE} with --course.")
+                      f"If it has by now, give the newer {COURSE} with --course.")
     if course and stage not in stages_of(labs):
         raise Problem(f"{stage} is a stage of your course's own, or of another version. Ask for its handout.")
     return lab_of(stage, labs)
 
 
-def _stage_after(stage: str, course: Published | None) -> str:
+def _stage_after(stage: str, course: Published | None) -> str | None:
     stages = course.stages if course else stages_of(load_labs())
     if stage not in stages:
         raise Problem(f"your course has no stage {stage}. Name the next one, as in `{RAFTLAB} next {stages[0]}`.")
-    if stage == stages[-1]:
-        raise Problem(f"{stage} is the last stage" + (f" in your {COURSE}. When your course releases more, type "
-                                                      f"`{RAFTLAB} next --course NEW_FILE`." if course else "."))
-    return stages[stages.index(stage) + 1]
+    return next(iter(stages[stages.index(stage) + 1:]), None)
+
+
+def _no_next_stage(stage: str, followed: Followed | None) -> str:
+    if followed is None:
+        return f"{stage} is the last stage."
+    if is_address(followed.source):
+        return f"{stage} is the last stage that your course has released."
+    return (f"{stage} is the last stage in your {COURSE}. When your course releases more, type "
+            f"`{RAFTLAB} next --course NEW_FILE`.")
 
 
 def _labs_below(lab: Lab, stage: str) -> list[Lab]:
@@ -258,7 +305,7 @@ def _with_way_to_launcher(folder: Path) -> Files:
 
 def _refuse_to_overwrite(folder: Path, files: Files) -> None:
     for path, text in files.items():
-        if (folder / path).exists() and read_text(folder / path) != text and path != COURSE:
+        if (folder / path).exists() and read_text(folder / path) != text:
             raise Problem(f"{folder / path} exists already, and Raftlab does not overwrite it. "
                           "Name a new folder; --from copies your work there.")
 

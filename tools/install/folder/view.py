@@ -18,6 +18,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Union
 
+from handout.course.published import Published, read_published
 from tools.install.folder.record import CLONE, PROGRAMS, Record
 from handout.files import (CXX_SUFFIXES, MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, read_text,
                            write_files)
@@ -53,22 +54,34 @@ def refresh(view: Path, folder: Path, record: Record) -> None:
     lab_of(record.stage, labs)
     _remove_dead_links(view)
     _keep_own_data(view, folder)
-    entries = _framework(folder, record, labs) | {"folder.cmake": _sources_for_cmake(view, folder, record, labs)}
+    entries, variables = _framework(record, labs), _variables_for_cmake(view, folder, record, labs)
+    if course := course_in(folder):
+        from tools.install.folder import course_view  # a folder without a course must not wait for it
+
+        entries |= course_view.entries_of(course, view, _pages_of(record))
+        variables |= course_view.variables_for_cmake(course, record, labs)
+    entries["folder.cmake"] = "".join(f"set({name}{''.join(f' [=[{word}]=]' for word in words)})\n"
+                                      for name, words in variables.items())
     for lab in labs:
         entries |= _entries_of(lab, folder, record)
     entries["build/compile_commands.json"] = _commands_for_editors(folder, record, labs)
     for old in [view / COURSE, *(path for lab in labs for path in (view / lab.folder).glob("*"))]:
         if str(old.relative_to(view)) not in entries:
             old.unlink(missing_ok=True)
+    _remove_old_files_of_course(view, entries)
     for path, entry in entries.items():
         if isinstance(entry, Path):
             _link(view / path, entry)
-        elif not (view / path).is_file() or read_text(view / path) != entry:
+        elif (view / path).is_symlink() or not (view / path).is_file() or read_text(view / path) != entry:
             (view / path).unlink(missing_ok=True)  # a link must not pass the text on to the installed file
             write_files(view, {path: entry})
     for name, target in (("given", view), ("build", view / "build")):
         with contextlib.suppress(OSError):  # some disks have no links, and only people and editors need these two
             _link(folder / name, target)
+
+
+def course_in(folder: Path) -> Published | None:
+    return read_published(folder) if (folder / COURSE).exists() else None
 
 
 def warn_of_unused_files(folder: Path, record: Record) -> None:
@@ -114,6 +127,15 @@ def _remove_dead_links(view: Path) -> None:
             link.unlink()
 
 
+def _remove_old_files_of_course(view: Path, entries: Entries) -> None:
+    """A file also goes if a link takes its place, because _link() replaces no file."""
+    for place, _, names in os.walk(view / "course"):
+        for path in (Path(place, name) for name in names):
+            entry = entries.get(str(path.relative_to(view)))
+            if entry is None or (isinstance(entry, Path) and not path.is_symlink()):
+                path.unlink()
+
+
 def _keep_own_data(view: Path, folder: Path) -> None:
     """The folder itself has all that must survive the loss of the cache: the progress, and the way to its Raftlab."""
     keep_progress(folder, view)
@@ -125,16 +147,20 @@ def _keep_own_data(view: Path, folder: Path) -> None:
         _link(view / PROGRESS, folder / PROGRESS)
 
 
-def _framework(folder: Path, record: Record, labs: list[Lab]) -> Entries:
+def _pages_of(record: Record) -> Path:
+    return ROOT / "handout" / ("bare_pages" if record.skeleton == "bare" else "pages")
+
+
+def _framework(record: Record, labs: list[Lab]) -> Entries:
     apart = {"handout", "lab", "VERSION", "DIGEST", *(lab.folder for lab in labs)}
     entries: Entries = {path.name: path for path in ROOT.glob("[!.]*") if path.name not in apart}
     entries |= {path: ROOT / path for path in [*SHARED_MODULES, RECEIVED_SKELETONS]}
     entries |= {"CMakeLists.txt": HERE / "CMakeLists.txt",
                 "build/raftlab": _LAUNCHER,
                 "handout/practice": ROOT / "handout/practice",
-                "handout/pages": ROOT / "handout" / ("bare_pages" if record.skeleton == "bare" else "pages"),
+                "handout/pages": _pages_of(record),
                 MANIFEST: ""}  # tells the tool that this is a students' tree
-    return entries | ({COURSE: folder / COURSE} if (folder / COURSE).exists() else {})
+    return entries
 
 
 def _entries_of(lab: Lab, folder: Path, record: Record) -> Entries:
@@ -150,7 +176,7 @@ def _entries_of(lab: Lab, folder: Path, record: Record) -> Entries:
                       f"{lab.folder}/program.cc": read_text(HERE / f"programs/{stage}.cc")}
 
 
-def _sources_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]) -> str:
+def _variables_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]) -> dict[str, Sequence[str | Path]]:
     """CMakeLists.txt explains the variables."""
     if re.search(r'[][;"\\$#|:\n]', str(folder)):  # CMake or ninja cannot take these characters in a path
         folder = view / _OWNER
@@ -158,8 +184,7 @@ def _sources_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]
     values: dict[str, Sequence[str | Path]] = {
         "share": [ROOT], "folder": [folder], "labs": [lab.folder for lab in labs if lab.folder in record.labs],
         "published": published}
-    values |= {f"{lab.folder}_own_tests": OwnTests(folder).sources(lab) for lab in labs}
-    return "".join(f"set({name}{''.join(f' [=[{word}]=]' for word in words)})\n" for name, words in values.items())
+    return values | {f"{lab.folder}_own_tests": OwnTests(folder).sources(lab) for lab in labs}
 
 
 def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:

@@ -15,7 +15,7 @@ from handout.own_tests import OwnTests
 from handout.problem import Fault, Problem
 from tools.install.folder.electives import note_on_electives
 from tools.install.folder.record import CLONE, PROGRAMS, RAFTLAB, RECORD, Record, check_version, read_record
-from tools.install.folder.view import COURSE, refresh, view_of, warn_of_unused_files
+from tools.install.folder.view import course_in, refresh, view_of, warn_of_unused_files
 from tools.launcher import scenarios
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine
@@ -93,9 +93,22 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
     if workspace.has_sanitizer and any(target.endswith("_server") for target in command.targets):
         raise Problem("the installed Raftlab has sanitizers only for servers in the test's own process, "
                       "so not for serve, wordcount or --isolated.")
-    if not (folder / COURSE).exists() and (note := note_on_electives(record.stage)):
-        os.environ["RAFTLAB_ELECTIVES"] = note  # `test` prints it after a passed stage
+    if command.records_progress:
+        _leave_notes_for_test(folder, record)
     return workspace, _with_defaults(line, folder, record)
+
+
+def _leave_notes_for_test(folder: Path, record: Record) -> None:
+    """`test` prints them after a passed stage (tools/runner/test_command.cc)."""
+    course = course_in(folder)
+    if course is None:
+        if note := note_on_electives(record.stage):
+            os.environ["RAFTLAB_ELECTIVES"] = note
+        return
+    from tools.install.folder.course_view import note_on_lacking_tests
+
+    if note := note_on_lacking_tests(course, record, load_labs()):
+        os.environ["RAFTLAB_LACKING_TESTS"] = note
 
 
 def _with_defaults(line: CommandLine, folder: Path, record: Record) -> CommandLine:
@@ -127,7 +140,8 @@ def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: st
     if targets:
         needed += [f"{lab.folder}_for_folder" for lab in workspace.labs]
         needed += [target for target in ("node_host", "raftlab_variables") if target in targets]
-        needed += [f"{lab.folder}_play_archive" for lab in workspace.labs if scenarios.target(lab.folder) in targets]
+        needed += [f"{lab.folder}_play_archive" for lab in workspace.labs
+                   if scenarios.target(lab.folder) in targets or scenarios.has_graded(workspace, lab.folder)]
     record = PROGRAMS / "built"
     is_build_there = all(link.exists() for link in PROGRAMS.glob("*/*"))  # the user may have deleted the clone's build
     if is_build_there and set(needed) <= set(record.read_text().split() if record.exists() else []):

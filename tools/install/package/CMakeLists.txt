@@ -45,6 +45,20 @@ function(install_archive target)
   install(FILES $<TARGET_FILE:${target}> DESTINATION ${programs}/archives COMPONENT student)
 endfunction()
 
+# install_staff_archive(TARGET OBJECTS): for the link of a course's tests (handout/course/CMakeLists.txt).
+function(install_staff_archive target objects)
+  # There may be no object. But CMake wants a source, and lintian wants code in each archive.
+  file(CONFIGURE OUTPUT ${target}.cc CONTENT "void ${target}_archive() {}\n")
+  add_library(${target} STATIC ${objects} ${CMAKE_CURRENT_BINARY_DIR}/${target}.cc)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
+  add_dependencies(raftlab_package ${target})
+  set(folder lib/raftlab-staff/programs/archives)
+  install(FILES $<TARGET_FILE:${target}> DESTINATION ${folder} COMPONENT staff)
+  # A replay on the reference needs the debug information, which is large.
+  install(CODE "execute_process(COMMAND \"${CMAKE_OBJCOPY}\" --compress-debug-sections --enable-deterministic-archives
+    \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}/lib${target}.a\" COMMAND_ERROR_IS_FATAL ANY)" COMPONENT staff)
+endfunction()
+
 # needs_solution(RESULT LAB FILE): does the given file include a header of a solution, also through other headers?
 function(needs_solution result lab file)
   set(${result} TRUE PARENT_SCOPE)
@@ -94,6 +108,12 @@ foreach(lab ${raftlab_labs})
     install_archive(${lab}_test_support)
     add_dependencies(${lab}_for_folder ${lab}_test_support)
   endif()
+  install_staff_archive(${lab}_hidden_tests "$<FILTER:$<TARGET_OBJECTS:${lab}_test_objects>,INCLUDE,_hidden_test[.]cc[.]o$>")
+  set_source_files_properties(${PROJECT_BINARY_DIR}/${lab}/joined.o PROPERTIES GENERATED ON)
+  install_staff_archive(${lab}_reference ${PROJECT_BINARY_DIR}/${lab}/joined.o)
+  add_dependencies(${lab}_reference ${lab}_server)
+  # All that the link of a course's tests needs from a checkout (handout/course/linking.py).
+  add_custom_target(${lab}_for_course DEPENDS ${lab}_for_folder ${lab}_hidden_tests ${lab}_reference)
   if(TARGET ${lab}_play)
     install_archive(${lab}_play_archive $<TARGET_OBJECTS:test_play> $<TARGET_OBJECTS:${lab}_play>)
   endif()

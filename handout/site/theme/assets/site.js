@@ -24,3 +24,14 @@ addEventListener("click", (event) => {
   state.set("theme", document.body.dataset.mdColorScheme === "slate" ? "dark" : "light");
   link.hash = state;
 });
+
+// Only the browser knows the site's address. A folder that begins with it fetches the course's corrections itself.
+addEventListener("DOMContentLoaded", () => {
+  const file = document.querySelector("a[href$='downloads/course.json']");
+  if (!file || !(file.protocol === "https:" || file.hostname === "127.0.0.1")) return;
+  const quoted = `'${file.href.replaceAll("'", "%27")}'`;
+  for (const code of document.querySelectorAll("pre > code")) {
+    if (!code.textContent.includes("--course course.json")) continue;
+    code.textContent = code.textContent.replace("--course course.json", () => `--course ${quoted}`);
+  }
+});

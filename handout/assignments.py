@@ -1,0 +1,55 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The assignments in a course.json, as students see them. `status`, `submit`, `next` and the website all ask here."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from datetime import datetime, timedelta, timezone, tzinfo
+from typing import Any, NamedTuple
+
+
+class Assignment(NamedTuple):
+    name: str
+    stages: list[str]
+    due: str  # as in "Thu 2026-10-08 23:59 CEST"; empty if there is no such date
+    last_day: str
+
+    @property
+    def dates(self) -> str:
+        parts = [f"due {self.due}" if self.due else "", f"last day {self.last_day}" if self.last_day else ""]
+        return ", ".join(filter(None, parts)) or "no date"
+
+
+def assignments_in(course: Mapping[str, Any]) -> list[Assignment]:
+    """Returns those that the course states. Each other stage is an assignment alone, without a date."""
+    return [Assignment(printable(entry["name"]), list(entry["stages"]), _time_of(entry["due"], entry["time_zone"]),
+                       _time_of(entry["last_day"], entry["time_zone"]))
+            for entry in course.get("grading", {}).get("assignments", [])]
+
+
+def late_policy_in(course: Mapping[str, Any]) -> str:
+    """Returns words such as "10 percent a day, 3 free days", or ""."""
+    late = course.get("grading", {}).get("late", [])
+    return ", ".join(f"{entry['value']:g} {printable(entry['what'])}" for entry in late)
+
+
+def printable(text: str) -> str:
+    return "".join(character if character.isprintable() else "\ufffd" for character in text)
+
+
+def _time_of(seconds: int, zone: str) -> str:
+    return f"{datetime.fromtimestamp(seconds, _zone_named(zone)):%a %Y-%m-%d %H:%M %Z}" if seconds else ""
+
+
+def _zone_named(name: str) -> tzinfo:
+    """A machine without the package tzdata shows the same moment in UTC."""
+    from zoneinfo import ZoneInfo  # only a course with dates needs it
+
+    try:
+        if fixed := re.fullmatch(r"Fixed/UTC([-+])(\d\d):(\d\d):00", name):
+            offset = timedelta(hours=int(fixed[2]), minutes=int(fixed[3]))
+            return timezone(-offset if fixed[1] == "-" else offset)
+        return ZoneInfo(name)
+    except (KeyError, ValueError, OSError):
+        return timezone.utc

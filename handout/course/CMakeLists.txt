@@ -1,0 +1,67 @@
+# Links a course's tests with the framework that is built already. linking.py configures this project, and writes the
+# file course.cmake into its build folder:
+#
+#   facts            the package's file with compiler and options (tools/install/package/CMakeLists.txt)
+#   tree             Raftlab's sources, with the course's files among them
+#   libraries        the archives of the framework
+#   support          the course's sources without a test
+#   labs             the labs with tests of the course
+#   local, remote    the archives of the two hosts
+#
+# and for each lab LAB_sources, LAB_whole (the archives of its tests), LAB_support and LAB_reference. designs.cmake may
+# call add_solution() and add_design().
+cmake_minimum_required(VERSION 3.25)
+
+include("${CMAKE_BINARY_DIR}/course.cmake")
+include("${facts}")
+include("${tree}/cmake/ignore_conda.cmake")
+set(CMAKE_CXX_COMPILER "${compiler}")
+project(raftlab_course LANGUAGES CXX)
+raftlab_ignore_conda()
+cmake_path(SET tools NORMALIZE "${compiler}/../..")
+list(APPEND CMAKE_PREFIX_PATH "${tools}")  # an environment of conda has the libraries beside the compiler
+include("${tree}/cmake/dependencies.cmake")
+include("${tree}/cmake/lab_targets.cmake")
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
+
+# The judge has no soft assertions. The map keeps the place of the course out of the judge's version.
+list(REMOVE_ITEM options -UNDEBUG -DRAFTLAB_SOFT_ASSERT)
+add_compile_options(${options} -Wall -Wextra -Wno-missing-field-initializers -DLAB_SOLUTION=1 "-I${tree}"
+                    "-ffile-prefix-map=${tree}/=" "-fdebug-prefix-map=${PROJECT_BINARY_DIR}="
+                    $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
+add_link_options(${raftlab_fast_linker} $<$<CXX_COMPILER_ID:GNU>:-fno-use-linker-plugin>)
+link_libraries(Boost::headers nlohmann_json::nlohmann_json)
+set(others GTest::gtest ${raftlab_server_libraries} Boost::fiber Boost::context ${CMAKE_DL_LIBS})
+
+list(TRANSFORM support PREPEND "${tree}/")
+add_library(course_support STATIC ${support} "${tree}/cmake/precompiled.cc")
+
+# add_tests(NAME LAB ARCHIVE...): a program with all tests of the lab, and the whole of these archives.
+function(add_tests name lab)
+  add_executable(${name} $<TARGET_OBJECTS:${lab}_course>)
+  # The lab's own archive comes first, because other labs may use the same names.
+  target_link_libraries(${name} PRIVATE -Wl,--whole-archive ${ARGN} ${${lab}_whole} -Wl,--no-whole-archive
+                        -Wl,--start-group course_support ${${lab}_support} ${libraries} -Wl,--end-group ${others})
+endfunction()
+
+# add_solution(NAME FOLDER SOURCE...): objects of a lab. The headers in FOLDER come before those of the reference.
+function(add_solution name folder)
+  add_library(${name} OBJECT ${ARGN})
+  target_compile_options(${name} PRIVATE -w "-iquote${folder}" -include cmake/precompiled.h)
+  set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+endfunction()
+
+# add_design(NAME LAB SOLUTION...): the lab's tests on another solution, and on those of the labs below it.
+function(add_design name lab)
+  add_tests(${name} ${lab} "${local}")
+  target_link_libraries(${name} PRIVATE ${ARGN})
+endfunction()
+
+foreach(lab ${labs})
+  list(TRANSFORM ${lab}_sources PREPEND "${tree}/")
+  add_library(${lab}_course OBJECT ${${lab}_sources})
+  raftlab_find_moved_headers(${lab}_course ${lab} "${tree}")
+  add_tests(${lab}_tests ${lab} "${local}" "${${lab}_reference}")
+  add_tests(${lab}_judge ${lab} "${remote}")
+endforeach()
+include("${CMAKE_BINARY_DIR}/designs.cmake" OPTIONAL)

@@ -1,0 +1,14 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Takes the tests that a course has dropped out of the tables of a lab page."""
+
+import re
+
+
+def without_dropped(dropped: list[str], text: str) -> str:
+    def table(rows: re.Match[str]) -> str:
+        gone = [test for test in dropped if f"| `{test}` |" in rows[0]]
+        kept = [row for row in rows[0].splitlines(True) if not any(row.startswith(f"| `{test}` |") for test in gone)]
+        names = ", ".join(f"`{test}`" for test in gone)
+        return "".join(kept) + (f"\nYour course does not use {names}.\n" if gone else "")
+
+    return re.sub(r"(^\| `\w+\.\w+` \|.*\n)+", table, text, flags=re.MULTILINE)

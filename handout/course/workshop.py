@@ -1,0 +1,42 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Builds a course with Raftlab's own CMake files, framework and all. An own lab needs this, and so does a sanitizer.
+
+All courses share the workshop. So the framework is compiled once, and a judge does not depend on its course's place.
+"""
+
+import json
+from pathlib import Path
+
+from handout.course.building import run_build
+from handout.course.model import Course
+from handout.files import read_text
+from handout.machine import compiler_jobs
+from handout.problem import say
+
+
+def programs_of(lab: str, course: Course) -> list[str]:
+    """Returns the paths of a build folder that depend on the course. The servers of our labs do not."""
+    is_own = any(own.folder == lab for own in course.own_labs)
+    return [f"tests/{lab}_tests", f"tests/{lab}_judge", *([f"{lab}/lib{lab}_server.so"] if is_own else [])]
+
+
+def build_in_workshop(course: Course, workshop: Path, preset: str, labs: list[str]) -> dict[str, Path]:
+    presets = [about["name"] for about in json.loads(read_text(workshop / "CMakePresets.json"))["configurePresets"]]
+    preset = preset if preset in presets else "release"
+    build = workshop / "build" / preset
+    ninja = ["ninja", "-C", str(build), "-j", str(compiler_jobs())]
+    refused = "CMake refuses the course's tests or labs"
+    if not (build / "build.ninja").exists():
+        run_build(course, workshop, refused, ["cmake", "--preset", preset, "-DLAB_SOLUTION=ON"])
+    run_build(course, workshop, refused, [*ninja, "build.ninja"])
+    # A mistake in one of the course's tests shows after seconds, before the framework is compiled.
+    for path in (path for lab in labs for path in course.test_sources(lab)):
+        run_build(course, workshop, f"{course.folder / path} does not compile", [*ninja, f"{workshop / path}^"])
+    programs: dict[str, Path] = {}
+    for lab in labs:
+        paths = programs_of(lab, course)
+        if not (build / paths[0]).exists():
+            say(f"building {lab}/ with the course's tests; the first time takes some minutes.")
+        run_build(course, workshop, f"{lab}/ does not build with the course's files", [*ninja, *paths])
+        programs |= {path: build / path for path in paths}
+    return programs

@@ -1,0 +1,77 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A course's tests and scenarios are linked with the built framework, graded, and tried on our other designs."""
+
+import json
+import shutil
+import subprocess
+import unittest
+
+from course_case import CourseCase
+
+from handout.labs import ROOT, load_labs
+
+SCENARIO = "tests/raft/raft_2a_first-leader_hidden_test.play"
+ELECTION = "play 1\nlab 2A\ntitle A \"leader\" \\ for ever\nelect n0\nexpect leader n0\n"
+
+
+class Everyday(CourseCase):
+    def test_a_scenario_is_a_test_with_points_and_a_misfit_is_a_skip(self):
+        self.settle(points="Raft2A.FirstLeader = 7")
+        (self.folder / SCENARIO).parent.mkdir(parents=True)
+        (self.folder / SCENARIO).write_text(ELECTION, encoding="utf-16", newline="\r\n")
+        self.write("tests/raft/raft_2a_misfit_test.play", "submit n0 a\n")
+        said = self.tool("test", "FirstLeader", "Misfit", "--seeds", "2", "--json", "runs.json",
+                         "--course", self.folder, code=1)
+        self.assertIn("our solution does not pass Raft2A.Misfit", said)
+        runs = json.loads((self.work / "runs.json").read_text())["runs"]
+        self.assertEqual({(run["test"], run["verdict"]) for run in runs},
+                         {("Raft2A.FirstLeader", "pass"), ("Raft2A.Misfit", "skip")})
+        self.assertRegex(self.tool("list", "FirstLeader", "--course", self.folder), r'A "leader" \\ for ever')
+
+
+class Long(CourseCase):
+    def fair(self, *words, code=0):
+        done = subprocess.run([ROOT / "lab", "course", "--fair", self.folder, *words], capture_output=True, text=True)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout
+
+    def test_a_scenario_grades_and_an_export_sees_its_change(self):
+        self.settle(points="Raft2A.FirstLeader = 50")
+        self.write(SCENARIO, ELECTION.replace("elect", "elcet"))
+        self.assertIn(f"{self.folder / SCENARIO}:4: ", self.tool("course", self.folder, code=2))
+        self.write(SCENARIO, ELECTION)
+        shutil.copytree(ROOT / "raft", self.work / "class/ada/raft")
+        self.tool("grade", "class", "--seeds", "1", "--out", "grades", "--course", self.folder)
+        self.assertEqual(float(self.exported()["ada"]["2A"]), 100)
+
+        # Neither the points nor the place of the course are a part of the judge.
+        self.folder = self.folder.rename(self.work / "moved")
+        self.settle()
+        self.assertNotIn("have changed", self.tool("export", "all", "grades", "--course", self.folder))
+        self.write(SCENARIO, ELECTION + "expect leader n1\n")
+        self.assertIn("The tests have changed since the grading of 2A", self.tool("export", "csv", "grades"))
+        self.tool("grade", "grades/received", "--stages", "2A", "--seeds", "1", "--out", "grades")
+        self.assertNotIn("have changed", self.tool("export", "csv", "grades"))
+        self.assertLess(float(self.exported()["ada"]["2A"]), 100)
+
+    def test_a_design_that_a_test_rejects_is_named(self):
+        self.settle("2A = 50;2B = 50")
+        self.write(SCENARIO, ELECTION)
+        self.write("tests/raft/raft_2a_first-term_test.play", "timeout n0\nexpect term n0 1\n")  # not with pre-votes
+        self.assertRegex(self.fair("FirstLeader"), r"Raft2A.FirstLeader: all \d+ designs pass")
+        said = self.fair("FirstTerm", "--seeds", "3", code=1)
+        self.assertRegex(said, r"NOT FAIR.\n  always_steady fails with 3 of 3 seeds")
+        self.assertNotIn("reference", said)
+
+    def test_the_designs_of_each_lab_build(self):
+        labs = load_labs()
+        stages = [stage for lab in labs for stage in lab.stages]
+        self.settle(";".join(f"{stage} = {100 / len(stages)}" for stage in stages))
+        for lab in labs:
+            self.write(f"tests/{lab.folder}/a_hidden_test.cc",
+                       f'#include "tests/harness/registry.h"\nLAB_TEST(Any{lab.stages[0]}, Empty, 1, "Nothing") {{}}\n')
+        self.assertEqual(self.fair("--seeds", "1").count("designs pass"), len(labs))
+
+
+if __name__ == "__main__":
+    unittest.main()

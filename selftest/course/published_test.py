@@ -1,0 +1,122 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A new course, and the file for its students: what travels, what never does, and what a reader refuses."""
+
+import json
+import subprocess
+import unittest
+from datetime import date
+
+from course_case import CourseCase, hidden_test
+
+from handout.assignments import assignments_in
+from handout.course.publish import publication_of
+from handout.course.published import MOST_BYTES, parse_published
+from handout.files import bytes_of, write_files
+from handout.labs import ROOT
+from handout.leaks import solution_lines
+from handout.problem import Problem
+from tools.publish.new_course import files_of_plan
+
+PUBLIC = "tests/raft/raft_2a_own_test.cc"
+
+
+class NewCourseTest(CourseCase):
+    def test_each_plan_is_a_course_with_the_weeks_of_the_manual(self):
+        manual = (ROOT / "docs/planning.md").read_text()
+        for plan, last_due in (("10", "Sun 2027-11-14 23:59 CET"), ("14", "Sun 2027-12-12 23:59 CET")):
+            files = files_of_plan(plan, date(2027, 9, 6), "Europe/Berlin")
+            write_files(self.folder, files)
+            course = self.load()
+            assignments = assignments_in(json.loads(course.for_students(course.stages)))
+            self.assertEqual([assignment.name for assignment in assignments], course.stages)
+            self.assertEqual((assignments[0].due, assignments[-1].due), ("Sun 2027-09-12 23:59 CEST", last_due))
+            rows = [line.split("|") for line in files["handout/pages/weeks.md"].splitlines() if "](" in line]
+            self.assertEqual(len(rows), len(course.stages))
+            for row in rows:
+                self.assertIn(f"|{row[1]}|{row[3].partition('(')[0]}", manual)
+
+    def test_a_refused_command_writes_nothing(self):
+        self.write("notes.txt", "Mine.")
+        for words, part in ((["new", "--first-day", "6.9.27"], "as in 2027-09-06"),
+                            (["new", "--weeks", "12"], "10 or 14"),
+                            (["new", "--time-zone", "Berlin"], "Europe/Berlin"), ([self.folder], "no empty folder")):
+            done = subprocess.run([ROOT / "lab", "course", "--new", *words], cwd=self.work, capture_output=True,
+                                  text=True)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(part, done.stderr)
+        self.assertEqual([path.name for path in self.work.rglob("*")], [self.folder.name, "notes.txt"])
+
+
+class PublishedTest(CourseCase):
+    def setUp(self):
+        super().setUp()
+        self.settle("2A = 60;2B = 40", top='released = "2A";time_zone = "UTC"',
+                    points='[[assignments]];stages = ["2A"];due = 2027-10-01;[[assignments]];stages = ["2B"]')
+        self.write(PUBLIC, hidden_test("Raft2A", "Ours"))
+        self.write("tests/raft/raft_2a_hidden_test.cc", hidden_test("Raft2A", "Secret"))
+
+    def test_all_that_is_released_travels_and_nothing_else(self):
+        write_files(self.folder, {
+            "tests/raft/raft_2b_own_test.cc": hidden_test("Raft2B", "Later"),
+            "tests/raft/hidden_steps.h": "// Secret\n",
+            "tests/raft/steps.h": "", "tests/raft/raft_2a_lost-vote_test.play": "elect n0\n",
+            "tests/raft/cutoff_hidden_test.play": "lab 2A\n", "tests/raft/play/later.play": "lab 2B\n",
+            "handout/pages/notes.md": "![](figures/a.png)\n<!-- LAB_STAFF begin -->\nSecret\n<!-- LAB_STAFF end -->\n",
+            "handout/pages/2B-notes.md": "# Later\n", "handout/pages/figures/a.png": "\udc89PNG\r\n\0",
+            "handout/pages/figures/unused.png": ""})
+        publication = publication_of(self.load())
+        self.assertEqual((publication.problems, publication.obstacles), ([], []))
+        self.assertNotRegex(publication.text, "Secret|Cutoff|Later|2B")
+        published = parse_published(bytes_of(publication.text), "it")
+        self.assertCountEqual(published.files, [
+            PUBLIC, "tests/raft/steps.h", "tests/raft/raft_2a_lost-vote_test.play", "handout/pages/notes.md",
+            "tests/raft/raft_2a_lost-vote_scenario_test.cc", "handout/pages/figures/a.png"])
+        self.assertEqual(bytes_of(published.files["handout/pages/figures/a.png"]), b"\x89PNG\r\n\0")
+        self.assertEqual((published.public_tests["Raft2A.Ours"], published.public_tests["Raft2A.LostVote"]), (3, 5))
+        self.assertEqual(published.fields["stages"][0]["hidden_points"], 3 + 5)
+        self.assertEqual([it.due for it in assignments_in(published.fields)], ["Fri 2027-10-01 23:59 UTC"])
+
+    def test_a_secret_stops_the_publication(self):
+        line = next(line for line, place in solution_lines(self.load().labs).items()
+                    if place.startswith("raft/") and "current_term" in line)
+        for text, part in (("Raft2A.Secret", "names a hidden test"),
+                           ("raft_2a_hidden_test.cc", "names the hidden file"),
+                           (line, "has a line of the solution")):
+            self.write("handout/pages/notes.md", text)
+            self.assertIn(part, "".join(publication_of(self.load()).problems))
+        self.tool("course", self.folder, "--no-build", "--publish", "course.json", code=2)
+        self.assertFalse((self.work / "course.json").exists())
+
+    def test_it_names_what_cannot_travel(self):
+        self.add_toy_lab()
+        self.settle("2A = 60;0A = 40")
+        self.write("tests/raft/hidden_steps.h", "")
+        self.write(PUBLIC, '#include "hidden_steps.h"\n' + hidden_test("Raft2A", "Ours"))
+        said = self.tool("course", self.folder, "--no-build", "--publish", "course.json")
+        self.assertRegex(said, r"own_test.cc cannot travel.*hidden_steps.h.*\n.*toy/ cannot travel")
+        published = parse_published((self.work / "course.json").read_bytes(), "it")
+        self.assertEqual([path for path in published.files if path.startswith("tests/")], [])
+        self.assertIn("Raft2A.Ours", published.public_tests)  # so the folder knows what it lacks
+
+    def test_a_reader_refuses_a_file_that_no_course_has(self):
+        text = publication_of(self.load()).text
+        good = json.loads(text)
+        for encoding in ("utf-8-sig", "utf-16"):
+            self.assertEqual(parse_published(text.replace("\n", "\r\n").encode(encoding), "it").fields, good)
+        paths = ["../lab", "/tmp/a.cc", "tests/raft/../../lab.cc", "raft/raft.cc", "tests/raft/.a.cc",
+                 "tests/raft/a]=].cc", "handout/pages/figures", "tests/raft/a.cc\n", f"tests/raft/{'a' * 300}.cc"]
+        changes = [({"files": [{"path": path, "text": ""}]}, "files.path") for path in paths] + [
+            ({"schema": "raftlab-course-3"}, "has the format raftlab-course-3"), ({"stages": []}, "stages"),
+            ({"files": [{"path": f"tests/raft/{n}.h", "text": ""} for n in range(501)]}, "the limit is 500"),
+            ({"files": [{"path": PUBLIC, "text": 1}]}, "files"), ({"skeleton": "none"}, "skeleton"),
+            ({"folder": "/home"}, "folder"), ({"points": [{"test": "A.B", "points": -1}]}, "points")]
+        cases = [(json.dumps(good | change), part) for change, part in changes] + [
+            ("[" * 100_000, "is not the course.json"), ("<html>", "a web page"), (text[:-9], "is not the course.json"),
+            (text + " " * MOST_BYTES, "16 MiB")]
+        for wrong, part in cases:
+            with self.subTest(part), self.assertRaisesRegex(Problem, part):
+                parse_published(wrong.encode(), "it")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,111 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A student's folder follows its course. These tests compile nothing, and share the installation of folder_test.py."""
+
+import json
+from pathlib import Path
+
+from course_server import CourseServer
+from installed import InstalledCase, contents_of
+
+from handout.course.load import load_course
+from handout.course.publish import publication_of
+from handout.files import write_files
+from handout.labs import ROOT
+
+TEST = "tests/kvserver/kv_1a_own_test.cc"
+SETTINGS = """name = "Systems"
+released = "{released}"
+time_zone = "Europe/Berlin"
+dropped = ["Kv1A.PutAndGet"]
+[stages]
+1A = 50
+1B = 50
+[[assignments]]
+name = "Lab 1"
+stages = ["1A", "1B"]
+due = {due}
+"""
+
+
+class CourseInFolder(InstalledCase):
+    def publish(self, released: str = "1A", due: str = "2027-10-01", files: dict[str, str] = {}) -> Path:
+        course = self.work / f"{self._testMethodName} course"
+        write_files(course, {"course.toml": SETTINGS.format(released=released, due=due),
+                             "handout/pages/weeks.md": "# Weeks\n",
+                             TEST: 'LAB_TEST(Kv1A, Ours, 3, "Ours") {}\n'} | files)
+        write_files(course, {"course.json": publication_of(load_course(course)).text})
+        return course
+
+    def serve(self, course: Path) -> CourseServer:
+        server = CourseServer(course)
+        self.addCleanup(server.stop)
+        return server
+
+    def test_a_folder_takes_the_corrections_of_its_course(self) -> None:
+        server = self.serve(self.publish())
+        folder = self.start("1A", "--course", server.address)
+        self.raftlab(folder, "status", says="Lab 1  1A+1B  due Fri 2027-10-01 23:59 CEST")
+        self.raftlab(folder, "read", "weeks")
+        self.assertIn("does not use `Kv1A.PutAndGet`", (folder / "given/handout/pages/1A.md").read_text())
+        self.raftlab(folder, "submit", "lab one", code=2, says="The assignments are: Lab 1.")
+        self.assertEqual(len(server.requests), 1)
+        self.raftlab(folder, "next", code=2, says="1A is the last stage that your course has released.")
+
+        corrected = 'LAB_TEST(Kv1A, Corrected, 4, "Ours") {}\n'
+        self.publish(due="2027-10-02", files={TEST: corrected, "handout/pages/1A.md": "# Ours\n"})
+        said = self.raftlab(folder, "next")
+        for news in ("Lab 1: now due Sat 2027-10-02", "Kv1A.Ours is gone", "Kv1A.Corrected is new",
+                     f"{TEST} has changed"):
+            self.assertIn(news, said)
+        self.assertEqual((folder / "given/course" / TEST).read_text(), corrected)
+        self.assertEqual((folder / "given/handout/pages/1A.md").read_text(), "# Ours\n")
+        self.assertNotIn("Ours", (self.prefix / "share/raftlab/handout/pages/1A.md").read_text())
+
+        self.publish(released="1B")
+        self.raftlab(folder, "upgrade", says="Stage 1B is released.")
+        server.stop()
+        self.assertRegex(self.raftlab(folder, "next", "1A"), r"cannot fetch .* Going on with.*\nThe current stage")
+
+    def test_a_refused_course_changes_nothing(self) -> None:
+        course = self.publish()
+        server = self.serve(course)
+        folder = self.start("1A", "--course", f"{server.top}/redirect/{server.address}")
+        before = contents_of(folder)
+        good = json.loads((self.publish(due="2027-10-02") / "course.json").read_text())
+        outside = good | {"files": [{"path": "kvserver/server.cc", "text": ""}]}
+        write_files(course, {"outside.json": json.dumps(outside)})
+        unsafe = server.address.replace("127.0.0.1", "localhost")  # the same server, but not by the one allowed name
+        for words, part in ((["next", "1B"], "has not released a stage 1B"),
+                            (["next", "--from", "nowhere", "1A"], "not a folder"),
+                            (["next", "--course", f"{server.top}/outside.json"], "is damaged"),
+                            (["next", "--course", f"{server.top}/missing.json"], "status 404"),
+                            (["upgrade", "--course", f"{server.top}/"], "a web page"),
+                            (["upgrade", "--course", unsafe], "no https address"),
+                            (["upgrade", "--course", f"{server.top}/redirect/{unsafe}"], "no https address")):
+            self.raftlab(folder, *words, code=2, says=part)
+            self.assertEqual(contents_of(folder), before, words)
+        write_files(course, {"course.json": json.dumps(good | {"schema": "raftlab-course-3"})})
+        self.raftlab(folder, "upgrade", says="has the format raftlab-course-3")
+        self.assertEqual(contents_of(folder), before)
+
+        write_files(self.work / "taken", {"course.json": "Mine."})
+        self.raftlab(self.work, "start", "1A", "taken", "--course", self.publish(), code=2)
+        self.assertEqual(contents_of(self.work / "taken"), {"course.json": b"Mine."})
+
+    def test_a_course_and_a_folder_of_an_earlier_release_go_on(self) -> None:
+        old = self.work / "course-2ee17181"
+        old.mkdir()
+        self.run_in(old, "tar", "-xJf", ROOT / "releases/samples/course-2ee17181.tar.xz")
+        folder, code = old / "folder", contents_of(old / "folder/kvserver")
+        self.raftlab(folder, "upgrade")
+        self.assertEqual((folder / "course.json").read_bytes(), (old / "course/course.json").read_bytes())
+        self.raftlab(self.start("1A", "--course", old / "course/course.json"), "status", says="1A  ")
+        write_files(old, {"new.json": publication_of(load_course(old / "course")).text})
+        self.raftlab(folder, "upgrade", "--course", "../new.json", says="Assignment Lab 1 is new: due Thu 2026-10-08")
+        self.assertEqual(contents_of(folder / "kvserver"), code)
+        self.raftlab(folder, "next", "2A", says="The current stage is 2A")
+
+        # A file that is copied into the folder stays, although the remembered download is still there.
+        write_files(folder, {"course.json": (old / "course/course.json").read_text()})
+        self.raftlab(folder, "upgrade")
+        self.assertEqual((folder / "course.json").read_bytes(), (old / "course/course.json").read_bytes())

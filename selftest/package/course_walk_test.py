@@ -1,0 +1,106 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Types the walk "course" of docs/planning.md with both packages: from a new course to a student's grade."""
+
+import csv
+import json
+import re
+import resource
+import shutil
+import subprocess
+import unittest
+from pathlib import Path
+
+from course_server import CourseServer
+from installed import BUILD, InstalledCase
+
+from handout.files import write_files
+from handout.labs import ROOT
+
+ADDRESS = "https://example.edu/course.json"
+TEST = "tests/kvserver/kv_1a_first_test.cc"
+FIRST_PUT = """#include "tests/harness/registry.h"
+#include "tests/kvserver/kv_service.h"
+LAB_TEST(Kv1A, FirstPut, 10, "A first Put") {
+  tests::KvService(world, {}).CheckPut(0, "k", "v", 0, tests::KvService::Outcome::%s);
+}
+"""
+
+
+def cpu_seconds() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+class CourseWalk(InstalledCase):
+    @classmethod
+    def install(cls, prefix: Path) -> None:
+        for component in ("raftlab", "student", "staff"):
+            subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", component], check=True,
+                           stdout=subprocess.DEVNULL)
+
+    def setUp(self):
+        self.environment |= {"CCACHE_DISABLE": "1"}
+        self.server = CourseServer(self.work / "my-course")
+        self.addCleanup(self.server.stop)
+
+    def type(self, folder, block):
+        """Prints the CPU time of each line, for docs/measurements.md."""
+        said = ""
+        for line in block.splitlines():
+            before = cpu_seconds()
+            said += self.run_in(folder, "bash", "-ec", line.replace(ADDRESS, self.server.address))
+            print(f"{cpu_seconds() - before:6.1f} CPU seconds: {line.partition('  #')[0]}", flush=True)
+        return said
+
+    def test_the_first_way_of_the_manual(self):
+        page = (ROOT / "docs/planning.md").read_text()
+        begin, start, correct, hand_in, grade = re.findall(r"<!-- run: course -->\n```sh\n(.*?)```", page, re.DOTALL)
+        course, folder = self.work / "my-course", self.work / "my-labs"
+        self.type(self.work, begin)
+        self.type(self.work, start)
+        self.solve(folder, "1A")
+        self.assertIn("hidden tests give", self.type(folder, "raftlab test"))
+
+        # The instructor publishes a wrong test, and corrects it.
+        write_files(course, {TEST: FIRST_PUT % "kNoKey"})
+        self.raftlab(self.work, "course", "--fair", course, "FirstPut", code=1, says="reference fails")
+        self.type(self.work, begin.splitlines()[-1])
+        self.raftlab(folder, "next", says="The test Kv1A.FirstPut is new")
+        self.assertNotIn("All tests pass", self.raftlab(folder, "test", code=1, says="Kv1A.FirstPut"))
+        write_files(course, {TEST: FIRST_PUT % "kOk"})
+        self.type(self.work, correct)
+        self.assertRegex(self.type(folder, hand_in), rf"(?s){TEST} has changed.*All tests pass.*Assignment 1A: due Sun")
+
+        (self.work / "submissions").mkdir()
+        shutil.copy(folder / "handin-1A.zip", self.work / "submissions/ada.zip")
+        self.type(self.work, grade)
+        with open(self.work / "points.csv", encoding="utf-8-sig", newline="") as table:
+            self.assertEqual([(row["submission"], float(row["1A"])) for row in csv.DictReader(table)], [("ada", 100)])
+        stored = next(self.work.glob("grades/received/ada/1A-*/grade.json")).read_text()
+        self.assertRegex(stored, "(?s)(?=.*Kv1A.FirstPut)(?=.*Kv1A.KeysWithOnePrefix)")
+        self.assertEqual(list(self.work.glob("cache/raftlab/courses/*/workshop")), [])  # no framework was compiled
+        for place in (self.work, folder):
+            self.raftlab(place, "read", "planning", says="docs/planning.html")
+
+    def test_a_folder_plays_a_scenario_names_a_lacking_test_and_packs_two_labs(self):
+        course = self.work / "two-labs"
+        write_files(course, {"course.toml": 'name = "C"\n[stages]\n1A = 50\n2A = 50\n'
+                                            '[[assignments]]\nname = "Warm up"\nstages = ["1A", "2A"]\n',
+                             "tests/raft/raft_2a_first-leader_test.play": "elect n0\nexpect leader n0\n"})
+        self.type(self.work, "raftlab course two-labs --publish two.json")
+        published = json.loads((self.work / "two.json").read_text())
+        published["public_tests"].append({"test": "Raft2A.OfAnotherVersion", "points": 1})
+        (self.work / "two.json").write_text(json.dumps(published))
+        folder = self.start("1A", "--course", "two.json")
+        self.raftlab(folder, "next")
+        self.solve(folder, "2A")
+        said = self.raftlab(folder, "test", "--seeds", "1", says="Raft2A.FirstLeader")
+        self.assertRegex(said, "this folder lacks.*Raft2A.OfAnotherVersion")
+        self.assertNotIn("All tests pass", said)
+        self.raftlab(folder, "submit", "warm up", says="2A: With seed 1")
+        packed = self.run_in(folder, "cmake", "-E", "tar", "tf", "handin-Warm-up.zip").split()
+        self.assertLessEqual({"kvserver/server.cc", "raft/raft.cc"}, set(packed))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,122 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A folder's copy of its course, and the file or address that this copy came from."""
+
+import json
+import os
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import NamedTuple
+
+from handout.course.published import MOST_BYTES, PUBLISHED, LaterFormat, Published, parse_published, read_published
+from handout.files import Files, plain_text, sha256_of, write_files, write_whole
+from handout.problem import Problem, say
+from tools.install.folder.record import RAFTLAB, Record
+
+SOURCE = ".course-source.json"
+_SCHEMA = "raftlab-course-source-1"
+_ADDRESS = re.compile(r"[A-Za-z][A-Za-z0-9+.-]*://")
+
+
+class Followed(NamedTuple):
+    course: Published
+    source: str  # an address, or the absolute path of a file; empty if it is not known
+
+    def files(self) -> Files:
+        fields = {"schema": _SCHEMA, "source": self.source, "sha256": sha256_of(self.course.text)}
+        return {PUBLISHED: self.course.text, **({SOURCE: json.dumps(fields, indent=1) + "\n"} if self.source else {})}
+
+
+def is_address(word: str) -> bool:
+    return bool(_ADDRESS.match(word))
+
+
+def fetch(word: str) -> Followed:
+    """`word` is an address, a course.json, or a folder with that file."""
+    if not is_address(word):
+        stays = (os.path.isfile(word) or os.path.isdir(word)) and not word.startswith(("/dev/", "/proc/"))
+        return Followed(read_published(Path(word)), os.path.abspath(word) if stays and word.isprintable() else "")
+    from tools.install.folder.download import download  # its libraries take long to load
+
+    return Followed(parse_published(download(word, MOST_BYTES), word), word)
+
+
+def stored_in(folder: Path) -> Followed | None:
+    """A student may have copied a newer file into the folder. Then an earlier download is no longer its source."""
+    if not (folder / PUBLISHED).exists():
+        return None
+    course, (source, digest) = read_published(folder), _source_of(folder)
+    return Followed(course, source if is_address(source) or digest == sha256_of(course.text) else "")
+
+
+def old_and_new(folder: Path, record: Record, named: Followed | None) -> tuple[Followed | None, Followed | None]:
+    """Returns the course that the folder has, and the one that it should have. Changes nothing."""
+    source, _ = _source_of(folder)
+    try:
+        old, damage = stored_in(folder), None
+    except LaterFormat:
+        raise
+    except Problem as problem:  # a new copy repairs it
+        old, damage = None, problem
+    source = old.source if old else source
+    if named:
+        is_own_copy = named.source in ("", str(folder), str(folder / PUBLISHED))
+        return old, named._replace(source=source) if is_own_copy else named
+    new = _fetch_again(source, record) if source else None
+    if damage and not new:
+        raise Problem(f"{damage.args[0]} `{RAFTLAB} upgrade --course FILE` replaces it.")
+    return old, new or old
+
+
+@contextmanager
+def taking(folder: Path, new: Followed | None) -> Iterator[None]:
+    """The folder has the new course within the block, and keeps it unless the block is refused."""
+    files = new.files() if new else {}
+    before = {path: (folder / path).read_bytes() if (folder / path).exists() else None for path in files}
+    changed = {path: text for path, text in files.items() if text != plain_text(before[path] or b"")}
+    write_course(folder, changed)
+    try:
+        yield
+    except Problem:
+        for path in changed:
+            if (data := before[path]) is None:
+                (folder / path).unlink()
+            else:
+                write_whole(folder / path, data)
+        raise
+
+
+def write_course(folder: Path, files: Files) -> None:
+    """Replaces a link, because its target is no file of this folder."""
+    for path in files:
+        if (folder / path).is_symlink():
+            (folder / path).unlink()
+    write_files(folder, files)
+
+
+def _fetch_again(source: str, record: Record) -> Followed | None:
+    try:
+        new = fetch(source)
+        if record.stage not in new.course.stages:
+            raise Problem(f"{source} does not have your stage {record.stage}, so it may be another course.")
+    except Problem as problem:
+        say(f"{problem.args[0]} Going on with the course as this folder has it, which may be outdated.")
+        return None
+    return new
+
+
+def _source_of(folder: Path) -> tuple[str, str]:
+    """Returns the source, and the digest of the text that it gave."""
+    path = folder / SOURCE
+    if not path.exists():
+        return "", ""
+    try:
+        fields = json.loads(plain_text(path.read_bytes()))
+        if fields["schema"] != _SCHEMA:
+            raise LaterFormat(f"{path} is of a later version of Raftlab; install that version.")
+        if not fields["source"].isprintable():
+            raise ValueError(path)
+        return str(fields["source"]), str(fields["sha256"])
+    except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
+        raise Problem(f"{path} is damaged: delete it, and name your course again with --course.") from error
