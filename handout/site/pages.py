@@ -156,8 +156,8 @@ def _first_steps(site: Site) -> list[str]:
     handout = f"handout-{first}.tar.gz"
     with_handout = ["```sh", unpack_command(handout), f"./lab test {first}", "```", ""]
     if PUBLISHED in site.downloads and first not in site.own_stages:
-        lines += [f"[Install Raftlab](docs/install.md). Then type this, with the address of {_download(PUBLISHED)}, "
-                  "or with that file:", "", "```sh",
+        lines += [f"[Install Raftlab](docs/install.md). `--course` takes the address of {_download(PUBLISHED)}, "
+                  "or the downloaded file:", "", "```sh",
                   f"raftlab start {first} my-labs --course {PUBLISHED} && cd my-labs", "raftlab test", "```", ""]
         if handout in site.downloads:
             lines += [f"Without the package, download {_download(handout)}, and type:", "", *with_handout]
