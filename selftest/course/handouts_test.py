@@ -14,7 +14,10 @@ class HandoutsTest(CourseInRepository):
         self.copy_example()
         self.write("tests/raft/hidden_steps.h", "// For the hidden tests.\n")
         self.write("handout/pages/3B-notes.md", "# Notes\n")
+        for name in ("raft_2a_first_test", "raft_2d_later_test", "raft_2a_secret_hidden_test"):
+            self.write(f"tests/raft/{name}.play", "elect n0\n")
         files = self.handout("3A")
+        self.assertEqual(files["tests/course_sources.txt"], "raft/raft_2a_first_scenario_test.cc\n")
         course = json.loads(files["course.json"])
         self.assertEqual([stage["name"] for stage in course["stages"]], "1A 1B 2A 2B 2C 3A".split())
         self.assertEqual(course["stages"][3]["hidden_points"], 10)

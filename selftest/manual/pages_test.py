@@ -14,7 +14,7 @@ MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", *TITLES] if 
 PAGES = MANUAL | {str(path.relative_to(ROOT)): path.read_text()
                   for pattern in ("handout/pages/*.md", "examples/*/README.md") for path in ROOT.glob(pattern)}
 # Files of the reader, of a handout, or of an earlier release.
-ELSEWHERE = re.compile(r"[A-Z]{3}|toy|mine|0A|hidden|_own_|weeks|notes|received\.json|facts\.py|rubric\.csv|handout/practice|\.\.\.")
+ELSEWHERE = re.compile(r"[A-Z]{3}|toy|mine|0A|hidden|_own_|weeks|notes|lost-entry|lecture|received\.json|facts\.py|rubric\.csv|handout/practice|\.\.\.")
 
 
 def dead_links(page, text):
@@ -78,7 +78,8 @@ class PagesTest(unittest.TestCase):
     def test_commands_and_options_exist(self):
         sections = re.findall(r"^## (.*)\n((?:(?!## ).*\n)*)", MANUAL["docs/commands.md"], re.MULTILINE)
         options = {name: {"--help", *re.findall(r"--[\w-]+", text)} for names, text in sections for name in names.split(", ")}
-        options["grade"] |= options["grade --reference"]
+        for name in [name for name in options if " --" in name]:  # as "grade --reference"
+            options[name.split()[0]] |= {name.split()[1], *options[name]}
         unknown = [f"{page}: ./lab {name} {word}" for page, text in MANUAL.items() if page != "docs/commands.md"
                    for name, rest in re.findall(r"\./lab ([a-z]+)\b((?: (?!#|&&|\|)[^ `\n]+)*)", text)
                    for word in ["--help", *re.findall(r"(?<= )--[\w-]+", rest)] if word not in options.get(name, ())]

@@ -15,7 +15,7 @@ namespace shardkv {
 namespace {
 
 // A deal is old if it is still open after this time.
-constexpr absl::Duration kBetweenLooks = absl::Milliseconds(250);
+constexpr absl::Duration kBetweenChecks = absl::Milliseconds(250);
 
 }  // namespace
 
@@ -37,7 +37,7 @@ Answer Notary::Enter(const GroupEntry& entry) {
 
 void Notary::LookForOldDeals() {
   std::map<uint64_t, int64_t> before;  // numbers by client
-  for (;; sim::SleepFor(kBetweenLooks)) {
+  for (;; sim::SleepFor(kBetweenChecks)) {
     if (!journal_->IsInOffice()) continue;
     sim::MutexLock lock(&journal_->mu);
     std::map<uint64_t, int64_t> now;
