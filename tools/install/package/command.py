@@ -15,6 +15,7 @@ from tools.launcher.call import Call
 # The students' build needs the headers of these libraries, and their tool needs these programs.
 _FOR_STUDENTS = re.compile(r"g\+\+|cmake|ninja|python3|binutils|bubblewrap|lib(boost|absl|gtest|gmock)|nlohmann|zlib")
 _PAGE_RENDERER = "cmark-gfm"  # for `raftlab read`; a recipe with --no-install-recommends must get it too
+_FOR_COURSES = ["ca-certificates", "tzdata"]  # for the https address of a course, and for its dates
 
 
 def make_packages(call: Call) -> None:
@@ -53,7 +54,7 @@ def _install(build: Path, components: list[str], prefix: Path) -> None:
 def _pack(root: Path, build: Path, components: list[str]) -> None:
     packages = os.environ["LAB_PACKAGES"].split()  # the list in the file `lab`
     version = subprocess.check_output(["bash", root / "lab", "--version"], text=True).split()[-1]
-    for_students = _dependencies([*filter(_FOR_STUDENTS.match, packages), _PAGE_RENDERER])
+    for_students = _dependencies([*filter(_FOR_STUDENTS.match, packages), _PAGE_RENDERER, *_FOR_COURSES])
     settings = {"COMPONENTS_ALL": ";".join([*components, "debian"]), "DEBIAN_STUDENTS_PACKAGE_DEPENDS": for_students,
                 "DEBIAN_STAFF_PACKAGE_DEPENDS": f"raftlab (= {version}),{_dependencies(packages)}"}
     if email := os.environ.get("DEBEMAIL"):
