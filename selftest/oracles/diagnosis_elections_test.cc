@@ -185,13 +185,34 @@ TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> GetState() on n0"));
 }
 
-TEST_F(Elections, VotesOfAnEarlierRoundAreCounted) {
+TEST_F(Elections, ALeaderWithoutAMajorityIsNotToldThatItCountsEarlierRounds) {
   Stand(0, 1, true);
   Wait(400);
   Stand(0, 2, false);
-  EXPECT_THAT(Told(raft_rules::kMajorityVote, 0),
-              AllOf(HasSubstr("only with the yes of n1 and n2 to its earlier rounds"),
-                    HasSubstr("=> The start of a round of RequestVote on n0")));
+  EXPECT_THAT(
+      Told(raft_rules::kMajorityVote, 0),
+      AllOf(HasSubstr("for term 2. It has got no yes"), testing::Not(HasSubstr("earlier round")),
+            HasSubstr("=> The handling of replies to RequestVote on n0")));
+}
+
+TEST_F(Elections, HastyElectionsAreNamedByTheirPace) {
+  for (int term = 1; term <= 200; ++term) {
+    Wait(10);
+    Stand(0, term, false);
+  }
+  EXPECT_THAT(Told(kElection), AllOf(HasSubstr("n0 begins an election every 11 ms"),
+                                     HasSubstr("=> The election timeout of n0 is too short")));
+}
+
+// The digest keeps 64 rounds. So its oldest term has lost the round of n0, who refuses the others.
+TEST_F(Elections, AVoteInAForgottenRoundIsNotDenied) {
+  for (int term = 1; term <= 30; ++term) {
+    Wait(400);
+    for (const NodeId node : {0, 1, 2}) Stand(node, term, false);
+  }
+  EXPECT_THAT(Told(kElection),
+              AllOf(HasSubstr("the votes were split"), HasSubstr("an election every 402 ms"),
+                    testing::Not(HasSubstr("no message shows"))));
 }
 
 TEST_F(Elections, StartClaimsATermWithoutAnElection) {

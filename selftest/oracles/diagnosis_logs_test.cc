@@ -108,6 +108,17 @@ TEST_F(Logs, ALeaderSendsAWrongPreviousTerm) {
   EXPECT_THAT(Told(), HasSubstr("on n0: its field prev_log_term"));
 }
 
+TEST_F(Logs, ARepeatedSnapshotIsCountedAndShowsNoCommitIndex) {
+  CommitWithoutN2();
+  for (int beat = 0; beat < 200; ++beat) {
+    Wait(20);
+    for (const NodeId follower : {1, 2}) Install(follower, 5);
+  }
+  EXPECT_THAT(Told(), AllOf(HasSubstr("the same snapshot again and again, every 21 ms"),
+                            HasSubstr("acknowledged it 200 times"),
+                            testing::Not(HasSubstr("leaderCommit"))));
+}
+
 TEST_F(Logs, ASnapshotDoesNotHelp) {
   CommitWithoutN2();
   for (int beat = 0; beat < kBeats; ++beat) {

@@ -16,6 +16,8 @@ namespace {
 
 constexpr size_t kTimeoutsInARow = 3;
 constexpr Nanos kSameMoment = 500'000;  // a broadcast resets the timers up to this far apart
+// A shorter time is the tick of a polling timer. Such ticks coincide, whatever the servers have drawn.
+constexpr Nanos kShortestTimeout = 100'000'000;
 constexpr Nanos kRecently = 3'000'000'000;
 
 }  // namespace
@@ -40,16 +42,16 @@ bool EqualTimeouts::AreEqual(const Timeouts& one, const Timeouts& other) {
 std::optional<std::string> EqualTimeouts::Describe(Nanos now) const {
   for (const auto& [node, timeouts] : last_) {
     if (timeouts.size() < kTimeoutsInARow || now - timeouts.back().at > kRecently) continue;
+    if (timeouts.back().at - timeouts[kTimeoutsInARow - 2].at < kShortestTimeout) continue;
     std::vector<std::string> names;
     for (const auto& [other, others] : last_) {
       if (AreEqual(timeouts, others)) names.push_back(absl::StrCat("n", other));
     }
     if (names.size() < 2) continue;
     return absl::StrFormat(
-        "These servers drew equal timeouts: %s. Their timers expired together %d times in a row, "
-        "last at "
-        "%.3f s. Draw each timeout with sim::Random, or seed your generator from "
-        "std::random_device.",
+        "These servers had equal timeouts: %s. Their timers expired together %d times in a row, "
+        "last at %.3f s. Draw each timeout with sim::Random, or with a generator that is seeded "
+        "from std::random_device, and wake up at that time.",
         absl::StrJoin(names, ", "), kTimeoutsInARow, static_cast<double>(timeouts.back().at) / 1e9);
   }
   return std::nullopt;

@@ -26,13 +26,10 @@ Nanos LastRequestOf(const Round& round) {
 // The last moment at which the server had a reason to restart its election timer.
 Nanos LastReasonToWait(const Scene& scene, NodeId node) {
   const Life& life = scene.digest[node];
-  Nanos last =
-      std::max({life.booted, life.heard.at, life.office.last_call, life.own_call, life.unread});
+  Nanos last = std::max({life.booted, life.heard.at, life.office.last_call, life.own_call,
+                         life.unread, life.granted, scene.digest.rounds_since()});
   for (const Round& round : scene.digest.rounds()) {
     if (round.candidate == node) last = std::max(last, LastRequestOf(round));
-    const auto asked = round.asked.find(node);
-    if (round.rpc == Rpc::kPreVote || asked == round.asked.end()) continue;
-    if (asked->second.reply.yes) last = std::max(last, asked->second.replied);
   }
   return last;
 }
@@ -50,6 +47,7 @@ Found FindEndlessElection(const Scene& scene) {
     const Nanos last = LastRequestOf(round);
     if (round.led != kNotYet || last - round.began < kLongOverdue || scene.now - last > kOverdue)
       continue;
+    if (scene.digest[round.candidate].term > round.term) continue;
     return Diagnosis{
         .seen = {StrFormat(
             "n%d has asked for votes in term %d from %s to %s, and has not begun a newer term.",

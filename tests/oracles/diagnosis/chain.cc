@@ -32,6 +32,7 @@ bool IsRestless(const Scene& scene) {
 
 Found FindBlockedLeader(const Scene& scene, NodeId leader) {
   if (Found found = FindIdleLeader(scene, leader)) return found;
+  if (Found found = FindRepeatedSnapshot(scene, leader)) return found;
   if (Found found = FindBlockedCommit(scene, leader)) return found;
   for (const NodeId follower : scene.PeersOf(leader)) {
     if (Found found = FindStuckFollower(scene, leader, follower)) return found;
@@ -46,6 +47,7 @@ Found FindBlockedLeader(const Scene& scene, NodeId leader) {
 Found FindBlockedStep(const Scene& scene, const RaftHealth& health) {
   if (!health.has_majority) return std::nullopt;
   if (Found found = FindSilentHandler(scene)) return found;
+  if (Found found = FindHastyElections(scene)) return found;
   if (Found found = health.leader.has_value() ? FindBlockedLeader(scene, *health.leader)
                                               : FindBlockedElection(scene)) {
     return found;
@@ -109,7 +111,7 @@ Found FindSlowFollower(const Scene& scene) {
   };
   for (const auto& [follower, lane] : office.lanes) {
     if (lane.calls.size() < 2 || !std::ranges::all_of(lane.calls, is_short) ||
-        scene.now - lane.stored.at() > kOverdue)
+        scene.now - lane.stored.at() > kOverdue || !lane.has_all_successes())
       continue;
     const SeenCall& first = lane.calls.front();
     const SeenCall& last = lane.calls.back();
@@ -219,10 +221,13 @@ Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional
   const bool is_late = failure.verdict == sim::Verdict::kLiveness && !IsAboutOneStep(rule);
   if (!is_late && !IsAmong(rule, {&rules::kRpcBudget})) return of_rule;
   const RaftHealth health = HealthOf(scene);
-  if (health.blocked.has_value()) return health.blocked;
-  if (Found found = FindForRule(scene, rule)) return found;
-  if (of_rule.has_value() || scene.has_service || health.leader.has_value()) return of_rule;
-  return DescribeLastElection(scene);
+  Found found = health.blocked.has_value() ? health.blocked : FindForRule(scene, rule);
+  if (!found.has_value()) found = of_rule;
+  if (scene.has_service || health.leader.has_value()) return found;
+  if (!found.has_value()) found = DescribeLastElection(scene);
+  const std::string repeats = FindHastyElections(scene) ? "" : DescribeRepeatedElections(scene);
+  if (found.has_value() && !repeats.empty()) found->seen.insert(found->seen.begin(), repeats);
+  return found;
 }
 
 }  // namespace tests::diagnosis

@@ -23,6 +23,7 @@ Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
   const std::string got =
       StrFormat("n%d got a TimeoutNow of term %d at %s.", successor, order.term, At(order.arrived));
   if (round == rounds.end()) {
+    if (scene.digest.rounds_since() > order.arrived) return std::nullopt;
     return Diagnosis{
         .seen = {got, "It sent no RequestVoteNow for a later term."},
         .step = StrFormat(

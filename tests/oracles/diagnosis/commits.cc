@@ -87,7 +87,13 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
                       leader),
         .servers = {leader}};
   }
-  if (scene.now - office.last_call > kOverdue / 2) return std::nullopt;
+  // Only a recent AppendEntries shows the leader's commit index. A snapshot has no such field.
+  const bool shows_commit = std::ranges::any_of(office.lanes, [&scene](const auto& lane) {
+    return std::ranges::any_of(lane.second.calls, [&scene](const SeenCall& call) {
+      return call.rpc == Rpc::kAppend && scene.now - call.sent <= kOverdue / 2;
+    });
+  });
+  if (!shows_commit) return std::nullopt;
   const std::string has = StrFormat(
       "The leader n%d has got successes through index %d, of its own term %d, from %s. With the "
       "leader, that is a majority.",

@@ -12,7 +12,9 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -89,6 +91,23 @@ class Rise {
   std::vector<std::pair<Nanos, int64_t>> earlier_;
 };
 
+// Equal answers in a row.
+struct Streak {
+  int times = 0;
+  Nanos first = kNotYet;
+  Nanos last = kNotYet;
+
+  void Add(Nanos now) { *this = {times + 1, times == 0 ? now : first, now}; }
+};
+
+// A leader sends a request again, though it has the answer to an equal one, and gets the same answer.
+struct Repeat {
+  SeenCall call;  // the first one
+  Streak answers;
+
+  void Add(const SeenCall& answered);
+};
+
 // The dealings of a leader with one follower.
 struct Lane {
   std::deque<SeenCall> calls;  // the last ones, oldest first
@@ -97,6 +116,12 @@ struct Lane {
   int64_t stored_term = 0;     // of the entry at `stored`
   std::optional<SeenCall> last_snapshot;
   std::optional<SeenCall> last_timeout_now;
+  Repeat same_snapshot;
+  Repeat same_append;
+  Nanos unread_success = kNotYet;  // the last one whose call was no longer in `calls`
+
+  // False if `stored` may be too low.
+  bool has_all_successes() const { return unread_success < stored.at(); }
 
   // Rare calls must outlast the heartbeats.
   void Keep(const SeenCall& call) {
@@ -146,15 +171,8 @@ struct Round {
   Nanos leader_called = kNotYet;  // the last request of that leader to the candidate has left
   int64_t own_term = 0;  // the last term that the candidate has led, and its last call then
   Nanos own_last_call = kNotYet;
-};
-
-// Equal answers in a row.
-struct Streak {
-  int times = 0;
-  Nanos first = kNotYet;
-  Nanos last = kNotYet;
-
-  void Add(Nanos now) { *this = {times + 1, times == 0 ? now : first, now}; }
+  bool may_have_heard_more =
+      false;  // after `heard`, a request has arrived that the digest could not read
 };
 
 struct Transfer {
@@ -172,7 +190,8 @@ struct Life {
   Heard heard;
   Nanos heard_old_leader = kNotYet;  // the last request of a leader of an older term
   Nanos ordered = kNotYet;           // the last TimeoutNow
-  Nanos unread = kNotYet;  // the last request that was a duplicate, or too old for the digest
+  Nanos unread = kNotYet;   // the last request that was a duplicate, or too old for the digest
+  Nanos granted = kNotYet;  // its last vote for another server
   Office office;
   Nanos answered = kNotYet;  // the last reply to one of its requests as a leader has arrived
   Nanos claimed = kNotYet;   // GetState() or Start() has last said that it leads `term`
@@ -230,6 +249,12 @@ class Digest {
 
   const Life& operator[](NodeId node) const { return lives_[node]; }
   const std::deque<Round>& rounds() const { return rounds_; }  // the last ones, oldest first
+  // The rounds that began before this moment may be missing. A sentence that says "no" or "never" about
+  // elections must rest on VotesOf(), or on a time after this one.
+  Nanos rounds_since() const { return rounds_since_; }
+  // The candidates for which messages show a vote of the server in this term; itself if it has stood. Unlike
+  // rounds(), this has all votes of thousands of terms.
+  std::set<NodeId> VotesOf(NodeId voter, int64_t term) const;
   // The server's last restart up to this time, and then the last snapshot that it has installed
   // since. Either may be missing.
   std::vector<Recovery> RecoveriesOf(NodeId node, Nanos until) const;
@@ -248,6 +273,9 @@ class Digest {
   void Arrived(const labrpc::Call& call, Rpc rpc, Nanos now);
   void Replied(SeenCall& call, Nanos now);
   void Returned(SeenCall& call, Nanos now);
+  void Voted(NodeId voter, int64_t term, NodeId candidate);
+  // A reply to a call that Find() does not know has left or arrived.
+  void UnknownReplyMoved(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now);
   // Null if the call is too old, or a duplicate.
   SeenCall* Find(const labrpc::Call& call, Rpc rpc);
   Round* ElectionOf(NodeId candidate, int64_t term);
@@ -259,7 +287,9 @@ class Digest {
   const bool steady_;
   PerServer<Life> lives_;
   std::deque<Round> rounds_;
-  std::deque<Recovery> recoveries_;  // the last ones, oldest first
+  Nanos rounds_since_ = 0;
+  std::set<std::tuple<int64_t, NodeId, NodeId>> votes_;  // term, voter, candidate
+  std::deque<Recovery> recoveries_;                      // the last ones, oldest first
   std::map<int64_t, raft::Members> members_;
   Act last_act_;
   std::array<int64_t, kRpcs> calls_ = {};

@@ -13,6 +13,7 @@ namespace {
 
 constexpr size_t kMostCallsOfLane = 64;
 constexpr size_t kMostRounds = 64;
+constexpr size_t kMostVotes = 1 << 15;
 constexpr size_t kMostMembersEntries = 16;
 
 }  // namespace
@@ -57,6 +58,7 @@ void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now) {
   if (call.state == labrpc::Call::State::kRequestSent) return RequestLeft(call, *rpc, reader, now);
   if (call.state == labrpc::Call::State::kHandling) return Arrived(call, *rpc, now);
   SeenCall* exchange = Find(call, *rpc);
+  if (exchange == nullptr) UnknownReplyMoved(call, *rpc, reader, now);
   if (call.state == labrpc::Call::State::kReplied) {
     if (exchange != nullptr && exchange->replied != kNotYet) Returned(*exchange, now);
     return;
@@ -67,6 +69,34 @@ void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now) {
   exchange->reply = ReplyIn(call, *rpc, exchange->term, reader);
   if (*rpc == Rpc::kAppend && !exchange->reply.yes) exchange->refusal = call.reply;
   Replied(*exchange, now);
+}
+
+void Digest::UnknownReplyMoved(const labrpc::Call& call, Rpc rpc, MessageReader& reader,
+                               Nanos now) {
+  const bool has_left = call.state == labrpc::Call::State::kReplySent;
+  if (has_left && (rpc == Rpc::kVote || rpc == Rpc::kVoteNow)) {
+    if (!reader.VoteReply(call.reply).yes) return;
+    Voted(call.to, reader.Vote(call.args).term, call.from);
+    lives_[call.to].granted = now;
+  }
+  Office& office = lives_[call.from].office;
+  const auto lane = office.lanes.find(call.to);
+  const bool is_of_office = lane != office.lanes.end() && call.sent_at >= office.since;
+  if (has_left || rpc != Rpc::kAppend || !is_of_office) return;
+  if (reader.AppendReply(call.reply).yes) lane->second.unread_success = now;
+}
+
+void Digest::Voted(NodeId voter, int64_t term, NodeId candidate) {
+  votes_.emplace(term, voter, candidate);
+  if (votes_.size() > kMostVotes) votes_.erase(votes_.begin());
+}
+
+std::set<NodeId> Digest::VotesOf(NodeId voter, int64_t term) const {
+  std::set<NodeId> candidates;
+  const auto end = votes_.lower_bound({term, voter + 1, 0});
+  for (auto vote = votes_.lower_bound({term, voter, 0}); vote != end; ++vote)
+    candidates.insert(std::get<2>(*vote));
+  return candidates;
 }
 
 void Digest::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now) {
@@ -92,7 +122,10 @@ void Digest::VoteLeft(SeenCall call, const SeenVote& vote) {
   if (vote.term < 0) return;
   call.term = vote.term;
   call.position = {.index = vote.last_log_index, .term = vote.last_log_term};
-  if (call.rpc != Rpc::kPreVote) Reaches(call.from, call.term);
+  if (call.rpc != Rpc::kPreVote) {
+    Reaches(call.from, call.term);
+    Voted(call.from, call.term, call.from);
+  }
   for (Round& round : Backwards(rounds_)) {
     if (round.candidate != call.from || round.rpc != call.rpc) continue;
     if (round.term != call.term) break;
@@ -111,14 +144,18 @@ void Digest::VoteLeft(SeenCall call, const SeenVote& vote) {
               .asked = {{call.to, call}},
               .heard = life.heard,
               .own_term = life.office.term,
-              .own_last_call = life.office.last_call};
+              .own_last_call = life.office.last_call,
+              .may_have_heard_more = life.unread > life.heard.at};
   if (life.heard.at != kNotYet) {
     const Office& office = lives_[life.heard.leader].office;
     const auto lane = office.lanes.find(call.from);
     if (office.term == life.heard.term && lane != office.lanes.end())
       round.leader_called = lane->second.calls.back().sent;
   }
-  if (rounds_.size() == kMostRounds) rounds_.pop_front();
+  if (rounds_.size() == kMostRounds) {
+    rounds_.pop_front();
+    rounds_since_ = rounds_.front().began;
+  }
   rounds_.push_back(std::move(round));
 }
 
@@ -203,13 +240,24 @@ void Digest::Arrived(const labrpc::Call& call, Rpc rpc, Nanos now) {
 void Digest::Replied(SeenCall& call, Nanos now) {
   call.replied = now;
   Reaches(call.to, call.reply.term);
-  if (IsElection(call.rpc) || !call.reply.yes) return;
+  if (!call.reply.yes || call.rpc == Rpc::kPreVote) return;
   Life& life = lives_[call.to];
+  if (IsElection(call.rpc)) {
+    life.granted = now;
+    return Voted(call.to, call.term, call.from);
+  }
   if (call.rpc == Rpc::kAppend) life.told.Raise(std::min(call.commit, call.through), now);
   if (call.rpc == Rpc::kSnapshot && call.through > life.installed.value()) {
     life.installed.Raise(call.through, now);
     Recovered({.node = call.to, .at = now, .installed = call.through});
   }
+}
+
+void Repeat::Add(const SeenCall& answered) {
+  const bool is_same = answers.times > 0 && answered.position == call.position &&
+                       answered.through == call.through && answered.reply.yes == call.reply.yes;
+  if (!is_same) *this = {.call = answered};
+  if (!is_same || answered.sent >= call.returned) answers.Add(answered.returned);
 }
 
 void Digest::Returned(SeenCall& call, Nanos now) {
@@ -218,6 +266,8 @@ void Digest::Returned(SeenCall& call, Nanos now) {
   lives_[call.from].answered = now;
   Lane& lane = lives_[call.from].office.lanes[call.to];
   lane.Keep(call);
+  if (call.rpc == Rpc::kSnapshot) lane.same_snapshot.Add(call);
+  if (call.rpc == Rpc::kAppend) lane.same_append.Add(call);
   if (!call.reply.yes || call.reply.term > call.term) return;
   if (call.through > lane.stored.value())
     lane.stored_term = call.rpc == Rpc::kSnapshot ? call.position.term : call.last_term;

@@ -41,8 +41,8 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
                   [&](NodeId peer) { return asked.contains(peer) || !scene.IsVoter(peer); });
     if (times < 2 || missed.empty()) continue;
     return Diagnosis{
-        .seen = {StrFormat("n%d stood %s, but never asked %s for a vote.", candidate, Times(times),
-                           Names(missed))},
+        .seen = {StrFormat("Since %s, n%d stood %s, but never asked %s for a vote.",
+                           At(rounds.back()->began), candidate, Times(times), Names(missed))},
         .step = StrFormat("The start of an election on n%d: it must ask all other servers at once, "
                           "each call on a fiber of its own.%s",
                           candidate,
@@ -71,9 +71,9 @@ Found FindSplitVotes(const Rounds& rounds) {
   if (split.size() < kManyTerms || split.size() + 1 < terms.size()) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat(
-          "In %d terms, up to term %d, several servers stood within %s of each other. "
+          "In %d terms from %d to %d, several servers stood within %s of each other. "
           "Each had voted for itself, so the votes were split.",
-          split.size(), *split.rbegin(), For(kTogether))},
+          split.size(), *split.begin(), *split.rbegin(), For(kTogether))},
       .step =
           "The choice of the election timeout: each restart of the timer needs a new random time. "
           "Then the wait of the timer's fiber, which must end at that time."};
@@ -120,7 +120,9 @@ Found FindUncountedRounds(const Scene& scene, const Rounds& rounds) {
     Found found = FindUncountedVotes(scene, *round);
     if (found.has_value() && ++times == 1) newest = std::move(found);
   }
-  if (times > 1) newest->seen.push_back(StrFormat("This has happened %d times.", times));
+  if (times > 1)
+    newest->seen.push_back(
+        StrFormat("This has happened %d times since %s.", times, At(rounds.back()->began)));
   return times > 1 || rounds.size() <= 2 ? newest : std::nullopt;
 }
 

@@ -99,6 +99,10 @@ Found FindDoubledRequests(const Scene& scene) {
 
 Found FindFlood(const Scene& scene) {
   if (Found found = FindOwnEntries(scene)) return found;
+  if (Found found = FindHastyElections(scene)) return found;
+  if (const std::optional<NodeId> leader = scene.Leader()) {
+    if (Found found = FindRepeatedSnapshot(scene, *leader)) return found;
+  }
   return FindResentEntries(scene);
 }
 

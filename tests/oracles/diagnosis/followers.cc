@@ -71,7 +71,7 @@ class StuckLane {
   Found Explain() const {
     if (tries_.size() < kTries) return std::nullopt;
     if (All([](const SeenCall& call) { return call.reply.term > call.term; })) return NewerTerm();
-    if (All([](const SeenCall& call) { return call.rpc == Rpc::kSnapshot; })) return Snapshots();
+    if (All([](const SeenCall& call) { return call.rpc == Rpc::kSnapshot; })) return std::nullopt;
     const auto is_refusal = [](const SeenCall& call) { return !call.reply.yes; };
     const auto refusal =
         std::ranges::find_if(tries_, [&](const SeenCall* call) { return is_refusal(*call); });
@@ -101,20 +101,6 @@ class StuckLane {
                    last().term)},
         StrFormat("The handling of replies to %s on n%d: a newer term makes it step down.",
                   NameOf(last().rpc), leader_));
-  }
-
-  Found Snapshots() const {
-    if (!All([&](const SeenCall& call) { return call.through == last().through; }))
-      return std::nullopt;
-    return Says(
-        {StrFormat(
-            "n%d sends n%d the snapshot through index %d again and again. n%d answers each one. "
-            "The entries after the snapshot are never sent.",
-            leader_, follower_, last().through, follower_)},
-        StrFormat(
-            "The handling of replies to InstallSnapshot on n%d, which moves nextIndex past the "
-            "snapshot. Then its choice between a snapshot and entries.",
-            leader_));
   }
 
   Found Successes() const {
@@ -286,6 +272,7 @@ Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower) {
   const auto found = office.lanes.find(follower);
   if (found == office.lanes.end() || office.term != scene.digest[leader].term) return std::nullopt;
   const Lane& lane = found->second;
+  if (!lane.has_all_successes()) return std::nullopt;
   const Tries tries = LastTries(lane, 0);
   // A leader that repeats a refused request at once makes many tries in no time.
   const bool spins =
@@ -294,7 +281,10 @@ Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower) {
       });
   if (!spins && scene.CalmFor(std::max(lane.stored.at(), office.since)) < kOverdue)
     return std::nullopt;
-  return StuckLane(scene, leader, follower, lane).Explain();
+  Found stuck = StuckLane(scene, leader, follower, lane).Explain();
+  const std::string repeats = DescribeRepeatedAppend(lane);
+  if (stuck.has_value() && !repeats.empty()) stuck->seen.push_back(repeats);
+  return stuck;
 }
 
 }  // namespace tests::diagnosis

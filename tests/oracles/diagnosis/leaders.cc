@@ -239,6 +239,7 @@ Found FindDeposedLeader(const Scene& scene) {
     }
     const Heard& heard = round.heard;
     if (heard.at <= scene.calm_since || heard.term != round.term - 1) continue;
+    if (round.may_have_heard_more) continue;
     if (!scene.runs(heard.leader) || !scene.link(heard.leader, round.candidate)) continue;
     if (!scene.ReachesMajority(heard.leader) || !scene.IsVoter(round.candidate)) continue;
     if (Found found = ExplainChallenge(scene, round)) return found;

@@ -29,12 +29,9 @@ std::optional<Position> LogOfVoter(const Scene& scene, NodeId voter, Nanos momen
 }
 
 bool HasVotedForAnother(const Scene& scene, const SeenCall& call) {
-  return std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
-    if (round.rpc == Rpc::kPreVote || round.term != call.term) return false;
-    const auto asked = round.asked.find(call.to);
-    const bool has_granted = asked != round.asked.end() && asked->second.reply.yes;
-    return round.candidate == call.to || (round.candidate != call.from && has_granted);
-  });
+  std::set<NodeId> candidates = scene.digest.VotesOf(call.to, call.term);
+  candidates.erase(call.from);
+  return !candidates.empty();
 }
 
 // Returns the voter's log if the refusal has none of the four reasons.
@@ -68,7 +65,7 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
       StrFormat("n%d refused the %s of n%d for term %d at %s. It was in term %d, %s.", call.to,
                 NameOf(call.rpc), call.from, call.term, At(call.replied), call.reply.term,
                 is_pre_vote ? "and had heard no leader for seconds"
-                            : "and no message shows a vote of it in the candidate's term"),
+                            : "and no message shows that it voted for another server in that term"),
       own == call.position
           ? StrFormat("By their requests, both logs end at %s. Equal logs are up-to-date.",
                       Entry(own))
@@ -151,7 +148,8 @@ Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& roun
   // A single refusal may follow a vote that a crash has hidden from the judge.
   if (times < 2) return std::nullopt;
   if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/true)) return found;
-  best->seen.push_back(StrFormat("The messages show no reason for %s.", Counted(times, "refusal")));
+  best->seen.push_back(StrFormat("The messages show no reason for %s since %s.",
+                                 Counted(times, "refusal"), At(rounds.back()->began)));
   return best;
 }
 

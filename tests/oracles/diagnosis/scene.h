@@ -106,8 +106,14 @@ Found ExplainSecondVote(const Scene& scene, const Act& act);
 Found ExplainFalseLeader(const Scene& scene);
 // A candidate without votes says that it leads, but sends nothing as a leader.
 Found ExplainMereClaim(const Scene& scene);
-// The server has a majority only with the answers of its earlier rounds.
+// The server acts as if it had won, but its last round has no majority.
 Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote);
+
+// What repeats in a run without progress (repeats.cc). A description is empty if nothing repeats.
+Found FindHastyElections(const Scene& scene);
+Found FindRepeatedSnapshot(const Scene& scene, NodeId leader);
+std::string DescribeRepeatedElections(const Scene& scene);
+std::string DescribeRepeatedAppend(const Lane& lane);
 
 // The cause of far too many calls, if the calls show it (floods.cc).
 Found FindFlood(const Scene& scene);

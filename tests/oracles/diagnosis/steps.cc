@@ -239,6 +239,9 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
       rule.id == kLeaderCompleteness.id) {
     if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/false)) return found;
   }
+  if (rule.id == kElectionRpcs.id || rule.id == kIdleRpcs.id) {
+    if (Found found = FindHastyElections(scene)) return found;
+  }
   if (rule.id == kRpcBudget.id) {
     if (Found found = FindFlood(scene)) return found;
   }

@@ -14,9 +14,7 @@ namespace {
 using absl::StrFormat;
 
 bool HasStood(const Scene& scene, NodeId node, int64_t term) {
-  return std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
-    return round.candidate == node && round.term == term && round.rpc != Rpc::kPreVote;
-  });
+  return scene.digest.VotesOf(node, term).contains(node);
 }
 
 bool HasLateVote(const Scene& scene, NodeId node) {
@@ -69,43 +67,48 @@ Found ExplainSecondVote(const Scene& scene, const Act& act) {
   return found;
 }
 
+// The judge cannot see which replies a server counts. So the evidence has only the replies that have arrived.
 Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
   const Round* last = nullptr;
-  std::set<NodeId> fresh = {node};
-  std::set<NodeId> old;
-  bool has_late_yes = false;
+  std::vector<NodeId> fresh;
+  std::set<NodeId> late;  // their yes to an earlier round has arrived during the last one
   for (const Round& round : Backwards(scene.digest.rounds())) {
     if (round.candidate != node || (round.rpc == Rpc::kPreVote) != is_pre_vote) continue;
     if (round.began < scene.digest[node].booted) break;
     if (last == nullptr) last = &round;
     for (const auto& [voter, call] : round.asked) {
       if (call.returned == kNotYet || !call.reply.yes) continue;
-      (&round == last ? fresh : old).insert(voter);
-      has_late_yes = has_late_yes || (&round != last && call.returned > last->began);
+      if (&round == last) fresh.push_back(voter);
+      if (&round != last && call.returned > last->began) late.insert(voter);
     }
   }
-  if (last == nullptr || scene.IsMajority(fresh)) return std::nullopt;
-  std::erase_if(old, [&](NodeId voter) { return fresh.contains(voter); });
-  fresh.insert(old.begin(), old.end());
-  if (!scene.IsMajority(fresh)) return std::nullopt;
+  std::set<NodeId> votes(fresh.begin(), fresh.end());
+  votes.insert(node);
+  if (last == nullptr || scene.IsMajority(votes)) return std::nullopt;
   const char* const rpc = NameOf(last->rpc);
-  return Diagnosis{
-      .seen = {StrFormat("n%d has a majority only with the yes of %s to its earlier rounds of %s.",
-                         node, Names({old.begin(), old.end()}), rpc),
-               has_late_yes ? "Such a yes has arrived after the last round began."
-                            : "Each of them had arrived before the last round began."},
-      .step =
-          has_late_yes
-              ? StrFormat("The handling of replies to %s on n%d: a reply to an earlier round "
-                          "must not count.",
-                          scene.steady && last->rpc == Rpc::kVote ? "RequestVote and RequestVoteNow"
-                                                                  : rpc,
-                          node)
-              : StrFormat("The start of a round of %s on n%d: it must begin a new count. Then "
-                          "the handling of replies: which of them count, and how many make a "
-                          "majority.",
-                          rpc, node),
+  Diagnosis found{
+      .seen = {StrFormat("The last round of %s on n%d began at %s, for term %d. It has got "
+                         "%s, which is no majority with its own vote.",
+                         rpc, node, At(last->began), last->term,
+                         fresh.empty() ? "no yes" : "the yes of " + Names(fresh))},
       .servers = {node}};
+  votes.insert(late.begin(), late.end());
+  if (!scene.IsMajority(votes)) {
+    found.step = StrFormat(
+        "The handling of replies to %s on n%d: which of them count, how many make a majority, and "
+        "whether it is still in that round when it acts. Then the start of a round, which must "
+        "begin "
+        "a new count.",
+        rpc, node);
+    return found;
+  }
+  found.seen.push_back(StrFormat("Since then, a yes of %s to an earlier round has arrived.",
+                                 Names({late.begin(), late.end()})));
+  const bool has_two_rpcs = scene.steady && last->rpc == Rpc::kVote;
+  found.step =
+      StrFormat("The handling of replies to %s on n%d: a reply to an earlier round must not count.",
+                has_two_rpcs ? "RequestVote and RequestVoteNow" : rpc, node);
+  return found;
 }
 
 Found ExplainMereClaim(const Scene& scene) {

@@ -1,0 +1,107 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What a cluster without progress does again and again. Its pace often names the mistake, and all single
+// messages may well be right.
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+constexpr int kManyRepeats = 6;
+
+// "every 10 ms", on average.
+std::string PaceOf(const Streak& streak) {
+  const Nanos gap = (streak.last - streak.first) / (streak.times - 1);
+  if (gap < kMilli) return "more than once in a millisecond";
+  return "every " + For(gap + kMilli / 2);
+}
+
+struct Elections {
+  NodeId candidate = 0;
+  Streak rounds;
+};
+
+// The server that has stood most often since the last fault, if it stands again and again.
+std::optional<Elections> MostElections(const Scene& scene) {
+  Elections most;
+  for (const NodeId node : scene.Running()) {
+    Streak rounds;
+    for (const Round& round : scene.digest.rounds()) {
+      const bool counts = round.rpc == Rpc::kVote && round.began >= scene.calm_since;
+      if (counts && round.candidate == node) rounds.Add(round.began);
+    }
+    const bool goes_on = scene.now - rounds.last < kLongOverdue && scene.ReachesMajority(node);
+    if (goes_on && rounds.times > most.rounds.times) most = {node, rounds};
+  }
+  return most.rounds.times >= kManyRepeats ? std::optional(most) : std::nullopt;
+}
+
+}  // namespace
+
+std::string DescribeRepeatedElections(const Scene& scene) {
+  const std::optional<Elections> most = MostElections(scene);
+  if (!most.has_value()) return "";
+  return StrFormat("n%d begins an election %s: %d times from %s to %s.", most->candidate,
+                   PaceOf(most->rounds), most->rounds.times, At(most->rounds.first),
+                   At(most->rounds.last));
+}
+
+Found FindHastyElections(const Scene& scene) {
+  constexpr Nanos kHasty = 100 * kMilli;  // the paper's shortest timeout is 150 ms
+  const std::optional<Elections> most = MostElections(scene);
+  if (!most.has_value() || scene.now - most->rounds.last > kOverdue) return std::nullopt;
+  const Streak& rounds = most->rounds;
+  if (rounds.last - rounds.first >= kHasty * (rounds.times - 1)) return std::nullopt;
+  return Diagnosis{.seen = {DescribeRepeatedElections(scene)},
+                   .step = StrFormat(
+                       "The election timeout of n%d is too short: look at its length and its unit. "
+                       "Then the start of an election, which must restart the timer.",
+                       most->candidate),
+                   .servers = {most->candidate}};
+}
+
+Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
+  const Life& life = scene.digest[leader];
+  if (life.office.term != life.term) return std::nullopt;
+  for (const auto& [follower, lane] : life.office.lanes) {
+    const auto& [call, answers] = lane.same_snapshot;
+    const bool goes_on = scene.now - answers.last < kOverdue;
+    if (answers.times < kManyRepeats || !call.reply.yes || !goes_on) continue;
+    // A follower that refuses the entries after the snapshot gets it again, and rightly so.
+    const bool is_refused =
+        !lane.same_append.call.reply.yes && lane.same_append.answers.last > answers.first;
+    if (is_refused) continue;
+    return Diagnosis{
+        .seen = {StrFormat(
+            "n%d sends n%d the same snapshot again and again, %s. It ends with index %d, "
+            "and n%d has acknowledged it %d times since %s.",
+            leader, follower, PaceOf(answers), call.through, follower, answers.times,
+            At(answers.first))},
+        .step = StrFormat(
+            "The handling of replies to InstallSnapshot on n%d, which moves nextIndex past "
+            "the snapshot. Then its choice between a snapshot and entries: nextIndex "
+            "%d needs no snapshot.",
+            leader, call.through + 1),
+        .servers = {leader, follower}};
+  }
+  return std::nullopt;
+}
+
+std::string DescribeRepeatedAppend(const Lane& lane) {
+  const auto& [call, answers] = lane.same_append;
+  if (answers.times < kManyRepeats) return "";
+  return StrFormat("The same request has been %s %d times since %s, %s.",
+                   call.reply.yes ? "accepted" : "refused", answers.times, At(answers.first),
+                   PaceOf(answers));
+}
+
+}  // namespace tests::diagnosis
