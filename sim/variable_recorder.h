@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,7 +24,7 @@ namespace sim::variables {
 
 // What the user has asked for.
 struct Query {
-  enum class Kind { kPicture, kChanges, kState };
+  enum class Kind { kPicture, kChanges, kState, kWrites };  // kWrites has no text: see Writes()
   Kind kind = Kind::kPicture;
   std::vector<std::string> names = {};  // parts of paths; empty: all fields
   std::set<NodeId> nodes = {};          // empty: all machines
@@ -37,8 +38,23 @@ struct Answer {
 };
 
 struct Moment {
-  Nanos at = 0;
+  Nanos at = 0;       // on the world's clock, as in the log
   int64_t line = -1;  // the last line of the run's log so far
+};
+
+// One change of one field (variables/changes.h). A constructor writes all fields.
+struct Write {
+  NodeId node = 0;
+  Moment moment;
+  std::string_view path;
+  std::string_view text;  // the new value; empty for a container, and for a field that has gone
+  // In a container without keys, `added` takes the place of `removed` items, from `begin` on.
+  bool is_sequence = false;
+  size_t begin = 0;
+  size_t removed = 0;
+  std::span<const std::string> added;
+  std::string_view place;  // the student's statement; empty for a power cut
+  std::string_view cause;
 };
 
 // A fiber that begins to run. The default stands for the end of a step.
@@ -64,6 +80,8 @@ struct Delivery {
 class RunFacts {
  public:
   virtual Moment Now() = 0;
+  // What the machine's own clock showed at this time of the world. They differ only in a scenario.
+  virtual Nanos MachineTimeAt(NodeId node, Nanos at) = 0;
   // Knows only small blocks. A large block has the fill pattern of freed memory.
   virtual bool IsFreed(uintptr_t address) = 0;
   // Returns the path as reports show it, or "" if the file is not the student's.
@@ -92,6 +110,9 @@ class Recorder {
   virtual void WakeByRunningFiber(const void* fiber) = 0;
 
   virtual Answer Finish() = 0;
+  // All changes in their order, or none if the first ones are lost. They stay valid until the process
+  // ends. REQUIRES: Finish() was called, and the query is of the kind kPicture or kWrites.
+  virtual std::span<const Write> Writes() = 0;
 
  protected:
   ~Recorder() = default;  // a recorder lives as long as the run's process

@@ -128,6 +128,9 @@ function(raftlab_graded_tests lab)
 
   raftlab_add_own_tests(${lab} ${own_tests})
   raftlab_add_test_programs(${lab})
+  if(lab STREQUAL raft)  # its reports name the first wrong write
+    add_dependencies(raft_tests raftlab_variables)
+  endif()
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
     target_sources(${lab}_test_objects PRIVATE paxos/paxos_pc_rules_test.cc)
     target_link_libraries(${lab}_test_objects PUBLIC paxos_test_support)

@@ -2,6 +2,7 @@
 """Plays scenarios on a lab's reference, known bugs and variants, for the tests in this folder."""
 
 import os
+import subprocess
 import tempfile
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -37,6 +38,12 @@ class Player:
             recording = self.tester.record(name, seed)
         assert recording is not None
         return recording
+
+    def replay(self, text: str, *words: str) -> str:
+        """Returns the output of a replay with these options."""
+        with self._offered([text], 0) as [name]:
+            command = [self.tester.program, "--replay", name, "--seed", "1", *words, *self.tester.arguments]
+            return subprocess.run(command, capture_output=True, text=True, check=False).stdout
 
     @contextmanager
     def _offered(self, texts: Sequence[str | bytes], draw: int) -> Iterator[list[str]]:

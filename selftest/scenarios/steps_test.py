@@ -33,6 +33,32 @@ class Format(unittest.TestCase):
                          text.replace("\n", '  # a "comment\n\n  '), text.replace(" | ", "|")])
         self.assertEqual({(run["verdict"], run["hash"]) for run in runs}, {("pass", runs[0]["hash"])})
 
+    def test_a_step_as_people_type_it_gives_the_same_run(self):
+        for plain, *others in (
+                ("run 100ms", "run 100 ms", "Run 0.1 s", "run 100 milliseconds", "run 0.1sec"),
+                ("deliver n0>n1", "deliver n0->n1", "deliver n0 -> n1", "deliver n0 > n1", "deliver n0→n1"),
+                ("cut n0>n1", "cut n0 -> n1"),
+                ("crash n1 n2", "crash n1, n2", "crash n1,n2", "crash n1 and n2", "crash n1 , n2"),
+                ("cut n0 n1 | n2", "cut n0, n1 | n2"),
+                ("heal n1", "Reconnect n1"),
+                ("stand n1", "Stand for election n1", "stand n1 for election"),
+                ("replicate n0\nexpect applied a on n1", "replicate n0\nExpect a applied on n1")):
+            with self.subTest(plain):
+                runs = RAFT.run([f"elect n0\nsubmit n0 a\n{step}\nrun 1s" for step in (plain, *others)])
+                self.assertEqual({(run["verdict"], run["hash"]) for run in runs}, {("pass", runs[0]["hash"])})
+
+    def test_a_step_that_may_pass_by_accident_gets_a_warning(self):
+        cases = {"expect not applied a on n1 n2": "one of n1 n2",
+                 "expect not applied A": 'no earlier step has given "A"',
+                 "try submit n2 b\nexpect not applied b": 'no earlier step has given "b"',
+                 "submit n0 b // first\nreplicate n0\nexpect applied first": "// begins no comment",
+                 'submit n0 "//"\nexpect not applied a on n2\nexpect applied a on n0 n1': ""}
+        runs = RAFT.run([f"elect n0\ncut n2\nsubmit n0 a\nreplicate n0\n{steps}" for steps in cases])
+        for (steps, words), run in zip(cases.items(), runs):
+            with self.subTest(steps):
+                self.assertEqual((run["verdict"], len(run["warnings"])), ("pass", 1 if words else 0))
+                self.assertIn(words, "".join(run["warnings"]))
+
     def test_a_mistake_gets_its_line_and_its_cause(self):
         self.assert_failures("play.format", {
             "crash n0\n\nelcet n0": ":3: there is no step `elcet`. Did you mean `elect`?",
@@ -48,6 +74,7 @@ class Format(unittest.TestCase):
             "timeout": "a word is missing",
             "timeout n0 n1": "`n1` is an extra argument",
             "deliver n0": "no direction",
+            "elect n0 // the first": "a comment begins with #",
             'submit n0 "a': "closing quote",
             'submit n0 ""': "cannot be empty",
             "stop if leader n0": "a sentence in quotes",
@@ -65,6 +92,7 @@ class Format(unittest.TestCase):
         self.assert_failures("play.fit", {
             "crash n0\n\ntimeout n0": "step 2 (s0.play:3: timeout n0) does not fit: n0 is down",
             "submit n0 a": "does not lead",
+            "heartbeat n0": "does not lead",
             "deliver n0>n1": "no message waits",
             "timeout n0\ndrop n0>n1 RequestVot all": "Did you mean `RequestVote`?",
             "cut n1\nelect n0 by n1": "n0 is cut off from n1",
@@ -113,6 +141,18 @@ class Steps(unittest.TestCase):
                 (["pause n1", "deliver n0>n1", "resume n1"], [to_n2, "n1>n0 RequestVote reply"])):
             with self.subTest(steps):
                 self.assertEqual(waiting_after("timeout n0", *steps), waiting)
+
+    def test_a_heartbeat(self):
+        self.assertEqual(waiting_after("elect n0", "drop all", "heartbeat n0", "drop n0>n2 all"),
+                         ["n0>n1 AppendEntries"])
+
+    def test_variables_have_the_times_of_the_log(self):
+        text = "timeout n1\ndrop all\ntimeout n0\ndrop all\ntimeout n2"  # the clock of n2 falls behind
+        stands = next(line.nanos for line in RAFT.record(text).lines if line.machine == 2 and line.topic == "SEND")
+        shown = RAFT.replay(text, "--var", "deadline", "--node", "2", "--from", f"{stands / 1e9 - 0.01:.3f}")
+        self.assertRegex(shown, r"deadline_: (now|[\d.]+ ms ago) -> in \d{3} ms")
+        for moment in ([], [f"{stands / 1e9 - 0.1:.3f}"]):
+            self.assertRegex(RAFT.replay(text, "--state", *moment, "--var", "deadline", "--node", "1"), r"= in \d{3} ms")
 
     def test_a_single_server(self):
         self.assertEqual(waiting_after("servers 1", "elect n0", "submit n0 a", "replicate n0", "expect applied a"), [])

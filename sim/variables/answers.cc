@@ -47,6 +47,12 @@ std::string NoteOnCut(const History& history) {
          begin.substr(0, begin.size() - 1) + " shows earlier ones.";
 }
 
+FieldChange SeenAt(Nanos machine_time, FieldChange field) {
+  field.text = WithRelativeTimes(field.text, machine_time);
+  for (std::string& item : field.items.added) item = WithRelativeTimes(item, machine_time);
+  return field;
+}
+
 std::string ItemLines(const FieldChange& field, bool shows_all) {
   const std::vector<std::string>& items = field.items.added;
   const bool has_gap = !shows_all && items.size() > kFirstItems + kLastItems + 1;
@@ -63,8 +69,8 @@ std::string ItemLines(const FieldChange& field, bool shows_all) {
   return text;
 }
 
-std::string FieldLines(const Change& last, bool shows_all) {
-  const FieldChange& field = last.field;
+std::string FieldLines(const Change& last, Nanos machine_time, bool shows_all) {
+  const FieldChange field = SeenAt(machine_time, last.field);
   const std::string name = "  " + field.name.path + " = ";
   const std::string origin = Seconds(last.context.moment.at) + ' ' + last.context.place;
   if (field.shape == Shape::kPlain) return TwoColumns(name + field.text, origin);
@@ -125,7 +131,7 @@ std::string ComplaintAbout(const Query& query, const History& history) {
   return "";
 }
 
-std::string ChangesText(const History& history) {
+std::string ChangesText(const History& history, RunFacts& run) {
   if (history.recent().empty()) return "These fields do not change in this part of the run.\n";
   std::string text;
   std::string last_heading;
@@ -134,14 +140,19 @@ std::string ChangesText(const History& history) {
         Seconds(context.moment.at) + ' ' + NodeName(context.node) + ' ' + context.cause;
     if (heading != last_heading) text += WithoutControls(heading) + '\n';
     last_heading = heading;
-    for (const Detail& detail : field.details)
-      text += TwoColumns("  " + detail.path + ": " + detail.words, context.place);
+    const Nanos machine_time = run.MachineTimeAt(context.node, context.moment.at);
+    for (const Detail& detail : field.details) {
+      const std::string words = WithRelativeTimes(detail.words, machine_time);
+      text += TwoColumns("  " + detail.path + ": " + words, context.place);
+    }
   }
   // At the end, because the beginning has long left the screen.
   return history.merged_count() > 0 ? text + NoteOnCut(history) + '\n' : text;
 }
 
-std::string StateText(const Query& query, const History& history, Nanos end) {
+std::string StateText(const Query& query, const History& history, RunFacts& run) {
+  const Nanos end = run.Now().at;
+  const Nanos moment = std::min(query.until, end);
   struct MachineState {
     std::string lines;
     const Context* last_removal = nullptr;
@@ -150,13 +161,14 @@ std::string StateText(const Query& query, const History& history, Nanos end) {
   for (const auto& [key, last] : history.base()) {
     MachineState& machine = machines[key.node];
     if (last.field.shape != Shape::kAbsent) {
-      machine.lines += FieldLines(last, /*shows_all=*/!query.names.empty());
+      machine.lines +=
+          FieldLines(last, run.MachineTimeAt(key.node, moment), /*shows_all=*/!query.names.empty());
     } else if (machine.last_removal == nullptr ||
                machine.last_removal->moment.at < last.context.moment.at) {
       machine.last_removal = &last.context;
     }
   }
-  const std::string time = Seconds(std::min(query.until, end));
+  const std::string time = Seconds(moment);
   if (machines.empty()) return "These fields do not exist yet at " + time + ".\n";
   std::string text;
   for (const auto& [node, machine] : machines) {
@@ -168,6 +180,24 @@ std::string StateText(const Query& query, const History& history, Nanos end) {
     }
   }
   return text;
+}
+
+std::vector<Write> WritesIn(const History& history) {
+  std::vector<Write> writes;
+  if (history.merged_count() > 0) return writes;
+  for (const auto& [context, field] : history.recent()) {
+    writes.push_back({.node = context.node,
+                      .moment = context.moment,
+                      .path = field.name.path,
+                      .text = field.text,
+                      .is_sequence = field.shape == Shape::kSequence,
+                      .begin = field.items.begin,
+                      .removed = field.items.removed,
+                      .added = field.items.added,
+                      .place = context.place,
+                      .cause = context.cause});
+  }
+  return writes;
 }
 
 std::string PictureJson(const History& history) {

@@ -8,6 +8,7 @@
 #define RAFTLAB_SIM_VARIABLES_ANSWERS_H_
 
 #include <string>
+#include <vector>
 
 #include "sim/variable_recorder.h"
 #include "sim/variables/history.h"
@@ -17,9 +18,12 @@ namespace sim::variables {
 // Says which name or machine of the query the run does not have. Empty if the run has them all.
 std::string ComplaintAbout(const Query& query, const History& history);
 
-std::string ChangesText(const History& history);
-// `end` is the time at which the run has ended.
-std::string StateText(const Query& query, const History& history, Nanos end);
+// Both show a point in time by its distance, as in "in 400 ms". REQUIRES: the run has ended.
+std::string ChangesText(const History& history, RunFacts& run);
+std::string StateText(const Query& query, const History& history, RunFacts& run);
+
+// See Recorder::Writes. The result points into the history.
+std::vector<Write> WritesIn(const History& history);
 
 // For viewer/variables.js:
 //
@@ -27,7 +31,8 @@ std::string StateText(const Query& query, const History& history, Nanos end);
 //    "fields": [[machine, path, [change, ...]], ...]}
 //
 // A change is [time in ns, last line of the log before it, shape, text, [begin, removed, [added, ...]],
-// [[path, words], ...], place, cause], with the meanings of changes.h.
+// [[path, words], ...], place, cause], with the meanings of changes.h. A point in time is on its machine's
+// own clock, as in "@1.250000s".
 std::string PictureJson(const History& history);
 
 }  // namespace sim::variables

@@ -94,14 +94,18 @@ class SnapshotRecorder final : public Recorder {
         answer_ = PictureJson(history_);
         break;
       case Query::Kind::kChanges:
-        answer_ = ChangesText(history_);
+        answer_ = ChangesText(history_, run_);
         break;
       case Query::Kind::kState:
-        answer_ = StateText(query_, history_, run_.Now().at);
+        answer_ = StateText(query_, history_, run_);
+        break;
+      case Query::Kind::kWrites:
         break;
     }
     return {answer_};
   }
+
+  std::span<const Write> Writes() override { return writes_ = WritesIn(history_); }
 
  private:
   struct Root {
@@ -174,6 +178,7 @@ class SnapshotRecorder final : public Recorder {
   std::string fiber_name_;
   std::optional<OpenStatement> open_;
   std::string answer_;
+  std::vector<Write> writes_;
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 
 #include "labgob/unset.h"
@@ -53,7 +54,7 @@ std::string EnumText(const Type& type, Integer number) {
   return std::to_string(number.with_sign);
 }
 
-// A point in time is shown as in the log: in seconds since the start of the run.
+// A point in time counts the seconds since the start of the run, so its text stays the same while it ages.
 std::string TimeText(const Type& type, long double seconds) {
   constexpr double kForever = 9e9;  // the limits of a count of nanoseconds lie beyond this
   if (std::abs(seconds) > kForever) return seconds < 0 ? "-infinity" : "infinity";
@@ -74,6 +75,15 @@ long double AbseilSeconds(std::string_view bytes) {
 long double ChronoSeconds(const Type& type, std::string_view bytes) {
   if (type.item->kind == Kind::kFloat) return FloatOf(bytes) * type.tick_seconds;
   return static_cast<long double>(IntegerOf({}, bytes).with_sign) * type.tick_seconds;
+}
+
+// viewer/variables.js has the same words.
+std::string DistanceText(double seconds) {
+  const double millis = std::abs(seconds) * 1e3;
+  if (millis < 0.05) return "now";
+  const std::string amount = millis >= 1e4 ? Formatted("%.1f s", millis / 1e3)
+                                           : Formatted(millis < 10 ? "%.1f ms" : "%.0f ms", millis);
+  return seconds > 0 ? "in " + amount : amount + " ago";
 }
 
 std::string InQuotes(std::string_view bytes) {
@@ -122,6 +132,27 @@ std::string ScalarText(const Member& member, std::string_view bytes) {
     default:
       return std::to_string(number.plain);
   }
+}
+
+std::string WithRelativeTimes(std::string_view text, int64_t machine_nanos) {
+  const std::string whole(text);  // strtod needs its end
+  std::string result;
+  bool is_quoted = false;
+  for (const char* next = whole.c_str(); *next != '\0'; ++next) {
+    if (*next == '@' && !is_quoted) {
+      char* unit = nullptr;
+      const double seconds = std::strtod(next + 1, &unit);
+      if (unit != next + 1 && *unit == 's') {
+        result += DistanceText(seconds - static_cast<double>(machine_nanos) / 1e9);
+        next = unit;
+        continue;
+      }
+    }
+    if (*next == '"') is_quoted = !is_quoted;
+    if (*next == '\\' && next[1] != '\0') result += *next++;
+    result += *next;
+  }
+  return result;
 }
 
 std::string StringText(std::string_view bytes) {

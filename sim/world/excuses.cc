@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/scripted_run.h"
 #include "sim/world/world.h"
 
 namespace sim {
@@ -35,6 +36,9 @@ bool IsExcused(const Rule& rule, const World::Variation& variation) {
 void Enforce(const Rule& rule) { ExcusesOfRun().enforced.insert(&rule); }
 
 bool Excuse(const Rule& rule, std::string_view message) {
+  if (g_scripted_run.overlooks) {
+    if (const std::optional<bool> goes_on = g_scripted_run.overlooks(rule)) return *goes_on;
+  }
   World* const world = World::CurrentOrNull();
   if (world == nullptr || !IsExcused(rule, world->options().variation)) return false;
   if (!ExcusesOfRun().broken.insert(&rule).second) return true;

@@ -11,8 +11,10 @@
 #include "absl/strings/str_cat.h"
 #include "labgob/labgob.h"
 #include "labgob/wire.h"
+#include "sim/limits.h"
 #include "sim/races/lifetimes.h"
 #include "sim/variable_hooks.h"
+#include "sim/world/scripted_run.h"
 #include "sim/world/symbolize.h"
 
 namespace sim::variables {
@@ -20,13 +22,22 @@ namespace {
 
 constexpr char kPluginFile[] = "libraftlab_variables.so";
 constexpr size_t kDecodedChars = 200;
+constexpr int64_t kInspectionCpuSeconds = 1;
+constexpr char kHasInspector[] = "has inspector";  // a key in a run's statistics
 
 class FactsOfThisRun final : public RunFacts {
  public:
   Moment Now() override {
     World& world = World::Current();
     const Machine* const machine = Machine::Current();
-    return {machine != nullptr ? machine->clock() : world.now(), world.trace().last_line()};
+    if (machine == nullptr) return {world.now(), world.trace().last_line()};
+    const bool may_lag = g_scripted_run.clock_lag && machine->id() != kJudge;
+    const Nanos lag = may_lag ? g_scripted_run.clock_lag(machine->id()) : 0;
+    return {machine->clock() + lag, world.trace().last_line()};
+  }
+
+  Nanos MachineTimeAt(NodeId node, Nanos at) override {
+    return g_scripted_run.past_machine_time ? g_scripted_run.past_machine_time(node, at) : at;
   }
 
   bool IsFreed(uintptr_t address) override {
@@ -85,9 +96,25 @@ struct Setup {
 };
 Setup* g_setup = nullptr;
 
-Answer FinishRecorder() {
+Inspector& InspectorOfRun() {
+  static auto* const inspector = new Inspector;
+  return *inspector;
+}
+
+void InspectWrites(std::span<const Write> writes, World& world, RunResult* result) {
+  // The real clock ends a run at any instruction, so the writes of its last step may be half done.
+  if (result->by_real_clock && !writes.empty()) {
+    const int64_t last_line = writes.back().moment.line;
+    while (!writes.empty() && writes.back().moment.line == last_line)
+      writes = writes.first(writes.size() - 1);
+  }
+  const Inspection found = InspectorOfRun().inspect(writes, world.trace().whole_recording());
+  result->variables = found.finding;
+  if (g_setup->query.kind == Query::Kind::kWrites) result->detail = {found.fields};
+}
+
+Answer FinishRecorder(Recorder* recorder) {
   if (!g_setup->plugin.problem.empty()) return {g_setup->plugin.problem, /*is_refusal=*/true};
-  Recorder* const recorder = std::exchange(g_recorder, nullptr);
   if (recorder != nullptr) return recorder->Finish();
   return {"The variables are lost, because the run ended while they were being read.\n",
           /*is_refusal=*/true};
@@ -105,6 +132,28 @@ void SetQuery(Query query) {
 
 bool HasQuery() { return g_setup != nullptr; }
 
+void SetInspector(Inspector inspector) { InspectorOfRun() = std::move(inspector); }
+
+bool IsRunRecorded() { return HasQuery() && g_setup->is_run_recorded; }
+
+bool CanBeInspected(const RunResult& result) {
+  return result.has_root_objects && result.stats.contains(kHasInspector);
+}
+
+Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash) {
+  SetQuery({.kind = Query::Kind::kWrites});
+  if (!g_setup->plugin.problem.empty()) return {};
+  options.verbose = options.finds_races = true;  // as in the run of a report
+  options.print_lines = options.record_run = options.record_tape = false;
+  const int64_t usual_seconds = std::exchange(g_limits.cpu_seconds, kInspectionCpuSeconds);
+  const RunResult repeat = ChildRun::Start(options, body).Collect();
+  g_limits.cpu_seconds = usual_seconds;
+  const bool is_same_run = repeat.by_real_clock || hash.value_or(repeat.hash) == repeat.hash;
+  const bool is_inspected = CanBeInspected(repeat) && repeat.why_no_variables.empty();
+  if (!is_same_run || !is_inspected) return {};
+  return {.finding = repeat.variables, .fields = repeat.detail.back()};
+}
+
 void BeginRun(const RunOptions& options) {
   if (!HasQuery()) return;
   const bool is_for_picture = g_setup->query.kind == Query::Kind::kPicture;
@@ -115,15 +164,21 @@ void BeginRun(const RunOptions& options) {
 
 void FinishRun(World& world, RunResult* result) {
   result->has_root_objects = g_has_root_objects;
-  if (!HasQuery() || !g_setup->is_run_recorded) return;
-  const Answer answer = FinishRecorder();
+  if (InspectorOfRun().explains_failures) result->stats[kHasInspector] = 1;
+  if (!IsRunRecorded()) return;
+  Recorder* const recorder = std::exchange(g_recorder, nullptr);
+  const Answer answer = FinishRecorder(recorder);
   if (answer.is_refusal) result->why_no_variables = answer.text;
-  if (g_setup->query.kind == Query::Kind::kPicture) {
+  const Query::Kind kind = g_setup->query.kind;
+  if (kind == Query::Kind::kPicture) {
     world.trace().whole_recording()->Add("variables", answer.is_refusal ? "" : answer.text,
                                          result->why_no_variables);
   } else if (!answer.is_refusal) {
     result->variables = answer.text;
   }
+  const bool has_all_fields = kind == Query::Kind::kPicture || kind == Query::Kind::kWrites;
+  if (has_all_fields && !answer.is_refusal && InspectorOfRun().inspect)
+    InspectWrites(recorder->Writes(), world, result);
 }
 
 }  // namespace sim::variables

@@ -7,6 +7,11 @@
 #ifndef RAFTLAB_SIM_WORLD_RECORDED_VARIABLES_H_
 #define RAFTLAB_SIM_WORLD_RECORDED_VARIABLES_H_
 
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+
 #include "sim/variable_recorder.h"
 #include "sim/world/run.h"
 
@@ -17,6 +22,29 @@ namespace sim::variables {
 // by each verbose run, in RunResult::variables.
 void SetQuery(Query query);
 bool HasQuery();
+
+// --- The first write that went wrong. Only a lab knows which values are wrong. ---
+
+struct Inspection {
+  std::string finding = {};  // lines for the report; empty if no write is wrong
+  std::string fields = {};   // which field holds which variable of the protocol
+};
+
+struct Inspector {
+  // Reads the changes when a recorded run has ended. It may add rows to the recording, if there is one.
+  std::function<Inspection(std::span<const Write>, viewer::Recording*)> inspect;
+  bool explains_failures = false;  // otherwise it only adds to pictures
+};
+
+// A test calls these two during its run.
+void SetInspector(Inspector inspector);
+bool IsRunRecorded();
+
+// Has the run set an inspector that explains failures?
+bool CanBeInspected(const RunResult& result);
+// Repeats a run for its inspector, with at most a second of CPU time. Of a longer run, the inspector sees
+// the beginning. Finds nothing without the plugin, or if the repeat ends with another hash than `hash`.
+Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash);
 
 // The run's own process calls these two, around the run.
 void BeginRun(const RunOptions& options);

@@ -18,6 +18,8 @@
 #include "sim/races/misuse.h"
 #include "sim/warning_kinds.h"
 #include "sim/world/own_code.h"
+#include "sim/world/report_repeats.h"
+#include "sim/world/report_titles.h"
 #include "sim/world/scripted_run.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
@@ -28,7 +30,7 @@ namespace {
 using Lines = std::vector<std::string>;
 
 constexpr size_t kMostLines = 60;
-constexpr size_t kMostLinesOnScreen = 52;  // the tables of ./lab test share it
+constexpr size_t kMostLinesOnScreen = 46;  // ./lab test adds tables, and a short second report
 constexpr size_t kMostEvents = 16;
 constexpr size_t kMostPinned = 8;
 constexpr size_t kMostPrintedLines = 10;
@@ -148,8 +150,8 @@ std::string MomentOfEnd(const RunResult& result) {
 // The story if the run has one, and otherwise its last events.
 Section EventsOf(const RunResult& result) {
   if (result.story.empty())
-    return {.title = "the events before it",
-            .lines = Indented(LastOf(result.last_news, kMostEvents)),
+    return {.title = kEventsTitle,
+            .lines = Indented(LastOf(FoldedEvents(result.last_news), kMostEvents)),
             .fewest = 0,
             .keeps_end = true};
   // A shortened story must still have the operations that the headline names.
@@ -214,8 +216,7 @@ std::pair<std::string, std::string> SplitSentences(const std::string& message) {
 }
 
 std::string FormatDiagnosis(const Diagnosis& diagnosis) {
-  return TextOf({"what the judge saw", FactsOf(diagnosis)}) +
-         TextOf({kGuessTitle, HintOf(diagnosis)});
+  return TextOf({kEvidenceTitle, FactsOf(diagnosis)}) + TextOf({kGuessTitle, HintOf(diagnosis)});
 }
 
 std::string FormatWarnings(const std::vector<std::string>& warnings) {
@@ -246,19 +247,17 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   std::ranges::copy_if(warnings, std::back_inserter(causes), MayExplainFailure);
   std::erase_if(warnings, MayExplainFailure);
   std::vector<Section> sections = {
-      {"this came before the failure, and may be its cause",
-       WrappedNotes(absl::StrJoin(causes, "\n")), 6},
-      {is_grave ? "fix this first, because it may be the cause of all below"
-                : "this may be the cause",
-       WrappedNotes(misuse), 12},
-      {"", LinesOf(Wrapped(event, "  ") + Wrapped(rest, "  ")), 8},
+      {kCausesTitle, WrappedNotes(absl::StrJoin(causes, "\n")), 6},
+      {is_grave ? kGraveMisuseTitle : kMisuseTitle, WrappedNotes(misuse), 12},
+      {"", LinesOf(Wrapped(event, "  ") + Wrapped(WithoutRule(rest, rule.sentence), "  ")), 8},
       {"", Indented(Folded(result.detail))},
       {absl::StrCat("rule ", rule.id, " (", rule.source, ")"),
        LinesOf(Wrapped(rule.sentence, "    ")), 4},
-      {"what the judge saw", FactsOf(result.diagnosis), 10},
+      {kEvidenceTitle, FactsOf(result.diagnosis), 10},
       {"fibers that have waited for long", WrappedNotes(absl::StrJoin(result.fibers, "\n")), 4},
       {"your code at these events", Indented(DescribeActs(result.acts)), 8},
-      {"where it happened", Indented(Folded(result.backtrace))},
+      {kBacktraceTitle, Indented(Folded(result.backtrace))},
+      {kWrongWriteTitle, is_grave ? Lines() : WrappedNotes(result.variables), 6},
       {kGuessTitle, is_grave ? Lines() : HintOf(result.diagnosis), 4},
       SideFindingsOf(result),
       {"the servers at that moment, as their messages show them", Indented(result.states), 1},

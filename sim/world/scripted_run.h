@@ -9,8 +9,10 @@
 #define RAFTLAB_SIM_WORLD_SCRIPTED_RUN_H_
 
 #include <functional>
+#include <optional>
 
 #include "sim/border.h"
+#include "sim/rule.h"
 
 namespace sim {
 
@@ -19,6 +21,10 @@ struct RunResult;
 struct ScriptedRun {
   // How far the machine's clock is behind the world's, because the scenario has stopped it.
   std::function<Nanos(NodeId)> clock_lag;
+  // What the machine's clock showed at this earlier time of the world.
+  std::function<Nanos(NodeId, Nanos)> past_machine_time;
+  // Whether the run goes on after this broken rule. Without a value, excuses.h decides.
+  std::function<std::optional<bool>(const Rule&)> overlooks;
   // Adds the steps to the result of the run, however the run has ended.
   std::function<void(RunResult*)> complete_result;
 };

@@ -52,6 +52,8 @@ struct Request {
   bool check_determinism = false;
   bool explain = false;
   bool lists_shared_variables = false;  // for tools/runner/grader_check.h
+  bool finds_wrong_write = false;       // for tools/runner/report_additions.h
+  std::optional<uint64_t> expected_hash;
 
   bool prints_variables() const { return !field_names.empty() || state_at.has_value(); }
 };
@@ -143,6 +145,9 @@ Complaint ReadFlag(const std::string& flag, const std::string& value, Request* r
     return ReadFieldNames(value, &request->field_names);
   } else if (flag == "--state") {
     return ReadStateTime(value, &request->state_at);
+  } else if (flag == "--expect-hash") {
+    if (!absl::SimpleHexAtoi(value, &request->expected_hash.emplace()))
+      return absl::StrCat("a hash has hexadecimal digits, unlike \"", value, "\"");
   } else if (flag == "--tape") {
     std::ifstream file(value);
     if (!file) return absl::StrCat("the tape ", value, " cannot be read");
@@ -194,6 +199,8 @@ Complaint ReadRequest(const std::vector<std::string>& arguments, Request* reques
       request->check_determinism = true;
     } else if (arguments[i] == "--shared-variables") {
       request->lists_shared_variables = true;
+    } else if (arguments[i] == "--wrong-write") {
+      request->finds_wrong_write = true;
     } else if (arguments[i] == "--overtime") {
       sim::AllowOvertime();
     } else if (i + 1 == arguments.size()) {
@@ -242,6 +249,23 @@ int ListSharedVariables(const Request& request) {
   for (const std::string& line : sim::FindSharedVariables(request.options, BodyOf(*request.test)))
     std::cout << line << "\n";
   return 0;
+}
+
+int PrintWrongWrite(const Request& request) {
+  const sim::variables::Inspection found =
+      sim::variables::InspectRepeat(request.options, BodyOf(*request.test), request.expected_hash);
+  std::cout << found.fields << "\n" << found.finding;
+  return 0;
+}
+
+// A run that records variables for its picture has been inspected already. A picture without variables
+// may be for the public.
+void AddWrongWrite(const Request& request, sim::RunResult* result) {
+  const bool has_failed =
+      result->verdict != sim::Verdict::kPass && result->verdict != sim::Verdict::kSkip;
+  if (!has_failed || request.options.record_run || !sim::variables::CanBeInspected(*result)) return;
+  result->variables =
+      sim::variables::InspectRepeat(request.options, BodyOf(*request.test), result->hash).finding;
 }
 
 // Times are printed in whole milliseconds. So such a bound includes all times that are printed as it.
@@ -319,6 +343,7 @@ int Replay(const std::vector<std::string>& arguments) {
   }
   if (request.check_determinism) return CheckDeterminism(request);
   if (request.lists_shared_variables) return ListSharedVariables(request);
+  if (request.finds_wrong_write) return PrintWrongWrite(request);
   if (request.explain) return ExplainRun(request);
   if (request.prints_variables()) return PrintVariables(request);
 
@@ -335,6 +360,7 @@ int Replay(const std::vector<std::string>& arguments) {
 
   CatchInterrupts();
   sim::RunResult result = sim::RunInChild(options, BodyOf(*request.test));
+  if (g_interrupted == 0) AddWrongWrite(request, &result);
   if (g_interrupted != 0) {
     std::cout << "\ninterrupted: the run had not ended\n";
     return 128 + g_interrupted;

@@ -7,15 +7,32 @@
 #include <tuple>
 #include <utility>
 
+#include <boost/describe.hpp>
+
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "labgob/labgob.h"
+#include "tests/oracles/diagnosis/run_events.h"
 
 namespace tests {
+
+// The part of AppendEntriesArgs that has the commands.
+struct RecordedEntry {
+  std::string command;
+};
+BOOST_DESCRIBE_STRUCT(RecordedEntry, (), (command))
+struct RecordedEntries {
+  std::vector<RecordedEntry> entries;
+};
+BOOST_DESCRIBE_STRUCT(RecordedEntries, (), (entries))
+
 namespace {
 
 using labrpc::Call;
 using sim::NodeId;
 using viewer::Change;
+using EventKind = diagnosis::writes::Event::Kind;
 
 // "entry 5", or "entries 3 to 5".
 std::string EntriesFrom(int64_t first, int64_t last) {
@@ -33,10 +50,32 @@ std::string EntriesWithTerms(int64_t first, std::span<const SeenEntry> entries) 
                            : absl::StrFormat(" of terms %d to %d", oldest, newest));
 }
 
+// The oracles keep only a few bytes of a command. The picture needs more to show a service's operation.
+std::vector<SeenEntry> WithOperations(const Call& call, std::vector<SeenEntry> entries) {
+  constexpr size_t kMostChars = 160;
+  constexpr size_t kLongestPlain = 60;
+  if (entries.empty()) return entries;
+  const absl::StatusOr<RecordedEntries> sent = labgob::Decode<RecordedEntries>(call.args);
+  if (!sent.ok() || sent->entries.size() != entries.size()) return entries;
+  for (size_t i = 0; i < entries.size(); ++i) {
+    const std::string& command = sent->entries[i].command;
+    if (entries[i].members != nullptr) continue;
+    if (const absl::StatusOr<std::string> fields = labgob::Describe(command, kMostChars);
+        fields.ok()) {
+      entries[i].shown = *fields;
+    } else if (command.size() <= kLongestPlain) {
+      entries[i].shown = absl::StrCat("\"", absl::Utf8SafeCHexEscape(command), "\"");
+    }
+  }
+  return entries;
+}
+
 }  // namespace
 
 Recorder::Recorder(sim::World& world, const Servers& servers)
     : world_(world), reader_(world), states_(servers), logs_(servers) {
+  for (NodeId node = servers.first; node < servers.end(); ++node)
+    diagnosis::writes::Note(world_, {EventKind::kEmptyDisk, node, servers.count});
   if (!active()) return;
   for (NodeId node = servers.first; node < servers.end(); ++node) recording()->Add("empty", node);
 }
@@ -44,6 +83,7 @@ Recorder::Recorder(sim::World& world, const Servers& servers)
 // ---- Messages. ----
 
 void Recorder::Moved(const Call& call) {
+  diagnosis::writes::NoteMessage(world_, call, reader_);
   if (!active()) return;
   switch (call.state) {
     case Call::State::kRequestSent:
@@ -75,7 +115,8 @@ void Recorder::RequestLeft(const Call& call) {
     for (const SeenEntry& entry : append->entries) terms.push_back(entry.term);
     recording()->Request(call.id, "append", term, terms,
                          EntriesWithTerms(append->prev_log_index + 1, append->entries));
-    Holds(node, append->prev_log_index, append->entries, logs_[node].changed_at);
+    Holds(node, append->prev_log_index, WithOperations(call, append->entries),
+          logs_[node].changed_at);
     state.role = Role::kLeader;
     state.commit = std::max(state.commit, append->leader_commit);
   } else if (call.method == "Raft.InstallSnapshot") {
@@ -104,7 +145,8 @@ void Recorder::ReplyLeft(const Call& call) {
     recording()->Reply(call.id, reply.term, reply.yes);
     Reaches(node, reply.term);
     if (!reply.yes) return;
-    Holds(node, append->prev_log_index, append->entries, recording()->message(call.id).arrived);
+    Holds(node, append->prev_log_index, WithOperations(call, append->entries),
+          recording()->message(call.id).arrived);
     State state = states_[node];
     state.role = Role::kFollower;
     state.commit = std::max(state.commit, std::min(append->leader_commit, append->through()));
@@ -182,14 +224,17 @@ void Recorder::Record(NodeId node, size_t keep) {
 
 void Recorder::Took(NodeId node, int64_t term, int64_t index, const std::string& command,
                     const Moment& asked) {
+  diagnosis::writes::Note(world_, {EventKind::kTook, node, index, term});
   if (active()) Holds(node, index - 1, {{.term = term, .shown = command}}, asked.line);
 }
 
 void Recorder::Applied(NodeId node, int64_t index) {
+  diagnosis::writes::Note(world_, {EventKind::kApplied, node, index});
   if (active()) logs_[node].applied = index;
 }
 
 void Recorder::Compacted(NodeId node, int64_t index, int64_t term) {
+  diagnosis::writes::Note(world_, {EventKind::kSnapshot, node, index});
   if (!active()) return;
   Log& log = logs_[node];
   if (index < 1 || !IsPlausible(log, index)) return;
@@ -204,12 +249,14 @@ void Recorder::Compacted(NodeId node, int64_t index, int64_t term) {
 }
 
 void Recorder::Saved(NodeId node) {
+  diagnosis::writes::Note(world_, {EventKind::kSave, node});
   if (!active()) return;
   logs_[node].saved = logs_[node].entries;
   logs_[node].saved_at = recording()->last_line();
 }
 
 void Recorder::Booted(NodeId node) {
+  diagnosis::writes::Note(world_, {EventKind::kBoot, node});
   if (!active()) return;
   State& state = states_[node];
   state = {.role = Role::kFollower, .term = state.term, .vote = state.vote, .commit = 0};

@@ -33,6 +33,8 @@ class Clocks : public sim::Host {
   void Stop(const Nodes& nodes);
   // How far the machine's clock is behind the world's.
   sim::Nanos LagOf(NodeId node);
+  // What the machine's clock showed at this time of the world, which may be long past.
+  sim::Nanos TimeAt(NodeId node, sim::Nanos at) const;
   // How long the machine's clock must run until its next timer fires.
   absl::Duration UntilTimer(NodeId node);
   // How long some machine is still busy with its last step.
@@ -49,11 +51,21 @@ class Clocks : public sim::Host {
   std::string TakePrinted() override { return inner_->TakePrinted(); }
 
  private:
+  // From the world's time `at` on, the clock runs or stands.
+  struct Setting {
+    sim::Nanos at = 0;
+    sim::Nanos shows = 0;
+    bool runs = true;
+  };
   struct Clock {
     sim::Nanos lag = 0;
     sim::Nanos stands_since = sim::kNever;  // world time; from then on, the lag grows
     sim::Nanos next_timer = sim::kNever;    // machine time
+    std::vector<Setting> past;
   };
+
+  // Also adds a row "clock" to the recording, with the machine and the three values (viewer/run.js).
+  void Remember(NodeId node, sim::Nanos at, bool runs);
 
   sim::World& world_;
   const std::unique_ptr<sim::Host> inner_;

@@ -19,13 +19,6 @@ namespace {
 
 // ---- Time. ----
 
-absl::Status Timeout(Driver& driver, const Arguments& step) {
-  if (absl::Status status = driver.CheckRuns(step.subject); !status.ok()) return status;
-  if (driver.Timeout(step.subject)) return absl::OkStatus();
-  return Misfit(absl::StrCat(driver.roster().NameOf(step.subject), " has called nobody in ",
-                             absl::FormatDuration(kPatience), " of its own time"));
-}
-
 absl::Status RunFor(Driver& driver, const Arguments& step) {
   driver.Flow(step.time);
   return absl::OkStatus();
@@ -172,6 +165,13 @@ absl::Status Heal(Driver& driver, const Arguments& step) {
 }
 
 }  // namespace
+
+absl::Status Timeout(Driver& driver, const Arguments& step) {
+  if (absl::Status status = driver.CheckRuns(step.subject); !status.ok()) return status;
+  if (driver.Timeout(step.subject)) return absl::OkStatus();
+  return Misfit(absl::StrCat(driver.roster().NameOf(step.subject), " has called nobody in ",
+                             absl::FormatDuration(kPatience), " of its own time"));
+}
 
 Vocabulary CommonSteps(Driver& driver) {
   const auto with = [&driver](auto* step) { return std::bind_front(step, std::ref(driver)); };

@@ -13,6 +13,7 @@
 namespace tests::play {
 
 Vocabulary CommonSteps(Driver& driver);
+absl::Status Timeout(Driver& driver, const Arguments& step);
 
 // For a condition that ends in "[on SERVER...]". It holds if `is_true_of` some server, or of each named
 // one. The servers get kReactionTime for it. `claim` begins the fact, as in "x is applied".

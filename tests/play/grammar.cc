@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 
@@ -16,6 +17,37 @@ namespace {
 
 constexpr absl::Duration kLongestRun = absl::Seconds(60);
 constexpr int kLargestNumber = 1000;
+
+// The words on the buttons of `./lab play`, where they differ from the steps. `_` stands for any one word.
+Words WithoutButtonWords(Words words) {
+  constexpr std::pair<const char*, const char*> kLabels[] = {
+      {"reconnect", "heal"},
+      {"time out", "timeout"},
+      {"stand for election", "stand"},
+      {"stand _ for election", "stand _"},
+      {"learn slot", "learn"},
+      {"expect _ applied", "expect applied _"},
+      {"expect not _ applied", "expect not applied _"}};
+  for (const auto& [label, step] : kLabels) {
+    const Words pattern = absl::StrSplit(label, ' ');
+    const auto fits = [](const std::string& wanted, const std::string& word) {
+      return wanted == "_" || absl::EqualsIgnoreCase(wanted, word);
+    };
+    const auto [unmatched, rest] = std::ranges::mismatch(pattern, words, fits);
+    if (unmatched != pattern.end()) continue;
+    Words plain = absl::StrSplit(step, ' ');
+    const auto free_place = std::ranges::find(pattern, "_") - pattern.begin();
+    if (free_place < std::ssize(pattern)) plain.back() = words[static_cast<size_t>(free_place)];
+    plain.insert(plain.end(), rest, words.end());
+    return plain;
+  }
+  return words;
+}
+
+std::string WithPlainArrow(const std::string& word) {
+  return absl::StrReplaceAll(
+      word, {{"-->", ">"}, {"->", ">"}, {"=>", ">"}, {"\u2192", ">"}, {"\u203A", ">"}});
+}
 
 // Takes the words of one step from left to right. After a mistake it goes on with harmless values,
 // and only the first mistake counts.
@@ -70,6 +102,16 @@ class StepParser {
     std::string word = std::move(words_.front());
     words_.pop_front();
     return word;
+  }
+
+  // People write lists of machines as "n1, n2", "n1,n2" or "n1 and n2".
+  std::string TakeName() {
+    const Words names = absl::StrSplit(Take(), ',', absl::SkipEmpty());
+    if (names.empty()) return "";
+    words_.insert(words_.begin(), names.begin() + 1, names.end());
+    Skip(",");
+    if (words_.size() > 1) Skip("and");
+    return names.front();
   }
 
   void Require(const std::string& keyword) {
@@ -158,7 +200,9 @@ class StepParser {
     if (part == "MESSAGE") return ReadMessage();
     if (part == "LINKS") return ReadLinks();
     if (part == "TIME") {
-      step_.arguments.time = Checked(ParseTime(Take(), kLongestRun));
+      std::string time = Take();
+      if (!words_.empty() && IsUnitOfTime(words_.front())) time += Take();
+      step_.arguments.time = Checked(ParseTime(time, kLongestRun));
     } else if (part == "SLOT" || part == "TERM") {
       step_.arguments.number = Checked(ParseNumber(Take(), part == "SLOT" ? 1 : 0, kLargestNumber));
     } else {
@@ -167,7 +211,7 @@ class StepParser {
   }
 
   void ReadNode(const std::string& kind, const Nodes& nodes, bool is_subject) {
-    const NodeId node = NodeNamed(Take(), kind, nodes);
+    const NodeId node = NodeNamed(TakeName(), kind, nodes);
     if (is_subject) {
       step_.arguments.subject = node;
     } else {
@@ -185,8 +229,15 @@ class StepParser {
       Complain("`" + value + "` is no word of ASCII letters and digits");
   }
 
+  bool IsArrowAt(size_t place) const {
+    return place < words_.size() && WithPlainArrow(words_[place]).starts_with('>');
+  }
+
+  // The arrow may have spaces around it.
   std::pair<Nodes, Nodes> ReadDirection() {
-    const std::string word = Take();
+    std::string word = WithPlainArrow(Take());
+    if (IsArrowAt(0)) word += WithPlainArrow(Take());
+    if (word.ends_with('>')) word += Take();
     const size_t arrow = word.find('>');
     if (arrow == word.npos) Complain("`" + word + "` is no direction like n0>n1");
     const auto end_named = [this](const std::string& name) {
@@ -222,14 +273,16 @@ class StepParser {
   Nodes ReadSide() {
     Nodes side;
     do {
-      side.insert(NodeNamed(Take(), "machine", roster_.All()));
+      side.insert(NodeNamed(TakeName(), "machine", roster_.All()));
     } while (!words_.empty() && !IsNext("|"));
     return side;
   }
 
   void ReadLinks() {
     usage_ = "cut n0 n1 | n2`, `cut n0` or `cut n0>n1";
-    if (!words_.empty() && absl::StrContains(words_.front(), '>')) {
+    const bool has_arrow =
+        !words_.empty() && absl::StrContains(WithPlainArrow(words_.front()), '>');
+    if (has_arrow || IsArrowAt(1)) {
       const auto [from, to] = ReadDirection();
       return AddLinks(from, to);
     }
@@ -260,7 +313,12 @@ class StepParser {
 
 absl::StatusOr<Instruction> ParseStep(const Words& words, const Vocabulary& vocabulary,
                                       const Roster& roster) {
-  return StepParser(words, roster).Parse(vocabulary);
+  absl::StatusOr<Instruction> step = StepParser(words, roster).Parse(vocabulary);
+  if (step.ok()) return step;
+  // The other spellings come second, so that they can change the meaning of no step.
+  absl::StatusOr<Instruction> as_button =
+      StepParser(WithoutButtonWords(words), roster).Parse(vocabulary);
+  return as_button.ok() ? as_button : step;
 }
 
 }  // namespace tests::play

@@ -55,6 +55,8 @@ struct Condition {
   std::string usage;
   std::string help;
   std::function<Finding(const Arguments&)> check;
+  bool is_about_given_value =
+      false;  // it can hold only if an earlier step has given its first value
 };
 
 struct Vocabulary {

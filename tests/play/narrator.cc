@@ -89,6 +89,11 @@ void Narrator::BeginNextStep() {
   if (next.phase != phase_before) Log(next.phase);
 }
 
+void Narrator::Warn(const std::string& sentence) {
+  world_.Warn(sim::kJudge, absl::StrCat(Place(), ": ", sentence));
+  AddRow("warning", step(), sentence);
+}
+
 void Narrator::TellWaiting(const Driver& driver) {
   if (world_.recording() == nullptr) return;
   std::vector<std::tuple<uint64_t, bool, bool, std::string>> rows;

@@ -10,6 +10,7 @@
 //   step       number: the step begins
 //   waiting    number of the step that has ended (0 before the first), and [id, is a reply, is held,
 //              name] for each message that waits
+//   warning    step, sentence
 //   ending     kind, step, line in the file, reason. A run that breaks a rule has no such row.
 //
 // Internal: this header may change in any release.
@@ -39,6 +40,8 @@ class Narrator {
   void TellPlan();
   void TellMachines(const Roster& roster);
   void BeginNextStep();
+  // About the current step.
+  void Warn(const std::string& sentence);
   void TellWaiting(const Driver& driver);
 
   // These end the run at once, without the last checks of a cluster. Those are about budgets and

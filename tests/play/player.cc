@@ -3,6 +3,9 @@
 #include "tests/play/player.h"
 
 #include <cstdlib>
+#include <functional>
+#include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -17,6 +20,7 @@
 #include "tests/harness/host_layer.h"
 #include "tests/harness/late_tests.h"
 #include "tests/harness/runner.h"
+#include "tests/play/accidents.h"
 #include "tests/play/common_steps.h"
 #include "tests/play/graded_scenario.h"
 #include "tests/play/narrator.h"
@@ -77,6 +81,7 @@ class Player {
   }
 
   void RunTestAndTakeOver(const Takeover& takeover) {
+    if (!takeover.stop_at.empty()) OverlookAsTestDid(takeover);
     // An action leaves the run as it was. A sleeping fiber would shift the judge's clock by its turn.
     world_.At(absl::ToInt64Nanoseconds(takeover.at) + 1, [this] {
       if (judge_ == nullptr) RefuseTakeover("the test has no cluster at that time");
@@ -91,6 +96,22 @@ class Player {
     RefuseTakeover("with this code, the test ends before that time");
   }
 
+  // The test's run went on after these rules of conduct. They must not end the scenario either, whatever
+  // options its own command has.
+  void OverlookAsTestDid(const Takeover& takeover) {
+    sim::g_scripted_run.overlooks = [this,
+                                     &takeover](const sim::Rule& rule) -> std::optional<bool> {
+      if (rule.id == takeover.stop_at) return false;
+      const bool is_of_test = absl::Nanoseconds(world_.now()) <= takeover.at;
+      if (is_of_test && rule.is_conduct && overlooked_.emplace(rule.id).second) {
+        world_.Remark(
+            absl::StrCat("the test's run breaks ", std::string(rule.id),
+                         " before the takeover, so this scenario does not check that rule"));
+      }
+      return overlooked_.contains(std::string(rule.id)) ? std::optional(true) : std::nullopt;
+    };
+  }
+
   [[noreturn]] void RefuseTakeover(const std::string& why) {
     narrator_.TellPlan();
     narrator_.EndAsMisfit(Misfit(why));
@@ -98,6 +119,7 @@ class Player {
 
   [[noreturn]] void Play() {
     sim::g_scripted_run.clock_lag = [this](NodeId node) { return clocks_->LagOf(node); };
+    sim::g_scripted_run.past_machine_time = std::bind_front(&Clocks::TimeAt, clocks_);
     Driver driver(*g_live<BasicCluster>, *clocks_);
     const std::unique_ptr<Adapter> adapter = lab_.adapt(driver);
     if (script_.takeover.has_value()) {
@@ -121,10 +143,13 @@ class Player {
       narrator_.TellWaiting(driver);
     };
     end_step();
-    for (const Instruction& instruction : instructions) {
+    for (size_t i = 0; i < instructions.size(); ++i) {
       narrator_.BeginNextStep();
       CheckLength();
-      Execute(instruction);
+      for (const std::string& warning :
+           WarningsAbout(script_.steps[i], instructions[i], driver.roster(), given_))
+        narrator_.Warn(warning);
+      Execute(instructions[i]);
       end_step();
     }
     narrator_.EndAsPassed();
@@ -135,7 +160,8 @@ class Player {
     std::vector<Instruction> instructions;
     for (const Step& step : script_.steps) {
       absl::StatusOr<Instruction> instruction = ParseStep(step.words, vocabulary, roster);
-      if (!instruction.ok()) narrator_.EndAsUnreadable(step.line, instruction.status());
+      if (!instruction.ok())
+        narrator_.EndAsUnreadable(step.line, WithHintOnComments(instruction.status(), step));
       instructions.push_back(*std::move(instruction));
     }
     if (!script_.mistake.ok()) narrator_.EndAsUnreadable(script_.line_of_mistake, script_.mistake);
@@ -152,7 +178,8 @@ class Player {
     using Kind = Instruction::Kind;
     if (step.verb != nullptr) {
       const absl::Status status = step.verb->play(step.arguments);
-      if (status.ok()) return;
+      if (status.ok())
+        return given_.insert(step.arguments.values.begin(), step.arguments.values.end());
       if (step.kind == Kind::kDo) narrator_.EndAsMisfit(status);
       sim::Log(sim::Topic::kTest, "the step is passed over: %s", status.message());
       return;
@@ -167,6 +194,8 @@ class Player {
   const Lab& lab_;
   const Script& script_;
   Narrator narrator_;
+  std::set<std::string> given_;       // the values of the steps that have fitted
+  std::set<std::string> overlooked_;  // the ids of rules
   // Both are null until the cluster makes its machines.
   Clocks* clocks_ = nullptr;
   sim::Machine* judge_ = nullptr;

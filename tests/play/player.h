@@ -6,6 +6,7 @@
 //   script.h        reads the file              clocks.h     stops the clocks of the machines
 //   grammar.h       reads a step                driver.h     moves messages and time
 //   common_steps.h  the steps of all labs       narrator.h   log, report and recording
+//   accidents.h     warns of steps that pass too easily
 //
 // This folder knows no lab. A lab adds its cluster, goals and conditions in tests/LAB/play/.
 //

@@ -60,6 +60,28 @@ absl::StatusOr<std::string> ReadText(const std::string& path) {
       *text, {{"\uFEFF", ""}, {"\r\n", "\n"}, {"\r", "\n"}, {"\t", " "}, {"\u00A0", " "}});
 }
 
+// The mark of another language's comment in this word, or "".
+std::string ForeignCommentIn(const std::string& word) {
+  if (word.find("//") != word.npos) return "//";
+  for (const char* mark : {"/*", "--", ";"}) {
+    if (word.starts_with(mark)) return mark;
+  }
+  return "";
+}
+
+// Abseil's name for a unit as people write it, or "" for any other word.
+std::string UnitNamed(std::string word) {
+  constexpr std::pair<const char*, const char*> kUnits[] = {
+      {"ns", "ns"},   {"us", "us"},          {"ms", "ms"},           {"s", "s"},
+      {"msec", "ms"}, {"millisecond", "ms"}, {"milliseconds", "ms"}, {"sec", "s"},
+      {"secs", "s"},  {"second", "s"},       {"seconds", "s"}};
+  absl::AsciiStrToLower(&word);
+  for (const auto& [name, unit] : kUnits) {
+    if (word == name) return unit;
+  }
+  return "";
+}
+
 // Fills in the text and the words. A bar is a word even without spaces around it.
 absl::Status SplitWords(const std::string& line, Step* step) {
   size_t at = line.find_first_not_of(' ');
@@ -72,6 +94,7 @@ absl::Status SplitWords(const std::string& line, Step* step) {
     } else {
       word = line[at] == '|' ? "|" : line.substr(at, line.find_first_of(" |#", at) - at);
       at += word.size();
+      if (step->foreign_comment.empty()) step->foreign_comment = ForeignCommentIn(word);
     }
     step->text = line.substr(0, at);
     at = line.find_first_not_of(' ', at);
@@ -94,8 +117,10 @@ absl::Status ReadTakeoverField(const std::string& key, const std::string& value,
     takeover->strategy = *strategy;
   } else if (key == "deviate") {
     takeover->deviations = value;
+  } else if (key == "stop-at") {
+    takeover->stop_at = value;
   } else {
-    return UnknownWord("word", key, {"seed", "at", "strategy", "deviate"});
+    return UnknownWord("word", key, {"seed", "at", "strategy", "deviate", "stop-at"});
   }
   return absl::OkStatus();
 }
@@ -122,7 +147,8 @@ class ScriptReader {
     }
     Step step{.line = number, .phase = phase_};
     if (absl::Status status = SplitWords(line, &step); !status.ok()) return status;
-    if (std::ranges::count(HeaderWords(), keyword) > 0) return ReadHeader(keyword, step);
+    if (std::ranges::count(HeaderWords(), keyword) > 0)
+      return WithHintOnComments(ReadHeader(keyword, step), step);
     if (script_.steps.size() == kMostSteps) {
       return InvalidArgumentError(absl::StrCat("a scenario has at most ", kMostSteps, " steps"));
     }
@@ -194,7 +220,15 @@ class ScriptReader {
   }
 
   absl::Status ReadTakeover(const Step& line) {
-    const Words& words = line.words;
+    Words words;
+    for (const std::string& word : line.words) {
+      const bool ends_time = words.size() > 2 && AsciiStrToLower(words[words.size() - 2]) == "at";
+      if (ends_time && IsUnitOfTime(word)) {
+        words.back() += word;
+      } else {
+        words.push_back(word);
+      }
+    }
     Takeover takeover{.line = line.line};
     std::set<std::string> missing = {"seed", "at"};
     for (size_t i = 2; i + 1 < words.size(); i += 2) {
@@ -247,17 +281,28 @@ absl::StatusOr<int> ParseNumber(const std::string& word, int least, int most) {
 
 absl::StatusOr<absl::Duration> ParseTime(const std::string& word, absl::Duration most) {
   absl::Duration time;
-  const bool is_time = absl::ParseDuration(AsciiStrToLower(word), &time);
+  const size_t digits = std::min(word.find_first_not_of("0123456789."), word.size());
+  const std::string unit = UnitNamed(word.substr(digits));
+  const std::string plain = unit.empty() ? AsciiStrToLower(word) : word.substr(0, digits) + unit;
+  const bool is_time = absl::ParseDuration(plain, &time);
   if (is_time && std::clamp(time, absl::ZeroDuration(), most) == time) return time;
   return InvalidArgumentError(absl::StrFormat("`%s` is no time like 200ms or 1.5s, of at most %ds",
                                               word, absl::ToInt64Seconds(most)));
 }
+
+bool IsUnitOfTime(const std::string& word) { return !UnitNamed(word).empty(); }
 
 absl::Status UnknownWord(const std::string& kind, const std::string& word, const Words& known) {
   const std::string nearest = NearestWord(word, known);
   const std::string hint = nearest.empty() ? "There are: " + absl::StrJoin(known, ", ")
                                            : "Did you mean `" + nearest + "`?";
   return InvalidArgumentError(absl::StrFormat("there is no %s `%s`. %s", kind, word, hint));
+}
+
+absl::Status WithHintOnComments(const absl::Status& status, const Step& step) {
+  if (status.ok() || step.foreign_comment.empty()) return status;
+  return InvalidArgumentError(
+      absl::StrCat("a comment begins with #, and not with ", step.foreign_comment));
 }
 
 Words HeaderWords() {

@@ -34,7 +34,8 @@ struct Step {
   int line = 0;      // in the file, from 1 on
   std::string text;  // as written, without its comment
   Words words;
-  std::string phase;  // the last `say` before it
+  std::string phase;                 // the last `say` before it
+  std::string foreign_comment = {};  // a mark such as // that stands outside of quotes
 };
 
 // The moment of a test's run at which the scenario takes over.
@@ -45,6 +46,7 @@ struct Takeover {
   absl::Duration at;
   sim::StrategyKind strategy = sim::StrategyKind::kMix;
   std::string deviations;
+  std::string stop_at;  // as in a replay of the test
 };
 
 // What the header may say in the scenarios of one lab.
@@ -76,8 +78,13 @@ Script ParseScript(const std::string& text, const Dialect& dialect);
 // These return InvalidArgument, with a sentence for the author of the scenario.
 absl::StatusOr<int> ParseNumber(const std::string& word, int least, int most);
 absl::StatusOr<absl::Duration> ParseTime(const std::string& word, absl::Duration most);
+// Is this word the unit of a time such as "100 ms"?
+bool IsUnitOfTime(const std::string& word);
 // `kind` is a noun such as "step". The sentence suggests the nearest known word, or lists all.
 absl::Status UnknownWord(const std::string& kind, const std::string& word, const Words& known);
+
+// If a line cannot be read, another language's comment in it is the likely cause.
+absl::Status WithHintOnComments(const absl::Status& status, const Step& step);
 
 // The first words of all lines that are no steps.
 Words HeaderWords();

@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "tests/oracles/diagnosis/digest.h"
+#include "tests/oracles/diagnosis/wrong_write.h"
 #include "tests/oracles/rules.h"
 #include "tests/oracles/situations/watch.h"
 #include "tests/raft/wire.h"
@@ -53,6 +54,10 @@ Cluster::Cluster(Machines& machines, int first_node, const Options& options)
 void Cluster::Begin() {
   digest_ = std::make_unique<diagnosis::Digest>(servers_, options_.steady);
   situations_ = std::make_unique<SituationWatch>(servers_, options_.steady, options_.founders);
+  if (runs_raft()) {
+    diagnosis::writes::InspectVariables({.has_service = options_.service_config.has_value(),
+                                         .changes_members = options_.founders.has_value()});
+  }
   network().SetLongDelays(!options_.service_config.has_value());  // clerks try all servers in turn
   SwitchOn();
 }

@@ -42,7 +42,7 @@ class PaxosAdapter : public Adapter {
     };
     vocabulary->conditions = {
         {"decided SLOT VALUE [on SERVER...]", "some server has decided it, or each of these",
-         own(&PaxosAdapter::CheckDecided)},
+         own(&PaxosAdapter::CheckDecided), /*is_about_given_value=*/true},
     };
   }
 

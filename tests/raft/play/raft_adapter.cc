@@ -49,12 +49,15 @@ void RaftAdapter::AddWords(Vocabulary* vocabulary) {
       {"term SERVER TERM", "it says that it is in this term", has_term},
       {"snapshot SERVER", "its disk has a snapshot", own(&RaftAdapter::CheckSnapshot)},
   };
+  vocabulary->steps.push_back({"heartbeat SERVER",
+                               "runs only this leader's clock, until it calls somebody",
+                               own(&RaftAdapter::Heartbeat)});
   if (!cluster_.has_service()) {
     vocabulary->steps.push_back(
         {"submit SERVER COMMAND...", "calls Start() of a leader", own(&RaftAdapter::Submit)});
-    vocabulary->conditions.push_back({"applied COMMAND [on SERVER...]",
-                                      "some server has applied it, or each of these",
-                                      own(&RaftAdapter::CheckApplied)});
+    vocabulary->conditions.push_back(
+        {"applied COMMAND [on SERVER...]", "some server has applied it, or each of these",
+         own(&RaftAdapter::CheckApplied), /*is_about_given_value=*/true});
   }
   if (!cluster_.runs_raft()) return;
   vocabulary->goals = {
@@ -176,6 +179,12 @@ void RaftAdapter::ForgetLeader(NodeId voter) {
 }
 
 // ---- The log. ----
+
+// On any other server, the same timeout would begin an election.
+absl::Status RaftAdapter::Heartbeat(const Arguments& step) {
+  if (!StateOf(step.subject).is_leader) return Misfit(DescribeState(step.subject));
+  return Timeout(driver_, step);
+}
 
 absl::Status RaftAdapter::Submit(const Arguments& step) {
   for (const std::string& command : step.values) {

@@ -41,6 +41,7 @@ class RaftAdapter : public Adapter {
   raft::GetStateReply StateOf(NodeId server);
   std::string DescribeState(NodeId server);
 
+  absl::Status Heartbeat(const Arguments& step);
   absl::Status Submit(const Arguments& step);
   absl::Status Stand(const Arguments& goal);
   absl::Status Elect(const Arguments& goal);

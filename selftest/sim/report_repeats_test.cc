@@ -1,0 +1,42 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/report_repeats.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace sim {
+namespace {
+
+TEST(FoldedEvents, ACycleStandsOnceWithItsNumber) {
+  EXPECT_THAT(
+      FoldedEvents({"   0.900s n1  TERM  term=2", "   1.000s n1  RECV  #7 Beat <- n2",
+                    "   1.001s n1  SEND  #8 Vote -> n0", "      ...  (0.30 s)",
+                    "   1.300s n1  RECV  #12 Beat <- n2", "   1.301s n1  SEND  #13 Vote -> n0",
+                    "   1.400s n1  RECV  #14 Beat <- n0"}),
+      testing::ElementsAre(
+          "   0.900s n1  TERM  term=2", "      ...  (the next 2 lines: 2 times since 1.000s)",
+          "   1.300s n1  RECV  #12 Beat <- n2", "   1.301s n1  SEND  #13 Vote -> n0",
+          "   1.400s n1  RECV  #14 Beat <- n0"));
+}
+
+TEST(FoldedEvents, EventsWithOtherValuesStay) {
+  const std::vector<std::string> lines = {"   1.000s n1  TERM  term=2", "      ...  (0.30 s)",
+                                          "   1.300s n1  TERM  term=3",
+                                          "   1.301s n1  TERM  term=4"};
+  EXPECT_EQ(FoldedEvents(lines), lines);
+}
+
+TEST(WithoutRule, KeepsFactsAndAdvice) {
+  const std::string rule = "A server votes for at most one candidate in a term.";
+  EXPECT_EQ(WithoutRule("Each server votes for at most one candidate in a given term (section 5.2)",
+                        rule),
+            "");
+  for (const char* other : {"n1 votes for one candidate in term 2 (section 5.2)",
+                            "Save the state before the reply leaves (Figure 2)"}) {
+    EXPECT_EQ(WithoutRule(other, rule), other);
+  }
+}
+
+}  // namespace
+}  // namespace sim

@@ -1,0 +1,70 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/oracles/diagnosis/run_events.h"
+
+#include <optional>
+#include <utility>
+
+#include "sim/world/recorded_variables.h"
+
+namespace tests::diagnosis::writes {
+namespace {
+
+// Each run is a process of its own.
+std::vector<Event>& NotedEvents() {
+  static auto* const events = new std::vector<Event>;
+  return *events;
+}
+
+// Null for a request that means nothing to the variables, or whose indices no log can have.
+std::shared_ptr<const Request> RequestIn(const labrpc::Call& call, Rpc rpc, MessageReader& reader) {
+  Request request{.rpc = rpc, .from = call.from, .to = call.to};
+  if (IsElection(rpc)) {
+    request.rpc = Rpc::kVote;
+    request.term = reader.Vote(call.args).term;
+  } else if (rpc == Rpc::kAppend) {
+    const std::shared_ptr<const SeenAppend> append = reader.Append(call.args);
+    request.term = append->term;
+    request.previous = {.index = append->prev_log_index, .term = append->prev_log_term};
+    for (const SeenEntry& entry : append->entries) request.terms.push_back(entry.term);
+  } else {
+    const SeenSnapshot snapshot = reader.Snapshot(call.args);
+    request.term = snapshot.term;
+    request.previous = {.index = snapshot.last_included_index, .term = snapshot.last_included_term};
+  }
+  if (request.previous.index < 0 || request.previous.index > kLargestIndex) return nullptr;
+  return std::make_shared<const Request>(std::move(request));
+}
+
+}  // namespace
+
+void Note(sim::World& world, Event event) {
+  if (!sim::variables::IsRunRecorded()) return;
+  event.line = world.trace().last_line();
+  if (event.kind == Event::Kind::kBoot || event.kind == Event::Kind::kSave)
+    event.has_snapshot = !world.disk(event.node).snapshot.empty();
+  if (event.kind == Event::Kind::kBoot) event.saved_state = world.disk(event.node).state;
+  NotedEvents().push_back(std::move(event));
+}
+
+void NoteMessage(sim::World& world, const labrpc::Call& call, MessageReader& reader) {
+  if (!sim::variables::IsRunRecorded()) return;
+  const std::optional<Rpc> rpc = RpcOf(call, /*steady=*/false);
+  if (!rpc.has_value()) return;
+  Event event{.id = call.id, .request = RequestIn(call, *rpc, reader)};
+  if (event.request == nullptr) return;
+  // In the order of labrpc::Call::State.
+  constexpr Event::Kind kKinds[] = {Event::Kind::kSent, Event::Kind::kArrived,
+                                    Event::Kind::kAnswered, Event::Kind::kReturned};
+  event.kind = kKinds[static_cast<size_t>(call.state)];
+  const bool is_at_caller =
+      event.kind == Event::Kind::kSent || event.kind == Event::Kind::kReturned;
+  event.node = is_at_caller ? call.from : call.to;
+  if (event.kind >= Event::Kind::kAnswered)
+    event.reply = ReplyIn(call, *rpc, event.request->term, reader);
+  Note(world, std::move(event));
+}
+
+const std::vector<Event>& EventsOfRun() { return NotedEvents(); }
+
+}  // namespace tests::diagnosis::writes
