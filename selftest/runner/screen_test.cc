@@ -10,6 +10,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "runner/campaign.h"
+#include "runner/results/report_sections.h"
 #include "selftest/runner/some_results.h"
 
 namespace grading {
@@ -28,12 +29,13 @@ TestResult BrokenBy(const std::string& name, const std::string& stage, Verdict v
   return result;
 }
 
-std::string ScreenOf(const std::vector<TestResult>& results) {
+std::string ScreenOf(const std::vector<TestResult>& results, const grading::Run* early = nullptr) {
   std::vector<grading::Test> tests;
   tests.reserve(results.size());
   for (const TestResult& result : results) tests.push_back(result.test);
   const std::vector<Stage> stages = {{.name = "2A", .lab = "2"}, {.name = "2B", .lab = "2"}};
-  return ScreenText(MakeResults(results), MakeScoreSheet(stages, tests, results), /*colour=*/false);
+  return ScreenText(MakeResults(results), MakeScoreSheet(stages, tests, results), /*colour=*/false,
+                    early);
 }
 
 TEST(ScreenTest, HasOnlyTheReportOfTheMostExpensiveMistake) {
@@ -73,6 +75,35 @@ TEST(ScreenTest, FortyMistakesFitIntoEightyLines) {
   const std::string screen = ScreenOf(results);
   EXPECT_LE(std::ranges::count(screen, '\n'), 80);
   EXPECT_THAT(screen, HasSubstr("more broken rules"));
+}
+
+// 46 lines, as in a terminal.
+std::string LongReport(const std::string& test) {
+  std::string report = "safety: " + test + "\n  n0 is wrong.\n  what the judge saw:\n";
+  for (int i = 0; i < 20; ++i) report += "    a fact\n";
+  report += "  where to look:\n    the guess of " + test + "\n  the events before it:\n";
+  for (int i = 0; i < 19; ++i) absl::StrAppend(&report, "    event ", i, "\n");
+  return report + "  replay: ./lab replay " + test + "\n";
+}
+
+TEST(ScreenTest, TwoReportsShareTheEightyLines) {
+  std::vector<TestResult> results = {BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"),
+                                     MakeResult("Raft2A.Fine", "2A", {kPass}),
+                                     BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second")};
+  for (TestResult& result : results) result.runs.front().report = LongReport(result.test.name);
+  const grading::Run early = results.front().runs.front();
+  const std::string screen = EarlyReportText(early, /*colour=*/false) + ScreenOf(results, &early);
+  EXPECT_LE(std::ranges::count(screen, '\n'), 80);
+  EXPECT_THAT(
+      screen,
+      HasSubstr("  n0 is wrong.\n  where to look:\n    the guess of Raft2B.Two\n  replay: "));
+}
+
+TEST(ReportSectionsTest, ANewSectionStandsBeforeTheGuessInPlaceOfOldEvents) {
+  const std::string report = WithSection(LongReport("T"), "news", {"    one", "    two"});
+  EXPECT_THAT(report, HasSubstr("  news:\n    one\n    two\n  where to look:\n"));
+  EXPECT_THAT(report, HasSubstr("  the events before it:\n    event 3\n"));
+  EXPECT_EQ(std::ranges::count(report, '\n'), 46);
 }
 
 // Twelve tests of a stage, of which some fail.

@@ -18,6 +18,7 @@
 #include "runner/hopeless.h"
 #include "runner/isolation.h"
 #include "runner/last_runs.h"
+#include "runner/report_additions.h"
 #include "runner/results/causes.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
@@ -203,20 +204,28 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   campaign->needs_all_reports = writes_reports || options.coverage;
   std::unique_ptr<Run> early;
   if (is_short) {
-    campaign->print_first_failure = [&early](const Run& run) {
-      Print(EarlyReportText(run, UseColour()));
+    campaign->print_first_failure = [&](const Run& run) {
       early = std::make_unique<Run>(run);
+      AddToReport(*campaign, site, early.get());
+      Print(EarlyReportText(*early, UseColour()));
     };
   }
   std::optional<MissingStep> missing;
-  campaign->annotate = [&](const Results* results) {
-    guide->Note(*results);
-    missing = guide->Find(WholeStages(*catalog, *campaign, *results), *results);
-  };
   std::map<std::string, double> hidden;
   for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
   const auto sheet_of = [&](const Results& results) {
     return OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings);
+  };
+  campaign->annotate = [&](Results* results) {
+    guide->Note(*results);
+    missing = guide->Find(WholeStages(*catalog, *campaign, *results), *results);
+    if (results->failed_tests() == 0 || results->interrupted_by != 0) return;
+    // Without a terminal, the reports come in the order of their causes, whichever step is missing.
+    const Run* const first = is_short
+                                 ? ReportedRun(*results, sheet_of(*results), missing, early.get())
+                                 : &FindCauses(*results).front().first();
+    if (first != early.get())
+      AddToReport(*campaign, site, const_cast<Run*>(first));  // it is in `results`
   };
   GraderCheck check(site, *campaign);
   const CheckTime check_time = TimeOfChecks(options);

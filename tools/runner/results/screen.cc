@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "runner/results/causes.h"
 #include "runner/results/points_text.h"
+#include "runner/results/report_sections.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
@@ -111,20 +112,29 @@ std::string ReportWithReplay(const Run& run, const std::string& strategy) {
   return absl::StrCat(report, "  replay: ", ReplayLine(run, strategy), "\n");
 }
 
+int64_t EarlyLines(const Run* early) {
+  return early != nullptr ? LinesIn(EarlyReportText(*early, /*colour=*/false)) : 0;
+}
+
+// `other_lines` is the room that the rest of the screen needs at least.
 std::string ReportOf(const Results& results, const Run& chosen, const Run* early,
-                     const std::string& title, bool colour) {
+                     const std::string& title, int64_t other_lines, bool colour) {
   const bool is_above = IsReportedEarly(chosen, early);
   const Run& run = is_above ? *early : chosen;
-  const std::string report =
-      is_above ? absl::StrCat("Its report is above.\n  replay: ", ReplayLine(run, results.strategy),
-                              "\n")
-               : ReportWithReplay(run, results.strategy);
   // The report's own run has had all checks. So the findings of other runs come after it.
   const std::string misuse =
       run.report.find(sim::kMisuseWarning) == std::string::npos ? FirstMisuse(results) : "";
-  return absl::StrCat(
-      "\n", TitleLine(run, title, colour), report, RaceLine(results, run),
+  const std::string head = "\n" + TitleLine(run, title, colour);
+  const std::string tail = absl::StrCat(
+      RaceLine(results, run),
       misuse.empty() ? "" : "\nwarning, from another run: " + PlainText(misuse) + "\n");
+  if (is_above) {
+    return absl::StrCat(head, "Its report is above.\n  replay: ", ReplayLine(run, results.strategy),
+                        "\n", tail);
+  }
+  // The early report is still on the screen. A shortened one ends with its replay, which has all of it.
+  const int64_t room = kMostLines - other_lines - LinesIn(head + tail) - EarlyLines(early);
+  return head + ShortenedReport(ReportWithReplay(run, results.strategy), room) + tail;
 }
 
 }  // namespace
@@ -158,7 +168,10 @@ std::string StoppedTestsText(const Results& results) {
 
 std::string UnfinishedScreenText(const Results& results, const ScoreSheet& sheet, const Run& shown,
                                  bool colour, const Run* early) {
-  return StageRows(sheet) + ReportOf(results, shown, early, "This fails so far", colour);
+  constexpr int64_t kLinesOfStep = 10;  // the text of the missing step follows
+  const std::string rows = StageRows(sheet);
+  return rows +
+         ReportOf(results, shown, early, "This fails so far", LinesIn(rows) + kLinesOfStep, colour);
 }
 
 std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour,
@@ -170,7 +183,6 @@ std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool col
   const std::string name = &first == &dearest.cause->first()
                                ? dearest.name
                                : absl::StrCat(first.rule.id, ", which comes before ", dearest.name);
-  const std::string report = ReportOf(results, first, early, "Fix this first: " + name, colour);
   const bool has_more = !WarningsText(results).empty() || results.faulty_tests() > 0;
   const std::string end =
       absl::StrCat("\nAdd --html run.html to a replay for a picture. Add --rows here for each test",
@@ -178,9 +190,12 @@ std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool col
   std::string rules =
       absl::StrFormat("%s\n%-26s %-30s %s\n", StageRows(sheet), "broken rule", "tests", "costs");
   std::string others = mistakes.size() > 1 ? "\nThe reports of the other mistakes:\n" : "";
+  constexpr int64_t kLinesOfTwoMistakes = 4;  // a row and a replay for each
+  const std::string report =
+      ReportOf(results, first, early, "Fix this first: " + name,
+               LinesIn(rules + others + end) + kLinesOfTwoMistakes + 1, colour);
   // One line is for the number of the mistakes that find no room, and one for the first replay.
-  int64_t room = kMostLines - LinesIn(rules + report + others + end) - 2;
-  if (IsReportedEarly(first, early)) room -= LinesIn(EarlyReportText(*early, colour));
+  const int64_t room = kMostLines - LinesIn(rules + report + others + end) - EarlyLines(early) - 2;
   const size_t shown =
       std::min(mistakes.size(), static_cast<size_t>(std::max<int64_t>(1, (room + 1) / 2)));
   for (size_t i = 0; i < shown; ++i) {

@@ -22,7 +22,8 @@ std::string EarlyReportText(const Run& run, bool colour);
 // True if the early report is about the same mistake as `run`. `early` is null if there was none.
 bool IsReportedEarly(const Run& run, const Run* early);
 
-// At most 80 lines. The screen does not repeat the report of `early`. REQUIRES: a run has failed.
+// At most 80 lines, together with the report of `early`, which the screen does not repeat.
+// REQUIRES: a run has failed.
 std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour,
                        const Run* early = nullptr);
 

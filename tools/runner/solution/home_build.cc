@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "runner/solution/compiler_warnings.h"
 #include "runner/solution/fields.h"
 #include "runner/solution/home_outputs.h"
 #include "runner/solution/local_compiler.h"
@@ -179,6 +180,16 @@ class HomeBuild {
     return FindAssertions(input_.texts, plan_.files);
   }
 
+  std::vector<std::string> WarningsOfPlan() {
+    std::string output;
+    for (const CompiledObject* object : compiler_->ObjectsOf(plan_.LinkedUnits(), plan_.assertions))
+      output += object->compilation.output + "\n";
+    return WarningLines(output, [this](const std::string& place) {
+      const std::string path = tree_.PathAt(place).value_or("");
+      return input_.texts.contains(path) ? path : "";
+    });
+  }
+
   // Writes the outputs, and then the record that tells the next build that they are there.
   absl::Status Publish() {
     const std::string version = absl::StrCat(compiler_->fingerprint_of_texts(),
@@ -202,6 +213,7 @@ class HomeBuild {
     for (const std::string& remark : *missing) record.Add("remark", remark);
     if (!assertion_warning_.empty()) record.Add("remark", assertion_warning_);
     for (const std::string& remark : unlinked->remarks) record.Add("remark", remark);
+    for (const std::string& warning : WarningsOfPlan()) record.Add("warning", warning);
     for (const std::string& file : plan_.files) {
       const bool is_moved = tree_.PlaceOf(file) != request_.One("work") + "/" + file;
       if (!is_moved) record.Add("file", file);
@@ -240,6 +252,10 @@ std::vector<std::string> RemarksAtHome(const HomeLab& home) {
     remarks = MissingInGit(Fields::Read(home.PathOf(kRequest)).One("work"), files);
   std::ranges::copy(record.All("remark"), std::back_inserter(remarks));
   return remarks;
+}
+
+std::vector<std::string> WarningsAtHome(const HomeLab& home) {
+  return Fields::Read(home.PathOf(kLastPlan)).All("warning");
 }
 
 bool HasAssertionsAtHome(const HomeLab& home) {

@@ -35,6 +35,10 @@ absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home);
 // What the student should know about the last build, such as a file that would not reach the grader.
 std::vector<std::string> RemarksAtHome(const HomeLab& home);
 
+// The compiler's warnings about the files of the last build, also if it has compiled nothing:
+// "raft/raft.cc:70: declaration of 'log' shadows a member [-Wshadow]".
+std::vector<std::string> WarningsAtHome(const HomeLab& home);
+
 // Has the last build compiled any assertion, and can a judge load its servers?
 bool HasAssertionsAtHome(const HomeLab& home);
 

@@ -85,6 +85,7 @@ bool ObjectCache::Load(const std::string& stem) {
   if (object.compilation.ok()) {
     if (!std::filesystem::exists(stem + ".o")) return false;
     object.compilation.symbols = *text;
+    object.compilation.output = ReadTextFile(stem + ".warnings").value_or("");
   } else {
     // A failure lists no inputs, and the stem of a given source does not cover the student's headers.
     const bool is_given = !stamps_->IsStudents(object.sources[0]);
@@ -122,7 +123,8 @@ absl::Status ObjectCache::Add(CompiledObject object, const std::vector<std::stri
   // Nobody knows which version of a saved file the compiler has seen.
   const auto was_saved = [&](const auto& place) { return stamps_->WasSavedMeanwhile(place); };
   if (!added.compilation.ok() || std::ranges::any_of(inputs, was_saved)) return absl::OkStatus();
-  const absl::Status status = WriteIfChanged(added.stem + ".symbols", added.compilation.symbols);
+  absl::Status status = WriteIfChanged(added.stem + ".symbols", added.compilation.symbols);
+  status.Update(WriteIfChanged(added.stem + ".warnings", added.compilation.output));
   return status.ok() ? record.Write(added.stem + ".record") : status;
 }
 

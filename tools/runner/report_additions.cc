@@ -1,0 +1,73 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/report_additions.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "runner/results/report_sections.h"
+#include "runner/solution/home_build.h"
+#include "runner/system/process.h"
+#include "sim/world/report_titles.h"
+#include "sim/world/wrap.h"
+
+namespace grading {
+namespace {
+
+constexpr char kInspectedLab[] = "raft";
+constexpr char kIndentOfSection[] = "    ";
+
+// tests/harness/replay.h explains the options. Any trouble only costs this section.
+std::vector<std::string> WrongWriteLines(const std::string& program, const Run& run) {
+  constexpr absl::Duration kLongestWait = absl::Seconds(20);  // on a busy machine
+  std::vector<std::string> command = {program, "--replay", run.test, "--seed",
+                                      absl::StrCat(run.seed)};
+  command.insert(command.end(),
+                 {"--strategy", run.strategy, "--wrong-write", "--expect-hash", run.hash});
+  if (!run.stop_at.empty()) command.insert(command.end(), {"--stop-at", run.stop_at});
+  const std::vector<std::string> lines =
+      absl::StrSplit(OutputOf(command, kLongestWait).value_or(""), '\n');
+  std::string wrapped;
+  for (size_t i = 1; i + 1 < lines.size(); ++i) {  // the first line has the fields
+    const std::string& line = lines[i];
+    wrapped +=
+        sim::Wrapped(line, absl::StrCat(kIndentOfSection, line.starts_with(' ') ? "  " : ""));
+  }
+  return absl::StrSplit(wrapped, '\n', absl::SkipEmpty());
+}
+
+std::vector<std::string> CompilerLines(const HomeLab& home) {
+  constexpr size_t kMostWarnings = 3;
+  const std::vector<std::string> warnings = WarningsAtHome(home);
+  std::vector<std::string> lines;
+  for (const std::string& warning : warnings) {
+    if (lines.size() < kMostWarnings) lines.push_back(kIndentOfSection + warning);
+  }
+  if (warnings.size() > kMostWarnings)
+    absl::StrAppend(&lines.back(), " (and ", warnings.size() - kMostWarnings, " more)");
+  return lines;
+}
+
+}  // namespace
+
+void AddToReport(const Campaign& campaign, const Site& site, Run* run) {
+  const std::string& program = std::ranges::find(campaign.tests, run->test, &Test::name)->program;
+  const std::string lab = FolderOf(program);
+  const std::string before = run->report.empty() ? run->message + "\n" : run->report;
+  std::string report = before;
+  // After a mistake of C++, any variable may be wrong. Isolated servers show no variables, and a program
+  // that counts lines has no hooks.
+  const bool has_misuse = run->report.find(sim::kGraveMisuseTitle) != std::string::npos;
+  const bool is_plain_run = !campaign.launches.contains(program);
+  if (lab == kInspectedLab && is_plain_run && !has_misuse)
+    report = WithSection(report, sim::kWrongWriteTitle,
+                         WrongWriteLines(site.ProgramPath(program), *run));
+  report =
+      WithSection(report, sim::kCompilerTitle, CompilerLines({.build = site.build, .lab = lab}));
+  if (report != before) run->report = report;
+}
+
+}  // namespace grading

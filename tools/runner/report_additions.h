@@ -1,0 +1,22 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What `./lab test` adds to the failure that it reports, and to no other run: the compiler's warnings about the
+// student's files, and in lab 2 the first write that went wrong (tests/oracles/diagnosis/wrong_write.h).
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_REPORT_ADDITIONS_H_
+#define RAFTLAB_RUNNER_REPORT_ADDITIONS_H_
+
+#include "runner/campaign.h"
+#include "runner/catalog.h"
+#include "runner/results/results.h"
+
+namespace grading {
+
+// Changes only the run's report. REQUIRES: the run is of this campaign.
+void AddToReport(const Campaign& campaign, const Site& site, Run* run);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_REPORT_ADDITIONS_H_
