@@ -1,6 +1,6 @@
 // Conclusions that need the whole run: cuts, silent leaders, repeated requests, and the event that broke the rule.
 
-/* global lastBefore */
+/* global lastBefore, machineTime */
 /* exported findCuts, endSilentReigns, coolRepeats, findOffence */
 
 // `needed` are the machines that it talks to, and `down` the links that are cut at this line, as "from to".
@@ -30,14 +30,15 @@ function findCuts({ machines }, links) {
 const SILENCE = 1;  // seconds
 const isOfLeader = (method) => method.startsWith("Raft.") && !["Raft.RequestVote", "Raft.PreVote"].includes(method);
 
-// The stretches of lines in which the machine has made no such call for so long: [from, to].
+// The stretches of lines in which the machine has made no such call for so long, by its own clock: [from, to].
 function findSilences(run, machine, calls) {
   const { lines } = run, look = (state) => `${state.role} ${state.term} ${state.up} ${state.paused}`;
   const changes = machine.states.filter((state, k, all) => k && look(state) !== look(all[k - 1])).map((state) => Math.max(0, state.line));
   return [...calls, ...changes].sort((a, b) => a - b).flatMap((line, k, all) => {
     const to = k + 1 < all.length ? all[k + 1] : lines.length;
     let from = line;
-    while (from < to && lines[from].time < lines[line].time + SILENCE) ++from;
+    const end = machineTime(machine, lines[line].time) + SILENCE;
+    while (from < to && machineTime(machine, lines[from].time) < end) ++from;
     return from < Math.min(to, lines.length - 1) ? [[from, to]] : [];  // a full recording has a gap before its last line
   });
 }

@@ -22,6 +22,7 @@
 #include "viewer/page.css.h"
 #include "viewer/page.html.h"
 #include "viewer/panels.js.h"
+#include "viewer/real_logs.js.h"
 #include "viewer/run.js.h"
 #include "viewer/scale.js.h"
 #include "viewer/svg.js.h"
@@ -70,8 +71,8 @@ std::string MakePage(const About& about, std::string_view recording) {
                                    embedded::scale_js, embedded::labels_js, embedded::lanes_js,
                                    embedded::flags_js, embedded::fact_lanes_js, embedded::svg_js,
                                    embedded::logs_js, embedded::panels_js, embedded::fact_panels_js,
-                                   embedded::variables_js, embedded::figures_js, embedded::live_js,
-                                   embedded::main_js)}});
+                                   embedded::variables_js, embedded::real_logs_js,
+                                   embedded::figures_js, embedded::live_js, embedded::main_js)}});
 }
 
 }  // namespace viewer

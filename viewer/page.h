@@ -13,6 +13,7 @@
 //   logs.js     the logs of a cluster, with equal indices in one column
 //   panels.js   the states, the log, and the details beside the drawing; fact_panels.js adds facts
 //   variables.js  the real fields of a machine, among its details
+//   real_logs.js  where the real log of a Raft differs from the inferred one
 //   figures.js  parts of a run as figures of the lab pages
 //   live.js     follows a cluster that still runs
 //   main.js     keys, mouse and the beginning

@@ -197,6 +197,7 @@ function showHead() {
   const source = about.headline.rule_id && ` <small>${escapeHtml(`${about.headline.rule_id}; ${about.headline.source}`)}</small>`;
   $("rule").innerHTML = (source && "<b>The rule:</b> ") + escapeHtml(rule) + source;
   $("evidence").textContent = [more.replace(/\w$/, "$&."), ...about.seen ?? []].join(" ").trim();
-  $("step").innerHTML = about.step ? `<b>Where to look:</b> ${escapeHtml(about.step)}` : "";
+  const write = wrongWriteTexts().join("; "), guess = about.step ? `<b>Where to look:</b> ${escapeHtml(about.step)}` : "";
+  $("step").innerHTML = write ? `<b>The first write that went wrong:</b> ${escapeHtml(write)}<br>${guess}` : guess;
   document.querySelector('[data-key="c"]').hidden = fail < 0;
 }

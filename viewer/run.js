@@ -18,6 +18,7 @@ class Machine {
     this.adopted = [];
     this.cuts = [];  // stretches in which servers cannot be reached: {from, to, missing, reached, isAlone, isDeaf}
     this.operations = [];
+    this.clock = [];  // in a scenario, from each time on: {time, shows, runs}
   }
   get state() { return this.states.at(-1); }
 }
@@ -58,6 +59,7 @@ class Reader {
     const { bands } = this.run;
     if (on) bands.push({ name, from: this.at, to: Infinity }); else bands.find((it) => it.name === name && it.to === Infinity).to = this.at;
   }
+  clock(number, nanos, shows, runs) { this.machine(number).clock.push({ time: nanos / 1e9, shows: shows / 1e9, runs }); }
   situation() { /* for ./lab practice and ./lab interview */ }
   saved(number, text, size) { this.machine(number).saves.push({ line: this.at, text, size }); }
   fibers(number, list) { this.machine(number).fibers.push({ line: this.at, list }); }
@@ -140,7 +142,9 @@ class Reader {
 
   hot(list) { for (const line of list) this.run.lines[line].isHot = true; }
   story(lines, told) { Object.assign(this.run, { story: new Set(lines), told: told.map(([line, sentence]) => ({ line, sentence })) }); }
-  variables(json, whyMissing) { this.run.variables = { json, whyMissing }; }
+  variables(json, whyMissing) { this.run.variables = { json, whyMissing, realLogs: [], wrongWrite: null }; }
+  real_log(...values) { this.run.variables.realLogs.push(values); }
+  wrong_write(machine, nanos, _, sentence, place) { this.run.variables.wrongWrite = { machine, time: nanos / 1e9, sentence, place }; }
   marks(list) { this.run.marks = list; }
 }
 
@@ -171,14 +175,19 @@ function readRun(text) {
 const textOf = (number) => run.texts[number] ?? "";
 const endOf = ({ text, length }) => textOf(text).slice(Math.max(0, textOf(text).length - length));
 
-// The last of `list` that begins at this line or before. REQUIRES: sorted by line.
-function lastBefore(list, line) {
+// The last of `list` that begins at this line or before. REQUIRES: sorted by line, or by the other key.
+function lastBefore(list, line, key = "line") {
   let low = 0, high = list.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (list[middle].line <= line) low = middle + 1; else high = middle;
+    if (list[middle][key] <= line) low = middle + 1; else high = middle;
   }
   return low - 1;
+}
+// A scenario stops the clocks of the machines (tests/play/clocks.h). Only their timers depend on this time.
+function machineTime({ clock }, time) {
+  const last = clock[lastBefore(clock, time, "time")];
+  return !last ? time : last.shows + (last.runs ? time - last.time : 0);
 }
 const stateAt = (machine, line) => machine.states[Math.max(0, lastBefore(machine.states, line))];
 function logAt(machine, line) {

@@ -1,8 +1,8 @@
 // The student's own variables: the fields of one machine at a line of the run, and the history of a field.
 // sim/variables/answers.h explains the data.
 
-/* global run, escapeHtml, lastBefore */
-/* exported hasVariables, lineBeforeStep, variablesHintHtml, variablesHtml, clickVariables */
+/* global run, escapeHtml, lastBefore, machineTime */
+/* exported hasVariables, lineOfChange, lineBeforeStep, variablesHintHtml, variablesHtml, clickVariables */
 
 const HISTORY_AROUND = 6;  // an open field lists so many changes before the cursor, and after it
 const LAST_ITEMS = 4;  // a closed container shows only these, unless all its items fit on one line
@@ -60,10 +60,25 @@ function itemsAfter(changes) {
   return items;
 }
 
+// ---- Points in time. sim/variables/scalars.cc has the same words for the terminal. ----
+
+function distanceText(seconds) {
+  const millis = Math.abs(seconds) * 1e3;
+  if (millis < 0.05) return "now";
+  const amount = millis >= 1e4 ? `${(millis / 1e3).toFixed(1)} s` : `${millis.toFixed(millis < 10 ? 1 : 0)} ms`;
+  return seconds > 0 ? `in ${amount}` : `${amount} ago`;
+}
+
+// The text of a field's value as it reads at this time of the run. The pattern's first half skips strings.
+function seenAt(field, time, text) {
+  const now = machineTime(run.machines[field.machine], time);
+  return text.replace(/"(?:[^"\\]|\\.)*"|@(-?[\d.]+)s/g, (whole, point) => point ? distanceText(point - now) : whole);
+}
+
 // ---- The panel. ----
 
-function itemsHtml(changes, sinceLine, showsAll) {
-  const items = itemsAfter(changes);
+function itemsHtml(changes, sinceLine, showsAll, shown) {
+  const items = itemsAfter(changes).map(({ text, line }) => ({ text: shown(text), line }));
   const isKeyed = changes.at(-1).shape === "keyed";
   const oneLine = items.map((item) => item.text).join(", ");
   if (oneLine.length <= ITEMS_ON_ONE_LINE) return escapeHtml(isKeyed ? `{${oneLine}}` : `[${oneLine}]`);
@@ -77,12 +92,12 @@ function itemsHtml(changes, sinceLine, showsAll) {
 }
 
 // The field's own path stands above, so a detail repeats only the rest of its path.
-function fieldChangeHtml(field, change) {
+function changeText(field, change) {
   const MOST_DETAILS = 8;
   const details = change.details.slice(0, MOST_DETAILS).map(([path, words]) =>
     path === field.path ? words : `${path.slice(field.path.length)}: ${words}`);
   if (change.details.length > MOST_DETAILS) details.push(`${change.details.length - MOST_DETAILS} more`);
-  return `${escapeHtml(details.join("; ") || "is gone")} <small>${escapeHtml(change.place)}</small>`;
+  return seenAt(field, change.time, details.join("; ")) || "is gone";
 }
 
 // `current` is the index of the last change up to the cursor. A jump to another change moves the listed part.
@@ -93,18 +108,25 @@ function fieldHistoryHtml(field, current) {
   const jump = (index, html) => `<button class="var-jump ${index === current ? "at" : ""}"
     data-change-line="${changes[index].line}">${html}</button>`;
   const rows = changes.slice(first, end).map((change, k) => jump(first + k,
-    `<time>${change.time.toFixed(3)}</time> ${fieldChangeHtml(field, change)}
-     <small>${escapeHtml(change.cause)}</small>`));
+    `<time>${change.time.toFixed(3)}</time> ${escapeHtml(changeText(field, change))}
+     <small>${escapeHtml(change.place)}</small> <small>${escapeHtml(change.cause)}</small>`));
   if (first > 0) rows.unshift(jump(first - 1, `<small>${first} earlier</small>`));
   if (end < changes.length) rows.push(jump(end, `<small>${changes.length - end} later</small>`));
   return `<div class="var-history">${rows.join("")}</div>`;
 }
 
-function newChangesHtml(field, changes) {
-  const MOST_CHANGES = 3;
-  const rows = changes.slice(-MOST_CHANGES).map((change) => fieldChangeHtml(field, change));
-  if (changes.length > MOST_CHANGES) rows.unshift(`<small>${changes.length - MOST_CHANGES} earlier changes</small>`);
-  return rows.map((row) => `<div class="var-change">${row}</div>`).join("");
+// All that has happened to the field, in one line: its short name, the change, and the file and line of the last write.
+// `before` is its last earlier change, if there is one.
+function newsLineHtml(field, before, news, shown) {
+  const LONGEST_NAME = 20;  // characters
+  const parts = field.path.split("."), last = news.at(-1);
+  const name = parts.slice(parts.slice(-2).join(".").length > LONGEST_NAME ? -1 : -2).join(".");
+  const isPlain = before !== undefined && before.shape === "plain" && last.shape === "plain";
+  const words = isPlain ? `${shown(before.text)} -> ${shown(last.text)}`
+    : news.map((change) => changeText(field, change)).join("; ");
+  const [source] = /^\S+:\d+/.exec(last.place) || [""];
+  return `<b>${escapeHtml(name)}</b> <span>${escapeHtml(words)}</span>
+    <small data-source="${escapeHtml(source)}">${escapeHtml(source.split("/").at(-1))}</small>`;
 }
 
 function variableHtml(field, line, sinceLine) {
@@ -115,13 +137,16 @@ function variableHtml(field, line, sinceLine) {
   const isOpen = field.path === openFieldPath;
   if (last.shape === "absent" && !isOpen) return "";
   const news = past.filter((change) => change.line > sinceLine);
+  const shown = (text) => seenAt(field, Math.max(run.lines[line].time, last.time), text);
   const isContainer = last.shape === "sequence" || last.shape === "keyed";
-  const value = isContainer ? itemsHtml(past, sinceLine, isOpen) : escapeHtml(last.text);
-  const origin = escapeHtml(`since ${last.time.toFixed(3)} s: ${last.place}`);
+  const isOneLine = news.length > 0 && !isOpen;
+  const valueHtml = () => isContainer ? itemsHtml(past, sinceLine, isOpen, shown) : escapeHtml(shown(last.text));
+  const content = isOneLine ? newsLineHtml(field, past[current - news.length], news, shown)
+    : `<b>${escapeHtml(field.path)}</b> ${valueHtml()}`;
+  const origin = escapeHtml(`${field.path}, since ${last.time.toFixed(3)} s: ${last.place}`);
   return `<div class="var ${news.length ? "var-changed" : ""}">
-    <button data-field="${escapeHtml(field.path)}" aria-expanded="${isOpen}" title="${origin}">
-      <b>${escapeHtml(field.path)}</b> ${value}</button>
-    ${isOpen ? fieldHistoryHtml(field, current) : newChangesHtml(field, news)}</div>`;
+    <button class="${isOneLine ? "var-news" : ""}" data-field="${escapeHtml(field.path)}" aria-expanded="${isOpen}"
+      title="${origin}">${content}</button>${isOpen ? fieldHistoryHtml(field, current) : ""}</div>`;
 }
 
 function variablesHintHtml() {

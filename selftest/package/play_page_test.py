@@ -106,6 +106,31 @@ class Checkout(PageCase):
             self.assertIn("elect", self.text("#notice"))
             self.assertEqual(self.text("#headline"), "Step 6: replicate n0")
 
+    def test_votes_sources_and_a_cluster_that_runs_by_itself(self):
+        with self.serving("2A") as url:
+            self.open(url)
+            self.press("0", "/", *"timeout", "Enter", "Escape", "0")  # the label of a button is a step
+            self.assertIn("1 of 3 votes", self.text('[data-node="0"]'))
+            self.assertRegex(self.text("#detail"), r"election_deadline_ .* -> in \d+ ms")
+            heights = self.tab.value("[...document.querySelectorAll('.var-changed')].map((it) => it.offsetHeight)")
+            self.assertEqual((len(heights) > 3, max(heights) < 25), (True, True), heights)
+            self.click('[data-field="role_"] [data-source]')
+            self.assertTrue(self.tab.await_value("$('listing').open"))
+            self.assertIn("kCandidate", self.text("#listing .at"))
+            self.assertEqual(post(url, "source", {"file": "raft/../lab", "line": 1}), 400)
+            self.click("#listing button", "#slow")
+            self.assertTrue(self.tab.await_value("script.plan.at(-1).text === 'run 300ms'"))
+            self.click("#slow")
+            self.assertEqual((self.count(".node.leader"), self.tab.value("script.plan.length")), (1, 2))
+            self.press("Escape", "1", "t", "2", "t", "1", "t")  # the clock of the leader stands meanwhile
+            self.assertEqual(self.count('.leader[data-node="0"]'), 1)
+
+    def test_entries_of_lab_3_show_their_operations(self):
+        with self.serving("repeated-request") as url:
+            self.open(url)
+            self.press("End")
+            self.assertRegex(self.text("#grid"), r"n1\s*Put a\s*Append b\s*Append b\s*Get")
+
     def test_text_stays_text_in_a_file_from_windows(self):
         path = self.work / "markup.play"
         path.write_bytes(f'title {MARKUP}\r\nsay {MARKUP}\r\nelect n0\r\nsubmit n0 "{MARKUP}"\r\n'.encode("utf-16"))

@@ -24,6 +24,10 @@ class Scenarios(workspaces_test.WorkspacesTest):
             self.try_own_file(place)
 
     def try_own_file(self, place):
+        namesake = self.work / "split-vote.play"
+        namesake.write_text("expect leader n0\n")
+        self.run_in(place, "./lab", "replay", namesake, "--seed", "1", code=1, says="(split-vote.play:1")
+        self.run_in(place, "./lab", "replay", "Play.split-vote", "--seed", "1", says="pass: Play.split-vote")
         own = place / "tests/raft/mine.play"
         own.parent.mkdir(parents=True, exist_ok=True)
         own.write_text("elcet n0\n")

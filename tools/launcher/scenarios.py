@@ -12,7 +12,7 @@ from pathlib import Path
 
 from handout.files import plain_text
 from handout.own_tests import SCENARIO_SUFFIX
-from handout.problem import Problem
+from handout.problem import Problem, say
 from tools.launcher.command_line import CommandLine, parse
 from tools.launcher.workspace import Workspace
 
@@ -86,7 +86,7 @@ def target(lab: str) -> str:
 
 def environment(lab: str, paths: Iterable[Path]) -> dict[str, str]:
     """tests/play/player.h reads the variable, and tools/runner/catalog.cc chooses the twins by it."""
-    return {_variable(lab): "\n".join(f"{test_name(path)}={path.absolute()}" for path in paths)}
+    return {_variable(lab): "\n".join(f"{test_name(path)}={path.resolve()}" for path in paths)}
 
 
 def with_test_names(workspace: Workspace, line: CommandLine) -> CommandLine:
@@ -100,7 +100,7 @@ def files_named(workspace: Workspace, name: str) -> list[Path]:
     """Returns the file of a test such as Play.figure8, if there is one. The student's file comes before ours."""
     if not name.lower().startswith(_SUITE.lower() + "."):
         return []
-    paths = [*own_files(workspace), *_files_in(workspace.root / _NAMED), *shipped_files(workspace)]
+    paths = [*own_files(workspace), *shipped_files(workspace), *_files_in(workspace.root / _NAMED)]
     return [path for path in paths if test_name(path).lower() == name.lower()][:1]
 
 
@@ -111,6 +111,9 @@ def offer(workspace: Workspace, labs: Sequence[str], names: Sequence[str]) -> No
         first = by_name.setdefault(test_name(path).lower(), path)
         if first != path:
             raise _same_name(first, path)
+    for name in {name.lower() for name in names} & {test_name(path).lower() for path in shipped_files(workspace)}:
+        if by_name[name] in own_files(workspace):
+            say(f"{test_name(by_name[name])} is your own {by_name[name]}, and not the given scenario of that name.")
     for lab in labs:
         if paths := [path for path in by_name.values() if lab_of(workspace, path) == lab]:
             os.environ.update(environment(lab, paths))
@@ -150,6 +153,13 @@ def _remember(workspace: Workspace, word: str) -> str:
                 raise _same_name(own, path)
             return name
     link, file = workspace.root / _NAMED / path.name, path.resolve()
+    for given in shipped_files(workspace):
+        if test_name(given).lower() == name.lower():
+            if given.samefile(path):
+                return name
+            link = link.with_name(f"{path.stem}-by-path{SUFFIX}")
+            say(f"{name} is a given scenario, so {word} runs as {test_name(link)}.")
+    name = test_name(link)
     link.parent.mkdir(parents=True, exist_ok=True)
     for old in link.parent.iterdir():
         if old.is_symlink() and test_name(old).lower() == name.lower():

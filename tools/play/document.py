@@ -10,7 +10,7 @@ from handout.problem import Problem
 
 _FILES = Path(__file__).parent / "page"
 _SCRIPTS = ("script.js", "flights.js", "ring.js", "stage.js", "branches.js", "actions.js", "narration.js",
-            "controls.js")
+            "slow_run.js", "source.js", "controls.js")
 _NO_CONNECTIONS = "default-src 'none';"  # in the Content-Security-Policy of viewer/page.html
 
 

@@ -42,11 +42,11 @@ class Engine(NamedTuple):
     lab: str  # its folder
     records_variables: bool = False
 
-    def play(self, text: str, seed: int, strategy: str = "mix", stop_at: str = "") -> Replay:
+    def play(self, text: str, seed: int, strategy: str = "mix") -> Replay:
         with tempfile.TemporaryDirectory() as folder:
             path = Path(folder, "scenario.play")
             path.write_text(text, "utf-8", "replace")
-            run = TestRun(scenarios.test_name(path), seed, strategy, stop_at)
+            run = TestRun(scenarios.test_name(path), seed, strategy)
             picture, report = self.repeat(run, scenarios.environment(self.lab, [path]))
         # The file is gone, so the report's command would replay nothing.
         return Replay(picture, re.sub(r"(?m)^  replay: .*\n", "", report.replace(f"{folder}/", "")))

@@ -4,6 +4,7 @@
     GET  /          the page
     GET  /sources   {code, file}: a digest of the code, and the text of the opened file
     POST /run       {text, variables} gives {data, report}; the text null means the opened run of a test
+    POST /source    {file, line} gives {first, lines}: the student's lines around it, and the number of the first
     POST /save      {name, text, replace} gives {path, command}
 
 Each address ends in ?token=TOKEN. A request that fails gets {problem, detail}, and a refused one gets its reason
@@ -67,6 +68,8 @@ class _Handler(LocalHandler):
         elif request == "POST /run":
             replay = session.replay(*self._read_fields(text=str | None, variables=bool))
             self._send_json({"data": replay.data, "report": replay.report})
+        elif request == "POST /source":
+            self._send_json(session.source(*self._read_fields(file=str, line=int)))
         elif request == "POST /save":
             self._send_json(session.save(*self._read_fields(name=str, text=str, replace=bool)))
         else:

@@ -3,6 +3,7 @@
 
 import contextlib
 import io
+import os
 import re
 import secrets
 import sys
@@ -24,6 +25,8 @@ LARGEST_SCENARIO = 256 * 1024  # bytes, as docs/scenarios.md states
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,59}")
 # The steps of ninja in a terminal and in a pipe, the launcher's own progress, and colours.
 _BUILD_NOISE = re.compile(r"\[\d+/\d+\] [^\r\n]*\n?|lab: (building|configuring) .*\n|\r|\x1b\[[\d;]*[Km]")
+_SOURCE_SUFFIXES = (".cc", ".cpp", ".cxx", ".h", ".hh", ".hpp", ".inc")  # as in page/source.js
+_LINES_AROUND = 12
 _LONGEST_ERROR = 20_000  # characters; the first error is the one that counts
 
 
@@ -83,9 +86,19 @@ class Session:
             engine, run = self._built._replace(records_variables=with_variables), self._opening.run
             if text is None and run:
                 return engine.repeat(run)
-            # The reported run may have gone on after other broken rules. Whoever takes it over needs the same run.
-            stop_at = run.stop_at if run and f"\nfrom {run.test} " in (text or "") else ""
-            return engine.play(text or "", self._opening.seed, self._opening.strategy, stop_at)
+            return engine.play(text or "", self._opening.seed, self._opening.strategy)
+
+    def source(self, file: str, line: int) -> dict[str, object]:
+        """Returns the lines around this one. Only a source in the folder of a lab can be read."""
+        workspace = self._workspace
+        labs = [(workspace.work or workspace.root).resolve() / lab.folder for lab in workspace.labs]
+        path = Path(os.path.normpath(labs[0].parent / file))
+        is_of_lab = any(path.is_relative_to(folder) for folder in labs)
+        if not (is_of_lab and path.suffix in _SOURCE_SUFFIXES and os.path.isfile(path)):
+            raise Problem(f"{file} is not one of your sources.")
+        lines = plain_text(path.read_bytes()).split("\n")
+        first = max(1, line - _LINES_AROUND)
+        return {"first": first, "lines": lines[first - 1:max(0, line + _LINES_AROUND)]}
 
     def save(self, name: str, text: str, may_replace: bool) -> dict[str, str]:
         name = name.strip().removesuffix(".play")

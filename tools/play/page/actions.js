@@ -2,7 +2,7 @@
 
 /* global run, ui, $, Machine, escapeHtml, stateAt, logAt, titleOf */
 /* global script, stepName, waitingAfter, serversOf, commandOf, setHtml */
-/* exported partners, showActions, actionOfKey */
+/* exported partners, showActions, actionOfKey, stepOfLabel */
 
 // The numbers of the machines that take part in a goal. If there are none, the goal takes all that it reaches.
 const partners = new Set();
@@ -31,11 +31,10 @@ function serverActions(server, state) {
   const name = stepName(server), value = freshValue();
   const applied = logAt(server, ui.cursor).slice(0, state.applied).map(commandOf).findLast(Boolean);
   return [
-    action(state.role === "leader" ? "Heartbeat" : "Timeout", `timeout ${name}`, "t"),
+    state.role === "leader" ? action("Heartbeat", `heartbeat ${name}`, "t") : action("Timeout", `timeout ${name}`, "t"),
     action(`Submit ${value}`, `submit ${name} ${value}`, "s"),
     action(`Propose ${value}`, `propose ${name} 1 ${value}`, "s"),
     action("Learn slot 1", "learn 1"),
-    action("Stand for election", `stand ${name}`),
     action("Crash", `crash ${name}`, "x"),
     state.paused ? action("Resume", `resume ${name}`, "p") : action("Pause", `pause ${name}`, "p"),
     action("Reconnect", `heal ${name}`),
@@ -95,6 +94,14 @@ function actionOfKey(key) {
   return [...steps, ...goals, ...CLUSTER_ACTIONS].find((it) => it.key === key);
 }
 
+// Typed words such as "crash" mean the button with this label. Any other words are a step themselves.
+function stepOfLabel(words) {
+  const steps = script.isScenario ? selectedActions().steps : [];
+  const button = steps.find(({ label }) => label.toLowerCase() === words.toLowerCase());
+  const keepsValues = button && words.split(" ").slice(1).every((word) => button.label.split(" ").includes(word));
+  return keepsValues ? button.step : words;  // "submit A" is not the button "Submit a"
+}
+
 // ---- HTML. ----
 
 function buttonHtml({ label, step, key }) {
@@ -107,8 +114,8 @@ function goalsHtml(goals) {
   const toggles = run.machines.filter((machine) => machine !== ui.selected).map((machine) =>
     `<button data-partner="${machine.number}" aria-pressed="${partners.has(machine.number)}"
       >${stepName(machine)}</button>`);
-  return `<div class="buttons"><b></b><span class="soft">only with</span>${toggles.join("")}
-    <span class="soft">→</span>${goals.map(buttonHtml).join("")}</div>`;
+  return `<div class="buttons"><b></b><span class="soft kind" title="A goal moves all messages that its result needs."
+    >to the end</span>${goals.map(buttonHtml).join("")}<span class="soft">only with</span>${toggles.join("")}</div>`;
 }
 
 function chosenHtml() {
@@ -120,12 +127,14 @@ function chosenHtml() {
   if (!ui.selected) return hint("Click a server to act on it and to see its variables, or click a message.");
   const { name, steps, goals } = selectedActions();
   if (!name) return hint(`${titleOf(ui.selected, false)}: this message does not wait after step ${script.base}.`);
-  return `<div class="buttons"><b>${escapeHtml(name)}</b>${steps.map(buttonHtml).join("")}</div>
+  const kind = goals.length ? '<span class="soft kind" title="The messages that it causes wait.">one event</span>' : "";
+  return `<div class="buttons"><b>${escapeHtml(name)}</b>${kind}${steps.map(buttonHtml).join("")}</div>
     ${goals.length ? goalsHtml(goals) : ""}`;
 }
 
 function showActions() {
   setHtml($("chosen"), chosenHtml());
   setHtml($("everyone"), CLUSTER_ACTIONS.map(buttonHtml).join(""));
-  $("everyone").hidden = $("typing").hidden = $("edit").disabled = $("save").disabled = !script.isScenario;
+  $("everyone").hidden = $("slow").hidden = $("typing").hidden = !script.isScenario;
+  $("edit").disabled = $("save").disabled = !script.isScenario;
 }

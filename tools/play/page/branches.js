@@ -1,7 +1,7 @@
 // The scenarios of this page, and their runs. The page owns their texts, and the server runs a whole text each time.
 
 /* global run, ui, $, Machine, unpack, readRun, useRun, takeTexts, measure, makeRoom, clampView, goTo, refresh */
-/* global Script, script, takeScript, stage, notify, showProblem, dress, flightsAt */
+/* global Script, script, takeScript, stage, notify, showProblem, dress, flightsAt, slowRun, showInspector */
 /* exported setup, game, remember, resume, addStep, takeOver, switchBranch, inTurn, saveBranch, awaitsVariables */
 
 // All changes of `game` go through inTurn(), so none can come between an await and the next line.
@@ -92,9 +92,13 @@ function showRun({ recording, texts, report }, step) {
   showProblem(null);
   notify("");
   showStep(step);
+  setTimeout(() => loadVariablesIfIdle(recording), IDLE_PAUSE);
 }
 
-// ---- Variables. They cost more than the run itself, so they follow it, and only for a selected machine. ----
+// ---- Variables. They cost more than the run itself, so they follow it. ----
+
+const IDLE_PAUSE = 400;  // milliseconds
+const MOST_LINES_UNASKED = 5000;  // the variables of a longer run would delay the next step
 
 const isLoadingVariables = new WeakMap();  // by run
 
@@ -108,7 +112,14 @@ async function loadVariables(shown) {
     notify(error.message, "bad");
   }
   isLoadingVariables.set(shown, false);
-  refresh();
+  // The ring stays, because a new one would lose a click that has just begun.
+  if (!stage.motion) stage.drawGrid(ui.cursor);
+  showInspector();
+}
+
+// The grid and the report use the variables, too.
+function loadVariablesIfIdle(shown) {
+  if (shown === run && !slowRun.current && shown.lines.length <= MOST_LINES_UNASKED) awaitsVariables();
 }
 
 // Asks for the variables of the run on the page, once. Returns whether they are still to come.
@@ -168,11 +179,13 @@ async function addStep(step) {
 
 // Continues the run of a test by hand, from the cursor on.
 function takeOver() {
-  const { test, seed, strategy } = setup.run, nanosAt = (line) => Math.round(run.lines[line].time * 1e9);
+  const { test, seed, strategy, stop_at: stopAt } = setup.run;
+  const nanosAt = (line) => Math.round(run.lines[line].time * 1e9);
   // All events of the chosen moment still happen, and the failure must not be one of them.
   const latest = nanosAt(run.fail >= 0 ? run.offence : run.lines.length - 1) - WORK_NANOS;
   const nanos = Math.max(0, Math.min(nanosAt(ui.cursor), latest));
-  const text = newScenario(`from ${test} seed ${seed} at ${nanos}ns strategy ${strategy}`);
+  const options = `strategy ${strategy}${stopAt ? ` stop-at ${stopAt}` : ""}`;
+  const text = newScenario(`from ${test} seed ${seed} at ${nanos}ns ${options}`);
   return openBranch(`taken over at ${(nanos / 1e9).toFixed(3)} s`, text, 0, fetchReadableRun);
 }
 

@@ -4,6 +4,7 @@
 /* global script, takeScript, stage, flightsAt, partners, showActions, actionOfKey */
 /* global setup, game, inTurn, resume, remember, showStep, addStep, takeOver, openBranch, switchBranch, saveBranch */
 /* global newScenario, fetchReadableRun, showCaption, showSteps, showInspector, storyLines, asSentence, setHtml */
+/* global slowRun, bindSources, stepOfLabel */
 
 const AUTOPLAY_PAUSE = 2600;  // milliseconds for a step: its motion, and time to read
 
@@ -54,6 +55,7 @@ function selectNextMessage() {
 
 async function act(step, isDraft = false) {
   stopAutoplay();
+  slowRun.stop();
   if (isDraft || step.endsWith(" ")) {
     $("typed").value = step;
     return $("typed").focus();
@@ -79,6 +81,7 @@ function bindKeys() {
     End: () => goTo(stops().at(-1)),
     " ": toggleAutoplay,
     m: () => inTurn(selectNextMessage),
+    k: () => { stopAutoplay(); if (setup.isLive && script.isScenario) slowRun.toggle(); },
     l: () => document.body.classList.toggle("laneless"),
     "/": () => $("typed").focus(),
     Escape: () => { ui.lanes = run.machines; select(null); },
@@ -124,6 +127,7 @@ function onClick(event) {
 function bindDialog(opener, dialog, prepare, submit) {
   const complaint = dialog.querySelector("[role=alert]");
   opener.addEventListener("click", () => {
+    slowRun.stop();
     complaint.textContent = "";
     prepare();
     dialog.showModal();
@@ -143,6 +147,7 @@ function bindMenu(menu, choose) {
   menu.addEventListener("change", () => {
     const index = menu.selectedIndex;
     menu.blur();
+    slowRun.stop();
     stopAutoplay();
     select(null);
     inTurn(() => choose(index));
@@ -163,6 +168,7 @@ function bindLibrary() {
 
 function bindLiveControls() {
   bindLibrary();
+  bindSources();
   bindMenu($("branches"), switchBranch);
   bindDialog($("edit"), $("editor"), () => { $("source").value = game.branch.text; },
     () => openBranch("edited", $("source").value, Infinity, fetchReadableRun));
@@ -174,7 +180,7 @@ function bindLiveControls() {
     const step = $("typed").value.trim();
     $("typed").value = "";
     if (!step) return;
-    inTurn(() => act(step).catch((error) => {
+    inTurn(() => act(stepOfLabel(step)).catch((error) => {
       $("typed").value = step;  // to be corrected
       throw error;
     }));

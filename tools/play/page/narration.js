@@ -2,6 +2,7 @@
 
 /* global run, ui, $, Machine, escapeHtml, plural, timeOf, sentenceOf, stateAt, reveal, machineHtml, messageHtml */
 /* global textOf, nodeName, titleOf, script, stepName, setup, game, OWN_PHASE, awaitsVariables */
+/* global wrongWriteTexts, linkSources */
 /* exported showCaption, showSteps, showInspector, notify, showProblem */
 
 const MOST_NEWS = 60, LONG_HEADLINE = 120;
@@ -67,6 +68,8 @@ function stepCaption() {
     return { badge, headline: title || "The start", subline: `Press ↓ or Next for the first step.${preview}` };
   }
   const { text, phase } = plan[current - 1], step = `Step ${current}: ${text}`;
+  const warnings = script.warnings.filter((it) => it.step === current).map(({ sentence }) => `Warning: ${sentence}`);
+  if (warnings.length) return { badge, headline: step, subline: warnings.join(" ") };
   if (!phase || phase === OWN_PHASE) return { badge, headline: step, subline: traffic };
   return { badge, headline: phase, subline: step };
 }
@@ -180,7 +183,8 @@ function reportHtml() {
     return rows.length ? `<h2>${title}</h2>${rows.join("")}` : "";
   };
   const whole = `<details><summary>The whole report</summary><pre>${escapeHtml(game.report)}</pre></details>`;
-  return section("Where to look", [step], "span") + section("Your code", places, "code") +
+  return section("The first write that went wrong", wrongWriteTexts(), "span") +
+    section("Where to look", [step], "span") + section("Your code", places, "code") +
     section("What the judge saw", [headline.more, ...seen], "span") + (game.report ? whole : "");
 }
 
@@ -192,5 +196,7 @@ function showInspector() {
   // The old text stays meanwhile, dimmed, so that the panel keeps its scroll position.
   const isStale = selected instanceof Machine && awaitsVariables();
   $("detail").classList.toggle("stale", isStale);
-  if (!isStale) setHtml($("detail"), html);
+  if (isStale) return;
+  setHtml($("detail"), html);
+  if (setup.isLive) linkSources($("detail"));
 }

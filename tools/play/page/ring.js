@@ -36,13 +36,25 @@ function roleOf(machine, state, line) {
   return machine.operations.some((it) => it.began <= line && line < it.returned) ? "waits" : "idle";
 }
 
+// Its own vote, and those that have reached it.
+function countVotes(candidate, term, line) {
+  const isVote = (it) => it.kind === "vote" && it.from === candidate.number && it.term === term && it.yes;
+  const votes = [...run.messages.values()].filter((message) => isVote(message) && message.replied <= line);
+  return new Set([candidate.number, ...votes.map(({ to }) => to)]).size;
+}
+
+function voteText(machine, { up, role, term, vote }, line) {
+  if (!up) return "";
+  if (role === "candidate") return `${countVotes(machine, term, line)} of ${machine.peers.count} votes`;
+  return vote >= 0 && vote !== machine.number ? `voted n${vote}` : "";
+}
+
 // Stands outside of the ring, where no link covers it.
-function voteSvg(machine, { up, vote }, { x, y }) {
-  const hasVotedForOther = vote >= 0 && vote !== machine.number;
-  if (!up || !hasVotedForOther) return "";
+function voteSvg(words, { x, y }) {
+  if (!words) return "";
   const isAtSide = Math.abs(x) > 180;
-  const [dx, dy] = isAtSide ? [Math.sign(x) * 22, -60] : [x < 0 ? -94 : 94, Math.sign(y) * 24];
-  return `<text class="aside" x="${dx}" y="${dy}">voted n${vote}</text>`;
+  const [dx, dy] = isAtSide ? [Math.sign(x) * 22, -60] : [x < 0 ? -102 : 102, Math.sign(y) * 24];
+  return `<text class="aside" x="${dx}" y="${dy}">${words}</text>`;
 }
 
 function nodeSvg(machine, line) {
@@ -51,7 +63,8 @@ function nodeSvg(machine, line) {
   const shape = (name, r) =>
     `<rect class="${name}" x="${-r}" y="${-r}" width="${2 * r}" height="${2 * r}" rx="${machine.peers ? r : 14}"/>`;
   const mark = ui.selected === machine ? "selected" : partners.has(machine.number) ? "partner" : "";
-  const term = `<text class="term" y="28">term ${state.term}</text>${voteSvg(machine, state, centre)}`;
+  const votes = hasTerm ? voteSvg(voteText(machine, state, line), centre) : "";
+  const term = `<text class="term" y="28">term ${state.term}</text>${votes}`;
   return `<g class="node ${role} ${mark}" data-node="${machine.number}"
       style="--term:${termColour(hasTerm ? state.term : 0)};transform:${translation(centre)} scale(${centre.scale})">
     ${shape("halo", NODE_RADIUS + 7)}${shape("shape", NODE_RADIUS)}

@@ -15,6 +15,7 @@ class Script {
     this.syntax = valuesOf("syntax", [[]])[0].map(([, usage, help]) => ({ usage, help }));
     this.plan = plan.map(([fileLine, text, phase]) => ({ fileLine, text, phase }));
     this.ending = { kind, fileLine, reason };
+    this.warnings = rowsOf("warning").map(({ values: [step, sentence] }) => ({ step, sentence }));
     this.begins = [0, ...rowsOf("step").map(({ line }) => line)];
     this.ends = [...this.begins.slice(1), lines.length].map((line) => line - 1);
     // After each completed step.

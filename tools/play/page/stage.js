@@ -1,11 +1,11 @@
 // The ring and the logs. All other parts of the page show the cursor at once; these two follow it, wave by wave.
 
-/* global ui, $, escapeHtml, textOf, stateAt, hasBoxes, tablesOf, keyInFocus, boxesHtml, factWordsHtml */
-/* global INFERRED_HELP, chooseColumns, indicesHtml, logHtml */
+/* global run, ui, $, escapeHtml, textOf, stateAt, hasBoxes, tablesOf, keyInFocus, boxesHtml, factWordsHtml */
+/* global INFERRED_HELP, chooseColumns, indicesHtml, logHtml, logDifferences */
 /* global stepName, flightsAt, findWaves, drawRing, centreOf, translation, serversOf, clientsOf */
 /* exported stage, commandOf */
 
-const CELL_WIDTH = 50, GRID_MARGIN = 68;  // pixels, as in play.css
+const CELL_WIDTH = 50, OPERATION_WIDTH = 72, GRID_MARGIN = 68;  // pixels, as in play.css
 const SLOWEST_HOP = 280, LONGEST_MOTION = 2000;  // milliseconds
 
 // ---- The logs. ----
@@ -13,7 +13,27 @@ const SLOWEST_HOP = 280, LONGEST_MOTION = 2000;  // milliseconds
 // The command of an entry, if it is a plain word. Otherwise "".
 const commandOf = (entry) => (/^"(\w+)"$/.exec(textOf(entry.text)) || ["", ""])[1];
 
+// The client's operation in an entry of a service, as in "Append b", or "". The student chooses the form of an entry.
+// But it has the value of a write as a word of its own, and most forms name the kind.
+function operationIn(entry) {
+  const text = textOf(entry.text), stringsIn = (words) => words.match(/"(?:[^"\\]|\\.)*"/g) || [];
+  const isOneString = text.startsWith('"');
+  const values = isOneString ? text.split(/\\x\w\w|\\\w|\W/).map((word) => `"${word}"`) : stringsIn(text);
+  const calls = run.operations.map((it) => ({ kind: /^\w*/.exec(it.text)[0], words: stringsIn(it.text) }));
+  const writes = calls.filter(({ words }) => words.length === 2 && words.every((word) => values.includes(word)));
+  const write = writes.find(({ kind }) => text.toLowerCase().includes(kind.toLowerCase())) || writes[0];
+  if (/(\b|k)(get|read)\b/i.test(isOneString ? text : text.replace(/"[^"]*"/g, ""))) return "Get";
+  if (write) return `${write.kind} ${write.words[1].slice(1, -1)}`;
+  return calls.some(({ kind, words }) => kind === "Get" && values.includes(words[0])) ? "Get" : "";
+}
+
 function entryLabelHtml(entry) {
+  const LONGEST_OPERATION = 9;  // characters
+  const operation = clientsOf().length ? operationIn(entry) : "";
+  if (operation) {
+    const isLong = operation.length > LONGEST_OPERATION;
+    return `<i>${escapeHtml(isLong ? `${operation.slice(0, LONGEST_OPERATION - 1)}…` : operation)}</i>`;
+  }
   const command = commandOf(entry), fits = command.length > 0 && command.length <= 3;
   if (!fits) return `t${entry.term}`;
   return `${command.length > 2 ? `<i>${command}</i>` : command}<sub>${entry.term}</sub>`;
@@ -23,12 +43,17 @@ const machineRowHtml = (machine, line, look, html) =>
   `<div class="${look} ${stateAt(machine, line).up ? "" : "off"}"><b>${stepName(machine)}</b><div>${html}</div></div>`;
 
 function logsHtml(line) {
-  const count = Math.max(3, Math.floor(($("inspector").clientWidth - GRID_MARGIN) / CELL_WIDTH));
+  const width = clientsOf().length ? OPERATION_WIDTH : CELL_WIDTH;
+  const count = Math.max(3, Math.floor(($("inspector").clientWidth - GRID_MARGIN) / width));
   const columns = chooseColumns(serversOf(), line, count);
   const rowOf = (server) => machineRowHtml(server, line, "log", logHtml(server, line, columns, entryLabelHtml));
-  return `<small title="${INFERRED_HELP}">Logs and roles are inferred from messages.</small>
+  const differs = serversOf().some((server) => logDifferences(server, line).size > 0);
+  const heading = differs ? "Inferred from messages. <b>≠: your real log differs here.</b>"
+    : "Logs and roles are inferred from messages.";
+  const terms = clientsOf().length ? "colour: term" : "a<sub>1</sub>, t1: of term 1";
+  return `<small title="${INFERRED_HELP}">${heading}</small>
     <div><b></b>${indicesHtml(columns)}</div>${serversOf().map(rowOf).join("")}
-    <small>a<sub>1</sub>, t1: of term 1 · filled: committed · underlined: applied</small>`;
+    <small>${terms} · filled: committed · underlined: applied</small>`;
 }
 
 // A lab without Raft's log describes its servers by facts (viewer/facts.h).
@@ -61,6 +86,11 @@ const stage = {
   draw(line) {
     this.flights = flightsAt(line);
     drawRing(line, this.flights);
+    this.drawGrid(line);
+  },
+
+  drawGrid(line) {
+    $("grid").classList.toggle("operations", clientsOf().length > 0);
     const operations = clientsOf().map((client) => operationHtml(client, line));
     $("grid").innerHTML = (serversOf().some(hasBoxes) ? slotsHtml(line) : logsHtml(line)) + operations.join("");
   },
