@@ -145,9 +145,9 @@ void Zoo::ChangeScalars() {
   atomic += 2;                               // => atomic: 0 -> 2
   flag = true;                               // => flag: false -> true
   millis = std::chrono::milliseconds(150);   // => millis: 0s -> 0.15s
-  point += std::chrono::seconds(1002);       // => point: the epoch -> @2.000000s
+  point += std::chrono::seconds(1002);       // => point: the epoch -> in 1900 ms
   duration = absl::Milliseconds(30);         // ~> duration: 0s -> 0.03s
-  deadline = absl::FromUnixSeconds(1'000'000'003);  // ~> deadline: infinity -> @3.000000s
+  deadline = absl::FromUnixSeconds(1'000'000'003);  // ~> deadline: infinity -> in 2900 ms
   text = "</script><img src=x>\"\x1b\xff";   // => text: "" -> "</script><img src=x>\"\x1b\xff"
   absl::StrAppend(&appended, "x", 1);        // ~> appended: "" -> "x1"
   command = labgob::Encode(Pair{1, 2});      // => command: "" -> Pair{a: 1, b: 2}

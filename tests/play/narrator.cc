@@ -95,6 +95,9 @@ void Narrator::Warn(const std::string& sentence) {
 }
 
 void Narrator::TellWaiting(const Driver& driver) {
+  // The page shows the state at a step's last line. Without this line, that would be before a quiet `run`.
+  world_.trace().Unlisted(world_.now(), sim::kJudge, sim::Topic::kInfo,
+                          [] { return "all clocks and messages stand still"; });
   if (world_.recording() == nullptr) return;
   std::vector<std::tuple<uint64_t, bool, bool, std::string>> rows;
   std::map<std::string, int> places;

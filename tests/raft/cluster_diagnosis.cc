@@ -48,13 +48,15 @@ Standing AsLastShown(Standing standing, const diagnosis::Digest& digest, sim::No
   const diagnosis::Act& act = digest.last_act();
   const bool is_replying = act.is_reply && act.node == node && act.at == now;
   if (is_replying && life.unread == diagnosis::kNotYet && life.term > 0) standing.term = life.term;
-  const bool has_stood = std::ranges::any_of(digest.rounds(), [&](const diagnosis::Round& round) {
+  const auto stood = std::ranges::find_if(digest.rounds(), [&](const diagnosis::Round& round) {
     return round.candidate == node && round.term == standing.term &&
            round.rpc != diagnosis::Rpc::kPreVote && round.began >= life.booted;
   });
+  const bool has_stood = stood != digest.rounds().end();
   if (has_stood && std::max(life.heard.term, life.office.term) < standing.term) {
     standing.role = "candidate";
     standing.vote = node;
+    standing.log_end = stood->log_end;
   }
   // The oracles know only the first leader of a term, and only if its first message breaks no rule.
   const std::string_view role = standing.role;

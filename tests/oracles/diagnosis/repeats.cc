@@ -96,10 +96,11 @@ Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
   return std::nullopt;
 }
 
+// The count lacks the requests that were on their way together, or that the lane has forgotten.
 std::string DescribeRepeatedAppend(const Lane& lane) {
   const auto& [call, answers] = lane.same_append;
   if (answers.times < kManyRepeats) return "";
-  return StrFormat("The same request has been %s %d times since %s, %s.",
+  return StrFormat("The same request has been %s at least %d times since %s, %s.",
                    call.reply.yes ? "accepted" : "refused", answers.times, At(answers.first),
                    PaceOf(answers));
 }
