@@ -24,6 +24,7 @@ class Player:
         programs = Programs(LABS[lab])
         tester = programs.known_bug(solution) if solution else programs.reference()
         self.lab = lab
+        self.plugin = programs.build / "tests/libraftlab_variables.so"
         self.tester = replace(tester, program=str(programs.build / f"selftest/scenarios/{lab}_player"))
 
     def run(self, texts: Sequence[str | bytes], seeds: Iterable[int] = (1,), draw: int = 0) -> list[Json]:
@@ -43,7 +44,8 @@ class Player:
         """Returns the output of a replay with these options."""
         with self._offered([text], 0) as [name]:
             command = [self.tester.program, "--replay", name, "--seed", "1", *words, *self.tester.arguments]
-            return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+            environment = os.environ | {"LD_LIBRARY_PATH": str(self.plugin.parent)}
+            return subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stdout
 
     @contextmanager
     def _offered(self, texts: Sequence[str | bytes], draw: int) -> Iterator[list[str]]:

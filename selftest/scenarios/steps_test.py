@@ -146,6 +146,7 @@ class Steps(unittest.TestCase):
         self.assertEqual(waiting_after("elect n0", "drop all", "heartbeat n0", "drop n0>n2 all"),
                          ["n0>n1 AppendEntries"])
 
+    @unittest.skipUnless(RAFT.plugin.exists(), "this build has no libdw")
     def test_variables_have_the_times_of_the_log(self):
         text = "timeout n1\ndrop all\ntimeout n0\ndrop all\ntimeout n2"  # the clock of n2 falls behind
         stands = next(line.nanos for line in RAFT.record(text).lines if line.machine == 2 and line.topic == "SEND")
