@@ -41,7 +41,8 @@ TEST_F(Elections, PreVotesAreNotCounted) {
     Stand(0, 1, true, {}, Rpc::kPreVote);
     Wait(500);
   }
-  EXPECT_THAT(Told(kElection), HasSubstr("4 times. => The handling of replies to PreVote on n0"));
+  EXPECT_THAT(Told(kElection),
+              HasSubstr("4 times since 0.000 s. => The handling of replies to PreVote on n0"));
 }
 
 TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {

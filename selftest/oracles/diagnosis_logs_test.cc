@@ -77,7 +77,8 @@ TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
   EXPECT_THAT(Told(), HasSubstr("=> The choice between InstallSnapshot and AppendEntries on n0"));
   Install(2, 4, labrpc::Call::State::kRequestSent);
   Beat(calm_, {}, 100);
-  EXPECT_THAT(Told(), HasSubstr("was never sent again. => The sending of InstallSnapshot on n0"));
+  EXPECT_THAT(Told(), AllOf(HasSubstr("was never sent again."),
+                            HasSubstr("=> The sending of InstallSnapshot on n0")));
 }
 
 TEST_F(Logs, AFollowerGetsTheSameEntries) {
@@ -93,8 +94,11 @@ TEST_F(Logs, TheHintOfARefusalShowsWhichSideIsStuck) {
   Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 6}});
   EXPECT_THAT(Told(), HasSubstr("=> The refusal that the handler of AppendEntries makes on n2"));
   Beat(calm_, {.reply = {.term = 1}});
-  EXPECT_THAT(Told(),
-              HasSubstr("Each log matches at index 0. => The handler of AppendEntries on n2"));
+  EXPECT_THAT(
+      Told(),
+      AllOf(HasSubstr(
+                "Each log matches at index 0. The same request has been refused at least 40 times"),
+            HasSubstr("=> The handler of AppendEntries on n2")));
   Beat(calm_, {.reply = {.term = 2}});
   EXPECT_THAT(Told(), HasSubstr("a newer term makes it step down"));
 }
