@@ -13,7 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
-#include "tests/oracles/diagnosis/run_events.h"
+#include "tests/oracles/run_events.h"
 
 namespace tests {
 

@@ -112,7 +112,7 @@ class Binder {
     if (event.kind == Kind::kEmptyDisk) snapshots_.erase(event.node);
     if (event.kind == Kind::kSnapshot) snapshots_[event.node].insert(event.index);
     if (event.kind == Kind::kSave && event.has_snapshot) snapshots_[event.node].insert(0);
-    if (event.kind == Kind::kArrived && event.request->rpc == Rpc::kSnapshot)
+    if (event.kind == Kind::kArrived && event.request->rpc == Request::kSnapshot)
       snapshots_[event.node].insert(event.request->previous.index);
     if (fields.empty()) return;
     if (event.kind == Kind::kTook) SeeEntry(event.node, {event.index, event.term}, fields);
@@ -149,8 +149,8 @@ class Binder {
     };
     see_number(&terms_, sends ? request.term : event.reply.term);
     if (!sends && !event.reply.yes) return;
-    if (request.rpc == Rpc::kVote) see_number(&votes_, request.from);
-    SeeRole(event.node, request.term, sends && request.rpc != Rpc::kVote, fields);
+    if (request.rpc == Request::kVote) see_number(&votes_, request.from);
+    SeeRole(event.node, request.term, sends && request.rpc != Request::kVote, fields);
     if (!request.terms.empty())
       SeeEntry(event.node, {request.through(), request.terms.back()}, fields);
   }

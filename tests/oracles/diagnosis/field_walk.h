@@ -19,7 +19,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "sim/variable_recorder.h"
-#include "tests/oracles/diagnosis/run_events.h"
+#include "tests/oracles/run_events.h"
 
 namespace tests::diagnosis::writes {
 

@@ -127,19 +127,19 @@ class Rules {
   void OnMessage(const Event& event, Server* server) const {
     const Request& request = *event.request;
     Incarnation& life = server->life;
-    const bool is_vote = request.rpc == Rpc::kVote;
+    const bool is_vote = request.rpc == Request::kVote;
     if (event.kind == Event::Kind::kSent) {
       if (is_vote) life.shown_votes[request.term] = request.from;
     } else if (event.kind == Event::Kind::kArrived) {
       life.open[event.id] = event.request;
       if (!is_vote) life.leaders[request.term] = request.from;
-      if (request.rpc != Rpc::kSnapshot) return;
+      if (request.rpc != Request::kSnapshot) return;
       life.installs[request.previous.index] = request.previous.term;
       server->has_met_snapshot = true;
     } else if (event.kind == Event::Kind::kAnswered) {
       life.open.erase(event.id);
       if (event.reply.yes && is_vote) life.shown_votes[request.term] = request.from;
-      if (event.reply.yes && request.rpc == Rpc::kAppend) NoteAcknowledged(request, server);
+      if (event.reply.yes && request.rpc == Request::kAppend) NoteAcknowledged(request, server);
     } else if (event.reply.yes && is_vote) {
       life.voters[request.term].insert(request.to);
     } else if (event.reply.yes) {
@@ -259,7 +259,7 @@ class Rules {
 
   static bool HasConflict(const RealLog& old, const RealLog& now, const Incarnation& life) {
     for (const auto& [id, request] : life.open) {
-      if (request->rpc == Rpc::kVote) continue;
+      if (request->rpc == Request::kVote) continue;
       for (int64_t index = request->previous.index; index <= request->through(); ++index) {
         if (old.At(index) != nullptr && old.TermAt(index) != request->TermAt(index)) return true;
       }

@@ -1,12 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// All that the judge sees of a run whose variables are recorded. wrong_write.h compares the variables with it.
+// All that the judge sees of a run whose variables are recorded. diagnosis/wrong_write.h compares the variables with it.
 // Unlike the digest, this list is whole. It stays empty in all other runs.
 //
 // Internal: this header may change in any release.
 
-#ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_RUN_EVENTS_H_
-#define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_RUN_EVENTS_H_
+#ifndef RAFTLAB_TESTS_ORACLES_RUN_EVENTS_H_
+#define RAFTLAB_TESTS_ORACLES_RUN_EVENTS_H_
 
 #include <cstdint>
 #include <memory>
@@ -14,13 +14,17 @@
 #include <vector>
 
 #include "labrpc/network.h"
-#include "tests/oracles/diagnosis/digest.h"
+#include "tests/oracles/log_oracle.h"
+#include "tests/oracles/seen_messages.h"
 
 namespace tests::diagnosis::writes {
 
+using sim::NodeId;
+
 // A request of Figure 2 or Figure 13.
 struct Request {
-  Rpc rpc = Rpc::kAppend;  // kVote also stands for RequestVoteNow
+  enum Kind : uint8_t { kVote, kAppend, kSnapshot };  // kVote also stands for RequestVoteNow
+  Kind rpc = kAppend;
   NodeId from = 0;
   NodeId to = 0;
   int64_t term = 0;
@@ -72,4 +76,4 @@ const std::vector<Event>& EventsOfRun();
 
 }  // namespace tests::diagnosis::writes
 
-#endif  // RAFTLAB_TESTS_ORACLES_DIAGNOSIS_RUN_EVENTS_H_
+#endif  // RAFTLAB_TESTS_ORACLES_RUN_EVENTS_H_

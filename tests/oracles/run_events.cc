@@ -1,8 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/oracles/diagnosis/run_events.h"
+#include "tests/oracles/run_events.h"
 
-#include <optional>
 #include <utility>
 
 #include "sim/world/recorded_variables.h"
@@ -17,23 +16,33 @@ std::vector<Event>& NotedEvents() {
 }
 
 // Null for a request that means nothing to the variables, or whose indices no log can have.
-std::shared_ptr<const Request> RequestIn(const labrpc::Call& call, Rpc rpc, MessageReader& reader) {
-  Request request{.rpc = rpc, .from = call.from, .to = call.to};
-  if (IsElection(rpc)) {
-    request.rpc = Rpc::kVote;
+std::shared_ptr<const Request> RequestIn(const labrpc::Call& call, MessageReader& reader) {
+  Request request{.from = call.from, .to = call.to};
+  if (AsksForVote(call.method)) {
+    request.rpc = Request::kVote;
     request.term = reader.Vote(call.args).term;
-  } else if (rpc == Rpc::kAppend) {
+  } else if (call.method == "Raft.AppendEntries") {
     const std::shared_ptr<const SeenAppend> append = reader.Append(call.args);
     request.term = append->term;
     request.previous = {.index = append->prev_log_index, .term = append->prev_log_term};
     for (const SeenEntry& entry : append->entries) request.terms.push_back(entry.term);
-  } else {
+  } else if (call.method == "Raft.InstallSnapshot") {
+    request.rpc = Request::kSnapshot;
     const SeenSnapshot snapshot = reader.Snapshot(call.args);
     request.term = snapshot.term;
     request.previous = {.index = snapshot.last_included_index, .term = snapshot.last_included_term};
+  } else {
+    return nullptr;
   }
   if (request.previous.index < 0 || request.previous.index > kLargestIndex) return nullptr;
   return std::make_shared<const Request>(std::move(request));
+}
+
+SeenReply ReplyTo(const Request& request, const std::string& reply, MessageReader& reader) {
+  if (request.rpc == Request::kVote) return reader.VoteReply(reply);
+  if (request.rpc == Request::kAppend) return reader.AppendReply(reply);
+  const int64_t term = reader.SnapshotReply(reply).term;
+  return {.term = term, .yes = term <= request.term};
 }
 
 }  // namespace
@@ -49,9 +58,7 @@ void Note(sim::World& world, Event event) {
 
 void NoteMessage(sim::World& world, const labrpc::Call& call, MessageReader& reader) {
   if (!sim::variables::IsRunRecorded()) return;
-  const std::optional<Rpc> rpc = RpcOf(call, /*steady=*/false);
-  if (!rpc.has_value()) return;
-  Event event{.id = call.id, .request = RequestIn(call, *rpc, reader)};
+  Event event{.id = call.id, .request = RequestIn(call, reader)};
   if (event.request == nullptr) return;
   // In the order of labrpc::Call::State.
   constexpr Event::Kind kKinds[] = {Event::Kind::kSent, Event::Kind::kArrived,
@@ -61,7 +68,7 @@ void NoteMessage(sim::World& world, const labrpc::Call& call, MessageReader& rea
       event.kind == Event::Kind::kSent || event.kind == Event::Kind::kReturned;
   event.node = is_at_caller ? call.from : call.to;
   if (event.kind >= Event::Kind::kAnswered)
-    event.reply = ReplyIn(call, *rpc, event.request->term, reader);
+    event.reply = ReplyTo(*event.request, call.reply, reader);
   Note(world, std::move(event));
 }
 
