@@ -118,6 +118,11 @@ class Long(Case):
                 with self.subTest(lab, draw=draw):
                     self.assert_pass(player.run([random_scenario(*headers[draw % len(headers)], draw)], [draw], draw))
 
+    def test_a_takeover_overlooks_what_the_tests_run_has_overlooked(self):
+        takeover = "from Raft2A.ManyElections seed 1 at 1.1s"
+        plain, overlooking = Player("raft", "E13").run([takeover, takeover + " stop-at outcome"])
+        self.assertEqual((plain["rule"]["id"], overlooking["verdict"]), ("raft.one-vote", "pass"))
+
     def test_each_graded_test_can_be_taken_over(self):
         for lab, headers in HEADERS.items():
             player = Player(lab)
