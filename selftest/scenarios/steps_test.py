@@ -153,7 +153,8 @@ class Steps(unittest.TestCase):
         shown = RAFT.replay(text, "--var", "deadline", "--node", "2", "--from", f"{stands / 1e9 - 0.01:.3f}")
         self.assertRegex(shown, r"deadline_: (now|[\d.]+ ms ago) -> in \d{3} ms")
         for moment in ([], [f"{stands / 1e9 - 0.1:.3f}"]):
-            self.assertRegex(RAFT.replay(text, "--state", *moment, "--var", "deadline", "--node", "1"), r"= in \d{3} ms")
+            state = RAFT.replay(text, "--state", *moment, "--var", "deadline", "--node", "1")
+            self.assertRegex(state, r"= in \d{3} ms")
 
     def test_a_single_server(self):
         self.assertEqual(waiting_after("servers 1", "elect n0", "submit n0 a", "replicate n0", "expect applied a"), [])
