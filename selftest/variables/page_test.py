@@ -46,7 +46,7 @@ class PageTest(unittest.TestCase):
 
     def test_a_field_leads_to_its_changes(self):
         self.open_first_server_at_end("tests/raft_tests", "Raft2B.BasicAgree")
-        self.assertEqual(self.text('[data-field="commit_index_"]'), "commit_index_ 3")
+        self.assertRegex(self.text('[data-field="commit_index_"]'), r"^commit_index_ 2 -> 3 commit\.cc:\d+$")
         self.click('[data-field="commit_index_"]')
         self.assertRegex(self.text(".var-history"), r"starts as 0 .* 0 -> 1 raft/commit\.cc:\d+ .* 1 -> 2 .* 2 -> 3")
         self.click(".var-jump:nth-child(2)")
