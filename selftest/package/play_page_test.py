@@ -118,8 +118,9 @@ class Checkout(PageCase):
             self.assertTrue(self.tab.await_value("$('listing').open"))
             self.assertIn("kCandidate", self.text("#listing .at"))
             self.assertEqual(post(url, "source", {"file": "raft/../lab", "line": 1}), 400)
-            self.click("#listing button", "#slow")
-            self.assertTrue(self.tab.await_value("script.plan.at(-1).text === 'run 300ms'"))
+            self.click("#listing button")
+            self.tab.click("#slow")  # on a busy machine, the page is not idle until it stops
+            self.assertTrue(self.tab.await_value("slowRun.current.millis >= 300"))
             self.click("#slow")
             self.assertEqual((self.count(".node.leader"), self.tab.value("script.plan.length")), (1, 2))
             self.press("Escape", "1", "t", "2", "t", "1", "t")  # the clock of the leader stands meanwhile

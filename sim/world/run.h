@@ -97,7 +97,7 @@ struct RunResult {
   // Reads of a fill pattern. After ExamineFindings (findings.h), only the uninitialised fields that were
   // sent or saved without changing the run.
   std::vector<races::Suspect> suspects;
-  std::string variables;  // the answer to --var or --state
+  std::string variables;  // the answer to --var or --state, or else the first wrong write
   std::string why_no_variables;
   bool has_root_objects = false;  // a server in the run's own process has called ShowVariables
   std::vector<Occasions> occasions;

@@ -10,7 +10,7 @@
 //   5. An acknowledged entry is still there after a restart.
 //
 // A finding changes no verdict. But it must be true of each design, so the rules are silent in each doubt. Many
-// further rules would accuse correct code: selftest/variables/wrong_write_test.py is the gate for a new one.
+// further rules would accuse correct code: a new one must be silent on all variants and drawn designs.
 //
 // The picture gets these rows (viewer/real_logs.js):
 //
