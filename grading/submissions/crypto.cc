@@ -20,6 +20,7 @@
 #include "absl/strings/str_cat.h"
 #include "runner/seeds.h"
 #include "runner/system/files.h"
+#include "runner/system/output_file.h"
 
 namespace grading {
 namespace {
@@ -112,7 +113,7 @@ absl::Status MakeKeyFile(const std::string& path) {
   // The key gets its name only when it is complete, because no command ever replaces a key.
   const std::string unfinished = absl::StrCat(path, ".", getpid(), ".tmp");
   const int file = open(unfinished.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, *mode);
-  if (file < 0) return FileError("write", path, errno);
+  if (file < 0) return OutputError("write", path, errno);
   errno = ENOSPC;  // the cause of a short write
   bool is_done = write(file, key.data(), key.size()) == static_cast<ssize_t>(key.size());
   is_done &= close(file) == 0;

@@ -44,6 +44,14 @@ TEST_F(OutputFileTest, BadPathsAreNamed) {
   EXPECT_TRUE(absl::IsInvalidArgument(OutputFile::Open("--json", folder_).status()));
 }
 
+// Scripts rely on exit code 2 for the first kind.
+TEST_F(OutputFileTest, APathThatTheUserMayNotWriteIsNoFaultOfTheMachine) {
+  EXPECT_TRUE(absl::IsInvalidArgument(OutputFile::Open("--json", "/sys/results.json").status()));
+  EXPECT_TRUE(absl::IsInvalidArgument(MakeFolder("--out", "/sys/grades")));
+  EXPECT_TRUE(absl::IsInvalidArgument(WriteReport("/sys/grades.csv", "")));
+  EXPECT_TRUE(absl::IsUnavailable(OutputError("write", "grades.csv", ENOSPC)));
+}
+
 TEST_F(OutputFileTest, DevicesAreNotReplaced) {
   auto file = OutputFile::Open("--json", "/dev/null");
   ASSERT_TRUE(file.ok());

@@ -2,6 +2,7 @@
 
 #include "runner/system/output_file.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -17,8 +18,12 @@
 namespace grading {
 namespace {
 
-// Does the error show a wrong path, and no fault of the machine?
-bool IsWrongPath(int error) { return error == ENOENT || error == ENOTDIR || error == ENAMETOOLONG; }
+// Does the error show a path that the user cannot write, and no fault of the machine?
+bool IsWrongPath(int error) {
+  constexpr int kErrors[] = {ENOENT, ENOTDIR, ENAMETOOLONG, ELOOP, EACCES,
+                             EPERM,  EROFS,   ETXTBSY,      ENXIO};
+  return std::ranges::count(kErrors, error) > 0;
+}
 
 std::string TemporaryFor(const std::string& path) {
   return absl::StrCat(path, ".", getpid(), ".tmp");
@@ -89,10 +94,15 @@ absl::Status OutputFile::Write(std::string_view text) {
   return absl::OkStatus();
 }
 
+absl::Status OutputError(const char* verb, const std::string& path, int error) {
+  const absl::Status fault = FileError(verb, path, error);
+  return IsWrongPath(error) ? absl::InvalidArgumentError(fault.message()) : fault;
+}
+
 absl::Status WriteReport(const std::string& path, std::string_view text) {
   const std::string temporary = TemporaryFor(path);
   const int file = CreateTemporary(temporary);
-  if (file < 0) return FileError("write", path, errno);
+  if (file < 0) return OutputError("write", path, errno);
   return OutputFile(path, temporary, file).Write(text);
 }
 

@@ -16,8 +16,8 @@ namespace grading {
 
 class OutputFile {
  public:
-  // A path that names no possible file is InvalidArgument, and its message names `option`. Any other
-  // error is a fault of the machine.
+  // A path that the user cannot write is InvalidArgument, and its message names `option`. Any other
+  // error, such as a full disk, is a fault of the machine.
   static absl::StatusOr<OutputFile> Open(const std::string& option, const std::string& path);
 
   OutputFile(OutputFile&& other) noexcept;
@@ -36,6 +36,10 @@ class OutputFile {
   std::string temporary_;  // empty for a device or pipe, which is written directly
   int file_;
 };
+
+// FileError() for a path that an option such as --out has chosen. It is InvalidArgument if the user
+// cannot write there: scripts rely on exit code 2.
+absl::Status OutputError(const char* verb, const std::string& path, int error);
 
 // Writes a file in the folder of --out. Its permissions follow the umask. It replaces the file of
 // another user too, so that several users can share the folder.
