@@ -4,28 +4,30 @@
 #   bench/roster.sh [STUDENTS...]
 #
 # Prints the CPU time of `./lab export all` for classes of these sizes, by default 300 and 3,000. Each student has a row in
-# the roster, a result of 1A, and an adjustment. All results are copies of one real grading.
+# the roster, a result of 1A with its files, and an adjustment. All results are copies of one real grading. STAGE=2A LAB=raft
+# chooses another stage.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 (($# > 0)) || set -- 300 3000
-tool=${RAFTLAB:-build/release/grading/raftlab_staff}
+tool=${RAFTLAB:-build/release/grading/raftlab_staff} stage=${STAGE:-1A}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-mkdir -p "$work/class/NAME" && cp -r kvserver "$work/class/NAME"
-"$tool" grade "$work/class" --stages 1A --seeds 1 --out "$work/one" >/dev/null
-result=$(cd "$work/one/received/NAME" && echo 1A-*)
+mkdir -p "$work/class/NAME" && cp -r "${LAB:-kvserver}" "$work/class/NAME"
+"$tool" grade "$work/class" --stages "$stage" --seeds 1 --out "$work/one" >/dev/null
+result=$(cd "$work/one/received/NAME" && echo "$stage"-*)
 text=$(<"$work/one/received/NAME/$result/grade.json")
 
 for students in "$@"; do
   grades=$work/$students
   mkdir "$grades" && cp "$work/one/grades.json" "$grades"
-  echo 'Student,ID,SIS Login ID,Section,Lab 1A (1)' >"$grades/roster.csv"
+  echo "Student,ID,SIS Login ID,Section,Lab $stage (1)" >"$grades/roster.csv"
   echo 'submission,stage,points,comment' >"$grades/adjustments.csv"
   for ((i = 1; i <= students; ++i)); do
     echo "\"Last$i, First$i\",$i,login$i,A," >>"$grades/roster.csv"
-    echo "$i,1A,-1,by hand" >>"$grades/adjustments.csv"
+    echo "$i,$stage,-1,by hand" >>"$grades/adjustments.csv"
     mkdir -p "$grades/received/login$i/$result"
+    cp -rl "$work/one/received/NAME/$result/files" "$grades/received/login$i/$result"
     echo "${text//NAME/login$i}" >"$grades/received/login$i/$result/grade.json"
   done
   "$tool" export all "$grades"

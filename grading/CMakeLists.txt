@@ -12,7 +12,18 @@ raftlab_library(students SOURCES ${sources} DEPS tables)
 
 file(GLOB sources CONFIGURE_DEPENDS reports/*.cc)
 raftlab_library(reports SOURCES ${sources} DEPS students)
-raftlab_embed(reports reports/page.html reports/page.css reports/page.js reports/class.js reports/student.js)
+raftlab_embed(reports reports/page.html reports/page.css reports/page.js reports/class.js reports/student.js reports/source.js)
+# Prism colours the sources in the reader's browser. conda-forge does not have it, so the reports also work without it.
+find_path(RAFTLAB_PRISM components/prism-cpp.min.js PATHS /usr/share/nodejs/prismjs NO_DEFAULT_PATH)
+set(prism)
+if(EXISTS ${RAFTLAB_PRISM}/components/prism-cpp.min.js)
+  foreach(part core clike c cpp)
+    file(READ ${RAFTLAB_PRISM}/components/prism-${part}.min.js text)
+    string(APPEND prism "${text}\n")
+  endforeach()
+endif()
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/grading/reports/prism.js.h @ONLY CONTENT
+     "#pragma once\nnamespace embedded {\ninline constexpr char prism_js[] = R\"embedded(@prism@)embedded\";\n}\n")
 
 file(GLOB sources CONFIGURE_DEPENDS submissions/*.cc)
 raftlab_library(submissions SOURCES ${sources} DEPS students PRIVATE LibArchive::LibArchive OpenSSL::Crypto yaml-cpp)

@@ -52,11 +52,12 @@ struct ExportOptions {
   std::string out_dir;     // the folder that `grade --out` wrote
   std::string submission;  // for formats of one submission
   std::string roster;
-  std::string stage;                // for formats of one stage
-  bool anonymous = false;           // codes in place of names
-  std::string out;                  // a file; default: standard output
-  std::vector<std::string> titles;  // titles of gradebook columns: "2A=Lab 2A (12345)"
-  std::vector<std::string> maxima;  // their points: "2A=20"
+  std::string stage;                 // for formats of one stage
+  bool anonymous = false;            // codes in place of names
+  std::string out;                   // a file; default: standard output
+  std::vector<std::string> titles;   // titles of gradebook columns: "2A=Lab 2A (12345)"
+  std::vector<std::string> maxima;   // their points: "2A=20"
+  std::vector<std::string> graders;  // only for marks
   // Only for mail:
   std::string from;
   std::string domain;

@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_GRADING_COURSE_OPTION_H_
 #define RAFTLAB_GRADING_COURSE_OPTION_H_
 
+#include <filesystem>
 #include <memory>
 #include <set>
 #include <string>
@@ -26,7 +27,11 @@ inline std::string GradesFolderOf(const CLI::App& command) {
   if (command.get_name() == "grade") return value("--out");
   if (command.get_name() == "export") return value("OUT_DIR");
   const std::string submission = value("--submission");  // GRADES/submissions/NAME
-  return submission.empty() ? "" : submission + "/../..";
+  if (submission.empty()) return "";
+  // NAME may be a login, which has no folder.
+  std::error_code is_absent;
+  const std::filesystem::path grades = submission + "/../..";
+  return std::filesystem::exists(submission, is_absent) ? grades : grades.lexically_normal();
 }
 
 // Gives the option to a command that can follow a course.

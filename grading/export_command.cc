@@ -19,6 +19,7 @@
 #include "grading/commands.h"
 #include "grading/course_grading.h"
 #include "grading/export_folder.h"
+#include "grading/export_marks.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/export.h"
@@ -29,8 +30,10 @@
 #include "grading/reports/html_reports.h"
 #include "grading/reports/mail.h"
 #include "grading/reports/platforms.h"
+#include "grading/skeletons.h"
 #include "grading/tables/numbers.h"
 #include "grading/term/folder_lock.h"
+#include "grading/term/named_student.h"
 #include "grading/term/term.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
@@ -49,8 +52,11 @@ struct Format {
 };
 
 absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades& grades,
-                                 Remarks* remarks) {
+                                 const Skeletons& skeletons, Remarks* remarks) {
   MailOptions mail = {.from = options.from, .domain = options.domain, .date = absl::Now()};
+  mail.source_of = [&](const Grade& grade) {
+    return ReadGradedSource(grade, options.out_dir, skeletons);
+  };
   if (mail.from.empty()) {
     const auto known = OutputOf({"/usr/bin/env", "git", "config", "user.email"}, absl::Seconds(10));
     mail.from =
@@ -65,7 +71,15 @@ absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades
 
 // The stage or the assignment that was asked for, or the only assignment that has points.
 absl::StatusOr<Assignment> ChooseSubject(const ExportOptions& options, const ClassGrades& grades) {
-  if (std::ranges::count(grades.stages, options.stage) > 0) return LoneStage(options.stage);
+  if (std::ranges::count(grades.stages, options.stage) > 0) {
+    // An assignment of only this stage also has its marks.
+    const auto whole =
+        std::ranges::find(grades.assignments, std::vector{options.stage}, &Assignment::stages);
+    const bool has_work =
+        whole != grades.assignments.end() &&
+        std::ranges::count(grades.markings, whole->name, &Marking::assignment) > 0;
+    return has_work ? *whole : LoneStage(options.stage);
+  }
   std::vector<Assignment> begun = grades.assignments;
   std::erase_if(begun, [&](const Assignment& it) { return !HasBegun(grades, it); });
   if (options.stage.empty() && begun.size() == 1) return begun.front();
@@ -101,7 +115,13 @@ absl::StatusOr<std::string> ForClassroom50(const Grade& grade) {
 }
 
 std::map<std::string, Format> Formats(const ExportOptions& options, const ColumnWishes& wishes,
-                                      const GradescopeOptions& gradescope, Remarks* remarks) {
+                                      const GradescopeOptions& gradescope,
+                                      const Skeletons& skeletons, Remarks* remarks) {
+  const auto report = [&options, &skeletons](const Grade& grade) -> absl::StatusOr<std::string> {
+    const absl::StatusOr<GradedSource> source = ReadGradedSource(grade, options.out_dir, skeletons);
+    if (!source.ok()) return source.status();
+    return StudentHtml(grade, *source);
+  };
   const auto gradebook = [&wishes, remarks](auto write) {
     return [&wishes, remarks, write](const ClassGrades& grades) -> absl::StatusOr<std::string> {
       const auto columns = ChooseColumns(grades, wishes, remarks);
@@ -110,7 +130,7 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
     };
   };
   return {
-      {"html", {ClassHtml, StudentHtml}},
+      {"html", {ClassHtml, report}},
       {"json", {ClassJson, GradeJson}},
       {"junit", {ClassJunit, GradeJunit}},
       {"csv", {PlainCsv, nullptr}},
@@ -122,7 +142,9 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
         },
         nullptr}},
       {"mail",
-       {[&options, remarks](const ClassGrades& grades) { return Mail(options, grades, remarks); },
+       {[&options, &skeletons, remarks](const ClassGrades& grades) {
+          return Mail(options, grades, skeletons, remarks);
+        },
         nullptr}},
       {"classroom50", {nullptr, ForClassroom50}},
       {"github", {nullptr, GithubClassroomOutputs}},
@@ -177,17 +199,15 @@ absl::StatusOr<const Grade*> ChooseGrade(const ExportOptions& options, const Ter
         absl::StrCat(options.format, " is of one submission: name it with --submission; ",
                      options.out_dir, " has ", grades.size(), "."));
   }
-  const auto named = std::ranges::find(grades, options.submission, &Grade::submission);
-  if (named != grades.end()) return &*named;
-  const auto identified = std::ranges::find(grades, options.submission, &Grade::identifier);
-  if (identified != grades.end()) return &*identified;
   const auto later = term.students_of.find(options.submission);
-  if (later != term.students_of.end()) return &grades[later->second.front()];
-  std::vector<std::string> names;
-  for (const Grade& grade : grades) names.push_back(grade.submission);
-  return absl::InvalidArgumentError(absl::StrCat("no submission in ", options.out_dir,
-                                                 " is called ", options.submission,
-                                                 NearestHint(options.submission, names)));
+  const bool is_only_a_submission =
+      later != term.students_of.end() &&
+      std::ranges::count(grades, options.submission, &Grade::submission) == 0;
+  if (is_only_a_submission) return &grades[later->second.front()];
+  absl::StatusOr<const Grade*> named = FindNamedStudent(term.grades, options.submission);
+  if (!absl::IsNotFound(named.status())) return named;
+  return absl::InvalidArgumentError(
+      absl::StrCat("no submission in ", options.out_dir, " ", named.status().message()));
 }
 
 absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format& format,
@@ -213,6 +233,7 @@ void PrintRemarks(const Term& term, const Remarks& more) {
                                    balance.looks == 1 ? " needs" : " need",
                                    " a look; grades.html has the reasons."));
   }
+  for (const OpenMarking& open : OpenMarkings(grades)) remarks.push_back(open.Text() + ".");
   remarks.insert(remarks.end(), more.begin(), more.end());
   for (const std::string& remark : remarks) {
     std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
@@ -235,11 +256,13 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
   const absl::StatusOr<ColumnWishes> wishes = ReadWishes(options);
   if (!wishes.ok()) return wishes.status();
   Remarks remarks;
-  const std::map<std::string, Format> formats = Formats(options, *wishes, *gradescope, &remarks);
+  Skeletons skeletons;  // for the formats with reports, once the class is known
+  const std::map<std::string, Format> formats =
+      Formats(options, *wishes, *gradescope, skeletons, &remarks);
   const auto format = formats.find(options.format);
   const bool is_folder = IsFolderFormat(options.format);
   if (format == formats.end() && !is_folder) {
-    std::vector<std::string> names = {"all", "jplag", "dolos"};
+    std::vector<std::string> names = {"all", "jplag", "dolos", "marks"};
     for (const auto& [name, unused] : formats) names.push_back(name);
     std::ranges::sort(names);
     const std::string nearest = Nearest(options.format, names);
@@ -252,14 +275,19 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
     return absl::InvalidArgumentError(
         "--anonymous is for all, as in `./lab export all grades/ --anonymous --out pages/`.");
   }
+  if (!options.graders.empty() && options.format != "marks") {
+    return absl::InvalidArgumentError(
+        "--graders is for marks, as in `./lab export marks grades/ --graders anna,ben`.");
+  }
   std::optional<OutputFile> file;
   if (!options.out.empty() && !is_folder) {
     auto opened = OutputFile::Open("--out", options.out);
     if (!opened.ok()) return opened.status();
     file.emplace(*std::move(opened));
   }
-  const FolderLock lock(options.out_dir, options.format == "all" ? FolderLock::Use::kAlone
-                                                                 : FolderLock::Use::kShared);
+  const bool changes_folder = options.format == "all" || options.format == "marks";
+  const FolderLock lock(options.out_dir,
+                        changes_folder ? FolderLock::Use::kAlone : FolderLock::Use::kShared);
   if (!lock.status().ok()) return lock.status();
   const absl::StatusOr<Store> store = ReadGradedStore(options.out_dir);
   if (!store.ok()) return store.status();
@@ -274,9 +302,17 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
   }
   Term term = CountTerm(*catalog, *tables, *store);
   if (is_folder) {
-    const absl::Status status = ExportFolder(options, site, *store, *wishes, &term);
+    const absl::Status status =
+        options.format == "marks"
+            ? ExportMarks(options, term.grades, tables->marks)
+            : ExportFolder(options, site, catalog->course, *store, *wishes, &term);
     if (status.ok()) PrintRemarks(term, remarks);
     return status;
+  }
+  if (options.format == "mail" || (options.format == "html" && !options.submission.empty())) {
+    auto read = ReadSkeletons(site, catalog->course, term.grades, options.out_dir);
+    if (!read.ok()) return read.status();
+    skeletons = *std::move(read);
   }
   const absl::StatusOr<std::string> text = MakeText(options, format->second, term);
   if (!text.ok()) return text.status();

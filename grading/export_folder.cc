@@ -12,6 +12,7 @@
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/similarity.h"
+#include "grading/skeletons.h"
 #include "grading/tables/folders.h"
 #include "grading/term/term.h"
 #include "runner/results/terminal.h"
@@ -46,7 +47,8 @@ absl::Status ExportFiles(const ExportOptions& options, const Site& site,
   return next.status();
 }
 
-// Writes all pages and tables without names to another folder.
+// Writes all pages and tables without names to another folder. Sources and documents stay out,
+// because they may name their authors in any form.
 absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades) {
   if (options.out.empty()) {
     return absl::InvalidArgumentError(
@@ -74,20 +76,23 @@ absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades) {
 }  // namespace
 
 bool IsFolderFormat(const std::string& format) {
-  return format == "all" || format == "jplag" || format == "dolos";
+  return format == "all" || format == "jplag" || format == "dolos" || format == "marks";
 }
 
-absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Store& store,
-                          const ColumnWishes& wishes, Term* term) {
+absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Course& course,
+                          const Store& store, const ColumnWishes& wishes, Term* term) {
   if (options.format != "all") return ExportFiles(options, site, term->grades);
   if (options.anonymous) return ExportAnonymous(options, term->grades);
   if (!options.out.empty() || !options.submission.empty()) {
     return absl::InvalidArgumentError(
         "all rewrites every file of the folder: leave out --out and --submission.");
   }
+  const auto skeletons = ReadSkeletons(site, course, term->grades, options.out_dir);
+  if (!skeletons.ok()) return skeletons.status();
   absl::Status status = RememberCourse(site, options.out_dir);
   if (status.ok()) status = ConvertStore(options.out_dir, store);
-  return status.ok() ? WriteTerm(term, store, options.out_dir, wishes) : status;
+  if (status.ok()) status = WriteTerm(term, store, options.out_dir, wishes, *skeletons);
+  return status.ok() ? KeepSkeletons(*skeletons, course, options.out_dir) : status;
 }
 
 }  // namespace grading

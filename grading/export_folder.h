@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The formats of `./lab export` that are folders: all, jplag, dolos.
+// The formats of `./lab export` that are folders: all, jplag, dolos, and marks (export_marks.h).
 
 #ifndef RAFTLAB_GRADING_EXPORT_FOLDER_H_
 #define RAFTLAB_GRADING_EXPORT_FOLDER_H_
@@ -18,8 +18,8 @@ namespace grading {
 bool IsFolderFormat(const std::string& format);
 
 // `grades` were counted from `store`. They may get more remarks.
-absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Store& store,
-                          const ColumnWishes& wishes, Term* term);
+absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Course& course,
+                          const Store& store, const ColumnWishes& wishes, Term* term);
 
 }  // namespace grading
 

@@ -26,6 +26,7 @@
 #include "grading/regrade.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/grade_view.h"
+#include "grading/skeletons.h"
 #include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"
 #include "grading/term/folder_lock.h"
@@ -241,7 +242,7 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
 }
 
 // Counts all grades of the folder, and writes the reports.
-absl::StatusOr<Term> Finish(const Prepared& prepared, bool is_unfinished) {
+absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_unfinished) {
   const std::string& out = prepared.options.out;
   if (absl::Status status = MarkUnfinished(prepared.options, is_unfinished); !status.ok())
     return status;
@@ -249,7 +250,11 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, bool is_unfinished) {
   if (!store.ok()) return store.status();
   store->settings = prepared.store.settings;
   Term term = CountTerm(prepared.catalog, prepared.tables, *store);
-  const absl::Status status = WriteTerm(&term, *store, out, {});
+  const Course& course = prepared.catalog.course;
+  const absl::StatusOr<Skeletons> skeletons = ReadSkeletons(site, course, term.grades, out);
+  if (!skeletons.ok()) return skeletons.status();
+  absl::Status status = WriteTerm(&term, *store, out, {}, *skeletons);
+  if (status.ok()) status = KeepSkeletons(*skeletons, course, out);
   if (!status.ok()) return status;
   return term;
 }
@@ -274,12 +279,12 @@ int SavePlan(const GradeOptions& options, const GradingPlan& plan,
   return kPassed;
 }
 
-int Merge(const Prepared& prepared) {
+int Merge(const Prepared& prepared, const Site& site) {
   const std::string& out = prepared.options.out;
   const absl::StatusOr<std::vector<int>> parts = PartsLeft(out);
   if (!parts.ok()) return Complain(parts.status());
   const std::vector<int>& left = *parts;
-  const absl::StatusOr<Term> term = Finish(prepared, /*is_unfinished=*/!left.empty());
+  const absl::StatusOr<Term> term = Finish(prepared, site, /*is_unfinished=*/!left.empty());
   if (!term.ok()) return Complain(term.status());
   PrintBalance(*term);
   if (left.empty()) {
@@ -390,7 +395,9 @@ absl::StatusOr<std::vector<SubmissionPath>> FindAll(const Prepared& prepared) {
 
 // A new row of a table is about the files and results that count now, and not about the next ones.
 absl::Status KeepDecisions(const Prepared& prepared) {
-  if (std::ranges::all_of(prepared.tables.rules, &Rule::is_late_term)) return absl::OkStatus();
+  const TermTables& tables = prepared.tables;
+  if (tables.marks.empty() && std::ranges::all_of(tables.rules, &Rule::is_late_term))
+    return absl::OkStatus();
   return WriteDecisions(prepared.options.out,
                         CountTerm(prepared.catalog, prepared.tables, prepared.store).decisions);
 }
@@ -412,7 +419,7 @@ int GradeAndReport(const Prepared& prepared, const std::vector<SubmissionPath>& 
     const absl::Status removed = RemovePart(options.out, options.part);
     return removed.ok() ? kPassed : Complain(removed);
   }
-  const absl::StatusOr<Term> term = Finish(prepared, /*is_unfinished=*/false);
+  const absl::StatusOr<Term> term = Finish(prepared, site, /*is_unfinished=*/false);
   if (!term.ok()) return Complain(term.status());
   Print(LinesOf(*term, submissions, graded->kept));
   PrintBalance(*term);
@@ -441,7 +448,7 @@ int GradeInFolder(const GradeOptions& given, const Site& site) {
   if (!status.ok()) return Complain(status);
   QuestionSeeds(*submissions, &prepared);
   prepared.store.results.clear();  // the processes that grade need no copy of them
-  if (options.merge) return Merge(prepared);
+  if (options.merge) return Merge(prepared, site);
   if (options.plan) return SavePlan(options, prepared.plan, *submissions);
   return GradeAndReport(prepared, *submissions, site, found.sandbox);
 }

@@ -14,6 +14,7 @@
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/machine_faults.h"
 #include "grading/term/store.h"
+#include "runner/documents.h"
 #include "runner/system/files.h"
 
 namespace grading {
@@ -65,6 +66,11 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
   }
   result->receipts.front().has_our_solution =
       plan.our_solutions.IsMostlyIn(stage.name, submission.code);
+  const std::vector<std::string> asked_for = DocumentsOf(plan.catalog.course.markings, {stage});
+  for (const FoundDocument& document : submission.documents) {
+    if (std::ranges::count(asked_for, document.file.name) == 0) continue;
+    result->receipts.front().documents.push_back(document.file);
+  }
 }
 
 // With the reference's Raft, the same upload has fewer files than with its own.
@@ -181,7 +187,7 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
            (HasSameUpload(old, result) ||
             IsUploadOfOldIntake(old, result, DigestOf(FilesOfLab(*submission, sdk))));
   };
-  absl::Status status;
+  absl::Status status = WriteDocuments(out_dir, from.name, submission->documents);
   OpenResults open;
   const auto reuse_or_open = [&](const Stage& stage, const Submission& files, bool needs_build) {
     StoredResult result = PlannedResult(plan, from, files.git, stage);

@@ -90,6 +90,7 @@ Action AddExport(CLI::App* app) {
   command->add_option("--roster", options->roster);
   command->add_option("--title", options->titles)->allow_extra_args(false);
   command->add_option("--maximum", options->maxima)->allow_extra_args(false);
+  command->add_option("--graders", options->graders)->delimiter(',')->allow_extra_args(false);
   command->add_option("--from", options->from);
   command->add_option("--domain", options->domain);
   command->add_option("--not-public", options->not_public)

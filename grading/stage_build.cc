@@ -15,6 +15,8 @@
 #include "grading/reports/grade_view.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/source_text.h"
+#include "grading/term/named_student.h"
+#include "runner/documents.h"
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
 
@@ -170,6 +172,22 @@ size_t BuiltStages(const LabBuild& built) {
   return std::ranges::count_if(built.stages, [](const auto& it) { return it.second.outcome.ok; });
 }
 
+// In GRADES/submissions/, a student's login stands for their folder. Any other path stays as it is.
+absl::StatusOr<std::string> WithoutLogin(const std::string& path) {
+  namespace fs = std::filesystem;
+  const fs::path folder = (fs::path(path) / "").parent_path();
+  const std::string out_dir = folder.parent_path() / "..";
+  const bool may_be_login = folder.parent_path().filename() == "submissions" && !fs::exists(folder);
+  if (!may_be_login || !fs::exists(out_dir + "/grades.json")) return path;
+  const absl::StatusOr<ClassGrades> grades = ReadClass(out_dir);
+  if (!grades.ok()) return grades.status();
+  const absl::StatusOr<const Grade*> grade = FindNamedStudent(*grades, folder.filename());
+  if (grade.ok()) return (folder.parent_path() / (*grade)->submission).string();
+  if (!absl::IsNotFound(grade.status())) return grade.status();
+  return absl::InvalidArgumentError(absl::StrCat("no submission in ", folder.parent_path().string(),
+                                                 " ", grade.status().message()));
+}
+
 // The folder with the files of the test's stage. For a folder of grades, also sets the Raft and the assertions
 // as they were graded.
 absl::StatusOr<std::string> FolderToReplay(const std::string& path, const Test& test,
@@ -226,7 +244,9 @@ absl::StatusOr<Submission> TakeForPlan(const GradingPlan& plan, const Submission
     const FilePaths given = GivenFiles(SdkOfStage(plan, stage, site), site.root);
     ours.insert(given.begin(), given.end());
   }
-  return TakeSubmission(from, plan.editable, sandbox, folder, ours);
+  const std::vector<Marking>& markings = plan.catalog.course.markings;
+  return TakeSubmission(from, plan.editable, sandbox, folder, ours,
+                        {DocumentsOf(markings, plan.catalog.stages), markings});
 }
 
 std::vector<TakenFile> FilesOfLab(const Submission& submission, const Sdk& sdk) {
@@ -274,7 +294,8 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
   if (!catalog.ok()) return catalog.status();
   plan.catalog = *std::move(catalog);
   Assertions assertions = Assertions::kOn;
-  const auto from = FolderToReplay(path, test, &plan, &assertions);
+  absl::StatusOr<std::string> from = WithoutLogin(path);
+  if (from.ok()) from = FolderToReplay(*from, test, &plan, &assertions);
   if (!from.ok()) return from.status();
   const auto editable = SelectEditable(plan, site);
   if (!editable.ok()) return editable.status();

@@ -120,6 +120,16 @@ void Anonymizer::Hide(Grade* grade) const {
     for (Change& change : stage.changes) texts.push_back(&change.why);
   }
   for (Past& past : grade->history) texts.insert(texts.end(), {&past.why, &past.changes});
+  for (MarkedWork& work : grade->marked) {
+    work.team.clear();
+    for (GraderComment& comment : work.comments)
+      texts.insert(texts.end(), {&comment.text, &comment.place, &comment.file});
+    for (HandedDocument& document : work.documents) {
+      document.submission = names.code;
+      document.file.path = document.file.name;
+      document.file.remark.clear();
+    }
+  }
   for (std::string* text : texts) {
     ReplaceWord(grade->submission, names.code, text);
     for (const std::string& word : names.words) ReplaceWord(word, names.code, text);

@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
+#include "grading/reports/marks_view.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -64,6 +65,25 @@ std::vector<std::string> BalanceNotes(const Balance& balance) {
   return notes;
 }
 
+std::string OpenMarking::Text() const {
+  return absl::StrCat(assignment, " is not marked yet for ",
+                      Plural(std::ssize(students), "student"));
+}
+
+std::vector<OpenMarking> OpenMarkings(const ClassGrades& grades) {
+  std::vector<OpenMarking> all;
+  for (const Marking& marking : grades.markings) {
+    OpenMarking open = {.assignment = marking.assignment};
+    for (const Grade& grade : grades.grades) {
+      const MarkedWork* const work = WorkOf(grade, marking.assignment);
+      if (work != nullptr && !std::ranges::all_of(work->marks, &HandMark::is_marked))
+        open.students.push_back(&grade);
+    }
+    if (!open.students.empty()) all.push_back(std::move(open));
+  }
+  return all;
+}
+
 std::string BalanceText(const ClassGrades& grades) {
   const Balance balance = BalanceOf(grades);
   std::string text;
@@ -75,6 +95,9 @@ std::string BalanceText(const ClassGrades& grades) {
   }
   if (balance.looks > 0) {
     text += "A row of adjustments.csv decides such a grade: \"set 80\", or \"ok\" to accept it.\n";
+  }
+  for (const OpenMarking& open : OpenMarkings(grades)) {
+    absl::StrAppend(&text, PlainText(open.Text()), "; `./lab export marks` writes the sheets.\n");
   }
   for (const std::string& note : BalanceNotes(balance)) absl::StrAppend(&text, note, "\n");
   text += "\n";

@@ -29,6 +29,16 @@ struct Balance {
 };
 Balance BalanceOf(const ClassGrades& grades);
 
+// The students who lack a mark in one assignment. The pointers refer to the class's grades.
+struct OpenMarking {
+  std::string assignment;
+  std::vector<const Grade*> students;
+
+  // "Raft is not marked yet for 3 students"
+  std::string Text() const;
+};
+std::vector<OpenMarking> OpenMarkings(const ClassGrades& grades);
+
 // For the terminal: the reason for each look, and the balance.
 std::string BalanceText(const ClassGrades& grades);
 

@@ -17,6 +17,8 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
+#include "grading/reports/marks_view.h"
+#include "grading/reports/tasks_html.h"
 #include "grading/tables/text.h"
 #include "runner/results/causes.h"
 #include "runner/system/plain_text.h"
@@ -29,11 +31,12 @@ constexpr size_t kLongestMistake = 400;
 enum class Align { kLeft, kRight };
 
 // `first` is the sort order after the first click on the column's header.
-std::string Header(const std::string& key, Align align, const char* first = "ascending") {
+std::string Header(const std::string& key, Align align, const char* first = "ascending",
+                   const std::string& title = "") {
   return Element("th",
                  absl::StrCat("scope=\"col\" data-key=\"", XmlEscape(key), "\" data-first=\"",
                               first, "\"", align == Align::kRight ? " class=\"n\"" : ""),
-                 key);
+                 title.empty() ? key : title);
 }
 
 std::string Cell(const std::string& sort_by, const std::string& markup, Align align) {
@@ -43,29 +46,50 @@ std::string Cell(const std::string& sort_by, const std::string& markup, Align al
 
 std::string Value(std::optional<double> percent) { return percent ? Number(*percent) : ""; }
 
-// The columns of the table: each stage, and after its stages each assignment that has several.
+// The columns of the table: each stage, and after its stages each assignment that has several,
+// or has marks.
 std::vector<Assignment> ColumnsOfTable(const ClassGrades& grades) {
   std::vector<Assignment> columns;
   for (const Assignment& assignment : grades.assignments) {
-    if (assignment.stages.size() > 1 && HasBegun(grades, assignment)) {
-      for (const std::string& stage : assignment.stages) columns.push_back(LoneStage(stage));
+    const bool has_marks = !PartsOf(grades.markings, assignment.name).empty();
+    if ((assignment.stages.size() > 1 || has_marks) && HasBegun(grades, assignment)) {
+      for (const std::string& stage : assignment.stages) {
+        columns.push_back(LoneStage(stage));
+        if (stage == assignment.name) columns.back().name += " tests";
+      }
     }
     columns.push_back(assignment);
   }
   return columns;
 }
 
+// The marks of an assignment in a small line, and its missing documents.
+std::string MarksLine(const MarkedWork* work) {
+  if (work == nullptr) return "";
+  std::vector<std::string> marks;
+  for (const HandMark& mark : work->marks) {
+    marks.push_back(
+        absl::StrCat(mark.part, " ", mark.is_marked ? Number(EarnedPoints(*work, mark)) : "?"));
+  }
+  for (const HandedDocument& document : work->documents) {
+    if (document.is_missing()) marks.push_back("no " + document.file.name);
+  }
+  return marks.empty() ? "" : Element("small", "class=\"soft\"", absl::StrJoin(marks, ", "));
+}
+
 // The points. Those of one stage get a strip with a coloured mark for each test.
 std::string PointsCell(const Grade& grade, const Assignment& column) {
   const AssignmentCell cell = CellFor(grade, column);
+  const MarkedWork* const work = column.is_of_course ? WorkOf(grade, column.name) : nullptr;
+  const std::string marks = MarksLine(work);
   if (cell.standing != Standing::kPoints) {
     const bool is_missing = cell.standing == Standing::kMissing;
     const char* const look = is_missing ? "class=\"fail\"" : "class=\"soft\"";
-    return Cell(is_missing ? "0" : "", Element("span", look, StandingName(cell.standing)),
+    return Cell(is_missing ? "0" : "", Element("span", look, StandingName(cell.standing)) + marks,
                 Align::kRight);
   }
-  if (column.stages.size() > 1) {
-    return Cell(Number(cell.points), Element("b", "", Number(cell.points)), Align::kRight);
+  if (column.stages.size() > 1 || (work != nullptr && !work->marks.empty())) {
+    return Cell(Number(cell.points), Element("b", "", Number(cell.points)) + marks, Align::kRight);
   }
   const std::string& name = column.stages.front();
   const StageScore* stage = StageOf(grade, name);
@@ -77,7 +101,7 @@ std::string PointsCell(const Grade& grade, const Assignment& column) {
   const std::string late = LatenessOf(grade, name);
   return Cell(Number(cell.points),
               absl::StrCat(Number(cell.points), strip, "</span>",
-                           late.empty() ? "" : Element("small", "class=\"part\"", late)),
+                           late.empty() ? "" : Element("small", "class=\"part\"", late), marks),
               Align::kRight);
 }
 
@@ -104,6 +128,7 @@ std::string FindingsCell(const Grade& grade) {
 std::string FilterText(const Grade& grade, const std::string& who) {
   std::set<std::string> words;
   if (!StagesThatAre(Standing::kMissing, grade).empty()) words.insert("missing");
+  if (!UnmarkedParts(grade).empty()) words.insert(StandingName(Standing::kNotMarked));
   for (const StageScore& stage : grade.sheet.stages) {
     if (!LatenessOf(grade, stage.stage.name).empty()) words.insert("late");
     for (const TestView& test : TestsOf(grade, stage)) {
@@ -121,20 +146,17 @@ std::string FilterText(const Grade& grade, const std::string& who) {
   return Folded(text);
 }
 
-std::string SubmissionRow(const std::vector<Assignment>& columns, const Grade& grade) {
-  const std::string name = XmlEscape(grade.submission);
+std::string StudentRow(const std::vector<Assignment>& columns, const Grade& grade) {
   const Student& student = grade.student;
-  std::string who = student.student;  // "Lovelace, Ada (section A)"
-  if (!student.section.empty()) absl::StrAppend(&who, " (", student.section, ")");
+  // Beside the name stands the word that tables and --submission take.
+  std::string facts = student.sis_login_id.empty() ? grade.identifier : student.sis_login_id;
+  if (facts == NameOf(grade)) facts.clear();
+  if (!student.section.empty()) absl::StrAppend(&facts, " (", student.section, ")");
+  const std::string who = absl::StrCat(student.student, " ", facts, " ", student.email);
   std::string row = absl::StrCat(
-      "<tr data-text=\"",
-      XmlEscape(
-          FilterText(grade, absl::StrCat(who, " ", student.sis_login_id, " ", student.email))),
-      "\"><th scope=\"row\" data-v=\"", name, "\">",
-      !HasReport(grade)
-          ? name
-          : absl::StrCat("<a href=\"submissions/", name, "/report.html\">", name, "</a>"),
-      who.empty() ? "" : "<br>" + Element("span", "class=\"soft\"", who), "</th>");
+      "<tr data-text=\"", XmlEscape(FilterText(grade, who)), "\"><th scope=\"row\" data-v=\"",
+      XmlEscape(NameOf(grade)), "\">", LinkToReport(grade),
+      facts.empty() ? "" : Element("small", "class=\"soft\"", Trimmed(facts)), "</th>");
   for (const Assignment& column : columns) row += PointsCell(grade, column);
   const std::optional<double> total = TotalPercent(grade);
   absl::StrAppend(&row, Cell(Value(total), "<b>" + PercentText(total) + "</b>", Align::kRight),
@@ -164,17 +186,14 @@ std::string GradesTable(const ClassGrades& grades) {
 <span id="found" class="soft" aria-live="polite"></span></div>
 <div class="scroll" tabindex="0"><table id="grades" class="sorts">
 <thead><tr>)",
-      Header("submission", Align::kLeft));
+      Header("submission", Align::kLeft, "ascending", "student"));
   for (const Assignment& column : columns) text += Header(column.name, Align::kRight, "descending");
   absl::StrAppend(&text, Header("total", Align::kRight, "descending"),
                   Header("status", Align::kLeft), Header("findings", Align::kLeft, "descending"),
                   "</tr></thead>\n<tbody>\n");
-  // Grades that are not final come first.
-  for (const bool open : {true, false}) {
-    for (const Grade& grade : grades.grades) {
-      if (NeedsALook(grade) == open) text += SubmissionRow(columns, grade);
-    }
-  }
+  std::multimap<std::string, const Grade*> by_name;
+  for (const Grade& grade : grades.grades) by_name.emplace(Folded(NameOf(grade)), &grade);
+  for (const auto& [name, grade] : by_name) text += StudentRow(columns, *grade);
   text += "</tbody>\n<tfoot><tr><th scope=\"row\">mean</th>";
   for (const Assignment& column : columns) {
     absl::StrAppend(&text, "<td class=\"n\">", PercentText(MeanOf(grades, column)), "</td>");
@@ -244,7 +263,7 @@ struct Shared {
   std::string key;
   const Run* run = nullptr;  // an example
   std::string stage;
-  std::vector<std::string> submissions;
+  std::vector<const Grade*> submissions;
 };
 
 std::string Mistakes(const ClassGrades& grades) {
@@ -257,7 +276,7 @@ std::string Mistakes(const ClassGrades& grades) {
         same = mistakes.insert(mistakes.end(), {.key = cause.key, .run = &cause.first()});
         same->stage = cause.tests.front().test->test.stage;
       }
-      same->submissions.push_back(grade.submission);
+      same->submissions.push_back(&grade);
     }
   }
   if (mistakes.empty()) return "";
@@ -269,11 +288,10 @@ std::string Mistakes(const ClassGrades& grades) {
     const sim::BrokenRule& broken = it.run->rule;
     const std::string rule =
         broken.id.empty() ? rest : absl::StrCat("Rule ", broken.id, ": ", broken.sentence);
-    const std::string example = XmlEscape(it.submissions.front());
     absl::StrAppend(
         &text, "<li><b>", Plural(static_cast<int64_t>(it.submissions.size()), "submission"),
-        "</b>, as <a href=\"submissions/", example, "/report.html\">", example,
-        "</a>: ", XmlEscape(CutText(event, kLongestMistake)), "<br><span class=\"soft\">",
+        "</b>, as ", LinkToReport(*it.submissions.front()), ": ",
+        XmlEscape(CutText(event, kLongestMistake)), "<br><span class=\"soft\">",
         XmlEscape(CutText(rule, kLongestMistake)), rule.empty() ? "" : " ", "(stage ",
         XmlEscape(it.stage), ": handout/pages/", XmlEscape(it.stage), ".md)</span></li>\n");
   }
@@ -323,7 +341,7 @@ std::string AllFindings(const ClassGrades& grades) {
   std::string text;
   for (const Grade& grade : grades.grades) {
     if (grade.findings.empty()) continue;
-    absl::StrAppend(&text, Element("h3", "", grade.submission), "\n", FindingsHtml(grade.findings));
+    absl::StrAppend(&text, Element("h3", "", NameOf(grade)), "\n", FindingsHtml(grade.findings));
   }
   return text.empty() ? "" : "<section>\n<h2>Findings</h2>\n" + text + "</section>\n";
 }
@@ -340,17 +358,6 @@ std::string BalanceSection(const ClassGrades& grades) {
   std::string text = "<section>\n<h2>Balance</h2>\n<div class=\"cards\">\n";
   for (const auto& [title, count] : balance.Rows()) text += Card(title, absl::StrCat(count));
   absl::StrAppend(&text, "</div>\n", ListOf(BalanceNotes(balance)));
-  if (balance.looks > 0) text += "<h3>Grades that need a look</h3>\n<ul>\n";
-  for (const Grade& grade : grades.grades) {
-    const std::vector<std::string> reasons = ReasonsToLook(grade);
-    if (reasons.empty()) continue;
-    const std::string link =
-        absl::StrCat("href=\"submissions/", XmlEscape(grade.submission), "/report.html\"");
-    absl::StrAppend(&text, "<li>", Element("a", link, grade.submission), ": ",
-                    Element("span", "dir=\"ltr\"", absl::StrJoin(reasons, " ")), "</li>\n");
-  }
-  if (balance.looks > 0) text += "</ul>\n";
-  if (!grades.remarks.empty()) text += "<h3>Remarks on the input</h3>\n" + ListOf(grades.remarks);
   return text + "</section>\n";
 }
 
@@ -389,33 +396,31 @@ std::string SeedsText(const ClassGrades& grades, const std::string& stage) {
   return Element("p", "class=\"soft\"", text) + "\n";
 }
 
-std::string Head(const ClassGrades& grades) {
+std::string HowItWasGraded(const ClassGrades& grades) {
   std::string seeds = "Schedules: " + grades.strategy;
   if (std::ranges::any_of(grades.grades,
                           [](const Grade& grade) { return grade.raft == "reference"; })) {
     seeds += "; services ran on the reference's Raft";
   }
-  std::string text =
-      absl::StrCat("<header>\n", Element("h1", "", "Grades: " + absl::StrJoin(grades.stages, ", ")),
-                   "\n<p class=\"soft\">", XmlEscape(seeds), "</p>\n");
+  std::string text = absl::StrCat("<section>\n<h2>Graded with</h2>\n<p class=\"soft\">",
+                                  XmlEscape(seeds), "</p>\n");
   text += VersionsText(grades);
   for (const std::string& stage : grades.stages) text += SeedsText(grades, stage);
-  if (const auto open = std::ranges::count_if(grades.grades, NeedsALook); open > 0) {
-    absl::StrAppend(&text, "<p><a href=\"#filter=needs%20a%20look\">", Plural(open, "grade"),
-                    "</a> not final: a person must decide.</p>\n");
-  }
-  return text + "<p><a href=\"tests.html\">Which tests fail most</a></p>\n</header>\n";
+  return text + "</section>\n";
 }
 
 }  // namespace
 
 std::string ClassHtml(const ClassGrades& grades) {
-  std::string body = absl::StrCat(Head(grades), "<main>\n", BalanceSection(grades),
-                                  Mistakes(grades), Distribution(grades));
-  absl::StrAppend(&body, GradesTable(grades), Copies(grades), AllFindings(grades),
-                  "<section>\n<h2>How points are computed</h2>\n",
+  const std::string title = "Grades: " + absl::StrJoin(grades.stages, ", ");
+  std::string body =
+      absl::StrCat("<header>\n", Element("h1", "", title), "\n</header>\n<main>\n",
+                   TasksHtml(grades), GradesTable(grades), BalanceSection(grades), Mistakes(grades),
+                   "<p><a href=\"tests.html\">Which tests fail most</a></p>\n");
+  absl::StrAppend(&body, Distribution(grades), Copies(grades), AllFindings(grades),
+                  HowItWasGraded(grades), "<section>\n<h2>How points are computed</h2>\n",
                   Element("p", "", PointsPolicy(grades.countings)), "\n</section>\n</main>\n");
-  return HtmlPage("Grades: " + absl::StrJoin(grades.stages, ", "), body, embedded::class_js);
+  return HtmlPage(title, body, embedded::class_js);
 }
 
 std::string TestsHtml(const ClassGrades& grades) {

@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
+#include "grading/reports/marks_view.h"
 
 namespace grading {
 namespace {
@@ -156,7 +157,9 @@ class ColumnChooser {
       for (const Column* taken : ColumnsWithTitle(roster_, wish.title)) std::erase(found, taken);
       has_columns_of_stages |= wish != Column() || !ColumnsOfPart(assignment, stage).empty();
     }
-    const bool needs_new_column = assignment.is_of_course && !has_columns_of_stages;
+    // The column of a stage has only its tests, so the marks would be in none.
+    const bool has_marks = !PartsOf(grades_.markings, assignment.name).empty();
+    const bool needs_new_column = has_marks || (assignment.is_of_course && !has_columns_of_stages);
     return found.empty() && !needs_new_column ? absl::OkStatus() : Add(assignment, found);
   }
 
@@ -243,18 +246,20 @@ absl::StatusOr<std::vector<ChosenColumn>> ChooseColumns(const ClassGrades& grade
 
 void RemarkOnIncompleteCells(const ClassGrades& grades, const Assignment& subject,
                              Remarks* remarks) {
-  if (subject.stages.size() == 1) return;
-  std::vector<std::string> students;
+  std::vector<std::string> students, unmarked;
   for (const Grade& grade : grades.grades) {
     const AssignmentCell cell = CellFor(grade, subject);
     if (cell.standing == Standing::kPoints) continue;
     if (std::ranges::count(cell.parts, Standing::kPoints, &CellPart::standing) == 0) continue;
-    students.push_back(grade.submission);
+    (cell.standing == Standing::kNotMarked ? unmarked : students).push_back(grade.submission);
   }
-  if (students.empty()) return;
-  remarks->push_back(
-      absl::StrCat("The cell of ", subject.name, " stays as it is for ", SomeOf(students, 5),
-                   ", because one of its stages is not graded yet, or not yet due."));
+  const auto add = [&](const std::vector<std::string>& names, const char* why) {
+    if (names.empty()) return;
+    remarks->push_back(absl::StrCat("The cell of ", subject.name, " stays as it is for ",
+                                    SomeOf(names, 5), ", because ", why));
+  };
+  add(students, "one of its stages is not graded yet, or not yet due.");
+  add(unmarked, "one of its parts is not marked yet.");
 }
 
 }  // namespace grading

@@ -3,6 +3,8 @@
 #include "grading/reports/export.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <system_error>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
@@ -12,6 +14,7 @@
 #include "grading/reports/html_reports.h"
 #include "grading/tables/folders.h"
 #include "labgob/json.h"
+#include "runner/documents.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
@@ -48,14 +51,25 @@ absl::Status WriteReports(const ClassGrades& grades, const std::string& out_dir,
   return status;
 }
 
-absl::Status WriteGrade(const Grade& grade, const std::string& out_dir) {
+absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
+                        const GradedSource& source) {
   absl::Status status = CheckName(grade.submission);
   if (!status.ok()) return status;
   const std::string folder = FolderOf(out_dir, grade.submission);
   status = MakeFolder("--out", folder);
   if (!status.ok()) return status;
-  status = WriteReport(folder + "/report.html", StudentHtml(grade));
+  status = WriteReport(folder + "/report.html", StudentHtml(grade, source));
   return status.ok() ? WriteReport(folder + "/grade.json", GradeJson(grade)) : status;
+}
+
+absl::Status RemoveGrade(const std::string& folder) {
+  // The document goes last, so that the next command finds the folder again after a failure.
+  for (const char* name : {"/files", "/report.html", "/grade.json"}) {
+    if (absl::Status status = RemoveTree(folder + name); !status.ok()) return status;
+  }
+  std::error_code is_not_empty;
+  std::filesystem::remove(folder, is_not_empty);
+  return absl::OkStatus();
 }
 
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
@@ -102,6 +116,13 @@ std::string FolderOf(const std::string& out_dir, const std::string& submission) 
 std::string FolderOf(const std::string& out_dir, const Origin& origin) {
   return absl::StrCat(out_dir, "/received/", origin.submission, "/", SafeName(origin.stage), "-",
                       origin.files.empty() ? "none" : SafeName(origin.files.substr(0, 12)));
+}
+
+std::string PathOfDocument(const std::string& submission, const TakenDocument& document) {
+  // The ending decides how a browser opens the file, so it is never the student's own.
+  return absl::StrCat("received/", submission, "/documents/",
+                      SafeName(document.sha256.substr(0, 24)),
+                      IsPdfName(document.path) ? ".pdf" : ".txt");
 }
 
 absl::StatusOr<Grade> ReadGradeFile(const std::string& path, const std::string& cure) {

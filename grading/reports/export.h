@@ -21,6 +21,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/reports/columns.h"
+#include "grading/reports/graded_source.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -30,7 +31,11 @@ absl::Status WriteReports(const ClassGrades& grades, const std::string& out_dir,
                           const ColumnWishes& wishes = {});
 
 // Writes the two files of one student.
-absl::Status WriteGrade(const Grade& grade, const std::string& out_dir);
+absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
+                        const GradedSource& source = {});
+
+// Removes a student's folder. Other files in it are a person's, and stay.
+absl::Status RemoveGrade(const std::string& folder);
 
 // Writes the files of the whole class. The grades may be abridged. If the columns of the gradebook
 // are unclear, removes canvas.csv and moodle.csv.
@@ -48,6 +53,9 @@ absl::StatusOr<Grade> ReadGradeFile(const std::string& path, const std::string& 
 
 // The folder of the stored result with this origin.
 std::string FolderOf(const std::string& out_dir, const Origin& origin);
+
+// The path of a stored document in the folder of the grades.
+std::string PathOfDocument(const std::string& submission, const TakenDocument& document);
 
 // The folder of the student.
 std::string FolderOf(const std::string& out_dir, const std::string& submission);

@@ -155,6 +155,14 @@ void RunToFormat9(Document& run) {
 }
 
 void GradeToFormat9(Document& grade) {
+  AddNewFields<Grade>({"marked", "free_days"}, grade);
+  ForEachIn(grade, "origins", [](Document& origin) {
+    AddNewFields<Origin>({"free_days"}, origin);
+    ForEachIn(origin, "arrivals", [](Document& it) { AddNewFields<Arrival>({"documents"}, it); });
+  });
+  ForEachIn(grade, "cells", [](Document& cell) {
+    ForEachIn(cell, "parts", [](Document& part) { AddNewFields<CellPart>({"due"}, part); });
+  });
   if (!grade.contains("results") || !grade.contains("sheet")) return;
   ForEachIn(grade["results"], "tests",
             [](Document& test) { ForEachIn(test, "runs", RunToFormat9); });
@@ -162,7 +170,10 @@ void GradeToFormat9(Document& grade) {
             [](Document& score) { AddNewFields<StageScore>({"occasions"}, score); });
 }
 
-void ClassToFormat9(Document& grades) { ForEachIn(grades, "grades", GradeToFormat9); }
+void ClassToFormat9(Document& grades) {
+  AddNewFields<ClassGrades>({"markings"}, grades);
+  ForEachIn(grades, "grades", GradeToFormat9);
+}
 
 struct DocumentKind {
   const char* name;  // for sentences

@@ -13,6 +13,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
+#include "grading/reports/marks_view.h"
 #include "grading/tables/text.h"
 #include "runner/results/causes.h"
 #include "runner/results/report_text.h"
@@ -325,6 +326,7 @@ Grade ForStudents(const Grade& grade) {
 
 std::string StatusOf(const Grade& grade) {
   const std::string outcome = OutcomeOf(grade);
+  if (outcome == "graded" && !UnmarkedParts(grade).empty()) return "not marked yet";
   const bool is_unbuilt = outcome == "build failed" || outcome == "nothing to grade";
   return is_unbuilt && NeedsALook(grade) ? "needs a look" : outcome;
 }

@@ -110,7 +110,7 @@ std::string NameOf(const Grade& grade);
 Grade ForStudents(const Grade& grade);
 
 // The state of the grade in a few words: "graded", "needs a look", "build failed", "nothing to
-// grade", "interrupted", "framework fault", "nothing handed in".
+// grade", "interrupted", "framework fault", "nothing handed in", "not marked yet".
 std::string StatusOf(const Grade& grade);
 
 // The same for a student's own eyes: a failed build is called that, even while it needs a look.

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/marks_view.h"
 #include "grading/tables/text.h"
 
 namespace grading {
@@ -19,6 +20,7 @@ class WeightedMean {
     weights_ += weight;
   }
   double value() const { return weights_ > 0 ? sum_ / weights_ : 0; }
+  double weights() const { return weights_; }
 
  private:
   double sum_ = 0;
@@ -81,16 +83,50 @@ AssignmentCell JoinParts(const std::string& assignment, std::vector<CellPart> pa
   return cell;
 }
 
-std::vector<LabScore> TotalsOf(const std::vector<AssignmentCell>& cells, const Course& course) {
+// A stage with the marks of its assignment. A part that is not marked yet is left out, so the stage
+// then counts with only a `share` of its weight.
+struct MarkedStage {
+  double points = 0;  // of 100
+  double share = 1;
+};
+
+MarkedStage WithMarks(double points_of_tests, const MarkedWork* work) {
+  if (work == nullptr || work->marks.empty()) return {points_of_tests};
+  double possible = PointsOfTests(*work);
+  double earned = points_of_tests * possible / 100;
+  for (const HandMark& mark : work->marks) {
+    if (!mark.is_marked) continue;
+    possible += mark.possible;
+    earned += EarnedPoints(*work, mark);
+  }
+  return {100 * earned / possible, possible / 100};
+}
+
+AssignmentCell JoinWithMarks(const Grade& grade, const Assignment& assignment,
+                             std::vector<CellPart> parts) {
+  AssignmentCell cell = JoinParts(assignment.name, std::move(parts));
+  const MarkedWork* const work = assignment.is_of_course ? WorkOf(grade, assignment.name) : nullptr;
+  if (work == nullptr || cell.standing != Standing::kPoints) return cell;
+  if (std::ranges::all_of(work->marks, &HandMark::is_marked)) {
+    cell.points = WithMarks(cell.points, work).points;
+  } else {
+    cell.standing = Standing::kNotMarked;
+    cell.points = 0;
+  }
+  return cell;
+}
+
+std::vector<LabScore> TotalsOf(const Grade& grade, const Course& course) {
   std::map<std::string, WeightedMean> labs;
   WeightedMean whole_course;
   bool has_points = false;
-  for (const AssignmentCell& cell : cells) {
+  for (const AssignmentCell& cell : grade.cells) {
     for (const CellPart& part : cell.parts) {
       if (!part.counts()) continue;
       has_points |= part.standing == Standing::kPoints;
-      labs[part.lab].Add(part.points, part.percent);
-      whole_course.Add(part.points, part.weight);
+      const auto [points, share] = WithMarks(part.points, WorkOf(grade, cell.assignment));
+      labs[part.lab].Add(points, share * part.percent);
+      whole_course.Add(points, share * part.weight);
     }
   }
   // A student without any points may have left the course, and gets no total.
@@ -113,9 +149,9 @@ void FillCells(const ClassGrades& of_class, const Course& course, const TimeLeft
     for (const std::string& stage : assignment.stages) {
       parts.push_back(PartOf(*grade, stage, of_class, course, time_left));
     }
-    grade->cells.push_back(JoinParts(assignment.name, std::move(parts)));
+    grade->cells.push_back(JoinWithMarks(*grade, assignment, std::move(parts)));
   }
-  grade->sheet.labs = TotalsOf(grade->cells, course);
+  grade->sheet.labs = TotalsOf(*grade, course);
 }
 
 AssignmentCell CellFor(const Grade& grade, const Assignment& assignment) {
@@ -125,7 +161,36 @@ AssignmentCell CellFor(const Grade& grade, const Assignment& assignment) {
       if (std::ranges::count(assignment.stages, part.stage) > 0) parts.push_back(part);
     }
   }
-  return JoinParts(assignment.name, std::move(parts));
+  return JoinWithMarks(grade, assignment, std::move(parts));
+}
+
+std::vector<Summand> SummandsOfTotal(const Grade& grade) {
+  std::vector<Summand> summands;
+  for (const AssignmentCell& cell : grade.cells) {
+    WeightedMean mean;
+    for (const CellPart& part : cell.parts) {
+      const auto [points, share] = WithMarks(part.points, WorkOf(grade, cell.assignment));
+      if (part.counts()) mean.Add(points, share * part.weight);
+    }
+    if (mean.weights() > 0) summands.push_back({cell.assignment, mean.value(), mean.weights()});
+  }
+  return summands;
+}
+
+Grade WithMarksInStages(Grade grade) {
+  for (const AssignmentCell& cell : grade.cells) {
+    const MarkedWork* const work = WorkOf(grade, cell.assignment);
+    if (work == nullptr || std::ranges::none_of(work->marks, &HandMark::is_marked)) continue;
+    for (StageScore& stage : grade.sheet.stages) {
+      if (stage.possible == 0 ||
+          std::ranges::count(cell.parts, stage.stage.name, &CellPart::stage) == 0)
+        continue;
+      const double points = WithMarks(stage.points, work).points;
+      stage.changes.push_back({"with the marks of " + cell.assignment, points - stage.points});
+      stage.points = points;
+    }
+  }
+  return grade;
 }
 
 Assignment LoneStage(const std::string& stage) { return {.name = stage, .stages = {stage}}; }

@@ -29,8 +29,23 @@ void FillCells(const ClassGrades& of_class, const Course& course, const TimeLeft
                Grade* grade);
 
 // The student's cell for these stages, which may also be one stage of a larger assignment. It has
-// points only if each of its stages that is not excused has points or is missing.
+// points only if each of its stages that is not excused has points or is missing. The cell of
+// a course's assignment includes its marks, and has no points until all parts are marked. The cell
+// of a LoneStage() has only the tests.
 AssignmentCell CellFor(const Grade& grade, const Assignment& assignment);
+
+// The part of an assignment that counts so far.
+struct Summand {
+  std::string assignment;
+  double points = 0;  // of 100
+  double weight = 0;
+};
+// The total of a course is the weighted mean of these.
+std::vector<Summand> SummandsOfTotal(const Grade& grade);
+
+// For a platform that knows only stages: each stage gets a change by which it includes the marks of
+// its assignment, as it does in the totals.
+Grade WithMarksInStages(Grade grade);
 
 // The assignment that has only this stage.
 Assignment LoneStage(const std::string& stage);

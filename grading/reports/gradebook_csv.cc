@@ -14,6 +14,7 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_cells.h"
 #include "grading/reports/lost_points.h"
+#include "grading/reports/marks_view.h"
 #include "grading/students/owners.h"
 #include "runner/system/plain_text.h"
 
@@ -62,9 +63,33 @@ std::optional<double> LabCell(const Grade& grade, const std::string& lab) {
 std::vector<Assignment> FurtherAssignments(const ClassGrades& grades) {
   std::vector<Assignment> further = grades.assignments;
   std::erase_if(further, [&](const Assignment& it) {
-    return it.name == it.stages.front() || !HasBegun(grades, it);
+    const bool is_only_its_stage =
+        it.name == it.stages.front() && PartsOf(grades.markings, it.name).empty();
+    return is_only_its_stage || !HasBegun(grades, it);
   });
   return further;
+}
+
+// The parts of these assignments that are marked by hand, each after the name of its assignment.
+using PartNames = std::vector<std::pair<std::string, std::string>>;
+PartNames NamesOfParts(const ClassGrades& grades, const std::vector<Assignment>& assignments) {
+  PartNames names;
+  for (const Assignment& assignment : assignments) {
+    for (const MarkedPart& part : PartsOf(grades.markings, assignment.name))
+      names.emplace_back(assignment.name, part.name);
+  }
+  return names;
+}
+
+// A class without such parts has none of these columns.
+void AddMarkCells(const Grade& grade, const PartNames& parts, CsvRow* row) {
+  for (const auto& [assignment, part] : parts) {
+    const MarkedWork* const work = WorkOf(grade, assignment);
+    const HandMark* const mark = work == nullptr ? nullptr : MarkOf(*work, part);
+    const bool is_marked = mark != nullptr && mark->is_marked;
+    row->Points(is_marked ? std::optional(EarnedPoints(*work, *mark)) : std::nullopt);
+  }
+  if (!parts.empty()) row->Text(absl::StrJoin(UnmarkedParts(grade), "; "));
 }
 
 // A student without any id gets the submission's name as login, which is often right.
@@ -90,6 +115,9 @@ std::string PlainCsv(const ClassGrades& grades) {
   header.insert(header.end(), {"identifier", "missing", "not yet due"});
   const std::vector<Assignment> further = FurtherAssignments(grades);
   for (const Assignment& assignment : further) header.push_back("assignment " + assignment.name);
+  const PartNames parts = NamesOfParts(grades, further);
+  for (const auto& [assignment, part] : parts) header.push_back(TitleOfPart(assignment, part));
+  if (!parts.empty()) header.push_back(StandingName(Standing::kNotMarked));
   std::string text = CsvHeader(header);
   for (const Grade& grade : grades.grades) {
     CsvRow row;
@@ -111,6 +139,7 @@ std::string PlainCsv(const ClassGrades& grades) {
       row.Text(absl::StrJoin(StagesThatAre(standing, grade), " "));
     }
     for (const Assignment& assignment : further) AddPlainCell(CellFor(grade, assignment), &row);
+    AddMarkCells(grade, parts, &row);
     text += row.str();
   }
   return text;
@@ -215,9 +244,13 @@ std::string Feedback(const Grade& whole, const std::string& stage) {
 
 std::string Feedback(const Grade& whole, const AssignmentCell& cell) {
   std::vector<std::string> texts;
-  if (cell.parts.size() > 1 && cell.standing == Standing::kPoints) {
+  const MarkedWork* const work = WorkOf(whole, cell.assignment);
+  const bool has_marks = work != nullptr && !work->marks.empty();
+  if ((cell.parts.size() > 1 || has_marks) && cell.standing == Standing::kPoints) {
     texts.push_back(absl::StrCat(cell.assignment, ": ", Number(cell.points), " of 100 points"));
   }
+  const std::string marks = work == nullptr ? "" : Trimmed(MarksText(*work));
+  if (!marks.empty()) texts.push_back(marks);
   for (const CellPart& part : cell.parts) texts.push_back(Feedback(whole, part.stage));
   return absl::StrJoin(texts, "\n\n");
 }

@@ -7,15 +7,17 @@
 
 #include <string>
 
+#include "grading/reports/graded_source.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
-// The report for the student of a submission: points by stage and test, the reason and a replay
-// line for each lost point, findings, the build, and the versions used for grading.
-std::string StudentHtml(const Grade& grade);
+// The report for the student of a submission: the assignments and their marks, points by stage and
+// test, the reason and a replay line for each lost point, findings, the build, the documents, the graded
+// source, and the versions used for grading.
+std::string StudentHtml(const Grade& grade, const GradedSource& source = {});
 
-// The class on one page, for graders and instructors. It has a table of submissions and stages, the
+// The class on one page, for graders and instructors. It has their tasks, a table of students and stages, the
 // spread of the points, the tests that fail most, and all findings. The table sorts and filters.
 // The address keeps both settings, as in grades.html#sort=2B&dir=desc&filter=safety.
 // The page links to each student's report as submissions/NAME/report.html.

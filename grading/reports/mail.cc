@@ -14,6 +14,7 @@
 #include "grading/reports/grade_view.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/lost_points.h"
+#include "grading/reports/marks_view.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -58,7 +59,10 @@ std::string PointsOf(const Grade& grade) {
   }
   for (const std::string& stage : ExcusedStages(grade)) text += stage + ": excused\n";
   for (const AssignmentCell& cell : grade.cells) {
-    if (cell.parts.size() == 1 || cell.standing != Standing::kPoints) continue;
+    const MarkedWork* const work = WorkOf(grade, cell.assignment);
+    if (work != nullptr) text += MarksText(*work);
+    const bool has_marks = work != nullptr && !work->marks.empty();
+    if ((cell.parts.size() == 1 && !has_marks) || cell.standing != Standing::kPoints) continue;
     absl::StrAppend(&text, cell.assignment, " together: ", Number(cell.points), " of 100 points\n");
   }
   return text;
@@ -92,7 +96,7 @@ std::string AddressOf(const Grade& grade, const std::string& domain) {
 }
 
 // `headers` are those about the sender and the receiver.
-std::string MessageFor(const Grade& grade, const std::string& headers) {
+std::string MessageFor(const Grade& grade, const GradedSource& source, const std::string& headers) {
   const Grade shown = ForStudents(grade);
   std::vector<std::string> stages = ExcusedStages(grade);
   for (const StageScore& stage : shown.sheet.stages) stages.push_back(stage.stage.name);
@@ -107,7 +111,7 @@ std::string MessageFor(const Grade& grade, const std::string& headers) {
       Body(text), "\n--", kBoundary,
       "\nContent-Type: text/html; charset=utf-8\nContent-Transfer-Encoding: base64\n"
       "Content-Disposition: attachment; filename=\"grades.html\"\n\n",
-      Body(StudentHtml(grade)), "\n--", kBoundary, "--\n");
+      Body(StudentHtml(grade, source)), "\n--", kBoundary, "--\n");
 }
 
 }  // namespace
@@ -137,13 +141,16 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
       without_address.push_back(grade.submission);
       continue;
     }
+    const absl::StatusOr<GradedSource> source =
+        options.source_of ? options.source_of(grade) : GradedSource();
+    if (!source.ok()) return source.status();
     const std::string headers = absl::StrCat(
         "From: ", MailboxText(Trimmed(name), sender),
         "\nTo: ", MailboxText(grade.student.student, address),
         "\nDate: ", date("%a, %d %b %Y %H:%M:%S %z"), "\nMessage-ID: <raftlab.",
         absl::ToUnixMicros(options.date), ".", ++number, sender.substr(sender.find('@')), ">\n");
     absl::StrAppend(&mailbox, "From raftlab ", date("%a %b %e %H:%M:%S %Y"), "\n",
-                    MessageFor(grade, headers), "\n");
+                    MessageFor(grade, *source, headers), "\n");
   }
   const std::string cure =
       "Add a column \"email\" to the roster, or make addresses from logins with --domain "

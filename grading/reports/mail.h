@@ -5,10 +5,12 @@
 #ifndef RAFTLAB_GRADING_REPORTS_MAIL_H_
 #define RAFTLAB_GRADING_REPORTS_MAIL_H_
 
+#include <functional>
 #include <string>
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "grading/reports/graded_source.h"
 #include "grading/tables/text.h"
 #include "runner/results/grade.h"
 
@@ -18,6 +20,7 @@ struct MailOptions {
   std::string from;    // "ada@example.edu" or "Ada Quill <ada@example.edu>"
   std::string domain;  // makes the address LOGIN@DOMAIN for a student without one
   absl::Time date;
+  std::function<absl::StatusOr<GradedSource>(const Grade&)> source_of = {};  // for the reports
 };
 
 // The messages (RFC 5322) in the format mbox. Students who get none are in the remarks. An error

@@ -15,7 +15,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/lost_points.h"
+#include "grading/reports/marks_view.h"
 #include "runner/results/causes.h"
 #include "runner/system/plain_text.h"
 
@@ -71,7 +73,8 @@ std::string Summary(const Grade& grade) {
                     CutText(PlainText(finding.text), kMostFindingText), "\n");
   }
   if (!grade.build.ok) absl::StrAppend(&text, "\n", BuildText(grade, kMostBuildOutput));
-  return text + LostPointsText(grade) + ConductText(grade);
+  return text + LostPointsText(grade) + CutText(MarksText(grade), kMostBuildOutput) +
+         ConductText(grade);
 }
 
 std::string TestText(const TestView& test, size_t most) {
@@ -192,7 +195,7 @@ bool IsGradescopeVisibility(const std::string& visibility) {
 }
 
 std::string GradescopeResults(const Grade& whole, const GradescopeOptions& options) {
-  const Grade grade = ForStudents(whole);
+  const Grade grade = WithMarksInStages(ForStudents(whole));
   Json tests = Json::array();
   for (size_t i = 0; i < grade.sheet.stages.size(); ++i) {
     const StageScore& stage = grade.sheet.stages[i];
@@ -226,7 +229,7 @@ std::string GradescopeResults(const Grade& whole, const GradescopeOptions& optio
 }
 
 std::string GithubClassroomOutputs(const Grade& whole) {
-  const Grade grade = ForStudents(whole);
+  const Grade grade = WithMarksInStages(ForStudents(whole));
   std::string text;
   for (const StageScore& stage : grade.sheet.stages) {
     absl::StrAppend(&text, "stage", stage.stage.name, "=",
@@ -236,7 +239,7 @@ std::string GithubClassroomOutputs(const Grade& whole) {
 }
 
 absl::StatusOr<std::string> Classroom50Result(const Grade& whole, std::string_view earlier) {
-  const Grade grade = ForStudents(whole);
+  const Grade grade = WithMarksInStages(ForStudents(whole));
   const Json known = Json::parse(earlier, nullptr, /*allow_exceptions=*/false);
   Json json = {{"schema", "classroom50/result/v1"}};
   for (const char* key : {"classroom", "assignment", "assignment_type", "owner", "submission",
@@ -266,7 +269,7 @@ absl::StatusOr<std::string> Classroom50Result(const Grade& whole, std::string_vi
 }
 
 std::string AutolabOutput(const Grade& whole) {
-  const Grade grade = ForStudents(whole);
+  const Grade grade = WithMarksInStages(ForStudents(whole));
   std::string text = Summary(grade);
   Json scores = Json::object();
   Json board = Json::array();
@@ -293,7 +296,7 @@ std::string AutolabOutput(const Grade& whole) {
 }
 
 std::string PrairieLearnResults(const Grade& whole) {
-  const Grade grade = ForStudents(whole);
+  const Grade grade = WithMarksInStages(ForStudents(whole));
   Json tests = Json::array();
   for (const StageScore& stage : grade.sheet.stages) {
     for (const TestView& test : TestsOf(grade, stage)) {

@@ -2,7 +2,7 @@
 //
 // One grade in the formats of course platforms. The output is valid for all bytes in a student's
 // text, has a bounded size, and has only the parts that students may see (ForStudents). A stage
-// has 100 points.
+// has 100 points, and includes the marks of its assignment (WithMarksInStages).
 
 #ifndef RAFTLAB_GRADING_REPORTS_PLATFORMS_H_
 #define RAFTLAB_GRADING_REPORTS_PLATFORMS_H_

@@ -1,6 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -11,10 +12,11 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
+#include "grading/reports/assignments_html.h"
 #include "grading/reports/grade_view.h"
-#include "grading/reports/gradebook.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
+#include "grading/reports/source_html.h"
 #include "grading/reports/student.js.h"
 #include "grading/tables/times.h"
 #include "runner/results/causes.h"
@@ -27,28 +29,10 @@ namespace {
 
 constexpr size_t kMostOfAReport = 60'000;
 constexpr size_t kMostOfTheBuild = 100'000;
+constexpr size_t kMostOfANote = 400;
+constexpr std::string_view kLog = "  the events before it:\n";
 
-std::string StandingText(Standing standing, double points) {
-  return standing == Standing::kPoints ? Number(points) + " of 100" : StandingName(standing);
-}
-
-// A card for each assignment that the student has reached, and for each of its stages.
-std::string CardsOfCells(const Grade& grade) {
-  std::string text;
-  for (const AssignmentCell& cell : grade.cells) {
-    const auto is_ahead = [](const CellPart& it) { return it.standing == Standing::kNotDue; };
-    if (std::ranges::all_of(cell.parts, is_ahead)) continue;
-    if (cell.assignment != cell.parts.front().stage) {
-      text += Card(cell.assignment, StandingText(cell.standing, cell.points));
-    }
-    for (const CellPart& part : cell.parts) {
-      text += Card(part.stage, StandingText(part.standing, part.points));
-    }
-  }
-  return text;
-}
-
-std::string Head(const Grade& grade) {
+std::string Head(const Grade& grade, const Listings& listings) {
   std::string text = absl::StrCat("<header>\n", Element("h1", "dir=\"auto\"", NameOf(grade)),
                                   "\n<p>", Badge(StatusOf(grade)), "</p>\n");
   if (!grade.results.fault.empty()) {
@@ -59,16 +43,7 @@ std::string Head(const Grade& grade) {
                     "This grade is not final. " + absl::StrJoin(ReasonsToLook(grade), " ")) +
             "\n";
   }
-  text += "<div class=\"cards\">\n";
-  for (const LabScore& lab : grade.sheet.labs) {
-    text += lab.lab == kWholeCourse ? Card("Course so far", Number(lab.percent))
-                                    : Card("Lab " + lab.lab, Number(lab.percent) + "%");
-  }
-  absl::StrAppend(&text, CardsOfCells(grade), "</div>\n");
-  if (const auto ahead = StagesThatAre(Standing::kNotDue, grade); !ahead.empty()) {
-    text += Element("p", "class=\"soft\"", "Not yet due: " + absl::StrJoin(ahead, ", ")) + "\n";
-  }
-  return text + "</header>\n";
+  return text + AssignmentsHtml(grade, listings) + "</header>\n";
 }
 
 std::string TestRow(const TestView& test) {
@@ -153,8 +128,10 @@ std::string History(const Grade& grade) {
                       rows, "</tbody>\n</table></div>\n</section>\n");
 }
 
-std::string Pre(std::string_view text) {
-  return text.empty() ? "" : Element("pre", "tabindex=\"0\" dir=\"ltr\"", text) + "\n";
+// A block of text, with links to the lines that it names in the files of the stage.
+std::string Pre(std::string_view text, const Listings& listings, const std::string& stage) {
+  if (text.empty()) return "";
+  return absl::StrCat("<pre tabindex=\"0\" dir=\"ltr\">", listings.Linked(text, stage), "</pre>\n");
 }
 
 // The report without its beginning. The page already has the message.
@@ -172,12 +149,12 @@ std::string_view AfterMessage(std::string_view report, std::string_view message)
 }
 
 // The facts of a report, and its log with the last events first. Most of the log is folded.
-std::string Report(const Run& run) {
-  constexpr std::string_view kLog = "  the events before it:\n";
+std::string Report(const Run& run, const Listings& listings, const std::string& stage) {
+  const auto pre = [&](std::string_view text) { return Pre(text, listings, stage); };
   constexpr size_t kShown = 12;  // lines
   const std::string_view report = run.report;
   const size_t log = report.find(kLog);
-  if (log == report.npos) return Pre(CutText(PlainText(run.report), kMostOfAReport));
+  if (log == report.npos) return pre(CutText(PlainText(run.report), kMostOfAReport));
   std::vector<std::string> lines = absl::StrSplit(
       CutText(PlainText(std::string(report.substr(log + kLog.size()))), kMostOfAReport), '\n');
   std::erase_if(lines, [](const std::string& line) {
@@ -187,12 +164,12 @@ std::string Report(const Run& run) {
   std::ranges::reverse(lines);
   const auto shown = lines.begin() + static_cast<ptrdiff_t>(std::min(kShown, lines.size()));
   std::string text =
-      absl::StrCat(Pre(PlainText(std::string(AfterMessage(report.substr(0, log), run.message)))),
+      absl::StrCat(pre(PlainText(std::string(AfterMessage(report.substr(0, log), run.message)))),
                    "<p class=\"soft\">The last events, the newest first:</p>\n",
-                   Pre(absl::StrJoin(lines.begin(), shown, "\n")));
+                   pre(absl::StrJoin(lines.begin(), shown, "\n")));
   if (shown == lines.end()) return text;
   return absl::StrCat(text, "<details><summary>", Plural(lines.end() - shown, "earlier event"),
-                      "</summary>\n", Pre(absl::StrJoin(shown, lines.end(), "\n")), "</details>\n");
+                      "</summary>\n", pre(absl::StrJoin(shown, lines.end(), "\n")), "</details>\n");
 }
 
 std::string ReplayLines(const Grade& grade, const Run& run) {
@@ -222,7 +199,32 @@ Countings CountingsOf(const Grade& grade) {
   return countings;
 }
 
-std::string Mistake(const Grade& grade, const Cause& cause, std::set<std::string>* seen) {
+// The stage of the run that the page shows of this cause.
+std::string StageOfCause(const Cause& cause) {
+  const auto shown = std::ranges::find(cause.tests, &cause.first(), &Cause::In::first);
+  return (shown == cause.tests.end() ? cause.tests.front() : *shown).test->test.stage;
+}
+
+// Marks the student's lines that the failure names, and returns a paragraph with their links. The log
+// is left out, because it names each line that has printed something.
+std::string PinFailure(const Run& run, const std::string& stage, const std::string& anchor,
+                       Listings* listings) {
+  constexpr size_t kMostLinks = 8;
+  const std::string facts =
+      absl::StrCat(run.place, "\n", run.message, "\n", run.report.substr(0, run.report.find(kLog)));
+  const LineNote note = {
+      "failure", "Failure: " + CutText(PlainText(FirstSentence(run.message).first), kMostOfANote),
+      anchor};
+  std::vector<std::string> links = listings->Pin(CutText(facts, kMostOfAReport), stage, note);
+  links.resize(std::min(links.size(), kMostLinks));
+  return links.empty()
+             ? ""
+             : absl::StrCat("<p class=\"places\">In your code: ", absl::StrJoin(links, ", "),
+                            "</p>\n");
+}
+
+std::string Mistake(const Grade& grade, const Cause& cause, const std::string& anchor,
+                    std::set<std::string>* seen, Listings* listings) {
   double cost = 0;
   std::vector<std::string> costs;
   for (const StageScore& stage : grade.sheet.stages) {
@@ -248,19 +250,23 @@ std::string Mistake(const Grade& grade, const Cause& cause, std::set<std::string
   }
   const Run& run = cause.first();
   const auto [event, rule] = FirstSentence(run.message);
+  const std::string stage = StageOfCause(cause);
+  const std::string places = PinFailure(run, stage, anchor, listings);
   return absl::StrCat(
-      "<article>\n", Element("h3", "", CutText(PlainText(event), kMostOfAReport)), "\n<p>",
+      "<article id=\"", anchor, "\">\n",
+      Element("h3", "", CutText(PlainText(event), kMostOfAReport)), "\n<p>",
       Badge(VerdictName(run.verdict)),
       run.rule.id.empty() ? "" : " " + Element("code", "", run.rule.id), " in ",
       Plural(static_cast<int64_t>(cause.tests.size()), "test"),
       cost > 0 ? absl::StrCat("; it costs ", Number(cost), cost == 1 ? " point" : " points") : "",
       costs.size() > 1 ? absl::StrCat(" (", absl::StrJoin(costs, ", "), ")") : "", "</p>\n",
-      rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n",
-      ReplayLines(grade, run), Report(run), "<details", cause.tests.size() > 3 ? "" : " open",
-      "><summary>Where it was seen</summary>\n<ul>\n", tests, "</ul></details>\n</article>\n");
+      rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n", places,
+      ReplayLines(grade, run), Report(run, *listings, stage), "<details",
+      cause.tests.size() > 3 ? "" : " open", "><summary>Where it was seen</summary>\n<ul>\n", tests,
+      "</ul></details>\n</article>\n");
 }
 
-std::string Mistakes(const Grade& grade) {
+std::string Mistakes(const Grade& grade, Listings* listings) {
   const std::vector<Cause> causes = FindCauses(grade.results);
   if (causes.empty()) return "";
   std::string text =
@@ -271,8 +277,39 @@ std::string Mistakes(const Grade& grade) {
 replay line draws a picture of the run.</p>
 )");
   std::set<std::string> seen;
-  for (const Cause& cause : causes) text += Mistake(grade, cause, &seen);
+  for (size_t i = 0; i < causes.size(); ++i) {
+    text += Mistake(grade, causes[i], absl::StrCat("mistake-", i + 1), &seen, listings);
+  }
   return text + "</section>\n";
+}
+
+// Marks the lines that the warnings name, such as both lines of a data race.
+void PinWarnings(const TestResult& test, Listings* listings) {
+  for (const Run& run : test.runs) {
+    for (const std::string& warning : run.warnings) {
+      const std::string title =
+          CutText(PlainText(warning.substr(0, warning.find('\n'))), kMostOfANote);
+      listings->Pin(warning, test.test.stage, {"warning", "Warning: " + title, "warnings"});
+    }
+  }
+}
+
+// One block for each set of files, because the same number may be another line in other files.
+std::string WarningsSection(const Grade& grade, Listings* listings) {
+  std::map<std::string, Results> by_source;
+  for (const TestResult& test : grade.results.tests) {
+    PinWarnings(test, listings);
+    Results& results = by_source[listings->AddressOfSource(test.test.stage)];
+    results.strategy = grade.results.strategy;
+    results.tests.push_back(test);
+  }
+  std::string html;
+  for (const auto& [address, results] : by_source) {
+    html += Pre(CutText(WarningsText(results), kMostOfAReport), *listings,
+                results.tests.front().test.stage);
+  }
+  return html.empty() ? ""
+                      : "<section id=\"warnings\">\n<h2>Warnings</h2>\n" + html + "</section>\n";
 }
 
 // The compiler's first error, with the lines that show the place.
@@ -286,16 +323,31 @@ std::string FirstError(const std::string& output) {
   return output.substr(begin, end - begin);
 }
 
-std::string BuildSection(const Grade& grade) {
+// The report has the build of the stage that was graded last (term/report.h).
+std::string StageOfBuild(const Grade& grade) {
+  const Origin* last = nullptr;
+  for (const Origin& origin : grade.origins) {
+    if (last == nullptr || origin.graded >= last->graded) last = &origin;
+  }
+  return last == nullptr ? "" : last->stage;
+}
+
+std::string BuildSection(const Grade& grade, Listings* listings) {
+  const std::string stage = StageOfBuild(grade);
   const std::string text = BuildText(grade, kMostOfTheBuild);
-  std::string html = absl::StrCat("<section>\n<h2>Build</h2>\n<p>",
+  std::string html = absl::StrCat("<section id=\"build\">\n<h2>Build</h2>\n<p>",
                                   Badge(grade.build.ok ? "built" : OutcomeOf(grade)), " ",
                                   Number(grade.build.cpu_seconds), " s of CPU</p>\n");
   const std::string error = grade.build.ok ? "" : FirstError(text);
-  if (!error.empty()) absl::StrAppend(&html, "<p>The first error:</p>\n", Pre(error));
+  if (!error.empty()) {
+    const std::string first_line = error.substr(0, error.find('\n'));
+    listings->Pin(first_line, stage, {"failure", CutText(first_line, kMostOfANote), "build"});
+    absl::StrAppend(&html, "<p>The first error:</p>\n", Pre(error, *listings, stage));
+  }
   if (!text.empty()) {
     absl::StrAppend(&html, "<details", grade.build.ok || !error.empty() ? "" : " open",
-                    "><summary>The build's output</summary>\n", Pre(text), "</details>\n");
+                    "><summary>The build's output</summary>\n", Pre(text, *listings, stage),
+                    "</details>\n");
   }
   return html + "</section>\n";
 }
@@ -329,27 +381,25 @@ std::string Provenance(const Grade& grade) {
 
 }  // namespace
 
-std::string StudentHtml(const Grade& whole) {
-  const Grade grade = ForStudents(whole);
-  std::string body = Head(grade) + "<main>\n";
-  if (!grade.build.ok && HasHandedIn(grade)) body += BuildSection(grade);
-  body += Mistakes(grade);
+std::string StudentHtml(const Grade& whole, const GradedSource& source) {
+  const Grade grade = ForStudents(whole);  // so no hidden test marks a line
+  Listings listings(grade, source);
+  std::string body = Head(grade, listings) + "<main>\n";
+  if (!grade.build.ok && HasHandedIn(grade)) body += BuildSection(grade, &listings);
+  body += MarksHtml(grade, &listings);
+  body += Mistakes(grade, &listings);
   if (!grade.findings.empty()) {
     absl::StrAppend(&body, "<section>\n<h2>Findings</h2>\n", FindingsHtml(grade.findings),
                     "</section>\n");
   }
   for (const StageScore& stage : grade.sheet.stages) body += StageSection(grade, stage);
-  const std::string warnings = WarningsText(grade.results);
-  if (!warnings.empty()) {
-    absl::StrAppend(&body, "<section>\n<h2>Warnings</h2>\n",
-                    Element("pre", "tabindex=\"0\" dir=\"ltr\"", CutText(warnings, kMostOfAReport)),
-                    "</section>\n");
-  }
-  if (grade.build.ok) body += BuildSection(grade);
-  absl::StrAppend(&body, History(grade), Provenance(grade),
+  body += WarningsSection(grade, &listings);
+  if (grade.build.ok) body += BuildSection(grade, &listings);
+  absl::StrAppend(&body, listings.Html(), History(grade), Provenance(grade),
                   "<section>\n<h2>How points are computed</h2>\n",
                   Element("p", "", PointsPolicy(CountingsOf(grade))), "\n</section>\n</main>\n");
-  return HtmlPage(absl::StrCat("Grade of ", NameOf(grade)), body, embedded::student_js);
+  const std::string script = embedded::student_js + listings.Script();
+  return HtmlPage(absl::StrCat("Grade of ", NameOf(grade)), body, script.c_str());
 }
 
 }  // namespace grading

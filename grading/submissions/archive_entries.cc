@@ -113,7 +113,7 @@ class Reader {
                        entries_);
     }
     if (entry.kind == Entry::Kind::kFile && all_->contents < kMostContents && wanted_(path)) {
-      entry.content = Data(kLargestFile, &entry);
+      entry.content = Data(LargestContentOf(path), &entry);
       ++all_->contents;
     }
     entries_->entries.push_back(std::move(entry));

@@ -32,13 +32,16 @@ inline constexpr int kMostContents =
     1200;  // files with their content; more than kMostGatheredFiles
 inline constexpr int kDeepestFolder = 32;
 
+// kLargestFile, or more for a PDF, which may be a document (runner/documents.h).
+int64_t LargestContentOf(std::string_view path);
+
 struct Entry {
   enum class Kind { kFile, kSymlink, kHardLink, kOther };
   std::string path;  // as in the submission, with '/' between the parts; any bytes
   Kind kind = Kind::kFile;
   std::string target;  // for links
   int64_t bytes = 0;   // for files
-  // For wanted files that are not larger than kLargestFile.
+  // For wanted files that are not larger than LargestContentOf() their path.
   std::optional<std::string> content;
   int64_t committed = 0;  // the time of its commit; 0 without git
   std::string archive;    // the path of the inner archive that has it; `path` begins with that

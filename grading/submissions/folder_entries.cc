@@ -15,6 +15,7 @@
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
 #include "grading/tables/text.h"
+#include "runner/documents.h"
 #include "runner/system/files.h"
 
 namespace grading {
@@ -97,8 +98,8 @@ class Walk {
     } else if (S_ISREG(found.st_mode)) {
       entry.kind = Entry::Kind::kFile;
       entry.bytes = found.st_size;
-      if (found.st_size <= kLargestFile && wanted_(path)) {
-        entry.content = ReadRegularFile(folder, name, kLargestFile);
+      if (found.st_size <= LargestContentOf(path) && wanted_(path)) {
+        entry.content = ReadRegularFile(folder, name, LargestContentOf(path));
         if (!entry.content.has_value()) Unreadable(path);
       }
     }
@@ -119,6 +120,11 @@ class Walk {
 };
 
 }  // namespace
+
+int64_t LargestContentOf(std::string_view path) {
+  static_assert(kLargestTextDocument <= kLargestFile);
+  return IsPdfName(path) ? kLargestPdf : kLargestFile;
+}
 
 void Break(const std::string& kind, const std::string& text, Entries* entries) {
   entries->broken = true;
@@ -173,8 +179,8 @@ absl::StatusOr<Entries> ReadLoose(const std::vector<LooseFile>& files, Wanted wa
     Entry entry{.path = file.name};
     entry.bytes = static_cast<int64_t>(std::filesystem::file_size(file.path, error));
     if (error) return FileError("read", file.path, error.value());
-    if (wanted(file.name) && entry.bytes <= kLargestFile) {
-      entry.content = ReadRegularFile(AT_FDCWD, file.path, kLargestFile);
+    if (wanted(file.name) && entry.bytes <= LargestContentOf(file.name)) {
+      entry.content = ReadRegularFile(AT_FDCWD, file.path, LargestContentOf(file.name));
       const bool is_link = !entry.content && errno == ELOOP;  // which is never followed
       if (!entry.content && !is_link) return FileError("read", file.path, errno);
     }

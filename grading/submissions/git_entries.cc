@@ -125,9 +125,10 @@ absl::Status ReadTree(const Git& git, const GitChoice& choice, Wanted wanted, En
       entries->build_folders.insert(folder);
       if (!wanted(entry.path)) continue;
     }
-    if (entry.kind == Entry::Kind::kFile && entry.bytes <= kLargestFile && kept < kMostContents &&
+    const int64_t most = LargestContentOf(entry.path);
+    if (entry.kind == Entry::Kind::kFile && entry.bytes <= most && kept < kMostContents &&
         wanted(entry.path)) {
-      const auto blob = git.Run({"cat-file", "blob", parsed->object}, kLargestFile);
+      const auto blob = git.Run({"cat-file", "blob", parsed->object}, most);
       if (!blob.ok()) return blob.status();
       if (!blob->ok() || blob->output_cut) {
         GitFailed(absl::StrCat("read ", PlainText(entry.path)), *blob, entries);

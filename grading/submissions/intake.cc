@@ -13,10 +13,12 @@
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
+#include "grading/submissions/found_documents.h"
 #include "grading/submissions/machine_faults.h"
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/selection.h"
 #include "grading/submissions/source_text.h"
+#include "runner/documents.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 
@@ -30,16 +32,19 @@ using Severity = Finding::Severity;
 struct Selections {
   Selection guessed;
   Selection as_written;
+  std::vector<FoundDocument> documents;
 };
 
 // Reads a submission and selects its files. The findings about the entries go to `submission`.
 class Taker {
  public:
   Taker(const GitChoice& choice, const std::vector<EditableFile>& editable,
-        const std::set<std::string>& ours, const Sandbox& sandbox, Submission* submission)
+        const std::set<std::string>& ours, const WantedDocuments& documents, const Sandbox& sandbox,
+        Submission* submission)
       : choice_(choice),
         editable_(editable),
         ours_(ours),
+        documents_(documents),
         sandbox_(sandbox),
         submission_(submission) {}
 
@@ -56,14 +61,21 @@ class Taker {
   }
 
  private:
-  bool IsWanted(std::string_view path) const {
-    return also_wanted_.Has(std::string(path)) ||
-           (BuildFolderOf(path).empty() && MayBeEditable(path, editable_));
+  bool IsWanted(std::string_view path) {
+    // A PDF may be large, so a reader gets only a few of them into its memory.
+    constexpr int kMostPdfs = 24;
+    const bool is_asked_for = MayBeEditable(path, editable_) || MayBeDocument(path, documents_);
+    const bool is_wanted =
+        also_wanted_.Has(std::string(path)) || (is_asked_for && BuildFolderOf(path).empty());
+    return is_wanted && (!IsPdfName(path) || ++pdfs_ <= kMostPdfs);
   }
 
   Selections Choose(const Entries& entries) {
-    Selections selections = {.guessed = Select(entries, editable_),
-                             .as_written = SelectAsWritten(entries, editable_, ours_)};
+    Selections selections = {.documents = FindDocuments(entries, documents_)};
+    std::set<std::string> paths;
+    for (const FoundDocument& document : selections.documents) paths.insert(document.entry);
+    selections.guessed = Select(entries, editable_, paths);
+    selections.as_written = SelectAsWritten(entries, editable_, ours_, paths);
     unread_.Add(selections.guessed.unread);
     unread_.Add(selections.as_written.unread);
     return selections;
@@ -71,6 +83,7 @@ class Taker {
 
   absl::StatusOr<Selections> TakeOnce(const SubmissionPath& from) {
     const std::string& path = from.path;
+    pdfs_ = 0;
     const auto wanted = [this](std::string_view file) { return IsWanted(file); };
     if (!from.loose.empty()) {
       const absl::StatusOr<Entries> loose = ReadLoose(from.loose, wanted);
@@ -199,10 +212,12 @@ class Taker {
   const GitChoice& choice_;
   const std::vector<EditableFile>& editable_;
   const std::set<std::string>& ours_;
+  const WantedDocuments& documents_;
   const Sandbox& sandbox_;
   Submission* submission_;
   WantedFiles unread_;
   WantedFiles also_wanted_;
+  int pdfs_ = 0;  // that this pass has asked for
 };
 
 // A file may be missing only because a limit has kept the grader from reading it. The limit is then the error.
@@ -256,16 +271,18 @@ absl::StatusOr<Submission> WithFiles(Submission submission, const Selection& sel
 absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
                                           const std::vector<EditableFile>& editable,
                                           const Sandbox& sandbox, const std::string& destination,
-                                          const std::set<std::string>& ours) {
+                                          const std::set<std::string>& ours,
+                                          const WantedDocuments& documents) {
   Submission entries;
   absl::StatusOr<Selections> selections;
   try {
-    selections = Taker(from.git, editable, ours, sandbox, &entries).Take(from);
+    selections = Taker(from.git, editable, ours, documents, sandbox, &entries).Take(from);
   } catch (const fs::filesystem_error& failure) {
     return FileError("read", failure.path1(), failure.code().value());
   }
   if (!selections.ok()) return selections.status();
-  const auto& [guessed, as_written] = *selections;
+  const Selection &guessed = selections->guessed, &as_written = selections->as_written;
+  entries.documents = std::move(selections->documents);
   absl::StatusOr<Submission> submission = WithFiles(entries, guessed, editable, destination);
   if (!submission.ok()) return submission;
   // Archives and repositories are read with temporary files.

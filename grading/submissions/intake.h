@@ -30,6 +30,17 @@ struct EditableFile {
   bool is_optional = false;                 // the skeleton is the default
 };
 
+struct WantedDocuments {
+  std::vector<std::string> names;
+  std::vector<Marking> markings;  // of the whole course
+};
+
+struct FoundDocument {
+  TakenDocument file;
+  std::string entry;  // its path, which `file` may have shortened
+  std::string content;
+};
+
 struct Submission {
   Arrival git;                      // as in Entries (entries.h), if the files are those of a commit
   std::vector<Finding> findings;    // in the order of their detection
@@ -42,6 +53,7 @@ struct Submission {
   // By lab: the files outside of its folder that its sources may include.
   std::map<std::string, std::set<std::string>> outside;
   std::vector<Finding> excuses;  // findings that matter only if the files do not build
+  std::vector<FoundDocument> documents;
   // The same submission without guesses, if that differs. Its files lie in the subfolder kAsWritten.
   std::shared_ptr<const Submission> as_written;
 
@@ -67,7 +79,8 @@ bool IsComplete(const std::vector<TakenFile>& files, const std::vector<EditableF
 absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
                                           const std::vector<EditableFile>& editable,
                                           const Sandbox& sandbox, const std::string& destination,
-                                          const std::set<std::string>& ours = {});
+                                          const std::set<std::string>& ours = {},
+                                          const WantedDocuments& documents = {});
 
 }  // namespace grading
 

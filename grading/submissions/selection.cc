@@ -38,7 +38,8 @@ class Selector {
         candidates_(FindCandidates(files_, editable)),
         in_place_(FindLabsInPlace(files_, editable, candidates_)) {}
 
-  Selection Select() {
+  Selection Select(const std::set<std::string>& documents) {
+    reported_ = documents;
     DropNeedlessGuesses(in_place_, files_, &candidates_);
     for (const auto& [name, lab] : in_place_) {
       if (IsAsWritten(name)) DropIncludedCandidates(name, lab);
@@ -431,13 +432,15 @@ bool IsLacking(const EditableFile& file, const std::set<std::string>& taken,
          });
 }
 
-Selection Select(const Entries& entries, const std::vector<EditableFile>& editable) {
-  return Selector(entries, editable, /*ours=*/nullptr).Select();
+Selection Select(const Entries& entries, const std::vector<EditableFile>& editable,
+                 const std::set<std::string>& documents) {
+  return Selector(entries, editable, /*ours=*/nullptr).Select(documents);
 }
 
 Selection SelectAsWritten(const Entries& entries, const std::vector<EditableFile>& editable,
-                          const std::set<std::string>& ours) {
-  return Selector(entries, editable, &ours).Select();
+                          const std::set<std::string>& ours,
+                          const std::set<std::string>& documents) {
+  return Selector(entries, editable, &ours).Select(documents);
 }
 
 }  // namespace grading

@@ -46,13 +46,15 @@ bool MayBeEditable(std::string_view path, const std::vector<EditableFile>& edita
 bool IsLacking(const EditableFile& file, const std::set<std::string>& taken,
                const std::vector<EditableFile>& editable);
 
-// With guesses.
-Selection Select(const Entries& entries, const std::vector<EditableFile>& editable);
+// With guesses. `documents` are the paths of files that are taken elsewhere, so they are not left out.
+Selection Select(const Entries& entries, const std::vector<EditableFile>& editable,
+                 const std::set<std::string>& documents = {});
 
 // The labs that are in place keep their names and their #include lines, and bring each file that these
 // lines reach. `ours` has the paths of the given files.
 Selection SelectAsWritten(const Entries& entries, const std::vector<EditableFile>& editable,
-                          const std::set<std::string>& ours);
+                          const std::set<std::string>& ours,
+                          const std::set<std::string>& documents = {});
 
 }  // namespace grading
 

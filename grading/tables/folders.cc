@@ -20,8 +20,9 @@ namespace grading {
 namespace {
 
 // Says for each name whether it is a folder, or a link to one. std::filesystem's iterators would
-// throw, or take an entry of an unreadable type for a file.
-absl::StatusOr<std::map<std::string, bool>> ListEntriesOf(const std::string& folder) {
+// throw, or take an entry of an unreadable type for a file. With `aliases`, these go there instead.
+absl::StatusOr<std::map<std::string, bool>> ListEntriesOf(
+    const std::string& folder, std::map<std::string, std::string>* aliases = nullptr) {
   std::map<std::string, bool> entries;
   DIR* const list = opendir(folder.c_str());
   if (list == nullptr) {
@@ -40,6 +41,14 @@ absl::StatusOr<std::map<std::string, bool>> ListEntriesOf(const std::string& fol
     entries[name] = entry->d_type == DT_DIR;
     if (entry->d_type != DT_LNK && entry->d_type != DT_UNKNOWN) continue;
     const std::string path = absl::StrCat(folder, "/", name);
+    std::error_code is_no_link;
+    const std::string target =
+        aliases != nullptr ? std::filesystem::read_symlink(path, is_no_link) : "";
+    if (!target.empty() && target.find('/') == target.npos) {
+      entries.erase(name);
+      (*aliases)[name] = target;
+      continue;
+    }
     struct stat found = {};
     if (stat(path.c_str(), &found) != 0) return FileError("read", path, errno);
     entries[name] = S_ISDIR(found.st_mode);
@@ -64,6 +73,15 @@ absl::StatusOr<std::set<std::string>> ListFolders(const std::string& folder) {
     if (is_folder) names.insert(name);
   }
   return names;
+}
+
+absl::StatusOr<FolderEntries> ListByKind(const std::string& folder) {
+  FolderEntries found;
+  const auto entries = ListEntriesOf(folder, &found.aliases);
+  if (!entries.ok()) return entries.status();
+  for (const auto& [name, is_folder] : *entries)
+    (is_folder ? found.folders : found.files).insert(name);
+  return found;
 }
 
 absl::StatusOr<std::set<std::string>> ListFilesBelow(const std::string& folder) {
@@ -114,7 +132,7 @@ absl::Status CopyWholeFile(const std::string& from, const std::string& to) {
 absl::Status RemoveTree(const std::string& path) {
   std::error_code error;
   std::filesystem::remove_all(path, error);
-  return error ? FileError("remove", path, error.value()) : absl::OkStatus();
+  return error ? OutputError("remove", path, error.value()) : absl::OkStatus();
 }
 
 }  // namespace grading

@@ -9,6 +9,7 @@
 #ifndef RAFTLAB_GRADING_TABLES_FOLDERS_H_
 #define RAFTLAB_GRADING_TABLES_FOLDERS_H_
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -20,6 +21,14 @@ namespace grading {
 // The names of all entries, or only those of the folders. An absent folder has none.
 absl::StatusOr<std::set<std::string>> ListNames(const std::string& folder);
 absl::StatusOr<std::set<std::string>> ListFolders(const std::string& folder);
+
+// An alias is a symbolic link to a name in the same folder.
+struct FolderEntries {
+  std::set<std::string> folders;
+  std::set<std::string> files;
+  std::map<std::string, std::string> aliases;  // their targets, which need not be there
+};
+absl::StatusOr<FolderEntries> ListByKind(const std::string& folder);
 
 // The files at any depth, as paths in the folder.
 absl::StatusOr<std::set<std::string>> ListFilesBelow(const std::string& folder);

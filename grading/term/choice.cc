@@ -195,6 +195,7 @@ Choice ChooseVersion(const std::vector<StoredResult>& results, const LateTerms& 
                    .time = chosen.time,
                    .deadline = due.deadline,
                    .late_days = chosen.days,
+                   .late_percent = chosen.percent,
                    .notices = ExplainChoice(history, graded, chosen, due, terms),
                    .points = chosen.points()};
   for (const Rated& it : graded) {

@@ -37,6 +37,7 @@ struct Choice {
   std::optional<UnixTime> time;
   std::optional<UnixTime> deadline;  // with the platform's extension
   double late_days = 0;
+  double late_percent = 0;
   std::optional<Change> penalty;
   std::vector<Notice> notices;                 // about the choice
   std::map<const Rule*, std::string> written;  // the files that each row "handed in" has found

@@ -12,6 +12,7 @@
 #include "grading/term/adjustments.h"
 #include "grading/term/free_days.h"
 #include "grading/term/late_terms.h"
+#include "grading/term/marked_works.h"
 #include "grading/term/unclear_rows.h"
 
 namespace grading {
@@ -87,7 +88,8 @@ std::vector<AssignmentResults> ByAssignment(const std::vector<StoredResult>& res
 StageGrade GradeOf(const Choice& choice) {
   const StoredResult& result = *choice.result;
   StageGrade grade = {.score = result.score,
-                      .version = {{result, choice.receipt, choice.time, choice.late_days}},
+                      .version = {{result, choice.receipt, choice.time, choice.late_days,
+                                   choice.free_days, choice.late_percent}},
                       .deadline = choice.deadline};
   if (choice.penalty) grade.score.changes.push_back(*choice.penalty);
   // A result's findings follow from its files, so a number tells those of one kind apart.
@@ -187,6 +189,12 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
     for (const RivalRows& it : all) QuestionRivalDates(it, facts, choices, &grade, count);
   }
   grade.ends = EndsOf(terms);
+  grade.deadlines = terms.deadlines;
+  for (const StageGrade& stage : grade.stages) {  // with the platform's extension
+    if (stage.deadline) grade.deadlines[stage.name()] = *stage.deadline;
+  }
+  grade.free_days = terms.free_days;
+  grade.works = WorksOf(grade, facts.results, count->assignments, count->catalog.course.markings);
   // Reports list the stages as the labs do. Scripts rely on that, and it says nothing about time.
   std::ranges::sort(grade.stages, {}, &StageGrade::name);
   return grade;

@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
+#include "grading/reports/marks_view.h"
 
 namespace grading {
 namespace {
@@ -60,6 +61,24 @@ void AddChangedTotals(const Grade& before, const Grade& now, const ClassGrades& 
   if (from && to) add("", *from, *to);
 }
 
+// A first mark is no change, but one that is gone is.
+void AddChangedMarks(const Grade& before, const Grade& now, std::vector<std::string>* lines) {
+  for (const MarkedWork& old_work : before.marked) {
+    const MarkedWork* const work = WorkOf(now, old_work.assignment);
+    for (const HandMark& old : old_work.marks) {
+      const HandMark* const mark = work == nullptr ? nullptr : MarkOf(*work, old.part);
+      if (!old.is_marked) continue;
+      const std::string from = Number(EarnedPoints(old_work, old));
+      const bool is_marked = mark != nullptr && mark->is_marked;
+      const std::string to = is_marked ? Number(EarnedPoints(*work, *mark)) : "no mark";
+      if (from == to) continue;
+      lines->push_back(absl::StrCat(
+          now.submission, " ", old_work.assignment, ", ", old.part, ": from ", from, " to ", to,
+          is_marked ? absl::StrCat(" (", absl::StrJoin(mark->rows, " and "), ")") : ""));
+    }
+  }
+}
+
 void AddNewLooks(const Grade& before, const Grade& now, std::vector<std::string>* lines) {
   for (const std::string& stage : StagesToLookAt(now)) {
     if (StageOf(before, stage) == nullptr && !IsExcused(before, stage)) continue;
@@ -81,6 +100,7 @@ std::vector<std::string> ChangesOfGradebook(const Grade& before, const Grade& no
                                             const ClassGrades& of_class) {
   std::vector<std::string> lines;
   AddChangedTotals(before, now, of_class, &lines);
+  AddChangedMarks(before, now, &lines);
   if (before.cells.empty()) AddNewLooks(before, now, &lines);
   return lines;
 }

@@ -36,7 +36,8 @@ Origin OriginFor(const CountedVersion& version) {
           .late = version.receipt.late,
           .seeds = result.runs.seeds,
           .commit = version.receipt.commit,
-          .late_days = version.late_days};
+          .late_days = version.late_days,
+          .free_days = version.free_days};
 }
 
 // The facts that a report has only once.
@@ -85,6 +86,8 @@ Grade ReportOf(const StudentGrade& grade) {
   report.student = grade.student;
   report.in_roster = grade.roster_row.has_value();
   report.roster_row = grade.roster_row.value_or(0);
+  report.marked = grade.works;
+  report.free_days = grade.free_days;
   std::map<std::string, std::string> frameworks;
   for (const StageGrade& stage : grade.stages) {
     report.sheet.stages.push_back(stage.score);

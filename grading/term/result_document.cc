@@ -35,7 +35,8 @@ Receipt ReceiptIn(const Arrival& arrival) {
                      .ref = arrival.ref,
                      .history = arrival.history,
                      .doubts = arrival.doubts,
-                     .has_our_solution = arrival.has_our_solution};
+                     .has_our_solution = arrival.has_our_solution,
+                     .documents = arrival.documents};
   if (arrival.converted) {
     receipt.rank = arrival.number;
   } else {
@@ -62,7 +63,8 @@ Arrival ArrivalFor(const Receipt& receipt) {
           .doubts = receipt.doubts,
           .active = receipt.active.value_or(Sighting()),
           .has_our_solution = receipt.has_our_solution,
-          .is_of_format_6 = receipt.policy == kPolicyUpToFormat6};
+          .is_of_format_6 = receipt.policy == kPolicyUpToFormat6,
+          .documents = receipt.documents};
 }
 
 std::vector<Receipt> ReceiptsIn(const Origin& origin) {

@@ -50,7 +50,8 @@ class OwnerFinder {
                                         " students: name one by the identifier in grades.csv."));
     }
     if (const std::optional<size_t> line = LineIn(lines_, rule->who)) return {*line};
-    if (const auto submission = AfterWords("all of", rule->who)) found = Team(*submission, *rule);
+    if (const auto submission = AfterWords("all of", rule->who))
+      found = TeamInStage(people_, *submission, rule->stage);
     if (!found.empty()) return found;
     if (const auto section = AfterWords("section", rule->who)) return Section(*section, rule);
     return Nobody(*rule, absl::StrCat("it names ", rule->who, ", who has no grade", Hint(*rule)));
@@ -80,15 +81,8 @@ class OwnerFinder {
     return {};
   }
 
-  // The senders in the rule's stage. If nobody has handed in that stage under this name, those of all
-  // stages.
-  Persons Team(const std::string& submission, const Rule& rule) const {
-    const Persons of_stage = people_.SendersOf(submission, rule.stage);
-    return of_stage.empty() ? people_.SendersOf(submission) : of_stage;
-  }
-
   Persons BySubmission(Rule* rule) const {
-    Persons persons = Team(rule->who, *rule);
+    Persons persons = TeamInStage(people_, rule->who, rule->stage);
     if (persons.empty()) return persons;
     std::optional<size_t> one = LineIn(lines_, rule->who);
     // In another stage, the name of a team's submission means only the member whose line has it, or
@@ -157,6 +151,12 @@ class OwnerFinder {
 };
 
 }  // namespace
+
+std::vector<size_t> TeamInStage(const People& people, const std::string& submission,
+                                const std::string& stage) {
+  const std::vector<size_t> of_stage = people.SendersOf(submission, stage);
+  return of_stage.empty() ? people.SendersOf(submission) : of_stage;
+}
 
 std::vector<std::vector<const Rule*>> RulesOfPeople(const People& people,
                                                     const std::vector<NamedPerson>& named,

@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_GRADING_TERM_RULE_OWNERS_H_
 #define RAFTLAB_GRADING_TERM_RULE_OWNERS_H_
 
+#include <string>
 #include <vector>
 
 #include "grading/students/people.h"
@@ -12,6 +13,11 @@
 #include "grading/term/rules.h"
 
 namespace grading {
+
+// The senders of the submission in this stage. If nobody has handed in that stage under this name,
+// those of all stages.
+std::vector<size_t> TeamInStage(const People& people, const std::string& submission,
+                                const std::string& stage);
 
 // Returns the rules of each person, with those for everybody, in the order of their rows. The name
 // of a team's submission stands for all its members, and so does "all of NAME". A row that names

@@ -24,37 +24,6 @@
 namespace grading {
 namespace {
 
-Titles WhoTitles() { return {"submission", "student", "who", "login", "email", "id", "name"}; }
-
-// A column that matters is never ignored because of a misspelt title.
-absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& form, size_t needed,
-                                    Remarks* remarks) {
-  const absl::StatusOr<bool> exists = PathExists(path);
-  if (!exists.ok()) return exists.status();
-  if (!*exists) return Table();
-  absl::StatusOr<Table> table = ReadTable(path, form);
-  if (!table.ok()) return table;
-  table->name = std::filesystem::path(path).filename();
-  if (table->titles.empty()) {
-    remarks->push_back(table->name + " is empty.");
-    return table;
-  }
-  for (size_t i = 0; i < needed; ++i) {
-    if (!table->Find(form.columns[i])) return LacksColumn(*table, form.columns[i][0], form);
-  }
-  remarks->insert(remarks->end(), table->remarks.begin(), table->remarks.end());
-  for (size_t i = 0; i < table->titles.size(); ++i) {
-    const auto is_it = [&](const Titles& titles) { return table->Find(titles) == i; };
-    const auto has_text = [&](const TableRow& row) { return !row.cells[i].empty(); };
-    if (std::ranges::any_of(form.columns, is_it) || std::ranges::none_of(table->rows, has_text)) {
-      continue;
-    }
-    remarks->push_back(absl::StrCat(table->name, ": the column ", Quoted(table->titles[i]),
-                                    " is not used; wanted ", form.wanted, "."));
-  }
-  return table;
-}
-
 absl::Status WrongRow(const Table& table, const TableRow& row, const std::string& why) {
   return absl::InvalidArgumentError(absl::StrCat(
       table.PlaceOf(row), ", ", Quoted(absl::StrJoin(row.cells, ",")), ": ", why, "."));
@@ -154,13 +123,6 @@ absl::Status ParseFiles(const Table& table, const TableRow& row, Rule* rule) {
   }
   rule->files = {word};
   return absl::OkStatus();
-}
-
-// Is the comment only the decimals of the number before it, as in -2,5?
-bool IsSplitNumber(const Table& table, const std::string& comment) {
-  const std::string digits = comment.substr(0, comment.find_first_of(",%"));
-  return table.separator == ',' && !digits.empty() && digits.size() <= 2 &&
-         std::ranges::all_of(digits, absl::ascii_isdigit);
 }
 
 absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
@@ -325,6 +287,42 @@ absl::Status CheckAssignments(const CourseGrading& course, const std::vector<Rul
 }
 
 }  // namespace
+
+Titles WhoTitles() { return {"submission", "student", "who", "login", "email", "id", "name"}; }
+
+absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& form, size_t needed,
+                                    Remarks* remarks) {
+  const absl::StatusOr<bool> exists = PathExists(path);
+  if (!exists.ok()) return exists.status();
+  if (!*exists) return Table();
+  absl::StatusOr<Table> table = ReadTable(path, form);
+  if (!table.ok()) return table;
+  table->name = std::filesystem::path(path).filename();
+  if (table->titles.empty()) {
+    remarks->push_back(table->name + " is empty.");
+    return table;
+  }
+  for (size_t i = 0; i < needed; ++i) {
+    if (!table->Find(form.columns[i])) return LacksColumn(*table, form.columns[i][0], form);
+  }
+  remarks->insert(remarks->end(), table->remarks.begin(), table->remarks.end());
+  for (size_t i = 0; i < table->titles.size(); ++i) {
+    const auto is_it = [&](const Titles& titles) { return table->Find(titles) == i; };
+    const auto has_text = [&](const TableRow& row) { return !row.cells[i].empty(); };
+    if (std::ranges::any_of(form.columns, is_it) || std::ranges::none_of(table->rows, has_text)) {
+      continue;
+    }
+    remarks->push_back(absl::StrCat(table->name, ": the column ", Quoted(table->titles[i]),
+                                    " is not used; wanted ", form.wanted, "."));
+  }
+  return table;
+}
+
+bool IsSplitNumber(const Table& table, const std::string& next_cell) {
+  const std::string digits = next_cell.substr(0, next_cell.find_first_of(",%"));
+  return table.separator == ',' && !digits.empty() && digits.size() <= 2 &&
+         std::ranges::all_of(digits, absl::ascii_isdigit);
+}
 
 std::string FilesWord(const StoredResult* result) {
   if (result == nullptr) return "nothing";

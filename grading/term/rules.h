@@ -13,6 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "grading/tables/table.h"
 #include "grading/tables/text.h"
 #include "grading/term/stored_result.h"
 #include "runner/catalog.h"
@@ -89,6 +90,17 @@ struct Rule {
 
 // The word for the files of a result in Rule::files.
 std::string FilesWord(const StoredResult* result);
+
+// The titles of the column that names a student.
+Titles WhoTitles();
+
+// Reads a table of the folder, which may be absent. It must have the first `needed` columns of the
+// form. A column that matters is never ignored because of a misspelt title.
+absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& form, size_t needed,
+                                    Remarks* remarks);
+
+// Is the next cell only the decimals of the number before it, as in -2,5?
+bool IsSplitNumber(const Table& table, const std::string& next_cell);
 
 // Returns the course's rules, and then those of the tables in `out_dir` that are there. An error
 // names the row and the way out.

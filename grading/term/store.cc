@@ -68,14 +68,25 @@ absl::StatusOr<StoredRemarks> ReadRemarks(const std::string& out_dir) {
       RemarksPath(out_dir), " cannot be read: ", stored.status().message(), "; remove it."));
 }
 
+// zip and `cp -L` turn a team's link into a copy of a member's folder.
+bool IsCopyOfTeamLink(const std::string& out_dir, const std::string& name) {
+  const absl::StatusOr<Grade> grade = ReadGradeFile(FolderOf(out_dir, name) + "/grade.json", "");
+  return grade.ok() && grade->submission.starts_with(name + "-");
+}
+
 absl::Status ReadStudents(const std::string& out_dir, Store* store) {
   std::set<std::string> stored;
   for (const StoredResult& result : store->results) stored.insert(FolderOf(out_dir, result));
-  const auto names = ListFolders(out_dir + "/submissions");
+  const auto names = ListByKind(out_dir + "/submissions");
   if (!names.ok()) return names.status();
-  for (const std::string& name : *names) {
+  store->team_links = names->aliases;
+  for (const std::string& name : names->folders) {
     absl::StatusOr<Grade> grade = ReadGrade(out_dir, name);
     if (absl::IsNotFound(grade.status())) continue;
+    if (absl::IsInvalidArgument(grade.status()) && IsCopyOfTeamLink(out_dir, name)) {
+      store->team_links[name] = "";
+      continue;
+    }
     if (!grade.ok()) return grade.status();
     const std::vector<StoredResult> own = ResultsInside(*grade);
     if (!own.empty()) store->unconverted.push_back(name);
@@ -87,9 +98,18 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
                              .sheet = grade->sheet,
                              .settled = grade->settled,
                              .history = grade->history,
-                             .cells = grade->cells};
+                             .cells = grade->cells,
+                             .marked = grade->marked};
   }
   return absl::OkStatus();
+}
+
+// Each command writes grades.json after the reports of all students, so its format stands for theirs.
+absl::StatusOr<bool> HasTodaysFormat(const std::string& out_dir) {
+  const auto text = ReadTextFile(out_dir + "/grades.json");
+  if (absl::IsNotFound(text.status())) return false;
+  if (!text.ok()) return text.status();
+  return EarlierFormatOf(*text).empty();
 }
 
 // Copies a document of an earlier format to originals/FORMAT/. An earlier copy stays.
@@ -172,12 +192,15 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
 }
 
 absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
-  absl::Status status = KeepOriginal(out_dir, "grades.json");
+  const absl::StatusOr<bool> is_converted = HasTodaysFormat(out_dir);
+  if (!is_converted.ok()) return is_converted.status();
+  absl::Status status = *is_converted ? absl::OkStatus() : KeepOriginal(out_dir, "grades.json");
   if (status.ok()) status = KeepOriginal(out_dir, kDecisionsFile);
   // The conversion of the decisions needs the reports, which the command will soon replace.
   if (status.ok()) status = WriteDecisions(out_dir, store.decisions);
   for (const auto& [name, student] : store.students) {
-    if (!status.ok() || !student.cells.empty()) continue;  // only today's format has cells
+    const bool is_current = *is_converted && !student.cells.empty();  // format 7 has no cells
+    if (!status.ok() || is_current) continue;
     status = KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json"));
   }
   for (const std::string& name : store.unconverted) {
@@ -225,6 +248,18 @@ absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result
   const std::string home = FolderOf(out_dir, result);
   const absl::Status status = RemoveTree(home + "/grade.json");
   return status.ok() ? RemoveTree(home) : status;
+}
+
+absl::Status WriteDocuments(const std::string& out_dir, const std::string& submission,
+                            const std::vector<FoundDocument>& documents) {
+  for (const auto& [file, entry, content] : documents) {
+    if (file.sha256.empty()) continue;
+    const fs::path path = fs::path(out_dir) / PathOfDocument(submission, file);
+    absl::Status status = MakeFolder("--out", path.parent_path());
+    if (status.ok()) status = WriteReport(path, content);
+    if (!status.ok()) return status;
+  }
+  return absl::OkStatus();
 }
 
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,

@@ -4,9 +4,11 @@
 //
 //   received/SUBMISSION/STAGE-DIGEST/grade.json   a result: the runs of these files in this stage
 //   received/SUBMISSION/STAGE-DIGEST/files/       the files
+//   received/SUBMISSION/documents/                the documents of all its hand-ins
 //   received/remarks.json                         the entries of downloads that were not graded
 //   received/decisions.json                       what each row of a table was written for
 //   submissions/STUDENT/grade.json                the last report, with its history
+//   submissions/TEAM                              a link to the folder of one member
 //   grades.json                                   only the seeds and the strategy
 //   originals/FORMAT/                             documents of earlier formats, as they were
 //
@@ -22,6 +24,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "grading/submissions/intake.h"
 #include "grading/tables/text.h"
 #include "grading/term/decisions.h"
 #include "grading/term/stored_result.h"
@@ -33,6 +36,8 @@ struct Store {
   ClassGrades settings;  // without grades
   std::vector<StoredResult> results;
   std::map<std::string, Grade> students;  // their last reports, without the runs
+  // The targets of the teams' links. It is empty where a copy of the folder has resolved the link.
+  std::map<std::string, std::string> team_links;
   Decisions decisions;
   Remarks remarks;                       // about all downloads
   std::vector<std::string> unconverted;  // students whose results are still in submissions/
@@ -61,6 +66,10 @@ absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir
 absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
                          const std::string& files);
 absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result);
+
+// A document is named by its digest, so a new one never replaces an earlier one.
+absl::Status WriteDocuments(const std::string& out_dir, const std::string& submission,
+                            const std::vector<FoundDocument>& documents);
 
 // Replaces the remarks about the download with this name.
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,

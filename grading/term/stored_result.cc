@@ -28,6 +28,11 @@ bool HasAddress(const StoredResult& result) {
 // Adds the facts that only an earlier download of the same hand-in has shown.
 void KeepFacts(const Receipt& known, Receipt* receipt) {
   if (receipt->history.empty()) receipt->history = known.history;
+  for (const TakenDocument& document : known.documents) {
+    const bool has_it =
+        std::ranges::count(receipt->documents, document.name, &TakenDocument::name) > 0;
+    if (!has_it) receipt->documents.push_back(document);
+  }
   if (!known.active) return;
   if (!receipt->active) receipt->active = known.active;
   Sighting& active = *receipt->active;

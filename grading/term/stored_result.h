@@ -58,6 +58,8 @@ struct Receipt {
   std::optional<Sighting> active;
   bool has_our_solution = false;  // the files have most of our code for this stage
   LatePolicy policy;
+  // They belong to the hand-in and not to the result, because the same code may come with new ones.
+  std::vector<TakenDocument> documents;
 
   bool operator==(const Receipt&) const = default;
 };

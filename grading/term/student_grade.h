@@ -39,6 +39,8 @@ struct CountedVersion {
   Receipt receipt;      // of the hand-in that counts
   std::optional<UnixTime> time;
   double late_days = 0;
+  double free_days = 0;
+  double late_percent = 0;  // that the late days cost
 };
 
 struct StageGrade {
@@ -64,12 +66,16 @@ struct Excuse {
 struct StudentGrade {
   std::string name;  // of the student's folder
   std::string identifier;
+  size_t person = 0;  // the place in People::all()
   Student student;
   std::optional<int> roster_row;   // the place among the roster's students
   std::vector<StageGrade> stages;  // by name
   std::vector<Excuse> excuses;     // these stages are not among `stages`
   // By stage, the last second at which the student's work is on time.
   std::map<std::string, UnixTime> ends;
+  std::map<std::string, UnixTime> deadlines;  // by stage, without the grace
+  double free_days = 0;                       // for the whole semester
+  std::vector<MarkedWork> works;
 
   // Null if the student has no points in the stage.
   StageGrade* Find(const std::string& stage) {

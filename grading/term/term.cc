@@ -31,6 +31,7 @@
 #include "grading/term/counting.h"
 #include "grading/term/course_remarks.h"
 #include "grading/term/gradebook_changes.h"
+#include "grading/term/hand_marks.h"
 #include "grading/term/late_terms.h"
 #include "grading/term/names.h"
 #include "grading/term/report.h"
@@ -99,6 +100,7 @@ std::vector<StudentGrade> CountPeople(const People& people, const std::vector<Na
     if (is_empty && !person.in_roster) continue;
     grade.name = named[i].name;
     grade.identifier = named[i].identifier;
+    grade.person = i;
     grade.student = person.student;
     if (person.in_roster) grade.roster_row = static_cast<int>(i);
     if (person.is_doubtful) MarkUnclearStudent(&grade);
@@ -144,6 +146,11 @@ void AddReports(const std::vector<StudentGrade>& grades, const std::vector<Named
     TimeLeft time_left;
     for (const auto& [stage, end] : grade.ends) time_left[stage] = end - absl::ToUnixSeconds(now);
     FillCells(term->grades, course, time_left, &report);
+    for (AssignmentCell& cell : report.cells) {
+      for (CellPart& part : cell.parts) {
+        if (grade.deadlines.contains(part.stage)) part.due = grade.deadlines.at(part.stage);
+      }
+    }
     report.history = by_name.at(grade.name)->history;
     std::ranges::move(Remember(now, &report), std::back_inserter(term->changes));
     term->grades.grades.push_back(std::move(report));
@@ -200,7 +207,8 @@ void AddLostGrades(const Store& store, Term* term) {
 }
 
 // Gives the student's folder the files that count, for `./lab replay --submission`.
-absl::Status WriteStudent(const Grade& grade, const Store& store, const std::string& out_dir) {
+absl::Status WriteStudent(const Grade& grade, const Store& store, const std::string& out_dir,
+                          const Skeletons& skeletons) {
   const auto found = store.students.find(grade.submission);
   const std::vector<Origin> none;
   const std::vector<Origin>& before = found == store.students.end() ? none : found->second.origins;
@@ -220,18 +228,39 @@ absl::Status WriteStudent(const Grade& grade, const Store& store, const std::str
     absl::Status status = LinkFiles(FolderOf(out_dir, origin) + "/files", files / origin.stage);
     if (!status.ok()) return status;
   }
-  return WriteGrade(grade, out_dir);
+  absl::StatusOr<GradedSource> source = ReadGradedSource(grade, out_dir, skeletons);
+  if (!source.ok()) return source.status();
+  source->way_to_grades = "../../";
+  return WriteGrade(grade, out_dir, *source);
 }
 
-// Other files in the folder are a person's, and stay. The document goes last, so that the next
-// command finds the folder again after a failure.
-absl::Status RemoveStudent(const fs::path& folder) {
-  for (const char* name : {"files", "report.html", "grade.json"}) {
-    if (absl::Status status = RemoveTree(folder / name); !status.ok()) return status;
+// Writes the folder of each student who has a report, and removes all others.
+absl::Status WriteStudents(const Term& term, const Store& store, const std::string& out_dir,
+                           const Skeletons& skeletons) {
+  const std::vector<Grade>& grades = term.grades.grades;
+  if (absl::Status status = RemoveOldLinks(store.team_links, term.team_links, out_dir);
+      !status.ok())
+    return status;
+  std::vector<absl::Status> written(grades.size());
+  std::atomic<size_t> next = 0;
+  const auto work = [&] {
+    for (size_t i = next++; i < written.size(); i = next++) {
+      if (HasReport(grades[i])) written[i] = WriteStudent(grades[i], store, out_dir, skeletons);
+    }
+  };
+  std::vector<std::jthread> workers(std::max(1U, std::thread::hardware_concurrency()));
+  for (std::jthread& worker : workers) worker = std::jthread(work);
+  workers.clear();  // waits for them
+  std::set<std::string> names;
+  for (size_t i = 0; i < written.size(); ++i) {
+    if (!written[i].ok()) return written[i];
+    if (HasReport(grades[i])) names.insert(grades[i].submission);
   }
-  std::error_code is_not_empty;
-  fs::remove(folder, is_not_empty);
-  return absl::OkStatus();
+  for (const auto& [name, before] : store.students) {
+    if (names.contains(name)) continue;
+    if (absl::Status status = RemoveGrade(FolderOf(out_dir, name)); !status.ok()) return status;
+  }
+  return MakeNewLinks(store.team_links, term.team_links, out_dir);
 }
 
 }  // namespace
@@ -257,6 +286,9 @@ absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string&
   auto rules = ReadRules(catalog, out_dir, &tables.remarks);
   if (!rules.ok()) return rules.status();
   tables.rules = *std::move(rules);
+  auto marks = ReadMarkSheets(catalog, tables.rules, out_dir, &tables.remarks);
+  if (!marks.ok()) return marks.status();
+  tables.marks = *std::move(marks);
   return tables;
 }
 
@@ -298,6 +330,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
 
   // Each grade alone, and then the doubts that only the class shows. The reviews must see them all.
   std::vector<StudentGrade> grades = CountPeople(people, named, facts_of, &count, &term);
+  MarkByHand(tables.marks, people, named, &grades, &count);
   add_remarks(QuestionDeadlines(rows, assignments, graded));
   add_remarks(count.remarks);
   add_remarks(people.remarks());
@@ -311,6 +344,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   reports.all_stages = catalog.stages;
   reports.time_zone = ZoneText();
   reports.assignments = AssignmentsOfGradebook(count, reports, grades);
+  reports.markings = catalog.course.markings;
   AddReports(grades, named, catalog.course, now, &term);
   RemarkOnCourse(catalog, &reports);
   RemarkOnMixedCounting(&reports);
@@ -318,6 +352,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   AddLostGrades(store, &term);
   term.decisions = count.ledger.all();
   term.commits = std::move(count.commits);
+  term.team_links = LinksOfTeams(people, named);
   return term;
 }
 
@@ -327,29 +362,11 @@ std::string ChangesText(const Term& term) {
 }
 
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
-                       const ColumnWishes& wishes) {
+                       const ColumnWishes& wishes, const Skeletons& skeletons) {
   if (absl::Status status = WriteDecisions(out_dir, term->decisions); !status.ok()) return status;
+  if (absl::Status status = WriteStudents(*term, store, out_dir, skeletons); !status.ok())
+    return status;
   ClassGrades* grades = &term->grades;
-  std::vector<absl::Status> written(grades->grades.size());
-  std::atomic<size_t> next = 0;
-  const auto work = [&] {
-    for (size_t i = next++; i < written.size(); i = next++) {
-      const Grade& grade = grades->grades[i];
-      if (HasReport(grade)) written[i] = WriteStudent(grade, store, out_dir);
-    }
-  };
-  std::vector<std::jthread> workers(std::max(1U, std::thread::hardware_concurrency()));
-  for (std::jthread& worker : workers) worker = std::jthread(work);
-  workers.clear();  // waits for them
-  std::set<std::string> names;
-  for (size_t i = 0; i < written.size(); ++i) {
-    if (!written[i].ok()) return written[i];
-    if (HasReport(grades->grades[i])) names.insert(grades->grades[i].submission);
-  }
-  for (const auto& [name, before] : store.students) {
-    if (names.contains(name)) continue;
-    if (absl::Status status = RemoveStudent(FolderOf(out_dir, name)); !status.ok()) return status;
-  }
   Remarks choices;
   if (const auto columns = ChooseColumns(*grades, wishes, &choices); columns.ok()) {
     Remarks replaced;

@@ -15,9 +15,12 @@
 #include "absl/status/statusor.h"
 #include "absl/time/clock.h"
 #include "grading/reports/columns.h"
+#include "grading/reports/graded_source.h"
 #include "grading/term/choice.h"
+#include "grading/term/mark_sheets.h"
 #include "grading/term/rules.h"
 #include "grading/term/store.h"
+#include "grading/term/team_links.h"
 #include "runner/catalog.h"
 #include "runner/results/grade.h"
 
@@ -28,6 +31,7 @@ struct TermTables {
   Roster roster;
   std::vector<Student> other_rows;  // of roster.csv, if the command names another roster
   std::vector<Rule> rules;
+  std::vector<MarkRow> marks;
   Remarks remarks;
 };
 
@@ -43,6 +47,7 @@ struct Term {
   std::set<NeededCommit> commits;
   // A line for each grade that differs from the one that was last written.
   std::vector<std::string> changes;
+  TeamLinks team_links;
 };
 
 // The changes under a title, for the terminal. Empty if there are none.
@@ -56,7 +61,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
 // longer any student's. If the columns of the gradebook are unclear, the grades get a remark.
 // REQUIRES: ConvertStore() has run.
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
-                       const ColumnWishes& wishes);
+                       const ColumnWishes& wishes, const Skeletons& skeletons = {});
 
 }  // namespace grading
 

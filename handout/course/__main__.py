@@ -25,6 +25,7 @@ def show(arguments: argparse.Namespace) -> None:
     course = load_course(arguments.course)
     sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _own_tests(course) + _assignments(course)))
     sys.stdout.flush()
+    print(*(assignment.by_hand.summary() for assignment in course.schedule.assignments), sep="", end="", flush=True)
     for name in course.unused:
         say(f"{name} is not used, because its stage is not in [stages].")
     if arguments.accept:

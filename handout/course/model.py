@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
+from handout.course.marking import markings_json
 from handout.course.published import PUBLISHED, TREE_SCHEMA
 from handout.course.record import Points
 from handout.course.schedule import Schedule
@@ -106,6 +107,7 @@ class Course:
             **({"race_is_rule": True} if self.race_is_rule else {}),
             **({"grading": grading} if grading else {}),
             "stages": [about(stage) for stage in stages],
+            **markings_json([assignment.by_hand for assignment in self.schedule.assignments], stages, bool(folder)),
             "points": [{"test": test, "points": points} for test, points in self.points.items() if test in present],
             "dropped": [test for test in self.dropped if test in present]}, indent=1, ensure_ascii=False) + "\n"
 

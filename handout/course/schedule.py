@@ -7,9 +7,10 @@ from dataclasses import dataclass
 from datetime import date, datetime, time, tzinfo
 from zoneinfo import ZoneInfo, available_timezones
 
+from handout.course import marking
 from handout.course.entries import Mistake, Table, nearest, text_in
 
-_ASSIGNMENT_KEYS = ("name", "stages", "due", "last_day")
+_ASSIGNMENT_KEYS = ("name", "stages", "due", "last_day", *marking.KEYS)
 # Each key of [late], with its largest value. The grader knows it as the row of deadlines.csv with the same words.
 _LATE_KEYS = {"percent_a_day": 100, "free_days": 1000, "grace_minutes": 24 * 60}
 _DATE = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d)? ?(Z|[-+]\d\d:\d\d)?)?")
@@ -24,6 +25,7 @@ class Assignment:
     weight: float  # percent of the course
     due: datetime | None  # its last second, with a zone
     last_day: datetime | None
+    by_hand: marking.Marking
 
     def as_json(self) -> dict[str, object]:
         first = self.due or self.last_day
@@ -97,7 +99,8 @@ def _assignment(entry: Table, shares: dict[str, float], zone: tzinfo | None) -> 
                      for key in ("due", "last_day"))
     if due and last_day and last_day < due:
         raise Mistake(f"the last_day of {name} is before its due date.")
-    return Assignment(name, stages, sum(shares[stage] for stage in stages), due, last_day)
+    return Assignment(name, stages, sum(shares[stage] for stage in stages), due, last_day,
+                      marking.read_marking(entry, name, stages))
 
 
 def _last_second(value: object, what: str, zone: tzinfo | None) -> datetime:

@@ -22,6 +22,7 @@ CONTENTS = {
         "docs/git.md": "Git and Classroom 50",
         "docs/points.md": "Points",
         "docs/deadlines.md": "Deadlines and adjustments",
+        "docs/marks.md": "Marking by hand",
         "docs/disputes.md": "Disputes",
         "docs/clusters.md": "Clusters",
     },

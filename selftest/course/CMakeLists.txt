@@ -11,6 +11,7 @@ endif()
 if(LAB_SOLUTION)
   raftlab_check(course_handouts COMMAND ${python} ${here}/handouts_test.py)
   raftlab_check(course_grades COMMAND ${python} ${here}/grades_test.py)
+  raftlab_check(course_marks NEEDS chromium COMMAND ${python} ${here}/marks_test.py)
   raftlab_check(course_own_lab LONG COMMAND ${python} ${here}/own_lab_test.py)
   # They share the folder of the other releases, and so its compiler cache.
   set_tests_properties(course_handouts course_own_lab PROPERTIES RESOURCE_LOCK release_test)

@@ -43,7 +43,7 @@ has class '11 of 11 students'
 has class 'href="submissions/partial/report.html"'
 has class '<b>54.84</b>'
 has class 'aria-label="submissions by percent: 0: 2,'
-order class 'build-error empty framework-fault skipped has-findings hostile partial perfect safety-capped with-hidden-tests megabyte '
+order class 'build-error empty framework-fault has-findings hostile megabyte partial perfect safety-capped skipped with-hidden-tests '
 
 load "$page#sort=total&dir=desc&filter=graded"
 safe sorted 1
@@ -54,7 +54,7 @@ load "$page" 'document.querySelector("th[data-key=\"2B\"] button").click();
   document.querySelector("th[data-key=\"2B\"] button").click();
   document.body.dataset.hash = location.hash;'
 safe clicked 2
-order clicked 'build-error empty hostile partial megabyte safety-capped '
+order clicked 'build-error empty hostile megabyte partial safety-capped '
 has clicked 'data-hash="#sort=2B&amp;dir=asc"'
 
 load "$page" 'const box = document.getElementById("filter"); box.value = "RAFT2b.z crash";

@@ -72,7 +72,7 @@ TEST_F(CellsTest, ASkippedStageCountsAsZeroAndIsNamed) {
   HandInUnevenly();
   const Grade bob = GradeOf("bob");
   EXPECT_THAT(bob.sheet.labs, ElementsAre(LabScore{"2", 50}));
-  EXPECT_THAT(StudentHtml(bob), HasSubstr("2B</span><b>missing</b>"));
+  EXPECT_THAT(StudentHtml(bob), HasSubstr("<b><span class=\"fail\">missing</span></b>"));
   EXPECT_THAT(AutolabOutput(bob), HasSubstr(R"({"2A":100.0,"2B":0.0})"));
   EXPECT_THAT(Classroom50Result(bob, R"({"classroom": "c", "submission": "s"})").value(),
               HasSubstr("\"max-score\": 200"));
@@ -83,7 +83,7 @@ TEST_F(CellsTest, WorkIsMissingOnlyAfterTheStudentsOwnDeadline) {
   HandInUnevenly();
   WriteDeadlines("2B,,2026-10-08\n2B,bob,2027-03-01\n");
   EXPECT_EQ(TotalPercent(GradeOf("bob")), 100);
-  EXPECT_THAT(StudentHtml(GradeOf("bob")), HasSubstr("Not yet due: 2B"));
+  EXPECT_THAT(StudentHtml(GradeOf("bob")), HasSubstr(">not yet due<"));
   now_ += absl::Hours(24 * 30);
   EXPECT_THAT(Count().changes, ElementsAre("bob lab 2: from 100 to 50 (2B is missing)",
                                            "bob total: from 100 to 50 (2B is missing)"));

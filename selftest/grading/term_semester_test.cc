@@ -319,7 +319,7 @@ TEST_F(SemesterTest, EachCellAndTotalIsAsCalculated) {
     ASSERT_EQ(grades.grades.size(), kStudents);
     for (const Grade& grade : grades.grades) CheckGrade(grade);
   }
-  EXPECT_EQ(seen_.size(), std::size(kStandingNames));
+  EXPECT_EQ(seen_.size(), std::size(kStandingNames) - 1) << "all but \"not marked yet\"";
   EXPECT_GT(looks_, 50U);
 }
 

@@ -70,7 +70,7 @@ printf 'Student,ID,SIS Login ID,Section,Lab 1A (77)\nPoints Possible,,,,20\n%s\n
 TZ=UTC exits 0 "$tool" export all "$grades"
 grep -qF '"Lovelace, Ada",1,,ada,A,18,' "$grades/canvas.csv" || fail "ada does not get 18 of 20 points"
 is zoe "$(row zoe)" 'nothing handed in,,,,'
-grep -qF 'Lovelace, Ada (A)' "$grades/grades.html" || fail "the table does not name ada"
+grep -qF 'Lovelace, Ada</a><small class="soft">ada (A)<' "$grades/grades.html" || fail "the table does not name ada"
 
 # Others may read the reports without the names, and look for copied code.
 exits 0 "$tool" export all "$grades" --anonymous --out "$work/pages"

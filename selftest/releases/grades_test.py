@@ -9,7 +9,7 @@ import unittest
 
 from sample_case import ROOT, STAFF_TOOL, SampleCase, files_of
 
-FORMATS = (1, 2, 3, 4, 5, 6, 7)
+FORMATS = (1, 2, 3, 4, 5, 6, 7, 8)
 
 
 def grades_in(folder):
@@ -96,6 +96,21 @@ class GradesTest(SampleCase):
                     self.expect(0, STAFF_TOOL, "export", "all", folder)
                     self.assertEqual({name: grade["settled"] for name, grade in grades_in(folder).items()}, settled)
                     self.assertEqual(stage_points(folder / "grades.csv", ["status"]), statuses)
+
+    def test_a_folder_of_format_8_keeps_its_tables(self):
+        folder = self.unpack("grades-8")
+        before = files_of(folder)
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        for table in ("grades.csv", "canvas.csv", "moodle.csv", "received/decisions.json"):
+            self.assertEqual((folder / table).read_bytes(), before[table], table)
+
+    def test_a_team_has_the_folders_of_both_releases(self):
+        folder = self.unpack("team-2ee17181")
+        for _ in range(2):  # the second time reads the link
+            self.expect(0, STAFF_TOOL, "export", "all", folder)
+            self.assertEqual({name: grade["submission"] for name, grade in grades_in(folder).items()},
+                             {"ada": "ada-kim", "ada-kim": "ada-kim", "ada-lee": "ada-lee"})
+        self.assertTrue((folder / "submissions/ada/files/1A/kvserver/server.cc").is_file())
 
     def test_the_last_folder_of_format_7_keeps_its_columns(self):
         folder = self.unpack("grades-976fb4c4")

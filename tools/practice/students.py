@@ -10,7 +10,7 @@ from pathlib import Path
 
 from handout.problem import Problem
 
-_SCHEMAS = tuple(f"raftlab-class-{number}" for number in range(4, 10))
+_SCHEMAS = [f"raftlab-class-{number}" for number in range(4, 10)]
 
 
 class Misuse(Problem):

@@ -57,6 +57,7 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   if (json.ok()) json->emplace("grading", labgob::ToJson(CourseGrading()));
   if (json.ok()) json->emplace("counting", "");
   if (json.ok()) json->emplace("race_is_rule", false);
+  if (json.ok()) json->emplace("markings", nlohmann::json::array());
   absl::StatusOr<Course> course = json.ok() ? labgob::FromJson<Course>(*json) : json.status();
   if (course.ok()) return course;
   return absl::InvalidArgumentError(

@@ -15,6 +15,7 @@
 
 #include "absl/status/statusor.h"
 #include "runner/results/assignment.h"
+#include "runner/results/marking.h"
 #include "runner/results/results.h"
 #include "runner/results/way.h"
 
@@ -62,6 +63,7 @@ struct Course {
   std::string counting;  // one of kWayNames; empty if the course does not say
   bool race_is_rule = false;
   CourseGrading grading;
+  std::vector<Marking> markings;  // of the assignments that have documents or marked parts
 
   bool exists() const { return !stages.empty(); }
   // Null if the course does not use the stage.
@@ -76,7 +78,7 @@ struct Course {
 };
 BOOST_DESCRIBE_STRUCT(Course, (),
                       (name, skeleton, folder, stages, points, dropped, counting, race_is_rule,
-                       grading))
+                       grading, markings))
 
 // The course of the tree `root`.
 absl::StatusOr<Course> ReadCourse(const std::string& root);

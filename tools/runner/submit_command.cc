@@ -17,6 +17,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "runner/commands.h"
+#include "runner/documents.h"
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
 #include "runner/solution/assertions.h"
@@ -319,10 +320,12 @@ absl::Status Submit(const std::string& names, const std::string& out, bool runs_
   auto archive = OutputFile::Open("--out", out);
   if (!archive.ok()) return archive.status();
   FreshCopies copies;
-  const absl::StatusOr<Paths> files = BuildCopies(*stages, *labs, site, &copies);
+  absl::StatusOr<Paths> files = BuildCopies(*stages, *labs, site, &copies);
   if (!files.ok()) return files.status();
   const FreshCopy& copy = copies.at(stages->front().program);
-  if (absl::Status status = Pack(copy.top(), *files, &*archive); !status.ok()) return status;
+  absl::Status status = AddDocuments(*stages, site, copy.top(), &*files);
+  if (status.ok()) status = Pack(copy.top(), *files, &*archive);
+  if (!status.ok()) return status;
   Print(absl::StrCat("Packed ", PlainText(absl::StrJoin(*files, ", ")), "\n"));
   Print(absl::StrCat("They build. Hand in ", out, runs_tests ? ".\n" : ". No test has run.\n"));
   for (const Stage& stage : *stages) {

@@ -13,6 +13,8 @@
 #include <vector>
 
 #include "runner/results/assignment.h"
+#include "runner/results/marked_work.h"
+#include "runner/results/marking.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
@@ -101,12 +103,14 @@ struct Arrival {
   Sighting active;
   bool has_our_solution = false;  // the files have most of our code for this stage
   bool is_of_format_6 = false;    // and was not graded again since
+  std::vector<TakenDocument> documents;
 
   bool operator==(const Arrival&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Arrival, (),
                       (assignment, stages, time, number, late, draft, chosen, extension, converted,
-                       commit, ref, history, doubts, active, has_our_solution, is_of_format_6))
+                       commit, ref, history, doubts, active, has_our_solution, is_of_format_6,
+                       documents))
 
 // The submission of a stage, and all that its runs depend on. The stage is run again only if
 // `files`, `judge` or `plan` has changed.
@@ -126,12 +130,13 @@ struct Origin {
   std::vector<uint64_t> seeds;
   std::string commit;
   double late_days = 0;
+  double free_days = 0;  // those of the late days that cost nothing
 
   bool operator==(const Origin&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Origin, (),
                       (stage, files, judge, plan, graded, handed_in, submission, assignment, late,
-                       arrivals, seeds, commit, late_days))
+                       arrivals, seeds, commit, late_days, free_days))
 
 // The points of a stage, from this time on.
 struct Past {
@@ -172,11 +177,12 @@ enum class Standing {
   kExcused,
   kNotDue,
   kNotGraded,  // it was due, but the staff have not graded it yet, or the framework has failed
+  kNotMarked,  // of an assignment: its tests are graded, but a part that is marked by hand is not
 };
 
 // In the order of the enum.
-inline constexpr std::string_view kStandingNames[] = {"points", "missing", "excused", "not yet due",
-                                                      "not graded"};
+inline constexpr std::string_view kStandingNames[] = {
+    "points", "missing", "excused", "not yet due", "not graded", "not marked yet"};
 
 // One stage in a cell of the gradebook.
 struct CellPart {
@@ -187,11 +193,12 @@ struct CellPart {
   double weight = 0;   // in its assignment, and in the total of a course
   Standing standing = Standing::kNotDue;
   double points = 0;  // of 100
+  int64_t due = 0;    // the student's own deadline as Unix time, or 0
 
   bool counts() const { return standing == Standing::kPoints || standing == Standing::kMissing; }
   bool operator==(const CellPart&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(CellPart, (), (stage, title, lab, percent, weight, standing, points))
+BOOST_DESCRIBE_STRUCT(CellPart, (), (stage, title, lab, percent, weight, standing, points, due))
 
 // The gradebook's cell for one student and one assignment (grading/reports/gradebook.h).
 struct AssignmentCell {
@@ -237,13 +244,15 @@ struct Grade {
   // also the name of a team's submission.
   std::string identifier;
   std::vector<AssignmentCell> cells;  // one for each of the class's assignments
+  std::vector<MarkedWork> marked;     // of the assignments that have documents, marks or comments
+  double free_days = 0;               // that the student has for the whole semester
 
   bool operator==(const Grade&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Grade, (),
                       (submission, source, owners, has_namesake, digest, framework, compiler, raft,
                        origins, findings, files, build, results, sheet, student, in_roster,
-                       roster_row, settled, history, identifier, cells))
+                       roster_row, settled, history, identifier, cells, marked, free_days))
 
 // A column of the gradebook, for an assignment.
 struct Column {
@@ -289,12 +298,14 @@ struct ClassGrades {
   std::vector<std::string> remarks;     // about input that was not used, or needs attention
   Countings countings;                  // the way that the folder has begun each stage with
   std::vector<Assignment> assignments;  // of the gradebook, in the order of the semester
+  std::vector<Marking> markings;        // as the course states them
 
   bool operator==(const ClassGrades&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ClassGrades, (),
                       (stages, strategy, seeds, seed_policy, seed_commitment, seed_proofs,
-                       time_zone, all_stages, roster, grades, remarks, countings, assignments))
+                       time_zone, all_stages, roster, grades, remarks, countings, assignments,
+                       markings))
 
 }  // namespace grading
 

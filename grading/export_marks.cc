@@ -1,0 +1,223 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/export_marks.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "grading/reports/csv_row.h"
+#include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
+#include "grading/reports/marks_view.h"
+#include "grading/tables/folders.h"
+#include "runner/results/terminal.h"
+#include "runner/system/output_file.h"
+#include "runner/system/plain_text.h"
+
+namespace grading {
+namespace {
+
+// The work of one student or team. One grader marks all its parts.
+struct WorkToMark {
+  std::string who;  // for the column "submission"
+  std::vector<const Grade*> students;
+  const MarkedWork* work = nullptr;
+  std::set<std::string> parts;   // that need a row
+  std::set<std::string> sheets;  // that have rows for it already
+};
+
+// Is the row about this work, whatever files it was written for?
+bool IsRowOf(const MarkRow& row, const WorkToMark& it) {
+  const auto gives_a_mark = [&](const HandMark& mark) {
+    return std::ranges::count(mark.rows, row.rule.place) > 0;
+  };
+  if (std::ranges::any_of(it.work->marks, gives_a_mark)) return true;
+  return Folded(row.rule.who) == Folded(it.who) &&
+         KeyOf(row.assignment) == KeyOf(it.work->assignment);
+}
+
+// Takes out the parts whose rows wait for a grader, and notes the sheets.
+void LookAtRows(const std::vector<MarkRow>& rows, WorkToMark* it) {
+  for (const MarkRow& row : rows) {
+    if (!IsRowOf(row, *it)) continue;
+    it->sheets.insert(row.sheet);
+    if (row.rule.files.empty() || !it->work->files.starts_with(row.rule.files.front())) continue;
+    std::erase_if(it->parts,
+                  [&](const std::string& part) { return KeyOf(part) == KeyOf(row.part); });
+  }
+}
+
+// In the order of the students' names.
+std::vector<WorkToMark> FindWorkToMark(const ClassGrades& grades, const std::string& assignment,
+                                       const std::vector<MarkRow>& rows) {
+  std::map<std::string, WorkToMark> by_who;
+  for (const Grade& grade : grades.grades) {
+    const MarkedWork* const work = WorkOf(grade, assignment);
+    if (work == nullptr) continue;
+    const std::string who = work->team.empty() ? grade.identifier : "all of " + work->team;
+    WorkToMark& it = by_who.try_emplace(who, WorkToMark{.who = who, .work = work}).first->second;
+    it.students.push_back(&grade);
+    for (const HandMark& mark : work->marks) {
+      if (mark.rows.empty() || mark.is_of_other_files) it.parts.insert(mark.part);
+    }
+  }
+  std::vector<WorkToMark> all;
+  for (auto& [who, it] : by_who) {
+    if (!it.parts.empty()) LookAtRows(rows, &it);
+    if (!it.parts.empty()) all.push_back(std::move(it));
+  }
+  std::ranges::stable_sort(
+      all, {}, [](const WorkToMark& it) { return Folded(NameOf(*it.students.front())); });
+  return all;
+}
+
+std::string SheetRows(const WorkToMark& it) {
+  std::vector<std::string> names;
+  for (const Grade* student : it.students) names.push_back(NameOf(*student));
+  std::string text;
+  for (const HandMark& mark : it.work->marks) {
+    if (!it.parts.contains(mark.part)) continue;
+    CsvRow row;
+    row.Text(it.who)
+        .Text(absl::StrJoin(names, " + "))
+        .Text(it.work->assignment)
+        .Text(VersionWord(*it.work));
+    text += row.Text(mark.part).Points(mark.possible).Text("").Text("").Text("").Text("").str();
+  }
+  return text;
+}
+
+// The work of each grader, by the name of their first sheet without its ending.
+using Piles = std::vector<std::pair<std::string, std::vector<WorkToMark>>>;
+
+// Is it "Raft-anna.csv" or "Raft-anna.2.csv"?
+bool IsSheetOf(const std::string& sheet, const std::string& stem) {
+  return sheet.starts_with(stem + ".");
+}
+
+// A resubmission goes back to the grader who knows the work. All else goes to the smallest pile.
+Piles Divide(std::vector<WorkToMark> all, const std::string& assignment,
+             const std::vector<std::string>& graders) {
+  Piles piles;
+  for (const std::string& grader : graders)
+    piles.push_back({absl::StrCat(SafeName(assignment), "-", SafeName(grader)), {}});
+  if (graders.empty()) piles.push_back({SafeName(assignment), {}});
+  const auto known_pile = [&](const WorkToMark& it) {
+    return std::ranges::find_if(piles, [&](const auto& pile) {
+      return std::ranges::any_of(
+          it.sheets, [&](const std::string& sheet) { return IsSheetOf(sheet, pile.first); });
+    });
+  };
+  std::ranges::stable_partition(
+      all, [&](const WorkToMark& it) { return known_pile(it) != piles.end(); });
+  for (WorkToMark& it : all) {
+    auto pile = known_pile(it);
+    if (pile == piles.end())
+      pile = std::ranges::min_element(piles, {},
+                                      [](const auto& other) { return other.second.size(); });
+    pile->second.push_back(std::move(it));
+  }
+  return piles;
+}
+
+absl::Status WriteSheet(const std::string& folder, const std::string& stem,
+                        const std::vector<WorkToMark>& pile) {
+  if (absl::Status status = MakeFolder("OUT_DIR", folder); !status.ok()) return status;
+  const auto present = ListNames(folder);
+  if (!present.ok()) return present.status();
+  std::string name = stem + ".csv";
+  for (int number = 2; present->contains(name); ++number)
+    name = absl::StrCat(stem, ".", number, ".csv");
+  // Without the byte order mark, Excel would not read the names as UTF-8.
+  std::string text = "\uFEFF" + CsvHeader({"submission", "student", "assignment", "files", "part",
+                                           "maximum", "points", "deductions", "line", "comment"});
+  for (const WorkToMark& it : pile) text += SheetRows(it);
+  const std::string path = absl::StrCat(folder, "/", name);
+  if (absl::Status status = WriteReport(path, text); !status.ok()) return status;
+  Print(PlainText(
+      absl::StrCat("Wrote ", path, ", with ", Plural(std::ssize(pile), "submission"), ".\n")));
+  return absl::OkStatus();
+}
+
+std::string RubricText(const Marking& marking) {
+  std::string text;
+  for (const MarkedPart& part : marking.parts) {
+    absl::StrAppend(&text, "  ", part.name, " has ", Number(part.points), " points",
+                    part.rubric.empty() ? ".\n" : ", and these deductions:\n");
+    for (const RubricItem& item : part.rubric)
+      absl::StrAppend(&text, "    ", item.name, " (-", Number(item.points), "): ", item.text, "\n");
+  }
+  return PlainText(text);
+}
+
+absl::Status CheckMarksOptions(const ExportOptions& options) {
+  if (!options.out.empty() || !options.submission.empty()) {
+    return absl::InvalidArgumentError(absl::StrCat("marks writes its sheets into ",
+                                                   MarksFolder(options.out_dir),
+                                                   ": leave out --out and --submission."));
+  }
+  std::set<std::string> names;
+  for (const std::string& grader : options.graders) {
+    if (!KeyOf(grader).empty() && names.insert(KeyOf(grader)).second) continue;
+    return absl::InvalidArgumentError("--graders needs different names, as in --graders anna,ben.");
+  }
+  return absl::OkStatus();
+}
+
+// The assignments with parts that have begun, or the one of them that --stage names.
+absl::StatusOr<std::vector<Marking>> ChooseMarkings(const ExportOptions& options,
+                                                    const ClassGrades& grades) {
+  std::vector<Marking> chosen;
+  std::vector<std::string> names;
+  for (const Marking& marking : grades.markings) {
+    const Assignment assignment = {.name = marking.assignment, .stages = marking.stages};
+    if (marking.parts.empty() || !HasBegun(grades, assignment)) continue;
+    names.push_back(marking.assignment);
+    const bool has_stage =
+        std::ranges::count(marking.stages, absl::AsciiStrToUpper(options.stage)) > 0;
+    if (options.stage.empty() || has_stage || IsCalled(assignment, options.stage))
+      chosen.push_back(marking);
+  }
+  if (!chosen.empty()) return chosen;
+  if (names.empty()) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "no graded assignment of ", options.out_dir,
+        " has parts that are marked by hand; docs/marks.md shows how a course states them."));
+  }
+  return absl::InvalidArgumentError(absl::StrCat(
+      "--stage ", options.stage, ": the graded assignments with parts that are marked by hand are ",
+      absl::StrJoin(names, ", "), "."));
+}
+
+}  // namespace
+
+absl::Status ExportMarks(const ExportOptions& options, const ClassGrades& grades,
+                         const std::vector<MarkRow>& rows) {
+  if (absl::Status status = CheckMarksOptions(options); !status.ok()) return status;
+  const auto markings = ChooseMarkings(options, grades);
+  if (!markings.ok()) return markings.status();
+  for (const Marking& marking : *markings) {
+    const std::vector<WorkToMark> all = FindWorkToMark(grades, marking.assignment, rows);
+    if (all.empty()) {
+      Print(PlainText(absl::StrCat(marking.assignment,
+                                   " needs no new sheet: all work has its rows in ",
+                                   MarksFolder(options.out_dir), ".\n")));
+      continue;
+    }
+    for (const auto& [stem, pile] : Divide(all, marking.assignment, options.graders)) {
+      if (pile.empty()) continue;
+      if (absl::Status status = WriteSheet(MarksFolder(options.out_dir), stem, pile); !status.ok())
+        return status;
+    }
+    Print(RubricText(marking));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace grading

@@ -1,0 +1,26 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// `./lab export marks` writes the sheets that graders fill in (docs/marks.md). It never changes a sheet,
+// because a grader may have it open. Work that has no row yet gets one in a new sheet.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_EXPORT_MARKS_H_
+#define RAFTLAB_GRADING_EXPORT_MARKS_H_
+
+#include <vector>
+
+#include "absl/status/status.h"
+#include "grading/commands.h"
+#include "grading/term/mark_sheets.h"
+#include "runner/results/grade.h"
+
+namespace grading {
+
+// `rows` are those of the sheets that are there.
+absl::Status ExportMarks(const ExportOptions& options, const ClassGrades& grades,
+                         const std::vector<MarkRow>& rows);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_EXPORT_MARKS_H_

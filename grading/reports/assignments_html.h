@@ -1,0 +1,25 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The beginning of a student's report: each assignment with its dates, points and marks, and how they
+// give the total.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_REPORTS_ASSIGNMENTS_HTML_H_
+#define RAFTLAB_GRADING_REPORTS_ASSIGNMENTS_HTML_H_
+
+#include <string>
+
+#include "grading/reports/source_html.h"
+#include "runner/results/grade.h"
+
+namespace grading {
+
+std::string AssignmentsHtml(const Grade& grade, const Listings& listings);
+
+// The reasons of the marks, and the graders' comments. Pins each comment to its line.
+std::string MarksHtml(const Grade& grade, Listings* listings);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_REPORTS_ASSIGNMENTS_HTML_H_

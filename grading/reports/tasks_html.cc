@@ -1,0 +1,93 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/reports/tasks_html.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "grading/reports/balance.h"
+#include "grading/reports/grade_view.h"
+#include "grading/reports/html_page.h"
+#include "grading/tables/text.h"
+#include "runner/system/plain_text.h"
+
+namespace grading {
+namespace {
+
+// A long list is folded, so that the students stay in sight. `title`, `advice` and `items` are markup.
+std::string TaskHtml(const std::string& title, const std::string& advice,
+                     const std::vector<std::string>& items, size_t length) {
+  constexpr size_t kLongestOpen = 4;
+  if (items.empty()) return "";
+  return absl::StrCat("<details", length <= kLongestOpen ? " open" : "", "><summary><b>", title,
+                      ".</b> ", advice, "</summary>\n<ul>\n<li>",
+                      absl::StrJoin(items, "</li>\n<li>"), "</li>\n</ul></details>\n");
+}
+
+std::string LooksTask(const ClassGrades& grades) {
+  std::vector<std::string> items;
+  for (const Grade& grade : grades.grades) {
+    const std::vector<std::string> reasons = ReasonsToLook(grade);
+    if (reasons.empty()) continue;
+    items.push_back(absl::StrCat(LinkToReport(grade), ": ",
+                                 Element("span", "dir=\"ltr\"", absl::StrJoin(reasons, " "))));
+  }
+  return TaskHtml(absl::StrCat(Plural(std::ssize(items), "grade"),
+                               items.size() == 1 ? " needs" : " need", " a look"),
+                  "Fix the cause, or decide with a row of <code>adjustments.csv</code>.", items,
+                  items.size());
+}
+
+std::string MarkingTasks(const ClassGrades& grades) {
+  constexpr size_t kNamesInALine = 8;
+  std::string html;
+  for (OpenMarking& open : OpenMarkings(grades)) {
+    std::ranges::sort(open.students, {}, [](const Grade* it) { return Folded(NameOf(*it)); });
+    std::vector<std::string> links;
+    links.reserve(open.students.size());
+    for (const Grade* grade : open.students) links.push_back(LinkToReport(*grade));
+    html +=
+        TaskHtml(XmlEscape(open.Text()), "Fill in the sheets of <code>./lab export marks</code>.",
+                 {absl::StrJoin(links, "; ")}, links.size() / kNamesInALine);
+  }
+  return html;
+}
+
+std::string StrangersTask(const ClassGrades& grades) {
+  const std::vector<std::string> strangers = BalanceOf(grades).strangers;
+  if (strangers.empty()) return "";
+  return TaskHtml(Plural(std::ssize(strangers), "submission") + " without a student",
+                  "The roster's column <code>submission</code> can name them.",
+                  {XmlEscape(absl::StrJoin(strangers, ", "))}, 1);
+}
+
+std::string RemarksTask(const ClassGrades& grades) {
+  std::vector<std::string> items;
+  items.reserve(grades.remarks.size());
+  for (const std::string& remark : grades.remarks)
+    items.push_back(Element("span", "dir=\"ltr\"", remark));
+  return TaskHtml(Plural(std::ssize(items), "remark") + " on the input",
+                  "Check that nothing is lost.", items, items.size());
+}
+
+}  // namespace
+
+std::string TasksHtml(const ClassGrades& grades) {
+  const std::string tasks = absl::StrCat(LooksTask(grades), MarkingTasks(grades),
+                                         StrangersTask(grades), RemarksTask(grades));
+  return absl::StrCat("<section id=\"tasks\">\n<h2>To do</h2>\n",
+                      tasks.empty() ? "<p>Nothing: no grade needs a look or a mark.</p>\n" : tasks,
+                      "</section>\n");
+}
+
+std::string LinkToReport(const Grade& grade) {
+  if (!HasReport(grade)) return Element("bdi", "", NameOf(grade));
+  return Element("a",
+                 absl::StrCat("href=\"submissions/", XmlEscape(grade.submission),
+                              "/report.html\" dir=\"auto\""),
+                 NameOf(grade));
+}
+
+}  // namespace grading

@@ -1,0 +1,23 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The beginning of the class's page: what the grader has to do before the grades are final.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_REPORTS_TASKS_HTML_H_
+#define RAFTLAB_GRADING_REPORTS_TASKS_HTML_H_
+
+#include <string>
+
+#include "runner/results/grade.h"
+
+namespace grading {
+
+std::string TasksHtml(const ClassGrades& grades);
+
+// The student's name as markup, which is a link from the class's page if there is a report.
+std::string LinkToReport(const Grade& grade);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_REPORTS_TASKS_HTML_H_

@@ -1,0 +1,248 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/term/hand_marks.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "grading/reports/grade_view.h"
+#include "grading/reports/marks_view.h"
+#include "grading/term/rule_owners.h"
+
+namespace grading {
+namespace {
+
+using MarkRows = std::vector<const MarkRow*>;
+
+std::vector<std::string> PlacesOfRows(const MarkRows& rows) {
+  std::vector<std::string> places;
+  for (const MarkRow* row : rows) places.push_back(row->rule.place);
+  return places;
+}
+
+// One grader may spread deductions over several rows, to put each at its line.
+bool AreOneMark(const MarkRows& rows) {
+  const auto adds_up = [&](const MarkRow* it) {
+    return it->deductions && it->sheet == rows.front()->sheet;
+  };
+  const auto has_no_line = [](const MarkRow* it) { return it->line.empty(); };
+  return rows.size() == 1 ||
+         (std::ranges::all_of(rows, adds_up) && std::ranges::count_if(rows, has_no_line) <= 1);
+}
+
+// REQUIRES: AreOneMark(rows).
+void CountMark(const MarkRows& rows, HandMark* mark) {
+  mark->is_marked = true;
+  mark->points = rows.front()->points.value_or(mark->possible);
+  for (const MarkRow* row : rows) {
+    for (const RubricItem& item : row->deductions.value_or(std::vector<RubricItem>())) {
+      if (std::ranges::count(mark->deductions, item) > 0) continue;  // it costs once
+      mark->deductions.push_back(item);
+      mark->points = std::max(0.0, mark->points - item.points);
+    }
+  }
+}
+
+// The one name that is `written`, or ends with it: "raft.cc" finds "raft/raft.cc". Empty if there is none.
+std::string FindWrittenFile(const std::string& written, const std::vector<std::string>& names) {
+  if (std::ranges::count(names, written) > 0) return written;
+  const std::string end = "/" + Folded(written);
+  const auto fits = [&](const std::string& name) { return ("/" + Folded(name)).ends_with(end); };
+  return std::ranges::count_if(names, fits) == 1 ? *std::ranges::find_if(names, fits) : "";
+}
+
+// Marks the work of one student in one assignment.
+class WorkMarker {
+ public:
+  WorkMarker(MarkedWork* work, StageGrade* stage, ClassCount* count)
+      : work_(*work), stage_(*stage), count_(*count) {}
+
+  void Apply(MarkRows rows) {
+    for (const MarkRow* row : rows) {
+      if (row->rule.files.empty()) count_.ledger.RecordFiles(row->rule, work_.files);
+      for (const Rule::Unclear& doubt : row->rule.unclear) {
+        count_.remarks.insert(doubt.remark);
+        AskForALook(kUnclearRow, row->rule.Key(), doubt.text);
+      }
+    }
+    for (HandMark& mark : work_.marks) {
+      const auto gives_it = [&](const MarkRow* it) {
+        return it->is_mark() && it->part == mark.part;
+      };
+      MarkRows rivals = rows;
+      std::erase_if(rivals, [&](const MarkRow* it) { return !gives_it(it); });
+      const MarkRows chosen = Choose(rivals);
+      if (!chosen.empty()) Give(chosen, &mark);
+      // The comment of a mark goes with it.
+      std::erase_if(rows, [&](const MarkRow* it) {
+        return gives_it(it) && (!mark.is_marked || std::ranges::count(chosen, it) == 0);
+      });
+    }
+    for (const MarkRow* row : rows) AddComment(*row);
+  }
+
+ private:
+  bool FitsTheFiles(const MarkRow* row) const {
+    const auto is_ours = [&](const std::string& word) { return work_.files.starts_with(word); };
+    return row->rule.files.empty() || std::ranges::any_of(row->rule.files, is_ours);
+  }
+
+  void AskForALook(const std::string& kind, const std::string& facts, const std::string& text) {
+    stage_.notices.push_back({Finding::Severity::kWarning, kind, facts, text});
+  }
+
+  // A mark for the files that count replaces one for other files, and a member's replaces the team's.
+  MarkRows Choose(MarkRows rows) {
+    const auto fitting =
+        std::ranges::find_if(rows, [&](const MarkRow* it) { return FitsTheFiles(it); });
+    if (fitting != rows.end()) {
+      const std::string why = (*fitting)->rule.place + " has the mark for the files that count now";
+      std::erase_if(rows, [&](const MarkRow* it) {
+        if (!FitsTheFiles(it)) count_.remarks.insert(it->rule.NotUsed(why));
+        return !FitsTheFiles(it);
+      });
+    }
+    size_t narrowest = SIZE_MAX;
+    for (const MarkRow* row : rows) narrowest = std::min(narrowest, row->rule.reach);
+    std::erase_if(rows, [&](const MarkRow* it) { return it->rule.reach > narrowest; });
+    return rows;
+  }
+
+  void Give(const MarkRows& rows, HandMark* mark) {
+    mark->rows = PlacesOfRows(rows);
+    mark->is_of_other_files = !FitsTheFiles(rows.front());
+    const std::string places = absl::StrJoin(mark->rows, " and ");
+    const std::string facts = absl::StrCat(work_.assignment, " ", mark->part, " ", work_.files);
+    if (!AreOneMark(rows)) {
+      const std::string text = absl::StrCat(places, " give ", rows.size() == 2 ? "two" : "several",
+                                            " marks for ", mark->part, " in ", work_.assignment,
+                                            ", so it is not marked yet. Keep one.");
+      count_.remarks.insert(text);
+      return AskForALook(kUnclearRow, facts, text);
+    }
+    CountMark(rows, mark);
+    if (!mark->is_of_other_files) return;
+    AskForALook(kOldDecision, facts,
+                absl::StrCat("The mark for ", mark->part, " in ", places,
+                             " was given for other files. Mark it again, or write ",
+                             VersionWord(work_), " into the column \"files\"."));
+  }
+
+  void AddComment(const MarkRow& row) {
+    std::vector<std::string> sentences;
+    if (row.deductions && !row.line.empty()) {
+      for (const RubricItem& item : *row.deductions) sentences.push_back(item.text);
+    }
+    if (!row.comment.empty()) sentences.push_back(row.comment);
+    if (sentences.empty()) return;
+    GraderComment comment = {
+        .part = row.part, .text = absl::StrJoin(sentences, " "), .place = row.line};
+    if (!FitsTheFiles(&row)) {  // other files have other lines
+      comment.place = row.line.empty() ? "about other files" : row.line + " of other files";
+    } else if (!row.line.empty()) {
+      Locate(row, &comment);
+    }
+    work_.comments.push_back(std::move(comment));
+  }
+
+  // Reads "raft.cc", "raft.cc:71", "raft.cc:71-75" and "raft/raft.cc:71:5".
+  void Locate(const MarkRow& row, GraderComment* comment) {
+    std::vector<std::string> names;
+    for (const HandedDocument& it : work_.documents) {
+      if (it.counts && !it.is_missing()) names.push_back(it.file.name);
+    }
+    if (stage_.version) {
+      for (const TakenFile& file : stage_.version->result.files) names.push_back(file.path);
+    }
+    const std::pair<std::string, std::string> sides = absl::StrSplit(row.line, ':');
+    const std::string rest = Trimmed(sides.second);
+    const std::string digits = rest.substr(0, rest.find_first_not_of("0123456789"));
+    const std::string file = FindWrittenFile(Trimmed(sides.first), names);
+    if (file.empty() || (!rest.empty() && !absl::SimpleAtoi(digits, &comment->line))) {
+      count_.remarks.insert(absl::StrCat(row.rule.place, ": ", Quoted(row.line),
+                                         " is no line of one of the files, so the comment stands "
+                                         "at no line. Write it as in raft/raft.cc:71."));
+      return;
+    }
+    comment->file = file;
+    comment->place = rest.empty() ? file : absl::StrCat(file, ":", rest);
+  }
+
+  MarkedWork& work_;
+  StageGrade& stage_;
+  ClassCount& count_;
+};
+
+// Names the team of each work that all senders of its submission share, so that one row can mark it.
+void FindTeams(const People& people, const Assignments& assignments,
+               std::vector<StudentGrade>* grades) {
+  std::map<size_t, StudentGrade*> by_person;
+  for (StudentGrade& grade : *grades) by_person[grade.person] = &grade;
+  for (StudentGrade& grade : *grades) {
+    for (MarkedWork& work : grade.works) {
+      const StoredResult* const result = grade.Find(work.stage)->result();
+      if (result == nullptr) continue;
+      const std::vector<size_t> members =
+          TeamInStage(people, result->submission, assignments.StagesWith(work.stage).back());
+      const auto shares_it = [&](size_t member) {
+        const auto other = by_person.find(member);
+        if (other == by_person.end()) return false;
+        const std::vector<MarkedWork>& works = other->second->works;
+        const auto same = std::ranges::find(works, work.assignment, &MarkedWork::assignment);
+        return same == works.end() || same->files == work.files;  // a member may be excused
+      };
+      const bool is_member = std::ranges::count(members, grade.person) > 0;
+      if (is_member && members.size() > 1 && std::ranges::all_of(members, shares_it))
+        work.team = result->submission;
+    }
+  }
+}
+
+}  // namespace
+
+void MarkByHand(const std::vector<MarkRow>& rows, const People& people,
+                const std::vector<NamedPerson>& named, std::vector<StudentGrade>* grades,
+                ClassCount* count) {
+  std::vector<MarkRow> filled = rows;
+  std::erase_if(filled, [](const MarkRow& it) { return it.is_blank(); });
+  std::vector<Rule> rules;
+  rules.reserve(filled.size());
+  for (const MarkRow& row : filled) rules.push_back(row.rule);
+  rules = count->ledger.WithTheirFiles(std::move(rules));
+  Remarks remarks;
+  const std::vector<std::vector<const Rule*>> of_people =
+      RulesOfPeople(people, named, &rules, &remarks);
+  count->remarks.insert(remarks.begin(), remarks.end());
+  for (size_t i = 0; i < filled.size(); ++i) filled[i].rule = rules[i];
+
+  FindTeams(people, count->assignments, grades);
+  std::set<const MarkRow*> used;
+  for (StudentGrade& grade : *grades) {
+    for (MarkedWork& work : grade.works) {
+      MarkRows own;
+      for (const Rule* rule : of_people[grade.person]) {
+        const MarkRow& row = filled[rule - rules.data()];
+        if (row.assignment == work.assignment) own.push_back(&row);
+      }
+      used.insert(own.begin(), own.end());
+      WorkMarker(&work, grade.Find(work.stage), count).Apply(own);
+    }
+    std::erase_if(grade.works, [](const MarkedWork& it) {
+      return it.documents.empty() && it.marks.empty() && it.comments.empty();
+    });
+  }
+  for (const MarkRow& row : filled) {
+    if (row.rule.reach == 0 || used.contains(&row)) continue;
+    count->remarks.insert(row.rule.NotUsed(absl::StrCat(row.rule.who, " has handed in nothing for ",
+                                                        row.assignment, ", or is excused")));
+  }
+}
+
+}  // namespace grading

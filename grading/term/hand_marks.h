@@ -1,0 +1,28 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Applies the rows of the graders' sheets (mark_sheets.h) to the students' work (marked_works.h). As an
+// adjustment, a row that was written for other files still counts, but the grade needs a look.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_TERM_HAND_MARKS_H_
+#define RAFTLAB_GRADING_TERM_HAND_MARKS_H_
+
+#include <vector>
+
+#include "grading/students/people.h"
+#include "grading/term/counting.h"
+#include "grading/term/mark_sheets.h"
+#include "grading/term/names.h"
+
+namespace grading {
+
+// Gives the grades their marks, their comments, and the notices about them. Afterwards a grade has
+// only the works that have documents, parts or comments.
+void MarkByHand(const std::vector<MarkRow>& rows, const People& people,
+                const std::vector<NamedPerson>& named, std::vector<StudentGrade>* grades,
+                ClassCount* count);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_HAND_MARKS_H_
