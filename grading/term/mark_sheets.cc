@@ -66,6 +66,7 @@ bool LooksLikeADate(const std::string& text) {
   if (const std::optional<double> number = ParseNumber(text)) {
     return *number >= kFirstDayOf2000 && *number < kFirstDayOf2100;
   }
+  if (text.starts_with('#') || std::ranges::none_of(text, absl::ascii_isdigit)) return false;
   const auto is_separator = [](char c) { return c == '/' || c == '-' || c == '.'; };
   const bool is_day_and_month = WordsIn(text).size() == 2 &&
                                 std::ranges::any_of(text, is_separator) &&
@@ -228,8 +229,17 @@ class SheetReader {
   absl::Status CheckCommas(const TableRow& row, const MarkedPart& part) const {
     const auto after = [&](SheetColumn column) -> std::string {
       const ColumnNumber number = columns_[static_cast<size_t>(column)];
-      const bool has_next = number && !row[number].empty() && *number + 1 < row.cells.size();
-      return has_next ? row.cells[*number + 1] : "";
+      if (!number || row[number].empty()) return "";
+      if (table_.Find({"maximum"}) == *number + 1) {
+        const std::string& maximum = row.cells[*number + 1];
+        return ParseNumber(maximum) == part.points ? "" : maximum;
+      }
+      // Any other column may well have a number, such as a student's id.
+      for (const SheetColumn next :
+           {SheetColumn::kDeductions, SheetColumn::kLine, SheetColumn::kComment}) {
+        if (columns_[static_cast<size_t>(next)] == *number + 1) return Cell(row, next);
+      }
+      return "";
     };
     if (IsSplitNumber(table_, after(SheetColumn::kPoints))) {
       return absl::InvalidArgumentError("a comma divides its points; write them as in 7.5");

@@ -137,6 +137,8 @@ TEST_F(MarksTest, ASheetAsPeopleSaveIt) {
     Write("marks/.~lock.anna.csv#", "anna");
     EXPECT_EQ(Vote("ada"), "87.5") << points;
   }
+  Write("marks/anna.csv", "points,maximum,part,submission\n7,10,design,ada\n0,10,style,ada\n");
+  EXPECT_EQ(Vote("ada"), "87");
   Write("marks/ben.xlsx", "PK");
   EXPECT_THAT(Class().remarks, Contains(HasSubstr("ben.xlsx is not read")));
 }
@@ -156,6 +158,7 @@ TEST_F(MarksTest, EachWrongRowIsNamed) {
       {"ada,Vote,design,8/20,,,", "does not fit design"},
       {"ada,Vote,design,-2,,,", "is no number of points from 0 to 10"},
       {"ada,Vote,design,80%,,,", "is no number of points"},
+      {"ada,Vote,design,n/a,,,", "is no number of points"},
       {"ada,Vote,design,7,5,,,", "a comma divides its points"},
       {"ada,Vote,design,,no-figure,vague,,", "in two cells"},
       {"ada,Vote,design,8,vague,,", "both points and deductions"},
