@@ -104,7 +104,8 @@ TEST(JsonReportTest, KeepsTheSchema) {
    "faults": [],
    "stop_at": "",
    "is_excused": false,
-   "behind": []
+   "behind": [],
+   "occasions": []
   }
  ]
 }
