@@ -44,10 +44,13 @@ void RunSwarm(sim::World& world, const Swarm& swarm) {
     cluster.AwaitOneLeader();
     return;
   }
-  cluster.CheckCatchUpInSilence();
+  // A pause also heals, and would hide the mistakes that need a command at once. So only half of the
+  // runs end in silence.
+  const bool ends_in_silence = world.options().seed % 2 == 0;
+  if (ends_in_silence) cluster.CheckCatchUpInSilence();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = majority, .retry = true});
   cluster.HealAll();
-  cluster.CheckCatchUpInSilence();
+  if (ends_in_silence) cluster.CheckCatchUpInSilence();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
   cluster.CheckCompaction();
 }
