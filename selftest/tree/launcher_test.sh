@@ -37,7 +37,7 @@ esac
 END
 stub apt-get <<'END'
 [[ " $* " == *" install "* ]] || exit 0
-echo "$*" >"$WORK/apt"
+echo "$*" >>"$WORK/apt"
 for package in "$@"; do grep "^$package " "$WORK/available" >>"$WORK/installed"; done
 exit 0
 END

@@ -41,7 +41,8 @@ def failures_without_rule(code):
 def rules_in(path):
     """The names of the rules in a source, and in the sources that it includes as text."""
     included = re.findall(r'#include "(.*\.cc)"', path.read_text(errors="replace"))
-    code = re.sub(r"Enforce\([^;]*;", "", SOURCES[path])  # this demands nothing, unless another check names the rule
+    # These two demand nothing, unless another check names the rule.
+    code = re.sub(r"(?:Enforce|CountOccasion)\([^;]*;", "", SOURCES[path])
     return set(re.findall(r"\w+_rules::k(?!Shared\b)\w+", code)).union(*(rules_in(ROOT / other) for other in included))
 
 
