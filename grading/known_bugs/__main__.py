@@ -13,6 +13,7 @@ from pathlib import Path
 
 from grading.known_bugs.edits import Misfit
 from grading.known_bugs.generate import Source, candidates_in, generate, harmless_in, sources_named
+from grading.known_bugs.outdated import why_outdated
 from grading.known_bugs.solutions import Solution, mutants_of, solution_of, solutions_of, write_files
 from handout.labs import Lab, lab_in, load_labs
 from handout.problem import Problem
@@ -56,20 +57,23 @@ def write(mutant: Path, lab: Lab, folder: Path, is_unchecked: bool) -> int:
 
 
 def check(labs: list[Lab]) -> int:
-    count = misfits = 0
+    count = misfits = outdated = 0
     for lab in labs:
         reference = lab.reference()
         for mutant in mutants_of(lab):
             count += 1
             try:
-                solution_of(mutant, lab, reference)
+                reason = why_outdated(mutant, lab, reference)
+                outdated += bool(reason)
             except Misfit as misfit:
+                reason = str(misfit).rstrip()
                 misfits += 1
-                print(f"{mutant.relative_to(lab.root)}: {str(misfit).rstrip()}")
+            if reason:
+                print(f"{mutant.relative_to(lab.root)}: {reason}")
         for name in stale_judgements(lab):
             print(f"tests/{lab.folder}/known_bugs/harmless.txt: the function of {name} has changed, so this line has no effect.")
-    print(f"{count} known bugs and variants; {misfits} of them do not fit")
-    return int(misfits > 0)
+    print(f"{count} known bugs and variants; {misfits} of them do not fit, and {outdated} others are outdated")
+    return int(misfits > 0)  # an instructor's outdated bug still runs, on the reference of its release
 
 
 def stale_judgements(lab: Lab) -> list[str]:
@@ -83,7 +87,7 @@ def main() -> int:
     folders = [lab.folder for lab in load_labs()]
     parser = argparse.ArgumentParser(prog="python3 -m grading.known_bugs", description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
-    checking = commands.add_parser("check", help="lists those that do not fit the reference")
+    checking = commands.add_parser("check", help="lists those that do not fit today's reference, or use a name that it lacks")
     checking.add_argument("lab", nargs="?", choices=folders)
     writing = commands.add_parser("write", help="writes the source files of one, and changed_lines.txt")
     writing.add_argument("lab", choices=folders)

@@ -19,6 +19,7 @@ SUFFIXES = (".bug", ".variant", ".patch")
 class Solution:
     files: Files
     base: Files  # the files before the change
+    is_of_earlier_release: bool = False  # the change does not fit today's files
 
 
 def solution_of(path: Path, lab: Lab, reference: Files) -> Solution:
@@ -115,9 +116,9 @@ def _bases(builds_on: str, lab: Lab, reference: Files, through: tuple[Path, ...]
 
 def _fitting(bases: Iterable[Files], change: Callable[[Files], Files]) -> Iterator[Solution]:
     misfits, has_fitted = [], False
-    for base in bases:
+    for age, base in enumerate(bases):
         try:
-            yield Solution(change(base), base)
+            yield Solution(change(base), base, is_of_earlier_release=age > 0)
             has_fitted = True
         except Misfit as misfit:
             misfits.append(misfit)

@@ -2,7 +2,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The edits of known bugs: their format, and that harmless changes of a reference break none."""
 
+import contextlib
 import difflib
+import re
 import sys
 import tempfile
 import unittest
@@ -12,6 +14,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 from grading.known_bugs.edits import Misfit, apply_edits, parse_edits  # noqa: E402
+from grading.known_bugs.outdated import why_outdated  # noqa: E402
 from grading.known_bugs.solutions import mutants_of, solution_of, stored_references  # noqa: E402
 from handout.cxx import comments_of, declarations_of, words_of  # noqa: E402
 from handout.labs import lab_in, load_labs  # noqa: E402
@@ -136,15 +139,25 @@ class ReferenceTest(unittest.TestCase):
         self.assertIn(solution.base, stored_references(lab))
         self.assertNotIn("Accept(Request{})", solution.files["coord/coord_server.cc"])
 
+    def test_a_rename_shows_in_each_bug_that_has_the_name(self):
+        lab = lab_in("raft")
+        for name in ("AdvanceCommitIndex", "commit_index_", "voted_for"):  # a function, and both kinds of fields
+            renamed = {path: re.sub(rf"\b{name}\b", "other", text) for path, text in lab.reference().items()}
+            bugs = [bug for bug in mutants_of(lab) if bug.suffix == ".bug" and "Builds on:" not in bug.read_text()
+                    and re.search(rf"(?m)^(In: |[-+ ] )[^/\n]*\b{name}\b", bug.read_text())]
+            self.assertGreater(len(bugs), 5)
+            for bug in bugs:
+                with self.subTest(name=name, bug=bug.name), contextlib.suppress(Misfit):
+                    self.assertNotEqual(why_outdated(bug, lab, renamed), "")
+
     def test_every_bug_fits_and_survives_a_rearrangement(self):
         for lab in load_labs():
             references = lab.reference(), rearranged(lab.reference())
-            earlier = stored_references(lab)
             for mutant in filter(Path.is_file, mutants_of(lab)):
                 with self.subTest(mutant.name):
                     plain, moved = (solution_of(mutant, lab, reference) for reference in references)
                     self.assertNotEqual(plain.files, references[0])
-                    self.assertFalse(plain.base in earlier, "it fits only the reference of an earlier release")
+                    self.assertEqual(why_outdated(mutant, lab, references[0]), "")
                     self.assertEqual(changed_words(plain), changed_words(moved))
 
 
