@@ -1,6 +1,10 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Adds all that a tree offers to offered.txt. Run it before each release. It never removes an entry."""
+"""Adds to offered.txt, the list of promises. Run it before each release. It never removes an entry.
+
+Commands, known bugs and the names in a promised header are added by themselves. A new header, target, script or flag of
+the test programs is internal, until --promise names it.
+"""
 
 import argparse
 import json
@@ -9,7 +13,7 @@ import re
 import subprocess
 import sys
 import textwrap
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
@@ -21,13 +25,15 @@ Offers = dict[str, set[str]]  # "command test" has "--seeds", and so on
 LIST = Path(__file__).resolve().parents[2] / "releases/offered.txt"
 _HEAD = "# All that the releases have offered to programs. offers.py adds entries, and none may go (docs/upgrading.md).\n"
 _FLAG = r"--[a-z][\w-]*"
+_HEADER = "header "
+_ONLY_ON_PURPOSE = ("CMake targets", "scripts", "python3 -m", "flags of test programs")
 
 
 def offers_of(root: Path, build: Path, with_included: bool = False) -> Offers:
     """`build` is a configured build folder of the tree. It needs no compiled program."""
     offers: Offers = {}
     for header in _headers(root):
-        offers[f"header {header}"] = set(names_through(root / header, root) if with_included else names_in(root / header))
+        offers[_HEADER + header] = set(names_through(root / header, root) if with_included else names_in(root / header))
     for subject, entries in (*_cmake(root, build), *_commands(root), *_scripts(root), *_served(root), *_known_bugs(root)):
         offers.setdefault(subject, set()).update(entries)
     return offers
@@ -46,10 +52,23 @@ def gone_from(root: Path, build: Path) -> list[str]:
     return gone
 
 
-def internal_headers(root: Path) -> list[str]:
-    """These are installed only because a public header includes them. No release offers them."""
-    listed, manual = read_list(), (root / "docs/library.md").read_text()
-    return [path for path in _installed_headers(root) if f"header {path}" not in listed and path not in manual]
+def with_new_promises(listed: Offers, offers: Offers, promised: Collection[str]) -> Offers:
+    """Raises ValueError if a name in `promised` is no part of the tree."""
+    if unknown := set(promised) - _optional_names(offers):
+        raise ValueError(f"the tree has no installed header, target, script or flag called {', '.join(sorted(unknown))}")
+    result = dict(listed)
+    for subject, entries in offers.items():
+        if subject.startswith(_HEADER) and subject not in listed and subject.removeprefix(_HEADER) not in promised:
+            continue
+        new = entries.intersection(promised) if subject in _ONLY_ON_PURPOSE else entries
+        result[subject] = listed.get(subject, set()) | new
+    return result
+
+
+def _optional_names(offers: Offers) -> set[str]:
+    """Returns the names that only --promise adds."""
+    headers = {subject.removeprefix(_HEADER) for subject in offers if subject.startswith(_HEADER)}
+    return headers.union(*(offers.get(subject, set()) for subject in _ONLY_ON_PURPOSE))
 
 
 def _found(pattern: str, *files: Path) -> list[str]:
@@ -58,12 +77,8 @@ def _found(pattern: str, *files: Path) -> list[str]:
 
 def _headers(root: Path) -> list[str]:
     given = [f"{lab.parent.name}/{name}" for lab in root.glob("*/lab.json") for name in json.loads(lab.read_text()).get("given", [])]
-    public = set(_installed_headers(root)).difference(internal_headers(root))
-    return [path for path in (*public, *given) if path.endswith(".h") and (root / path).is_file()]
-
-
-def _installed_headers(root: Path) -> list[str]:
-    return _found(r"^\w.*", root / "cmake/installed_headers.txt")
+    installed = _found(r"^\w.*", root / "cmake/installed_headers.txt")
+    return [path for path in (*installed, *given) if path.endswith(".h") and (root / path).is_file()]
 
 
 def _cmake(root: Path, build: Path) -> Iterator[tuple[str, list[str]]]:
@@ -113,14 +128,25 @@ def _known_bugs(root: Path) -> Iterator[tuple[str, list[str]]]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("tree", nargs="?", type=Path, default=LIST.parents[1], help="with a configured build/release")
-    root = parser.parse_args().tree.resolve()
+    parser.add_argument("--promise", action="append", default=[], metavar="NAME", help="as in sim/sim.h, or --promise=--seed")
+    arguments = parser.parse_args()
+    root = arguments.tree.resolve()
     if not (root / "build/release/CMakeCache.txt").is_file():
         parser.error(f"type `cmake --preset release` in {root} first")
-    listed, new, lines = read_list(), offers_of(root, root / "build/release"), []
-    for subject in sorted(listed | new):
-        entries = " ".join(sorted(listed.get(subject, set()) | new.get(subject, set())))
-        lines += [subject, *(f"  {line}" for line in textwrap.wrap(entries, 138, break_on_hyphens=False))]
+    offers = offers_of(root, root / "build/release")
+    try:
+        promises = with_new_promises(read_list(), offers, arguments.promise)
+    except ValueError as error:
+        parser.error(str(error))
+    lines = []
+    for subject, entries in sorted(promises.items()):
+        lines += [subject, *(f"  {line}" for line in _wrapped(entries))]
     LIST.write_text(_HEAD + "\n".join(lines) + "\n")
+    print("These stay internal:", *_wrapped(_optional_names(offers) - _optional_names(promises)) or ["nothing"], sep="\n  ")
+
+
+def _wrapped(names: Collection[str]) -> list[str]:
+    return textwrap.wrap(" ".join(sorted(names)), 138, break_on_hyphens=False)
 
 
 if __name__ == "__main__":

@@ -2,11 +2,12 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The tree still has each entry of offered.txt."""
 
+import re
 import shutil
 import unittest
 
 from sample_case import BUILD, ROOT, SampleCase
-from selftest.releases.offers import gone_from, internal_headers, offers_of
+from selftest.releases.offers import gone_from, read_list, with_new_promises
 
 
 class OffersTest(SampleCase):
@@ -16,21 +17,20 @@ class OffersTest(SampleCase):
     def test_nothing_is_gone(self):
         self.assertEqual(gone_from(ROOT, BUILD), [], "a release has offered these, so they must stay (docs/upgrading.md)")
 
-    def test_an_internal_header_says_so(self):
-        notice = "// Internal: this header may change in any release."
-        silent = [path for path in internal_headers(ROOT) if notice not in (ROOT / path).read_text()]
-        self.assertEqual(silent, [], f"name these in docs/library.md, or give them the line: {notice}")
+    def test_each_header_that_the_manual_names_is_promised(self):
+        named = re.findall(r"\b(?:sim|labrpc|labgob|linearizability|viewer|tests)/[\w/]+\.h\b", (ROOT / "docs/library.md").read_text())
+        listed = read_list()
+        self.assertGreater(len(named), 10)
+        self.assertEqual([path for path in named if f"header {path}" not in listed], [], "add these with offers.py --promise")
 
-    def test_a_new_header_is_offered_only_if_the_manual_names_it(self):
-        tree = self.copy_of_tree()
-        for path, text in (("sim/named.h", "void Named();"), ("sim/unnamed.h", "void Unnamed();"),
-                           ("cmake/installed_headers.txt", "sim/named.h\nsim/unnamed.h"),
-                           ("docs/library.md", "Include `sim/named.h`.")):
-            with (tree / path).open("a") as file:
-                print(text, file=file)
-        offers = offers_of(tree, BUILD)
-        self.assertIn("header sim/named.h", offers)
-        self.assertNotIn("header sim/unnamed.h", offers)
+    def test_a_new_header_or_target_is_promised_only_on_purpose(self):
+        listed = {"header old.h": {"Old(0)"}, "CMake targets": {"old"}}
+        offers = {"header old.h": {"Old(0)", "New(0)"}, "header a.h": {"A"}, "header b.h": {"B"},
+                  "CMake targets": {"old", "c", "d"}, "command test": {"--new"}}
+        self.assertEqual(with_new_promises(listed, offers, ["a.h", "c"]), {
+            "header old.h": {"Old(0)", "New(0)"}, "header a.h": {"A"}, "CMake targets": {"old", "c"}, "command test": {"--new"}})
+        with self.assertRaisesRegex(ValueError, "called typo.h"):
+            with_new_promises(listed, offers, ["typo.h"])
 
     def test_each_deletion_is_named(self):
         tree = self.copy_of_tree()
