@@ -8,6 +8,16 @@ target_link_libraries(selftest_precompiled PRIVATE GTest::gmock)
 list(TRANSFORM raftlab_labs APPEND _tests OUTPUT_VARIABLE test_programs)
 add_custom_target(quick_checks)
 add_dependencies(quick_checks ${test_programs} raftlab_staff node_host raft_judge raft_server raft_tests_loaded)
+
+# Subjects that several checks are ABOUT (declarations.cmake).
+set(manual README.md ARCHITECTURE.md CONTRIBUTING.md docs)
+list(TRANSFORM raftlab_labs PREPEND tests/ OUTPUT_VARIABLE graded_tests)
+set(the_launcher lab tools/launcher)
+set(class_reports grading/reports selftest/grading/testdata)
+set(run_reports tools/runner/results/report_* tools/runner/results/causes.* tools/runner/results/*_report.*)
+set(terminal tools/runner/results/screen.* tools/runner/results/terminal.* tools/runner/results/points_text.*)
+set(pictures viewer/*.js viewer/*.css viewer/*.html)
+
 foreach(folder sim standard labgob labrpc linearizability kv coord oracles runner serve wordcount storage shortcuts library package solution machine grading handout practice course manual tree viewer variables explain scenarios lint releases)
   add_subdirectory(${folder})
 endforeach()

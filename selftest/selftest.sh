@@ -8,8 +8,9 @@ set -uo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
 refuse() { echo "lab: $*" >&2; exit 2; }
+python=("${RAFTLAB_PYTHON:-python3}" -Bm)
 
-kind=everyday jobs='' list='' no_skips=0 names=() part=(-LE 'long|soak')
+kind=everyday jobs='' list='' no_skips=0 chosen='' since=() names=() part=(-LE 'long|soak')
 only_one() {
   [[ $kind != soak ]] || refuse "$1 belongs to ./lab selftest."
   [[ ${chosen:=$1} == "$1" ]] || refuse "give only one of $chosen and $1."
@@ -21,6 +22,9 @@ while (($# > 0)); do
     --long) only_one "$1"; kind=long ;;
     --quick) only_one "$1"; part=(-L '^(quick|stage)$') ;;
     --others) only_one "$1"; part=(-LE '^(quick|stage|long|soak)$') ;;
+    --changed) only_one "$1" ;;
+    --since) only_one --changed; since=("--since=${2-}") && shift ;;
+    --since=*) only_one --changed; since=("$1") ;;
     --list) list=1 ;;
     --no-skips) no_skips=1 ;;
     --jobs) jobs=${2-} && shift; [[ $jobs =~ ^[1-9][0-9]*$ ]] || refuse "--jobs needs a number from 1 on." ;;
@@ -34,6 +38,12 @@ build=${RAFTLAB_BUILD:?the build folder}
 unset RAFTLAB_ROOT RAFTLAB_BUILD RAFTLAB_LABS  # checks choose their own trees
 cd "$here/.." || exit 3
 
+if [[ $chosen == --changed ]]; then
+  ((${#names[@]} == 0)) || refuse "--changed chooses the checks itself, so it takes no names."
+  numbers=$("${python[@]}" tools.upkeep.choice . "$build" "${since[@]}") || exit
+  [[ -n $numbers ]] || exit 0
+  part=(-I "0,0,1,$numbers")  # an empty range, and then single numbers
+fi
 if [[ $kind == everyday ]]; then selection=("${part[@]}"); else selection=(-C slow -L "$kind"); fi
 ctest=(ctest --test-dir "$build" --output-on-failure --no-tests=error)
 # Two more jobs than cores, because some everyday tests only wait for a time limit.
@@ -82,11 +92,18 @@ check_skips() {
 if [[ $kind == everyday ]]; then
   [[ ! -f $build/long_run.txt ]] || echo "The last long run: $(tail -n 1 "$build/long_run.txt")"
   rm -rf "$steps" && mkdir -p "$steps" || exit 3
-  RAFTLAB_STEPS=$steps "${ctest[@]}" -j "$everyday_jobs" "${selection[@]}"
-  code=$?
+  code=0
+  # The linters are quicker than the checks, so their findings come first.
+  if [[ $chosen == --changed ]]; then
+    lint=(tools.lint.main --changed "${since[@]}")
+    ((no_skips == 0)) || lint+=(--no-skips)
+    RAFTLAB_ROOT=. RAFTLAB_BUILD=$build RAFTLAB_STEPS=$steps "$here/step.sh" lint "${python[@]}" "${lint[@]}" || code=1
+  fi
+  RAFTLAB_STEPS=$steps "${ctest[@]}" -j "$everyday_jobs" "${selection[@]}" || code=$?
   mapfile -t all_steps < <(find "$steps" -name '*.result' -printf '%f\n' | sed 's/.result$//')
   report "${all_steps[@]}" >"$steps.txt"
   echo && sed '$d' "$steps.txt" | head -n 11 && echo "All checks are in $steps.txt."
+  ! grep -qs '^failed ' "$steps/lint.result" || echo "FAILED: lint. Its findings are in $steps/lint.log."
   check_skips "${all_steps[@]}" || code=1
   exit "$code"
 fi

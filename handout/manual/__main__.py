@@ -7,7 +7,8 @@ import sys
 from pathlib import Path
 
 from handout.files import bytes_of, read_text, write_whole
-from handout.labs import ROOT
+from handout.labs import ROOT, load_labs
+from handout.manual.costs import costs_file, lists_other_tests
 from handout.manual.tables import Tables
 from handout.problem import Problem
 from handout.rules import stale_pages
@@ -28,18 +29,22 @@ def main() -> int:
     options = parser.parse_args()
     if not options.build and subprocess.run([ROOT / "lab", "--preset", "release", "build"], check=False).returncode != 0:
         return 3
+    build = (options.build or ROOT / "build/release").resolve()
     try:
-        stale = right_texts((options.build or ROOT / "build/release").resolve())
+        stale = right_texts(build)
     except Problem as problem:
         print(problem, file=sys.stderr)
         return 2
     for path, text in stale.items():
         if options.check:
-            print(f"{path.relative_to(ROOT)} has a stale table; type python3 -m handout.manual")
+            print(f"{path.relative_to(ROOT)} has a stale table; type ./lab generate")
         else:
             write_whole(path, bytes_of(text))
             print(f"wrote {path.relative_to(ROOT)}")
-    return 1 if options.check and stale else 0
+    stale_costs = [costs_file(lab) for lab in load_labs() if lists_other_tests(build, lab)]
+    for path in stale_costs:
+        print(f"{path.relative_to(ROOT)} lists other tests than the lab has; type ./lab generate")
+    return 1 if options.check and (stale or stale_costs) else 0
 
 
 if __name__ == "__main__":

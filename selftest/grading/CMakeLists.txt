@@ -3,12 +3,13 @@ raftlab_program(made_up_class made_up_class.cc reports)
 raftlab_unit_test(reports_test
   SOURCES exporters_test.cc export_test.cc grade_json_test.cc gradebook_test.cc html_test.cc kill_matrix_test.cc
           judge_version_test.cc lost_points_test.cc mutant_test.cc platforms_test.cc source_test.cc
-  DEPS grading)
+  ABOUT selftest/grading/testdata DEPS grading)
 target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports")
 
 raftlab_unit_test(term_test
   SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
-          term_gradebook_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc DEPS term)
+          term_gradebook_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc
+  ABOUT docs/deadlines.md selftest/grading/testdata DEPS term)
 target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 raftlab_unit_test(submissions_test
@@ -21,27 +22,29 @@ raftlab_unit_test(submissions_test
 target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
-raftlab_check(html_reports COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class>)
+raftlab_check(html_reports ABOUT ${class_reports} made_up_class COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class>)
 raftlab_check(large_html_reports LONG COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class> --large)
-raftlab_check(export_command NEEDS xmllint COMMAND ${here}/export_test.sh ${tool} $<TARGET_FILE:made_up_class>)
+raftlab_check(export_command ABOUT ${class_reports} grading/term made_up_class
+              NEEDS xmllint COMMAND ${here}/export_test.sh ${tool} $<TARGET_FILE:made_up_class>)
 
 # Each graded submission costs seconds of compiling. So own_files is the everyday case of a class.
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
-raftlab_check(one_submission QUICK COMMAND ${here}/one_submission_test.sh ${tool} ${PROJECT_SOURCE_DIR})
+raftlab_check(one_submission QUICK ABOUT ${class_reports} grading/term tests/raft
+              COMMAND ${here}/one_submission_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
-raftlab_check(repositories COMMAND ${here}/repositories_test.sh ${tool})
-raftlab_check(regrade COMMAND ${here}/regrade_test.sh ${tool})
+raftlab_check(repositories ABOUT grading/term grading/classroom50 COMMAND ${here}/repositories_test.sh ${tool})
+raftlab_check(regrade ABOUT grading/term COMMAND ${here}/regrade_test.sh ${tool})
 add_library(failing_files MODULE failing_files.cc)
 target_link_libraries(failing_files PRIVATE ${CMAKE_DL_LIBS})
 target_compile_options(failing_files PRIVATE -U_FORTIFY_SOURCE)  # that would define open() and read() in its headers
 set(file_faults python3 -B ${here}/file_faults_test.py ${tool} $<TARGET_FILE:failing_files>)
-raftlab_check(file_faults NEEDS python3 COMMAND ${file_faults} Everyday)
+raftlab_check(file_faults ABOUT grading/term grading/reports/export.* failing_files NEEDS python3 COMMAND ${file_faults} Everyday)
 raftlab_check(file_faults_long LONG NEEDS python3 xz COMMAND ${file_faults} Long)
-raftlab_check(classroom50 NEEDS python3 COMMAND ${here}/classroom50_test.py)
-raftlab_check(own_files COMMAND ${here}/own_files_test.sh ${tool})
+raftlab_check(classroom50 ABOUT grading/classroom50 ${run_reports} NEEDS python3 COMMAND ${here}/classroom50_test.py)
+raftlab_check(own_files ABOUT grading/term COMMAND ${here}/own_files_test.sh ${tool})
 raftlab_program(intake_list intake_list.cc grading)
-raftlab_check(same_files COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR}
+raftlab_check(same_files ABOUT selftest/grading/intake_list.cc COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR}
               python3 -B ${here}/same_files_test.py $<TARGET_FILE:intake_list>)
 raftlab_check(counting LONG NEEDS python3 COMMAND ${here}/counting_test.py ${tool})
 raftlab_check(same_points LONG COMMAND ${here}/same_points_test.sh ${tool})
@@ -50,18 +53,18 @@ raftlab_check(term LONG COMMAND ${here}/term_test.sh ${tool})
 raftlab_check(small_term LONG COMMAND ${here}/whole_term_test.sh ${tool} 20)
 raftlab_check(whole_term SOAK COMMAND ${here}/whole_term_test.sh ${tool})
 raftlab_check(whole_class SOAK COMMAND ${class_test} --seeds 2 --interrupt)
-raftlab_check(attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass zip_slip)
+raftlab_check(attacks ABOUT selftest/attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass zip_slip)
 raftlab_check(all_attacks LONG RANK 5 COMMAND ${here}/attacks_test.sh ${tool})
 raftlab_check(large_class SOAK COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 
 # Do the tests kill every known bug, and does the command that says so work?
-raftlab_check(some_bugs_of_raft QUICK COMMAND ${tool} mutants --quick --jobs 1 E02 E28 RT4)
-raftlab_check(some_mutants COMMAND ${tool} mutants --quick --jobs 1 E04 K01)
+raftlab_check(some_bugs_of_raft QUICK ABOUT tests/raft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E02 E28 RT4)
+raftlab_check(some_mutants ABOUT tests/raft tests/kvraft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E04 K01)
 raftlab_check(mutants_command LONG COMMAND ${here}/mutants_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 set(quick_mutants ${tool} mutants --quick --sample all)
 raftlab_check(known_bugs LONG RANK 1 COMMAND ${quick_mutants} --no-variants --out ${PROJECT_BINARY_DIR}/known-bugs-report)
 raftlab_check(variants LONG RANK 3 COMMAND ${quick_mutants} control-* --out ${PROJECT_BINARY_DIR}/variants-report)
-raftlab_check(some_draws COMMAND ${tool} mutants seeded_kvserver --draws 5 --jobs 1)
+raftlab_check(some_draws ABOUT tests/kvserver grading/known_bugs COMMAND ${tool} mutants seeded_kvserver --draws 5 --jobs 1)
 raftlab_check(draws LONG RANK 4 COMMAND ${tool} mutants --draws 10 --out ${PROJECT_BINARY_DIR}/draws-report)
 raftlab_check(many_draws SOAK COMMAND ${tool} mutants --draws 200 --out ${PROJECT_BINARY_DIR}/draws-report)
 raftlab_check(mutants SOAK COMMAND ${tool} mutants)

@@ -26,11 +26,13 @@ target_link_libraries(probes PRIVATE raftlab::harness)
 raftlab_watch(probes)
 
 set(test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py ${PROJECT_BINARY_DIR})
-raftlab_check(library NEEDS python3 COMMAND ${test} InTree SplitBrain Probes Configures)
+raftlab_check(library ABOUT examples docs/library.md ${pictures} example_tests mended_example_tests primary_backup_tests
+                    counter_tests probes
+              NEEDS python3 COMMAND ${test} InTree SplitBrain Probes Configures)
 raftlab_check(library_installed LONG NEEDS python3 COMMAND ${test} Installed)
 raftlab_check(library_fetched LONG NEEDS python3 git COMMAND ${test} Fetched)
 
-raftlab_check(conda_choice COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/conda_choice_test.sh ${PROJECT_SOURCE_DIR})
+raftlab_check(conda_choice ABOUT ${the_launcher} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/conda_choice_test.sh ${PROJECT_SOURCE_DIR})
 foreach(part student autograder)
   raftlab_check(debian_11_${part} SOAK NEEDS micromamba
                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old_system_test.sh ${part} ${PROJECT_BINARY_DIR})

@@ -27,7 +27,7 @@ plant() {
 
 # ---- A project with a unity build, a precompiled header, and one exempt file that has a mistake. ----
 
-(cd "$root" && cp -r --parents lab tools/launcher tools/lint CMakePresets.json .gitignore tools/__init__.py \
+(cd "$root" && cp -r --parents lab tools/launcher tools/lint tools/upkeep CMakePresets.json .gitignore tools/__init__.py \
   handout/{__init__,files,manifest,own_files,own_tests,problem}.py "$work/project")
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.25)
@@ -42,7 +42,7 @@ target_precompile_headers(code PRIVATE <cstddef>)
 END
 printf '%s\n' 'using Number = double;' 'inline bool IsOld(int n) { return n == n; }' >code/old.h
 printf '%s\n' '#include "code/old.h"' 'double Half(Number n) { return 1.0 * (n / FROM_CMAKE); }' >code/half.cc
-printf '%s\n' lab {tools,tools/lint,handout}/*.py tools/launcher/* code/old.h >tools/lint/exempt.txt
+printf '%s\n' lab {tools,tools/lint,tools/upkeep,handout}/*.py tools/launcher/* code/old.h >tools/lint/exempt.txt
 git init -q
 
 expect 0 'clang-tidy: passed \(files: 1, unchanged: 0\)'

@@ -4,12 +4,19 @@ if(NOT TARGET raftlab_student_package)
 endif()
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} BUILD=${PROJECT_BINARY_DIR} python3 -B)
-raftlab_check(folder COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/folder_test.py)
+raftlab_check(folder ABOUT tools/launcher/workspace.py tools/launcher/assignments.py tools/launcher/updates.py
+                    tools/launcher/last_runs.py handout/course/published.py handout/pages/[1-3][A-D].md
+              COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/folder_test.py)
 if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab start uses that build
-  raftlab_check(learner NEEDS gdb COMMAND ${python} ${here}/learner_test.py)
-  raftlab_check(play_page NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Checkout)
+  raftlab_check(learner ABOUT ${terminal} tools/launcher/watch.py tools/launcher/read.py tools/launcher/progress.py
+                      tools/launcher/last_runs.py tools/launcher/completion.py tools/launcher/testing.py tools/launcher/build.py
+                      handout/pages/steps
+                NEEDS gdb COMMAND ${python} ${here}/learner_test.py)
+  raftlab_check(play_page ABOUT tools/play ${pictures} tests/play tests/raft/play tools/launcher/scenarios.py
+                      tools/launcher/local_server.py
+                NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Checkout)
   raftlab_check(play_in_folder LONG NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Folder)
-  raftlab_check(workspaces RANK 1 COMMAND ${python} ${here}/workspaces_test.py)
+  raftlab_check(workspaces RANK 1 ABOUT ${the_launcher} tools/publish COMMAND ${python} ${here}/workspaces_test.py)
   raftlab_check(all_workspaces LONG RANK 5 COMMAND ${python} ${here}/workspaces_test.py --slow)
   raftlab_check(scenarios_in_workspaces LONG RANK 5 COMMAND ${python} ${here}/scenarios_test.py)
 endif()

@@ -21,17 +21,28 @@ set(python ${CMAKE_COMMAND} -E env RAFTLAB_ROOT=${PROJECT_SOURCE_DIR} RAFTLAB_BU
     CXX=${CMAKE_CXX_COMPILER} PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(needs python3 xz)
+set(of_grades grading/term grading/reports/old_formats.* grading/reports/grade_json.*)
+set(of_versions grading/term)
+set(of_histories linearize_command)
+set(of_results ${run_reports} docs/upgrading.md)
+set(of_hidden_tests stored_hidden_tests)
+set(of_known_bug grading/known_bugs)
+set(of_library_programs examples)
 foreach(name grades versions histories results hidden_tests)
-  raftlab_check(stored_${name} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py)
+  raftlab_check(stored_${name} ABOUT ${of_${name}} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py)
 endforeach()
 foreach(name known_bug library_programs)  # each of these samples must be compiled
-  raftlab_check(stored_${name} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py Everyday)
+  raftlab_check(stored_${name} ABOUT ${of_${name}} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py Everyday)
   raftlab_check(stored_${name}_long LONG NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py Long)
 endforeach()
-raftlab_check(stored_disks NEEDS ${needs} redis-cli COMMAND ${python} ${here}/disks_test.py)
+raftlab_check(stored_disks ABOUT tools/serve NEEDS ${needs} redis-cli COMMAND ${python} ${here}/disks_test.py)
 raftlab_check(stored_trees LONG NEEDS ${needs} COMMAND ${python} ${here}/trees_test.py)
-raftlab_check(released_offers NEEDS python3 COMMAND ${python} ${here}/offers_test.py)
-raftlab_check(released_options NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py OptionsTest)
+raftlab_check(released_offers ABOUT releases/offered.txt docs/library.md tools/launcher/commands.toml tools/serve bench .ci
+                    tests/*/known_bugs *.h
+              NEEDS python3 COMMAND ${python} ${here}/offers_test.py)
+raftlab_check(released_options ABOUT tools/launcher/commands.toml tools/launcher/command_line.py tools/launcher/table.py
+                    tools/launcher/routing.py
+              NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py OptionsTest)
 raftlab_check(released_commands LONG NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py RunsTest)
 raftlab_check(released_solutions LONG NEEDS ${needs} COMMAND ${python} ${here}/solutions_test.py)
 raftlab_check(released_tests LONG NEEDS ${needs} COMMAND ${python} ${here}/graded_tests_test.py)

@@ -4,7 +4,7 @@ target_compile_options(fake_tests PRIVATE ${raftlab_quick_to_compile})
 raftlab_unit_test(runner_test
   SOURCES coverage_test.cc deductions_test.cc labs_test.cc linking_test.cc names_test.cc output_file_test.cc plain_text_test.cc points_test.cc
           pool_test.cc report_text_test.cc sandbox_test.cc screen_test.cc seeds_test.cc steps_test.cc suspects_test.cc
-  DEPS runner)
+  ABOUT selftest/grading/testdata DEPS runner)
 target_compile_definitions(runner_test PRIVATE FAKE_TESTS="$<TARGET_FILE:fake_tests>"
                                                RAFTLAB_GOLDENS="${PROJECT_SOURCE_DIR}/selftest/grading/testdata/reports")
 add_dependencies(runner_test fake_tests)
@@ -15,13 +15,14 @@ raftlab_unit_test(linearize_test
   DEPS linearize)
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
-raftlab_check(read_only_proc COMMAND ${here}/read_only_proc_test.sh $<TARGET_FILE:runner_test>)
-raftlab_check(lab_command_line COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:raftlab_reference>
+raftlab_check(read_only_proc ABOUT runner_test COMMAND ${here}/read_only_proc_test.sh $<TARGET_FILE:runner_test>)
+raftlab_check(lab_command_line ABOUT ${run_reports} ${terminal} selftest/runner/testdata fake_tests
+              COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:raftlab_reference>
                                       $<TARGET_FILE:fake_tests> ${here}/testdata)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)
   # The check lab_page_commands runs --coverage in lab 2.
   add_custom_target(covered_for_selftest ALL DEPENDS kvserver_tests_covered raft_tests_covered)
-  raftlab_check(coverage COMMAND ${here}/coverage_test.sh ${tool})
+  raftlab_check(coverage ABOUT tests/kvserver ${run_reports} COMMAND ${here}/coverage_test.sh ${tool})
 
   set(faulty ${CMAKE_CURRENT_BINARY_DIR}/faulty)
   set(server ${PROJECT_SOURCE_DIR}/kvserver/server.cc)
@@ -36,10 +37,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)
   target_compile_options(faulty_kvserver PRIVATE ${raftlab_assert_options} ${counting})
   target_precompile_headers(faulty_kvserver REUSE_FROM unwatched_precompiled)
   set_target_properties(faulty_kvserver PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
-  raftlab_check(comparison COMMAND ${here}/comparison_test.sh ${tool} ${faulty} $<TARGET_FILE:faulty_kvserver>
+  raftlab_check(comparison ABOUT tests/kvserver ${run_reports} ${terminal}
+                COMMAND ${here}/comparison_test.sh ${tool} ${faulty} $<TARGET_FILE:faulty_kvserver>
                                    ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/faulty_kvserver.dir)
 endif()
-raftlab_check(linearize COMMAND ${here}/linearize_test.sh $<TARGET_FILE:linearize_command>)
+raftlab_check(linearize ABOUT linearize_command ${pictures} COMMAND ${here}/linearize_test.sh $<TARGET_FILE:linearize_command>)
 
 # Lab 1 with habits that behave differently at the grader. Each has the shape of a build folder.
 if(LAB_SOLUTION AND NOT LAB_SANITIZE)
@@ -60,5 +62,6 @@ if(LAB_SOLUTION AND NOT LAB_SANITIZE)
     add_dependencies(habit_${habit}_server kvserver)
     set_target_properties(habit_${habit}_server PROPERTIES OUTPUT_NAME kvserver_server LIBRARY_OUTPUT_DIRECTORY ${folder}/kvserver)
   endforeach()
-  raftlab_check(grader_check COMMAND ${here}/grader_check_test.sh ${tool} ${PROJECT_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR}/habits)
+  raftlab_check(grader_check ABOUT tests/kvserver ${run_reports} ${terminal}
+                COMMAND ${here}/grader_check_test.sh ${tool} ${PROJECT_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR}/habits)
 endif()

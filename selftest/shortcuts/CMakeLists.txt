@@ -1,16 +1,17 @@
-raftlab_check(shortcuts_fit NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shortcuts_test.py)
+raftlab_check(shortcuts_fit ABOUT selftest/shortcuts ${graded_tests}
+              NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shortcuts_test.py)
 raftlab_check(shortcuts LONG NEEDS python3 bwrap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shortcuts_test.py ${tool})
 raftlab_check(prices LONG NEEDS python3 bwrap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/prices_test.py ${tool})
 
 set(ablations python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ablations_test.py)
-raftlab_check(ablations_fit NEEDS python3 COMMAND ${ablations})
-raftlab_check(one_ablation NEEDS python3 bwrap COMMAND ${ablations} ${tool} MB_*)
+raftlab_check(ablations_fit ABOUT selftest/shortcuts handout/pages ${graded_tests} NEEDS python3 COMMAND ${ablations})
+raftlab_check(one_ablation ABOUT selftest/shortcuts tests/mapreduce NEEDS python3 bwrap COMMAND ${ablations} ${tool} MB_*)
 raftlab_check(ablations LONG NEEDS python3 bwrap COMMAND ${ablations} ${tool})
 # Grading hundreds of known bugs takes hours.
 raftlab_check(ablations_and_bugs SOAK NEEDS python3 bwrap COMMAND ${ablations} ${tool} --bugs 20)
 
 set(next_step python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/next_step_test.py)
-raftlab_check(unwritten_steps_fit NEEDS python3 COMMAND ${next_step} --fit)
+raftlab_check(unwritten_steps_fit ABOUT selftest/shortcuts handout/pages NEEDS python3 COMMAND ${next_step} --fit)
 if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab start uses that build
   raftlab_check(next_step LONG NEEDS python3 COMMAND ${next_step})
 endif()

@@ -5,5 +5,5 @@ endif()
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(python NEEDS git COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR}:${PROJECT_SOURCE_DIR}/selftest/package
     BUILD=${PROJECT_BINARY_DIR} LAB_NO_PRACTICE=1 python3 -B)
-raftlab_check(one_solution RANK 2 ${python} ${here}/one_solution_test.py Everyday)
+raftlab_check(one_solution RANK 2 ABOUT tools/launcher/testing.py ${python} ${here}/one_solution_test.py Everyday)
 raftlab_check(one_solution_long LONG RANK 5 ${python} ${here}/one_solution_test.py Long)

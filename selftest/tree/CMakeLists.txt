@@ -1,15 +1,20 @@
-raftlab_check(layers NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/layers_test.py)
+raftlab_check(layers ABOUT ARCHITECTURE.md *.h *.cc *.py
+              NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/layers_test.py)
 raftlab_check(rules NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
 
 raftlab_check(steps COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/steps_test.py $<TARGET_FILE_DIR:raft_tests>)
 
 # The launcher, on systems that are made up.
-raftlab_check(launcher COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launcher_test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+raftlab_check(launcher ABOUT ${the_launcher} handout/manual tools/serve/labs
+              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launcher_test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 
 # The commands that run these checks, on a small project.
-raftlab_check(long_run COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/long_run_test.sh ${PROJECT_SOURCE_DIR})
+raftlab_check(long_run ABOUT selftest/selftest.sh tools/upkeep
+              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/long_run_test.sh ${PROJECT_SOURCE_DIR})
 
-raftlab_check(reconfigure COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reconfigure_test.sh ${PROJECT_SOURCE_DIR})
+raftlab_check(changed ABOUT tools/upkeep COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/changed_test.py ${PROJECT_BINARY_DIR})
+
+raftlab_check(reconfigure ABOUT tests/CMakeLists.txt COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reconfigure_test.sh ${PROJECT_SOURCE_DIR})
 
 # Does the editor's debugger stop in every lab?
 raftlab_check(launch_json LONG COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launch_test.py ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
@@ -25,10 +30,11 @@ raftlab_check(all_headers SOAK ${headers})
 # Do all known bugs fit the references, and do they still fit after harmless changes?
 raftlab_check(freedoms NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/freedoms_test.py)
 raftlab_check(generated_bugs NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generated_bugs_test.py)
-raftlab_check(known_bug_edits COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/known_bug_edits_test.py)
+raftlab_check(known_bug_edits ABOUT grading/known_bugs tests/*/known_bugs tests/*/variants
+              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/known_bug_edits_test.py)
 
 # Another version of the formatter has other opinions.
-raftlab_check(format NEEDS clang-format-14
+raftlab_check(format ABOUT *.h *.cc NEEDS clang-format-14
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/format_test.sh ${PROJECT_SOURCE_DIR} clang-format-14)
 
 foreach(lab ${raftlab_labs})
@@ -36,7 +42,7 @@ foreach(lab ${raftlab_labs})
   if(lab MATCHES "^(kvraft|shardkv)$")  # their runs are the longest
     raftlab_check(${lab}_situations LONG NEEDS python3 COMMAND ${situations})
   else()
-    raftlab_check(${lab}_situations NEEDS python3 COMMAND ${situations})
+    raftlab_check(${lab}_situations ABOUT ${lab}_tests NEEDS python3 COMMAND ${situations})
   endif()
   raftlab_check(${lab}_situations_all_seeds LONG NEEDS python3 COMMAND ${situations} --all)
   set(isolated_determinism ${CMAKE_CURRENT_SOURCE_DIR}/isolated_determinism_test.sh $<TARGET_FILE:${lab}_tests>
@@ -45,7 +51,7 @@ foreach(lab ${raftlab_labs})
   if(lab STREQUAL raft)
     set(kind QUICK)
   endif()
-  raftlab_check(${lab}_isolated ${kind} NEEDS jq COMMAND ${isolated_determinism} 6 1 mix)
+  raftlab_check(${lab}_isolated ${kind} ABOUT ${lab}_tests ${lab}_judge NEEDS jq COMMAND ${isolated_determinism} 6 1 mix)
   raftlab_check(${lab}_isolated_determinism LONG NEEDS jq COMMAND ${isolated_determinism} 1 2 random pct fifo)
   raftlab_check(${lab}_determinism LONG
                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism_test.sh $<TARGET_FILE:${lab}_tests>)
@@ -54,7 +60,7 @@ endforeach()
 set(launcher ${PROJECT_SOURCE_DIR}/lab)
 # clang finds what g++ does not: -Wthread-safety checks who holds which mutex, and warnings are errors.
 if(LAB_SOLUTION AND NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
-  raftlab_check(thread_safety NEEDS clang++
+  raftlab_check(thread_safety ABOUT *.h NEEDS clang++
                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/thread_safety_test.sh ${PROJECT_SOURCE_DIR} clang++)
   raftlab_check(clang LONG RANK 4 NEEDS clang++ COMMAND ${launcher} --preset clang test --seeds 2)
   set_tests_properties(clang PROPERTIES FIXTURES_SETUP clang_build)

@@ -10,14 +10,13 @@ root=$(realpath "${1:?the folder of the repository}")
 # shellcheck source=selftest/checks.sh
 . "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/project/selftest" && cd "$work/project" || exit 2
-cp "$root"/selftest/{selftest.sh,step.sh,needs.sh,slow_checks.cmake} selftest/
+cp "$root"/selftest/{selftest.sh,step.sh,needs.sh,declarations.cmake,slow_checks.cmake} selftest/
 
 {
   echo 'cmake_minimum_required(VERSION 3.25)'
   echo 'project(small LANGUAGES NONE)'
   echo 'enable_testing()'
-  grep TEST_INCLUDE_FILES "$root/CMakeLists.txt"
-  sed -n '/^function(raftlab_check /,/^endfunction/p' "$root/cmake/raftlab.cmake"
+  echo 'include(selftest/declarations.cmake)'
   cat <<END
 raftlab_check(daily COMMAND sh -c "echo daily >>$work/ran")
 raftlab_check(fragile LONG COMMAND sh -c "echo fragile >>$work/ran && cat $work/repaired")
@@ -25,6 +24,9 @@ raftlab_check(second LONG RANK 2 COMMAND sh -c "echo second >>$work/ran")
 raftlab_check(first LONG RANK 1 COMMAND sh -c "echo first >>$work/ran")
 raftlab_check(exotic LONG NEEDS no-such-program COMMAND false)
 raftlab_check(endless SOAK COMMAND sh -c "echo endless >>$work/ran")
+raftlab_check(daily_for_hours SOAK COMMAND sh -c "echo daily_for_hours >>$work/ran")
+raftlab_check(first_for_hours SOAK COMMAND sh -c "echo first_for_hours >>$work/ran")
+raftlab_list_checks()
 END
 } >CMakeLists.txt
 git init -q && cmake -G Ninja -B "$work/build" >"$work/said" || exit 2
@@ -39,7 +41,7 @@ expect() {
 expect 0 daily selftest
 matches '^daily +passed +[0-9]+ +[0-9]+$'
 expect 0 daily selftest  # an everyday check always runs again
-expect 0 endless soak
+expect 0 'endless daily_for_hours first_for_hours' soak
 expect 1 'first second fragile daily' selftest --long
 matches '^fragile +failed +[0-9]+ +[0-9]+$'
 matches '3 passed, 1 failed, 0 unfinished, 1 skipped'
@@ -60,7 +62,7 @@ expect 0 second selftest --long second
 expect 2 '' selftest --long endless
 matches 'no long check is called endless'
 
-# expect_of_ctest CHECKS OPTION...: ctest itself runs a slow check only on request.
+# expect_of_ctest CHECKS OPTION...: ctest itself runs a slow check only by its label or its whole name.
 expect_of_ctest() {
   : >"$work/ran"
   exits 0 ctest --test-dir "$work/build" "${@:2}"
@@ -71,5 +73,11 @@ expect_of_ctest daily
 expect_of_ctest daily -j 2 -LE soak
 expect_of_ctest 'first fragile second' -L long
 expect_of_ctest endless -R endless
+expect_of_ctest daily -R daily
+expect_of_ctest daily -R 'dai|end'
+expect_of_ctest daily -L framework
+expect_of_ctest first -R first
+expect_of_ctest 'daily second' -R '^(second|daily)$'
+expect_of_ctest first_for_hours -L soak -R first
 
 finish

@@ -14,11 +14,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from handout.machine import COMPILER_BYTES, jobs_that_fit
-from handout.problem import Progress
+from handout.problem import Problem, Progress
 from tools.lint.batches import batches_of, find_suspects
 from tools.lint.clean_results import CleanResults
 from tools.lint.linters import Job, all_jobs
 from tools.lint.sources import Tree, read_tree
+from tools.upkeep.changes import changes_of
 
 # The exit codes of ./lab.
 PASSED, FAILED, USAGE, FAULT = range(4)
@@ -36,6 +37,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("paths", nargs="*", type=Path, metavar="PATH")
     parser.add_argument("--jobs", type=int, default=jobs_that_fit(COMPILER_BYTES))
     parser.add_argument("--no-skips", action="store_true")
+    parser.add_argument("--changed", action="store_true")
+    parser.add_argument("--since")
     arguments = parser.parse_args()
     if arguments.jobs < 1:
         parser.error("--jobs needs a number from 1 on")
@@ -51,6 +54,13 @@ def select_jobs(tree: Tree, build: Path, paths: list[Path]) -> list[Job]:
     jobs = all_jobs(replace(tree, exempt=tree.exempt.difference(wanted)), build)
     return [job for job in jobs if not wanted or
             any(file.is_relative_to(path) for file in job.files for path in wanted)]
+
+
+def only_affected(jobs: list[Job], root: Path, since: str | None) -> list[Job]:
+    changed = {root / path for path in changes_of(root, since).files}
+    if any(path.is_relative_to(root / "tools/lint") for path in changed):
+        return jobs
+    return [job for job in jobs if any(root / path in changed for path in job.files + job.inputs)]
 
 
 def without_missing_programs(jobs: list[Job]) -> list[Job]:
@@ -95,8 +105,14 @@ def print_summary(outcomes: list[Outcome]) -> None:
 def main() -> int:
     arguments = parse_arguments()
     root, build = (Path(os.environ[name]).resolve() for name in ("RAFTLAB_ROOT", "RAFTLAB_BUILD"))
+    is_of_changes = arguments.changed or arguments.since is not None
     try:
         jobs = select_jobs(read_tree(root), build, arguments.paths)
+        if is_of_changes:
+            jobs = only_affected(jobs, root, arguments.since)
+    except Problem as problem:
+        print(f"lab: {problem}", file=sys.stderr)
+        return USAGE
     except subprocess.CalledProcessError:
         print(f"lab: lint needs a git repository, and {root} is none.", file=sys.stderr)
         return FAULT
@@ -104,7 +120,8 @@ def main() -> int:
         print(f"lab: {error}.", file=sys.stderr)
         return USAGE
     if not jobs:
-        print("All of these files are exempt. To check such a file, name it.")
+        print("No linter reads the changed files." if is_of_changes else
+              "All of these files are exempt. To check such a file, name it.")
     clean = CleanResults(root, build / "lint/clean")
     runnable = without_missing_programs(jobs)
     if arguments.no_skips and len(runnable) < len(jobs):

@@ -1,0 +1,106 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""changed_test.py BUILD: which files git calls changed, and which checks `./lab selftest --changed` chooses for them."""
+
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+BUILD = Path(sys.argv.pop(1)).resolve()
+sys.path.append(str(ROOT))
+from handout.problem import Problem  # noqa: E402
+from tools.upkeep.changes import changes_of, files_of  # noqa: E402
+from tools.upkeep.checks import matches, read_checks  # noqa: E402
+from tools.upkeep.choice import choose  # noqa: E402
+from tools.upkeep.inputs import Inputs  # noqa: E402
+
+
+class ChangesTest(unittest.TestCase):
+    def setUp(self):
+        self.tree = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def git(self, *words):
+        subprocess.run(["git", "-c", "user.name=a", "-c", "user.email=a@example.org", *words], cwd=self.tree, check=True,
+                       capture_output=True)
+
+    def commit(self, *names):
+        for name in names:
+            (self.tree / name).write_text(name)
+        self.git("add", "-A")
+        self.git("commit", "-m", "x")
+
+    def test_the_changes_are_those_that_the_upstream_lacks(self):
+        self.git("init")
+        self.commit("same", "edited", "old name")
+        self.git("branch", "published")
+        self.commit("committed")
+        (self.tree / "edited").write_text("other")
+        (self.tree / "new \u00e4").touch()
+        self.git("mv", "old name", "new name")
+        uncommitted = {"edited", "new \u00e4", "old name", "new name"}
+        self.assertEqual(changes_of(self.tree, None).files, uncommitted)
+        self.assertEqual(changes_of(self.tree, "HEAD~1").files, uncommitted | {"committed"})
+        self.git("branch", "--set-upstream-to", "published")
+        self.assertEqual(changes_of(self.tree, None).files, uncommitted | {"committed"})
+
+    def test_a_wrong_commit_and_a_missing_repository_are_named(self):
+        with self.assertRaisesRegex(Problem, "no repository"):
+            changes_of(self.tree, None)
+        self.git("init")
+        self.commit("a")
+        for since in ("typo", "--all", ""):
+            with self.assertRaisesRegex(Problem, "--since needs a commit"):
+                changes_of(self.tree, since)
+
+
+class ChoiceTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.files = files_of(ROOT)
+        cls.checks = read_checks(ROOT, BUILD)
+        cls.inputs = Inputs(ROOT, BUILD, cls.files)
+
+    def expect(self, changed, runs=(), leaves_out=()):
+        choice = choose(self.checks, self.inputs, [changed])
+        self.assertLessEqual(set(runs), {check.name for check in choice.chosen})
+        self.assertLessEqual(set(leaves_out), {check.name for check in choice.left_out})
+        return choice
+
+    def test_a_page_needs_no_test_program(self):
+        self.expect("docs/deadlines.md", ["manual_pages", "handout", "term_test"], ["sim_test", "Raft2A.ReElection"])
+
+    def test_the_build_knows_the_users_of_a_source(self):
+        self.expect("tests/kvraft/kv_3a_directed_test.cc", ["kvraft_isolated", "skeletons"], ["raft_isolated", "serve"])
+        self.expect("tests/raft/cluster.cc", ["Raft2A.ReElection", "paxos_isolated"], ["kvserver_isolated"])
+
+    def test_a_header_reaches_the_sources_that_include_it(self):
+        self.expect("grading/reports/gradebook.cc", ["reports_test"], ["regrade"])
+        self.expect("grading/reports/gradebook.h", ["reports_test", "regrade"])
+
+    def test_a_check_runs_for_its_script_and_for_its_imports(self):
+        self.expect("selftest/serve/data_test.py", ["serve_data"], ["serve_commands"])
+        self.expect("selftest/course/course_case.py", ["course_folder", "course_grades"], ["serve_data"])
+
+    def test_the_script_of_a_slow_check_starts_no_slow_check(self):
+        choice = self.expect("selftest/package/packages_test.py", leaves_out=["folder"])
+        self.assertNotIn("packages", [check.name for check in choice.chosen])
+
+    def test_in_doubt_each_check_runs_that_may_use_the_file(self):
+        self.expect("sim/machine.cc", ["folder", "serve", "sim_test"], ["labgob_test"])
+        for path in ("new/file.txt", "raft/election.cc", "tools/serve/CMakeLists.txt"):
+            self.assertEqual(self.expect(path).left_out, [], path)
+
+    def test_each_declared_path_exists(self):
+        missing = [f"{check.name}: {subject}" for check in self.checks for subject in check.about
+                   if not any(matches(file, subject) for file in self.files)]
+        self.assertEqual(missing, [])
+
+
+if __name__ == "__main__":
+    if not (ROOT / ".git").exists() or not (BUILD / "build.ninja").exists() or not BUILD.is_relative_to(ROOT / "build"):
+        print("skipped: --changed needs a clone, and the build of ./lab")
+        sys.exit(77)
+    unittest.main()
