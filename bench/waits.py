@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-GRADED = ("2A", "2B", "2C", "2D", "3A", "3B", "4A", "4B")
+GRADED = ("1A", "2A", "2B", "2C", "2D", "3A", "3B", "4A", "4B")
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,8 @@ class Wait:
 
 
 def waits_with(seeds: int) -> dict[str, Wait]:
-    submit = "mkdir -p $work/class/ada && cp -r raft kvraft shardkv $work/class/ada && ./lab build && ninja -C build/release"
+    submit = ("mkdir -p $work/class/ada && cp -r kvserver raft kvraft shardkv $work/class/ada && "
+              "./lab build && ninja -C build/release")
     return {
         "first": Wait("{first}", is_fresh=True),
         "selftest": Wait("{tests}", before="{first}", is_fresh=True),
