@@ -17,7 +17,7 @@ raftlab_unit_test(submissions_test
           split_build_test.cc student_build_test.cc submissions_test.cc suspicious_test.cc units_test.cc
   LONG StudentBuildTest.TheReferenceBuilds StudentBuildTest.AServiceOn* StudentBuildTest.ShardsDoNot*
        StudentBuildTest.*Bomb* StudentBuildTest.ALargeObject* SplitBuildTest.Stray* SplitBuildTest.Rivals* SplitBuildTest.TheWork*
-       SplitBuildTest.AStale*
+       SplitBuildTest.AStale* ArchiveIntake.AHugeFileIsNotTaken ArchiveIntake.ABuildOfAnySizeDoesNoHarm
   DEPS submissions LibArchive::LibArchive)
 target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 

@@ -89,7 +89,7 @@ class SolutionCase(InstalledCase):
 
 class Everyday(SolutionCase):
     def test_drawn_trees(self):
-        self.check_draws([1, 3])
+        self.check_draws([1])
 
     def test_home_names_each_file_that_would_not_arrive(self):
         files = solution_of(LAB, "1A") | {f"kvserver/all/part{number}.h": "" for number in range(64)}
@@ -122,7 +122,7 @@ class Everyday(SolutionCase):
 
 class Long(SolutionCase):
     def test_drawn_trees(self):
-        seeds = range(4, 20)
+        seeds = range(3, 20)
         self.assertEqual(len(set().union(*(draw_tree(seed).habits for seed in seeds))), 17)
         self.check_draws(seeds)
 
