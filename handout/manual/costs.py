@@ -21,8 +21,8 @@ def costs_text(build: Path, lab: Lab) -> str:
     jobs = [{"id": at, "test": name, "seed": _SEED, "strategy": "mix", "log": False} for at, name in enumerate(names)]
     worker = subprocess.run([build / f"tests/{lab.folder}_tests", "--worker", "--jobs", "2"], check=True, text=True,
                             input="".join(json.dumps(job) + "\n" for job in jobs), stdout=subprocess.PIPE)
-    answers = sorted(map(json.loads, worker.stdout.splitlines()), key=lambda answer: answer["id"])
-    runs = [answer["run"] for answer in answers]
+    run_of = {answer["id"]: answer["run"] for answer in map(json.loads, worker.stdout.splitlines())}
+    runs = [run_of[job["id"]] for job in jobs]
     rows = [f"{run['test']},{run['virtual_seconds']:.1f},{run['rpcs']},{run['bytes']}\n" for run in runs]
     return "".join(["test,virtual_seconds,rpcs,bytes\n", *rows])
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from tools.lint import compilation
 from tools.lint.sources import Language, Tree, is_test
+from tools.upkeep.inputs import Inputs
 
 SKELETONS = "handout/skeletons"
 VARIANTS = "tests/*/variants"
@@ -103,11 +104,13 @@ def mypy(tree: Tree, build: Path) -> Iterator[Job]:
         if not is_test(path):
             is_in_package = (tree.root / path.parent / "__init__.py").exists()
             programs.setdefault(Path() if is_in_package else path.parent, []).append(path)
+    inputs = Inputs(tree.root, build, list(map(str, tree.all_in(Language.PYTHON))))
     for folder, paths in sorted(programs.items()):
+        imported = sorted({Path(file) for path in paths for file in inputs.of_script(str(path))})
         yield Job(["mypy", "--strict", "--config-file=", "--scripts-are-modules",
                    "--follow-imports=silent", "--no-error-summary",
                    f"--cache-dir={build / 'lint/mypy' / folder}", *map(str, paths)],
-                  paths, tree.all_in(Language.PYTHON))
+                  paths, imported)
 
 
 def eslint(tree: Tree) -> Iterator[Job]:

@@ -44,7 +44,7 @@ def _check_of(test: dict[str, Any], number: int | None, declaration: str, root: 
     words = test.get("command", [])  # ctest gives none if the program is missing
     subjects = [subject for subject in declaration.split(";") if subject]
     programs = [Path(subject) for subject in subjects if os.path.isabs(subject)]
-    labels = next((it["value"] for it in test.get("properties", []) if it["name"] == "LABELS"), [])
+    labels: list[str] = next((it["value"] for it in test.get("properties", []) if it["name"] == "LABELS"), [])
     if "stage" in labels:  # a graded test, which GoogleTest has found
         programs += map(Path, words[:1])
     files = [Path(word) for word in words if word.startswith(f"{root}/") and not word.endswith(_WRAPPERS)]

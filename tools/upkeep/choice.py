@@ -68,10 +68,10 @@ def explain(changes: Changes, choice: Choice) -> list[str]:
     lines = [f"Changed since {changes.since}: {_some(changes.files)}."]
     if choice.in_doubt:
         lines.append(f"No check is declared for {_some(choice.in_doubt)}, so each check that may use this runs.")
-    lines.append(f"Runs {len(choice.chosen)} checks: {_names(choice.chosen)}.")
     if choice.left_out:
-        lines.append(f"Leaves out {len(choice.left_out)}, which are about other files: {_names(choice.left_out)}.")
-    return [*lines, "No slow check runs."]
+        lines.append(f"Left out, because they are about other files: {_names(choice.left_out)}.")
+    everyday = len(choice.chosen) + len(choice.left_out)
+    return [*lines, f"Chosen: {len(choice.chosen)} of the {everyday} everyday checks, and no slow check."]
 
 
 def _some(paths: Collection[str]) -> str:
@@ -85,7 +85,7 @@ def _names(checks: Iterable[Check]) -> str:
         return check.programs[0].name if "." in check.name and check.programs else check.name.split(".")[0]
 
     counts = Counter(map(name_of, checks))
-    return ", ".join(name if count == 1 else f"{name} ({count})" for name, count in sorted(counts.items())) or "none"
+    return ", ".join(name if count == 1 else f"{name} ({count})" for name, count in sorted(counts.items()))
 
 
 def main() -> int:

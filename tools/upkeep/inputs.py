@@ -73,4 +73,4 @@ def _names_in(path: str, text: str) -> Iterator[str]:
     yield from _SOURCED.findall(text)
     for plain, package, members in _IMPORT.findall(text):
         for module in [plain or package, *(f"{package}.{member}" for member in re.findall(r"\w+", members))]:
-            yield module.replace(".", "/") + ".py"
+            yield from (module.replace(".", "/") + end for end in (".py", "/__init__.py"))
