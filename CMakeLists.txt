@@ -61,6 +61,7 @@ endforeach()
 add_subdirectory(tests)
 include(cmake/library.cmake)
 # Scripts find the tools' programs at the top of the build folder.
+add_subdirectory(tools/command_line command_line)
 add_subdirectory(tools/runner runner)
 if(EXISTS ${PROJECT_SOURCE_DIR}/tools/serve/CMakeLists.txt)  # not in each handout
   add_subdirectory(tools/serve serve)

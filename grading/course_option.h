@@ -1,17 +1,13 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The option --course of the staff's programs. It has no source file, because CLI11 is slow to
-// compile and each main.cc has it already.
+// The option --course of the staff's programs.
 
 #ifndef RAFTLAB_GRADING_COURSE_OPTION_H_
 #define RAFTLAB_GRADING_COURSE_OPTION_H_
 
 #include <filesystem>
-#include <memory>
-#include <set>
+#include <optional>
 #include <string>
-
-#include <CLI/CLI.hpp>
 
 #include "grading/course_site.h"
 #include "runner/tool.h"
@@ -19,13 +15,14 @@
 namespace grading {
 
 // The folder of grades that a parsed command works on, or an empty string.
-inline std::string GradesFolderOf(const CLI::App& command) {
-  const auto value = [&](const std::string& name) {
-    const CLI::Option* option = command.get_option_no_throw(name);
-    return option == nullptr || option->empty() ? std::string() : option->results().front();
+inline std::string GradesFolderOf(Arguments& line) {
+  const auto value = [&line](const std::string& name) {
+    std::string text;
+    if (line.Takes(name)) line.Read(name, &text);
+    return text;
   };
-  if (command.get_name() == "grade") return value("--out");
-  if (command.get_name() == "export") return value("OUT_DIR");
+  if (line.command().starts_with("grade ") || line.command() == "grade") return value("--out");
+  if (line.command() == "export") return value("OUT_DIR");
   const std::string submission = value("--submission");  // GRADES/submissions/NAME
   if (submission.empty()) return "";
   // NAME may be a login, which has no folder.
@@ -34,18 +31,14 @@ inline std::string GradesFolderOf(const CLI::App& command) {
   return std::filesystem::exists(submission, is_absent) ? grades : grades.lexically_normal();
 }
 
-// Gives the option to a command that can follow a course.
-inline Action WithCourseOption(CLI::App* command, const Action& action) {
-  const std::set<std::string> followers = {"test",  "replay", "explain",   "list",
-                                           "grade", "export", "gradescope"};
-  if (!followers.contains(command->get_name())) return action;
-  const auto folder = std::make_shared<std::string>();
-  command
-      ->add_option("--course", *folder,
-                   "the folder with course.toml (docs/course.md); a folder of grades remembers it")
-      ->check([](const std::string& path) { return path.empty() ? "it is empty" : ""; });
-  return [command, folder, action](const Site& site) {
-    const CourseRequest request = {.folder = *folder, .grades = GradesFolderOf(*command)};
+// Lets a command follow a course, if its row has the option.
+inline Action WithCourseOption(Arguments& line, PrepareSubcommand prepare) {
+  if (!line.Takes("--course")) return prepare(line);
+  std::optional<std::string> folder;
+  line.Read("--course", &folder);
+  if (folder == "") line.Refuse("--course: it is empty");
+  const CourseRequest request = {.folder = folder.value_or(""), .grades = GradesFolderOf(line)};
+  return [request, action = prepare(line)](const Site& site) {
     return RunInCourse(request, site, action);
   };
 }

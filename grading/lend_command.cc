@@ -4,9 +4,6 @@
 
 #include <iostream>
 #include <limits>
-#include <memory>
-
-#include <CLI/CLI.hpp>
 
 #include "absl/strings/str_cat.h"
 #include "grading/stage_build.h"
@@ -64,15 +61,13 @@ int LendJudge(const LendOptions& options, const Site& site) {
 
 }  // namespace
 
-Action AddLendJudge(CLI::App* app) {
-  const auto options = std::make_shared<LendOptions>();
-  CLI::App* command = app->add_subcommand("lend-judge");
-  command->group("");
-  command->add_option("SUBMISSION", options->submission)->required();
-  command->add_option("STAGE", options->stage)->required();
-  command->add_option("--key", options->key);
-  command->add_flag("--no-sandbox", options->no_sandbox);
-  return [options](const Site& site) { return LendJudge(*options, site); };
+Action PrepareLendJudge(Arguments& line) {
+  LendOptions options;
+  line.Read("SUBMISSION", &options.submission);
+  line.Read("STAGE", &options.stage);
+  line.Read("--key", &options.key);
+  line.Read("--no-sandbox", &options.no_sandbox);
+  return [options](const Site& site) { return LendJudge(options, site); };
 }
 
 }  // namespace grading

@@ -16,7 +16,7 @@
 
 namespace grading {
 
-Action AddLendJudge(CLI::App* app);
+Action PrepareLendJudge(Arguments& line);
 
 }  // namespace grading
 

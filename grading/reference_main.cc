@@ -4,12 +4,9 @@
 // must wait until the staff's whole tool is compiled.
 
 #include <algorithm>
-#include <memory>
 #include <optional>
 #include <string>
 #include <unistd.h>
-
-#include <CLI/CLI.hpp>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -98,26 +95,19 @@ int GradeReference(Options options, const Site& site) {
   return ExitCodeOf(results);
 }
 
-Action AddGrade(CLI::App* app) {
-  const auto options = std::make_shared<Options>();
-  CLI::App* grade = app->add_subcommand("grade");
-  grade->add_flag("--reference");
-  grade->add_option("--stages", options->stages);
-  grade->add_option("--out", options->out);
-  grade->add_flag("--all-rows", options->all_rows);
-  AddCampaignOptions(grade, &options->campaign);
-  grade->allow_extras();
-  return [options, grade](const Site& site) {
-    if (grade->remaining().empty()) return GradeReference(*options, site);
-    return Complain(absl::InvalidArgumentError(
-        "--reference grades this tree, and does not go with " + grade->remaining().front() +
-        "; `./lab grade --reference --help` shows its options."));
-  };
+Action PrepareGrade(Arguments& line) {
+  Options options;
+  line.Read("--stages", &options.stages);
+  line.Read("--out", &options.out);
+  line.Read("--all-rows", &options.all_rows);
+  ReadCampaignOptions(line, &options.campaign);
+  return [options](const Site& site) { return GradeReference(options, site); };
 }
 
 }  // namespace
 }  // namespace grading
 
 int main(int argc, char** argv) {
-  return grading::RunTool(argc, argv, {grading::AddGrade}, grading::WithCourseOption);
+  return grading::RunTool(argc, argv, {{"grade --reference", grading::PrepareGrade}},
+                          grading::WithCourseOption);
 }

@@ -1,43 +1,133 @@
-#!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The table of commands names for each command exactly the options that its program takes."""
+"""Each program reads exactly the arguments that the table of commands declares for it."""
 
+import ast
 import os
 import re
 import subprocess
+import sys
 import unittest
+from collections.abc import Iterator
 from pathlib import Path
 
 from handout.labs import ROOT
-from tools.launcher.table import read_table
+from tools.launcher.table import Command, read_table
 
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
+COMMANDS = read_table(ROOT).commands
+# These have parsers of their own, whose names this test compares with the table.
+OWN_PARSERS = ("lint", "selftest", "soak")
+# Functions that read arguments for a command, but are not in the module that its row names.
+HELPERS = {"practice": ["tools/practice/__main__.py"]}
+WITHOUT_EFFECT = {("completion", "SHELL")}
 
 
-def options_of(command):
-    """Returns the options that the command's own parser takes."""
-    if command.script:
-        options = set(re.findall(r"^    (--[\w-]+)[ )]", (ROOT / command.script.split()[0]).read_text(), re.MULTILINE))
-        return options - {"--long", "--quick", "--others"} if command.name == "soak" else options
-    # With an option of the staff, the staff's program takes over.
-    path, *words = command.with_cases(["--course"]).program.format(command=command.name).split() or [""]
-    parser = [BUILD / path, *words] if path else ["python3", "-BPm", *command.module.split()]
-    # The parsers list their options, without a meaning.
-    listed = subprocess.run([*parser, "--help"], stdout=subprocess.PIPE, text=True, check=True).stdout
-    return set(re.findall(r"^  (--[\w-]+)", listed, re.MULTILINE)) - {"--reference"}
+def run(*words: str | Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(words, capture_output=True, text=True, check=False, cwd=ROOT)
+
+
+def programs_of(command: Command) -> Iterator[list[str | Path]]:
+    """With an option of the staff, the staff's program may take over."""
+    for program in {command.program, command.with_cases(["--course", "--staff"]).program}:
+        path, *words = program.format(command=command.name).split()
+        yield [BUILD / path, *words]
+
+
+def names_read_in(source: str) -> set[str]:
+    """Finds each name in `line.value(NAME)`, `NAME in line.values`, `function(line, NAME)` and the like."""
+    names = set()
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, (ast.Call, ast.Compare, ast.Subscript)):
+            parts = list(ast.iter_child_nodes(node))
+            if any(re.fullmatch(r"(\w+\.)?line(\.(value|path|values|values\.get))?", ast.unparse(it)) for it in parts):
+                names |= {it.value for it in parts if isinstance(it, ast.Constant) and isinstance(it.value, str)}
+    return {name for name in names if re.fullmatch(r"--[\w-]+|[A-Z_]{2,}", name)}
+
+
+def sources_of(command: Command) -> list[Path]:
+    path = ROOT / re.split("[: ]", command.module or command.function)[0].replace(".", "/")
+    main = path / "__main__.py" if path.is_dir() else path.with_suffix(".py")
+    return [main, *(ROOT / helper for helper in HELPERS.get(command.name, []))]
+
+
+def declared_by(*commands: Command) -> set[str]:
+    return {argument.name for command in commands for argument in command.arguments}
 
 
 class OptionsTest(unittest.TestCase):
-    def test_each_option_is_explained(self):
-        commands = read_table(ROOT).commands
-        commands["practice"] = commands["practice"]._replace(module="tools.practice practice")  # as in a checkout
-        # The other commands have no parser but the launcher's.
-        parsed_twice = [command for command in commands.values() if command.program or command.module or command.script]
-        self.assertGreater(len(parsed_twice), 20)
-        for command in parsed_twice:
-            with self.subTest(command.name):
-                explained = {argument.name for argument in command.arguments if argument.is_option and argument.meaning}
-                self.assertEqual(explained, options_of(command), "see tools/launcher/commands.toml")
+    def test_each_compiled_program_reads_its_row(self) -> None:
+        """Otherwise it refuses even --help, and names the argument (tools/command_line/arguments.h)."""
+        compiled = [command for command in COMMANDS.values() if command.program]
+        self.assertGreater(len(compiled), 15)
+        for command in compiled:
+            for program in programs_of(command):
+                with self.subTest(command.name, program=program[0]):
+                    done = run(*program, "--help")
+                    self.assertEqual(done.returncode, 0, done.stderr)
+                    for argument in command.arguments:
+                        if argument.audience == command.audience:
+                            self.assertIn(argument.meaning, " ".join(done.stdout.split()))
+
+    def test_replay_passes_on_only_options_that_the_test_programs_read(self) -> None:
+        sources = [ROOT / "tools/runner/subcommands.cc", ROOT / "grading/course_option.h",
+                   *ROOT.glob("tests/harness/*.cc")]
+        text = "".join(path.read_text() for path in sources)
+        self.assertEqual([name for name in declared_by(COMMANDS["replay"]) if f'"{name}"' not in text], [])
+
+    def test_each_python_command_reads_its_row(self) -> None:
+        readers: dict[Path, list[Command]] = {}
+        for command in COMMANDS.values():
+            if command.program or command.arguments_of or command.name in OWN_PARSERS:
+                continue
+            read = {name for path in sources_of(command) for name in names_read_in(path.read_text())}
+            unread = {name for name in declared_by(command) - read if (command.name, name) not in WITHOUT_EFFECT}
+            self.assertEqual(unread, set(), f"the code of {command.name} does not read these arguments of its row")
+            for path in sources_of(command):
+                readers.setdefault(path, []).append(command)
+        self.assertGreater(len(readers), 10)
+        for path in ROOT.glob("tools/**/*.py"):
+            unknown = names_read_in(path.read_text()) - declared_by(*readers.get(path, COMMANDS.values()))
+            self.assertEqual(unknown, set(), f"{path} reads arguments that the table lacks")
+
+    def test_each_way_to_read_an_argument_is_found(self) -> None:
+        source = ('line.value("--a"); call.line.path("--b"); "--c" in line.values; line.values["DD"]\n'
+                  'line.values.get("EE", []); number(line, "--f"); run(["--g"]); other.value("--h")')
+        self.assertEqual(names_read_in(source), {"--a", "--b", "--c", "DD", "EE", "--f"})
+
+    def test_own_parsers_take_the_options_of_their_rows(self) -> None:
+        for command in map(COMMANDS.__getitem__, OWN_PARSERS):
+            if command.script:
+                script = (ROOT / command.script.split()[0]).read_text()
+                taken = set(re.findall(r"^    (--[\w-]+)[ )]", script, re.MULTILINE))
+            else:
+                listed = run(sys.executable, "-Bm", command.module, "--help").stdout
+                taken = set(re.findall(r"^  (--[\w-]+)", listed, re.MULTILINE))
+            # One script serves selftest and soak, and the row of selftest has all its options.
+            self.assertLessEqual({it.name for it in command.arguments if it.is_option}, taken, command.name)
+            if command.name != "soak":
+                self.assertLessEqual(taken, declared_by(command), command.name)
+
+    def test_a_program_that_is_started_directly_refuses_a_wrong_line(self) -> None:
+        tool, staff, python = BUILD / "runner/raftlab", BUILD / "grading/raftlab_staff", [sys.executable, "-Bm"]
+        cases: list[tuple[list[str | Path], str]] = [
+            ([tool, "test", "--course", "x"], "test has no option --course"),
+            ([tool, "test", "--coverage", "--isolated"], "--coverage excludes --isolated"),
+            ([tool, "submit"], "STAGE is required"),
+            ([staff, "test", "--course", ""], "--course: it is empty"),
+            ([staff, "grade", "--part", "0"], "--part 0: give a whole number from 1 on"),
+            ([staff, "export", "csv", "grades", "--title", "2A=x", "y"], "y is an unexpected argument"),
+            ([BUILD / "serve/raftlab_serve", "--without", "0,1", "x"], "--without x: give a whole number;"),
+            ([BUILD / "serve/raftlab_serve", "--servers", "10"], "--servers 10: give a whole number from 1 to 9"),
+            ([*python, "tools.publish.release", "2A", "2B"], "2B is an unexpected argument"),
+            ([*python, "tools.publish.release", "2A", "--update=no"], "--update takes no value"),
+            ([*python, "tools.publish.website", "--out", "--no-runs"], "--out needs a value"),
+            ([*python, "tools.practice", "repair", "grades"], "--stage is required"),
+            ([*python, "tools.practice", "repair", "grades", "--stage", "2A", "--har", "4"], "from 1 to 3")]
+        for words, sentence in cases:
+            with self.subTest(sentence):
+                done = run(*words)
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertIn(sentence, done.stderr)
 
 
 if __name__ == "__main__":

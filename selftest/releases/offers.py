@@ -74,7 +74,7 @@ def _cmake(root: Path, build: Path) -> Iterator[tuple[str, list[str]]]:
 
 
 def _commands(root: Path) -> Iterator[tuple[str, list[str]]]:
-    """selftest/manual/options_test.py compares the table with the parsers."""
+    """selftest/manual/options_test.py shows that the programs read their rows."""
     for command in read_table(root).commands.values():
         options = [argument.name for argument in command.arguments if argument.is_option and argument.meaning]
         if command.examples:

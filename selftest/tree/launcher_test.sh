@@ -340,7 +340,7 @@ for words in 'gre=greet' 'greet --l=--loudly' 'greet 3B=3B'; do
 done
 (cd "$root" && PATH=$bin python3 -Bc 'import pathlib, runpy
 print(runpy.run_path("'"$1"'/handout/manual/commands.py")["commands_text"](pathlib.Path.cwd()))') >"$work/said"
-says "| \`--loudly\` | with a raised voice |"
+says "\`--loudly\`: with a raised voice"
 
 # ---- The debugger gets the debug build, unless the user has chosen a preset. ----
 

@@ -8,7 +8,8 @@ import sys
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
 
 from tools.launcher.routing import launch  # noqa: E402
-from tools.launcher.workspace import FRAMEWORK, open_tree  # noqa: E402
+from tools.launcher.table import FRAMEWORK  # noqa: E402
+from tools.launcher.workspace import open_tree  # noqa: E402
 
 if __name__ == "__main__":
     sys.exit(launch(open_tree(FRAMEWORK), sys.argv[1:]))

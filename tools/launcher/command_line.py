@@ -1,14 +1,19 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Reads a command line by its row of the table. So the launcher knows what to build, and a typo needs no build at all.
 
-A program still gets the words as they were typed, and checks their values itself.
+A program still gets the words as they were typed, and reads them by the same row: with read_own() in Python, and with
+tools/command_line/ in C++.
 """
 
+from __future__ import annotations
+
+import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import NamedTuple
 
 from handout.problem import Problem
-from tools.launcher.table import Argument, Command
+from tools.launcher.table import FRAMEWORK, Argument, Command, read_table
 
 
 class CommandLine(NamedTuple):
@@ -30,6 +35,9 @@ class CommandLine(NamedTuple):
         """Returns the last value of an argument, or "" if it is missing."""
         return (self.values.get(name) or [""])[-1]
 
+    def path(self, name: str) -> Path | None:
+        return Path(self.value(name)) if name in self.values else None
+
     def with_defaults(self, defaults: Mapping[str, Sequence[str]]) -> "CommandLine":
         """Adds the arguments that are missing, as if they had been typed."""
         words = self.words
@@ -40,7 +48,7 @@ class CommandLine(NamedTuple):
 
     def check_required(self) -> None:
         for argument in self.row.arguments:
-            if argument.is_required and argument.name not in self.values:
+            if self.row.requires(argument) and argument.name not in self.values:
                 raise _mistake(self.row, f"{argument.name} is required")
 
 
@@ -49,7 +57,21 @@ def asks_for_help(words: Sequence[str]) -> bool:
     return any(word in options for word in ("--help", "--hel", "--he", "--h", "-h"))  # the file `lab` has this list too
 
 
-def parse(row: Command, words: Sequence[str]) -> CommandLine:
+def read_own(name: str, words: Sequence[str]) -> CommandLine:
+    """For the module of a command, which a script may also start without the launcher. --help ends the process."""
+    row = read_table(FRAMEWORK).commands[name]
+    if asks_for_help(words):
+        from tools.launcher.help_text import help_of
+
+        print(help_of(row, "./lab"), end="")
+        sys.exit(0)
+    line = parse(row, words, is_last_reader=True)
+    line.check_required()
+    return line
+
+
+def parse(row: Command, words: Sequence[str], is_last_reader: bool = False) -> CommandLine:
+    """The launcher lets pass what the command's program may understand. The last reader refuses it."""
     values: dict[str, list[str]] = {}
     positional, after_dashes = [], []
     rest = iter(words)
@@ -70,11 +92,13 @@ def parse(row: Command, words: Sequence[str]) -> CommandLine:
             if option.has_optional_number:
                 may_be_number = not has_value
             elif option.takes_value:
-                found.append(value if has_value else _next_value(row, option, rest))
+                found.append(value if has_value else _next_value(row, option, rest, is_last_reader))
+            elif has_value and is_last_reader:
+                raise _mistake(row, f"{option.name} takes no value")
     surplus = _distribute(row, positional + after_dashes, values)
     # Only a program knows whether one of its options takes several words.
     is_checked_later = bool(row.program or row.module or row.script or after_dashes)
-    if surplus and not is_checked_later:
+    if surplus and (is_last_reader or not is_checked_later):
         raise _mistake(row, f"{surplus[0]} is an unexpected argument")
     return CommandLine(row, list(words), values)
 
@@ -101,10 +125,11 @@ def _option_named(row: Command, name: str) -> Argument:
     raise _mistake(row, f"{row.name} has no option {name}{hint_of_nearest(name, options)}")
 
 
-def _next_value(row: Command, option: Argument, rest: Iterator[str]) -> str:
-    for word in rest:
-        return word
-    raise _mistake(row, f"{option.name} needs a value")
+def _next_value(row: Command, option: Argument, rest: Iterator[str], is_last_reader: bool) -> str:
+    word = next(rest, None)
+    if word is None or (is_last_reader and _is_option(word)):
+        raise _mistake(row, f"{option.name} needs a value")
+    return word
 
 
 def _distribute(row: Command, words: list[str], values: dict[str, list[str]]) -> list[str]:

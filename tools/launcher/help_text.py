@@ -26,10 +26,11 @@ def overview_of(table: Table, launcher: str) -> str:
 def help_of(command: Command, launcher: str) -> str:
     arguments = [argument for argument in command.arguments if argument.meaning]
     usage = [argument.spelling for argument in arguments if not argument.is_option]
+    usage += [argument.shown for argument in arguments if argument.name in command.required_options]
     usage += ["[OPTION...]"] if any(argument.is_option for argument in arguments) else []
     parts = [" ".join(["Usage: ./lab", command.name, *usage]) + "\n", command.about.rstrip() + "\n"]
     if arguments:
-        rows = [(it.spelling if it.is_option else it.name, it.meaning) for it in arguments]
+        rows = [(it.shown, it.help) for it in arguments]
         parts.append("Options:\n" + _two_columns(rows, indent=25))
     if command.notes:
         parts.append(command.notes.rstrip() + "\n")

@@ -64,6 +64,8 @@ def _take_preset(workspace: Workspace, words: list[str]) -> tuple[Workspace, lis
 
 def _route(workspace: Workspace, words: list[str]) -> int:
     table = read_table(workspace.framework).only_for([*workspace.audiences, *workspace.delegates])
+    if words[:1] == ["help"] and words[1:] and words[1] not in _HELP_WORDS:
+        words = [*words[1:], "--help"]
     if not "".join(words[:1]) or words[0] in _HELP_WORDS:
         return _print_overview(workspace, table)
     row = table.find(words)

@@ -15,6 +15,7 @@ if sys.version_info >= (3, 11):
 else:
     from tools.launcher.plain_toml import loads
 
+FRAMEWORK = Path(__file__).resolve().parents[2]
 TABLE = "tools/launcher/commands.toml"
 
 # The audiences. A workspace runs the commands of some audiences itself, and hands others on (workspace.py).
@@ -24,7 +25,14 @@ Row = Mapping[str, Any]
 
 
 class Argument(NamedTuple):
-    """The table writes "--seed N" or "--rows" for an option, and "STAGE" or "[NAMES...]" for a positional argument."""
+    """The spelling in the table gives the name and the kind:
+
+        --rows               a flag                         STAGE         a required positional argument
+        --seed N             an option with a value         [STAGE]       an optional one
+        --state [SECONDS]    its value is optional          FILES...      one or more
+        --title COLUMN...    it may be repeated             [NAMES...]    any number
+        --tests NAME,...     so may this list, which is divided at its commas
+    """
 
     spelling: str
     meaning: str  # empty for an option that only scripts of earlier releases use, and that no help shows
@@ -48,12 +56,24 @@ class Argument(NamedTuple):
         return " [" in self.spelling
 
     @property
-    def is_required(self) -> bool:
-        return not self.spelling.startswith(("--", "["))
-
-    @property
     def repeats(self) -> bool:
         return "..." in self.spelling
+
+    @property
+    def is_list(self) -> bool:
+        return self.spelling.endswith(",...")
+
+    @property
+    def shown(self) -> str:
+        """In a help, "--title COLUMN..." would promise that one --title takes several words."""
+        if not self.is_option:
+            return self.name
+        return self.spelling if self.is_list else self.spelling.removesuffix("...")
+
+    @property
+    def help(self) -> str:
+        is_repeated_option = self.is_option and self.shown != self.spelling
+        return self.meaning + ("; may be repeated" if self.meaning and is_repeated_option else "")
 
 
 class Command(NamedTuple):
@@ -65,8 +85,9 @@ class Command(NamedTuple):
     about: str
     notes: str = ""  # they follow the arguments
     examples: Mapping[str, str] = {}  # arguments and their effect; without an example, the command is internal
-    # The row has them as a table. It gets more from its "groups", or all from the command that "arguments_of" names.
-    arguments: Sequence[Argument] = ()
+    arguments: Sequence[Argument] = ()  # the row has them as a table, and gets more from its "groups"
+    arguments_of: str = ""  # or it gets all from this command
+    required_options: Sequence[str] = ()
     takes_prefixes: bool = False  # --sk will do for --skeleton, as it does in Python's argparse
     completes: Sequence[str] = ()  # the Tab key offers "stages" or "tests"
 
@@ -106,6 +127,9 @@ class Command(NamedTuple):
     # A case applies "with" one of some arguments, or "without" all of them. Its lists add to those of the row, and its
     # other fields replace those of the row.
     cases: Sequence[Row] = ()
+
+    def requires(self, argument: Argument) -> bool:
+        return argument.name in self.required_options or not argument.spelling.startswith(("--", "["))
 
     def with_cases(self, given: Collection[str]) -> "Command":
         """Returns the row as it applies to a command line with these arguments."""
@@ -152,7 +176,7 @@ def read_table(framework: Path) -> Table:
 def _command_of(name: str, table: Row) -> Command:
     row: dict[str, Any] = dict(table["commands"][name])
     if "arguments_of" in row:
-        other = _command_of(row.pop("arguments_of"), table)
+        other = _command_of(row["arguments_of"], table)
         return Command(name, **row)._replace(arguments=other.arguments, completes=other.completes)
     parts = [row, *(table["groups"][group] for group in row.pop("groups", []))]
     audience = row.get("audience", STUDENT)

@@ -30,7 +30,6 @@ from tools.launcher.processes import become
 from tools.launcher.stale_builds import compiler_of_package
 from tools.launcher.table import AUDIENCES, LEARNER, STUDENT, Command
 
-FRAMEWORK = Path(__file__).resolve().parents[2]
 RELEASE = "release"  # the usual preset
 PAGES = "raftlab-pages"  # in a student's folder
 

@@ -1,16 +1,15 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab practice`, `./lab repair` and `./lab interview`, as the staff have them. Exit codes are those of ./lab."""
 
-import argparse
 import signal
 import sys
 from pathlib import Path
-from typing import NoReturn
 
 from handout.files import write_files
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.machine import COMPILER_BYTES, jobs_that_fit
 from handout.problem import Problem, say
+from tools.launcher.command_line import CommandLine, read_own
 from tools.launcher.practice import open_page_of
 from tools.practice.interview import interview
 from tools.practice.pages import pages_of
@@ -18,35 +17,23 @@ from tools.practice.programs import build_of
 from tools.practice.repair import repair
 from tools.practice.students import Grades, Misuse
 
-
-class Parser(argparse.ArgumentParser):
-    def error(self, message: str) -> NoReturn:
-        raise Misuse(f"{message}; `{self.prog} --help` explains the command.")
+_COMMANDS = ("practice", "repair", "interview")
 
 
-def positive(text: str) -> int:
-    if not text.isdecimal() or int(text) < 1:
-        raise argparse.ArgumentTypeError(f"{text} is no whole number from 1 on")
-    return int(text)
+def read_line(words: list[str]) -> CommandLine:
+    if not words or words[0] not in _COMMANDS:
+        raise Misuse(f"begin with a command: {', '.join(_COMMANDS)}.")
+    try:
+        return read_own(words[0], words[1:])
+    except Problem as problem:
+        raise Misuse(*problem.args) from problem
 
 
-def make_parser() -> Parser:
-    parser = Parser(prog="./lab")
-    commands = parser.add_subparsers(dest="command", required=True)
-    command = commands.add_parser("practice")
-    command.add_argument("stages", nargs="+", metavar="STAGE")
-    command.add_argument("--out", type=Path)
-    repairing, interviewing = commands.add_parser("repair"), commands.add_parser("interview")
-    for command in (repairing, interviewing):
-        command.add_argument("grades", type=Path, metavar="GRADES")
-        command.add_argument("--stage", required=True)
-        command.add_argument("--out", type=Path)
-        command.add_argument("--no-sandbox", action="store_true")
-    repairing.add_argument("--key", type=Path)
-    repairing.add_argument("--bugs", type=positive, default=8)
-    repairing.add_argument("--hard", type=int, choices=[1, 2, 3], default=1)
-    interviewing.add_argument("--jobs", type=positive, default=jobs_that_fit(COMPILER_BYTES))
-    return parser
+def positive(line: CommandLine, option: str, default: int, most: int | None = None) -> int:
+    word = line.value(option) if option in line.values else str(default)
+    if not word.isdecimal() or int(word) < 1 or (most is not None and int(word) > most):
+        raise Misuse(f"{option} {word}: give a whole number from 1 {f'to {most}' if most else 'on'}.")
+    return int(word)
 
 
 def lab_named(stage: str) -> Lab:
@@ -57,6 +44,8 @@ def lab_named(stage: str) -> Lab:
 
 
 def practice(names: list[str], out: Path | None) -> int:
+    if not names:
+        raise Misuse("name a stage, as in `./lab practice 2B`.")
     if out is None and (len(names) > 1 or names == ["ALL"]):
         raise Misuse("name one stage, or write the pages of several stages with --out FOLDER.")
     stages = stages_of(load_labs()) if names == ["ALL"] else [name for name in names if lab_named(name)]
@@ -74,25 +63,28 @@ def practice(names: list[str], out: Path | None) -> int:
     return 0
 
 
-def execute(order: argparse.Namespace) -> int:
-    if order.command == "practice":
-        return practice([name.upper() for name in order.stages], order.out)
-    stage = order.stage.upper()
-    lab, grades = lab_named(stage), Grades(order.grades)
-    out, options = order.out or order.grades / order.command / stage, ["--no-sandbox"] * order.no_sandbox
-    if order.out:
+def execute(line: CommandLine) -> int:
+    command, named_out = line.row.name, line.path("--out")
+    if command == "practice":
+        return practice([name.upper() for name in line.values.get("STAGE", [])], named_out)
+    bugs, hard = positive(line, "--bugs", 8), positive(line, "--hard", 1, most=3)
+    jobs = positive(line, "--jobs", jobs_that_fit(COMPILER_BYTES))
+    stage, folder = line.value("--stage").upper(), Path(line.value("GRADES"))
+    lab, grades = lab_named(stage), Grades(folder)
+    out, options = named_out or folder / command / stage, ["--no-sandbox"] * ("--no-sandbox" in line.values)
+    if named_out:
         out.mkdir(parents=True, exist_ok=True)  # a bad path must not wait for the work
-    if order.command == "repair":
-        repair(lab, stage, grades, order.key or order.grades / "course.key", out, order.bugs, order.hard, options)
+    if command == "repair":
+        repair(lab, stage, grades, line.path("--key") or folder / "course.key", out, bugs, hard, options)
     else:
-        interview(lab, stage, grades, out, order.jobs, options)
+        interview(lab, stage, grades, out, jobs, options)
     return 0
 
 
 def main() -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        return execute(make_parser().parse_args())
+        return execute(read_line(sys.argv[1:]))
     except Problem as problem:
         print(problem, file=sys.stderr)
         return 2 if isinstance(problem, Misuse) else 3

@@ -1,10 +1,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab release`: checks the command line, and lets handout/release.py make the archive."""
 
-import argparse
 import os
+import sys
 from pathlib import Path
-from typing import NoReturn
 
 from handout.course.changes import report_changes
 from handout.course.entries import nearest
@@ -13,31 +12,22 @@ from handout.course.model import Course
 from handout.labs import ROOT, load_labs, stages_of
 from handout.problem import FAILED, USAGE, Problem, exit_on_problem
 from handout.release import Order, release
+from tools.launcher.command_line import read_own
 from tools.practice.pages import pages_of
 
 
-class Parser(argparse.ArgumentParser):
-    def error(self, message: str) -> NoReturn:
-        raise Problem(f"{message}; `./lab release --help` shows all options.")
-
-
 def parse_arguments() -> tuple[Order, Course | None]:
-    parser = Parser(prog="./lab release", allow_abbrev=False)
-    parser.add_argument("stage", nargs="?")
-    parser.add_argument("--skeleton")
-    for option in ("--out", "--previous", "--course"):
-        parser.add_argument(option, type=Path)
-    for flag in ("--update", "--solution", "--no-verify", "--without-explain"):
-        parser.add_argument(flag, action="store_true")
-    words, unknown = parser.parse_known_args()
-    if unknown:
-        parser.error(f"release has no option {unknown[0]}" if unknown[0].startswith("-") else "name only one stage")
-    if not words.stage:
+    line = read_own("release", sys.argv[1:])
+    stage, course = line.value("STAGE"), line.path("--course")
+    if not stage:
         raise Problem("name a stage: `./lab release 2A` makes the handout of 2A; `./lab list` shows all stages.")
-    kind = "solution" if words.solution else "update" if words.update else "handout"
-    words.out = words.out or Path(f"{kind}-{words.stage}.tar.gz")
-    course = vars(words).pop("course")
-    return Order(**vars(words)), load_course(course) if course else None
+    is_update, is_solution = "--update" in line.values, "--solution" in line.values
+    kind = "solution" if is_solution else "update" if is_update else "handout"
+    order = Order(stage=stage, out=line.path("--out") or Path(f"{kind}-{stage}.tar.gz"), update=is_update,
+                  previous=line.path("--previous"), solution=is_solution,
+                  skeleton=line.value("--skeleton") if "--skeleton" in line.values else None,
+                  no_verify="--no-verify" in line.values, without_explain="--without-explain" in line.values)
+    return order, load_course(course) if course else None
 
 
 def check_options(order: Order) -> None:

@@ -2,7 +2,6 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Writes the manual and the lab pages as a static website. docs/site.md explains it."""
 
-import argparse
 import os
 import sys
 import tempfile
@@ -19,31 +18,29 @@ from handout.site.generator import generate  # noqa: E402
 from handout.site.leaks import secrets_in  # noqa: E402
 from handout.site.pages import Site, site_of_course, site_of_project, site_of_stage  # noqa: E402
 from handout.site.pictures import add_pictures  # noqa: E402
+from tools.launcher.command_line import CommandLine, read_own  # noqa: E402
 from tools.launcher.workspace import open_tree  # noqa: E402
 from tools.practice.pages import pages_of  # noqa: E402
 from tools.practice.programs import build_of  # noqa: E402
 from tools.publish.recordings import add_recordings  # noqa: E402
 
 
-def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="./lab site", allow_abbrev=False)
-    parser.add_argument("--out", type=Path, default=Path("site"), metavar="DIR")
-    readers = parser.add_mutually_exclusive_group()
-    readers.add_argument("--course", type=Path, metavar="DIR")
-    readers.add_argument("--stage", type=str.upper)
-    parser.add_argument("--skeleton", choices=["guided", "bare"])
-    parser.add_argument("--no-runs", action="store_true")
-    options = parser.parse_args()
-    if options.skeleton and not options.stage:
-        parser.error("--skeleton needs --stage; a course names its skeleton in course.toml")
-    return options
+def check_options(line: CommandLine) -> None:
+    if "--course" in line.values and "--stage" in line.values:
+        raise Problem("--course and --stage both choose the readers: give one of the two options.")
+    if "--skeleton" not in line.values:
+        return
+    if line.value("--skeleton") not in ("guided", "bare"):
+        raise Problem(f"--skeleton {line.value('--skeleton')}: it is guided or bare.")
+    if not line.value("--stage"):
+        raise Problem("--skeleton needs --stage; a course names its skeleton in course.toml.")
 
 
-def choose_site(options: argparse.Namespace) -> Site:
-    if options.course:
-        return site_of_course(options.course)
-    if options.stage is not None:
-        return site_of_stage(options.stage, options.skeleton or "guided")
+def choose_site(line: CommandLine) -> Site:
+    if course := line.path("--course"):
+        return site_of_course(course)
+    if "--stage" in line.values:
+        return site_of_stage(line.value("--stage").upper(), line.value("--skeleton") or "guided")
     return site_of_project()
 
 
@@ -73,14 +70,16 @@ def write_site(site: Site, out: Path, build: Path | None) -> None:
 
 
 def main() -> None:
-    options = parse_arguments()
     with exit_on_problem(USAGE):
-        check_folder(options.out)
-        site = choose_site(options)
+        line = read_own("site", sys.argv[1:])
+        check_options(line)
+        out = line.path("--out") or Path("site")
+        check_folder(out)
+        site = choose_site(line)
     with exit_on_problem(FAULT):
-        build = None if options.no_runs else build_labs_of(site)
+        build = None if "--no-runs" in line.values else build_labs_of(site)
     with exit_on_problem(FAILED):
-        write_site(site, options.out, build)
+        write_site(site, out, build)
 
 
 if __name__ == "__main__":

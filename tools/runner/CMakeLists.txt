@@ -1,11 +1,5 @@
 # The tool behind ./lab, as students have it. Staff have one with more subcommands (grading/).
-find_package(CLI11 REQUIRED GLOBAL)
 find_package(pugixml REQUIRED GLOBAL)
-
-# CLI11 is slow to compile. So its users are in no library: each program compiles them in one unit with its main().
-add_library(command_line INTERFACE)
-target_sources(command_line INTERFACE command_line.cc tool.cc)
-target_link_libraries(command_line INTERFACE campaign CLI11::CLI11)
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
@@ -15,7 +9,7 @@ file(GLOB solution RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS soluti
 list(APPEND solution linking.cc sdk.cc)
 list(REMOVE_ITEM solution solution/main.cc)
 file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
-list(REMOVE_ITEM sources ${commands} ${solution} command_line.cc tool.cc subcommands.cc main.cc)
+list(REMOVE_ITEM sources ${commands} ${solution} tool.cc subcommands.cc main.cc)
 raftlab_library(campaign SOURCES ${sources}
   DEPS labgob_json absl::strings absl::str_format absl::status absl::statusor absl::time pugixml::pugixml ${CMAKE_DL_LIBS})
 target_include_directories(campaign PUBLIC ..)
@@ -44,10 +38,11 @@ target_compile_definitions(runner PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMP
 # The tool waits for others most of the time: its own speed is worth less than that of its compilation.
 target_compile_options(campaign PUBLIC ${raftlab_quick_to_compile} $<$<CONFIG:Release>:-g0>)
 
-raftlab_program(raftlab "main.cc;subcommands.cc" runner command_line)
+# tool.cc is in no library, so that a build of a solution does not wait for command_line.
+raftlab_program(raftlab "main.cc;subcommands.cc;tool.cc" runner command_line)
 
 # ./lab linearize; apart, since lab 2 does without it.
 file(GLOB sources CONFIGURE_DEPENDS linearize/*.cc)
 list(FILTER sources EXCLUDE REGEX "_command[.]cc$")
 raftlab_library(linearize SOURCES ${sources} DEPS campaign linearizability viewer)
-raftlab_program(linearize_command "linearize/linearize_command.cc;command_line.cc" linearize CLI11::CLI11)
+raftlab_program(linearize_command linearize/linearize_command.cc linearize command_line)

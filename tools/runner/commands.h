@@ -21,7 +21,6 @@ struct ReplayOptions {
   std::string test;
   std::string seed;
   std::string strategy;
-  std::string log;    // topics
   std::string node;   // only this node's lines
   std::string from;   // virtual seconds
   std::string until;  // virtual seconds
@@ -30,13 +29,13 @@ struct ReplayOptions {
   bool debugged = false;  // a debugger has started this tool
   bool isolated = false;
   bool check_determinism = false;
-  std::string without;  // faults of the test that do not happen
-  std::string deviate;  // as in tests/cluster/deviations.h
   std::string stop_at;  // as in sim/world/excuses.h
   bool explain = false;
   std::string submission;                // the servers are those of this submission; only for staff
   std::vector<std::string> fields = {};  // of --var
   std::optional<std::string> state = {};  // virtual seconds; empty: the end of the run
+  // The options that the tool only passes on, such as --log. tests/harness/runner.cc reads them.
+  std::vector<std::string> for_test_program = {};
 };
 
 struct SearchOptions {
@@ -54,11 +53,10 @@ struct SubmitOptions {
 };
 
 // Builds a submission for the test, and isolates its servers. Only the staff's tool has this
-// function: `replay --submission` exists if it was set.
+// function, and the option `replay --submission`.
 using IsolateSubmission = absl::StatusOr<Isolation> (*)(const std::string& submission,
                                                         const Test& test, const Site& site);
 void SetIsolateSubmission(IsolateSubmission isolate);
-bool CanIsolateSubmissions();
 
 int TestCommand(const CampaignOptions& options, const Site& site);
 int SubmitCommand(const SubmitOptions& options, const Site& site);

@@ -1,6 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
+#include <algorithm>
 #include <cmath>
+#include <iterator>
 
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
@@ -142,7 +144,6 @@ int ReplayIsolated(const Site& site, const std::string& program, const Isolation
 }  // namespace
 
 void SetIsolateSubmission(IsolateSubmission isolate) { isolate_submission = isolate; }
-bool CanIsolateSubmissions() { return isolate_submission != nullptr; }
 
 absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& options,
                                                          const Test& test) {
@@ -169,12 +170,8 @@ absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& op
                                         absl::StrCat(*seed),
                                         "--strategy",
                                         *strategy};
-  if (!options.without.empty()) {
-    arguments.insert(arguments.end(), {"--without", options.without});
-  }
-  if (!options.deviate.empty()) arguments.insert(arguments.end(), {"--deviate", options.deviate});
+  std::ranges::copy(options.for_test_program, std::back_inserter(arguments));
   if (!options.stop_at.empty()) arguments.insert(arguments.end(), {"--stop-at", options.stop_at});
-  if (!options.log.empty()) arguments.insert(arguments.end(), {"--log", options.log});
   absl::Status status = AddNodes(options.node, &arguments);
   status.Update(AddTimes(options, &arguments));
   status.Update(AddVariables(options, &arguments));

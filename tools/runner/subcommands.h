@@ -3,14 +3,12 @@
 #ifndef RAFTLAB_RUNNER_SUBCOMMANDS_H_
 #define RAFTLAB_RUNNER_SUBCOMMANDS_H_
 
-#include <vector>
-
 #include "runner/tool.h"
 
 namespace grading {
 
-// The subcommands that students have. tools/launcher/commands.toml explains their options.
-std::vector<AddSubcommand> StudentSubcommands();
+// The subcommands that students have. tools/launcher/commands.toml declares their options.
+Subcommands StudentSubcommands();
 
 }  // namespace grading
 

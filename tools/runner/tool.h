@@ -1,39 +1,41 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The command line of ./lab: how a program parses and executes its subcommands. The help texts are
-// in tools/launcher/commands.toml, because the launcher prints them without a build.
+// How a program with several subcommands executes one of them. Their arguments are declared in
+// tools/launcher/commands.toml.
 
 #ifndef RAFTLAB_RUNNER_TOOL_H_
 #define RAFTLAB_RUNNER_TOOL_H_
 
 #include <functional>
+#include <map>
 #include <string>
-#include <vector>
 
+#include "command_line/arguments.h"
 #include "runner/campaign.h"
 #include "runner/catalog.h"
 
-namespace CLI {
-class App;
-}
-
 namespace grading {
+
+using command_line::Arguments;
 
 // Executes a subcommand, and returns its exit code (terminal.h).
 using Action = std::function<int(const Site& site)>;
 
-// Adds a subcommand with its options to the command line.
-using AddSubcommand = Action (*)(CLI::App* app);
+// Reads the arguments of a subcommand. The action runs only if they are right.
+using PrepareSubcommand = Action (*)(Arguments& line);
 
-// Adds options that several subcommands share, and returns the action that obeys them.
-using ExtendSubcommand = Action (*)(CLI::App* command, const Action& action);
+// By the names of their rows in the table.
+using Subcommands = std::map<std::string, PrepareSubcommand>;
 
-// Parses the command line and executes its subcommand.
-int RunTool(int argc, char** argv, const std::vector<AddSubcommand>& subcommands,
-            ExtendSubcommand extend = nullptr);
+// Reads the options that the staff's subcommands share, and then calls `prepare`.
+using PrepareForStaff = Action (*)(Arguments& line, PrepareSubcommand prepare);
+
+// Parses the command line and executes its subcommand. Only the staff's programs have `for_staff`.
+int RunTool(int argc, char** argv, const Subcommands& subcommands,
+            PrepareForStaff for_staff = nullptr);
 
 // The options of every subcommand that runs tests.
-void AddCampaignOptions(CLI::App* command, CampaignOptions* options);
+void ReadCampaignOptions(Arguments& line, CampaignOptions* options);
 
 }  // namespace grading
 

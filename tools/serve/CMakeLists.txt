@@ -1,6 +1,5 @@
 # The student's service on real machines: ./lab serve.
 find_package(ZLIB REQUIRED)
-find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS disk/*.cc node/*.cc)
 raftlab_library(serve_base SOURCES ${sources} DEPS sim labgob ZLIB::ZLIB)
 target_include_directories(serve_base PUBLIC ..)
@@ -15,7 +14,7 @@ foreach(lab ${raftlab_labs})
 endforeach()
 add_executable(raftlab_serve command/main.cc ${labs})
 set_source_files_properties(command/main.cc PROPERTIES COMPILE_OPTIONS "${raftlab_quick_to_compile}")
-target_link_libraries(raftlab_serve PRIVATE serve CLI11::CLI11 labrpc labgob sim)
+target_link_libraries(raftlab_serve PRIVATE serve command_line labrpc labgob sim)
 target_precompile_headers(raftlab_serve REUSE_FROM raftlab_precompiled)
 raftlab_loads_servers(raftlab_serve)
 # Scripts for release 0.7 may build these.

@@ -1,8 +1,7 @@
 # ./lab wordcount: the student's MapReduce as real processes, on real files.
-find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 add_executable(raftlab_wordcount ${sources})
-target_link_libraries(raftlab_wordcount PRIVATE raftlab_flags CLI11::CLI11 labrpc labgob sim)
+target_link_libraries(raftlab_wordcount PRIVATE raftlab_flags command_line labrpc labgob sim)
 target_include_directories(raftlab_wordcount PRIVATE ..)
 target_compile_options(raftlab_wordcount PRIVATE ${raftlab_quick_to_compile})
 target_precompile_headers(raftlab_wordcount REUSE_FROM raftlab_precompiled)

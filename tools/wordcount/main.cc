@@ -10,10 +10,9 @@
 #include <string>
 #include <vector>
 
-#include <CLI/CLI.hpp>
-
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "command_line/arguments.h"
 #include "wordcount/folder.h"
 #include "wordcount/processes.h"
 #include "wordcount/words.h"
@@ -40,18 +39,18 @@ struct Options {
   int slow = 0;
 };
 
-void DescribeOptions(CLI::App* app, Options* options) {
+void ReadOptions(command_line::Arguments& line, Options* options) {
   constexpr int kHour = 3600;
-  app->add_option("FILES", options->files)->required();
-  app->add_option("--workers", options->workers)->check(CLI::Range(1, 64));
-  app->add_option("--reduces", options->reduces)->check(CLI::Range(1, 1000));
-  app->add_option("--timeout", options->timeout)->check(CLI::Range(1, kHour));
-  app->add_option("--slow", options->slow)->check(CLI::Range(0, kHour));
+  line.Read("FILES", &options->files);
+  line.Read("--workers", &options->workers, 1, 64);
+  line.Read("--reduces", &options->reduces, 1, 1000);
+  line.Read("--timeout", &options->timeout, 1, kHour);
+  line.Read("--slow", &options->slow, 0, kHour);
 }
 
 ExitCode Complain(const absl::Status& status, ExitCode code) {
-  absl::FPrintF(stderr, "wordcount: %s%s\n", status.message(),
-                status.message().back() == '?' ? "" : ".");
+  const bool is_whole = status.message().back() == '?' || status.message().back() == '.';
+  absl::FPrintF(stderr, "wordcount: %s%s\n", status.message(), is_whole ? "" : ".");
   return absl::IsCancelled(status) ? kInterrupted : code;
 }
 
@@ -102,17 +101,17 @@ ExitCode Count(const Options& options) {
   return Complain(absl::UnavailableError(absl::StrCat("cannot print: ", strerror(errno))), kFault);
 }
 
+ExitCode Main(int argc, char** argv) {
+  command_line::Arguments line("wordcount", {argv + 1, argv + argc});
+  Options options;
+  ReadOptions(line, &options);
+  if (const absl::Status status = line.Check(); !status.ok()) {
+    return Complain(status, absl::IsInvalidArgument(status) ? kWrongCommand : kFault);
+  }
+  return line.PrintHelpIfAsked() ? kDone : Count(options);
+}
+
 }  // namespace
 }  // namespace wordcount
 
-int main(int argc, char** argv) {
-  CLI::App app("./lab wordcount --help explains the options.", "./lab wordcount");
-  wordcount::Options options;
-  wordcount::DescribeOptions(&app, &options);
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? wordcount::kDone : wordcount::kWrongCommand;
-  }
-  return wordcount::Count(options);
-}
+int main(int argc, char** argv) { return wordcount::Main(argc, argv); }

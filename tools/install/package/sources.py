@@ -23,7 +23,7 @@ _MODULES = (r"handout/(cut|cxx|labs|marks|merge|pieces|stages|update|course/(__i
 # The build of a handout, and the sources of programs that the package has compiled.
 _NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.git(ignore|attributes)|"
                r"cmake/(?!solution\.|ignore_conda\.|compile_own_test\.|renew_date\.|lab_targets\.).*\.(cmake|in|sh|yml)"
-               r"|tools/runner/.*\.(cc|h|txt)|tools/serve/disk/.*|viewer/.*\.(js|css|html)")
+               r"|tools/(runner|command_line)/.*\.(cc|h|txt)|tools/serve/disk/.*|viewer/.*\.(js|css|html)")
 
 
 class Sources(Commit):

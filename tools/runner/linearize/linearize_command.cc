@@ -9,12 +9,10 @@
 #include <sstream>
 #include <string>
 
-#include <CLI/CLI.hpp>
-
 #include "absl/status/status.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "runner/command_line.h"
+#include "command_line/arguments.h"
 #include "runner/linearize/linearize.h"
 #include "runner/results/terminal.h"
 #include "runner/system/output_file.h"
@@ -66,27 +64,22 @@ absl::StatusOr<Linearization> LinearizeAsTold(const LinearizeOptions& options) {
   return result;
 }
 
-void AddOptions(CLI::App* linearize, LinearizeOptions* options) {
-  linearize->add_option("FILE", options->file)->required();
-  linearize->add_option("--model", options->model);
-  linearize->add_option("--format", options->format);
-  linearize->add_option("--initial", options->jepsen.initial);
-  linearize->add_flag("--ignore-nil-reads", options->jepsen.ignores_nil_reads);
-  linearize->add_option("--html", options->html);
-  linearize->add_option("--max-steps", options->max_steps);
+void ReadOptions(command_line::Arguments& line, LinearizeOptions* options) {
+  line.Read("FILE", &options->file);
+  line.Read("--model", &options->model);
+  line.Read("--format", &options->format);
+  line.Read("--initial", &options->jepsen.initial);
+  line.Read("--ignore-nil-reads", &options->jepsen.ignores_nil_reads);
+  line.Read("--html", &options->html);
+  line.Read("--max-steps", &options->max_steps);
 }
 
 int Main(int argc, char** argv) {
-  CLI::App app("./lab linearize --help explains the options.", "linearize");
+  command_line::Arguments line("linearize", {argv + 1, argv + argc});
   LinearizeOptions options;
-  AddOptions(&app, &options);
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::Success& help) {
-    return app.exit(help);
-  } catch (const CLI::ParseError& error) {
-    return Complain(OptionError(app, error));
-  }
+  ReadOptions(line, &options);
+  if (const absl::Status status = line.Check(); !status.ok()) return Complain(status);
+  if (line.PrintHelpIfAsked()) return kPassed;
   const absl::StatusOr<Linearization> result = LinearizeAsTold(options);
   if (!result.ok()) return Complain(result.status());
   Print(PlainText(result->text));

@@ -10,9 +10,8 @@
 #include <string>
 #include <vector>
 
-#include <CLI/CLI.hpp>
-
 #include "absl/strings/str_cat.h"
+#include "command_line/arguments.h"
 #include "serve/command/cluster.h"
 #include "serve/command/locks.h"
 #include "serve/command/options.h"
@@ -30,20 +29,20 @@ std::string LabNumbers() {
   return labs;
 }
 
-void DescribeOptions(CLI::App* app, Options* options) {
-  app->add_option("--lab", options->lab);
-  app->add_option("--servers", options->servers)->check(CLI::Range(1, 9));
-  app->add_option("--max-raft-state", options->max_raft_state)->check(CLI::NonNegativeNumber);
-  app->add_option("--port", options->port)->check(CLI::Range(1, 64'000));
-  app->add_option("--hosts", options->hosts)->delimiter(',');
-  app->add_option("--self", options->self);
-  app->add_option("--listen", options->listen);
-  app->add_flag("--moved", options->moved);
-  app->add_flag("--page", options->page);
-  app->add_option("--restart", options->restart);
-  app->add_option("--without", options->without)->delimiter(',');
-  app->add_flag("--fresh", options->fresh);
-  app->add_option("--data", options->data);
+void ReadOptions(command_line::Arguments& line, Options* options) {
+  line.Read("--lab", &options->lab);
+  line.Read("--servers", &options->servers, 1, 9);
+  line.Read("--max-raft-state", &options->max_raft_state, 0);
+  line.Read("--port", &options->port, 1, 64'000);
+  line.Read("--hosts", &options->hosts);
+  line.Read("--self", &options->self);
+  line.Read("--listen", &options->listen);
+  line.Read("--moved", &options->moved);
+  line.Read("--page", &options->page);
+  line.Read("--restart", &options->restart);
+  line.Read("--without", &options->without);
+  line.Read("--fresh", &options->fresh);
+  line.Read("--data", &options->data);
 }
 
 // Returns a sentence if the options contradict each other.
@@ -117,9 +116,13 @@ int Main(int argc, char** argv) {
       named != nullptr ? named
                        : std::filesystem::canonical("/proc/self/exe").parent_path().parent_path();
   Options options = {.data = build / "serve/disks", .build = build};
-  CLI::App app("./lab serve --help explains the options.", "./lab serve");
-  DescribeOptions(&app, &options);
-  CLI11_PARSE(app, argc, argv);
+  command_line::Arguments line("serve", {argv + 1, argv + argc});
+  ReadOptions(line, &options);
+  if (const absl::Status status = line.Check(); !status.ok()) {
+    Say(std::string(status.message()));
+    return absl::IsInvalidArgument(status) ? kWrongUse : kFault;
+  }
+  if (line.PrintHelpIfAsked()) return 0;
   if (const std::string wrong = FindWrongUse(options); !wrong.empty()) {
     Say(wrong);
     return kWrongUse;
