@@ -18,6 +18,7 @@
 #include "absl/base/config.h"
 #include "absl/time/clock.h"
 #include "sim/clock.h"
+#include "sim/clock_starts.h"
 #include "sim/entry.h"
 #include "sim/failure.h"
 #include "sim/machine.h"
@@ -31,8 +32,6 @@ namespace sim {
 namespace {
 
 constexpr Nanos kSecond = 1'000'000'000;
-constexpr int64_t kEpochSeconds = 1'000'000'000;
-constexpr int64_t kBootSeconds = 1'000;  // monotonic clocks begin with some uptime
 
 bool g_in_world = false;
 Nanos g_world_time = 0;

@@ -9,14 +9,14 @@
 #include <cstring>
 
 #include "labgob/unset.h"
+#include "sim/clock_starts.h"
 #include "sim/memory.h"
 
 namespace sim::variables {
 namespace {
 
 constexpr char kUninitialised[] = "<uninitialised>";
-// The values of the wall clock and of the steady clock at the start of a run (sim/interpose.cc).
-constexpr double kClockStarts[] = {1e9, 1e3};
+constexpr double kClockStarts[] = {kEpochSeconds, kBootSeconds};
 
 template <class T>
 T BytesAs(std::string_view bytes) {
