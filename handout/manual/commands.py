@@ -1,68 +1,16 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The sections of docs/commands.md, from the table of commands. An argument that commands share is explained once."""
+"""The sections of docs/commands.md. A program prints them, because the table of commands is in a higher layer."""
 
-import re
-from collections import Counter
-from collections.abc import Collection, Iterable
+import subprocess
+import sys
 from pathlib import Path
 
-from tools.launcher.table import Argument, Command, read_table
-
-_SHORT = 4  # words; such a meaning is not worth a link
-_Text = tuple[str, str]  # an argument as the help shows it, and its meaning
+from handout.problem import Problem
 
 
 def commands_text(root: Path) -> str:
-    commands = read_table(root).documented()
-    shared = _shared_options([command for command in commands if not command.arguments_of])
-    sections = {command.name: _section(command, shared) for command in commands}
-    sections["Shared options"] = _list_of(shared)
-    return "".join(f"\n## {name}\n\n{text}" for name, text in sections.items())
-
-
-def _shared_options(commands: list[Command]) -> list[_Text]:
-    """A section gives only the name of a shared option. So only the commonest meaning of each name is shared."""
-    uses = Counter(_text_of(it) for command in commands for it in command.arguments if it.is_option and it.meaning)
-    by_name: dict[str, _Text] = {}
-    for text, count in uses.most_common():
-        if count > 1 and len(text[1].split()) > _SHORT:
-            by_name.setdefault(text[0].split()[0], text)
-    return sorted(by_name.values())
-
-
-def _section(command: Command, shared: Collection[_Text]) -> str:
-    parts = [_paragraph(text) for text in command.about.strip().split("\n\n")]
-    arguments = [it for it in command.arguments if it.meaning]
-    if command.arguments_of:
-        names = ", ".join(f"`{it.name}`" for it in arguments)
-        parts.append(f"As for [{command.arguments_of}](#{command.arguments_of}): {names}.\n")
-    else:
-        parts.append(_list_of(_text_of(it) for it in arguments if _text_of(it) not in shared))
-        if names := ", ".join(f"`{it.name}`" for it in arguments if _text_of(it) in shared):
-            parts.append(f"[Shared](#shared-options): {names}.\n")
-    if command.notes:
-        parts.append(f"`./lab {command.name} --help` has further notes.\n")
-    return "\n".join(filter(None, parts))
-
-
-def _text_of(argument: Argument) -> _Text:
-    return argument.shown, argument.help
-
-
-def _list_of(texts: Iterable[_Text]) -> str:
-    return "".join(f"- `{shown}`: {_plain(meaning)}\n" for shown, meaning in texts)
-
-
-def _paragraph(text: str) -> str:
-    """Indented lines are commands or columns, so they keep their layout."""
-    prose, indented = [], []
-    for line in text.split("\n"):
-        (indented if line.startswith(" ") else prose).append(line.strip())
-    blocks = [_plain(" ".join(prose)) + "\n"] if prose else []
-    return "\n".join(blocks + (["\n".join(["```text", *indented, "```\n"])] if indented else []))
-
-
-def _plain(text: str) -> str:
-    """Outside of backticks, no character may count as Markdown."""
-    return re.sub(r"(`[^`]*`)|([*<|])", lambda found: found[1] or {"<": "&lt;"}.get(found[2], "\\" + found[2]),
-                  " ".join(text.split()))
+    command = [sys.executable, "-X", "utf8", "-BEm", "tools.publish.commands_page"]
+    done = subprocess.run(command, cwd=root, stdout=subprocess.PIPE, encoding="utf-8", check=False)
+    if done.returncode != 0:
+        raise Problem("cannot write docs/commands.md; see the message above.")
+    return done.stdout

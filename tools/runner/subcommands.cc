@@ -2,6 +2,7 @@
 
 #include "runner/subcommands.h"
 
+#include <cctype>
 #include <optional>
 #include <string>
 #include <vector>
