@@ -23,6 +23,9 @@ from handout.manifest import Manifest
 from handout.own_files import files_below
 
 SCENARIO_SUFFIX = ".play"
+MOST_SCENARIO_BYTES = 256 << 10  # the player has the same limit (tests/play/script.h)
+SCENARIO_LIMIT = f"a scenario has at most {MOST_SCENARIO_BYTES >> 10} KiB"
+SCENARIO_LABS = "labs 2, 3 and P"  # for messages in a tree that has none of them yet
 _TEST = re.compile(r"LAB_TEST\(|^[ \t]*(TYPED_)?TEST(_F|_P)? *\(", re.MULTILINE)
 
 

@@ -7,20 +7,20 @@ from pathlib import Path, PurePosixPath
 from handout.course.tests import Test
 from handout.files import Files, bytes_of
 from handout.labs import Lab
+from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LABS, SCENARIO_LIMIT
 from handout.problem import Problem
 
 SUFFIX = "_test.play"
 _USUAL_POINTS = 5  # [points] changes them
-_MOST_BYTES = 256 << 10  # as in tests/play/script.h
 _MOST_TITLE_BYTES = 95  # tests::Worth
 
 
 def scenario_test(folder: Path, path: str, text: str, lab: Lab, suites: dict[str, str]) -> Test:
     """Raft2B.LostEntry is the test of raft_2b_lost-entry_test.play. `suites` has Raftlab's suite of each stage."""
     if not (lab.root / "tests" / lab.folder / "play/lab.cc").exists():
-        raise Problem(f"{folder / path}: lab {lab.name} has no scenarios; labs 2, 3 and P have them.")
-    if len(bytes_of(text)) > _MOST_BYTES:
-        raise Problem(f"{folder / path}: a scenario has at most {_MOST_BYTES >> 10} KiB.")
+        raise Problem(f"{folder / path}: lab {lab.name} has no scenarios; {SCENARIO_LABS} have them.")
+    if len(bytes_of(text)) > MOST_SCENARIO_BYTES:
+        raise Problem(f"{folder / path}: {SCENARIO_LIMIT}.")
     words = re.findall("[A-Za-z0-9]+", PurePosixPath(path).name.removesuffix(SUFFIX))
     places = [at for at, word in enumerate(words) if word.upper() in lab.stages]
     stage = _stage_of(folder / path, words[places[0]].upper() if places else "", text, lab)

@@ -6,7 +6,8 @@ import re
 import unittest
 
 from handout.labs import ROOT
-from selftest.scenarios.player import Player, rows_of
+from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LABS
+from selftest.scenarios.player import LABS, Player, rows_of
 
 RAFT = Player("raft")
 MANUAL = (ROOT / "docs/scenarios.md").read_text()
@@ -81,6 +82,19 @@ class Format(unittest.TestCase):
             "heal\nservers 5": ":2: `servers` belongs before the first step",
             b"\0\1\xff": "plain text",
             b"title caf\xe9\nhael": "Did you mean `heal`?"})
+
+    def test_the_header_names_exactly_the_stages_of_the_manifest(self):
+        playable = [lab for lab in LABS.values() if (lab.root / "tests" / lab.folder / "play").is_dir()]
+        self.assertEqual(re.findall(r"\b[0-9A-Z]\b", SCENARIO_LABS), sorted(lab.name for lab in playable))
+        for lab in playable:
+            *known, unknown = Player(lab.folder).run([f"lab {stage}" for stage in [*lab.stages, f"{lab.name}Z"]])
+            self.assertEqual({run["verdict"] for run in known}, {"pass"})
+            self.assertRegex(unknown["message"], f"no stage {lab.name}Z; lab {lab.name} has {' '.join(lab.stages)}$")
+
+    def test_the_tools_and_the_player_take_files_of_the_same_size(self):
+        largest = ("#" * 63 + "\n") * (MOST_SCENARIO_BYTES // 64)
+        fits, too_large = RAFT.run([largest, largest + "\n"])
+        self.assertEqual((fits["verdict"], too_large["rule"]["id"]), ("pass", "play.format"))
 
     def test_the_limits(self):
         self.assertEqual(RAFT.run(["servers 9\n" + "drop all\n" * 1000])[0]["verdict"], "pass")

@@ -28,6 +28,16 @@ def shipped_of(lab):
     return {name: text for name, (folder, text) in SHIPPED.items() if folder == lab}
 
 
+def takeover_of(run, lab):
+    """Returns a scenario that takes this run of a test over, at the latest in its middle."""
+    seed = run["seed"]
+    moment = min(400 + seed % 8 * 300, int(run["virtual_seconds"] * 1000 / 2))
+    # The random steps name three servers.
+    steps = (random_steps(lab, seed, clients=1, count=40) if run["servers"] >= 3 else
+             "try crash n0\nrun 400ms\ntry restart n0\nheal\nrun 1s")
+    return f"from {run['test']} seed {seed} at {moment}ms\n{steps}"
+
+
 class Case(unittest.TestCase):
     def assert_pass(self, runs):
         failed = [run["report"] or run["message"] for run in runs if run["verdict"] != "pass"]
@@ -127,15 +137,13 @@ class Long(Case):
         for lab, headers in HEADERS.items():
             player = Player(lab)
             tests = player.tester.ask("--list")
-            texts = [f"from {test['name']} seed {seed} at {400 + seed % 8 * 300}ms\n"
-                     + random_steps("PC" if test["stage"] == "PC" else headers[0][0], seed, clients=1, count=40)
-                     for seed, test in enumerate(tests)]
-            # Some tests end sooner, or have fewer than three servers.
-            runs = [run for run in player.run(texts)
-                    if "ends before" not in run["message"] and "there is no" not in run["message"]]
-            with self.subTest(lab):
-                self.assertGreater(len(runs), len(tests) / 2)
-                self.assert_pass(runs)
+            self.assertTrue(tests)
+            own_runs = player.tester.run((test["name"], seed) for seed, test in enumerate(tests))
+            texts = [takeover_of(run, "PC" if test["stage"] == "PC" else headers[0][0])
+                     for test, run in zip(tests, own_runs, strict=True)]
+            for test, run in zip(tests, player.run(texts), strict=True):
+                with self.subTest(test["name"]):
+                    self.assert_pass([run])
 
 
 if __name__ == "__main__":

@@ -205,9 +205,14 @@ class ScriptReader {
     const bool is_stage = name.size() == 2 && absl::ascii_isupper(name[1]);
     if ((is_stage ? name.substr(0, 1) : name) != dialect_.lab) {
       return InvalidArgumentError("there is no lab " + name +
-                                  " with scenarios here; labs 2, 3 and P have them");
+                                  " with scenarios here; docs/scenarios.md names the labs");
     }
-    if (is_stage) script_.stage = name;
+    if (!is_stage) return absl::OkStatus();
+    if (std::ranges::count(dialect_.stages, name) == 0) {
+      return InvalidArgumentError(absl::StrCat("there is no stage ", name, "; lab ", dialect_.lab,
+                                               " has ", absl::StrJoin(dialect_.stages, " ")));
+    }
+    script_.stage = name;
     return absl::OkStatus();
   }
 

@@ -52,6 +52,7 @@ struct Takeover {
 // What the header may say in the scenarios of one lab.
 struct Dialect {
   std::string lab;  // "2"
+  Words stages;     // all of the lab, also those that a handout's lab.json does not have yet
   Words options;
   bool has_clients = false;
 };

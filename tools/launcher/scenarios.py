@@ -5,20 +5,21 @@ Each test program has a twin that can also play scenarios (cmake/lab_targets.cma
 twins only if it has a scenario, so nobody else waits for the player's compilation.
 """
 
+from __future__ import annotations
+
 import os
 import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from handout.files import plain_text
-from handout.own_tests import SCENARIO_SUFFIX
+from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LABS, SCENARIO_SUFFIX
 from handout.problem import Problem, say
 from tools.launcher.command_line import CommandLine, parse
 from tools.launcher.workspace import Workspace
 
 SUFFIX = SCENARIO_SUFFIX
 _SUITE = "Play"
-_MOST_BYTES = 256 << 10  # tests/play/script.h refuses a larger file
 # Links to the files that a command has named by their paths. So the replay command in a report finds its test.
 _NAMED = "build/scenarios"
 _COURSE = "course"  # in the view of a student's folder, with the files of the course
@@ -41,6 +42,11 @@ def shipped_files(workspace: Workspace) -> list[Path]:
     return sorted((path for path in paths if stage_of(path) in stages), key=stage_of)
 
 
+def given_file(workspace: Workspace, test: str) -> Path | None:
+    """Returns the given scenario that has this test's name. No command makes a second file with that name."""
+    return next((path for path in shipped_files(workspace) if test_name(path).lower() == test.lower()), None)
+
+
 def files_of_graded(workspace: Workspace, test: str) -> list[Path]:
     """Returns the file of a course's test, if that test is a scenario. Its source has a similar name."""
     declaration = f"LAB_SCENARIO({test.replace('.', ', ')},".encode(errors="replace")
@@ -58,7 +64,7 @@ def stage_of(path: Path) -> str:
     """Returns the word of the file's `lab` line, such as "2B" or "2", or "" if there is none."""
     try:
         with path.open("rb") as file:
-            text = plain_text(file.read(_MOST_BYTES))
+            text = plain_text(file.read(MOST_SCENARIO_BYTES))
     except OSError:  # the scenario's own test reports that
         return ""
     found = re.search(r"^[^\S\n]*lab[^\S\n]+(\w+)", text, re.IGNORECASE | re.MULTILINE)
@@ -69,7 +75,7 @@ def lab_of(workspace: Workspace, path: Path) -> str:
     """Returns the folder of the scenario's lab. If its `lab` line is wrong, the player of another lab says so."""
     playable = playable_labs(workspace)
     if not playable:
-        raise Problem(f"{path.name} cannot run here: scenarios need lab 2, 3 or P.")
+        raise Problem(f"{path.name} cannot run here: only {SCENARIO_LABS} have scenarios.")
     name = stage_of(path)[:1]
     candidates = [*(lab.folder for lab in workspace.labs if lab.name == name), path.resolve().parent.name]
     return next((lab for lab in candidates if lab in playable), playable[0])
@@ -111,8 +117,8 @@ def offer(workspace: Workspace, labs: Sequence[str], names: Sequence[str]) -> No
         first = by_name.setdefault(test_name(path).lower(), path)
         if first != path:
             raise _same_name(first, path)
-    for name in {name.lower() for name in names} & {test_name(path).lower() for path in shipped_files(workspace)}:
-        if by_name[name] in own_files(workspace):
+    for name in {name.lower() for name in names}:
+        if by_name.get(name) in own_files(workspace) and given_file(workspace, name):
             say(f"{test_name(by_name[name])} is your own {by_name[name]}, and not the given scenario of that name.")
     for lab in labs:
         if paths := [path for path in by_name.values() if lab_of(workspace, path) == lab]:
@@ -153,12 +159,11 @@ def _remember(workspace: Workspace, word: str) -> str:
                 raise _same_name(own, path)
             return name
     link, file = workspace.root / _NAMED / path.name, path.resolve()
-    for given in shipped_files(workspace):
-        if test_name(given).lower() == name.lower():
-            if given.samefile(path):
-                return name
-            link = link.with_name(f"{path.stem}-by-path{SUFFIX}")
-            say(f"{name} is a given scenario, so {word} runs as {test_name(link)}.")
+    if given := given_file(workspace, name):
+        if given.samefile(path):
+            return name
+        link = link.with_name(f"{path.stem}-by-path{SUFFIX}")
+        say(f"{name} is a given scenario, so {word} runs as {test_name(link)}.")
     name = test_name(link)
     link.parent.mkdir(parents=True, exist_ok=True)
     for old in link.parent.iterdir():

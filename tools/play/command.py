@@ -8,6 +8,7 @@ import signal
 from pathlib import Path
 
 from handout.manifest import Manifest
+from handout.own_tests import SCENARIO_LABS
 from handout.problem import Problem, say
 from tools.launcher import scenarios
 from tools.launcher.browser import open_in_browser
@@ -43,7 +44,7 @@ def play(call: Call) -> None:
 def choose_opening(workspace: Workspace, line: CommandLine) -> Opening:
     labs = _playable(workspace)
     if not labs:
-        raise Problem("`./lab play` is for labs 2, 3 and P, and you have none of them yet.")
+        raise Problem(f"`./lab play` is for {SCENARIO_LABS}, and you have none of them yet.")
     seed = _number(line, "--seed", default=1, limit=2**64)
     if line.value("WHAT"):
         return _named(workspace, line.value("WHAT"), seed)
@@ -66,8 +67,8 @@ def _named(workspace: Workspace, word: str, seed: int) -> Opening:
     folder, *others = labs_named(workspace, [word])
     if is_test and not others:
         if folder not in labs:
-            raise Problem(f"`./lab play` is for labs 2, 3 and P; `./lab replay {word} --seed {seed} --html run.html` "
-                          "draws this run.")
+            raise Problem(f"`./lab play` is for {SCENARIO_LABS}; "
+                          f"`./lab replay {word} --seed {seed} --html run.html` draws this run.")
         return Opening(labs[folder], _stage_of(workspace, labs[folder]), seed, run=TestRun(word, seed))
     names = [path.stem for path in [*scenarios.own_files(workspace), *scenarios.shipped_files(workspace)]]
     raise Problem(f"there is no scenario {word}{hint_of_nearest(word, names)}. Name a .play file, a test, a lab "

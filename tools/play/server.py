@@ -17,11 +17,12 @@ from http import HTTPStatus
 from typing import Any
 from urllib.parse import parse_qs
 
+from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LIMIT
 from handout.problem import Problem
 from tools.launcher.local_server import LOOPBACK, LocalHandler, LocalServer
-from tools.play.session import LARGEST_SCENARIO, NameTaken, Session
+from tools.play.session import NameTaken, Session
 
-_LARGEST_BODY = 4 * LARGEST_SCENARIO  # leaves room for the escapes of JSON
+_LARGEST_BODY = 4 * MOST_SCENARIO_BYTES  # leaves room for the escapes of JSON
 
 
 class Server(LocalServer):
@@ -80,7 +81,7 @@ class _Handler(LocalHandler):
         try:
             size = int(self.headers.get("Content-Length", ""))
             if not 0 <= size <= _LARGEST_BODY:
-                raise Problem(f"a scenario has at most {LARGEST_SCENARIO // 1024} KB.")
+                raise Problem(f"{SCENARIO_LIMIT}.")
             body = json.loads(self.rfile.read(size))
             values = [body[name] for name in types]
         except (ValueError, KeyError, TypeError, RecursionError) as error:

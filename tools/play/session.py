@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from handout.files import plain_text
 from handout.manifest import Manifest
+from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LIMIT
 from handout.problem import Fault, Problem
 from tools.launcher import scenarios
 from tools.launcher.build import BuildFailed
@@ -21,7 +22,6 @@ from tools.launcher.last_runs import digest_of_code
 from tools.play.document import live_page, waiting_page
 from tools.play.replay import Engine, Replay, TestRun
 
-LARGEST_SCENARIO = 256 * 1024  # bytes, as docs/scenarios.md states
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,59}")
 # The steps of ninja in a terminal and in a pipe, the launcher's own progress, and colours.
 _BUILD_NOISE = re.compile(r"\[\d+/\d+\] [^\r\n]*\n?|lab: (building|configuring) .*\n|\r|\x1b\[[\d;]*[Km]")
@@ -104,7 +104,7 @@ class Session:
         name = name.strip().removesuffix(".play")
         if not _NAME.fullmatch(name):
             raise Problem("a name has up to 60 letters, digits, - and _, as in lost-vote.")
-        if name.lower() in (path.stem for path in scenarios.shipped_files(self._workspace)):
+        if scenarios.given_file(self._workspace, scenarios.test_name(Path(name))):
             raise Problem(f"{name} is the name of a given scenario; choose another, such as my-{name}.")
         work = (self._workspace.work or self._workspace.root).resolve()
         # Two files with one name would be one test.
@@ -153,11 +153,11 @@ class Session:
 def read_scenario(path: Path) -> str:
     try:
         with open(path, "rb") as file:
-            data = file.read(LARGEST_SCENARIO + 1)
+            data = file.read(MOST_SCENARIO_BYTES + 1)
     except OSError as error:
         raise Problem(f"{path}: {error.strerror}.") from error
-    if len(data) > LARGEST_SCENARIO:
-        raise Problem(f"{path} is too large: a scenario has at most {LARGEST_SCENARIO // 1024} KB.")
+    if len(data) > MOST_SCENARIO_BYTES:
+        raise Problem(f"{path} is too large: {SCENARIO_LIMIT}.")
     return plain_text(data)
 
 

@@ -132,11 +132,14 @@ std::unique_ptr<Adapter> AdaptService(Driver& driver) {
   return std::make_unique<KvAdapter>(driver, *g_live<KvCluster>);
 }
 
-[[maybe_unused]] const bool has_scenarios = RegisterScenarios(
-    {.folder = "kvraft",
-     .dialect = {.lab = "3", .options = {"snapshots", "symptoms"}, .has_clients = true},
-     .boot = BootService,
-     .adapt = AdaptService});
+[[maybe_unused]] const bool has_scenarios =
+    RegisterScenarios({.folder = "kvraft",
+                       .dialect = {.lab = "3",
+                                   .stages = {"3A", "3B"},
+                                   .options = {"snapshots", "symptoms"},
+                                   .has_clients = true},
+                       .boot = BootService,
+                       .adapt = AdaptService});
 
 }  // namespace
 }  // namespace tests::play

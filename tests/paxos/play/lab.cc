@@ -141,11 +141,11 @@ std::unique_ptr<Adapter> AdaptPaxos(Driver& driver) {
   return std::make_unique<PaxosAdapter>(driver, *g_live<PaxosCluster>);
 }
 
-[[maybe_unused]] const bool has_scenarios =
-    RegisterScenarios({.folder = "paxos",
-                       .dialect = {.lab = "P", .options = {"snapshots"}},
-                       .boot = BootPaxos,
-                       .adapt = AdaptPaxos});
+[[maybe_unused]] const bool has_scenarios = RegisterScenarios(
+    {.folder = "paxos",
+     .dialect = {.lab = "P", .stages = {"PA", "PB", "PC"}, .options = {"snapshots"}},
+     .boot = BootPaxos,
+     .adapt = AdaptPaxos});
 
 }  // namespace
 }  // namespace tests::play

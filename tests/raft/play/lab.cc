@@ -8,7 +8,9 @@ namespace tests::play {
 
 [[maybe_unused]] static const bool has_scenarios =
     RegisterScenarios({.folder = "raft",
-                       .dialect = {.lab = "2", .options = {"snapshots", "steady", "symptoms"}},
+                       .dialect = {.lab = "2",
+                                   .stages = {"2A", "2B", "2C", "2D", "2E", "2F", "2G", "2H"},
+                                   .options = {"snapshots", "steady", "symptoms"}},
                        .boot = BootLog,
                        .adapt = AdaptLog});
 
