@@ -17,7 +17,7 @@ unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALL
 
 # ---- The simulated system. ----
 
-mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMakeLists.txt lab tools/__init__.py tools/launcher/*.{py,toml} environment.yml \
+mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMake{Lists.txt,Presets.json} lab tools/__init__.py tools/launcher/*.{py,toml} environment.yml \
   cmake/conda.sh {raft,kvraft}/lab.json handout/*.py handout/course/*.py tests/raft/known_bugs/E02_* tools/serve/labs/{kv,}raft.cc "$root/")
 ln -s "$(python3 -c 'import sys; print(sys.executable)')" "$bin/python3"
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch true uname; do
@@ -43,7 +43,7 @@ exit 0
 END
 stub sudo <<<'exec "$@"'
 stub cmake <<'END'
-if [[ $1 == --list-presets ]]; then echo '"release" "debug" "asan"'; exit; fi
+if [[ $1 == --list-presets ]]; then echo '"release" "debug" "asan" "mine"'; exit; fi
 echo "${CXX-}" >"$WORK/compiler"
 echo "${LANGUAGE-} $LANG" >"$WORK/locale"
 mkdir -p "build/$2"/{runner,grading,serve} && touch "build/$2/build.ninja"
@@ -239,6 +239,8 @@ builds() {
 }
 builds 'raftlab raft_tests raft_judge raft_server node_host' test 2a --seeds 3
 builds 'raftlab raft_tests' --preset asan test 2A
+echo '{"configurePresets": [{"name": "mine", "inherits": ["asan"]}]}' >"$root/CMakeUserPresets.json"
+builds 'raftlab raft_tests' --preset mine test 2A  # its sanitizer counts, and not its name
 builds 'raftlab kvraft_tests' list 3
 both_labs='raftlab raft_tests kvraft_tests raft_judge kvraft_judge raft_server kvraft_server node_host'
 builds "$both_labs" test 2A --seed 1 3B
@@ -307,6 +309,10 @@ for words in 'start --hel' 'next --he' 'upgrade --h' 'read --hel' 'lint --he'; d
 done
 builds '' test 2A -h
 expect 0 0 '--seeds' '--course'
+lab help test
+expect 0 $? 'Usage: ./lab test'
+lab help grade --reference
+expect 0 $? 'Usage: ./lab grade --reference'
 lab tset --help
 expect 2 $? 'there is no command tset'
 [[ ! -e $work/apt && ! -e $root/build ]] || fail "--help has installed or built something"
@@ -339,7 +345,7 @@ for words in 'gre=greet' 'greet --l=--loudly' 'greet 3B=3B'; do
   is "the completion of ${words%=*}" "$(<"$work/said")" "${words#*=}"
 done
 (cd "$root" && PATH=$bin python3 -Bc 'import pathlib, runpy
-print(runpy.run_path("'"$1"'/handout/manual/commands.py")["commands_text"](pathlib.Path.cwd()))') >"$work/said"
+print(runpy.run_path("'"$1"'/tools/publish/commands_page.py")["commands_text"](pathlib.Path.cwd()))') >"$work/said"
 says "\`--loudly\`: with a raised voice"
 
 # ---- The debugger gets the debug build, unless the user has chosen a preset. ----

@@ -2,17 +2,14 @@
 """Which labs is a command of the staff about? Only these are built. In doubt, the answer is all labs."""
 
 import contextlib
-import json
 import re
 from collections.abc import Iterable
 from pathlib import Path
 
 from handout.problem import Problem
 from tools.launcher.command_line import CommandLine
+from tools.launcher.grades_folder import planned_stages, stored_stages
 from tools.launcher.workspace import Workspace
-
-# Formats from this one on keep each result in received/SUBMISSION/STAGE-DIGEST (grading/term/store.h).
-_FIRST_KNOWN_FORMAT = 7
 
 
 def of_stages(workspace: Workspace, line: CommandLine) -> list[str]:
@@ -23,15 +20,15 @@ def of_grading(workspace: Workspace, line: CommandLine) -> list[str]:
     """Each grading counts all grades of its folder again, so it also needs the tests of the stages that are there."""
     grades = Path(line.value("--out"))
     has_plan = "--part" in line.values or "--merge" in line.values
-    asked = _stages_in(_planned_stages(grades) if has_plan else line.value("--stages"))
+    asked = _stages_in(planned_stages(grades) if has_plan else line.value("--stages"))
     asked = asked or _stages_of_course(line, grades)
-    stored = _stored_stages(grades)
+    stored = stored_stages(grades)
     return _labs_of(workspace, None if asked is None or stored is None else asked + stored)
 
 
 def of_export(workspace: Workspace, line: CommandLine) -> list[str]:
     grades = Path(line.value("OUT_DIR"))
-    return _labs_of(workspace, _stored_stages(grades)) if grades.is_dir() else []  # then the tool asks for a folder
+    return _labs_of(workspace, stored_stages(grades)) if grades.is_dir() else []  # then the tool asks for a folder
 
 
 def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:
@@ -76,22 +73,3 @@ def _stages_of_course(line: CommandLine, grades: Path | None) -> list[str] | Non
         if named is not None:
             return load_course(named).stages
     return None
-
-
-def _planned_stages(grades: Path) -> str:
-    """grading/parts.cc writes the plan."""
-    with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
-        return str(json.loads((grades / "parts/plan.json").read_bytes())["stages"])
-    return ""
-
-
-def _stored_stages(grades: Path) -> list[str] | None:
-    """Returns None if the folder has an earlier format, or one that cannot be read."""
-    if (grades / "submissions").exists():
-        try:
-            schema = json.loads((grades / "grades.json").read_bytes())["schema"]
-            if int(schema.removeprefix("raftlab-class-")) < _FIRST_KNOWN_FORMAT:
-                return None
-        except (OSError, ValueError, KeyError, TypeError, AttributeError):
-            return None
-    return sorted({result.name.partition("-")[0] for result in grades.glob("received/*/*-*")})

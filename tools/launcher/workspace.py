@@ -27,6 +27,7 @@ from handout.own_tests import OwnTests
 from tools.launcher.build import build_targets
 from tools.launcher.command_line import CommandLine
 from tools.launcher.processes import become
+from tools.launcher.presets import variable_of_preset
 from tools.launcher.stale_builds import compiler_of_package
 from tools.launcher.table import AUDIENCES, LEARNER, STUDENT, Command
 
@@ -75,7 +76,7 @@ class Workspace(NamedTuple):
 
     @property
     def has_sanitizer(self) -> bool:
-        return self.preset.endswith("san")
+        return self.preset != RELEASE and bool(variable_of_preset(self.root, self.preset, "LAB_SANITIZE"))
 
     @property
     def is_folder(self) -> bool:

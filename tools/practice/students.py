@@ -3,14 +3,12 @@
 
 import base64
 import hashlib
-import json
 import re
 from dataclasses import dataclass
 from pathlib import Path
 
 from handout.problem import Problem
-
-_SCHEMAS = [f"raftlab-class-{number}" for number in range(4, 10)]
+from tools.launcher.grades_folder import CLASS_SCHEMAS, homes_in, read_class
 
 
 class Misuse(Problem):
@@ -27,8 +25,8 @@ class Grades:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         try:
-            document = json.loads((folder / "grades.json").read_bytes())
-            if document["schema"] not in _SCHEMAS:
+            document = read_class(folder)
+            if document["schema"] not in CLASS_SCHEMAS:
                 raise Misuse(f"{folder} has the format {document['schema']}. If it is older, ./lab export all {folder} converts it.")
             self._commitment = document["seed_commitment"]
             self.students = [Student(_text_of(grade["submission"]), _text_of(grade["student"]["student"] or grade["submission"]))
@@ -39,7 +37,7 @@ class Grades:
             raise Misuse(f"{folder}/grades.json has no students, or a wrong one; ./lab export all {folder} rewrites it.")
 
     def home_of(self, student: Student) -> Path:
-        return self.folder / "submissions" / student.id
+        return homes_in(self.folder) / student.id
 
     def key(self, path: Path) -> bytes:
         """Reads the course key as grading does. It must be the key of these grades."""

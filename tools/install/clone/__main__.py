@@ -14,16 +14,17 @@ _CLONE = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__
 _PREFIX = f"{_CLONE}/build/student"
 _STAMP = f"{_PREFIX}/made"
 _ENTRY = f"{_PREFIX}/share/raftlab/tools/install/folder/__main__.py"
-# With the labs' folders, these have all files of the package.
-_SOURCES = ("lab", "CMakeLists.txt", "cmake", "docs", "handout", "labgob", "labrpc", "linearizability", "sim", "tests",
-            "tools", "viewer")
+# With the folders of the labs and of the framework, these have all files of the package.
+_SOURCES = ("lab", "CMakeLists.txt", "docs", "handout")
 _ONLY_FOR_STAFF = ("known_bugs", "variants", "__pycache__")
 _FAULT, _INTERRUPTED = 3, 130  # exit codes of ./lab
 
 
 def state_of_sources() -> str:
     """Changes with the name, size or date of any file. Dates are not ordered, because the clock may have been wrong."""
-    tops = [entry for entry in os.scandir(_CLONE) if entry.name in _SOURCES or os.path.exists(f"{entry.path}/lab.json")]
+    with open(f"{_CLONE}/cmake/framework_folders.txt") as rows:
+        names = {*_SOURCES, *(row.split()[1].partition("/")[0] for row in rows if row.startswith("each "))}
+    tops = [entry for entry in os.scandir(_CLONE) if entry.name in names or os.path.exists(f"{entry.path}/lab.json")]
     return str(sum(map(_checksum_of, tops)))
 
 

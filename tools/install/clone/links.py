@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Builds parts of the students' package for a folder, and links them into build/student/. It takes no solution.
 
-The places are those of the installed package (../package/CMakeLists.txt).
+../package/CMakeLists.txt lists the parts, with their places in the installed package.
 """
 
 import subprocess
@@ -12,11 +12,6 @@ from handout.problem import Fault
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.locks import hold
-
-_PROGRAMS = ("runner/raftlab", "runner/raftlab_solution", "runner/linearize_command", "serve/raftlab_serve",
-             "wordcount/raftlab_wordcount", "tests/node_host")
-_ARCHIVES = ("package/lib*_archive.a", "package/lib*_public_tests.a", "tests/lib*_test_support.a",
-             "tests/libtest_oracles.a", "sim/libsim_isolation.a")
 
 
 def build_for_folder(call: Call) -> None:
@@ -32,10 +27,9 @@ def build_for_folder(call: Call) -> None:
     programs = prefix / "lib/raftlab/programs"
     with hold(clone, "student", "prepares the students' files"):
         _forget_deleted_files(programs)
-        for path in _PROGRAMS:
-            _link(programs / path, build / path)
-        for archive in (archive for pattern in _ARCHIVES for archive in build.glob(pattern)):
-            _link(programs / "archives" / archive.name, archive)
+        for line in read_text(build / "package/clone_links.txt").splitlines():
+            installed, built = line.split()
+            _link(prefix / installed, build / built)
         if any(target.endswith("_for_folder") for target in targets):
             _install_library(build, prefix, programs)
         with open(programs / "built", "a") as record:

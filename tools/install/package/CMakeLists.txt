@@ -12,6 +12,11 @@ set(programs lib/raftlab/programs)
 add_custom_target(raftlab_student_package DEPENDS raftlab_libraries students_precompiled)
 add_custom_target(raftlab_package DEPENDS raftlab_student_package)
 
+# offer_to_clone(FILE PATH): a clone's students' package has a link at this path, in place of the installed file (../clone/links.py).
+function(offer_to_clone file path)
+  set_property(DIRECTORY APPEND_STRING PROPERTY clone_links "${path} $<PATH:RELATIVE_PATH,${file},${PROJECT_BINARY_DIR}>\n")
+endfunction()
+
 # install_programs(COMPONENT TARGET...): each keeps its path in the build folder, and loses its debug information.
 function(install_programs component)
   set(top ${programs})
@@ -29,6 +34,9 @@ function(install_programs component)
       set(mode FILES)
     endif()
     set(path "${top}/$<PATH:RELATIVE_PATH,${file},${PROJECT_BINARY_DIR}>")
+    if(component STREQUAL student)
+      offer_to_clone(${file} ${path})
+    endif()
     install(${mode} ${file} DESTINATION "$<PATH:GET_PARENT_PATH,${path}>" COMPONENT ${component})
     install(CODE "execute_process(COMMAND \"${CMAKE_STRIP}\" --strip-unneeded --remove-section=.comment
       \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${path}\" COMMAND_ERROR_IS_FATAL ANY)" COMPONENT ${component})
@@ -43,6 +51,9 @@ function(install_archive target)
   endif()
   add_dependencies(raftlab_student_package ${target})
   install(FILES $<TARGET_FILE:${target}> DESTINATION ${programs}/archives COMPONENT student)
+  if(NOT target MATCHES "_ready$")  # a folder of a clone compiles the given files itself
+    offer_to_clone($<TARGET_FILE:${target}> ${programs}/archives/$<TARGET_FILE_NAME:${target}>)
+  endif()
 endfunction()
 
 # install_staff_archive(TARGET OBJECTS): for the link of a course's tests (handout/course/CMakeLists.txt).
@@ -140,6 +151,8 @@ foreach(lab ${raftlab_labs})
   endif()
   string(APPEND facts "set(${lab}_builds_on ${${lab}_builds_on})\nset(${lab}_ready ${ready})\n")
 endforeach()
+get_directory_property(links clone_links)
+file(GENERATE OUTPUT clone_links.txt CONTENT "${links}")
 file(CONFIGURE OUTPUT package.cmake @ONLY CONTENT "@facts@")
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/package.cmake DESTINATION ${programs} COMPONENT student)
 
