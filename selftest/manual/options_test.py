@@ -15,8 +15,8 @@ from tools.launcher.table import Command, read_table
 
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 COMMANDS = read_table(ROOT).commands
-# These have parsers of their own, whose names this test compares with the table.
-OWN_PARSERS = ("lint", "selftest", "soak")
+# These are a shell script, whose option names this test compares with the table.
+OWN_PARSERS = ("selftest", "soak")
 # Functions that read arguments for a command, but are not in the module that its row names.
 HELPERS = {"practice": ["tools/practice/__main__.py"]}
 WITHOUT_EFFECT = {("completion", "SHELL")}
@@ -96,12 +96,8 @@ class OptionsTest(unittest.TestCase):
 
     def test_own_parsers_take_the_options_of_their_rows(self) -> None:
         for command in map(COMMANDS.__getitem__, OWN_PARSERS):
-            if command.script:
-                script = (ROOT / command.script.split()[0]).read_text()
-                taken = set(re.findall(r"^    (--[\w-]+)[ )]", script, re.MULTILINE))
-            else:
-                listed = run(sys.executable, "-Bm", command.module, "--help").stdout
-                taken = set(re.findall(r"^  (--[\w-]+)", listed, re.MULTILINE))
+            script = (ROOT / command.script.split()[0]).read_text()
+            taken = set(re.findall(r"^    (--[\w-]+)[ )]", script, re.MULTILINE))
             # One script serves selftest and soak, and the row of selftest has all its options.
             self.assertLessEqual({it.name for it in command.arguments if it.is_option}, taken, command.name)
             if command.name != "soak":

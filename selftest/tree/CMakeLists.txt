@@ -5,7 +5,7 @@ raftlab_check(rules NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}
 raftlab_check(steps COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/steps_test.py $<TARGET_FILE_DIR:raft_tests>)
 
 # The launcher, on systems that are made up.
-raftlab_check(launcher ABOUT ${the_launcher} handout/manual tools/serve/labs
+raftlab_check(launcher ABOUT ${the_launcher} tools/publish/commands_page.py tools/serve/labs
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launcher_test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 
 # The commands that run these checks, on a small project.

@@ -2,7 +2,6 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Runs the linters on all source files that are not in tools/lint/exempt.txt. See docs/checks.md."""
 
-import argparse
 import itertools
 import os
 import re
@@ -15,6 +14,7 @@ from pathlib import Path
 
 from handout.machine import COMPILER_BYTES, jobs_that_fit
 from handout.problem import Problem, Progress
+from tools.launcher.command_line import CommandLine, read_own
 from tools.lint.batches import batches_of, find_suspects
 from tools.lint.clean_results import CleanResults
 from tools.lint.linters import Job, all_jobs
@@ -32,17 +32,12 @@ class Outcome:
     was_known: bool = False
 
 
-def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="./lab lint")
-    parser.add_argument("paths", nargs="*", type=Path, metavar="PATH")
-    parser.add_argument("--jobs", type=int, default=jobs_that_fit(COMPILER_BYTES))
-    parser.add_argument("--no-skips", action="store_true")
-    parser.add_argument("--changed", action="store_true")
-    parser.add_argument("--since")
-    arguments = parser.parse_args()
-    if arguments.jobs < 1:
-        parser.error("--jobs needs a number from 1 on")
-    return arguments
+def number_of_jobs(line: CommandLine) -> int:
+    if "--jobs" not in line.values:
+        return jobs_that_fit(COMPILER_BYTES)
+    if not re.fullmatch(r"0*[1-9][0-9]*", line.value("--jobs")):
+        raise Problem("--jobs needs a number from 1 on.")
+    return int(line.value("--jobs"))
 
 
 def select_jobs(tree: Tree, build: Path, paths: list[Path]) -> list[Job]:
@@ -103,13 +98,14 @@ def print_summary(outcomes: list[Outcome]) -> None:
 
 
 def main() -> int:
-    arguments = parse_arguments()
-    root, build = (Path(os.environ[name]).resolve() for name in ("RAFTLAB_ROOT", "RAFTLAB_BUILD"))
-    is_of_changes = arguments.changed or arguments.since is not None
     try:
-        jobs = select_jobs(read_tree(root), build, arguments.paths)
+        line = read_own("lint", sys.argv[1:])
+        threads = number_of_jobs(line)
+        root, build = (Path(os.environ[name]).resolve() for name in ("RAFTLAB_ROOT", "RAFTLAB_BUILD"))
+        is_of_changes = "--changed" in line.values or "--since" in line.values
+        jobs = select_jobs(read_tree(root), build, [Path(path) for path in line.values.get("PATH", [])])
         if is_of_changes:
-            jobs = only_affected(jobs, root, arguments.since)
+            jobs = only_affected(jobs, root, line.value("--since") or None)
     except Problem as problem:
         print(f"lab: {problem}", file=sys.stderr)
         return USAGE
@@ -124,12 +120,12 @@ def main() -> int:
               "All of these files are exempt. To check such a file, name it.")
     clean = CleanResults(root, build / "lint/clean")
     runnable = without_missing_programs(jobs)
-    if arguments.no_skips and len(runnable) < len(jobs):
+    if "--no-skips" in line.values and len(runnable) < len(jobs):
         print("lab: --no-skips needs every linter; install the missing ones.", file=sys.stderr)
         return FAULT
     jobs = runnable
     outcomes = []
-    with ThreadPoolExecutor(arguments.jobs) as pool, Progress("linting", len(jobs)) as progress:
+    with ThreadPoolExecutor(threads) as pool, Progress("linting", len(jobs)) as progress:
         batches = pool.map(lambda batch: run_batch(batch, root, clean), batches_of(jobs))
         for outcome in itertools.chain.from_iterable(batches):
             outcomes.append(outcome)
