@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include <boost/describe.hpp>
@@ -38,10 +39,14 @@ class EventLoop {
   // Calls `receive(int from, const Message&)` for each message of Send.
   template <class Message, class Function>
   void On(std::string_view method, Function receive) {
+    constexpr bool kFits = std::is_invocable_v<const Function&, const int&, const Message&>;
+    static_assert(kFits,
+                  "labrpc: a one-way message has no reply, so write "
+                  "`On<Message>(name, [](int from, const Message& message) { ... })`");
     service_.Handle<Letter<Message>>(method, [this, receive](const Letter<Message>& letter) {
       const sim::MutexLock lock(&mu_);
       const sim::ThreadIdentity::Scope as_owner(&owner_);
-      receive(letter.from, letter.message);
+      if constexpr (kFits) receive(letter.from, letter.message);
       return true;
     });
   }
@@ -50,10 +55,15 @@ class EventLoop {
   // later callback may call `answer`. Only its first call counts.
   template <class Args, class Reply, class Function>
   void OnCall(std::string_view method, Function receive) {
+    constexpr bool kFits =
+        std::is_invocable_v<const Function&, const Args&, std::function<void(Reply)>>;
+    static_assert(kFits,
+                  "labrpc: a callback gives its reply to a function, so write `OnCall<Args, Reply>("
+                  "name, [](const Args& args, std::function<void(Reply)> answer) { ... })`");
     service_.Handle<Args>(method, [this, receive](const Args& args) {
       const auto call = std::make_shared<OpenCall<Reply>>();
       const sim::MutexLock lock(&mu_);
-      {
+      if constexpr (kFits) {
         const sim::ThreadIdentity::Scope as_owner(&owner_);
         receive(args, std::function<void(Reply)>([call](Reply reply) {
                   if (!call->reply.has_value()) call->reply = std::move(reply);

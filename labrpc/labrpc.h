@@ -23,6 +23,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include "absl/status/statusor.h"
@@ -41,6 +42,26 @@ std::optional<std::string> CallBytes(int to, std::string_view method, std::strin
                                const absl::Status& status);
 // Tells the student if the bytes are of a struct that has nothing to do with `type`.
 void CheckType(std::string_view bytes, const labgob::Type& type);
+
+template <class Function, class Args>
+concept IsHandler = std::is_invocable_v<const Function&, Args&> &&
+    !std::is_void_v<std::invoke_result_t<const Function&, Args&>>;
+
+// Any function converts to this type, and overload resolution ranks such a conversion last. So an
+// overload with this parameter is chosen only for a mistake, which its static_assert explains.
+struct WrongHandler {
+  template <class Function>
+  WrongHandler(const Function& /*function*/) {}
+};
+template <class>
+inline constexpr bool kIsRightHandler = false;
+
+template <class Args>
+void RefuseFunction() {
+  static_assert(kIsRightHandler<Args>,
+                "labrpc: a handler takes one argument and returns its reply, so write "
+                "`Handle<Args>(name, [](const Args& args) { ...; return reply; })`");
+}
 
 }  // namespace internal
 
@@ -92,13 +113,32 @@ class Service {
   // The same for any function that takes `const Args&` and returns the reply.
   template <class Args, class Function>
   [[gnu::always_inline]] void Handle(std::string_view method, Function function) {
-    Add(method,
-        [function = std::move(function)](std::string_view bytes) -> absl::StatusOr<std::string> {
-          internal::CheckType(bytes, labgob::TypeOf<Args>());
-          Args args{};
-          if (absl::Status status = labgob::Fill(bytes, args); !status.ok()) return status;
-          return labgob::Encode(function(args));
-        });
+    if constexpr (internal::IsHandler<Function, Args>) {
+      Add(method,
+          [function = std::move(function)](std::string_view bytes) -> absl::StatusOr<std::string> {
+            internal::CheckType(bytes, labgob::TypeOf<Args>());
+            Args args{};
+            if (absl::Status status = labgob::Fill(bytes, args); !status.ok()) return status;
+            return labgob::Encode(function(args));
+          });
+    } else {
+      internal::RefuseFunction<Args>();
+    }
+  }
+
+  // These two overloads only explain a handler of another form, such as Go's, which fills in a Reply*.
+  template <class Object>
+  void Handle(std::string_view /*method*/, Object* /*object*/,
+              internal::WrongHandler /*function*/) {
+    static_assert(internal::kIsRightHandler<Object>,
+                  "labrpc: a handler takes one argument and returns its reply, so declare it as "
+                  "`Reply Method(const Args& args)`, without const at its end and in the class of "
+                  "the object");
+  }
+  template <class Args = void, class Reply = void>
+  requires(!internal::IsHandler<Reply, Args>) void Handle(std::string_view /*method*/,
+                                                          internal::WrongHandler /*function*/) {
+    internal::RefuseFunction<Args>();
   }
 
   const std::map<std::string, Handler, std::less<>>& handlers() const { return handlers_; }
