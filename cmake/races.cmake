@@ -53,8 +53,8 @@ function(raftlab_sanitize_addresses target)
   set_property(TARGET ${target} APPEND PROPERTY INTERFACE_LINK_OPTIONS -fsanitize=address)
 endfunction()
 
-# raftlab_watch_users(TARGET): in another project, the C++ code that links the target is watched, unless RAFTLAB_RACES is
-# OFF. REQUIRES: the project has all its targets, because each of them may ask for a sanitizer.
+# raftlab_watch_users(TARGET): in another project, the C++ code that links the target has line tables, and is watched
+# unless RAFTLAB_RACES is OFF. REQUIRES: the project has all its targets, because each of them may ask for a sanitizer.
 function(raftlab_watch_users target)
   string(TOUPPER "CMAKE_CXX_FLAGS_${CMAKE_BUILD_TYPE}" flags_of_type)
   set(flags -fsanitize=${LAB_SANITIZE})
@@ -78,10 +78,17 @@ function(raftlab_watch_users target)
   if(flags MATCHES "-fsanitize=[a-z,-]*address")
     raftlab_sanitize_addresses(${target})
   endif()
+  set(is_users "$<NOT:$<BOOL:$<TARGET_PROPERTY:IS_RAFTLABS>>>")
+  # Reports and warnings name lines, which needs line tables. This option would override the project's own level.
+  string(REPLACE "$<CONFIG:Debug>:-g" "" flags "${flags}")  # as in sim/variables; the expression below respects it
+  if(NOT flags MATCHES "(^|[ ;:])-g")
+    set_property(TARGET ${target} APPEND PROPERTY INTERFACE_COMPILE_OPTIONS
+                 "$<$<AND:$<COMPILE_LANGUAGE:C,CXX>,${is_users},$<NOT:$<CONFIG:Debug,RelWithDebInfo>>>:-gdwarf-4$<SEMICOLON>-g1>")
+  endif()
   raftlab_race_options(options ${flags})
   if(options AND (RAFTLAB_RACES OR NOT DEFINED RAFTLAB_RACES))
     list(JOIN options "$<SEMICOLON>" options)
     set_property(TARGET ${target} APPEND PROPERTY INTERFACE_COMPILE_OPTIONS
-                 "$<$<AND:$<COMPILE_LANGUAGE:CXX>,$<NOT:$<BOOL:$<TARGET_PROPERTY:IS_RAFTLABS>>>>:${options}>")
+                 "$<$<AND:$<COMPILE_LANGUAGE:CXX>,${is_users}>:${options}>")
   endif()
 endfunction()

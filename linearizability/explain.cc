@@ -25,6 +25,24 @@ bool FollowsFromOthers(const std::vector<WitnessLine>& lines, const WitnessLine&
   return false;
 }
 
+bool HasEqualCalls(const std::vector<WitnessLine>& lines) {
+  return std::ranges::any_of(lines, [&lines](const WitnessLine& line) {
+    return std::ranges::count(lines, line.call, &WitnessLine::call) > 1;
+  });
+}
+
+// Gives each operation a letter, so that a sentence can tell equal calls apart.
+std::vector<WitnessLine> WithLetters(std::vector<WitnessLine> lines) {
+  static_assert(kMostLines <= 'Z' - 'A');
+  std::string letter = "A";
+  for (WitnessLine& line : lines) {
+    line.call = absl::StrCat(letter, " (", line.call, ")");
+    line.description = absl::StrCat(letter, ": ", line.description);
+    ++letter[0];
+  }
+  return lines;
+}
+
 }  // namespace
 
 std::string ExplainWitness(const std::vector<WitnessLine>& lines) {
@@ -37,13 +55,13 @@ std::string ExplainWitness(const std::vector<WitnessLine>& lines) {
   // If there are too many lines, show only the latest: the error is in the last answers.
   const size_t hidden = lines.size() - std::min(lines.size(), kMostLines);
   if (hidden > 0) absl::StrAppend(&text, "  ", hidden, " earlier ones, and\n");
-  for (size_t i = hidden; i < lines.size(); ++i) {
-    absl::StrAppend(&text, "  ", lines[i].description, "\n");
-  }
+  std::vector<WitnessLine> shown(lines.begin() + static_cast<ptrdiff_t>(hidden), lines.end());
+  if (HasEqualCalls(shown)) shown = WithLetters(std::move(shown));
+  for (const WitnessLine& line : shown) absl::StrAppend(&text, "  ", line.description, "\n");
   if (hidden > 0) return text;
-  for (const WitnessLine& x : lines) {
-    for (const WitnessLine& y : lines) {
-      if (!IsBefore(x, y) || FollowsFromOthers(lines, x, y)) continue;
+  for (const WitnessLine& x : shown) {
+    for (const WitnessLine& y : shown) {
+      if (!IsBefore(x, y) || FollowsFromOthers(shown, x, y)) continue;
       absl::StrAppend(&text, x.call, " had returned before ", y.call, " began.\n");
     }
   }

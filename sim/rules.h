@@ -49,7 +49,7 @@ inline constexpr Rule kResources{"run.resources", kBudget, "all", "Raftlab",
     "A loop that starts fibers or adds data without end."};
 inline constexpr Rule kLength{"run.length", kLiveness, "all", "Raftlab",
     "A test ends within {0} s of virtual time.", {120}, {},
-    "Each wait that ends only with its timeout, and elections without need."};
+    "Each wait that ends only with its timeout, and work that is repeated without need."};
 inline constexpr Rule kAtOnce{"run.at-once", kContract, "all", "Raftlab",
     "A function that must return at once takes at most {0}. On a slow disk it may also wait for "
     "{1} saves.", {absl::Milliseconds(100), 100}, {},

@@ -13,10 +13,12 @@ namespace sim {
 
 inline constexpr char kAssertWarning[] = "failed assertion: ";
 inline constexpr char kRefusalWarning[] = "a server asked the operating system for ";
+inline constexpr char kRealFileWarning[] = "a server reads the real file ";
 
 // Such a warning heads the report of a failed run.
 inline bool MayExplainFailure(std::string_view warning) {
-  return warning.starts_with(kAssertWarning) || warning.starts_with(kRefusalWarning);
+  return warning.starts_with(kAssertWarning) || warning.starts_with(kRefusalWarning) ||
+         warning.starts_with(kRealFileWarning);
 }
 
 }  // namespace sim

@@ -13,6 +13,8 @@ foreach(lab ${raftlab_labs})
 endforeach()
 set_source_files_properties(harness/main.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                                                        COMPILE_DEFINITIONS "RAFTLAB_GIVEN_FILES=\"${given_files}\"")
+# It defines functions under the system's names.
+set_source_files_properties(harness/real_files.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 file(GLOB cluster CONFIGURE_DEPENDS cluster/*.cc)
 raftlab_library(test_cluster INTO test_harness SOURCES ${cluster})
 

@@ -281,20 +281,24 @@ $("filter").addEventListener("keydown", (event) => { if (event.key === "Escape" 
 
 // ---- The beginning. ----
 
-const LEGEND = [
+const LOSS_LEGEND = ['<path d="M2 11H40M36 7l8 8m0-8-8 8" stroke="#2f6fd0" stroke-width="2"/>',
+  "a message is lost on its way to the next lane"];
+const RAFT_LEGEND = [
   ['<rect y="2" width="62" height="18" rx="3" fill="#2f6fd0"/>', "a leader; the colour is the term"],
   ['<rect x="1" y="5" width="60" height="12" fill="none" stroke="#2f6fd0" stroke-width="2"/><path d="M6 17 16 5M18 17 28 5M30 17 40 5M42 17 52 5" stroke="#2f6fd0" opacity=".5"/>', "a candidate"],
   ['<rect y="8" width="62" height="6" fill="#2f6fd0" opacity=".5"/>', `a follower. "Silent": ${SILENT_HELP}`],
   ['<path d="M2 11H54" stroke="#2f6fd0" stroke-width="2" stroke-dasharray="5 3"/><path d="m62 11-9-4v8z" fill="#2f6fd0"/>', "asks for a vote"],
   ['<path d="M2 11H54" stroke="#2f6fd0" stroke-width="2"/><path d="m62 11-9-4v8z" fill="#2f6fd0"/><rect x="22" y="6" width="10" height="10" fill="#d9821b"/>', "carries an entry of another term"],
-  ['<path d="M2 11H40M36 7l8 8m0-8-8 8" stroke="#2f6fd0" stroke-width="2"/>', "is lost on its way to the next lane"],
+  LOSS_LEGEND,
   ['<rect x="4" y="2" width="18" height="18" rx="3" fill="#d9821b"/><circle cx="46" cy="11" r="5.5" fill="#d9821b"/>', "an entry comes into the log; an entry is applied"],
   ['<rect x="4" y="2" width="18" height="16" rx="3" fill="#d9821b"/><rect x="35" y="3" width="18" height="14" rx="3" fill="none" stroke="#d9821b" stroke-width="2"/><path d="M8 21h10" stroke="currentColor" stroke-width="2"/>',
     `in a log, with its term: committed and applied; not committed. S: in the snapshot. ${INFERRED_HELP}`],
 ];
 
 function showHelp() {
-  $("legend").innerHTML = [...factLegend(), ...LEGEND].map(([picture, words]) => `<svg viewBox="0 0 64 22" width="64" height="22">${picture}</svg><span>${escapeHtml(words)}</span>`).join("");
+  const isRaft = (machine) => machine.logs.length > 0 || machine.states.some((state) => state.term > 0);
+  const legend = run.about.is_live || run.machines.some(isRaft) ? RAFT_LEGEND : [LOSS_LEGEND];
+  $("legend").innerHTML = [...factLegend(), ...legend].map(([picture, words]) => `<svg viewBox="0 0 64 22" width="64" height="22">${picture}</svg><span>${escapeHtml(words)}</span>`).join("");
 }
 
 async function unpack(packed) {

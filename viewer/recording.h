@@ -102,6 +102,9 @@ class Recording {
     int64_t took_from = 0;  // indices of entries that came into a log
     int64_t took_to = -1;
     bool fails = false;
+    // Only a protocol that uses the library has these two.
+    std::string content = {};    // the fields of a message that arrives from another server
+    std::string new_state = {};  // a sentence: the server saves or shows something new
 
     bool Has(Change change) const { return (changes >> static_cast<int>(change) & 1) != 0; }
   };
@@ -155,6 +158,12 @@ class Recording {
   void Answered(uint64_t id, const std::string& reply);
   void Replied(uint64_t id);
   void Lost(uint64_t id, const char* why);
+  // The message that has arrived at the last line comes from another server, and has these fields.
+  void SetContent(std::string fields) { lines_.back().content = std::move(fields); }
+  // At the last line, the machine saves or shows something new. `sentence` continues its name.
+  void SetNewState(int machine, const std::string& sentence) {
+    lines_.back().new_state = NameOf(machine) + " " + sentence;
+  }
   // Its meaning for Raft. `carried` describes its entries, for the story.
   void Request(uint64_t id, const char* kind, int64_t term,
                const std::vector<int64_t>& terms_of_entries = {}, std::string carried = "");

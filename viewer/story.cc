@@ -7,6 +7,8 @@
 #include <iterator>
 #include <utility>
 
+#include "viewer/last_inputs.h"
+
 namespace viewer {
 namespace {
 
@@ -51,11 +53,14 @@ class Teller {
     AddRolesAndRaces(end);
     if (marks_.empty() && !accuses) AddLastSteps(fail);
     AddCauses(end);
+    const std::set<int64_t> before_answer = LinesBeforeAnswer(recording_);
+    causes_.insert(before_answer.begin(), before_answer.end());
+    chain_.insert(before_answer.begin(), before_answer.end());
     const size_t shortest = recording_.steps().empty() ? kLongestStory : kShortestStory;
     for (int64_t i = end - 1; i >= 0 && chain_.size() < shortest; --i) {
       if (recording_.IsHot(i) && !IsArrival(i)) chain_.insert(i);
     }
-    Story story{.lines = chain_};
+    Story story{.lines = chain_, .before_answer = before_answer};
     for (const int64_t line : chain_) {
       AddOtherEnd(line, &story.lines);
       AddDeliveredTwins(line, &story.lines);
@@ -304,8 +309,9 @@ class Teller {
       const bool may_repeat = i == also_ || marks_.contains(i) || causes_.contains(i) ||
                               recording_.steps().empty() ||
                               (message != nullptr && message->kind == "other");  // a client's retry
-      // Two accused Gets of one client begin with the same sentence.
-      const bool is_new = said.insert(sentence).second || line.Has(Change::kOperation);
+      // Two accused Gets of one client begin with the same sentence, and may end with the same one.
+      const bool is_of_operation = line.Has(Change::kOperation) || line.Has(Change::kReturned);
+      const bool is_new = said.insert(sentence).second || is_of_operation;
       if (is_new || may_repeat) told.emplace_back(i, std::move(sentence));
     }
     return told;
@@ -318,8 +324,25 @@ class Teller {
     const bool shows_message =
         message != nullptr && marks_.contains(i) && line.most != Change::kLeads;
     if (!line.sentence.empty() && !shows_message) return line.sentence;
+    if (!line.new_state.empty()) return line.new_state;
+    if (message != nullptr && !line.content.empty()) return SentenceWithContent(*message, i);
     if (message != nullptr) return SentenceOf(*message, i);
     return (line.machine < 0 ? "the test" : recording_.NameOf(line.machine)) + ": " + line.text;
+  }
+
+  // The fields come last, because a report cuts long lines.
+  std::string SentenceWithContent(const Recording::Message& message, int64_t i) const {
+    const bool is_request = i == message.arrived;
+    std::string sentence = is_request
+                               ? SentenceOf(message, i)
+                               : recording_.NameOf(message.from) + " receives the reply to " +
+                                     message.method + " from " + recording_.NameOf(message.to);
+    if (IsLate(i)) {
+      const int64_t left_ns = recording_.line(is_request ? message.sent : message.answered).at_ns;
+      sentence +=
+          ", " + std::to_string((recording_.line(i).at_ns - left_ns) / 1'000'000) + " ms old";
+    }
+    return sentence + ": " + recording_.line(i).content;
   }
 
   std::string SentenceOf(const Recording::Message& message, int64_t i) const {

@@ -23,6 +23,7 @@ using Told = std::tuple<int64_t, std::string>;  // a line, and a sentence about 
 struct Story {
   std::set<int64_t> lines;  // all lines of the story, also the other ends of its messages
   std::vector<Told> told;
+  std::set<int64_t> before_answer = {};  // the lines of LinesBeforeAnswer (last_inputs.h)
 };
 
 // `marks` are the lines that contradict each other. Of a run that passed, the story tells the

@@ -15,7 +15,8 @@ add_executable(primary_backup_tests primary_backup.cc primary_backup_test.cc)
 target_link_libraries(primary_backup_tests PRIVATE raftlab::harness)
 
 enable_testing()
-add_test(NAME split_brain COMMAND primary_backup_tests --gtest_filter=WithoutArbiter.*)
+# RAFTLAB_SEEDS=5000 ctest runs more seeds.
+add_test(NAME split_brain COMMAND primary_backup_tests --gtest_filter=WithoutArbiter.* --default-seeds 200)
 set_tests_properties(split_brain PROPERTIES PASS_REGULAR_EXPRESSION clients.linearizable)
-add_test(NAME seeds COMMAND primary_backup_tests --gtest_filter=WithArbiter.* --seeds 200)
+add_test(NAME seeds COMMAND primary_backup_tests --gtest_filter=WithArbiter.* --default-seeds 200)
 add_test(NAME search COMMAND primary_backup_tests --search WithArbiter.* --deviations 1)

@@ -16,4 +16,5 @@ target_link_libraries(register_tests PRIVATE
   raftlab::sim raftlab::labrpc raftlab::labgob raftlab::linearizability raftlab::harness)
 
 enable_testing()
-add_test(NAME register COMMAND register_tests --seeds 200)
+# RAFTLAB_SEEDS=5000 ctest runs more seeds.
+add_test(NAME register COMMAND register_tests --default-seeds 200)

@@ -26,7 +26,8 @@ target_link_libraries(probes PRIVATE raftlab::harness)
 raftlab_watch(probes)
 
 set(test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py ${PROJECT_BINARY_DIR})
-raftlab_check(library NEEDS python3 COMMAND ${test} InTree SplitBrain Probes Configures)
+raftlab_check(library NEEDS python3 COMMAND ${test} InTree SplitBrain Probes RealFiles Seeds Configures)
+raftlab_check(wrong_handlers NEEDS python3 COMMAND ${CMAKE_COMMAND} -E env CXX=${CMAKE_CXX_COMPILER} ${test} WrongHandlers)
 raftlab_check(library_installed LONG NEEDS python3 COMMAND ${test} Installed)
 raftlab_check(library_fetched LONG NEEDS python3 git COMMAND ${test} Fetched)
 

@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import unittest.mock
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -143,14 +144,16 @@ class SplitBrain(Project):
                          r"^All [\d,]+ runs of 1 scenario with up to 1 deviation pass, with the timers of seed 1.\n$")
 
 
-class Probes(Project):
-    """The tests of probes.cc."""
+class ProbeCase(Project):
+    """Runs the tests of probes.cc."""
 
     PROGRAM = BUILD / "selftest/library/probes"
 
     def probe(self, test: str, *flags: str, code: int) -> str:
         return " ".join(self.type(self.PROGRAM, f"--gtest_filter={test}", *flags, code=code).split())
 
+
+class Probes(ProbeCase):
     def test_correct_code_passes_without_a_warning(self) -> None:
         output = self.probe("Passes.*:Outside.*", "--seeds", "11", code=0)
         self.assertIn("PASSED ] 6 tests", output)
@@ -164,8 +167,13 @@ class Probes(Project):
             self.assertRegex(report, cause)
             self.assertNotRegex(report, r"course|clerk|runner\.cc:\d+: Failure")
 
-    def test_failing_seeds_are_counted(self) -> None:
-        self.assertIn("3 of 6 seeds fail: 1, 3, 5", self.probe("Fails.OddSeeds", "--seeds", "6", "--count", code=1))
+    def test_the_story_has_the_last_messages_and_the_last_changes_of_the_answering_server(self) -> None:
+        story = self.probe("Fails.OldMessage", code=1).split("how it came to this")[1]
+        self.assertRegex(story, r"n1 receives Probe.Set from n0: 42 .*n1 saves 42 .*n1 receives Probe.Set from n0: 41 "
+                                r".*n1 saves 41 .*n1 receives Probe.Get from n0: 139 .*n1 answers client 0 with 41")
+
+    def test_no_report_speaks_of_raft(self) -> None:
+        self.assertNotRegex(self.probe("Fails.*:Limits.LongRun", code=1), r"\b(elect|leader|terms?\b|majorit)")
 
     def test_help_is_no_error(self) -> None:
         self.assertRegex(self.type(self.PROGRAM, "--help"), r"(?s)--seeds N.*--stack-kib N")
@@ -192,6 +200,73 @@ class Probes(Project):
         self.assertIn("assertion of the test", self.type(*command, code=1))
         self.assertIn("has not happened", " ".join(self.type(*command[:-1], "0+stop,n0,lock@gone.cc:1,1", code=1).split()))
         self.probe("Fails.Window", code=1)
+
+
+class RealFiles(ProbeCase):
+    def test_each_way_to_read_gets_a_warning_with_its_path_and_line(self) -> None:
+        output = self.probe("Files.EachWayToRead", "--seeds", "3", code=0)
+        lines = enumerate((ROOT / "selftest/library/probes.cc").read_text().splitlines(), 1)
+        reads = [(path, str(number)) for number, line in lines for path in re.findall(r'"(\w+\.db)"', line)]
+        self.assertEqual(re.findall(r'real file "(\S+)" at \S*probes\.cc:(\d+)', output), list(at_least(10, reads)))
+        self.assertIn("sim::SaveState", output)
+
+    def test_the_warning_heads_the_report_of_a_crash(self) -> None:
+        self.assertRegex(self.probe("Files.BeforeACrash", code=1), r'may be its cause: a server reads the real file "missing"')
+
+    def test_logs_the_system_and_the_test_get_no_warning(self) -> None:
+        self.assertNotIn("warning", self.probe("Files.NoStateOfAServer", code=0))
+
+    def test_the_warning_changes_no_run_and_shows_in_each_replay(self) -> None:
+        replay = (self.PROGRAM, "--replay", "Files.OnRequest", "--seed", "2")
+        without = self.type(*replay).splitlines()
+        *log, warning, verdict = self.type("env", "PROBE_READS=1", *replay).splitlines()
+        self.assertEqual([*log, verdict], without)
+        self.assertIn('warning: a server reads the real file "requested"', warning)
+        self.assertIn(warning, self.type("env", "PROBE_READS=1", *replay, "--check-determinism"))
+
+
+class Seeds(ProbeCase):
+    def expect_count(self, count: str, *flags: str) -> None:
+        self.assertIn(f" {count} [", self.probe("Fails.OddSeeds", "--count", *flags, code=1), flags)
+
+    def test_each_spelling(self) -> None:
+        self.expect_count("1 of 1 seeds fail: 1")
+        for flags in (["--seeds", "6"], ["--seeds=6"], ["--seeds=6", "--jobs", "2"], ["--jobs=9", "--seeds", "1..6"]):
+            self.expect_count("3 of 6 seeds fail: 1, 3, 5", *flags)
+        for flags in (["--seeds", "5..8"], ["--seeds=5..8"], ["--seed", "5", "--seeds", "8"]):
+            self.expect_count("2 of 4 seeds fail: 5, 7", *flags)
+
+    def test_flags_override_the_environment_and_that_overrides_the_default(self) -> None:
+        self.expect_count("2 of 3 seeds fail: 1, 3", "--default-seeds", "3")
+        self.enterContext(unittest.mock.patch.dict(os.environ, RAFTLAB_SEEDS="5..8"))
+        self.expect_count("2 of 4 seeds fail: 5, 7", "--default-seeds", "3")
+        self.expect_count("1 of 2 seeds fail: 1", "--seeds", "2")
+        self.expect_count("1 of 1 seeds fail: 9", "--seed=9")
+        os.environ["RAFTLAB_SEEDS"] = "many"
+        self.assertIn("RAFTLAB_SEEDS many: the number of seeds is a whole number", self.probe("Fails.OddSeeds", code=2))
+
+    def test_jobs_report_the_first_seed_that_fails(self) -> None:
+        report = self.probe("Fails.OddSeeds", "--seeds", "2..9", "--jobs", "4", code=1)
+        self.assertEqual(re.findall(r"OddSeeds, seed (\d+)", report), ["3"])
+
+    def test_released_values_still_work(self) -> None:
+        self.probe("Fails.OddSeeds", "--seed", "0", code=0)
+        self.probe("Fails.OddSeeds", "--seeds", "100000000", code=1)
+
+    def test_bad_values_get_the_sentences_of_the_tool(self) -> None:
+        self.assertIn("write the smaller seed first", self.probe("Fails.OddSeeds", "--seeds", "8..5", code=2))
+        self.assertIn("the number of jobs is at least 1", self.probe("Fails.OddSeeds", "--jobs=0", code=2))
+
+
+class WrongHandlers(Project):
+    def test_each_mistake_gets_one_error_with_the_right_form(self) -> None:
+        source = ROOT / "selftest/library/wrong_handlers.cc"
+        said = self.type(os.environ["CXX"], "-std=c++20", "-fsyntax-only", "-DWRONG_HANDLERS", f"-I{ROOT}", source, code=1)
+        errors = [line for line in said.splitlines() if " error: " in line]
+        forms = re.findall(r"; +// (.*)", source.read_text())
+        self.assertEqual(len(errors), len(forms), said)
+        for form in at_least(4, set(forms)):
+            self.assertEqual(sum(f"`{form}" in error for error in errors), forms.count(form), said)
 
 
 def path_in(folder: Path) -> str:
@@ -229,8 +304,10 @@ class Configures(Project):
         commands = {Path(entry["file"]).name: entry["command"] for entry in entries}
         self.assertNotRegex(commands["plain.cc"], r" -(std|D|I|isystem|W|O|f)")
         self.assertIn(" -fsanitize=thread", commands["user.cc"])
-        self.assertNotRegex(commands["user.cc"], r" -(W(?!no-tsan)|O|g|DNDEBUG|DLAB_)")
-        self.assertEqual([name for name, command in commands.items() if "-fsanitize=thread" in command], ["user.cc"])
+        self.assertNotRegex(commands["user.cc"], r" -(W(?!no-tsan)|O|DNDEBUG|DLAB_)")
+        self.assertEqual(re.findall(r" -g\S*", commands["user.cc"]), [" -gdwarf-4", " -g1"], "only line tables")
+        for option in ("-fsanitize=thread", " -g1"):
+            self.assertEqual([name for name, command in commands.items() if option in command], ["user.cc"])
         targets = self.type("ninja", "-C", "build", "-t", "targets", "all")
         self.assertNotRegex(targets, rf"(?m)^raftlab/({'|'.join(LABS)}|runner|grading|selftest)/")
         self.type("cmake", "--install", "build", "--prefix", "installed")
@@ -249,6 +326,7 @@ class Installed(Project):
         build, run = self.begin_walk(self.install_and_move())
         self.type("sh", "-c", build)
         self.expect_report_of_walk(run)
+        self.assertIn("Counting.AddsOnce, seed 6", self.type("ctest", "--test-dir", "build", "--output-on-failure", code=8))
         self.edit(self.work / "counter_test.cc", "// if (", "if (")
         self.type("sh", "-c", f"{build} && {run}")
 

@@ -7,6 +7,10 @@
 #include <condition_variable>
 #include <cstring>
 #include <deque>
+#include <dirent.h>
+#include <fcntl.h>
+#include <filesystem>
+#include <fstream>
 #include <functional>
 #include <future>
 #include <map>
@@ -15,9 +19,12 @@
 #include <poll.h>
 #include <string>
 #include <sys/select.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
+#include <thread>
 #include <vector>
 
+#include "absl/time/time.h"
 #include "labrpc/labrpc.h"
 #include "linearizability/simple_models.h"
 #include "sim/channel.h"
@@ -106,6 +113,82 @@ SIM_TEST(Fails, Window) {
   };
   tests::Sweep(cluster).Run(
       {{.about = "a sale", .before = [&] { stock = 1; }, .play = [&] { buy(0); }, .supply = buy}});
+}
+
+// n1 takes each value from n0, even an old one. Then many heartbeats come before the wrong answer.
+SIM_TEST(Fails, OldMessage) {
+  using linearizability::RegisterInput;
+  PlainCluster cluster(world, {.servers = 2});
+  const auto send = [&cluster](const char* method, int64_t value) {
+    RunOnServer(cluster, [=] { labrpc::ClientEnd(1).Call<int64_t>(method, value); });
+  };
+  tests::Clients<linearizability::RegisterModel> clients(
+      cluster, [&](int /*client*/, int /*server*/, const RegisterInput& input) {
+        if (input.kind == RegisterInput::Kind::kWrite) send("Probe.Set", input.value);
+        const auto value = cluster.Call<int64_t>(1, "Probe.Get", int64_t{0}, absl::Seconds(1));
+        return tests::Try<linearizability::RegisterOutput>{{{.value = value.value_or(0)}}};
+      });
+  for (const int64_t value : {41, 42}) clients.Do(0, {RegisterInput::Kind::kWrite, value});
+  send("Probe.Set", 41);
+  for (int64_t beat = 100; beat < 140; ++beat) send("Probe.Get", beat);
+  clients.Do(0, {});
+}
+
+// library_test.py expects a warning for each line with a name that ends in .db.
+SIM_TEST(Files, EachWayToRead) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [] {
+    struct stat about;
+    std::error_code error;
+    std::ifstream("stream.db").get();
+    std::fstream("both.db").get();
+    EXPECT_EQ(std::fopen("fopen.db", "r"), nullptr);
+    EXPECT_EQ(open("open.db", O_RDONLY), -1);
+    EXPECT_EQ(openat(AT_FDCWD, "openat.db", O_RDWR), -1);
+    EXPECT_EQ(stat("stat.db", &about), -1);
+    EXPECT_EQ(errno, ENOENT);
+    EXPECT_EQ(access("access.db", F_OK), -1);
+    EXPECT_EQ(opendir("opendir.db"), nullptr);
+    EXPECT_FALSE(std::filesystem::exists("exists.db"));
+    const std::filesystem::directory_iterator listing("listing.db", error);
+    std::thread([] { std::ifstream("thread.db").get(); }).join();
+  });
+}
+
+SIM_TEST(Files, BeforeACrash) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [] {
+    if (!std::ifstream("missing")) std::abort();
+  });
+}
+
+// The runs must be the same with and without the warning.
+SIM_TEST(Files, OnRequest) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [] {
+    sim::Go("other", [] { sim::Report("number", sim::Random::Int(0, 1000)); });
+    if (std::getenv("PROBE_READS") != nullptr) std::ifstream("requested").get();
+    sim::Report("number", sim::Random::Int(0, 1000));
+  });
+}
+
+SIM_TEST(Files, NoStateOfAServer) {
+  PlainCluster cluster(world, {.servers = 1});
+  cluster.OnReport<int>("read", [](int /*server*/, int /*fact*/) { std::ifstream("input").get(); });
+  std::ifstream("input").get();
+  RunOnServer(cluster, [] {
+    sim::Report("read", 0);
+    std::filesystem::create_directories("logs/n0");
+    EXPECT_TRUE(std::ofstream("logs/n0/debug.log", std::ios::app) << "text");
+    std::filesystem::remove_all("logs");
+    for (const char* path : {"/dev/urandom", "/proc/self/stat", "/sys/kernel"})
+      std::ifstream(path).get();
+    absl::TimeZone zone;
+    absl::LoadTimeZone("Europe/Paris", &zone);
+    absl::LocalTimeZone();
+    const time_t now = 0;
+    EXPECT_NE(std::localtime(&now), nullptr);
+  });
 }
 
 SIM_TEST(Limits, DeepStack) {
@@ -275,6 +358,12 @@ extern "C" void raftlab_program(const sim::BootImage& /*image*/) {
     const absl::Time began = sim::Now();
     Work()();
     return absl::ToInt64Milliseconds(sim::Now() - began);
+  });
+  const auto kept = std::make_shared<std::atomic<int64_t>>(0);
+  service.Handle<int64_t>("Get", [kept](int64_t /*unused*/) { return kept->load(); });
+  service.Handle<int64_t>("Set", [kept](int64_t value) {
+    sim::SaveState(labgob::Encode(value));
+    return *kept = value;
   });
   labrpc::Serve(service);
 }

@@ -48,6 +48,15 @@ TEST(Models, Register) {
             "  Write(1) by client 0 returned\n"
             "  CompareAndSwap(1, 2) by client 1 failed\n"
             "Write(1) by client 0 had returned before CompareAndSwap(1, 2) by client 1 began.\n");
+  // Letters tell equal calls apart.
+  EXPECT_EQ(R().Op(0, write1, {}, 0, {})
+                .Op(2, read, {.value = 1}, 5, 6)
+                .Op(2, read, {}, 7, 8)
+                .explanation(),
+            "No order of these 2 operations explains their results, with or without the others:\n"
+            "  A: Read() by client 2 returned 1\n"
+            "  B: Read() by client 2 returned 0\n"
+            "A (Read() by client 2) had returned before B (Read() by client 2) began.\n");
   // Two swaps cannot both succeed from the same value.
   EXPECT_EQ(R().Op(0, write1, {}, 0, 1).Op(1, cas12, {}, 2, 5).Op(2, cas12, {}, 2, 5).verdict(),
             Verdict::kIllegal);

@@ -20,7 +20,7 @@ TEST(ImpossibleValues, AreFoundInEveryIntegerType) {
   }
   for (const char* text :
        {"an entry of term 93824994193392", "prevLogIndex=-3605415235839590660."}) {
-    EXPECT_THAT(ExplainImpossibleValue(text), HasSubstr("cannot be a term or an index")) << text;
+    EXPECT_THAT(ExplainImpossibleValue(text), HasSubstr("too large for a counter")) << text;
   }
 }
 

@@ -53,8 +53,9 @@ const char* OriginOf(absl::string_view name, absl::int128 value) {
            "changed? Does a fiber capture a variable by reference?";
   }
   if (IsTooLarge(name, value)) {
-    return "cannot be a term or an index. Does the code read outside a container, or from freed "
-           "memory?";
+    return "is too large for a counter or an index. Does the code read outside a container, or "
+           "from "
+           "freed memory?";
   }
   return nullptr;
 }

@@ -154,13 +154,15 @@ Section EventsOf(const RunResult& result) {
             .lines = Indented(LastOf(FoldedEvents(result.last_news), kMostEvents)),
             .fewest = 0,
             .keeps_end = true};
-  // A shortened story must still have the operations that the headline names.
-  std::vector<ToldEvent> accused;
-  std::ranges::copy_if(result.story, std::back_inserter(accused), &ToldEvent::is_accused);
-  const Lines pinned = Indented(LinesOf(accused));
+  // A shortened story must still have the operations that the headline names, and their likely cause.
+  std::vector<ToldEvent> kept;
+  std::ranges::copy_if(result.story, std::back_inserter(kept), &ToldEvent::is_before_answer);
+  const size_t before_answer = kept.size();
+  std::ranges::copy_if(result.story, std::back_inserter(kept), &ToldEvent::is_accused);
+  const Lines pinned = Indented(LinesOf(kept));
   return {.title = "how it came to this",
           .lines = Indented(LinesOf(result.story)),
-          .fewest = std::min(pinned.size(), kMostPinned),
+          .fewest = std::min(pinned.size(), kMostPinned + before_answer),
           .keeps_end = true,
           .pinned = {pinned.begin(), pinned.end()}};
 }

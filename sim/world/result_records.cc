@@ -34,7 +34,7 @@ BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name))
 BOOST_DESCRIBE_STRUCT(Race, (), (key, act))
 BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash))
 BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts, until))
-BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence, is_accused))
+BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence, is_accused, is_before_answer))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
                       (verdict, message, rule, slips, diagnosis, may_be_memory_error,
                        is_about_saves, context, by_real_clock, detail, states, fibers, acts, races,
@@ -102,7 +102,8 @@ void AddStory(World& world, const RunOptions& options, std::vector<int64_t> mark
     std::vector<ToldEvent> events;
     for (const auto& [line, sentence] : lines) {
       events.push_back({line, recording.line(line).at_ns, std::ranges::count(marks, line) > 0,
-                        sentence, IsOfAccused(recording, line)});
+                        sentence, IsOfAccused(recording, line),
+                        story.before_answer.contains(line)});
     }
     return events;
   };
@@ -132,9 +133,8 @@ void AddMisuse(const World& world, const Failure& failure, RunResult* result) {
   result->suspects = races::Suspects();
 }
 
-// A failure inside of a step loses the step's outputs, and with them the warnings that may explain it.
-void AddLostWarnings(const std::vector<std::string>& lost, std::vector<std::string>* warnings) {
-  for (const std::string& warning : lost) {
+void AddNewWarnings(const std::vector<std::string>& more, std::vector<std::string>* warnings) {
+  for (const std::string& warning : more) {
     if (std::ranges::count(*warnings, warning) == 0) warnings->push_back(warning);
   }
 }
@@ -190,9 +190,10 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
     result.races = world->races();
     result.last_lines = world->trace().LastLines();
     result.warnings = world->warnings();
-    AddLostWarnings(failure.warnings, &result.warnings);
+    // A failure inside of a step loses the step's outputs, and with them the warnings that may explain it.
+    AddNewWarnings(failure.warnings, &result.warnings);
     if (Machine::Current() != nullptr && Machine::Current()->id() != kJudge)
-      AddLostWarnings(FailedAsserts(), &result.warnings);
+      AddNewWarnings(FailedAsserts(), &result.warnings);
     result.remarks = world->remarks();
     result.hash = world->trace().hash();
     result.events = world->trace().events();
@@ -212,6 +213,8 @@ RunResult ReadResult(std::string_view bytes) {
       RunResult{.message = "the result of the run cannot be read"});
   result.backtrace = Symbolize(result.frames, result.verdict == Verdict::kFrameworkFault);
   ReplaceMarks(TextsOf(&result));
+  // Different marks may have named the same line.
+  AddNewWarnings(std::exchange(result.warnings, {}), &result.warnings);
   if (!result.misuse.empty()) {
     result.warnings.insert(result.warnings.begin(), DescribeMisuse(result.misuse));
   } else if (std::ranges::none_of(result.suspects, &races::Suspect::is_field)) {

@@ -324,6 +324,12 @@ void RunHere(const RunOptions& options, const RunBody& body) {
 }
 
 std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body) {
+  std::vector<std::string> warnings;
+  return FindDivergence(std::move(options), body, &warnings);
+}
+
+std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body,
+                                          std::vector<std::string>* warnings) {
   options.verbose = true;
   options.print_lines = true;
   options.print_hashes = true;
@@ -333,7 +339,8 @@ std::optional<std::string> FindDivergence(RunOptions options, const RunBody& bod
     std::fflush(stdout);
     const int kept = dup(STDOUT_FILENO);
     dup2(fd, STDOUT_FILENO);
-    ChildRun::Start(options, body).Collect();
+    const RunResult result = ChildRun::Start(options, body).Collect();
+    warnings->insert(warnings->end(), result.warnings.begin(), result.warnings.end());
     dup2(kept, STDOUT_FILENO);
     close(kept);
     run = absl::StrSplit(ReadAll(fd, std::string::npos / 2), '\n', absl::SkipEmpty());

@@ -48,7 +48,8 @@ struct ToldEvent {
   Nanos at = 0;
   bool is_mark = false;  // one of those that contradict each other
   std::string sentence;
-  bool is_accused = false;  // begins or ends an operation that the failure is about
+  bool is_accused = false;        // begins or ends an operation that the failure is about
+  bool is_before_answer = false;  // as in viewer::Story
 };
 
 struct RunResult {
@@ -141,6 +142,9 @@ RunResult RunInChild(const RunOptions& options, const RunBody& body);
 // Runs the body twice, verbosely, and compares all events. Returns nullopt if they agree.
 // Otherwise returns the last common event and the first two that differ.
 std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body);
+// The same, and appends the warnings of both runs.
+std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body,
+                                          std::vector<std::string>* warnings);
 
 // The environment of programs that run tests or servers, by name and value. It only saves time.
 // The loader binds all functions early, because every run is a fork. Large pages help runs with

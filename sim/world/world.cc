@@ -366,8 +366,8 @@ std::vector<std::string> World::DescribeFibers(NodeId node, Nanos at_least) {
 void World::FailForLength() {
   Fail(run_rules::kLength,
        absl::StrFormat("the test has not ended after %.0f s of virtual time: each of its waits "
-                       "ended, but together they took too long. Are there elections without need, "
-                       "or does each command wait for a timeout?",
+                       "ended, but together they took too long. Do the servers repeat work without "
+                       "need, or does each operation wait for a timeout?",
                        static_cast<double>(options_.limit) / 1e9));
 }
 

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "linearizability/check.h"
 #include "sim/channel.h"
@@ -188,7 +189,11 @@ class Clients {
                                   ", which contradicts other operations");
     failure.detail = absl::StrSplit(report.explanation, '\n', absl::SkipEmpty());
     std::vector<ClientWork> witness;
-    for (const size_t place : report.witness) witness.push_back(WorkOf(place));
+    for (const size_t place : report.witness) {
+      ClientWork& work = witness.emplace_back(WorkOf(place));
+      // A client may have made equal calls. The story has the same times.
+      absl::StrAppendFormat(&work.name, " of %.3f s", static_cast<double>(work.began) / 1e9);
+    }
     failure.diagnosis = DescribeWork(cluster_.journal(), witness);
     failure.is_about_operation = true;
     sim::Fail(std::move(failure));

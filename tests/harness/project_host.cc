@@ -16,6 +16,7 @@
 #include "sim/world/gdb_frames.h"
 #include "sim/world/symbolize.h"
 #include "tests/harness/host.h"
+#include "tests/harness/real_files.h"
 #include "tests/harness/runner.h"
 
 // The project's program, which boots on each machine.
@@ -94,6 +95,7 @@ std::string PrepareHosts(std::vector<std::string>* arguments) {
   limits.stack_kib = (limits.stack_kib + 63) / 64 * 64;  // whole pages on each processor
   ReplayWords() = QuotedProgram() + " --replay";
   sim::ShowSourcesOfOtherProjects();
+  WatchRealFiles("sim::SaveState and BootImage::state (sim/save_state.h)");
   if (std::ranges::count(*arguments, "--html") > 0) arguments->emplace_back("--variables");
   return "";
 }

@@ -24,6 +24,7 @@
 #include "sim/world/run.h"
 #include "sim/world/shared_variables.h"
 #include "tests/harness/picture.h"
+#include "tests/harness/real_files.h"
 #include "tests/harness/registry.h"
 #include "tests/harness/runner.h"
 
@@ -101,7 +102,7 @@ Complaint CheckWritable(const std::string& path) {
 Complaint ReadFieldNames(const std::string& value, std::vector<std::string>* names) {
   for (const auto name : absl::StrSplit(value, ',', absl::SkipWhitespace()))
     names->emplace_back(absl::StripAsciiWhitespace(name));
-  if (names->empty()) return "--var needs a part of a field's name, as in --var term";
+  if (names->empty()) return "--var needs a part of a field's name, as in --var index";
   return std::nullopt;
 }
 
@@ -234,7 +235,9 @@ int ExplainRun(const Request& request) {
 }
 
 int CheckDeterminism(const Request& request) {
-  const auto difference = sim::FindDivergence(request.options, BodyOf(*request.test));
+  std::vector<std::string> warnings;
+  const auto difference = sim::FindDivergence(request.options, BodyOf(*request.test), &warnings);
+  TellRealFiles(warnings);  // both runs may have found the same file, unlike an earlier run
   if (!difference.has_value()) {
     std::cout << request.test->about.name << ", seed " << request.options.seed
               << ": two runs are the same, event by event\n";
@@ -311,6 +314,7 @@ int PrintVariables(const Request& request) {
                                options.seed, static_cast<double>(result.virtual_time) / 1e9,
                                result.hash);
   if (!result.message.empty()) std::cout << "  " << sim::SplitMessage(result.message).first << "\n";
+  TellRealFiles(result.warnings);
   WarnIfRunDiffers(request, result);
   return result.verdict == sim::Verdict::kPass ? 0 : 1;
 }

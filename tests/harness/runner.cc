@@ -8,7 +8,7 @@
 #include <functional>
 #include <iostream>
 #include <map>
-#include <set>
+#include <span>
 #include <sys/wait.h>
 #include <tuple>
 #include <unistd.h>
@@ -18,7 +18,6 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -30,8 +29,10 @@
 #include "sim/world/recorded_variables.h"
 #include "sim/world/report.h"
 #include "sim/world/signals.h"
+#include "tests/harness/google_test.h"
 #include "tests/harness/host.h"
 #include "tests/harness/late_tests.h"
+#include "tests/harness/real_files.h"
 #include "tests/harness/replay.h"
 #include "tests/harness/search.h"
 #include "tests/harness/worker.h"
@@ -41,8 +42,11 @@ namespace {
 
 constexpr char kHelp[] = R"(Runs tests in a simulated world. The same seed gives the same run.
 
-  --seeds N              each test with the seeds 1 to N (default 1); a test stops at its first failure
+  --seeds N, --seeds A..B    each test with the seeds 1 to N, or A to B; a test stops at its first failure
   --seed S               only this seed
+  --default-seeds N      for ctest: the seeds if neither these flags nor the environment variable
+                         RAFTLAB_SEEDS name any (default 1)
+  --jobs J               J runs at a time (default 1); the results do not depend on J
   --count                go on after a failure, and count the seeds that fail
   --strategy NAME        how fibers are scheduled: random, pct, fifo, mix (default mix)
   --gtest_filter=TESTS   only these tests, as in 'Suite.*'; --gtest_help lists more such flags
@@ -55,16 +59,8 @@ constexpr char kHelp[] = R"(Runs tests in a simulated world. The same seed gives
       --check-determinism    the first event that depends on more than the seed
   --explain TEST --seed S    a shorter run with the same failure, and its story; also with --html FILE
   --search TESTS             tries each injected fault (deviation) of the tests' sweeps, then each pair;
-                             also with --seed S, --seconds N, --deviations N and --html FILE
+                             also with --seed S, --seconds N, --deviations N, --jobs J and --html FILE
 )";
-
-// The seeds and the strategy for tests under GoogleTest, from the command line.
-struct Seeds {
-  uint64_t first = 1;
-  uint64_t last = 1;
-  sim::StrategyKind strategy = sim::StrategyKind::kMix;
-  bool counts_failures = false;  // and does not stop at the first one
-};
 
 // No graded test has such assertions, so the rule is on no page.
 constexpr sim::Rule kAssertion{"test.assertion", sim::run_rules::kInterface.verdict, "", "the test",
@@ -305,109 +301,23 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
 
 namespace {
 
-void TellFindings(const LabTest& test, const sim::RunOptions& options,
-                  const sim::RunResult& result) {
-  static std::set<std::string> told;
-  const auto tell = [&](const std::string& key, const std::string& text) {
-    if (!text.empty() && told.insert(key).second)
-      std::cout << "warning: " << text << "\n  replay: " << ReplayCommand(test, options) << "\n";
-  };
-  const std::string misuse = sim::DescribeMisuse(result.misuse);
-  tell(misuse, misuse);
-  for (const sim::Race& race : result.races) tell(race.key, sim::DescribeRace(race));
-}
-
-void RunUnderGoogleTest(const LabTest& test, const Seeds& seeds) {
-  constexpr size_t kMostListed = 20;
-  bool passed = false;
-  std::string skipped;
-  std::vector<uint64_t> failed;
-  for (uint64_t seed = seeds.first; seed <= seeds.last && (failed.empty() || seeds.counts_failures);
-       ++seed) {
-    const sim::RunOptions options{
-        .seed = seed,
-        .strategy = seeds.strategy,
-        .finds_races = FindsRaces(seed - seeds.first, seeds.last - seeds.first + 1)};
-    const sim::RunResult first = sim::RunInChild(options, BodyOf(test));
-    if (!failed.empty()) {  // one report is enough
-      if (first.verdict != sim::Verdict::kPass && first.verdict != sim::Verdict::kSkip)
-        failed.push_back(seed);
-      continue;
-    }
-    const ConfirmedRun run = Confirm(test, options, first);
-    if (run.result.verdict == sim::Verdict::kSkip) skipped = run.result.message;
-    passed = passed || run.result.verdict == sim::Verdict::kPass;
-    if (run.report.empty()) {
-      TellFindings(test, options, run.result);
-      continue;
-    }
-    failed.push_back(seed);
-    ADD_FAILURE_AT(std::string(test.file).c_str(), test.line)
-        << run.report << sim::FormatWarnings(run.result.warnings);
+// "--seeds=2" becomes "--seeds" and "2". GoogleTest's own flags need their sign.
+std::vector<std::string> SplitAtEqualsSigns(std::span<char* const> words) {
+  std::vector<std::string> arguments;
+  for (const std::string_view word : words) {
+    const bool is_ours = word.starts_with("--") && !word.starts_with("--gtest");
+    const size_t sign = is_ours ? word.find('=') : word.npos;
+    arguments.emplace_back(word.substr(0, sign));
+    if (sign != word.npos) arguments.emplace_back(word.substr(sign + 1));
   }
-  if (seeds.counts_failures) {
-    const size_t count = failed.size();
-    std::cout << count << " of " << seeds.last - seeds.first + 1 << " seeds fail"
-              << (count > 0 ? ": " : "")
-              << absl::StrJoin(
-                     failed.begin(),
-                     failed.begin() + static_cast<ptrdiff_t>(std::min(count, kMostListed)), ", ")
-              << (count > kMostListed ? ", ...\n" : "\n");
-  }
-  if (!passed && failed.empty()) GTEST_SKIP() << skipped;
-}
-
-void AddToGoogleTest(const LabTest& test, const Seeds& seeds) {
-  struct Adapter : testing::Test {
-    Adapter(const LabTest& test, const Seeds& seeds) : test(test), seeds(seeds) {}
-    void TestBody() override { RunUnderGoogleTest(test, seeds); }
-    const LabTest& test;
-    const Seeds seeds;
-  };
-  const std::pair<std::string, std::string> name = absl::StrSplit(test.about.name, '.');
-  testing::RegisterTest(name.first.c_str(), name.second.c_str(), nullptr, nullptr,
-                        std::string(test.file).c_str(), test.line,
-                        [&test, seeds] { return new Adapter(test, seeds); });
-}
-
-// Runs as a GoogleTest program, with GoogleTest's flags and the flags for seeds.
-int RunGoogleTest(std::vector<std::string> words) {
-  Seeds seeds{.counts_failures = std::erase(words, "--count") > 0};
-  std::vector<char*> argv = {program_invocation_name};  // a threadsafe death test starts it again
-  for (std::string& word : words) argv.push_back(word.data());
-  argv.push_back(nullptr);
-  int argc = static_cast<int>(argv.size()) - 1;
-  testing::InitGoogleTest(&argc, argv.data());
-  if (std::ranges::count(words, "--gtest_help") > 0) return 0;
-  for (int i = 1; i < argc; i += 2) {
-    const std::string flag = argv[static_cast<size_t>(i)];
-    const std::string value = i + 1 < argc ? argv[static_cast<size_t>(i) + 1] : "";
-    bool good = true;
-    if (flag == "--seeds") {
-      good = absl::SimpleAtoi(value, &seeds.last) && seeds.last > 0;
-    } else if (flag == "--seed") {
-      good = absl::SimpleAtoi(value, &seeds.first);
-      seeds.last = seeds.first;
-    } else if (flag == "--strategy") {
-      const auto strategy = sim::StrategyFromName(value);
-      good = strategy.has_value();
-      if (good) seeds.strategy = *strategy;
-    } else {
-      good = false;
-    }
-    if (good) continue;
-    std::cerr << "cannot use \"" << flag << " " << value << "\"; --help lists the flags\n";
-    return 2;
-  }
-  for (const LabTest& test : AllTests()) AddToGoogleTest(test, seeds);
-  return RUN_ALL_TESTS();
+  return arguments;
 }
 
 }  // namespace
 
 int Main(int argc, char** argv) {
   sim::MakeRepeatable(argv);
-  std::vector<std::string> arguments(argv + 1, argv + argc);
+  std::vector<std::string> arguments = SplitAtEqualsSigns({argv + 1, argv + argc});
   const auto has = [&](const char* flag) {
     return std::find(arguments.begin(), arguments.end(), flag) != arguments.end();
   };
@@ -418,6 +328,7 @@ int Main(int argc, char** argv) {
   if (has("--list") || has("--worker") || has("--replay") || has("--explain")) AddPlainTests();
   if (has("--list")) return ListTests();
   if (has("--list-situations")) return ListSituations();
+  WatchRealFiles("the one of your lab, such as raft::Persister");  // a host may name another disk
   if (const std::string complaint = PrepareHosts(&arguments); !complaint.empty()) {
     std::cerr << complaint << "\n";
     return 3;

@@ -2,8 +2,8 @@
 //
 // A test program runs all tests of a lab, each (test, seed) in a child process. It has four modes.
 //
-//   raft_tests [GoogleTest's flags] [--seeds N | --seed S] [--strategy NAME]
-//       A GoogleTest program, for ctest and editors. It runs seeds 1 to N (default 1), or seed S.
+//   raft_tests [GoogleTest's flags] [--seeds N | --seed S] [--jobs J] [--strategy NAME]
+//       A GoogleTest program, for ctest and editors (google_test.h).
 //   raft_tests --list | --list-situations | --worker --jobs J
 //       The program that ./lab uses (worker.h).
 //   raft_tests --replay Suite.Test --seed S ...

@@ -23,8 +23,10 @@
 #include "sim/world/run.h"
 #include "tests/harness/picture.h"
 #include "tests/harness/plural.h"
+#include "tests/harness/real_files.h"
 #include "tests/harness/registry.h"
 #include "tests/harness/runner.h"
+#include "tests/harness/seeds.h"
 
 namespace tests {
 namespace {
@@ -34,6 +36,7 @@ struct SearchRequest {
   uint64_t seed = 1;
   uint64_t seconds = 60;
   uint64_t deviations = 2;
+  size_t jobs = std::max<size_t>(1, sim::UsableProcessors().size());
   std::string page = "search.html";
 };
 
@@ -93,7 +96,7 @@ class Searcher {
   void RunAll(const std::vector<Trial>& trials, const Take& take) {
     std::deque<sim::ChildRun> started;
     for (size_t next = 0, taken = 0; taken < next || (next < trials.size() && !IsOver());) {
-      if (next < trials.size() && started.size() < at_once_ && !IsOver()) {
+      if (next < trials.size() && started.size() < request_.jobs && !IsOver()) {
         started.push_back(
             sim::ChildRun::Start(OptionsOf(trials[next]), BodyOf(*trials[next].test)));
         ++next;
@@ -127,7 +130,7 @@ class Searcher {
   // a list of all runs would make each fork slow.
   void Explore(const std::vector<Trial>& trials, uint64_t more) {
     if (more == 0) return RunAll(trials, std::bind_front(&Searcher::Judge, this));
-    const size_t at_once = &trials == &scenarios_ ? trials.size() : at_once_;
+    const size_t at_once = &trials == &scenarios_ ? trials.size() : request_.jobs;
     for (size_t first = 0; first < trials.size() && !IsOver(); first += at_once) {
       const auto begin = trials.begin() + static_cast<ptrdiff_t>(first);
       std::vector<Trial> further;
@@ -148,6 +151,7 @@ class Searcher {
       failed_ = {trial, result};
       return;
     }
+    TellRealFiles(result.warnings);
     ++passed_;
     ++all_passed_;
     next_planned_ += result.next_deviations.size();
@@ -194,7 +198,6 @@ class Searcher {
   }
 
   const SearchRequest request_;
-  const size_t at_once_ = std::max<size_t>(1, sim::UsableProcessors().size());
   const absl::Time end_ = absl::Now() + absl::Seconds(request_.seconds);
   absl::Time next_progress_;
   std::vector<Trial> scenarios_;
@@ -221,10 +224,17 @@ int Search(const std::vector<std::string>& arguments) {
       request.patterns = absl::StrSplit(value, ',');
     } else if (flag == "--html" && !value.empty()) {
       request.page = value;
+    } else if (flag == "--jobs") {
+      const absl::StatusOr<int> jobs = ParseJobs(value);
+      if (!jobs.ok()) {
+        std::cerr << jobs.status().message() << "\n";
+        return 2;
+      }
+      request.jobs = static_cast<size_t>(*jobs);
     } else if (number == nullptr || !absl::SimpleAtoi(value, number)) {
       std::cerr << "cannot use \"" << flag << " " << value
-                << "\"; the flags are --search TESTS, --seed S, --seconds N, --deviations N and "
-                   "--html FILE\n";
+                << "\"; the flags are --search TESTS, --seed S, --seconds N, --deviations N, "
+                   "--jobs J and --html FILE\n";
       return 2;
     }
   }

@@ -32,7 +32,7 @@ from tools.launcher.workspace import RELEASE, Workspace
 _SYSTEM_COMPILER = "/usr/bin/c++"  # of the package build-essential
 # A run reserves more addresses than it uses: for its libraries, its heap, and the stacks of its fibers.
 _LEAST_ADDRESSES = 3 * machine.RUN_BYTES
-_MOST_JOBS = 512  # as in tools/runner/seeds.h
+_MOST_JOBS = 512  # as in tests/harness/seeds.h
 _ADDR_NO_RANDOMIZE, _ASK_PERSONALITY = 0x0040000, 0xFFFFFFFF  # of personality(2)
 _TOLD_OF_ADDRESSES = "RAFTLAB_TOLD_OF_ADDRESSES"
 
