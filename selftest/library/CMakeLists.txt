@@ -28,7 +28,9 @@ raftlab_watch(probes)
 set(test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py ${PROJECT_BINARY_DIR})
 raftlab_check(library ABOUT examples docs/library.md ${pictures} example_tests mended_example_tests primary_backup_tests
                     counter_tests probes
-              NEEDS python3 COMMAND ${test} InTree SplitBrain Probes Configures)
+              NEEDS python3 COMMAND ${test} InTree SplitBrain Probes RealFiles Seeds Configures)
+raftlab_check(wrong_handlers ABOUT selftest/library/library_test.py
+              NEEDS python3 COMMAND ${CMAKE_COMMAND} -E env CXX=${CMAKE_CXX_COMPILER} ${test} WrongHandlers)
 raftlab_check(library_installed LONG NEEDS python3 COMMAND ${test} Installed)
 raftlab_check(library_fetched LONG NEEDS python3 git COMMAND ${test} Fetched)
 
