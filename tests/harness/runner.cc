@@ -301,11 +301,14 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
 
 namespace {
 
-// "--seeds=2" becomes "--seeds" and "2". GoogleTest's own flags need their sign.
+// "--seeds=2" becomes "--seeds" and "2". GoogleTest's own flags need their sign, and so does the
+// command that follows --node-host.
 std::vector<std::string> SplitAtEqualsSigns(std::span<char* const> words) {
   std::vector<std::string> arguments;
+  bool is_in_command = false;
   for (const std::string_view word : words) {
-    const bool is_ours = word.starts_with("--") && !word.starts_with("--gtest");
+    is_in_command = is_in_command || word == "--node-host";
+    const bool is_ours = !is_in_command && word.starts_with("--") && !word.starts_with("--gtest");
     const size_t sign = is_ours ? word.find('=') : word.npos;
     arguments.emplace_back(word.substr(0, sign));
     if (sign != word.npos) arguments.emplace_back(word.substr(sign + 1));
