@@ -222,7 +222,7 @@ class Folder(PageCase):
             def save(name, text="elect n0", replace=False):
                 return post(url, "save", {"name": name, "text": text, "replace": replace})
 
-            self.assertEqual([save("../kept"), save(""), save("Figure8"), save("kept")], [400, 400, 400, 200])
+            self.assertEqual([save(name) for name in ("../kept", "", "two words", "Figure8", "kept")], [400, 400, 400, 400, 200])
             self.assertEqual((save("Kept", "elect n1"), path.read_text()), (409, "elect n0"))
             self.assertEqual((save("kept", "elect n1", replace=True), path.read_text()), (200, "elect n1"))
 
