@@ -11,10 +11,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
 sys.path.append(str(ROOT))
+from handout.labs import load_labs  # noqa: E402
 from handout.problem import Problem  # noqa: E402
 from tools.upkeep.changes import changes_of, files_of  # noqa: E402
 from tools.upkeep.checks import matches, read_checks  # noqa: E402
 from tools.upkeep.choice import choose  # noqa: E402
+from tools.upkeep.generate import may_run_differently  # noqa: E402
 from tools.upkeep.inputs import Inputs  # noqa: E402
 
 
@@ -92,6 +94,14 @@ class ChoiceTest(unittest.TestCase):
         self.expect("sim/machine.cc", ["folder", "serve", "sim_test"], ["labgob_test"])
         for path in ("new/file.txt", "raft/election.cc", "tools/serve/CMakeLists.txt"):
             self.assertEqual(self.expect(path).left_out, [], path)
+
+    def test_generate_repeats_only_the_runs_that_a_file_can_change(self):
+        def labs_of(path):
+            return {lab.folder for lab in load_labs(ROOT) if may_run_differently(lab, BUILD, self.inputs, [path])}
+
+        self.assertEqual(labs_of("tests/kvserver/kv_1a_test.cc"), {"kvserver"})
+        self.assertLessEqual({"raft", "kvraft"}, labs_of("raft/election.cc"))
+        self.assertEqual(labs_of("tools/runner/campaign.h"), set())
 
     def test_each_declared_path_exists(self):
         missing = [f"{check.name}: {subject}" for check in self.checks for subject in check.about

@@ -29,7 +29,7 @@ def generate(call: Call) -> int:
 
     inputs = Inputs(root, build, changed.union(files_of(root)))
     is_all = "--all" in call.line.values
-    stale_labs = [lab for lab in labs if _write_costs(build, lab) or is_all or _has_changed(lab, build, inputs, changed)]
+    stale_labs = [lab for lab in labs if _write_costs(build, lab) or is_all or may_run_differently(lab, build, inputs, changed)]
     pages = [page.stem for page in sorted(root.glob("handout/pages/*.md")) if _is_reached(page, stale_labs, changed)]
     if pages:
         print(f"repeating the runs of the pages {', '.join(pages)}", flush=True)
@@ -59,9 +59,10 @@ def _write_costs(build: Path, lab: Lab) -> bool:
     return True
 
 
-def _has_changed(lab: Lab, build: Path, inputs: Inputs, changed: Collection[str]) -> bool:
+def may_run_differently(lab: Lab, build: Path, inputs: Inputs, changed: Collection[str]) -> bool:
     solutions = tuple(f"{folder}/" for folder in (lab.folder, *lab.builds_on))  # ninja does not compile these
-    sources = inputs.of_program(build / f"tests/{lab.folder}_tests")
+    # The runner is an input only because it compiles the solution. No run depends on it.
+    sources = {path for path in inputs.of_program(build / f"tests/{lab.folder}_tests") if not path.startswith("tools/runner/")}
     return any(path in sources or path.startswith(solutions) for path in changed)
 
 
