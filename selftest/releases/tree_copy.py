@@ -30,7 +30,8 @@ def copy_tree(case: SampleCase) -> Path:
     case.expect(0, *git, "commit", "--quiet", "--no-gpg-sign", "--message=today")
     (tree / "build/release").mkdir(parents=True)
     for path in BUILD.iterdir():
-        if path.is_dir() or path.name in ("build.ninja", "compile_commands.json"):
+        # With CMake's folder but without its cache, ./lab would take the build for a partly deleted one.
+        if (path.is_dir() and path.name != "CMakeFiles") or path.name in ("build.ninja", "compile_commands.json"):
             (tree / "build/release" / path.name).symlink_to(path)
     forbid_builds(case)
     return tree
