@@ -26,7 +26,7 @@ from tools.launcher.processes import run_in_foreground
 from tools.launcher.table import DEVELOPER, LEARNER, STAFF, STUDENT
 from tools.launcher.workspace import RELEASE, Kind, Workspace
 
-_STAFF_PACKAGE = ROOT.parents[1] / "lib/raftlab-staff"
+_STAFF_PACKAGE = ROOT.parent.parent / "lib/raftlab-staff"  # parents[1] fails for a clone in /
 
 
 def open_package() -> Workspace:
