@@ -68,7 +68,8 @@ class PackagesTest(InstalledCase):
         # No function of a solution is in any binary.
         secret = set()
         for lab in load_labs():
-            objects = [BUILD / f"CMakeFiles/{lab.folder}.dir/{path}.o" for path in lab.reference() if path.endswith(".cc")]
+            objects = [file for path in lab.reference() if path.endswith(".cc")
+                       for file in (BUILD / lab.folder).glob(f"objects/*/{Path(path).stem}-*.o")]
             self.assertTrue(symbols_of("T", *objects))
             secret |= symbols_of("T", *objects)
         binaries = [students / path for path, data in files.items() if data.startswith((b"\x7fELF", b"!<arch>"))]
