@@ -29,7 +29,11 @@ def generate(call: Call) -> int:
 
     inputs = Inputs(root, build, changed.union(files_of(root)))
     is_all = "--all" in call.line.values
-    stale_labs = [lab for lab in labs if _write_costs(build, lab) or is_all or may_run_differently(lab, build, inputs, changed)]
+    stale_labs = []
+    for lab in labs:
+        has_new_costs = _write_costs(build, lab)
+        if is_all or has_new_costs or may_run_differently(lab, build, inputs, changed):
+            stale_labs.append(lab)
     pages = [page.stem for page in sorted(root.glob("handout/pages/*.md")) if _is_reached(page, stale_labs, changed)]
     if pages:
         print(f"repeating the runs of the pages {', '.join(pages)}", flush=True)
