@@ -67,6 +67,11 @@ void CountDivision(const Config& before, const Config& after) {
 
 }  // namespace
 
+Config FirstConfig(int64_t shards) {
+  return {
+      .number = 0, .shards = std::vector<Gid>(static_cast<size_t>(shards), kNobody), .groups = {}};
+}
+
 std::string Shown(const Config& config) {
   return absl::StrFormat("configuration %d: groups %s, shards at %s", config.number,
                          config.groups.empty()
@@ -160,14 +165,13 @@ void ConfigOracle::Adopted(sim::NodeId server, const Config& config) {
 }
 
 void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
-  for (size_t number = 0; number < configs.size(); ++number) {
+  for (size_t number = 1; number < configs.size(); ++number) {
     const Config& config = configs[number];
     if (config.number != static_cast<int64_t>(number)) {
       sim::Fail(shardkv_rules::kConfigurations,
                 absl::StrFormat("Query(%d) returned %s", number, Shown(config)));
     }
     Compare(config, "a Query");
-    if (number == 0) continue;
     const Config& before = configs[number - 1];
     const bool has_same_groups = config.groups == before.groups;
     if (has_same_groups && CountMoves(before, config) <= 1) continue;  // perhaps a Move

@@ -18,6 +18,9 @@
 
 namespace tests {
 
+// Configuration 0: it has no groups, and each shard is at kNobody.
+shardkv::Config FirstConfig(int64_t shards);
+
 // "configuration 3: groups 100 101, shards at 100 100 101"
 std::string Shown(const shardkv::Config& config);
 

@@ -90,8 +90,7 @@ constexpr ShardCluster::Options kController = {.groups = 0, .clients = 0};
 LAB_TEST(Shard4A, Basic, 7, "Groups join and leave") {
   ShardCluster cluster(world, kController);
   CheckGroups(cluster, {});
-  CheckSame(cluster, {.number = 0, .shards = std::vector<Gid>(10, kNobody), .groups = {}},
-            cluster.Query(0), "at the beginning");
+  CheckSame(cluster, FirstConfig(10), cluster.Query(0), "at the beginning");
   cluster.JoinGids(kOne);
   CheckGroups(cluster, kOne);
   cluster.JoinGids(kTwo);
