@@ -35,7 +35,9 @@ class Prices(unittest.TestCase):
         self.assertGreaterEqual(score_of("J55_only_map_tasks_have_a_deadline", "MB", seeds=3).earned, 75)
 
     def test_a_slip_fails_only_the_tests_that_need_its_answer(self):
-        self.assertGreaterEqual(score_of("C17_query_of_the_first", "4A", seeds=1).earned, 75)
+        score = score_of("C17_query_of_the_first", "4A", seeds=1)
+        self.assertGreaterEqual(score.earned, 75)
+        self.assertEqual(score.shares, 1)
 
     def test_diverging_servers_cost_much_though_few_runs_show_them(self):
         self.assertLess(score_of("S50_first_entries_behind_the_snapshot", "2D", seeds=5).earned, 78)

@@ -106,10 +106,6 @@ std::optional<std::string> FindWrongMoves(const Config& before, const Config& af
   const int moved = CountMoves(before, after);
   const int fewest = FewestMoves(before, after.groups);
   if (moved <= fewest) return std::nullopt;
-  if (before.number > after.number) {
-    return absl::StrFormat("a Query returned %s, in place of the one before %s", Shown(before),
-                           Shown(after));
-  }
   return absl::StrFormat("%s moved, and %d would do: move as few shards as possible; from %s to %s",
                          Counted(moved, "shard"), fewest, Shown(before), Shown(after));
 }

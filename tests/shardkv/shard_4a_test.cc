@@ -230,9 +230,15 @@ void JoinAndLeaveAtOnce(ShardCluster& cluster, const std::function<void(int)>& c
   }
   while (working > 0) SleepMillis(5);
   const Config last = cluster.Query();
+  Config before = FirstConfig(10);
   for (int64_t number = 1; number <= last.number; ++number) {
-    const Config after = cluster.Query(number);  // compilers evaluate arguments in different orders
-    CheckMoves(cluster, cluster.Query(number - 1), after);
+    const Config after = cluster.Query(number);
+    if (after.number != number) {
+      cluster.Fail(shardkv_rules::kQuery,
+                   absl::StrFormat("Query(%d) returned %s", number, Shown(after)));
+    }
+    CheckMoves(cluster, before, after);
+    before = after;
   }
 }
 
