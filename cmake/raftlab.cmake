@@ -34,6 +34,8 @@ if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND PROJECT_IS_TOP_LEVEL)
 endif()
 if(LAB_SANITIZE)
   target_compile_options(raftlab_flags INTERFACE -fsanitize=${LAB_SANITIZE} -fno-sanitize-recover=all)
+  # With a sanitizer, g++ gives false warnings of this kind, such as for `return std::nullopt`.
+  target_compile_options(raftlab_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   target_link_options(raftlab_flags INTERFACE -fsanitize=${LAB_SANITIZE})
 endif()
 
