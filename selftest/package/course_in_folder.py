@@ -10,7 +10,6 @@ from installed import InstalledCase, contents_of
 from handout.course.load import load_course
 from handout.course.publish import publication_of
 from handout.files import write_files
-from handout.labs import ROOT
 
 TEST = "tests/kvserver/kv_1a_own_test.cc"
 SETTINGS = """name = "Systems"
@@ -93,9 +92,7 @@ class CourseInFolder(InstalledCase):
         self.assertEqual(contents_of(self.work / "taken"), {"course.json": b"Mine."})
 
     def test_a_course_and_a_folder_of_an_earlier_release_go_on(self) -> None:
-        old = self.work / "course-2ee17181"
-        old.mkdir()
-        self.run_in(old, "tar", "-xJf", ROOT / "releases/samples/course-2ee17181.tar.xz")
+        old = self.unpack("course-2ee17181")
         folder, code = old / "folder", contents_of(old / "folder/kvserver")
         self.raftlab(folder, "upgrade")
         self.assertEqual((folder / "course.json").read_bytes(), (old / "course/course.json").read_bytes())
@@ -109,3 +106,19 @@ class CourseInFolder(InstalledCase):
         write_files(folder, {"course.json": (old / "course/course.json").read_text()})
         self.raftlab(folder, "upgrade")
         self.assertEqual((folder / "course.json").read_bytes(), (old / "course/course.json").read_bytes())
+
+    def test_a_folder_of_an_earlier_release_keeps_its_course_and_its_points(self) -> None:
+        old = self.unpack("course-fc0ba328")
+        folder, code = old / "folder", contents_of(old / "folder/kvserver")
+        source = json.loads((folder / ".course-source.json").read_text())["source"]
+        self.raftlab(folder, "upgrade", says=source)  # that file is gone, so the folder uses its own copy
+        self.assertEqual((folder / "given/course" / TEST).read_bytes(), (old / "course" / TEST).read_bytes())
+        status = self.raftlab(folder, "status")
+        self.assertIn("75.7 of 100.0 with 2 seeds\n", status)
+        self.assertIn("due Thu 2026-10-08 23:59 CEST, last day Thu 2026-10-15", status)
+
+        course = load_course(old / "course")
+        self.assertIn(("Kv1A.PutAndGet", 10), (course.record or {}).items())
+        write_files(old, {"new.json": publication_of(course).text})
+        self.raftlab(folder, "next", "2A", "--course", "../new.json", says="The current stage is 2A")
+        self.assertEqual(contents_of(folder / "kvserver"), code)

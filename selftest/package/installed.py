@@ -10,7 +10,7 @@ from typing import ClassVar
 
 from handout.cut import solution_of
 from handout.files import write_files
-from handout.labs import lab_of, load_labs
+from handout.labs import ROOT, lab_of, load_labs
 
 BUILD = Path(os.environ["BUILD"])
 
@@ -50,6 +50,13 @@ class InstalledCase(unittest.TestCase):
     def start(self, stage: str, *words: str | Path, name: str = "") -> Path:
         folder = self.work / (name or f"{self._testMethodName} {stage}")
         self.raftlab(self.work, "start", stage, folder, *words)
+        return folder
+
+    def unpack(self, sample: str) -> Path:
+        """Unpacks a sample of an earlier release into a folder below `work`."""
+        folder = self.work / sample
+        folder.mkdir()
+        self.run_in(folder, "tar", "-xJf", ROOT / f"releases/samples/{sample}.tar.xz")
         return folder
 
     def solve(self, folder: Path, stage: str) -> None:

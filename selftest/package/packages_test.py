@@ -182,11 +182,18 @@ class PackagesTest(InstalledCase):
         self.go_on_with("folder-7d3ec6a7", "0.10.0")
         self.go_on_with("folder-229f2654", "0.11.0")
         self.go_on_with("folder-976fb4c4", "0.13.1")
+        self.go_on_with("folder-fc0ba328", "0.15.0")
+
+    def test_the_last_failure_and_the_course_tests_of_an_earlier_release_run(self):
+        old = self.unpack("course-fc0ba328")
+        folder = old / "folder"
+        self.raftlab(folder, "upgrade")
+        self.raftlab(folder, "replay", code=1, says="Kv1A.Versions")
+        self.raftlab(folder, "test", "EmptyAtFirst", "--seeds", "1", says="1 passed")
+        self.raftlab(old, "test", "FourServers", "--seeds", "1", "--course", "course", says="1 passed")
 
     def go_on_with(self, sample, version):
-        folder = self.work / sample
-        folder.mkdir()
-        self.run_in(folder, "tar", "-xJf", ROOT / f"releases/samples/{sample}.tar.xz")
+        folder = self.unpack(sample)
         before = contents_of(folder / "raft")
         self.run_in(folder, "./lab", "upgrade", says=f"it was for {version}")
         self.assertNotIn(version, (folder / ".devcontainer.json").read_text())

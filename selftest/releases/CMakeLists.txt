@@ -21,7 +21,8 @@ set(python ${CMAKE_COMMAND} -E env RAFTLAB_ROOT=${PROJECT_SOURCE_DIR} RAFTLAB_BU
     CXX=${CMAKE_CXX_COMPILER} PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(needs python3 xz)
-set(of_grades grading/term grading/reports/old_formats.* grading/reports/grade_json.*)
+set(of_grades grading/term grading/reports/old_formats.* grading/reports/grade_json.* grading/skeletons.*
+    handout/course/link.py)
 set(of_versions grading/term)
 set(of_histories linearize_command)
 set(of_results ${run_reports} docs/upgrading.md)

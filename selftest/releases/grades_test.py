@@ -9,7 +9,7 @@ import unittest
 
 from sample_case import ROOT, STAFF_TOOL, SampleCase, files_of
 
-FORMATS = (1, 2, 3, 4, 5, 6, 7, 8)
+FORMATS = (1, 2, 3, 4, 5, 6, 7, 8)  # grades-9 also contains its course and its class, so it has its own tests
 
 
 def grades_in(folder):
@@ -103,6 +103,28 @@ class GradesTest(SampleCase):
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         for table in ("grades.csv", "canvas.csv", "moodle.csv", "received/decisions.json"):
             self.assertEqual((folder / table).read_bytes(), before[table], table)
+
+    def test_a_folder_of_format_9_keeps_its_course_marks_and_documents(self):
+        folder = self.unpack("grades-9") / "grades"
+        stored, before = grades_in(folder), files_of(folder)
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        self.assert_kept(stored, folder)
+        self.assert_originals(before, folder)
+        for path in ("grades.csv", "canvas.csv", "marks/Server-anna.csv", "marks/Server-ben.csv",
+                     "received/decisions.json", "received/skeletons.json"):
+            self.assertEqual((folder / path).read_bytes(), before[path], path)
+        report = (folder / "submissions/ada/report.html").read_text()
+        self.assertIn("The clerk repeats a request", report)  # her document
+        self.assertIn("Clear names.", report)  # the grader's comment
+
+    def test_a_mark_of_format_9_still_belongs_to_its_files(self):
+        sample = self.unpack("grades-9")
+        folder = sample / "grades"
+        self.expect(0, STAFF_TOOL, "grade", sample / "class/ada", "--stages", "1A,1B", "--seeds", "1..2",
+                    "--collected", "2026-10-14 12:00", "--out", folder)
+        # If the same files had another digest today, they would be a second version, and a late one.
+        self.assertEqual(len(list(folder.glob("received/ada/1A-*"))), 1)
+        self.assertEqual(stage_points(folder / "grades.csv", ["status", "assignment Server"])["ada"], ["graded", "97"])
 
     def test_a_team_has_the_folders_of_both_releases(self):
         folder = self.unpack("team-2ee17181")

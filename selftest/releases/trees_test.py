@@ -73,6 +73,9 @@ class TreesTest(SampleCase):
     def test_update_of_976fb4c4(self):
         self.update_to_2b("tree-976fb4c4")
 
+    def test_update_of_fc0ba328(self):
+        self.update_to_2b("tree-fc0ba328")
+
     def update_to_2b(self, sample):
         today, tree = copy_tree(self), self.unpack(sample)
         edits = self.work_in(tree)
