@@ -26,9 +26,9 @@ file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/grading/reports/prism.js.h 
      "#pragma once\nnamespace embedded {\ninline constexpr char prism_js[] = R\"embedded(@prism@)embedded\";\n}\n")
 
 file(GLOB sources CONFIGURE_DEPENDS submissions/*.cc)
-raftlab_library(submissions SOURCES ${sources} DEPS students PRIVATE LibArchive::LibArchive OpenSSL::Crypto yaml-cpp)
+raftlab_library(submissions SOURCES ${sources} DEPS students PRIVATE labgob LibArchive::LibArchive OpenSSL::Crypto yaml-cpp)
 raftlab_embed(submissions ../cmake/framework_folders.txt)
-# For compiler.cc, the common headers are precompiled without this machine's paths.
+# For toolchain.cc, the common headers are precompiled without this machine's paths.
 set(precompiled ${CMAKE_CURRENT_BINARY_DIR}/precompiled.h.gch)
 add_custom_command(OUTPUT ${precompiled} DEPFILE ${precompiled}.d WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
   COMMAND ${CMAKE_CXX_COMPILER} ${raftlab_students_options} -I. -x c++-header cmake/precompiled.h -o ${precompiled}

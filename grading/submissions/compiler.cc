@@ -3,256 +3,281 @@
 #include "grading/submissions/compiler.h"
 
 #include <algorithm>
+#include <cerrno>
+#include <cstdio>
 #include <filesystem>
-#include <iterator>
+#include <sys/stat.h>
 #include <system_error>
-#include <utility>
+#include <unistd.h>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
-#include "grading/submissions/machine_faults.h"
-#include "runner/linking.h"
-#include "runner/sdk.h"
+#include "absl/strings/str_join.h"
+#include "absl/time/clock.h"
+#include "grading/submissions/crypto.h"
+#include "grading/submissions/shared_files.h"
+#include "labgob/labgob.h"
 #include "runner/system/files.h"
 
 namespace grading {
+
+BOOST_DESCRIBE_STRUCT(Compilation, (), (failure, output, output_cut, symbols, read, broken))
+BOOST_DESCRIBE_STRUCT(CompilerRun, (), (compilation, cpu_seconds, hit_limit))
+BOOST_DESCRIBE_STRUCT(CompiledUnit, (), (run, object, error_code, error))
+
 namespace {
 
-namespace fs = std::filesystem;
-
-constexpr char kSources[] = "/build/sources";  // in the sandbox
-constexpr char kObjects[] = "/build/objects";
-constexpr char kLibrary[] = "libserver.so";
-constexpr int64_t kLargestListing = 16 << 20;
 constexpr int kRunsOfTheBudget = 5;
+constexpr char kOverBudget[] = "did not start, because the other files took too long";
+constexpr absl::Duration kPollingRound = absl::Milliseconds(40);  // for one look at each job
 
-// The staff's program has this file beside it, also when it is installed. Unit tests have not.
-fs::path PrecompiledHeaders() {
-  const fs::path built = RAFTLAB_PRECOMPILED;
-  std::error_code ignored;
-  const fs::path own = fs::read_symlink("/proc/self/exe", ignored).parent_path() / built.filename();
-  return fs::exists(own, ignored) ? own : built;
+// Returns the exit code of a job's process.
+int ReportToParent(absl::StatusOr<CompiledUnit> result) {
+  if (!result.ok()) {
+    result = CompiledUnit{.error_code = result.status().raw_code(),
+                          .error = std::string(result.status().message())};
+  }
+  const std::string report = labgob::Encode(*result);
+  // The buffer of stdout may still hold text of the parent.
+  std::FILE* const stream = fdopen(STDOUT_FILENO, "w");
+  if (stream == nullptr) return 1;
+  const bool is_written = std::fwrite(report.data(), report.size(), 1, stream) == 1;
+  return std::fclose(stream) == 0 && is_written ? 0 : 1;
+}
+
+absl::Status RemoveFromBuild(const std::string& path) {
+  std::error_code error;
+  std::filesystem::remove_all(path, error);
+  return error ? FileError("remove", path, error.value()) : absl::OkStatus();
 }
 
 }  // namespace
 
-SandboxedCompiler::SandboxedCompiler(const Sandbox& sandbox, const SandboxLimits& limits,
-                                     const Sdk& sdk, const std::string& scratch,
-                                     std::string library)
-    : sandbox_(sandbox),
-      limits_(limits),
-      sdk_(sdk),
-      sources_(scratch + "/sources"),
-      objects_(scratch + "/objects"),
-      hidden_(scratch + "/hidden"),
-      library_(std::move(library)) {
-  spec_.read_only = {{.host = sources_, .inside = kSources}};
-  spec_.writable = {{.host = objects_, .inside = kObjects}};
-  spec_.working_folder = kSources;
-  spec_.environment = {{"LC_ALL", "C"}, {"TMPDIR", "/tmp"}, {"CCACHE_DISABLE", "1"}};
-  // The compiler may be outside of /usr.
-  const fs::path prefix = fs::path(CompilerPath()).parent_path().parent_path();
-  if (!absl::StartsWith(prefix.string() + "/", "/usr/")) {
-    spec_.read_only.push_back({.host = prefix, .inside = prefix});
-  }
+SandboxedCompiler::SandboxedCompiler(const Sandbox& sandbox, const StudentBuildRequest& request,
+                                     const std::string& scratch)
+    : request_(request),
+      scratch_(scratch),
+      toolchain_({.sandbox = sandbox,
+                  .limits = request.limits,
+                  .deadline = request.deadline,
+                  .shared_folder = request.shared_folder.empty() ? scratch : request.shared_folder},
+                 scratch),
+      shared_objects_(toolchain_.settings().shared_folder + "/hidden") {}
+
+// No compiler may still write to the scratch folder when that is deleted.
+SandboxedCompiler::~SandboxedCompiler() {
+  for (Job* job : running_) job->child->Terminate();
 }
 
 absl::Status SandboxedCompiler::Prepare() {
-  const fs::path precompiled = absl::StrCat(sources_, "/", kPrecompiled, ".gch");
-  std::error_code error;
-  for (const fs::path& folder :
-       {precompiled.parent_path(), fs::path(objects_), fs::path(hidden_)}) {
-    fs::create_directories(folder, error);
-    if (error) return absl::InternalError(absl::StrCat("cannot make ", folder.string(), "."));
-  }
-  fs::permissions(hidden_, fs::perms::owner_all, error);  // for a machine without a sandbox
-  // The compiler reads the header's text instead if the flags differ or this file is missing.
-  fs::copy_file(PrecompiledHeaders(), precompiled, error);
-  if (error) fs::remove(precompiled, error);
-  return GiveToSandbox(objects_);
+  if (absl::Status status = CheckBuildDeadline(request_.deadline); !status.ok()) return status;
+  // Without bubblewrap, only this mode keeps the sandbox's user away from the objects.
+  if (mkdir(shared_objects_.c_str(), 0700) != 0 && errno != EEXIST)
+    return FileError("make", shared_objects_, errno);
+  return toolchain_.Prepare();
 }
 
 absl::Status SandboxedCompiler::Write(const std::string& path, std::string_view text) {
-  return WriteNewFile(sources_, path, text);
+  return WriteNewFile(toolchain_.sources(), path, text);
 }
 
-absl::Status SandboxedCompiler::Remove(const std::string& path) {
-  std::error_code error;
-  fs::remove(fs::path(sources_) / path, error);
-  return error ? absl::InternalError(absl::StrCat("cannot remove ", path, ".")) : absl::OkStatus();
+void SandboxedCompiler::Share(const Unit& unit, SharedUnit shared) {
+  shared_[unit] = std::move(shared);
 }
 
-SandboxedCompiler::Key SandboxedCompiler::KeyOf(const Unit& unit, Assertions assertions) const {
-  return {unit, hidden_units_.contains(unit) ? Assertions::kOn : assertions};
-}
-
-absl::StatusOr<Compilation> SandboxedCompiler::Compile(const Unit& unit, Assertions assertions) {
-  const Key key = KeyOf(unit, assertions);
-  if (done_.contains(key)) return done_[key];
-  if (on_compile_) on_compile_(unit);
-  const std::string stem = stems_[key] = absl::StrCat(done_.size());
-  // The name of the lab decides where the compiler looks for headers first.
-  const bool is_joined = unit.size() > 1;
-  const std::string file =
-      is_joined ? absl::StrCat(TopFolderOf(unit[0]), ".unit", stem, ".cc") : unit[0];
-  absl::Status status = is_joined ? Write(file, TextOfUnit(unit)) : absl::OkStatus();
-  if (!status.ok()) return status;
-  absl::StatusOr<Compilation> result = CompileFile(file, assertions, stem);
-  if (!result.ok()) return result;
-  if (status = is_joined ? Remove(file) : absl::OkStatus(); !status.ok()) return status;
-  return done_[key] = *std::move(result);
-}
-
-absl::StatusOr<Compilation> SandboxedCompiler::CompileFile(const std::string& file,
-                                                           Assertions assertions,
-                                                           const std::string& stem) {
-  std::vector<std::string> arguments = absl::StrSplit(CompilerOptions(), ' ');
-  std::ranges::copy(IncludeOptions(sdk_, file), std::back_inserter(arguments));
-  if (assertions == Assertions::kOff) {
-    std::ranges::copy(OptionsWithoutAsserts(), std::back_inserter(arguments));
+SandboxedCompiler::Job& SandboxedCompiler::JobOf(const Unit& unit, Assertions assertions) {
+  const auto shared = shared_.find(unit);
+  if (shared != shared_.end() && shared->second.ignores_assertions) assertions = Assertions::kOn;
+  Job& job = jobs_[{unit, assertions}];
+  if (!job.unit.empty()) return job;
+  job.unit = unit;
+  job.assertions = assertions;
+  job.stem = absl::StrCat(jobs_.size() - 1);
+  if (shared != shared_.end()) {
+    const std::string inputs = labgob::Encode(shared->second.files) + absl::StrJoin(unit, "\n");
+    job.shared_file = absl::StrCat(shared_objects_, "/", Sha256Hex(inputs),
+                                   assertions == Assertions::kOn ? ".on" : ".off");
   }
-  arguments.insert(arguments.end(),
-                   {"-DLAB_SOLUTION=1", "-fdiagnostics-color=never", "-MD",
-                    absl::StrCat("-ffile-prefix-map=", sandbox_.PathOf(spec_, kSources), "="), "-c",
-                    file, "-o", InObjects(stem + ".o")});
-  absl::StatusOr<Compilation> result = Run(std::move(arguments));
-  if (!result.ok() || !result->ok()) return result;
-  absl::StatusOr<LimitedRun> listing = RunTool({"nm", "--format=posix", InObjects(stem + ".o")});
-  if (!listing.ok()) return listing.status();
-  if (!listing->ok() || listing->output_cut) result->failure = "wrote unreadable symbols";
-  result->symbols = std::move(listing->output);
-  result->read =
-      ParseDependencies(ReadFileBelow(objects_, stem + ".d", kLargestListing).value_or(""));
-  return result;
+  return job;
 }
 
-absl::Status SandboxedCompiler::HideObjects() {
-  for (const auto& [key, compiled] : done_) {
-    if (compiled.ok()) hidden_units_.insert(key.first);
-    std::error_code ignored;  // a failed compilation may have left none
-    fs::remove(absl::StrCat(objects_, "/", stems_[key], ".d"), ignored);
-  }
-  return MoveHiddenObjects(objects_, hidden_);
-}
-
-absl::Status SandboxedCompiler::MoveHiddenObjects(const std::string& from,
-                                                  const std::string& to) const {
-  for (const Unit& unit : hidden_units_) {
-    const std::string name = stems_.at({unit, Assertions::kOn}) + ".o";
-    std::error_code error;
-    fs::rename(fs::path(from) / name, fs::path(to) / name, error);
-    if (error) return absl::InternalError(absl::StrCat("cannot move the files of ", from, "."));
+absl::Status SandboxedCompiler::Announce(const std::vector<Unit>& units, Assertions assertions) {
+  for (const Unit& unit : units) {
+    // The plan asks for such a source only if a symbol is missing, so an early start might waste CPU time.
+    const bool is_optional =
+        request_.added.contains(unit[0]) || request_.untouched.contains(unit[0]);
+    if (unit.size() > 1 || !is_optional) queued_.push_back(&JobOf(unit, assertions));
   }
   return absl::OkStatus();
 }
 
-// A plan may compile again after a link. The compiler must then see neither the reference's objects, nor a
-// library that contains them.
-absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<Unit>& units,
-                                                    Assertions assertions, bool first_wins) {
-  if (absl::Status status = MoveHiddenObjects(hidden_, objects_); !status.ok()) return status;
-  absl::StatusOr<Compilation> result = LinkObjects(units, assertions, first_wins);
-  std::error_code error;
-  fs::remove(fs::path(objects_) / kLibrary, error);
-  if (error) return absl::InternalError("cannot remove the linker's output.");
-  if (absl::Status status = MoveHiddenObjects(objects_, hidden_); !status.ok()) return status;
+absl::StatusOr<Compilation> SandboxedCompiler::Compile(const Unit& unit, Assertions assertions) {
+  Job& job = JobOf(unit, assertions);
+  if (job.is_charged) return job.result.run.compilation;
+  const bool is_shared = !job.shared_file.empty();
+  const bool is_reference = is_shared && shared_.at(unit).is_reference;
+  // The budget is spent in the order of the plan's requests, not in the order in which the jobs end.
+  if (!is_reference && IsOverBudget()) return Compilation{.failure = kOverBudget};
+  if (on_compile_) on_compile_(unit);
+  if (absl::Status status = Await(&job); !status.ok()) return status;
+  const bool is_given = is_shared && !is_reference;
+  if (is_given && !job.result.run.compilation.ok()) {
+    // It may need a file of the submission after all, which only the compiler's search path reveals.
+    shared_.at(unit).ignores_assertions = false;
+    job.shared_file.clear();
+    job.is_done = false;
+    return Compile(unit, assertions);
+  }
+  job.is_charged = true;
+  Charge(job.result.run);
+  return job.result.run.compilation;
+}
+
+// Works on the other queued jobs meanwhile, also if another build is compiling this one.
+absl::Status SandboxedCompiler::Await(Job* job) {
+  absl::Status status;
+  while (status.ok() && !job->is_done) {
+    queued_.remove(job);
+    queued_.push_front(job);
+    status = StartJobs();
+    if (status.ok() && !job->is_done) status = PollJobs();
+  }
+  return status;
+}
+
+absl::Status SandboxedCompiler::StartJobs() {
+  for (Job* job : queued_) {
+    if (job->is_done || job->child.has_value()) continue;
+    const int slots = request_.jobs ? std::max(request_.jobs(), 1) : 1;
+    if (std::ssize(running_) >= slots) break;
+    if (absl::Status status = TryToStart(job); !status.ok()) return status;
+    if (queued_.front()->is_done) break;  // the plan can go on
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SandboxedCompiler::TryToStart(Job* job) {
+  if (job->shared_file.empty()) return Fork(job);
+  const absl::StatusOr<std::string> report = ReadTextFile(job->shared_file);
+  if (report.ok()) return Finish(job, *report);
+  if (!absl::IsNotFound(report.status())) return report.status();
+  return ClaimSharedFile(job->shared_file, [&] { return Fork(job); });
+}
+
+absl::Status SandboxedCompiler::Fork(Job* job) {
+  absl::StatusOr<Child> child = Child::Start([&] {
+    CatchInterrupts();  // so that Terminate() also waits for the compiler's end
+    return ReportToParent(job->shared_file.empty() ? CompileOwn(*job) : CompileShared(*job));
+  });
+  if (!child.ok()) return child.status();
+  job->child.emplace(*std::move(child));
+  running_.push_back(job);
+  return absl::OkStatus();
+}
+
+// Waits a moment for the running jobs, and finishes at most one.
+absl::Status SandboxedCompiler::PollJobs() {
+  if (InterruptSignal() != 0) return absl::CancelledError("was interrupted");
+  if (absl::Status status = CheckBuildDeadline(request_.deadline); !status.ok()) return status;
+  if (running_.empty()) absl::SleepFor(kPollingRound);
+  for (Job* job : running_) {
+    const absl::Duration patience = kPollingRound / running_.size() + absl::Milliseconds(1);
+    Child::Event event = Child::Event::kOutput;
+    while (event == Child::Event::kOutput) event = job->child->Wait(patience, false, &job->report);
+    if (event != Child::Event::kEnd) continue;
+    const std::string end = job->child->Reap();
+    job->child.reset();
+    running_.remove(job);
+    absl::Status status = Finish(job, std::exchange(job->report, ""));
+    if (!status.ok() && !end.empty())
+      return absl::InternalError("a process of the build " + end + ".");
+    // After an error, the plan may never ask for the remaining units.
+    if (!job->result.run.compilation.ok()) queued_.clear();
+    return status;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SandboxedCompiler::Finish(Job* job, std::string_view report) {
+  absl::StatusOr<CompiledUnit> result = labgob::Decode<CompiledUnit>(report);
+  if (!result.ok())
+    return absl::InternalError("cannot read the result of compiling " + job->unit[0] + ".");
+  job->result = *std::move(result);
+  job->is_done = true;
+  return {static_cast<absl::StatusCode>(job->result.error_code), job->result.error};
+}
+
+absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileOwn(const Job& job) const {
+  absl::StatusOr<CompilerRun> run =
+      toolchain_.Compile(job.unit, request_.sdk, job.assertions, job.stem);
+  if (!run.ok()) return run.status();
+  return CompiledUnit{.run = *std::move(run)};
+}
+
+// Nothing of the submission reaches this compiler: no file, no search path, and not the job's stem.
+absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileShared(const Job& job) const {
+  const std::string folder = absl::StrCat(scratch_, "/shared", job.stem);
+  Toolchain clean(toolchain_.settings(), folder);
+  absl::Status status = clean.Prepare();
+  for (const auto& [path, text] : shared_.at(job.unit).files) {
+    if (status.ok()) status = WriteNewFile(clean.sources(), path, text);
+  }
+  if (!status.ok()) return status;
+  absl::StatusOr<CompilerRun> run = clean.Compile(job.unit, Sdk(), job.assertions, "0");
+  if (!run.ok()) return run.status();
+  std::optional<std::string> object =
+      ReadFileBelow(clean.objects(), "0.o", request_.limits.file_bytes);
+  if (status = RemoveFromBuild(folder); !status.ok()) return status;
+
+  CompiledUnit result = {.run = *std::move(run)};
+  // A failure is not published, because one bad moment of the machine must not affect the whole class.
+  if (!result.run.compilation.ok()) return result;
+  if (!object.has_value()) return absl::InternalError("cannot read the compiler's output.");
+  result.object = *std::move(object);
+  if (status = PublishSharedFile(job.shared_file, labgob::Encode(result)); !status.ok())
+    return status;
   return result;
 }
 
-absl::StatusOr<Compilation> SandboxedCompiler::LinkObjects(const std::vector<Unit>& units,
-                                                           Assertions assertions, bool first_wins) {
-  std::vector<std::string> arguments = LinkerOptions();
-  arguments.insert(arguments.end(),
-                   {absl::StrCat("-Wl,-soname,", kLibrary), "-o", InObjects(kLibrary)});
+// A compiler can copy every readable file. So the shared objects, which include the reference's, are among
+// the submission's only while no compiler runs. A plan may compile again after a link.
+absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<Unit>& units,
+                                                    Assertions assertions, bool first_wins) {
+  if (IsOverBudget()) return Compilation{.failure = kOverBudget};
+  absl::Status status;
+  while (status.ok() && !running_.empty()) status = PollJobs();
+  std::vector<std::string> stems;
+  std::vector<std::string> borrowed;
   for (const Unit& unit : units) {
-    arguments.push_back(InObjects(stems_.at(KeyOf(unit, assertions)) + ".o"));
+    const Job& job = JobOf(unit, assertions);
+    stems.push_back(job.stem);
+    if (!status.ok() || job.shared_file.empty()) continue;
+    borrowed.push_back(job.stem + ".o");
+    status = WriteNewFile(toolchain_.objects(), borrowed.back(), job.result.object);
   }
-  if (first_wins) arguments.emplace_back("-Wl,-z,muldefs");
-  absl::StatusOr<Compilation> result = Run(std::move(arguments));
-  if (!result.ok() || !result->ok()) return result;
-  absl::StatusOr<LimitedRun> listing = RunTool({"nm", "-D", "--format=posix", InObjects(kLibrary)});
-  if (!listing.ok()) return listing.status();
-  if (listing->ok() && !listing->output_cut) result->symbols = std::move(listing->output);
-  const auto bytes = ReadFileBelow(objects_, kLibrary, limits_.file_bytes);
-  if (!bytes.has_value()) return absl::InternalError("cannot read the linker's output.");
-  const fs::path path = library_;
-  std::error_code ignored;
-  fs::remove(path, ignored);
-  const absl::Status status = WriteNewFile(path.parent_path(), path.filename(), *bytes);
   if (!status.ok()) return status;
-  return result;
+  const absl::StatusOr<CompilerRun> run = toolchain_.Link(stems, first_wins, request_.library);
+  status = run.status();
+  for (const std::string& name : borrowed)
+    status.Update(RemoveFromBuild(toolchain_.objects() + "/" + name));
+  if (!status.ok()) return status;
+  Charge(*run);
+  return run->compilation;
 }
 
 std::string SandboxedCompiler::Demangle(const std::string& symbol) const {
-  constexpr size_t kLongestSymbol = 1000;
-  const std::string part = symbol.substr(0, kLongestSymbol);
-  const absl::StatusOr<LimitedRun> run = RunTool({"c++filt", "--", part});
-  if (!run.ok() || !run->ok()) return part;
-  return run->output.substr(0, std::min(run->output.find('\n'), kLongestSymbol));
+  return toolchain_.Demangle(symbol);
 }
 
-absl::StatusOr<Compilation> SandboxedCompiler::Run(std::vector<std::string> arguments) {
-  const int64_t budget = kRunsOfTheBudget * absl::ToInt64Seconds(limits_.cpu);
-  if ((budget > 0 && cpu_seconds_ > static_cast<double>(budget)) ||
-      stopped_runs_ >= kRunsOfTheBudget) {
-    return Compilation{.failure = "did not start, because the other files took too long"};
-  }
-  arguments.insert(arguments.begin(), CompilerPath());
-  auto run = RunLimited(sandbox_.Command(spec_, limits_, arguments), limits_);
-  // A disk may have been full for a moment.
-  if (run.ok() && !run->ok() && run->limit.empty() && BlamesTheMachine(run->output)) {
-    if (absl::Status room = CheckRoom(objects_, limits_.file_bytes); !room.ok()) return room;
-    run = RunLimited(sandbox_.Command(spec_, limits_, arguments), limits_);
-  }
-  if (!run.ok()) return run.status();
-  cpu_seconds_ += run->cpu_seconds;
-  Compilation result = {.output = run->output, .output_cut = run->output_cut};
-  if (run->ok()) return result;
-  stopped_runs_ += !run->limit.empty();
-  // A broken machine or sandbox must not cost the student points.
-  if (absl::Status room = CheckRoom(objects_); !room.ok()) return room;
-  if (run->limit.empty() && absl::StrContains(run->output, "fatal error: Killed signal")) {
-    return absl::UnavailableError(
-        "the system has killed the compiler, perhaps for lack of memory.");
-  }
-  const absl::StatusOr<LimitedRun> check = RunTool({"true"});
-  if (!check.ok()) return check.status();
-  if (!check->ok()) {
-    return absl::InternalError(
-        absl::StrCat("the compiler's sandbox ", check->Why(), ", saying: ", check->output));
-  }
-  result.failure = Why(*run);
-  return result;
+bool SandboxedCompiler::IsOverBudget() const {
+  if (stopped_runs_ >= kRunsOfTheBudget) return true;
+  const double budget = kRunsOfTheBudget * absl::ToDoubleSeconds(request_.limits.cpu);
+  return budget > 0 && cpu_seconds_ > budget;
 }
 
-absl::StatusOr<LimitedRun> SandboxedCompiler::RunTool(
-    const std::vector<std::string>& command) const {
-  SandboxLimits limits = limits_;
-  limits.output_bytes = kLargestListing;
-  return RunLimited(sandbox_.Command(spec_, limits, command), limits);
-}
-
-// The exit code of the compiler's driver hides why its child died, but its output tells it.
-std::string SandboxedCompiler::Why(const LimitedRun& run) const {
-  if (!run.limit.empty()) return run.limit;
-  for (const char* words : {"out of memory", "virtual memory exhausted", "memory exhausted",
-                            "Cannot allocate memory", "std::bad_alloc"}) {
-    if (limits_.memory_bytes == 0 || !absl::StrContains(run.output, words)) continue;
-    return absl::StrCat("needed more than ", limits_.memory_bytes >> 20, " MiB of memory");
-  }
-  if (absl::StrContains(run.output, "CPU time limit exceeded")) {
-    return absl::StrCat("used up its ", absl::ToInt64Seconds(limits_.cpu), " s of CPU time");
-  }
-  if (absl::StrContains(run.output, "File size limit exceeded")) {
-    return absl::StrCat("wrote a file of more than ", limits_.file_bytes >> 20, " MiB");
-  }
-  return run.end;
-}
-
-std::string SandboxedCompiler::InObjects(const std::string& name) const {
-  return absl::StrCat(sandbox_.PathOf(spec_, kObjects), "/", name);
+void SandboxedCompiler::Charge(const CompilerRun& run) {
+  cpu_seconds_ += run.cpu_seconds;
+  if (run.hit_limit) ++stopped_runs_;
 }
 
 }  // namespace grading

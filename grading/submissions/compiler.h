@@ -1,82 +1,101 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The compiler, the linker and nm in the sandbox. They see the system's headers and two folders: one
-// with sources, and one with objects.
+// Carries out a solution's plan in the sandbox. Each unit is compiled by a child process, or taken from the
+// objects that the builds of one command share. The plan gets the same answers with any number of jobs,
+// and whichever build has compiled a shared object.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_COMPILER_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_COMPILER_H_
 
 #include <functional>
+#include <list>
 #include <map>
-#include <set>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "runner/sdk.h"
+#include "grading/submissions/shared_units.h"
+#include "grading/submissions/student_build.h"
+#include "grading/submissions/toolchain.h"
 #include "runner/solution/plan.h"
-#include "runner/system/run_limited.h"
-#include "runner/system/sandbox.h"
+#include "runner/system/process.h"
 
 namespace grading {
 
+// What a child process reports, and what the file of a shared unit contains.
+struct CompiledUnit {
+  CompilerRun run;
+  std::string object;  // only of a shared unit
+  int error_code = 0;  // of an absl::Status
+  std::string error;
+};
+
 class SandboxedCompiler : public SolutionCompiler {
  public:
-  // `scratch` is an empty folder, and Link() writes the file `library`. All runs together may use five times
-  // the CPU time of `limits`.
-  SandboxedCompiler(const Sandbox& sandbox, const SandboxLimits& limits, const Sdk& sdk,
-                    const std::string& scratch, std::string library);
+  // `scratch` is an empty folder. All runs together may use five times the CPU time of the request's limits.
+  SandboxedCompiler(const Sandbox& sandbox, const StudentBuildRequest& request,
+                    const std::string& scratch);
+  ~SandboxedCompiler() override;
 
   // Makes the folders.
   absl::Status Prepare();
 
+  // Adds a file to those that the submission's compiler sees.
   absl::Status Write(const std::string& path, std::string_view text);
-  absl::Status Remove(const std::string& path);
+  // The submission's compiler sees neither the files nor the object of this unit.
+  void Share(const Unit& unit, SharedUnit shared);
 
+  absl::Status Announce(const std::vector<Unit>& units, Assertions assertions) override;
   absl::StatusOr<Compilation> Compile(const Unit& unit, Assertions assertions) override;
   absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, Assertions assertions,
                                    bool first_wins) override;
   std::string Demangle(const std::string& symbol) const override;
 
-  // Puts the objects so far out of the compiler's reach, except during Link(). They then serve both
-  // settings of the assertions, because their sources will be gone.
-  absl::Status HideObjects();
-
-  // Is called before each run of the compiler.
+  // Is called when the plan first asks for a unit.
   void OnCompile(std::function<void(const Unit&)> on_compile) {
     on_compile_ = std::move(on_compile);
   }
 
+  // Includes the shared units, so that it does not depend on the order of the submissions.
   double cpu_seconds() const { return cpu_seconds_; }
 
  private:
-  using Key = std::pair<Unit, Assertions>;
+  struct Job {
+    Unit unit;
+    Assertions assertions = Assertions::kOn;
+    std::string stem;         // of the object
+    std::string shared_file;  // empty unless the unit is shared
+    std::optional<Child> child;
+    std::string report;  // the child's output so far
+    bool is_done = false;
+    CompiledUnit result;
+    bool is_charged = false;  // the plan has asked for it
+  };
 
-  Key KeyOf(const Unit& unit, Assertions assertions) const;
-  absl::StatusOr<Compilation> CompileFile(const std::string& file, Assertions assertions,
-                                          const std::string& stem);
-  absl::StatusOr<Compilation> LinkObjects(const std::vector<Unit>& units, Assertions assertions,
-                                          bool first_wins);
-  absl::Status MoveHiddenObjects(const std::string& from, const std::string& to) const;
-  absl::StatusOr<Compilation> Run(std::vector<std::string> arguments);
-  absl::StatusOr<LimitedRun> RunTool(const std::vector<std::string>& command) const;
-  std::string Why(const LimitedRun& run) const;
-  std::string InObjects(const std::string& name) const;  // as the compiler names it
+  Job& JobOf(const Unit& unit, Assertions assertions);
+  absl::Status Await(Job* job);
+  absl::Status StartJobs();
+  absl::Status TryToStart(Job* job);
+  absl::Status Fork(Job* job);
+  absl::Status PollJobs();
+  absl::Status Finish(Job* job, std::string_view report);
+  absl::StatusOr<CompiledUnit> CompileOwn(const Job& job) const;
+  absl::StatusOr<CompiledUnit> CompileShared(const Job& job) const;
+  bool IsOverBudget() const;
+  void Charge(const CompilerRun& run);
 
-  const Sandbox& sandbox_;
-  const SandboxLimits limits_;
-  const Sdk& sdk_;
-  const std::string sources_;  // on the host
-  const std::string objects_;
-  const std::string hidden_;
-  const std::string library_;
-  SandboxSpec spec_;
+  const StudentBuildRequest& request_;
+  const std::string scratch_;
+  Toolchain toolchain_;
+  const std::string shared_objects_;  // a folder
   std::function<void(const Unit&)> on_compile_;
-  std::map<Key, Compilation> done_;
-  std::map<Key, std::string> stems_;  // of the objects
-  std::set<Unit> hidden_units_;
+  std::map<Unit, SharedUnit> shared_;
+  std::map<std::pair<Unit, Assertions>, Job> jobs_;
+  std::list<Job*> queued_;
+  std::list<Job*> running_;
   double cpu_seconds_ = 0;
   int stopped_runs_ = 0;  // by a limit
 };

@@ -14,6 +14,7 @@
 #include "grading/submissions/compiler.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/plain_files.h"
+#include "grading/submissions/shared_units.h"
 #include "grading/submissions/suspicious.h"
 #include "runner/linking.h"
 #include "runner/solution/units.h"
@@ -30,7 +31,8 @@ class Builder {
  public:
   Builder(const StudentBuildRequest& request, const Sandbox& sandbox, const ScratchFolder& scratch)
       : request_(request),
-        compiler_(sandbox, request.limits, request.sdk, scratch.path(), request.library),
+        sandbox_(sandbox),
+        compiler_(sandbox, request, scratch.path()),
         input_{.sdk = request.sdk,
                .added = request.added,
                .untouched = request.untouched,
@@ -41,13 +43,13 @@ class Builder {
 
   absl::StatusOr<StudentBuild> Build() {
     absl::Status status = compiler_.Prepare();
-    for (const std::string& path : GivenFiles(request_.sdk, request_.tree)) {
-      if (status.ok()) status = Copy(request_.tree, path).status();
-    }
-    if (status.ok()) status = CompileReference();
+    if (status.ok()) status = AddGivenFiles();
+    if (status.ok()) status = AddReference();
     if (status.ok()) status = AddStudentsFiles();
     if (!status.ok()) return status;
-    const absl::StatusOr<Plan> plan = BuildSolution(input_, &compiler_);
+    for (auto& [unit, shared] : FindSharedUnits(input_, given_))
+      compiler_.Share(unit, std::move(shared));
+    const absl::StatusOr<Plan> plan = MakePlan();
     if (!plan.ok()) return plan.status();
     if (status = Report(*plan); !status.ok()) return status;
     result_.outcome.cpu_seconds = compiler_.cpu_seconds();
@@ -69,58 +71,93 @@ class Builder {
     compiled_.insert(unit.begin(), unit.end());
   }
 
-  // Copies a file into the compiler's reach, and returns its text.
-  absl::StatusOr<std::string> Copy(const std::string& root, const std::string& path) {
+  static absl::StatusOr<std::string> Read(const std::string& root, const std::string& path) {
     std::optional<std::string> text = ReadFileBelow(root, path, kLargestSource);
     if (!text) return absl::InternalError(absl::StrCat("cannot read ", root, "/", path, "."));
-    if (absl::Status status = compiler_.Write(path, *text); !status.ok()) return status;
     return *std::move(text);
   }
 
-  // Compiles the reference and removes it again: a compiler can copy or quote every readable file.
-  absl::Status CompileReference() {
+  // Copies a file into the compiler's reach, and returns its text.
+  absl::StatusOr<std::string> Copy(const std::string& root, const std::string& path) {
+    absl::StatusOr<std::string> text = Read(root, path);
+    if (!text.ok()) return text;
+    if (absl::Status status = compiler_.Write(path, *text); !status.ok()) return status;
+    return text;
+  }
+
+  absl::Status AddGivenFiles() {
+    for (const std::string& path : GivenFiles(request_.sdk, request_.tree)) {
+      const absl::StatusOr<std::string> text = Copy(request_.tree, path);
+      if (!text.ok()) return text.status();
+      given_[path] = *text;
+    }
+    return absl::OkStatus();
+  }
+
+  // A compiler can copy or quote every readable file, so the student's gets only the public headers.
+  absl::Status AddReference() {
     const std::string opaque = absl::StrCat(request_.tree, "/", kOpaqueFolder);
     std::map<std::string, std::string> roots;  // by path
     for (const std::string& path : request_.sdk.unseen) roots[path] = request_.tree;
-    const std::vector<std::string> opaque_files = OpaqueFiles(request_.sdk, request_.tree);
-    for (const std::string& path : opaque_files) {
+    for (const std::string& path : OpaqueFiles(request_.sdk, request_.tree)) {
       if (IsSource(path)) roots[path] = opaque;
+      if (!IsHeader(path)) continue;
+      if (absl::Status status = Copy(opaque, path).status(); !status.ok()) return status;
     }
     std::vector<std::string> sources;
     Outlines outlines;
     for (const auto& [path, root] : roots) {
-      const absl::StatusOr<std::string> text = Copy(root, path);
+      const bool is_hidden =
+          IsSource(path) || std::filesystem::exists(opaque + "/" + ParentOf(path));
+      const absl::StatusOr<std::string> text = is_hidden ? Read(root, path) : Copy(root, path);
       if (!text.ok()) return text.status();
+      reference_[path] = *text;
       outlines[path] = OutlineOf(*text);
       if (IsSource(path)) sources.push_back(path);
     }
-    absl::Status status = CompileAll(sources, outlines);
-    for (const auto& [path, root] : roots) {
-      const bool is_hidden =
-          IsSource(path) || std::filesystem::exists(opaque + "/" + ParentOf(path));
-      if (is_hidden) status.Update(compiler_.Remove(path));
-    }
-    for (const std::string& path : opaque_files) {
-      if (status.ok() && IsHeader(path)) status = Copy(opaque, path).status();
-    }
-    return status.ok() ? compiler_.HideObjects() : status;
-  }
-
-  absl::Status CompileAll(std::vector<std::string> sources, const Outlines& outlines) {
     for (const Unit& unit : FindUnits(sources, outlines)) {
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile(unit, Assertions::kOn);
-      if (!compiled.ok()) return compiled.status();
-      if (!compiled->ok()) continue;
-      input_.reference.push_back(unit);
+      AddReferenceUnit(unit);
       for (const std::string& source : unit) std::erase(sources, source);
     }
-    for (const std::string& source : sources) {
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile({source}, Assertions::kOn);
+    for (const std::string& source : sources) AddReferenceUnit({source});
+    return compiler_.Announce(input_.reference, Assertions::kOn);
+  }
+
+  void AddReferenceUnit(const Unit& unit) {
+    input_.reference.push_back(unit);
+    compiler_.Share(unit, {.files = WithGivenHeaders(reference_, given_),
+                           .ignores_assertions = true,
+                           .is_reference = true});
+  }
+
+  // Waits for the reference's objects. A unit that does not compile is replaced by its sources.
+  absl::Status FinishReference() {
+    for (size_t i = 0; i < input_.reference.size();) {
+      const Unit unit = input_.reference[i];
+      const absl::StatusOr<Compilation> compiled = compiler_.Compile(unit, Assertions::kOn);
       if (!compiled.ok()) return compiled.status();
-      if (!compiled->ok()) return absl::InternalError(source + " of this tree does not compile.");
-      input_.reference.push_back({source});
+      if (compiled->ok()) {
+        ++i;
+        continue;
+      }
+      if (unit.size() == 1) return absl::InternalError(unit[0] + " of this tree does not compile.");
+      std::erase(input_.reference, unit);
+      for (const std::string& source : unit) AddReferenceUnit({source});
     }
     return absl::OkStatus();
+  }
+
+  absl::StatusOr<Plan> MakePlan() {
+    // Only bubblewrap keeps two running compilers apart. Without it, the reference's must be gone first.
+    if (sandbox_.kind() != Sandbox::Kind::kBubblewrap) {
+      if (absl::Status status = FinishReference(); !status.ok()) return status;
+    }
+    const std::vector<Unit> assumed = input_.reference;
+    absl::StatusOr<Plan> plan = BuildSolution(input_, &compiler_);
+    if (!plan.ok()) return plan;
+    if (absl::Status status = FinishReference(); !status.ok()) return status;
+    if (input_.reference == assumed) return plan;
+    return BuildSolution(input_, &compiler_);
   }
 
   absl::Status AddStudentsFiles() {
@@ -238,7 +275,10 @@ class Builder {
   }
 
   const StudentBuildRequest& request_;
+  const Sandbox& sandbox_;
   SandboxedCompiler compiler_;
+  Texts given_;
+  Texts reference_;
   PlanInput input_;
   std::set<std::string> compiled_;  // sources
   StudentBuild result_;

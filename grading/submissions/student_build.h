@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "runner/results/grade.h"
 #include "runner/sdk.h"
 #include "runner/solution/assertions.h"
@@ -45,6 +46,11 @@ struct StudentBuildRequest {
                           .output_bytes = 64 << 10};
   OnCompile on_compile;
   Assertions assertions = Assertions::kOn;  // as in PlanInput
+  // A scratch folder through which the builds of one command share objects, also across processes. It must
+  // outlive them all. If the path is empty, nothing is shared.
+  std::string shared_folder;
+  std::function<int()> jobs;  // how many compilers may run right now; null means 1
+  absl::Time deadline = absl::InfiniteFuture();  // running compilers are killed at this time
 };
 
 struct StudentBuild {
@@ -60,7 +66,7 @@ struct StudentBuild {
 std::vector<std::string> OpaqueFiles(const Sdk& sdk, const std::string& tree);
 
 // The result reports the student's mistakes. An error is a full disk, a sandbox that no longer
-// works, or an interrupt (Cancelled).
+// works, an interrupt (Cancelled), or the request's deadline (DeadlineExceeded).
 absl::StatusOr<StudentBuild> BuildStudent(const StudentBuildRequest& request,
                                           const Sandbox& sandbox);
 

@@ -1,0 +1,180 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Builds that share objects, run several compilers, or have a deadline. The given files are tiny.
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "absl/time/clock.h"
+#include "grading/submissions/shared_files.h"
+#include "grading/submissions/shared_units.h"
+#include "runner/system/process.h"
+#include "selftest/grading/build_fixture.h"
+
+namespace grading {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+using ::testing::SizeIs;
+
+class SharedBuildTest : public BuildFixture {
+ protected:
+  void SetUp() override {
+    BuildFixture::SetUp();
+    request_.tree = folder_ / "tree";
+    request_.shared_folder = folder_ / "shared";
+    std::filesystem::create_directories(request_.shared_folder);
+    request_.jobs = [] { return 3; };
+    request_.sdk = {.folders = {"raft"},
+                    .sources = {"raft/given.cc"},
+                    .labs = {{"raft", {"raft/raft.cc"}, {}}}};
+    Give(kPrecompiled, "");
+    Give(kExports, "{ global: *; };");
+    Give("sim/without_asserts.h", "#define NDEBUG\n");
+    Give("sim/word.h", "#define WORD \"our word\"\n");
+    Give("raft/given.cc", "#include \"sim/word.h\"\nconst char* word = WORD;\n");
+    Write("raft/raft.cc", "int mine;\n");
+  }
+
+  void Give(const std::string& path, const std::string& text) {
+    FolderFixture::Write("tree/" + path, text);
+    if (std::ranges::count(request_.sdk.files, path) == 0) request_.sdk.files.push_back(path);
+  }
+
+  std::string BuiltLibrary() {
+    const StudentBuild build = Build();
+    EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
+    return Library();
+  }
+
+  // An object that is compiled again gets a new inode.
+  std::map<std::string, ino_t> SharedObjects() const {
+    std::map<std::string, ino_t> inodes;
+    for (const auto& file : std::filesystem::directory_iterator(folder_ / "shared/hidden")) {
+      struct stat about = {};
+      EXPECT_EQ(stat(file.path().c_str(), &about), 0);
+      if (about.st_size > 0) inodes[file.path()] = about.st_ino;
+    }
+    return inodes;
+  }
+};
+
+TEST_F(SharedBuildTest, AGivenSourceIsCompiledOnce) {
+  const std::string first = BuiltLibrary();
+  const auto objects = SharedObjects();
+  EXPECT_THAT(objects, SizeIs(1));
+  request_.jobs = nullptr;
+  EXPECT_TRUE(BuiltLibrary() == first);
+  request_.assertions = Assertions::kOff;
+  EXPECT_THAT(BuiltLibrary(), HasSubstr("our word"));
+  EXPECT_EQ(SharedObjects(), objects);
+}
+
+TEST_F(SharedBuildTest, AShadowedHeaderAffectsOnlyItsOwnSubmission) {
+  Write("raft/sim/word.h", "#define WORD \"their word\"\n");
+  EXPECT_THAT(BuiltLibrary(), HasSubstr("their word"));
+  request_.taken.pop_back();
+  EXPECT_THAT(BuiltLibrary(), AllOf(HasSubstr("our word"), Not(HasSubstr("their word"))));
+  request_.taken.emplace_back("raft/sim/word.h");
+  EXPECT_THAT(BuiltLibrary(), HasSubstr("their word"));
+}
+
+TEST_F(SharedBuildTest, AGivenSourceWithAssertionsHasTwoObjects) {
+  Give("sim/word.h",
+       "#ifdef NDEBUG\n#define WORD \"is off\"\n#else\n#define WORD \"is on\"\n#endif\n");
+  EXPECT_THAT(BuiltLibrary(), HasSubstr("is on"));
+  request_.assertions = Assertions::kOff;
+  EXPECT_THAT(BuiltLibrary(), HasSubstr("is off"));
+  EXPECT_THAT(SharedObjects(), SizeIs(2));
+}
+
+TEST_F(SharedBuildTest, AGivenSourceFindsAStudentsHeaderInAnotherLab) {
+  request_.sdk.folders.emplace_back("below");
+  Give("sim/word.h", "#include <theirs.h>\n");
+  Write("below/theirs.h", "#define WORD \"their word\"\n");
+  EXPECT_THAT(BuiltLibrary(), HasSubstr("their word"));
+  EXPECT_THAT(SharedObjects(), SizeIs(0));
+}
+
+TEST_F(SharedBuildTest, TheReferenceIsCompiledOnceEvenIfItsSourcesCannotBeJoined) {
+  request_.sdk.sources = {};
+  request_.sdk.unseen = {"below/a.cc", "below/b.cc", "below/unguarded.h"};
+  FolderFixture::Write("tree/below/unguarded.h", "struct Once {};\n");
+  FolderFixture::Write("tree/below/a.cc", "#include \"unguarded.h\"\nvoid FirstOfOurs() {}\n");
+  FolderFixture::Write("tree/below/b.cc", "#include \"unguarded.h\"\nvoid SecondOfOurs() {}\n");
+  EXPECT_THAT(BuiltLibrary(), AllOf(HasSubstr("FirstOfOurs"), HasSubstr("SecondOfOurs")));
+  const auto objects = SharedObjects();
+  EXPECT_THAT(objects, SizeIs(2));
+  const auto build = BuildStudent(request_, Sandbox(Sandbox::Kind::kNone));
+  ASSERT_TRUE(build.ok()) << build.status();
+  EXPECT_TRUE(build->outcome.ok) << build->outcome.output;
+  EXPECT_EQ(SharedObjects(), objects);
+}
+
+// The header's text is empty in this tree, so only the precompiled one declares std::map.
+TEST_F(SharedBuildTest, EachKindOfSandboxUsesThePrecompiledHeader) {
+  request_.sdk.sources = {};
+  FolderFixture::Write("raft/raft.cc", "std::map<int, int>* mine;\n");
+  for (const Sandbox& sandbox : {found_.sandbox, Sandbox(Sandbox::Kind::kNone)}) {
+    const auto build = BuildStudent(request_, sandbox);
+    ASSERT_TRUE(build.ok()) << build.status();
+    EXPECT_TRUE(build->outcome.ok) << build->outcome.output;
+  }
+}
+
+TEST_F(SharedBuildTest, TheDeadlineStopsAnEndlessCompiler) {
+  FolderFixture::Write(
+      "raft/raft.cc", "#if __INCLUDE_LEVEL__ < 60\n#include __FILE__\n#include __FILE__\n#endif\n");
+  request_.deadline = absl::Now() + absl::Milliseconds(500);
+  EXPECT_EQ(BuildStudent(request_, found_.sandbox).status().code(),
+            absl::StatusCode::kDeadlineExceeded);
+}
+
+TEST(SharedUnits, AreTheGivenSourcesThatReadNothingOfTheStudent) {
+  PlanInput input = {.sdk = SdkOfLab("raft", /*reference_below=*/false),
+                     .texts = {{"raft/raft.h", ""}}};
+  Texts given;
+  for (const std::string& path : GivenFiles(input.sdk, RAFTLAB_SOURCE_DIR)) {
+    given[path] = *ReadTextFile(RAFTLAB_SOURCE_DIR "/" + path);
+  }
+  std::vector<std::string> sources;
+  for (const auto& [unit, shared] : FindSharedUnits(input, given)) {
+    sources.push_back(unit[0]);
+    EXPECT_TRUE(shared.ignores_assertions) << unit[0];
+  }
+  EXPECT_THAT(sources, ::testing::ElementsAre("raft/apply.cc", "raft/persister.cc",
+                                              "raft/program_server.cc"));
+  input.texts["bits/stl_deque.h"] = "";
+  EXPECT_THAT(FindSharedUnits(input, given), SizeIs(0));
+}
+
+using SharedFilesTest = FolderFixture;
+
+TEST_F(SharedFilesTest, AClaimEndsWithItsProcess) {
+  const std::string path = folder_ / "file";
+  std::optional<absl::StatusOr<Child>> owner;
+  const auto hang = [&] { return owner.emplace(Child::Start([] { return pause(); })).status(); };
+  const auto publish = [&] { return PublishSharedFile(path, "taken over"); };
+  ASSERT_TRUE(ClaimSharedFile(path, hang).ok());
+  ASSERT_TRUE(ClaimSharedFile(path, publish).ok());
+  EXPECT_EQ(TextAt("file"), "");
+  owner.reset();
+  ASSERT_TRUE(ClaimSharedFile(path, publish).ok());
+  EXPECT_EQ(TextAt("file"), "taken over");
+}
+
+TEST_F(SharedFilesTest, ACopyIsMadeOnce) {
+  for (const char* text : {"first", "second"}) {
+    Write("original", text);
+    ASSERT_TRUE(CopyOnce(folder_ / "original", folder_ / "copy").ok());
+    EXPECT_EQ(TextAt("copy"), "first");
+  }
+}
+
+}  // namespace
+}  // namespace grading
