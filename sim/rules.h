@@ -18,12 +18,13 @@ inline constexpr Rule kNoCrash{"run.no-crash", kCrash, "all", "Raftlab",
     "The first of your lines in the backtrace, and the code that has set the values which it "
     "reads."};
 inline constexpr Rule kNoHang{"run.no-hang", kHang, "all", "Raftlab",
-    "A fiber computes for less than {0} s of real time without a wait. It locks or waits at most "
+    "A fiber computes for less than {0} s of CPU time without a wait. It locks or waits at most "
     "{1} times in a virtual second.", {2, 100'000}, {},
     "The loop in the backtrace: its condition, and its wait."};
 inline constexpr Rule kRealTime{"run.real-time", kHang, "all", "Raftlab",
     "A run takes less than {0} s of processor time. Under the grader it takes less than {1} s of "
-    "real time, and each step less than {2} s.", {40, 30, 25}, {},
+    "real time, and each step less than {2} s. Waiting for a CPU does not count.",
+    {40, 30, 25}, {},
     "A loop that repeats a call without a pause, or a state that grows without end."};
 inline constexpr Rule kNoDeadlock{"run.no-deadlock", kDeadlock, "all", "Raftlab",
     "Fibers do not wait for each other in a circle, and none locks a mutex that it holds.", {}, {},

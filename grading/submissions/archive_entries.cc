@@ -13,7 +13,6 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_cat.h"
-#include "absl/time/clock.h"
 #include "grading/submissions/archive_reader.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
@@ -21,6 +20,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "sim/isolation/fair_clock.h"
 
 namespace grading {
 namespace {
@@ -219,14 +219,14 @@ int ReadAndReport(int file, Wanted wanted) {
   return 0;
 }
 
-absl::StatusOr<Entries> ReadOpenArchive(int file, Wanted wanted) {
+absl::StatusOr<Entries> ReadOpenArchive(int file, Wanted wanted, sim::FairClock* clock) {
   absl::StatusOr<Child> child = Child::Start([&] { return ReadAndReport(file, wanted); });
   if (!child.ok()) return child.status();
   std::string report;
-  const absl::Time deadline = absl::Now() + absl::Seconds(10 * kReaderCpuSeconds);
-  while (child->Wait(absl::Milliseconds(200), false, &report) != Child::Event::kEnd) {
+  const absl::Duration deadline = clock->elapsed() + absl::Seconds(10 * kReaderCpuSeconds);
+  while (child->Wait(sim::FairClock::kInterval, false, &report) != Child::Event::kEnd) {
     if (InterruptSignal() != 0) return absl::CancelledError("was interrupted");
-    if (absl::Now() > deadline || report.size() > kMostReport) break;
+    if (clock->Watch(child->pid()) > deadline || report.size() > kMostReport) break;
   }
   Entries entries;
   const bool too_much = report.size() > kMostReport;
@@ -256,15 +256,15 @@ absl::StatusOr<Entries> ReadArchive(const std::string& path, Wanted wanted) {
   } else if (found.st_size == 0) {
     Break("empty", "its file is empty", &entries);
   } else {
-    const absl::Time start = absl::Now();
-    absl::StatusOr<Entries> read = ReadOpenArchive(file, wanted);
+    sim::FairClock clock;
+    absl::StatusOr<Entries> read = ReadOpenArchive(file, wanted, &clock);
     // To libarchive, a disk that fails looks like a damaged archive. The failure may have passed, so
     // the archive gets a second try, unless it has used up the reader's time.
-    const bool has_time = absl::Now() - start < absl::Seconds(kReaderCpuSeconds) / 2;
+    const bool has_time = clock.elapsed() < absl::Seconds(kReaderCpuSeconds) / 2;
     if (read.ok() && !read->findings.empty()) {
       if (absl::Status readable = CheckReadable(path); !readable.ok()) read = readable;
       if (read.ok() && has_time && lseek(file, 0, SEEK_SET) == 0)
-        read = ReadOpenArchive(file, wanted);
+        read = ReadOpenArchive(file, wanted, &clock);
     }
     close(file);
     return read;

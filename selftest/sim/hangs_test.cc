@@ -228,6 +228,14 @@ TEST(Loops, TheCpuLimitEndsARunBetweenTwoSteps) {
   EXPECT_TRUE(result.stats.contains("went on"));
 }
 
+// On an overloaded machine, the watchdog's ticks arrive with hardly any CPU time between them.
+TEST(Loops, WaitingForAProcessorIsNotAHang) {
+  const RunResult result = RunStudent([] {
+    for (int tick = 0; tick < 10; ++tick) raise(SIGALRM);
+  });
+  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
+}
+
 // The watchdog needs about fifteen seconds of real time to be sure.
 TEST(Loops, BlockingInTheSystemIsAHang) {
   const RunResult result = RunStudent([] {

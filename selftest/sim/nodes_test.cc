@@ -15,6 +15,7 @@
 #include <stdexcept>
 #include <string>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -151,6 +152,22 @@ const std::map<std::string, Program>& Programs() {
            }
          }},
         {"block", [] { WaitForEver(); }},
+        {"block, unguarded",
+         [] {
+           BlockSignals();
+           WaitForEver();
+         }},
+        {"yield, unguarded",
+         [] {
+           BlockSignals();
+           while (true) syscall(SYS_sched_yield);
+         }},
+        {"compute 50 ms",
+         [] {
+           rusage usage{};
+           while (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec < 50'000)
+             getrusage(RUSAGE_SELF, &usage);
+         }},
         {"print",
          [] {
            const std::string line(1 << 16, 'p');

@@ -115,6 +115,24 @@ TEST_F(RemoteNodes, HangsEnd) {
   ExpectEnd("block", Verdict::kHang, "is blocked in the operating system");
 }
 
+TEST_F(RemoteNodes, TheJudgeOutlivesANodeWithoutWatchdogs) {
+  ExpectEnd("block, unguarded", Verdict::kHang, "n0 has not answered for 25 s");
+  ExpectEnd("yield, unguarded", Verdict::kHang, "n0 has not answered for 25 s");
+}
+
+// Each process computes until the kernel has charged it 50 ms, so the sum holds at any speed.
+TEST_F(RemoteNodes, TheirCpuTimeCountsAcrossCrashes) {
+  const RunResult result = Run("", 1, [](World& world) {
+    world.Boot(0, 1, "compute 50 ms");
+    sim::SleepFor(absl::Milliseconds(10));
+    world.Crash(0);
+    world.Boot(0, 1, "compute 50 ms");
+    sim::SleepFor(absl::Milliseconds(10));
+  });
+  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
+  EXPECT_GE(result.waited_micros, 100'000);
+}
+
 TEST_F(RemoteNodes, TooMuchOfAnythingEnds) {
   ExpectEnd("print", Verdict::kContract, "printed more than 16 MiB");
   // Either the node's own limit or the limit for all nodes together ends the run.
@@ -126,7 +144,7 @@ TEST_F(RemoteNodes, TheirMemoryIsBoundedTogether) {
     for (const NodeId node : {0, 1, 2}) world.Boot(node, 3, "keep 300 MiB");
     sim::SleepFor(absl::Seconds(1));
     LeaveWorld();
-    usleep(500'000);  // of real time: the memory watch checks ten times a second
+    WaitFor(/*file=*/-1, 500);  // of real time: the memory watch checks ten times a second
     EnterWorld();
     for (const NodeId node : {0, 1, 2}) world.Deliver(node, {.method = "A"});
     sim::SleepFor(absl::Seconds(1));

@@ -37,7 +37,8 @@ std::vector<std::string> g_modules;
 // Waits for the end of the process, and kills it after `millis`.
 void End(pid_t process, int64_t millis) {
   const int ended = static_cast<int>(syscall(kPidfdOpenCall, process, 0));
-  if (ended < 0 || !WaitFor(ended, millis)) kill(process, SIGKILL);
+  const auto sample = [process] { return ActivityOf(process); };
+  if (ended < 0 || !WaitFor(ended, millis, sample)) kill(process, SIGKILL);
   while (waitpid(process, nullptr, 0) < 0 && errno == EINTR) {
   }
   if (ended >= 0) close(ended);
@@ -74,21 +75,30 @@ void OfferToOutOfMemoryKiller() {
 
 }  // namespace
 
-int64_t RealMillis() {
-  timespec now{};
-  syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now);
-  return now.tv_sec * int64_t{1000} + now.tv_nsec / 1'000'000;
+pid_t HostedProcess(int output_file) { return std::max(fcntl(output_file, F_GETOWN), 0); }
+
+Activity ActivityOfHosted(int output_file) {
+  Activity activity = ActivityOf(HostedProcess(output_file));
+  if (!activity.is_alive) activity.is_runnable = ActivityOf(g_host).is_runnable;
+  return activity;
+}
+
+bool WaitFor(int file, int64_t millis, absl::FunctionRef<Activity()> sample) {
+  const int64_t interval =
+      std::clamp<int64_t>(millis, 0, absl::ToInt64Milliseconds(FairClock::kInterval));
+  pollfd wait{.fd = file, .events = POLLIN, .revents = 0};
+  FairClock clock;
+  while (poll(&wait, 1, static_cast<int>(interval)) <= 0) {
+    if (clock.Advance(sample()) >= absl::Milliseconds(millis)) return false;
+  }
+  return true;
 }
 
 bool WaitFor(int file, int64_t millis) {
-  const int64_t deadline = RealMillis() + millis;
-  pollfd wait{.fd = file, .events = POLLIN, .revents = 0};
-  while (true) {
-    const int64_t left = std::max<int64_t>(deadline - RealMillis(), 0);
-    const int ready = poll(&wait, 1, static_cast<int>(left));
-    if (ready >= 0 || errno != EINTR) return ready > 0;
-  }
+  return WaitFor(file, millis, [] { return Activity{}; });
 }
+
+int64_t RealMillis() { return absl::ToInt64Milliseconds(ReadKernelClock(CLOCK_MONOTONIC)); }
 
 absl::Status StartNodeHost(const std::vector<std::string>& command) {
   if (command.size() < 2) {
@@ -109,7 +119,7 @@ absl::Status StartNodeHost(const std::vector<std::string>& command) {
   }
   // The node host sends one byte when it is ready. A command that cannot start closes the socket.
   char ready = 0;
-  const bool in_time = WaitFor(sockets[0], kStartMillis);
+  const bool in_time = WaitFor(sockets[0], kStartMillis, [child] { return ActivityOf(child); });
   if (!in_time || recv(sockets[0], &ready, 1, 0) != 1) {
     close(sockets[0]);
     End(child, in_time ? kStopMillis : 0);
@@ -149,7 +159,7 @@ std::string SymbolsFromNodeHost(const std::string& arguments) {
       SendRequest(g_control, {.kind = NodeRequest::Kind::kSymbols, .text = arguments}, files, 2);
   close(life[1]);
   std::string text;
-  if (sent && WaitFor(life[0], kSymbolMillis)) {
+  if (sent && WaitFor(life[0], kSymbolMillis, [answer] { return ActivityOfHosted(answer); })) {
     text.resize(kMostSymbolBytes);
     const ssize_t got = pread(answer, text.data(), text.size(), 0);
     text.resize(got > 0 ? static_cast<size_t>(got) : 0);

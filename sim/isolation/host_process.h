@@ -10,7 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "sim/isolation/fair_clock.h"
 
 namespace sim {
 
@@ -31,10 +33,20 @@ const std::vector<std::string>& NodeHostModules();
 // information is the student's too. At most 1 MiB; empty on timeout (10 s) or without a node host.
 std::string SymbolsFromNodeHost(const std::string& arguments);
 
-// Returns real time, even while the world's clock is virtual. For waits with a timeout.
-int64_t RealMillis();
-// Waits until `file` has data or its other end is closed. Returns false on timeout (real time).
+// Returns the ID of the process that the node host has started with this file for its output, or 0
+// if there is none yet.
+pid_t HostedProcess(int output_file);
+// Samples that process. Before its start and after its end, the judge really waits for the node
+// host, whose state then counts instead.
+Activity ActivityOfHosted(int output_file);
+
+// Waits until `file` has data or its other end is closed. Returns false after `millis` on the
+// FairClock of the processes that `sample` describes.
+bool WaitFor(int file, int64_t millis, absl::FunctionRef<Activity()> sample);
+// The same, whatever other processes do.
 bool WaitFor(int file, int64_t millis);
+// Returns real time, even while the world's clock is virtual.
+int64_t RealMillis();
 
 }  // namespace sim
 

@@ -146,8 +146,10 @@ constexpr uint64_t kNameMemory = 0x53564d41;
 void AllowRunning(Filter* filter) {
   filter->Allow({SCMP_SYS(brk), SCMP_SYS(munmap), SCMP_SYS(mremap), SCMP_SYS(mprotect),
                  SCMP_SYS(madvise), SCMP_SYS(rt_sigaction), SCMP_SYS(rt_sigreturn),
-                 SCMP_SYS(sigaltstack), SCMP_SYS(getrusage), SCMP_SYS(sched_yield),
-                 SCMP_SYS(restart_syscall)});
+                 SCMP_SYS(sigaltstack), SCMP_SYS(getrusage), SCMP_SYS(restart_syscall)});
+  // A yield succeeds without effect. On a busy machine, a loop of real yields would neither sleep
+  // nor use CPU time, and so escape the time limits (fair_clock.h).
+  filter->Deny(0, SCMP_SYS(sched_yield));
   filter->AllowIf(SCMP_SYS(close), {AtMost(0, kDiscardedFile - 1)});
   // The process may read its own CPU time, but no clock that it shares with other servers.
   for (const uint64_t clock : {CLOCK_PROCESS_CPUTIME_ID, CLOCK_THREAD_CPUTIME_ID}) {

@@ -92,7 +92,7 @@ class NodeHost {
     const pid_t pid = fork();
     if (pid == 0) {
       UnblockSignals();
-      dup2(files[2], STDOUT_FILENO);
+      TakeAsOutput(files[2]);
       dup2(files[2], STDERR_FILENO);
       MoveTo(kFramesIn, kFramesOut, files);
       CloseFrom(kFirstFreeFile);
@@ -106,7 +106,7 @@ class NodeHost {
     const pid_t pid = fork();
     if (pid == 0) {
       UnblockSignals();
-      dup2(files[0], STDOUT_FILENO);
+      TakeAsOutput(files[0]);
       dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
       CloseFrom(kControlSocket);
       const rlimit seconds{.rlim_cur = 10, .rlim_max = 10};
@@ -162,6 +162,14 @@ class NodeHost {
     kill(child->pid, SIGKILL);
     close(child->life);
     child->life = -1;
+  }
+
+  // The judge shares this open file, and learns the ID of this process from the file's owner
+  // (HostedProcess). The kernel translates the ID from the sandbox's PID namespace, and the system
+  // call filter keeps a server from changing the owner.
+  static void TakeAsOutput(int file) {
+    fcntl(file, F_SETOWN, getpid());
+    dup2(file, STDOUT_FILENO);
   }
 
   // Copies first, because `files` may already use the numbers `in` and `out`.

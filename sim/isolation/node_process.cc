@@ -28,7 +28,7 @@ namespace {
 
 using ProgramFunction = void(const BootImage&);
 
-bool g_waiting = false;  // for the judge's next frame
+bool g_waiting = false;  // for the judge to send or to read a frame
 
 // Waits until the judge ends this process.
 [[noreturn]] void WaitForTheEnd() {
@@ -37,6 +37,7 @@ bool g_waiting = false;  // for the judge's next frame
 }
 
 void SendFrame(std::string_view bytes) {
+  g_waiting = true;  // until the next frame has arrived
   while (!bytes.empty()) {
     const ssize_t sent = write(kFramesOut, bytes.data(), bytes.size());
     if (sent < 0 && errno == EINTR) continue;

@@ -8,7 +8,6 @@
 #include <cstring>
 #include <fcntl.h>
 #include <new>
-#include <sched.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -25,17 +24,19 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/processor.h"
+#include "sim/world/result_records.h"
 #include "sim/world/signals.h"
 
 namespace sim {
 namespace {
 
-// Real-time limit for the answer to a frame. A node's own watchdogs act much earlier.
+// Limit on the FairClock for the answer to a frame. A node's own watchdogs act much earlier.
 constexpr int kSilenceSeconds = run_rules::kRealTime.count(2);
-// Real-time limit for a whole run. It applies only while the judge waits for a node.
+// The same for a whole run. It applies only while the judge waits for a node.
 constexpr int kMostRunSeconds = run_rules::kRealTime.count(1);
-constexpr int kTickSeconds = 5;
-constexpr int kMostTicks = kSilenceSeconds / kTickSeconds;
+// This does not divide the period of a node's own alarm, so a node cannot sleep between the ticks.
+constexpr absl::Duration kTick = absl::Milliseconds(730);
+static_assert(kTick < FairClock::kLongestInterval);
 constexpr int64_t kEndMillis = 10'000;
 constexpr int kPipeBytes = 1 << 19;
 constexpr size_t kMostPrintedBytes = size_t{64} << 10;
@@ -85,8 +86,7 @@ void TickWhileWaiting() {
   struct sigaction action {};
   action.sa_handler = [](int) {};
   sigaction(SIGALRM, &action, nullptr);
-  const itimerval timer{.it_interval = {.tv_sec = kTickSeconds, .tv_usec = 0},
-                        .it_value = {.tv_sec = kTickSeconds, .tv_usec = 0}};
+  const itimerval timer{.it_interval = absl::ToTimeval(kTick), .it_value = absl::ToTimeval(kTick)};
   setitimer(ITIMER_REAL, &timer, nullptr);
   signal(SIGPIPE, SIG_IGN);
 }
@@ -112,14 +112,26 @@ void LimitMemory() {
 #endif
 }
 
+// A run that already has a single processor (RunOptions::cpu) must not claim a second one.
+int KeepOnOneProcessor() {
+  const std::vector<int> usable = UsableProcessors();
+  return usable.size() == 1 ? usable.front() : KeepOnFreeProcessor();
+}
+
+// Most processes of nodes use less than the 10 ms that ActivityOf can resolve. Their CPU clock is
+// exact, and cheaper to read.
+absl::Duration CpuOfHosted(int output_file) {
+  const pid_t process = HostedProcess(output_file);
+  clockid_t clock = 0;
+  if (process == 0 || clock_getcpuclockid(process, &clock) != 0) return absl::ZeroDuration();
+  return ReadKernelClock(clock);
+}
+
 }  // namespace
 
 RemoteHost::RemoteHost(const HostOptions& options)
-    : options_(options),
-      cpu_(sched_getcpu()),
-      began_(RealMillis()),
-      ended_for_memory_(EndedForMemory()) {
-  KeepOnProcessor(cpu_);
+    : options_(options), cpu_(KeepOnOneProcessor()), ended_for_memory_(EndedForMemory()) {
+  SetTimeOfServers([this] { return CpuOfNodes() + clock_.slept(); });
   RestCycleCounter();
   TickWhileWaiting();
   LimitMemory();
@@ -127,6 +139,7 @@ RemoteHost::RemoteHost(const HostOptions& options)
 
 RemoteHost::~RemoteHost() {
   for (auto& [node, process] : processes_) PowerOff(node);
+  SetTimeOfServers({});
 }
 
 void RemoteHost::Boot(const BootImage& image) {
@@ -167,6 +180,7 @@ void RemoteHost::Boot(const BootImage& image) {
 }
 
 void RemoteHost::PowerOff(NodeId node) {
+  cpu_of_ended_ += CpuOfHosted(process(node).printed_file);
   CloseFile(&process(node).to);
   CloseFile(&process(node).from);
   CloseFile(&process(node).life);
@@ -213,6 +227,7 @@ std::string RemoteHost::TakePrinted() {
 }
 
 std::optional<Failure> RemoteHost::Exchange(NodeId node, FrameKind kind) {
+  silent_since_.reset();
   std::optional<Failure> failure = Send(node);
   if (!failure.has_value()) failure = Receive(node, kind);
   if (failure.has_value()) PowerOff(node);
@@ -220,12 +235,11 @@ std::optional<Failure> RemoteHost::Exchange(NodeId node, FrameKind kind) {
 }
 
 std::optional<Failure> RemoteHost::Send(NodeId node) {
-  int ticks = 0;
   std::string_view rest = out_;
   while (!rest.empty()) {
     const ssize_t sent = write(process(node).to, rest.data(), rest.size());
     if (sent < 0 && errno == EINTR) {
-      if (auto failure = Silence(node, ++ticks)) return failure;
+      if (auto failure = Silence(node, {process(node).to, POLLOUT, 0})) return failure;
       continue;
     }
     if (sent < 0) break;  // the node has ended or failed: its last frame is still to be read
@@ -235,7 +249,6 @@ std::optional<Failure> RemoteHost::Send(NodeId node) {
 }
 
 std::optional<Failure> RemoteHost::ReceiveBytes(NodeId node, size_t bytes) {
-  int ticks = 0;
   if (in_.size() < bytes) in_.resize(bytes);
   while (received_ < bytes) {
     const ssize_t got = read(process(node).from, &in_[received_], in_.size() - received_);
@@ -243,7 +256,7 @@ std::optional<Failure> RemoteHost::ReceiveBytes(NodeId node, size_t bytes) {
       received_ += static_cast<size_t>(got);
     } else if (got == 0 || errno != EINTR) {
       return End(node);
-    } else if (auto failure = Silence(node, ++ticks)) {
+    } else if (auto failure = Silence(node, {process(node).from, POLLIN, 0})) {
       return failure;
     }
   }
@@ -285,14 +298,27 @@ Failure RemoteHost::WhatNodeSays(NodeId node) {
   return failure;
 }
 
-std::optional<Failure> RemoteHost::Silence(NodeId node, int ticks) {
-  if (RealMillis() - began_ > kMostRunSeconds * 1000) {
+absl::Duration RemoteHost::CpuOfNodes() const {
+  absl::Duration cpu = cpu_of_ended_;
+  for (const auto& [node, process] : processes_) cpu += CpuOfHosted(process.printed_file);
+  return cpu;
+}
+
+std::optional<Failure> RemoteHost::Silence(NodeId node, pollfd pipe) {
+  Activity activity = ActivityOfHosted(process(node).printed_file);
+  // A node that has answered since the tick sleeps only because it is the judge's turn. So the pipe
+  // must be checked after the node's state.
+  if (poll(&pipe, 1, 0) != 0) activity.is_runnable = true;
+  activity.cpu = ReadKernelClock(CLOCK_PROCESS_CPUTIME_ID) + CpuOfNodes();
+  const absl::Duration now = clock_.Advance(activity);
+  if (!silent_since_.has_value()) silent_since_ = now;
+  if (now > absl::Seconds(kMostRunSeconds)) {
     return FailureOf(
         run_rules::kRealTime,
         absl::StrFormat("the run has taken %d s of real time, and now waits for n%d's process",
                         kMostRunSeconds, node));
   }
-  if (ticks < kMostTicks) return std::nullopt;
+  if (now - *silent_since_ < absl::Seconds(kSilenceSeconds)) return std::nullopt;
   return FailureOf(
       run_rules::kRealTime,
       absl::StrFormat("n%d has not answered for %d s of real time: its process is blocked, or "
@@ -302,7 +328,8 @@ std::optional<Failure> RemoteHost::Silence(NodeId node, int ticks) {
 
 // The node's pipe is closed: the process has ended, or has closed the pipe itself.
 Failure RemoteHost::End(NodeId node) {
-  if (!WaitFor(process(node).life, kEndMillis)) {
+  const auto sample = [&] { return ActivityOfHosted(process(node).printed_file); };
+  if (!WaitFor(process(node).life, kEndMillis, sample)) {
     return Forgery(node, "it has closed the descriptor, and goes on");
   }
   int status = 0;

@@ -11,11 +11,13 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <poll.h>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "sim/isolation/fair_clock.h"
 #include "sim/isolation/frames.h"
 #include "sim/world/host.h"
 
@@ -52,8 +54,10 @@ class RemoteHost final : public Host {
   std::optional<Failure> ReceiveBytes(NodeId node, size_t bytes);
   std::optional<Failure> Receive(NodeId node, FrameKind kind);
   Failure WhatNodeSays(NodeId node);
-  // Called after a wait was interrupted for the `ticks`th time. Returns a failure on timeout.
-  std::optional<Failure> Silence(NodeId node, int ticks);
+  // Called when a tick has interrupted the wait for `pipe`. Returns a failure on timeout.
+  std::optional<Failure> Silence(NodeId node, pollfd pipe);
+  // Returns the CPU time of all processes that the nodes of this run have had.
+  absl::Duration CpuOfNodes() const;
   Failure End(NodeId node);
   Failure Killed(NodeId node) const;
   Failure Forgery(NodeId node, const std::string& why);
@@ -61,8 +65,10 @@ class RemoteHost final : public Host {
 
   const HostOptions options_;
   int cpu_ = 0;
-  const int64_t began_;         // in RealMillis
-  const int ended_for_memory_;  // EndedForMemory before this run
+  FairClock clock_;                             // of the judge and the nodes together
+  std::optional<absl::Duration> silent_since_;  // clock_ at the first tick of this exchange
+  absl::Duration cpu_of_ended_;                 // of the processes that were powered off
+  const int ended_for_memory_;                  // EndedForMemory before this run
   std::map<NodeId, Process> processes_;
   std::string printed_;  // the last text of all nodes
   std::string out_;

@@ -46,6 +46,8 @@ BOOST_DESCRIBE_STRUCT(RunResult, (),
 
 namespace {
 
+std::function<absl::Duration()> g_time_of_servers;
+
 // Returns the time that this process was ready to run while others had the processor.
 int64_t QueuedMicros() {
   std::ifstream figures("/proc/self/schedstat");
@@ -161,6 +163,8 @@ std::vector<std::string*> TextsOf(RunResult* result) {
 
 }  // namespace
 
+void SetTimeOfServers(std::function<absl::Duration()> time) { g_time_of_servers = std::move(time); }
+
 std::string WriteResult(const Failure& failure, const RunOptions& options, const Tape& recorded) {
   RunResult result{.verdict = failure.verdict,
                    .message = failure.message,
@@ -177,6 +181,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
                    .index = failure.index,
                    .is_contradiction = !failure.lines.empty(),
                    .is_about_operation = failure.is_about_operation};
+  if (g_time_of_servers) result.waited_micros = absl::ToInt64Microseconds(g_time_of_servers());
   result.occasions = CountedOccasions();
   for (const Situation* situation : Situation::All()) {
     if (situation->reached()) result.situations.emplace_back(situation->id);

@@ -5,9 +5,11 @@
 #ifndef RAFTLAB_SIM_WORLD_RESULT_RECORDS_H_
 #define RAFTLAB_SIM_WORLD_RESULT_RECORDS_H_
 
+#include <functional>
 #include <string>
 #include <string_view>
 
+#include "absl/time/time.h"
 #include "sim/choices.h"
 #include "sim/failure.h"
 #include "sim/world/run.h"
@@ -17,6 +19,9 @@ namespace sim {
 // Ends the trace of the current world with the failure, and returns all facts about the run.
 // `recorded` has the run's choices.
 std::string WriteResult(const Failure& failure, const RunOptions& options, const Tape& recorded);
+
+// Sets the source of RunResult::waited_micros: the time that isolated servers have computed or slept.
+void SetTimeOfServers(std::function<absl::Duration()> time);
 
 // Also finds the source lines of the backtrace.
 RunResult ReadResult(std::string_view bytes);

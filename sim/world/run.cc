@@ -56,13 +56,6 @@ int64_t RealMicros() {
   return now.tv_sec * int64_t{1'000'000} + now.tv_nsec / 1000;
 }
 
-// Assumes that the servers waited for the processor as often as this process.
-int64_t WaitedMicros(const RunResult& result) {
-  const int64_t ready = result.cpu_micros + result.queued_micros;
-  const int64_t waited = std::max<int64_t>(result.real_micros - ready, 0);
-  return ready > 0 ? waited * result.cpu_micros / ready : waited;
-}
-
 // Of a longer file, returns the last `most` bytes.
 std::string ReadAll(int fd, size_t most) {
   std::string bytes;
@@ -292,7 +285,6 @@ RunResult ChildRun::Collect() {
   result.cpu_micros = (usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * int64_t{1'000'000} +
                       usage.ru_utime.tv_usec + usage.ru_stime.tv_usec;
   result.peak_kilobytes = usage.ru_maxrss;
-  result.waited_micros = WaitedMicros(result);
   if (output_fd_ >= 0) result.output = ReadAll(output_fd_, kShownOutputBytes);
   close(result_fd_);
   if (output_fd_ >= 0) close(output_fd_);

@@ -50,6 +50,7 @@ int g_busy_ticks = 0;
 uint64_t g_still_switches = 0;  // at the last check
 int g_still_looks = 0;
 int64_t g_seen_cpu_micros = 0;
+int64_t g_seen_sleeps = 0;
 const void* g_loop_instruction = nullptr;  // where the last tick has found an endless loop
 volatile sig_atomic_t g_is_out_of_time = 0;
 volatile sig_atomic_t g_has_ticked = 0;
@@ -233,18 +234,23 @@ void OnCpuLimit(int) {
   if (has_waited || g_node_waits != nullptr) RunWhenHeapIsFree(CheckCpuLimit);
 }
 
-int64_t CpuMicros() {
-  rusage usage{};
-  getrusage(RUSAGE_SELF, &usage);
+int64_t CpuMicros(const rusage& usage) {
   return (usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * int64_t{1'000'000} +
          usage.ru_utime.tv_usec + usage.ru_stime.tv_usec;
 }
 
 // The process uses no CPU and switches no fibers: it is blocked in a real wait, not a virtual one.
 void OnStillTick(int) {
-  const int64_t cpu = CpuMicros();
-  const bool still = SwitchCount() == g_still_switches && cpu - g_seen_cpu_micros < 10'000 &&
-                     (g_node_waits == nullptr || !*g_node_waits);
+  rusage usage{};
+  getrusage(RUSAGE_SELF, &usage);
+  const int64_t cpu = CpuMicros(usage);
+  const bool has_worked = SwitchCount() != g_still_switches || cpu - g_seen_cpu_micros >= 10'000;
+  // A blocked process goes back to sleep after each tick, which is a voluntary context switch. A
+  // process that only waits for a processor makes none.
+  const bool has_slept = usage.ru_nvcsw != g_seen_sleeps;
+  const bool waits_for_judge = g_node_waits != nullptr && *g_node_waits;
+  const bool still = has_slept && !has_worked && !waits_for_judge;
+  g_seen_sleeps = usage.ru_nvcsw;
   g_seen_cpu_micros = cpu;
   g_still_switches = SwitchCount();
   g_still_looks = still ? g_still_looks + 1 : 0;

@@ -21,8 +21,8 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "absl/time/clock.h"
 #include "runner/system/process.h"
+#include "sim/isolation/fair_clock.h"
 #include "sim/isolation/old_systems.h"
 
 namespace grading {
@@ -66,7 +66,7 @@ void KillChildren() {
 
 // Waits for the end of a child, SIGTERM, or the end of `patience`. Returns true for SIGTERM.
 bool AwaitSignal(const sigset_t& signals, absl::Duration patience) {
-  const timespec time = absl::ToTimespec(std::max(patience, absl::ZeroDuration()));
+  const timespec time = absl::ToTimespec(patience);
   return sigtimedwait(&signals, nullptr, &time) == SIGTERM;
 }
 
@@ -80,7 +80,7 @@ Report Supervise(const std::vector<std::string>& command, absl::Duration wall, S
   sigprocmask(SIG_BLOCK, &signals, nullptr);
   prctl(PR_SET_PDEATHSIG, SIGTERM);  // the command dies with the supervisor's parent
   Report report;
-  const absl::Time start = absl::Now();
+  sim::FairClock clock;
   pid_t main = fork();
   if (main == 0) BecomeCommand(command, streams);
   bool killing = false;
@@ -94,13 +94,12 @@ Report Supervise(const std::vector<std::string>& command, absl::Duration wall, S
     }
     if (ended > 0) continue;
     if (ended < 0) break;  // no process is left
-    const absl::Duration left = wall - (absl::Now() - start);
-    if (!killing && left <= absl::ZeroDuration()) report.timed_out = killing = true;
+    if (!killing && clock.Watch(getpid()) >= wall) report.timed_out = killing = true;
     if (killing) {
       if (main > 0) kill(main, SIGKILL);
       KillChildren();
     }
-    if (AwaitSignal(signals, killing ? kKillEvery : left)) killing = true;
+    if (AwaitSignal(signals, killing ? kKillEvery : sim::FairClock::kInterval)) killing = true;
   }
   rusage usage = {};
   getrusage(RUSAGE_CHILDREN, &usage);
@@ -154,15 +153,16 @@ absl::StatusOr<LimitedRun> RunLimited(const std::vector<std::string>& command,
     return write(ends[1], &report, sizeof(report)) == sizeof(report) ? 0 : 1;
   });
   close(ends[1]);
-  const absl::Time deadline = absl::Now() + wall + kGrace;
+  sim::FairClock clock;
   LimitedRun run;
   absl::Status failure = child.status();
   for (std::string chunk; failure.ok(); chunk.clear()) {
-    const Child::Event event = child->Wait(absl::Milliseconds(200), false, &chunk);
+    const Child::Event event = child->Wait(sim::FairClock::kInterval, false, &chunk);
     if (event == Child::Event::kEnd) break;
     Keep(chunk, limits.output_bytes, &run);
     if (InterruptSignal() != 0) failure = absl::CancelledError("was interrupted");
-    if (absl::Now() > deadline) failure = absl::InternalError("could not be stopped");
+    if (clock.Watch(child->pid()) > wall + kGrace)
+      failure = absl::InternalError("could not be stopped");
   }
   Report report;
   if (failure.ok() && read(ends[0], &report, sizeof(report)) != sizeof(report)) {

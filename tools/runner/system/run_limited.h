@@ -28,9 +28,9 @@ struct LimitedRun {
 enum class Streams { kOutputAndErrors, kOutput };  // the streams to keep; others are dropped
 
 // Runs `command`, found in PATH, with an empty standard input and no other descriptor of this
-// process. Enforces the limits on wall-clock time and output. The command itself sets
-// the other limits (Sandbox::Command). An error means that no process could start,
-// or an interrupt (Cancelled).
+// process. Enforces the limits on output and on wall-clock time, which excludes waiting for a
+// processor (sim::FairClock). The command itself sets the other limits (Sandbox::Command). An error
+// means that no process could start, or an interrupt (Cancelled).
 absl::StatusOr<LimitedRun> RunLimited(const std::vector<std::string>& command,
                                       const SandboxLimits& limits,
                                       Streams streams = Streams::kOutputAndErrors);
