@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/class_progress.h"
 #include "grading/grade_one.h"
 
 namespace grading {
@@ -21,13 +22,18 @@ struct GradedClass {
   bool has_fault = false;      // the framework or the machine was the cause of such a remark
 };
 
-// Grades all submissions, and stores each result in `out` as soon as it is known. Shows a progress
-// bar. Returns Cancelled after an interrupt. Otherwise every new submission gets results, even if
-// they only report a framework fault. A submission may also be a stored one (regrade.h).
+// `shares` has the jobs of each submission that is being graded, in the order of their starts. Returns them
+// with the rest of all `jobs` spread evenly. REQUIRES: there is a share.
+std::vector<int> GrowShares(std::vector<int> shares, int jobs);
+
+// Grades all submissions with `jobs` compilers or runs at a time, and stores each result in `out` as soon
+// as it is known. Prints the progress and the points to standard error. Returns Cancelled after an
+// interrupt. Otherwise every new submission gets results, even if they only report a framework fault.
+// A submission may also be a stored one (regrade.h).
 absl::StatusOr<GradedClass> GradeClass(const GradingPlan& plan,
-                                       const std::vector<SubmissionPath>& submissions, int at_once,
+                                       const std::vector<SubmissionPath>& submissions, int jobs,
                                        const std::string& out, const Site& site,
-                                       const Sandbox& sandbox);
+                                       const Sandbox& sandbox, ClassProgress* progress);
 
 }  // namespace grading
 

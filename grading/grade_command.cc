@@ -213,15 +213,17 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
   setenv("TMPDIR", scratch->path().c_str(), 1);
   const auto jobs = ParseJobs(options.campaign.jobs);
   if (!jobs.ok()) return jobs.status();
+  const auto shared = ScratchFolder::Make();
+  if (!shared.ok()) return shared.status();
+  GradingPlan plan = prepared.plan;
+  plan.shared_folder = shared->path();
+  ClassProgress progress(absl::Now());
   CatchInterrupts();
   GradedClass all;
   for (const SubmissionPath& from : submissions) all.kept.insert(from.name);
   const auto grade = [&](const absl::StatusOr<std::vector<SubmissionPath>>& round) {
     if (!round.ok() || round->empty()) return round.status();
-    const int at_once = std::min(*jobs, static_cast<int>(round->size()));
-    GradingPlan plan = prepared.plan;
-    plan.jobs = std::max(1, *jobs / at_once);
-    const auto graded = GradeClass(plan, *round, at_once, options.out, site, sandbox);
+    const auto graded = GradeClass(plan, *round, *jobs, options.out, site, sandbox, &progress);
     if (!graded.ok()) return graded.status();
     for (const SubmissionPath& from : *round) {
       if (!graded->kept.contains(from.name)) all.kept.erase(from.name);

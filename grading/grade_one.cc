@@ -108,6 +108,9 @@ bool IsUploadOfOldIntake(const StoredResult& stored, const StoredResult& result,
 bool MayEndBetter(const StoredResult& result) {
   if (result.runs.faulty_tests() > 0) return true;
   if (std::ranges::any_of(result.runs.tests, HasLostByTheClock)) return true;
+  const auto lacks_runs = [](const TestResult& test) { return test.missing > 0; };
+  if (std::ranges::any_of(result.runs.tests, lacks_runs)) return true;
+  if (std::ranges::count(result.findings, kAssertionsUnchecked, &Finding::kind) > 0) return true;
   const std::string& output = result.build.output;
   // Without an error, the compiler has met a limit, and the machine may have been slow.
   return !result.build.ok && !output.empty() &&
@@ -167,7 +170,7 @@ bool RunsOnRaft(const Catalog& catalog) {
 
 absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPath& from,
                                      const std::string& out_dir, const Site& site,
-                                     const Sandbox& sandbox, const OnRun& on_run) {
+                                     const Sandbox& sandbox) {
   const auto scratch = ScratchFolder::Make();
   if (!scratch.ok()) return scratch.status();
   const auto submission = TakeForPlan(plan, from, site, sandbox, scratch->path());
@@ -215,7 +218,7 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
         build != built.stages.end() ? build->second.unused : std::set<std::string>();
     reuse_or_open(stage, Without(*built.submission, unused), /*needs_build=*/false);
   }
-  status.Update(RunTests(plan, *builds, site, on_run, &open));
+  status.Update(RunTests(plan, *builds, site, &open));
   for (auto& [stage, result] : open) {
     if (!status.ok()) break;
     for (const StoredResult& old : *stored) {

@@ -15,15 +15,18 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "absl/time/time.h"
 #include "grading/our_solutions.h"
 #include "grading/submissions/intake.h"
 #include "grading/submissions/student_build.h"
+#include "grading/time_budget.h"
 #include "runner/catalog.h"
 #include "runner/results/grade.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {
+
+// Is called with the number of runs that have ended, and of those that are still to come at most.
+using OnRun = std::function<void(int done, int left)>;
 
 // The settings for all submissions of a class.
 struct GradingPlan {
@@ -36,13 +39,18 @@ struct GradingPlan {
   std::vector<uint64_t> seeds;  // used without a key
   int seed_count = 0;
   std::string key_file;  // seeds are derived from this key (crypto.h); empty: use `seeds`
-  std::set<std::string> early_stages;  // these began before each stage had its own key
-  absl::Duration budget = absl::InfiniteDuration();  // real time for a submission's runs
-  int jobs = 1;
+  std::set<std::string> early_stages;         // these began before each stage had its own key
   std::map<std::string, std::string> judges;  // JudgeVersion() of each program
   std::string framework;                      // the project's version and commit
   std::string compiler;
+  std::string shared_folder;  // as in StudentBuildRequest
+  TimeBudget budget;
+
+  // These connect one submission to the grading of its class (grade_class.h).
+  std::function<int()> jobs;  // how many compilers or runs it may have now; null means 1
   OnCompile on_compile;
+  OnRun on_run = [](int, int) {};
+  std::function<void(const StageScore&)> on_score = [](const StageScore&) {};
 };
 
 // The key from which the seeds of the stage come.
@@ -52,16 +60,14 @@ std::string SeedKey(const GradingPlan& plan, const std::string& course_key,
 // Does one of the stages need a Raft below its services?
 bool RunsOnRaft(const Catalog& catalog);
 
-// Is called with the number of runs that have ended, and of those that are still to come at most.
-using OnRun = std::function<void(int done, int left)>;
-
 // Stores a result for each stage of the plan and of `from` (term/store.h). A stored result stays if
 // its runs would end as before. Returns false if all stay.
 //
-// An error is Cancelled after an interrupt, or a sentence about a fault of the framework.
+// An error is Cancelled after an interrupt, DeadlineExceeded if the budget has ended before the
+// first build, or a sentence about a fault of the framework.
 absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPath& from,
                                      const std::string& out_dir, const Site& site,
-                                     const Sandbox& sandbox, const OnRun& on_run);
+                                     const Sandbox& sandbox);
 
 // Stores the results after a framework fault. No points are possible, so the student loses none.
 absl::Status WriteFault(const GradingPlan& plan, const SubmissionPath& from, const std::string& why,

@@ -42,7 +42,7 @@ absl::Status ReadBudget(const std::string& text, GradingPlan* plan) {
     return absl::InvalidArgumentError(
         absl::StrCat("--budget ", text, ": it is a whole number of seconds, as in 300."));
   }
-  plan->budget = absl::Seconds(seconds);
+  plan->budget.length = absl::Seconds(seconds);
   return absl::OkStatus();
 }
 

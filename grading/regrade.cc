@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
 #include "grading/reports/grade_view.h"
 #include "grading/stage_runs.h"
 #include "grading/students/owners.h"
@@ -22,8 +23,9 @@ namespace {
 // Will the build or the runs make this finding again, if it still holds?
 bool IsOfGrading(const Finding& finding) {
   static const auto* const kinds = new std::set<std::string>{
-      "build",   "later-stage",  "suspicious",  "stopped-early",   "budget",
-      "unusual", "refused-call", "open-points", "framework-fault", kWithoutAssertions};
+      "build",           "later-stage",      "suspicious",        "stopped-early",
+      "budget",          "unusual",          "refused-call",      "open-points",
+      "framework-fault", kWithoutAssertions, kAssertionsUnchecked};
   return kinds->contains(finding.kind);
 }
 
@@ -96,13 +98,12 @@ struct Version {
 
 class Regrade {
  public:
-  Regrade(const GradingPlan& plan, const std::string& out_dir, const Site& site,
-          const Sandbox& sandbox, const OnRun& on_run, Remarks* remarks)
-      : plan_(plan),
+  Regrade(GradingPlan plan, const std::string& out_dir, const Site& site, const Sandbox& sandbox,
+          Remarks* remarks)
+      : plan_(std::move(plan)),
         out_dir_(out_dir),
         site_(site),
         sandbox_(sandbox),
-        on_run_(on_run),
         remarks_(remarks) {}
 
   absl::StatusOr<bool> Run(const std::string& name) {
@@ -122,6 +123,7 @@ class Regrade {
     for (auto& [digest, version] : versions) {
       if (absl::Status status = GradeVersion(&version); !status.ok()) return status;
       has_run |= !version.open.empty();
+      plan_.budget.start = absl::Now();  // each version was a submission of its own
     }
     return has_run;
   }
@@ -148,7 +150,7 @@ class Regrade {
     }
     const auto builds = BuildLabs(plan_, *taken, scratch->path(), site_, sandbox_, version->open);
     if (!builds.ok()) return builds.status();
-    absl::Status status = RunTests(plan_, *builds, site_, on_run_, &version->open);
+    absl::Status status = RunTests(plan_, *builds, site_, &version->open);
     for (auto& [stage, result] : version->open) {
       const std::string& files = builds->at(result.score.stage.program).folder;
       if (status.ok()) status = Replace(*version->stored.at(stage), files, &result);
@@ -170,11 +172,10 @@ class Regrade {
     return status.ok() ? RemoveResult(out_dir_, stored) : status;
   }
 
-  const GradingPlan& plan_;
+  GradingPlan plan_;
   const std::string& out_dir_;
   const Site& site_;
   const Sandbox& sandbox_;
-  const OnRun& on_run_;
   Remarks* remarks_;
 };
 
@@ -208,8 +209,8 @@ absl::StatusOr<std::vector<SubmissionPath>> StoredSubmissionsAt(const std::strin
 
 absl::StatusOr<bool> RegradeStored(const GradingPlan& plan, const std::string& name,
                                    const std::string& out_dir, const Site& site,
-                                   const Sandbox& sandbox, const OnRun& on_run, Remarks* remarks) {
-  return Regrade(plan, out_dir, site, sandbox, on_run, remarks).Run(name);
+                                   const Sandbox& sandbox, Remarks* remarks) {
+  return Regrade(plan, out_dir, site, sandbox, remarks).Run(name);
 }
 
 }  // namespace grading

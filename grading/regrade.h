@@ -33,7 +33,7 @@ absl::StatusOr<std::vector<SubmissionPath>> StoredSubmissionsAt(const std::strin
 // those of GradeSubmission().
 absl::StatusOr<bool> RegradeStored(const GradingPlan& plan, const std::string& name,
                                    const std::string& out_dir, const Site& site,
-                                   const Sandbox& sandbox, const OnRun& on_run, Remarks* remarks);
+                                   const Sandbox& sandbox, Remarks* remarks);
 
 }  // namespace grading
 

@@ -13,16 +13,16 @@
 namespace grading {
 namespace {
 
-// Fewer seeds prove too little. These seeds run even after the budget, up to kLongestOvertime.
+// These seeds also run in the budget's overtime.
 constexpr size_t kLeastSeeds = 5;
-constexpr double kLongestOvertime = 1.3;  // times the budget
+constexpr size_t kRunsPerJob = 4;  // in a round under a budget
 
 // An honest submission's servers compute about as long as the judge. Slow ones exceed this factor.
 constexpr double kSlowServers = 10;
 
 }  // namespace
 
-Rounds::Rounds(Campaign campaign, Seeds seeds, absl::Duration budget, const Site& site,
+Rounds::Rounds(Campaign campaign, Seeds seeds, TimeBudget budget, const Site& site,
                std::function<void(int done, int left)> on_run)
     : campaign_(std::move(campaign)),
       seeds_(std::move(seeds)),
@@ -37,18 +37,10 @@ Rounds::Rounds(Campaign campaign, Seeds seeds, absl::Duration budget, const Site
 
 absl::Status Rounds::Run() {
   const std::vector<uint64_t>& seeds = seeds_.begin()->second;
-  const absl::Time start = absl::Now();
-  const bool hurried = budget_ != absl::InfiniteDuration();
   size_t begun = 0;
-  const auto in_time = [this, start, &begun] {
-    const double overtime = begun <= kLeastSeeds ? kLongestOvertime : 1;
-    return absl::Now() < start + overtime * budget_;
-  };
-  if (hurried) campaign_.go_on = in_time;
-  while (begun < seeds.size() && in_time()) {
-    size_t until = begun == 0 ? 1 : begun < kSeedsWithoutPass ? kSeedsWithoutPass : seeds.size();
-    if (hurried) until = begun + 1;
-    until = std::min(until, seeds.size());
+  while (begun < seeds.size() && HasTimeFor(begun)) {
+    if (campaign_.tests.empty()) break;  // all are hopeless
+    const size_t until = EndOfRound(begun);
     left_ = static_cast<int>(campaign_.tests.size() * (seeds.size() - begun));
     const absl::Status status = RunRound(std::exchange(begun, until), until);
     if (!status.ok()) return status;
@@ -56,6 +48,21 @@ absl::Status Rounds::Run() {
   }
   CountMissing(seeds.size());
   return absl::OkStatus();
+}
+
+bool Rounds::HasTimeFor(size_t place) const {
+  return absl::Now() < (place < kLeastSeeds ? budget_.deadline() : budget_.end());
+}
+
+size_t Rounds::EndOfRound(size_t begin) const {
+  if (begin == 0) return 1;
+  size_t end = seeds_.begin()->second.size();
+  if (begin < kSeedsWithoutPass) end = std::min(end, kSeedsWithoutPass);
+  if (!budget_.is_limited()) return end;
+  // The time may end in any round, and all tests should then have about the same seeds. So a round has
+  // only enough runs of each stage to keep the jobs busy.
+  const size_t jobs = campaign_.jobs_now ? campaign_.jobs_now() : campaign_.jobs;
+  return std::min(end, begin + 1 + kRunsPerJob * jobs * seeds_.size() / campaign_.tests.size());
 }
 
 absl::Status Rounds::RunRound(size_t begin, size_t end) {
@@ -67,6 +74,9 @@ absl::Status Rounds::RunRound(size_t begin, size_t end) {
     part.all_seeds = seeds.size();
     part.seeds = {seeds.begin() + static_cast<ptrdiff_t>(begin),
                   seeds.begin() + static_cast<ptrdiff_t>(end)};
+    part.go_on = [this, begin] { return HasTimeFor(begin); };
+    // A result keeps only the reports of a test's lowest failing seeds (BoundTexts).
+    NameReportedFailures(results_, KnownFailures::kConfirm, site_, &part);
     const absl::Status status = RunPools(
         part, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {});
     if (!status.ok()) return status;
@@ -74,19 +84,19 @@ absl::Status Rounds::RunRound(size_t begin, size_t end) {
   return absl::OkStatus();
 }
 
-std::vector<TestResult> Rounds::TakeResults() {
-  for (TestResult& result : results_) std::ranges::sort(result.runs, {}, &grading::Run::seed);
-  return std::move(results_);
-}
-
 void Rounds::Take(grading::Run run) {
-  results_[index_.at(run.test)].runs.push_back(std::move(run));
+  judge_ms_ += run.cpu_ms;
+  servers_ms_ += run.waited_ms;
+  std::vector<grading::Run>& runs = results_[index_.at(run.test)].runs;
+  const auto place = std::ranges::upper_bound(runs, run.seed, {}, &grading::Run::seed);
+  runs.insert(place, std::move(run));
   on_run_(++done_, --left_);
 }
 
 void Rounds::DropHopeless(const std::set<std::string>& stuck) {
   std::erase_if(campaign_.tests, [&](const Test& test) {
     const TestResult& result = results_[index_.at(test.name)];
+    if (result.runs.empty()) return false;  // the budget has ended
     const bool hopeless = KeepsFailing(result) || stuck.contains(test.name);
     if (hopeless) dropped_.push_back(test.name);
     return hopeless;
@@ -94,15 +104,7 @@ void Rounds::DropHopeless(const std::set<std::string>& stuck) {
 }
 
 void Rounds::CountMissing(size_t seeds) {
-  double computed = 0;
-  double waited = 0;
-  for (const TestResult& result : results_) {
-    for (const grading::Run& run : result.runs) {
-      computed += run.cpu_ms;
-      waited += run.waited_ms;
-    }
-  }
-  const bool is_slow = waited > kSlowServers * computed;
+  const bool is_slow = servers_ms_ > kSlowServers * judge_ms_;
   for (const Test& test : campaign_.tests) {
     TestResult& result = results_[index_.at(test.name)];
     const auto runs = result.runs.size();
@@ -117,7 +119,7 @@ void Rounds::CountMissing(size_t seeds) {
                                  "The time for one submission was over before all seeds were run. "
                                  "Its servers took %.0f times as long as the judge, so the other "
                                  "seeds count as failed.",
-                                 waited / std::max(computed, 1.0))
+                                 servers_ms_ / std::max(judge_ms_, 1.0))
                            : "The time for one submission was over before all seeds were run; the "
                              "points are those of the seeds that were.";
   }

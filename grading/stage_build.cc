@@ -138,7 +138,10 @@ absl::StatusOr<LabBuild> LabBuilder::Build(const Submission& submission, const s
                                  .library = absl::StrCat(folder, "/", lab.folder, ".so"),
                                  .node_host = site.NodeHostPath(),
                                  .on_compile = plan.on_compile,
-                                 .assertions = assertions};
+                                 .assertions = assertions,
+                                 .shared_folder = plan.shared_folder,
+                                 .jobs = plan.jobs,
+                                 .deadline = plan.budget.deadline()};
   for (const TakenFile& file : FilesOfLab(submission, request.sdk))
     request.taken.push_back(file.path);
   StageBuilder builder(lab, StudentsFiles(plan.catalog.labs, request.sdk), request);

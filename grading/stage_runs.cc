@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
+#include "grading/assertion_trial.h"
 #include "grading/reports/grade_view.h"
 #include "grading/rounds.h"
 #include "grading/run_findings.h"
@@ -18,6 +19,8 @@
 
 namespace grading {
 namespace {
+
+constexpr char kOutOfTime[] = "budget";  // the kind of a finding
 
 absl::StatusOr<std::vector<uint64_t>> SeedsFor(const GradingPlan& plan, const Stage& stage) {
   if (plan.key_file.empty()) return plan.seeds;
@@ -44,15 +47,26 @@ void AddRuns(const Results& all, const Rounds& rounds, StoredResult* result) {
                       absl::StrJoin(dropped, ", "), ".")});
   }
   if (!rounds.out_of_time().empty()) {
-    result->findings.push_back({Finding::Severity::kWarning, "budget", rounds.out_of_time()});
+    result->findings.push_back({Finding::Severity::kWarning, kOutOfTime, rounds.out_of_time()});
   }
   AddRemarks(results, &result->findings);
   BoundTexts(&results);
 }
 
+// Without tests, seeds and judges.
+Campaign CampaignOf(const GradingPlan& plan) {
+  return {.command = "grade",
+          .strategy = plan.strategy,
+          .countings = plan.countings,
+          .race_is_rule = plan.catalog.course.race_is_rule,
+          .is_for_class = true,
+          .jobs_now = plan.jobs,
+          .deadline = plan.budget.deadline()};
+}
+
 absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
-                      const OnRun& on_run, OpenResults* open) {
-  Campaign campaign;
+                      OpenResults* open) {
+  Campaign campaign = CampaignOf(plan);
   for (const auto& [program, built] : builds) {
     for (const auto& [stage, build] : built.stages) {
       if (!open->contains(stage)) continue;
@@ -67,19 +81,13 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
     }
   }
   if (campaign.launches.empty()) return absl::OkStatus();
-  campaign.command = "grade";
   std::ranges::copy_if(plan.catalog.tests, std::back_inserter(campaign.tests), [&](const Test& it) {
     return open->contains(it.stage) && open->at(it.stage).build.ok;
   });
   Rounds::Seeds seeds;
   for (const auto& [stage, result] : *open) seeds[stage] = result.runs.seeds;
-  campaign.strategy = plan.strategy;
-  campaign.countings = plan.countings;
-  campaign.is_for_class = true;
-  campaign.race_is_rule = plan.catalog.course.race_is_rule;
-  campaign.jobs = plan.jobs;
   const absl::Time start = absl::Now();
-  Rounds rounds(std::move(campaign), std::move(seeds), plan.budget, site, on_run);
+  Rounds rounds(std::move(campaign), std::move(seeds), plan.budget, site, plan.on_run);
   if (absl::Status status = rounds.Run(); !status.ok()) return status;
   const Results all = {.tests = rounds.TakeResults(),
                        .real_seconds = absl::ToDoubleSeconds(absl::Now() - start)};
@@ -90,8 +98,8 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
 }
 
 absl::Status RunAndScore(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
-                         const OnRun& on_run, OpenResults* open) {
-  if (absl::Status status = RunBuilt(plan, builds, site, on_run, open); !status.ok()) return status;
+                         OpenResults* open) {
+  if (absl::Status status = RunBuilt(plan, builds, site, open); !status.ok()) return status;
   for (auto& [stage, result] : *open) {
     result.score = ScoreOfRuns(plan, result.score.stage, result.runs.tests);
     AddOpenPoints({.stages = {result.score}}, result.runs, &result.findings);
@@ -99,38 +107,54 @@ absl::Status RunAndScore(const GradingPlan& plan, const LabBuilds& builds, const
   return absl::OkStatus();
 }
 
-// Returns the planned results of the lab's stages that have assertions, and that have lost points.
-OpenResults ResultsToRepeat(const LabBuild& built, const OpenResults& planned,
-                            const OpenResults& scored) {
-  OpenResults repeats;
-  for (const auto& [stage, build] : built.stages) {
-    if (build.assertions.empty() || !scored.contains(stage)) continue;
-    const StageScore& score = scored.at(stage).score;
-    if (score.points < score.possible - kSmallestGain) repeats[stage] = planned.at(stage);
+// Grades a stage again with the build `without` assertions, unless a trial shows that this cannot help.
+// The better result counts. `planned` is the result before any run.
+absl::Status RepeatStage(const GradingPlan& plan, const LabBuild& built, const LabBuilds& without,
+                         const StoredResult& planned, const Site& site, StoredResult* result) {
+  const Stage& stage = planned.score.stage;
+  const LabBuild& second = without.at(stage.program);
+  if (!second.isolation.has_value()) return absl::OkStatus();
+  Campaign trial = CampaignOf(plan);
+  trial.launches[stage.program] = JudgeOf(site, stage.program, *second.isolation);
+  const absl::StatusOr<bool> may_earn_more = MayEarnMore(*result, std::move(trial), site);
+  if (!may_earn_more.ok() || !*may_earn_more) return may_earn_more.status();
+
+  OpenResults repeats = {{stage.name, planned}};
+  if (absl::Status status = RunAndScore(plan, without, site, &repeats); !status.ok()) return status;
+  StoredResult& repeat = repeats.at(stage.name);
+  const bool was_cut_short = std::ranges::count(repeat.findings, kOutOfTime, &Finding::kind) > 0 &&
+                             repeat.runs.runs() < result->runs.runs();
+  if (repeat.score.points >= result->score.points + kSmallestGain) {
+    repeat.findings.push_back(
+        {Finding::Severity::kWarning, kWithoutAssertions,
+         RunWarning(FirstFailures(result->runs.tests), built.stages.at(stage.name).assertions)});
+    *result = std::move(repeat);
   }
-  return repeats;
+  return was_cut_short ? absl::DeadlineExceededError("the budget has ended") : absl::OkStatus();
 }
 
 // An assertion may take a lock, have a side effect, or be slow, and no backtrace shows all of this. So a stage
-// that has lost points runs once more without assertions, and the better result counts.
+// that has lost points gets a second chance without assertions.
 absl::Status RepeatWithoutAssertions(const GradingPlan& plan, const LabBuild& built,
                                      const OpenResults& planned, const Site& site,
-                                     const OnRun& on_run, OpenResults* open) {
-  OpenResults repeats = ResultsToRepeat(built, planned, *open);
-  if (repeats.empty()) return absl::OkStatus();
-  absl::StatusOr<LabBuild> without = built.without_assertions();
-  if (!without.ok()) return without.status();
-  LabBuilds builds;
-  builds.emplace(repeats.begin()->second.score.stage.program, *std::move(without));
-  if (absl::Status status = RunAndScore(plan, builds, site, on_run, &repeats); !status.ok())
-    return status;
-  for (auto& [stage, repeat] : repeats) {
+                                     OpenResults* open) {
+  LabBuilds without;
+  for (const auto& [stage, build] : built.stages) {
+    if (build.assertions.empty() || !open->contains(stage)) continue;
     StoredResult& result = open->at(stage);
-    if (repeat.score.points < result.score.points + kSmallestGain) continue;
-    repeat.findings.push_back(
-        {Finding::Severity::kWarning, kWithoutAssertions,
-         RunWarning(FirstFailures(result.runs.tests), built.stages.at(stage).assertions)});
-    result = std::move(repeat);
+    if (result.score.points >= result.score.possible - kSmallestGain) continue;
+    absl::Status status;
+    if (without.empty()) {
+      absl::StatusOr<LabBuild> second = built.without_assertions();
+      status = second.status();
+      if (second.ok()) without.emplace(result.score.stage.program, *std::move(second));
+    }
+    if (status.ok()) status = RepeatStage(plan, built, without, planned.at(stage), site, &result);
+    if (status.ok()) continue;
+    if (!absl::IsDeadlineExceeded(status)) return status;
+    result.findings.push_back({Finding::Severity::kWarning, kAssertionsUnchecked,
+                               "The time limit ended the comparison with a build without "
+                               "assertions, so the points may change with a larger --budget."});
   }
   return absl::OkStatus();
 }
@@ -211,12 +235,13 @@ absl::StatusOr<LabBuilds> BuildLabs(const GradingPlan& plan, const Submission& s
 }
 
 absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
-                      const OnRun& on_run, OpenResults* open) {
+                      OpenResults* open) {
   const OpenResults planned = *open;
-  absl::Status status = RunAndScore(plan, builds, site, on_run, open);
+  absl::Status status = RunAndScore(plan, builds, site, open);
   for (const auto& [program, built] : builds) {
-    if (status.ok()) status = RepeatWithoutAssertions(plan, built, planned, site, on_run, open);
+    if (status.ok()) status = RepeatWithoutAssertions(plan, built, planned, site, open);
   }
+  for (const auto& [stage, result] : *open) plan.on_score(result.score);
   return status;
 }
 

@@ -46,7 +46,7 @@ absl::StatusOr<LabBuilds> BuildLabs(const GradingPlan& plan, const Submission& s
 
 // Gives each open result its build, its runs and its points.
 absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
-                      const OnRun& on_run, OpenResults* open);
+                      OpenResults* open);
 
 }  // namespace grading
 

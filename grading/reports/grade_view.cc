@@ -250,10 +250,10 @@ std::optional<double> TotalPercent(const Grade& grade) {
 
 bool AsksForALook(const Finding& finding) {
   static const auto* const kinds = new std::set<std::string>{
-      kAmbiguous,      kUncommitted,  kSkeleton,    kLateWithoutTime, kOtherTests,
-      kUnclearStudent, kDoubtfulDate, kOtherBranch, kUngradedCommit,  kDraft,
-      kOldDecision,    kImplausible,  kOurSolution, kUnbuiltCommit,   kOlderTests,
-      kUnequalTests,   kUnclearRow};
+      kAmbiguous,      kUncommitted,  kSkeleton,           kLateWithoutTime, kOtherTests,
+      kUnclearStudent, kDoubtfulDate, kOtherBranch,        kUngradedCommit,  kDraft,
+      kOldDecision,    kImplausible,  kOurSolution,        kUnbuiltCommit,   kOlderTests,
+      kUnequalTests,   kUnclearRow,   kAssertionsUnchecked};
   return finding.severity == Finding::Severity::kError || kinds->contains(finding.kind);
 }
 

@@ -87,6 +87,9 @@ inline constexpr char kUnbuiltCommit[] = "unbuilt-commit";
 inline constexpr char kUnclearRow[] = "unclear-row";
 bool AsksForALook(const Finding& finding);
 
+// The kind of the finding that --budget left no time to repeat a stage without its assertions.
+inline constexpr char kAssertionsUnchecked[] = "assertions-unchecked";
+
 // Has a limit of real time cost points of this test? Then a busy machine may be the cause.
 bool HasLostByTheClock(const TestResult& test);
 

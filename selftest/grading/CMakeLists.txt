@@ -2,9 +2,11 @@ raftlab_program(made_up_class made_up_class.cc reports)
 
 raftlab_unit_test(reports_test
   SOURCES exporters_test.cc export_test.cc grade_json_test.cc gradebook_test.cc html_test.cc kill_matrix_test.cc
-          judge_version_test.cc lost_points_test.cc mutant_test.cc platforms_test.cc source_test.cc
+          judge_version_test.cc lost_points_test.cc mutant_test.cc platforms_test.cc scheduling_test.cc source_test.cc
   ABOUT selftest/grading/testdata DEPS grading)
-target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports")
+target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports"
+                                                FAKE_TESTS="$<TARGET_FILE:fake_tests>")
+add_dependencies(reports_test fake_tests)
 
 raftlab_unit_test(term_test
   SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
@@ -14,9 +16,10 @@ target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURC
 
 raftlab_unit_test(submissions_test
   SOURCES added_files_test.cc archive_test.cc crypto_test.cc documents_test.cc intake_test.cc selection_test.cc skeletons_test.cc
-          split_build_test.cc student_build_test.cc submissions_test.cc suspicious_test.cc units_test.cc
+          shared_build_test.cc split_build_test.cc student_build_test.cc submissions_test.cc suspicious_test.cc units_test.cc
   LONG StudentBuildTest.TheReferenceBuilds StudentBuildTest.AServiceOn* StudentBuildTest.ShardsDoNot*
        StudentBuildTest.*Bomb* StudentBuildTest.ALargeObject* SplitBuildTest.Stray* SplitBuildTest.Rivals* SplitBuildTest.TheWork*
+       SharedBuildTest.TheReference* SharedBuildTest.AGivenSourceFinds*
        SplitBuildTest.AStale* ArchiveIntake.AHugeFileIsNotTaken ArchiveIntake.ABuildOfAnySizeDoesNoHarm
   DEPS submissions LibArchive::LibArchive)
 target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -13,6 +13,7 @@ export RAFTLAB_LABS=raft
 mkdir "$work/grades" && printf '%s\n' what,submission,value '2A,,2099-10-01 23:59' '3A,,2099-11-01 23:59' >"$work/grades/deadlines.csv"
 
 exits 0 "$1" grade "$work/class" --stages 2A --seeds 1 --out "$work/grades"
+says '[1 of 1] ada: the tests give 100 in 2A'
 exits 0 "$1" export csv "$work/grades" --out "$work/points.csv"
 grep -qE '^ada,.*\b100' "$work/points.csv" || fail "ada does not have 100 points: $(<"$work/points.csv")"
 finish

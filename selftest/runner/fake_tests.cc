@@ -8,7 +8,8 @@
 //   FAKE_RULES   "test:seed:verdict;..." for runs that do not pass; * is any test or seed. More
 //                verdicts are die (kills the worker), exit (ends it) and mute (no answer). The
 //                verdict junk also prints a line that is no result. The verdicts die-once and
-//                fault-once (a framework fault) fail only the first time.
+//                fault-once (a framework fault) fail only the first time. With race, a run passes
+//                and warns of a data race.
 //   FAKE_STATE   a folder that remembers the runs of die-once and fault-once
 //   FAKE_SLEEP   milliseconds for each run
 
@@ -118,7 +119,7 @@ int Work(size_t jobs) {
     const uint64_t seed = job->seed;
     if (!sleep.empty()) usleep(static_cast<useconds_t>(std::stoi(sleep)) * 1000);
     const std::string verdict = Misbehave(VerdictOf(test, seed), test, seed);
-    const bool passed = verdict == "pass";
+    const bool passed = verdict == "pass" || verdict == "race";
     tests::Run run = {
         .test = test,
         .seed = seed,
@@ -135,7 +136,12 @@ int Work(size_t jobs) {
         .bytes = 1234567,
         .commits = 11};
     if (seed == 3) run.warnings = {"a mutex is held across Call"};
-    std::string text = labgob::ToLine(tests::Answer{.id = job->id, .run = run});
+    tests::Answer answer = {.id = job->id, .run = run};
+    if (verdict == "race") {
+      answer.run.warnings.push_back(absl::StrCat("a race with the seed ", seed));
+      answer.race_ids = {"1"};
+    }
+    std::string text = labgob::ToLine(answer);
     text.pop_back();
     if (!passed && run.verdict == sim::Verdict::kPass) {
       text = absl::StrReplaceAll(

@@ -55,6 +55,20 @@ TEST_F(PoolTest, RunsWhatIsWantedThen) {
   EXPECT_TRUE(runs_.contains(401));
 }
 
+TEST_F(PoolTest, UsesJobsThatBecomeFree) {
+  // The first worker never answers its second job, so only a second worker can do the rest.
+  options_.jobs_now = [&] { return runs_.empty() ? 1 : 2; };
+  options_.most_worker_ends = 1;
+  EXPECT_THAT(std::string(Run("*:2:mute;*:9:exit", 9).message()), HasSubstr("exit code 4"));
+  EXPECT_EQ(runs_.size(), 7u);
+}
+
+TEST_F(PoolTest, ARaceHasOneTextInAllWorkers) {
+  EXPECT_TRUE(Run("*:*:race", 2).ok());
+  ASSERT_EQ(runs_[1].warnings.size(), 1u);
+  EXPECT_EQ(runs_[1].warnings, runs_[2].warnings);
+}
+
 TEST_F(PoolTest, RunsAll) {
   EXPECT_TRUE(Run("Raft2A.X:7:safety", 500).ok());
   EXPECT_EQ(runs_.size(), 500u);

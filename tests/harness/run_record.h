@@ -114,8 +114,10 @@ struct Answer {
   int64_t id = -1;  // the job's
   Run run;
   bool has_restart = false;  // of a machine, in this run
+  // The run's last warnings describe these data races. A race has the same id in all runs.
+  std::vector<std::string> race_ids = {};
 };
-BOOST_DESCRIBE_STRUCT(Answer, (), (id, run, has_restart))
+BOOST_DESCRIBE_STRUCT(Answer, (), (id, run, has_restart, race_ids))
 
 }  // namespace tests
 

@@ -230,10 +230,13 @@ std::string StopOfReplay(const LabTest& test, const sim::RunOptions& options,
 constexpr uint64_t kLongRun = 10'000;  // events
 constexpr int kMostLongReports = 2;
 
+bool IsLongWait(const sim::RunResult& result) {
+  return result.verdict == sim::Verdict::kLiveness && result.events >= kLongRun;
+}
+
 bool HasEnoughReports(const sim::RunResult& result) {
   static std::map<std::string, int> reports;
-  return result.verdict == sim::Verdict::kLiveness && result.events >= kLongRun &&
-         ++reports[result.rule.id] > kMostLongReports;
+  return IsLongWait(result) && ++reports[result.rule.id] > kMostLongReports;
 }
 
 std::string ShortReport(const LabTest& test, const sim::RunOptions& options,
@@ -297,6 +300,18 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   second.warnings = std::move(warnings);
   CutMiddle(kMostReportBytes, &report);
   return {second, report, replay.variation.stop_at};
+}
+
+ConfirmedRun ConfirmQuietly(const LabTest& test, const sim::RunOptions& options,
+                            const sim::RunResult& first) {
+  if (MayBeAccident(first)) return Confirm(test, options, first);
+  if (IsLongWait(first)) return {first, "", StopOfReplay(test, options, first)};
+  sim::RunResult second = sim::ChildRun::Start(options, BodyOf(test)).Collect();
+  if (second.verdict != first.verdict || second.hash != first.hash)
+    return Confirm(test, options, first);
+  second.cpu_micros = first.cpu_micros;
+  second.real_micros = first.real_micros;
+  return {second, "", StopOfReplay(test, options, second)};
 }
 
 namespace {

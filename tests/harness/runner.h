@@ -45,6 +45,11 @@ struct ConfirmedRun {
 ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
                      const sim::RunResult& first);
 
+// The same for a failed run whose report nobody will read. The repeat has no log and no backtraces, which
+// cost several times as much as the run. There is a report only if the repeat differs.
+ConfirmedRun ConfirmQuietly(const LabTest& test, const sim::RunOptions& options,
+                            const sim::RunResult& first);
+
 int Main(int argc, char** argv);
 
 }  // namespace tests

@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -26,7 +27,6 @@
 #include "labgob/json.h"
 #include "sim/world/findings.h"
 #include "sim/world/own_code.h"
-#include "sim/world/processor.h"
 #include "sim/world/run.h"
 #include "sim/world/situation.h"
 #include "tests/harness/host.h"
@@ -37,10 +37,17 @@
 namespace tests {
 namespace {
 
+// The failures of which the caller has a report (worker.h).
+struct Reported {
+  std::set<std::string> keys;             // --reported
+  std::map<std::string, uint64_t> seeds;  // --reported-at
+};
+
 // A job whose first run is under way.
 struct StartedJob {
   Job job;
   const LabTest* test = nullptr;
+  const Reported* reported = nullptr;
   sim::RunOptions options;
   sim::ChildRun run;
   bool needs_report = true;  // known when the run has ended
@@ -123,6 +130,13 @@ bool IsReported(const Job& job, const sim::RunResult& whole,
 ConfirmedRun ConfirmIfNeeded(const StartedJob& started, const sim::RunOptions& options,
                              const sim::RunResult& result) {
   if (!started.needs_report) return {.result = result};
+  const std::map<std::string, uint64_t>& seeds = started.reported->seeds;
+  const auto known =
+      seeds.find(KeyOfFailure(started.job.test, result.rule.id, PlaceOfFailure(result)));
+  const bool has_report = known != seeds.end() && known->second < options.seed;
+  // Only the full repeat looks for races.
+  if (has_report && !started.job.race_is_rule)
+    return ConfirmQuietly(*started.test, options, result);
   return Confirm(*started.test, options, result);
 }
 
@@ -163,12 +177,14 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
 }
 
 // A race is a warning, or the run's first broken rule. All runs with one mistake get the same text.
-void AddRaces(const StartedJob& started, const std::vector<sim::Race>& races, Run* run) {
+void AddRaces(const StartedJob& started, const std::vector<sim::Race>& races, Answer* answer) {
   static std::map<std::string, std::string> texts;
+  Run* const run = &answer->run;
   for (const sim::Race& race : races) {
     std::string& text = texts[race.key];
     if (text.empty()) text = sim::DescribeRace(race);
     run->warnings.push_back(text);
+    answer->race_ids.push_back(absl::BytesToHexString(race.key));
   }
   if (races.empty() || !started.job.race_is_rule) return;
   Run rest = *run;
@@ -186,21 +202,9 @@ void AddRaces(const StartedJob& started, const std::vector<sim::Race>& races, Ru
   run->is_excused = true;
 }
 
-// The processor that fewest of these jobs stay on; -1, any, if that does not matter.
-int ProcessorFor(const std::map<pid_t, StartedJob>& running) {
-  static const std::vector<int> processors = sim::UsableProcessors();
-  if (!RunsTakeTurns() || processors.empty()) return -1;
-  const auto jobs_on = [&running](int processor) {
-    return std::count_if(running.begin(), running.end(), [processor](const auto& entry) {
-      return entry.second.options.cpu == processor;
-    });
-  };
-  return *std::min_element(processors.begin(), processors.end(),
-                           [&](int a, int b) { return jobs_on(a) < jobs_on(b); });
-}
-
 // Reads a job line and starts it; answers at once if it is no job, or if there is no such test.
-void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
+void StartJob(const std::string& line, const Reported& reported,
+              std::map<pid_t, StartedJob>* running) {
   absl::StatusOr<nlohmann::json> json = labgob::ParseJson(line);
   if (json.ok() && json->is_object()) {
     json->emplace("stop_at", "");
@@ -212,7 +216,7 @@ void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
     AnswerUnknown(-1, absl::StrCat("a line is no job, since ", job.status().message(), ": ", line));
     return;
   }
-  StartedJob started = {.job = *job, .test = FindTest(job->test)};
+  StartedJob started = {.job = *job, .test = FindTest(job->test), .reported = &reported};
   const auto strategy = sim::StrategyFromName(job->strategy);
   if (started.test == nullptr || !strategy.has_value()) {
     AnswerUnknown(job->id, "no such test or strategy: " + line);
@@ -224,14 +228,12 @@ void StartJob(const std::string& line, std::map<pid_t, StartedJob>* running) {
   started.options.variation.stop_at = job->stop_at;
   started.options.variation.is_strict = job->is_strict;
   started.options.finds_races = job->finds_races;
-  started.options.cpu = ProcessorFor(*running);
   started.run = sim::ChildRun::Start(started.options, BodyOf(*started.test));
   running->emplace(started.run.pid(), std::move(started));
 }
 
 // Answers every job whose first run has ended; does not wait. `reached` may be empty.
-void FinishEnded(const std::string& reached, const std::set<std::string>& reported,
-                 std::map<pid_t, StartedJob>* running) {
+void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* running) {
   while (true) {
     siginfo_t info{};
     if (waitid(P_ALL, 0, &info, WEXITED | WNOWAIT | WNOHANG) != 0 || info.si_pid == 0) return;
@@ -248,7 +250,7 @@ void FinishEnded(const std::string& reached, const std::set<std::string>& report
     } else {
       whole.suspects.clear();  // the repeat for the report examines them
     }
-    started.needs_report = !IsReported(started.job, whole, reported);
+    started.needs_report = !IsReported(started.job, whole, started.reported->keys);
     const ConfirmedRun run = ConfirmFirst(started, whole);
     if (!reached.empty()) {
       std::ofstream(reached, std::ios::app)
@@ -264,7 +266,7 @@ void FinishEnded(const std::string& reached, const std::set<std::string>& report
     if (!whole.slips.empty() && run.result.rule == whole.slips.front().rule) {
       AddRest(started, whole, &answer.run);
     }
-    AddRaces(started, whole.races.empty() ? run.result.races : whole.races, &answer.run);
+    AddRaces(started, whole.races.empty() ? run.result.races : whole.races, &answer);
     answer.run.occasions = whole.occasions;
     Print(answer);
   }
@@ -331,9 +333,15 @@ int ServeJobs(const std::vector<std::string>& arguments) {
   }
   const auto file = std::find(arguments.begin(), arguments.end(), "--reached");
   const std::string reached = arguments.end() - file > 1 ? *(file + 1) : "";
-  std::set<std::string> reported;
+  Reported reported;
   for (size_t i = 1; i < arguments.size(); ++i) {
-    if (arguments[i - 1] == "--reported") reported.insert(arguments[i]);
+    if (arguments[i - 1] == "--reported") reported.keys.insert(arguments[i]);
+    if (arguments[i - 1] != "--reported-at") continue;
+    if (i + 1 == arguments.size() ||
+        !absl::SimpleAtoi(arguments[i], &reported.seeds[arguments[i + 1]])) {
+      std::cerr << "--reported-at needs a seed and a key\n";
+      return 2;
+    }
   }
   // A descriptor becomes readable when a child ends, so that one poll waits for children and jobs.
   sigset_t child_ended;
@@ -345,14 +353,14 @@ int ServeJobs(const std::vector<std::string>& arguments) {
   std::map<pid_t, StartedJob> running;
   JobLines lines;
   while (!lines.ended() || !running.empty()) {
-    while (lines.has_line() && running.size() < jobs) StartJob(lines.Take(), &running);
+    while (lines.has_line() && running.size() < jobs) StartJob(lines.Take(), reported, &running);
     pollfd wait[] = {{children, POLLIN, 0}, {lines.open() ? STDIN_FILENO : -1, POLLIN, 0}};
     if (lines.ended() && running.empty()) break;
     poll(wait, 2, -1);
     signalfd_siginfo signal;
     while (read(children, &signal, sizeof(signal)) > 0) {
     }
-    FinishEnded(reached, reported, &running);
+    FinishEnded(reached, &running);
     if (wait[1].revents != 0) lines.Read();
   }
   return 0;

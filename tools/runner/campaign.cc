@@ -145,22 +145,8 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
                       .race_is_rule = campaign.race_is_rule});
     }
   }
+  if (campaign.selects) std::erase_if(jobs, std::not_fn(campaign.selects));
   return jobs;
-}
-
-// Tells the workers of a round which failures need no further report (tests/harness/worker.h).
-void NameReportedFailures(const std::vector<TestResult>& results, const Site& site,
-                          Campaign* round) {
-  for (const Cause& cause : FindCauses(results)) {
-    for (const Cause::In& in : cause.tests) {
-      const Test& test = in.test->test;
-      round->launches.try_emplace(test.program, Launch{site.ProgramPath(test.program)});
-      std::vector<std::string>& arguments = round->launches[test.program].arguments;
-      arguments.insert(
-          arguments.begin(),
-          {"--reported", tests::KeyOfFailure(test.name, in.first->rule.id, in.first->place)});
-    }
-  }
 }
 
 // Runs the seeds at the places from `begin` to before `end`, for each test that is not stopped.
@@ -173,7 +159,8 @@ absl::Status RunRound(const Campaign& campaign, const Site& site, size_t begin, 
   round.seeds = {campaign.seeds.begin() + static_cast<ptrdiff_t>(begin),
                  campaign.seeds.begin() + static_cast<ptrdiff_t>(end)};
   if (campaign.stops_at_failure) round.go_on = [live] { return !live->has_failure(); };
-  if (!campaign.needs_all_reports) NameReportedFailures(live->results(), site, &round);
+  if (!campaign.needs_all_reports)
+    NameReportedFailures(live->results(), KnownFailures::kAccept, site, &round);
   return RunPools(
       round, site, [live](Run run) { live->Add(std::move(run)); }, [live] { live->Idle(); });
 }
@@ -276,6 +263,25 @@ std::vector<std::string> ProgramsOf(const std::vector<Test>& tests) {
   return programs;
 }
 
+void NameReportedFailures(const std::vector<TestResult>& results, KnownFailures treatment,
+                          const Site& site, Campaign* round) {
+  for (const Cause& cause : FindCauses(results)) {
+    for (const Cause::In& in : cause.tests) {
+      const Test& test = in.test->test;
+      const Run& run = *in.first;
+      if (run.rule.id.empty()) continue;  // its key would not tell it from other runs
+      round->launches.try_emplace(test.program, Launch{site.ProgramPath(test.program)});
+      std::vector<std::string>& arguments = round->launches[test.program].arguments;
+      const std::string key = tests::KeyOfFailure(test.name, run.rule.id, run.place);
+      if (treatment == KnownFailures::kAccept) {
+        arguments.insert(arguments.begin(), {"--reported", key});
+      } else if (!run.report.empty()) {
+        arguments.insert(arguments.begin(), {"--reported-at", absl::StrCat(run.seed), key});
+      }
+    }
+  }
+}
+
 absl::Status RunPools(const Campaign& campaign, const Site& site,
                       const std::function<void(Run)>& done, const std::function<void()>& idle) {
   const auto count = [&](Run run) {
@@ -291,7 +297,9 @@ absl::Status RunPools(const Campaign& campaign, const Site& site,
     PoolOptions options = {.program = launch.path,
                            .arguments = launch.arguments,
                            .jobs = campaign.jobs,
-                           .on_answer = campaign.on_answer};
+                           .on_answer = campaign.on_answer,
+                           .jobs_now = campaign.jobs_now,
+                           .deadline = campaign.deadline};
     if (campaign.go_on) options.wanted = [&campaign](size_t) { return campaign.go_on(); };
     Pool pool(std::move(options), JobsOf(campaign, program), count, idle);
     const absl::Status status = pool.Run();

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "runner/catalog.h"
 #include "runner/hopeless.h"
 #include "runner/results/points.h"
@@ -56,6 +57,9 @@ struct Campaign {
   size_t first_place = 0;
   size_t all_seeds = 0;
   int jobs = 1;
+  std::function<int()> jobs_now;                 // as in PoolOptions
+  absl::Time deadline = absl::InfiniteFuture();  // as in PoolOptions
+  std::function<bool(const Job&)> selects;       // if set, the other jobs are left out
   // By program. Other programs start from the site's path, without arguments.
   std::map<std::string, Launch> launches;
   // If set, a run starts only if this function returns true.
@@ -96,6 +100,13 @@ absl::StatusOr<std::string> ParseStrategy(const std::string& text);
 
 // The programs of the tests, each once.
 std::vector<std::string> ProgramsOf(const std::vector<Test>& tests);
+
+// What a worker does about a failure that needs no further report (tests/harness/worker.h).
+enum class KnownFailures { kAccept, kConfirm };
+
+// Tells the workers of `round` that the failures in `results` have their reports.
+void NameReportedFailures(const std::vector<TestResult>& results, KnownFailures treatment,
+                          const Site& site, Campaign* round);
 
 // Runs every test over all seeds and prints nothing. The errors are those of Pool::Run().
 absl::Status RunPools(const Campaign& campaign, const Site& site,

@@ -19,13 +19,14 @@ constexpr char kNodeHost[] = "/lab/node_host";  // in the sandbox
 constexpr char kLibrary[] = "/lab/libserver.so";
 
 // Limits for the process that starts the servers. Each server's process limits itself further
-// (sim/isolation/lockdown.cc).
+// (sim/isolation/lockdown.cc), and cannot fork. Without bubblewrap, the kernel counts the processes of all
+// jobs together.
 constexpr SandboxLimits kServerLimits = {.cpu = absl::ZeroDuration(),
                                          .wall = absl::ZeroDuration(),
                                          .memory_bytes = 0,
                                          .file_bytes = int64_t{64} << 20,
                                          .tmp_bytes = 1 << 20,
-                                         .processes = 1024,
+                                         .processes = 16384,
                                          .open_files = 1024,
                                          .output_bytes = 0};
 

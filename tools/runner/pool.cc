@@ -26,6 +26,16 @@ absl::StatusOr<tests::Answer> ParseAnswer(const std::string& line) {
                                           answer.status().message(), "): ", text.substr(0, 120)));
 }
 
+// The text of a race names the fibers of one run. With the first text in all runs, the race is shown once.
+void UseFirstRaceTexts(std::map<std::string, std::string>* texts, tests::Answer* answer) {
+  std::vector<std::string>& warnings = answer->run.warnings;
+  auto warning = warnings.rbegin();
+  auto id = answer->race_ids.rbegin();
+  for (; id != answer->race_ids.rend() && warning != warnings.rend(); ++id, ++warning) {
+    *warning = texts->try_emplace(*id, *warning).first->second;
+  }
+}
+
 }  // namespace
 
 Pool::Pool(PoolOptions options, std::vector<Job> jobs, std::function<void(grading::Run)> done,
@@ -33,8 +43,7 @@ Pool::Pool(PoolOptions options, std::vector<Job> jobs, std::function<void(gradin
     : options_(std::move(options)),
       jobs_(std::move(jobs)),
       done_(std::move(done)),
-      idle_(std::move(idle)),
-      progress_(jobs_.size()) {
+      idle_(std::move(idle)) {
   for (size_t job = 0; job < jobs_.size(); ++job) {
     jobs_[job].id = static_cast<int64_t>(job);
     waiting_.push_back(job);
@@ -42,96 +51,87 @@ Pool::Pool(PoolOptions options, std::vector<Job> jobs, std::function<void(gradin
 }
 
 absl::Status Pool::Run() {
-  while (!waiting_.empty() || !suspects_.empty() || !under_way_.empty()) {
+  while (absl::Now() < options_.deadline) {
     if (InterruptSignal() != 0) return absl::CancelledError("interrupted");
-    absl::Status status = absl::OkStatus();
-    if (!worker_) status = StartWorker();
-    if (status.ok()) {
-      SendJobs();
-      status = Listen();
-    }
-    if (!status.ok()) return status;
+    if (absl::Status status = AssignJobs(); !status.ok()) return status;
+    if (busy_.empty()) break;
+    if (absl::Status status = Listen(); !status.ok()) return status;
     idle_();
   }
-  if (worker_) worker_->Reap();
+  for (Worker& worker : spare_) worker.process.CloseInput();
+  for (Worker& worker : spare_) worker.process.Reap();
   return absl::OkStatus();
 }
 
-absl::Status Pool::StartWorker() {
-  std::vector<std::string> command = {options_.program, "--worker", "--jobs",
-                                      absl::StrCat(options_.jobs)};
-  command.insert(command.end(), options_.arguments.begin(), options_.arguments.end());
-  absl::StatusOr<Child> worker = Child::Start(command);
-  if (!worker.ok()) return worker.status();
-  worker_.emplace(*std::move(worker));
-  unsent_.clear();
-  unread_.clear();
-  alone_ = !suspects_.empty();
-  input_closed_ = false;
-  last_heard_ = absl::Now();
-  return absl::OkStatus();
-}
-
-void Pool::SendJobs() {
-  if (input_closed_) return;
-  // Few jobs, so that a dying worker leaves few suspects, but enough that it always has a next one.
-  const size_t jobs = static_cast<size_t>(options_.jobs);
-  const size_t window = alone_ ? 1 : options_.wanted ? jobs : 2 * jobs + 2;
-  std::deque<size_t>* from = alone_ ? &suspects_ : &waiting_;
-  while (under_way_.size() < window && !from->empty()) {
-    const size_t job = from->front();
-    from->pop_front();
+absl::Status Pool::AssignJobs() {
+  const int most = options_.jobs_now ? options_.jobs_now() : options_.jobs;
+  while (std::ssize(busy_) < most && !waiting_.empty()) {
+    const size_t job = waiting_.front();
+    waiting_.pop_front();
     if (options_.wanted && !options_.wanted(job)) continue;
-    under_way_.insert(job);
-    unsent_ += labgob::ToLine(jobs_[job]);
+    if (spare_.empty()) {
+      std::vector<std::string> command = {options_.program, "--worker", "--jobs", "1"};
+      command.insert(command.end(), options_.arguments.begin(), options_.arguments.end());
+      absl::StatusOr<Child> process = Child::Start(command);
+      if (!process.ok()) return process.status();
+      spare_.push_back({.process = *std::move(process), .clock = sim::FairClock()});
+    }
+    busy_.splice(busy_.end(), spare_, spare_.begin());
+    Worker& worker = busy_.back();
+    worker.job = job;
+    worker.clock = sim::FairClock();
+    worker.unsent = labgob::ToLine(jobs_[job]);
   }
-  if (!unsent_.empty()) worker_->Send(&unsent_);
-  // A worker may keep its last answers back until it knows that no job comes (run_record.h).
-  if (unsent_.empty() && (alone_ || waiting_.empty())) {
-    worker_->CloseInput();
-    input_closed_ = true;
-  }
+  return absl::OkStatus();
 }
 
 absl::Status Pool::Listen() {
-  switch (worker_->Wait(kTick, !unsent_.empty(), &unread_)) {
-    case Child::Event::kOutput:
-      last_heard_ = absl::Now();
-      return TakeLines();
-    case Child::Event::kEnd: {
-      const std::string how = worker_->Reap();
-      if (input_closed_ && under_way_.empty()) {
-        worker_.reset();
-        return absl::OkStatus();
-      }
-      return WorkerEnded(how.empty() ? "ended early" : how);
+  std::vector<const Child*> processes;
+  for (Worker& worker : busy_) {
+    if (!worker.unsent.empty()) worker.process.Send(&worker.unsent);
+    processes.push_back(&worker.process);
+  }
+  Child::WaitForAny(processes, kTick);
+  for (auto next = busy_.begin(); next != busy_.end();) {
+    const auto worker = next++;
+    const size_t job = worker->job;
+    const absl::StatusOr<bool> has_answered = ListenTo(&*worker);
+    if (has_answered.ok()) {
+      if (*has_answered) spare_.splice(spare_.end(), busy_, worker);
+      continue;
     }
-    case Child::Event::kNothing:
-      if (absl::Now() - last_heard_ < options_.silence) return absl::OkStatus();
-      return WorkerEnded(absl::StrCat("said nothing for ", absl::FormatDuration(options_.silence)));
+    busy_.erase(worker);
+    const absl::Status status = WorkerEnded(job, std::string(has_answered.status().message()));
+    if (!status.ok()) return status;
   }
   return absl::OkStatus();
 }
 
-absl::Status Pool::TakeLines() {
-  size_t begin = 0;
-  for (size_t end; (end = unread_.find('\n', begin)) != std::string::npos; begin = end + 1) {
-    const absl::Status status = TakeLine(unread_.substr(begin, end - begin));
-    if (!status.ok()) return WorkerEnded(std::string(status.message()));
+absl::StatusOr<bool> Pool::ListenTo(Worker* worker) {
+  std::string& unread = worker->unread;
+  const Child::Event event =
+      worker->process.Wait(absl::ZeroDuration(), /*wants_to_send=*/false, &unread);
+  if (const size_t end = unread.find('\n'); end != std::string::npos) {
+    const absl::Status status = TakeAnswer(worker->job, unread.substr(0, end));
+    if (!status.ok()) return status;
+    unread.erase(0, end + 1);
+    return true;
   }
-  unread_.erase(0, begin);
-  if (unread_.size() > kLongestLine) return WorkerEnded("printed a line without an end");
-  return absl::OkStatus();
+  if (event == Child::Event::kEnd) {
+    const std::string how = worker->process.Reap();
+    return absl::InternalError(how.empty() ? "ended early" : how);
+  }
+  if (unread.size() > kLongestLine) return absl::InternalError("printed a line without an end");
+  if (worker->clock.Watch(worker->process.pid()) < options_.silence) return false;
+  return absl::InternalError("said nothing for " + absl::FormatDuration(options_.silence));
 }
 
-// The caller passes errors to WorkerEnded().
-absl::Status Pool::TakeLine(const std::string& line) {
+absl::Status Pool::TakeAnswer(size_t job, const std::string& line) {
   absl::StatusOr<tests::Answer> answer = ParseAnswer(line);
   if (!answer.ok()) return answer.status();
-  const size_t job = static_cast<size_t>(answer->id);
-  if (!under_way_.contains(job)) {
+  if (answer->id != jobs_[job].id) {
     return absl::InternalError(
-        absl::StrCat("reported on the job ", job, ", which it does not have"));
+        absl::StrCat("reported on the job ", answer->id, ", which it does not have"));
   }
   grading::Run& run = answer->run;
   if (run.test.empty()) {  // a job that the worker could not make sense of
@@ -143,47 +143,36 @@ absl::Status Pool::TakeLine(const std::string& line) {
                                             " as the job ", job, ", which is ", jobs_[job].test,
                                             " seed ", jobs_[job].seed));
   }
-  under_way_.erase(job);
   if (run.verdict == Verdict::kFrameworkFault) {
-    const std::string fault = run.message;
-    Retry(job, fault, std::move(run), &waiting_);
+    Retry(job, std::move(run));
     return absl::OkStatus();
   }
+  UseFirstRaceTexts(&race_texts_, &*answer);
   if (options_.on_answer) options_.on_answer(jobs_[job], *answer);
-  run.faults = std::move(progress_[job].faults);
+  if (faults_.contains(job)) run.faults = faults_.at(job);
   done_(std::move(run));
   return absl::OkStatus();
 }
 
-absl::Status Pool::WorkerEnded(const std::string& how) {
-  worker_.reset();
+absl::Status Pool::WorkerEnded(size_t job, const std::string& how) {
   if (++worker_ends_ >= options_.most_worker_ends) {
     return absl::InternalError(absl::StrCat(options_.program, " ", how, "; after ", worker_ends_,
                                             " such ends the rest is not run."));
   }
-  for (const size_t job : std::exchange(under_way_, {})) {
-    const std::string fault =
-        absl::StrCat(options_.program, " ", how, " while this run was under way");
-    grading::Run run;
-    run.test = jobs_[job].test;
-    run.seed = jobs_[job].seed;
-    run.strategy = jobs_[job].strategy;
-    run.verdict = Verdict::kFrameworkFault;
-    run.message = fault;
-    Retry(job, fault, std::move(run), &suspects_);
-  }
+  Retry(job,
+        {.test = jobs_[job].test,
+         .seed = jobs_[job].seed,
+         .strategy = jobs_[job].strategy,
+         .verdict = Verdict::kFrameworkFault,
+         .message = absl::StrCat(options_.program, " ", how, " while this run was under way")});
   return absl::OkStatus();
 }
 
-void Pool::Retry(size_t job, const std::string& fault, grading::Run run,
-                 std::deque<size_t>* queue) {
-  Progress& progress = progress_[job];
-  progress.faults.push_back(fault);
-  if (++progress.attempts < options_.attempts) {
-    queue->push_back(job);
-    return;
-  }
-  run.faults = std::move(progress.faults);
+void Pool::Retry(size_t job, grading::Run run) {
+  std::vector<std::string>& faults = faults_[job];
+  faults.push_back(run.message);
+  if (std::ssize(faults) < options_.attempts) return waiting_.push_front(job);
+  run.faults = faults;
   done_(std::move(run));
 }
 

@@ -1,16 +1,16 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Runs jobs on one test program in worker mode, which forks a child for each job and runs several
-// at once. A run is retried if it ends in a framework fault, or if the worker dies during the run.
-// Only after several attempts does a framework fault become the run's verdict.
+// Runs jobs on a test program in worker mode. Each worker gets one job at a time, because a worker
+// repeats and symbolises its failed runs one after the other. A run is retried if it ends in a framework
+// fault, or if its worker dies. Only after several attempts does such a fault become the run's verdict.
 
 #ifndef RAFTLAB_RUNNER_POOL_H_
 #define RAFTLAB_RUNNER_POOL_H_
 
 #include <deque>
 #include <functional>
-#include <optional>
-#include <set>
+#include <list>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -18,6 +18,7 @@
 #include "absl/time/time.h"
 #include "runner/results/results.h"
 #include "runner/system/process.h"
+#include "sim/isolation/fair_clock.h"
 
 namespace grading {
 
@@ -34,6 +35,10 @@ struct PoolOptions {
   std::function<bool(size_t)> wanted;
   // If set, sees each job with its answer, unless that is a framework fault.
   std::function<void(const Job&, const tests::Answer&)> on_answer;
+  // If set, replaces `jobs` by a number that may grow while the pool runs.
+  std::function<int()> jobs_now;
+  // Jobs that are unfinished at this time get no run.
+  absl::Time deadline = absl::InfiniteFuture();
 };
 
 class Pool {
@@ -43,41 +48,40 @@ class Pool {
   Pool(PoolOptions options, std::vector<Job> jobs, std::function<void(Run)> done,
        std::function<void()> idle);
 
-  // Returns Ok when every job is done, Cancelled after an interrupt, or Internal, with a sentence,
-  // if the worker keeps dying. After an error, some jobs have no run.
+  // Returns Ok when every job is done or the deadline has passed, Cancelled after an interrupt, or
+  // Internal, with a sentence, if workers keep dying. After an error, some jobs have no run.
   absl::Status Run();
 
  private:
-  struct Progress {
-    int attempts = 0;
-    std::vector<std::string> faults;
+  struct Worker {
+    Child process;
+    size_t job = 0;
+    sim::FairClock clock;  // since the start of the job
+    std::string unsent;
+    std::string unread;
   };
 
-  absl::Status StartWorker();
-  void SendJobs();
+  // Hands waiting jobs to idle workers, and starts further workers as needed.
+  absl::Status AssignJobs();
   absl::Status Listen();
-  absl::Status TakeLines();
-  absl::Status TakeLine(const std::string& line);
-  // The worker has died or must be killed. `how` is half a sentence ("ended with exit code 1").
-  absl::Status WorkerEnded(const std::string& how);
-  // Puts the job back into `queue`, or gives up and takes `run` as its result.
-  void Retry(size_t job, const std::string& fault, grading::Run run, std::deque<size_t>* queue);
+  // Returns true if the worker has answered. After an error, the worker is lost. The error is half a
+  // sentence: "ended with exit code 1".
+  absl::StatusOr<bool> ListenTo(Worker* worker);
+  absl::Status TakeAnswer(size_t job, const std::string& line);
+  absl::Status WorkerEnded(size_t job, const std::string& how);
+  // Queues the job again, or gives up and takes the framework fault `run` as its result.
+  void Retry(size_t job, grading::Run run);
 
   const PoolOptions options_;
   std::vector<Job> jobs_;
   const std::function<void(grading::Run)> done_;
   const std::function<void()> idle_;
 
-  std::deque<size_t> waiting_;   // not sent yet
-  std::deque<size_t> suspects_;  // were running when a worker died; each gets its own worker
-  std::set<size_t> under_way_;   // sent, not answered yet
-  std::vector<Progress> progress_;
-  std::optional<Child> worker_;
-  bool alone_ = false;         // this worker runs a single suspect
-  bool input_closed_ = false;  // this worker gets no more jobs; retries are for the next one
-  std::string unsent_;
-  std::string unread_;
-  absl::Time last_heard_;
+  std::deque<size_t> waiting_;
+  std::list<Worker> busy_;
+  std::list<Worker> spare_;
+  std::map<size_t, std::vector<std::string>> faults_;  // of each job's attempts so far
+  std::map<std::string, std::string> race_texts_;      // by the race's id
   int worker_ends_ = 0;
 };
 

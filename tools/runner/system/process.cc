@@ -18,6 +18,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
+#include "sim/isolation/fair_clock.h"
 
 namespace grading {
 namespace {
@@ -132,6 +133,12 @@ Child::Event Child::Wait(absl::Duration timeout, bool wants_to_send, std::string
   return later ? Event::kNothing : Event::kEnd;
 }
 
+void Child::WaitForAny(const std::vector<const Child*>& children, absl::Duration timeout) {
+  std::vector<pollfd> sockets;
+  for (const Child* child : children) sockets.push_back({.fd = child->socket_, .events = POLLIN});
+  poll(sockets.data(), sockets.size(), static_cast<int>(absl::ToInt64Milliseconds(timeout)));
+}
+
 void Child::Terminate() {
   if (pid_ > 0) kill(pid_, SIGTERM);
   Reap();
@@ -140,9 +147,9 @@ void Child::Terminate() {
 std::string Child::Reap() {
   if (pid_ <= 0) return "";
   int status = 0;
-  const absl::Time deadline = absl::Now() + kLingering;
+  sim::FairClock clock;
   while (waitpid(pid_, &status, WNOHANG) == 0) {
-    if (absl::Now() > deadline) kill(pid_, SIGKILL);
+    if (clock.Watch(pid_) > kLingering) kill(pid_, SIGKILL);
     absl::SleepFor(absl::Milliseconds(1));
   }
   kill(-pid_, SIGKILL);  // processes that the child may have left behind
@@ -164,10 +171,10 @@ absl::StatusOr<std::string> OutputOf(const std::vector<std::string>& command,
   if (!child.ok()) return child.status();
   child->CloseInput();
   std::string output;
-  const absl::Time deadline = absl::Now() + timeout;
+  sim::FairClock clock;
   while (child->Wait(absl::Milliseconds(100), false, &output) != Child::Event::kEnd) {
     if (InterruptSignal() != 0) return absl::CancelledError("was interrupted");
-    if (absl::Now() < deadline) continue;
+    if (clock.Watch(child->pid()) < timeout) continue;
     return absl::InternalError(absl::StrCat("was not done after ", absl::FormatDuration(timeout)));
   }
   const std::string end = child->Reap();

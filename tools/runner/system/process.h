@@ -40,6 +40,8 @@ class Child {
   Child& operator=(Child&&) = delete;
   ~Child();
 
+  pid_t pid() const { return pid_; }
+
   // Sends as much of `*bytes` as the child can take, and removes it from `*bytes`.
   void Send(std::string* bytes);
   void CloseInput();
@@ -48,6 +50,9 @@ class Child {
   // Waits for output (appended to `*output`), the end of the output, room for input if
   // `wants_to_send`, an interrupt, or the timeout.
   Event Wait(absl::Duration timeout, bool wants_to_send, std::string* output);
+
+  // Waits until Wait() would return at once for one of the children, or until the timeout.
+  static void WaitForAny(const std::vector<const Child*>& children, absl::Duration timeout);
 
   // Asks the child to end, and waits a short time for its end.
   void Terminate();
@@ -66,8 +71,8 @@ class Child {
 // Describes a status of waitpid in the words of Child::Reap().
 std::string EndInWords(int status);
 
-// Returns the output of `command` if it ends with exit code 0 in time. An error is half a sentence:
-// "ended with exit code 1".
+// Returns the output of `command` if it ends with exit code 0 in time, not counting its waits for a
+// processor. An error is half a sentence: "ended with exit code 1".
 absl::StatusOr<std::string> OutputOf(const std::vector<std::string>& command,
                                      absl::Duration timeout);
 

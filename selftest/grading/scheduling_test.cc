@@ -1,0 +1,107 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Tests how a class shares its jobs and its time. The runs come from fake_tests.
+
+#include <algorithm>
+#include <cstdlib>
+#include <numeric>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "absl/time/clock.h"
+#include "grading/assertion_trial.h"
+#include "grading/grade_class.h"
+#include "grading/rounds.h"
+
+namespace grading {
+namespace {
+
+TEST(SharesOfJobs, AllJobsStayInUseUntilTheLastSubmission) {
+  for (int jobs = 1; jobs <= 64; ++jobs) {
+    for (int submissions = 1; submissions <= jobs; ++submissions) {
+      for (std::vector<int> shares(submissions, 1); !shares.empty();) {
+        shares = GrowShares(shares, jobs);
+        ASSERT_EQ(std::reduce(shares.begin(), shares.end()), jobs);
+        ASSERT_LE(std::ranges::max(shares) - std::ranges::min(shares), 1);
+        shares.erase(shares.begin() + jobs % std::ssize(shares));
+      }
+    }
+  }
+}
+
+TEST(ProgressOfAClass, NeverFallsAndIgnoresKeptResultsInItsEstimate) {
+  const absl::Time start = absl::UnixEpoch();
+  const absl::Time now = start + absl::Minutes(3);
+  ClassProgress progress(start);
+  progress.Expect(10);
+  progress.Finish("ada", /*has_run=*/false);
+  progress.Advance("bob", 0);
+  EXPECT_EQ(progress.Line(now), "1 of 10 graded; bob starting");
+  progress.Finish("bob", /*has_run=*/true);
+  progress.Advance("eve", 0.5);
+  progress.Advance("eve", 0.1);
+  EXPECT_EQ(progress.Line(now), "2 of 10 graded, about 15 min left; eve 50%");
+}
+
+class FakeGrading : public testing::Test {
+ protected:
+  FakeGrading() {
+    campaign_.launches["fake"] = {.path = FAKE_TESTS};
+    campaign_.on_answer = [this](const Job& job, const auto&) { ran_.push_back(job.seed); };
+  }
+  ~FakeGrading() override { unsetenv("FAKE_RULES"); }
+
+  // Grades one test with ten seeds, when this multiple of the budget is `used` already.
+  StoredResult GradeWith(const char* rules, double used = 0) {
+    setenv("FAKE_RULES", rules, 1);
+    StoredResult result;
+    result.runs.seeds = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
+    Campaign campaign = campaign_;
+    campaign.tests = {{.name = "Raft2A.X", .stage = "2A", .program = "fake"}};
+    const absl::Duration length = absl::Hours(1000);
+    Rounds rounds(campaign, {{"2A", result.runs.seeds}}, {length, absl::Now() - used * length},
+                  site_, [](int, int) {});
+    EXPECT_TRUE(rounds.Run().ok());
+    result.runs.tests = rounds.TakeResults();
+    return result;
+  }
+
+  absl::StatusOr<bool> TryWith(const char* rules, const StoredResult& result) {
+    setenv("FAKE_RULES", rules, 1);
+    ran_.clear();
+    return MayEarnMore(result, campaign_, site_);
+  }
+
+  const Site site_;
+  Campaign campaign_ = {.strategy = "mix"};
+  std::vector<uint64_t> ran_;
+};
+
+TEST_F(FakeGrading, TimeBeforeTheRunsCountsAgainstTheBudget) {
+  EXPECT_EQ(GradeWith("", 0.9).runs.runs(), 10);
+  EXPECT_EQ(GradeWith("", 1.1).runs.runs(), 5);
+  const TestResult late = GradeWith("", 1.4).runs.tests.at(0);
+  EXPECT_TRUE(late.runs.empty());
+  EXPECT_EQ(late.missing, 5);
+  EXPECT_EQ(late.lost, 0);
+}
+
+TEST_F(FakeGrading, OnlyFailedRunsAreRepeatedUntilOneDiffers) {
+  const StoredResult result = GradeWith("*:2:safety;*:7:liveness");
+  EXPECT_FALSE(TryWith("*:2:safety;*:7:liveness", result).value());
+  EXPECT_EQ(ran_, (std::vector<uint64_t>{2, 7}));
+  EXPECT_TRUE(TryWith("*:7:liveness", result).value());
+  EXPECT_EQ(ran_, std::vector<uint64_t>{2});
+  EXPECT_TRUE(TryWith("*:2:safety", result).value());
+}
+
+TEST_F(FakeGrading, AnUnfinishedTrialGivesNoAnswer) {
+  const StoredResult result = GradeWith("*:2:safety");
+  campaign_.deadline = absl::Now() + absl::Milliseconds(100);
+  EXPECT_TRUE(absl::IsDeadlineExceeded(TryWith("*:2:mute", result).status()));
+}
+
+}  // namespace
+}  // namespace grading
