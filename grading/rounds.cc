@@ -17,8 +17,8 @@ namespace {
 constexpr size_t kLeastSeeds = 5;
 constexpr size_t kRunsPerJob = 4;  // in a round under a budget
 
-// An honest submission's servers compute about as long as the judge. Slow ones exceed this factor.
-constexpr double kSlowServers = 10;
+// Honest servers compute up to a few times as long as the judge. Slow ones exceed this factor.
+constexpr double kSlowServers = 20;
 
 }  // namespace
 
