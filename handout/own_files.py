@@ -31,16 +31,35 @@ def code_in(folder: Path, given: Collection[str]) -> list[str]:
 def with_included(top: Path, paths: Collection[str], labs: Collection[str]) -> list[str]:
     """Adds each file of the tree that the files include, whatever its name. All paths are relative to `top`."""
     found = list(paths)
+    folders: dict[str, dict[str, str]] = {}
     for path in found:  # the list grows
-        for name in _INCLUDE.findall(plain_text((top / path).read_bytes())):
+        try:
+            text = plain_text((top / path).read_bytes())
+        except OSError:  # an editor may be replacing the file; whoever needs its text reports the error
+            continue
+        for name in _INCLUDE.findall(text):
             for start in (posixpath.dirname(path), "", *labs):
-                place = posixpath.normpath(posixpath.join(start, name))
+                place = _as_on_disk(top, posixpath.normpath(posixpath.join(start, name)), folders)
                 top_folder = place.partition("/")[0]
                 is_given = top_folder in _FRAMEWORK_FOLDERS and (_FRAMEWORK / place).exists()
-                is_students = top_folder not in ("", "..", "given") and not is_given
+                is_students = top_folder not in ("", "given") and not is_given
                 if is_students and place not in found and os.path.isfile(top / place):
                     found.append(place)
     return found
+
+
+def _as_on_disk(top: Path, path: str, folders: dict[str, dict[str, str]]) -> str:
+    """Repairs the letter case, as the build does. Returns "" if the tree has no such path. `folders` is a cache."""
+    place = ""
+    for part in path.split("/"):
+        if place not in folders:
+            names = sorted(entry.name for entry in (top / place).glob("*"))
+            folders[place] = {name.lower(): name for name in names} | {name: name for name in names}
+        name = folders[place].get(part) or folders[place].get(part.lower())
+        if name is None:
+            return ""
+        place = posixpath.join(place, name)
+    return place
 
 
 def files_below(folder: Path, depth: int = 0) -> Iterator[str]:

@@ -9,6 +9,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from handout.files import write_files
 from handout.labs import ROOT
@@ -66,8 +67,30 @@ class StaleBuildsTest(unittest.TestCase):
         for path in self.root.rglob("*"):
             os.utime(path, (TOMORROW, TOMORROW))
         (self.root / "source").write_text("second")
-        self.assertIn("the clock was set back", self.build())
+        self.assertIn("building program", self.build())
         self.assertEqual(self.build(), "")
+
+    def test_a_fast_clock_costs_only_the_outputs_from_the_future(self):
+        folder = self.root / "build/release"
+        os.utime(folder / ".ninja_log", (TOMORROW, TOMORROW))
+        self.assertEqual(self.build(), "")
+        (folder / "cached").touch()
+        for name in (".ninja_log", "object", "cached"):
+            os.utime(folder / name, (TOMORROW, TOMORROW))
+        (self.root / "source").write_text("second")
+        self.assertNotIn("configuring", self.build())
+        self.assertTrue((folder / "cached").exists())
+
+    def test_diagnostics_are_coloured_only_in_a_terminal(self):
+        plain = "a.cc:1:2: warning: no error: x"
+        coloured = "\x1b[1ma.cc:1:2: \x1b[35mwarning:\x1b[0m no error: x"
+        self.use_compiler(f"echo '{plain}'; exit 1")
+        for is_terminal, no_colour, line in ((True, "", coloured), (True, "1", plain), (False, "", plain)):
+            said = io.StringIO()
+            said.isatty = lambda: is_terminal
+            with contextlib.redirect_stderr(said), mock.patch.dict(os.environ, NO_COLOR=no_colour):
+                self.assertRaises(BuildFailed, build_targets, self.root, "release", ["program"], is_handout=False)
+            self.assertIn(line, said.getvalue())
 
     def test_only_the_sources_lose_a_date_in_the_future(self):
         write_files(self.root, {"raft/lab.json": "", "raft/raft.cc": "", "class/ada/raft.cc": "", "ada.zip": ""})

@@ -5,29 +5,36 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 
 from handout.machine import compiler_jobs, plain_locale
 from handout.problem import SEE_DOCTOR, Fault, Problem, say
 from tools.launcher.locks import Lock, hold, show_step
-from tools.launcher.stale_builds import correct_future_dates, discard_if_stale, record_origin
+from tools.launcher.stale_builds import (correct_future_dates, discard_future_outputs, discard_if_stale,
+                                         discard_outdated_own_tests, record_origin)
 from tools.launcher.updates import touch_changed_files
 
 _STEP = re.compile(r"\[\d+/\d+\] ")
 # Ninja checks the globs and the includes even if nothing has changed. A mismatch is no error: a source is new or gone.
 _NOISE = re.compile(r"\[\d+/\d+\] Re-checking (globbed|the includes|the solution)|-- GLOB mismatch!|ninja: (?!error: )")
+_DIAGNOSTIC = re.compile(r"(\S.*?: )??(fatal error|error|warning|note):(?= )")
+_COLOURS = {"fatal error": 31, "error": 31, "warning": 35, "note": 36}  # red, magenta and cyan, as in g++
 # What compilers, linkers and ninja say if the machine stops them, by its cause.
 _LACKS = {"memory": re.compile("Killed signal terminated|unable to execute command: Killed|terminated with signal 9|"
                                "out of memory|memory exhausted|Cannot allocate memory"),
           "room on its disk": re.compile("No space left on device|Disk quota exceeded")}
+
+# Gets the finished build folder while it is still locked, and returns the folder that the command uses (snapshot.py).
+Pin = Callable[[Path], Path]
 
 
 class BuildFailed(Fault):
     """The compiler has shown its errors."""
 
 
-def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: bool, installation: str = "") -> Path:
+def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: bool, installation: str = "",
+                  pin: Pin = Path, own_files: Iterable[Path] = ()) -> Path:
     """Returns the build folder. Waits for any other build there, and prints nothing if nothing has changed.
 
     In a student's folder, `installation` identifies the Raftlab whose files the build uses.
@@ -36,7 +43,9 @@ def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: b
     with hold(root, preset, f"builds in build/{preset}") as lock:
         # The lock was just written. So it has the time of the disk, which may be a server with a clock of its own.
         now = os.fstat(lock.descriptor).st_mtime
-        discard_if_stale(root, folder, installation, now)
+        discard_if_stale(root, folder, installation)
+        discard_future_outputs(folder, now)
+        discard_outdated_own_tests(folder, own_files)
         correct_future_dates(root, now)
         if is_handout:
             touch_changed_files(root, folder)
@@ -44,7 +53,7 @@ def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: b
             _configure(root, preset, folder)
         record_origin(folder, installation)
         _run_ninja(folder, targets, lock)
-    return folder
+        return pin(folder)
 
 
 def _configure(root: Path, preset: str, folder: Path) -> None:
@@ -110,6 +119,15 @@ def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> str:
             show_step(line)
         else:
             show_step("")
-            print(line, file=sys.stderr, flush=True)
+            print(_coloured(line), file=sys.stderr, flush=True)
     show_step("")
     return "\n".join(messages)
+
+
+def _coloured(line: str) -> str:
+    """Compilers write to a pipe, and their messages may come from a cache. So only the launcher knows the terminal."""
+    found = _DIAGNOSTIC.match(line)
+    if not found or not sys.stderr.isatty() or os.environ.get("NO_COLOR"):
+        return line
+    place, kind = found.groups("")
+    return f"\x1b[1m{place}\x1b[{_COLOURS[kind]}m{kind}:\x1b[0m{line[found.end():]}"

@@ -1,10 +1,11 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """What the function of a command receives (the field "function" of the table)."""
 
-from typing import NamedTuple, NoReturn
+from typing import NamedTuple
 
 from tools.launcher.command_line import CommandLine
-from tools.launcher.processes import become
+from tools.launcher.processes import become, run_in_foreground
+from tools.launcher.snapshot import Snapshot
 from tools.launcher.workspace import Workspace
 
 
@@ -15,6 +16,10 @@ class Call(NamedTuple):
     line: CommandLine
     labs: list[str]  # the folders of the labs that the command is about
     program: list[str]  # the row's program, module or script, with the user's arguments; empty if the row has none
+    snapshot: Snapshot  # empty unless the row takes one
 
-    def become_program(self) -> NoReturn:
-        become(self.program)
+    def finish_with_program(self) -> int:
+        """Replaces this process, unless the launcher must keep a snapshot until the program has ended."""
+        if not self.line.command.takes_snapshot:
+            become(self.program)
+        return run_in_foreground(self.program)

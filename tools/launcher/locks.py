@@ -2,7 +2,9 @@
 """One command at a time in a build folder. `lab` and tools/practice/ use the same files, with the program flock."""
 
 import fcntl
+import itertools
 import os
+import shutil
 import sys
 import time
 from collections.abc import Iterator
@@ -62,6 +64,26 @@ def hold(root: Path, name: str, work: str) -> Iterator[Lock]:
         yield lock
     finally:
         os.close(lock.descriptor)
+
+
+@contextmanager
+def private_folder(root: Path) -> Iterator[Path]:
+    """Lends an empty folder in build/running/. A later command reuses the folder of one that was killed."""
+    (root / "build/running").mkdir(parents=True, exist_ok=True)
+    for number in itertools.count():
+        folder = root / f"build/running/{number}"
+        with open(folder.with_suffix(".lock"), "ab") as file:
+            if not Lock(file.fileno()).try_to_take():
+                continue
+            shutil.rmtree(folder, ignore_errors=True)
+            if folder.exists():  # NFS keeps the files of a program that still runs
+                continue
+            folder.mkdir()
+            try:
+                yield folder
+            finally:
+                shutil.rmtree(folder, ignore_errors=True)
+            return
 
 
 def show_step(step: str) -> None:

@@ -14,7 +14,7 @@ from tools.launcher.processes import run_in_foreground
 def run_and_show(call: Call) -> int:
     picture = Path(call.line.value("--html") or call.line.command.default_picture).absolute()
     if not sys.stdout.isatty():
-        call.become_program()
+        return call.finish_with_program()
     before = _version_of(picture)
     code = run_in_foreground(call.program)
     if _version_of(picture) not in (before, None):

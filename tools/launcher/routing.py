@@ -11,16 +11,17 @@ import sys
 from collections.abc import Sequence
 from typing import Any
 
-from handout.problem import FAULT, INTERRUPTED, SEE_DOCTOR, USAGE, Fault, Problem, say
+from handout.problem import FAILED, FAULT, INTERRUPTED, SEE_DOCTOR, USAGE, Fault, Problem, say
 from tools.launcher import environment, scenarios
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine, asks_for_help, hint_of_nearest, parse
-from tools.launcher.locks import TYPED
+from tools.launcher.locks import TYPED, private_folder
 from tools.launcher.needed_labs import labs_named, tests_named
 from tools.launcher.packages import provide_packages
 from tools.launcher.processes import python_module
 from tools.launcher.progress import keep_progress
+from tools.launcher.snapshot import Snapshot
 from tools.launcher.table import Command, Table, read_table
 from tools.launcher.updates import complete_update
 from tools.launcher.workspace import RELEASE, Kind, Workspace
@@ -129,11 +130,13 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
         complete_update(workspace.root)
     if command.records_progress and workspace.work is not None:
         keep_progress(workspace.work, workspace.root)
-    call = Call(workspace, line, labs, _provide_program(workspace, line, labs))
-    if not command.function:
-        call.become_program()
-    code: int | None = _function_named(command.function)(call)
-    return code or 0
+    with Snapshot(workspace, line, labs) as snapshot:
+        call = Call(workspace, line, labs, _provide_program(workspace, line, labs, snapshot), snapshot)
+        function = _function_named(command.function) if command.function else Call.finish_with_program
+        code: int = function(call) or 0
+        if code <= FAILED:
+            snapshot.report_changes()
+    return code
 
 
 def _labs_of(workspace: Workspace, line: CommandLine) -> list[str]:
@@ -145,7 +148,7 @@ def _labs_of(workspace: Workspace, line: CommandLine) -> list[str]:
     return labs_named(workspace, line.values.get(source, []))
 
 
-def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str]) -> list[str]:
+def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str], snapshot: Snapshot) -> list[str]:
     """Builds the targets, sets the variables that programs read (tools/runner/catalog.h), and returns the command."""
     command = line.command
     patterns = dict.fromkeys([*command.targets, *([] if workspace.has_sanitizer else command.unsanitized_targets)])
@@ -155,6 +158,9 @@ def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str]) -
     if command.preset and not workspace.chosen_preset:  # the program itself is built already with the usual one
         program = workspace.provide([], path).program
         build = workspace._replace(chosen_preset=command.preset).provide(targets).build
+    elif command.takes_snapshot:
+        build, program = snapshot.provide(targets, path)
+        scenarios.offer_copies(labs, lambda: snapshot.enter_context(private_folder(workspace.root)))
     else:
         build, program = workspace.provide(targets, path)
     os.environ.update(RAFTLAB_ROOT=str(workspace.root), RAFTLAB_BUILD=str(build), RAFTLAB_LABS="\n".join(labs))

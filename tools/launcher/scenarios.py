@@ -7,9 +7,11 @@ twins only if it has a scenario, so nobody else waits for the player's compilati
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
-from collections.abc import Iterable, Sequence
+import shutil
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 from handout.files import plain_text
@@ -123,6 +125,18 @@ def offer(workspace: Workspace, labs: Sequence[str], names: Sequence[str]) -> No
     for lab in labs:
         if paths := [path for path in by_name.values() if lab_of(workspace, path) == lab]:
             os.environ.update(environment(lab, paths))
+
+
+def offer_copies(labs: Sequence[str], make_folder: Callable[[], Path]) -> None:
+    """Replaces the offered files by copies, because each worker reads them again when it starts."""
+    for variable in os.environ.keys() & map(_variable, labs):
+        folder = make_folder()
+        paths = dict(line.split("=", 1) for line in os.environ[variable].split("\n") if "=" in line)
+        for name, path in paths.items():
+            with contextlib.suppress(OSError):  # the scenario's own test reports that
+                (folder / name).mkdir()
+                paths[name] = str(shutil.copy(path, folder / name))
+        os.environ[variable] = "\n".join(f"{name}={path}" for name, path in paths.items())
 
 
 def twin_of(name: str) -> str:

@@ -11,7 +11,7 @@ import os
 import re
 import shutil
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from handout.problem import Fault, say
@@ -40,8 +40,8 @@ def compiler_of_package(programs: Path | None) -> str:
     return "".join(re.findall(r'^set\(compiler "(.*)"\)', facts, re.MULTILINE))
 
 
-def discard_if_stale(root: Path, folder: Path, installation: str, now: float) -> None:
-    if reason := _why_stale(root, folder, installation, now):
+def discard_if_stale(root: Path, folder: Path, installation: str) -> None:
+    if reason := _why_stale(root, folder, installation):
         say(f"building anew, because {reason}.")
         shutil.rmtree(folder)
 
@@ -49,6 +49,38 @@ def discard_if_stale(root: Path, folder: Path, installation: str, now: float) ->
 def record_origin(folder: Path, installation: str) -> None:
     if not (folder / _ORIGIN).exists():
         (folder / _ORIGIN).write_text(_origin_of(folder, installation), "utf-8", "surrogateescape")
+
+
+def discard_future_outputs(folder: Path, now: float) -> None:
+    """An edit would look older than an output from the future, which a fast or corrected clock leaves behind."""
+    log, rules = folder / ".ninja_log", folder / "build.ninja"
+    if not _is_after(log, now) or not rules.exists():
+        return
+    # After its header, each line of the log has the fields start, end, date, output and hash.
+    outputs = {folder / name for line in os.fsdecode(log.read_bytes()).split("\n") for name in line.split("\t")[3:4]}
+    outputs.discard(rules)
+    future = [path for path in folder.rglob("*") if not path.is_symlink() and _is_after(path, now)]
+    for path in future:
+        if path in outputs and path.is_file():
+            path.unlink()
+        else:
+            os.utime(path)
+    if rules in future:
+        os.utime(rules, (1, 1))  # so ninja runs CMake again
+
+
+def discard_outdated_own_tests(folder: Path, own_files: Iterable[Path]) -> None:
+    """`mv` and `cp -p` restore a file with its old date, so only its ctime shows that it is newer than an object."""
+    objects = [path for top in (folder, folder / "tests") for path in top.glob("CMakeFiles/*_own.dir/**/*.o")]
+    if not objects:
+        return
+    dates = {path: path.stat().st_mtime_ns for path in objects}
+    for file in own_files:
+        with contextlib.suppress(FileNotFoundError):  # an editor may replace the file right now
+            status = file.stat()
+            for path, compiled in dates.items():
+                if status.st_mtime_ns <= compiled < status.st_ctime_ns:
+                    path.unlink(missing_ok=True)
 
 
 def correct_future_dates(root: Path, now: float) -> None:
@@ -80,7 +112,7 @@ def _is_built(folder: Path) -> bool:
     return has_rules and not os.path.exists(folder / "lab")  # that would be another tree
 
 
-def _why_stale(root: Path, folder: Path, installation: str, now: float) -> str:
+def _why_stale(root: Path, folder: Path, installation: str) -> str:
     cache = configured(folder)
     if not cache:
         is_rest = (folder / "build.ninja").exists() and (folder / "CMakeFiles").exists()
@@ -93,9 +125,6 @@ def _why_stale(root: Path, folder: Path, installation: str, now: float) -> str:
             return f"{program} is gone"
     if not (folder / "CMakeFiles/rules.ninja").exists():
         return _PARTLY_DELETED
-    # Each later edit would look older than the objects.
-    if _is_after(folder / ".ninja_log", now):
-        return "the clock was set back after the last build"
     if not (folder / _ORIGIN).exists():  # an earlier release has built here, or CMake alone
         return "Raftlab has changed" if installation else ""
     if (folder / _ORIGIN).read_text("utf-8", "surrogateescape") != _origin_of(folder, installation):

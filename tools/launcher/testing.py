@@ -8,21 +8,20 @@ from pathlib import Path
 from handout.problem import FAILED, say
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
-from tools.launcher.last_runs import digest_of_code
+from tools.launcher.own_code import digest_of_code
 from tools.launcher.processes import run_in_foreground
 from tools.launcher.scenarios import twin_of
-from tools.launcher.workspace import RELEASE, Workspace
+from tools.launcher.snapshot import Snapshot
+from tools.launcher.workspace import RELEASE
 
 _FIRST_SIGNAL = 128  # as an exit code
 
 
 def run_tests(call: Call) -> int:
-    workspace = call.workspace
-    for lab in workspace.labs:
-        if lab.folder in call.labs:
-            os.environ[f"RAFTLAB_CODE_{lab.folder}"] = digest_of_code(workspace, lab)  # for `status`
-    if workspace.preset != RELEASE:
-        call.become_program()
+    for lab in call.labs:  # for `status`
+        os.environ[f"RAFTLAB_CODE_{lab}"] = call.snapshot.digests.get(lab) or digest_of_code(call.workspace, lab)
+    if call.workspace.preset != RELEASE:
+        return call.finish_with_program()
     # A run may show signs of a memory error, such as an impossible value. The tool then writes the test program
     # and its options for that run into this file.
     suspect = Path(os.environ["RAFTLAB_BUILD"], "suspect")
@@ -30,11 +29,11 @@ def run_tests(call: Call) -> int:
         suspect.unlink()
     code = run_in_foreground(call.program)
     if code == FAILED and suspect.exists():
-        _look_for_memory_error(workspace, suspect.read_text().split())
+        _look_for_memory_error(call, suspect.read_text().split())
     return code
 
 
-def submit(call: Call) -> None:
+def submit(call: Call) -> int:
     """A grader leaves out a stray source that does not compile. So the files may be fine although no test builds."""
     from tools.launcher.assignments import with_stages_of_assignment  # `test` needs no dates
 
@@ -43,36 +42,46 @@ def submit(call: Call) -> None:
     labs = [lab.folder for lab in call.workspace.labs if set(stages) & set(lab.stages)]
     os.environ["RAFTLAB_LABS"] = "\n".join(labs)
     call = call._replace(line=line, labs=labs, program=[*call.program[:2], *line.words])
-    if "--no-tests" in line.values or all(_provide_both_ways(call.workspace, lab) for lab in labs):
-        call.become_program()
+    if "--no-tests" in line.values or _provide_both_ways(call):
+        return call.finish_with_program()
     say("submit goes on without tests.")
     program, command, *words = call.program
-    call._replace(program=[program, command, "--no-tests", *words]).become_program()
+    return call._replace(program=[program, command, "--no-tests", *words]).finish_with_program()
 
 
-def _provide_both_ways(workspace: Workspace, lab: str) -> bool:
+def _provide_both_ways(call: Call) -> bool:
     """Builds the tests for the run's own process and for isolated servers. Returns whether that was possible."""
-    if workspace.has_sanitizer:  # isolated servers have no sanitizer
+    if not call.labs:  # the tool reports the unknown stage
+        return True
+    if call.workspace.has_sanitizer:  # isolated servers have no sanitizer
         return False
-    servers = [] if workspace.preset == RELEASE else [f"{lab}_server"]  # otherwise the tool builds them from its copy
+    servers = [] if call.workspace.preset == RELEASE else ["server"]  # otherwise the tool builds them from its copy
+    targets = [f"{lab}_{part}" for lab in call.labs for part in ("judge", "tests", *servers)]
     try:
-        build = workspace.provide(["node_host", f"{lab}_judge", f"{lab}_tests", *servers]).build
+        build = call.snapshot.provide(["node_host", *targets]).build
     except BuildFailed:
         return False
     os.environ["RAFTLAB_BUILD"] = str(build)
     return True
 
 
-def _look_for_memory_error(workspace: Workspace, run: list[str]) -> None:
+def _look_for_memory_error(call: Call, run: list[str]) -> None:
+    if call.snapshot.changed_files():  # the sanitizer would examine other code than the code that failed
+        return
     say("AddressSanitizer now looks for a memory error in a run that failed. "
         "Its first build takes some minutes; Ctrl-C ends it.")
     run = [twin_of(run[0]), *run[1:]]
+    workspace = call.workspace._replace(chosen_preset="asan")
+    snapshot = call.snapshot.enter_context(Snapshot(workspace, call.line, call.labs))
     try:
-        build = workspace._replace(chosen_preset="asan").provide(run[:1]).build
+        program = snapshot.provide(run[:1]).build / "tests" / run[0]
     except BuildFailed:
         return
+    if call.snapshot.changed_files():
+        return
+    build = workspace.root / "build/asan"
     with open(build / "report.txt", "wb") as report, open(build / "details.txt", "wb") as details:
-        code = run_in_foreground([build / "tests" / run[0], *run[1:]], os.environ | {"RAFTLAB_REPLAY_PRESET": "asan"},
+        code = run_in_foreground([program, *run[1:]], os.environ | {"RAFTLAB_REPLAY_PRESET": "asan"},
                                  output=report, errors=details)
     if code >= _FIRST_SIGNAL:
         return

@@ -7,12 +7,12 @@ import signal
 import subprocess
 import sys
 import time
-from pathlib import Path
 
+from handout.manifest import Manifest
 from handout.problem import FAILED, INTERRUPTED, USAGE
-from tools.launcher import scenarios
 from tools.launcher.call import Call
 from tools.launcher.needed_labs import read_last_runs
+from tools.launcher.own_code import Versions, read_code, read_own_tests
 from tools.launcher.workspace import Workspace
 
 _PAUSE = 0.2  # seconds between two looks at the files
@@ -26,7 +26,8 @@ class Watch:
     def __init__(self, workspace: Workspace) -> None:
         self._workspace = workspace
         self._work = workspace.work or workspace.root
-        self._dates = self._read_dates()
+        self._labs = Manifest.read_all(workspace.root)  # also those that `next` may add meanwhile
+        self._files = self._read()
 
     def run_round(self, arguments: list[str]) -> int:
         """Returns the exit code of the tests. Raises Saved if a save has made them needless."""
@@ -46,21 +47,12 @@ class Watch:
                 time.sleep(_PAUSE)
                 self._look()
 
-    def _read_dates(self) -> dict[Path, int]:
-        dates: dict[Path, int] = {}
-        tests = self._workspace.own_tests
-        for lab in self._workspace.labs:
-            with contextlib.suppress(OSError):  # an editor may replace a file meanwhile
-                code = [self._work / path for path in self._workspace.own_files(lab)]
-                dates |= {path: path.stat().st_mtime_ns for path in code}
-        with contextlib.suppress(OSError):
-            files = [*tests.all_files(), *scenarios.own_files(self._workspace)]
-            dates |= {path: path.stat().st_mtime_ns for path in files}
-        return dates
+    def _read(self) -> Versions:
+        return read_code(self._workspace, self._labs) | read_own_tests(self._workspace)
 
     def _look(self) -> None:
-        before, self._dates = self._dates, self._read_dates()
-        if before != self._dates:
+        before, self._files = self._files, self._read()
+        if before != self._files:
             raise Saved
 
     def _last_failure(self) -> list[str]:

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from enum import Enum
 from functools import cache
 from pathlib import Path
@@ -24,7 +24,7 @@ from typing import NamedTuple, NoReturn
 from handout.files import MANIFEST, write_files
 from handout.manifest import Manifest
 from handout.own_tests import OwnTests
-from tools.launcher.build import build_targets
+from tools.launcher.build import Pin, build_targets
 from tools.launcher.command_line import CommandLine
 from tools.launcher.processes import become
 from tools.launcher.presets import variable_of_preset
@@ -106,7 +106,7 @@ class Workspace(NamedTuple):
             return False
         return not command.needs_lab or any(lab.folder == command.needs_lab for lab in self.labs)
 
-    def provide(self, targets: Sequence[str], program: str = "") -> Provided:
+    def provide(self, targets: Sequence[str], program: str = "", pin: Pin = Path) -> Provided:
         """Builds what is not ready. `program` is a path in a build folder, such as "runner/raftlab"."""
         name = Path(program).name
         if self.supply is not None:
@@ -115,16 +115,21 @@ class Workspace(NamedTuple):
         ready = self.ready if self.is_folder or self.preset == RELEASE else None
         if ready is not None and (not program or (ready / program).exists()):
             is_all_ready = all(_has_target(ready, target) for target in targets)
-            home = ready if is_all_ready and (targets or program) else self._build(targets)
+            home = ready if is_all_ready and (targets or program) else self._build(targets, pin)
             return Provided(home, ready / program if program else None)
-        home = self._build([name, *targets] if program else targets)
+        home = self._build([name, *targets] if program else targets, pin)
         return Provided(home, home / program if program else None)
 
-    def _build(self, targets: Sequence[str]) -> Path:
+    def _build(self, targets: Sequence[str], pin: Pin) -> Path:
         if not targets:
             return self.root / "build" / self.preset
         installation = f"{self.installation} {compiler_of_package(self.ready)}" if self.is_folder else ""
-        return build_targets(self.root, self.preset, targets, self.kind is Kind.HANDOUT, installation)
+        return build_targets(self.root, self.preset, targets, self.kind is Kind.HANDOUT, installation, pin,
+                             self._all_own_files())
+
+    def _all_own_files(self) -> Iterator[Path]:
+        yield from self.own_tests.all_files()
+        yield from ((self.work or self.root) / path for lab in self.labs for path in self.own_files(lab))
 
 
 def open_tree(root: Path, preset: str = "") -> Workspace:

@@ -18,7 +18,8 @@ from handout.problem import Fault, Problem
 from tools.launcher import scenarios
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
-from tools.launcher.last_runs import digest_of_code
+from tools.launcher.own_code import digest_of_code
+from tools.launcher.snapshot import Snapshot
 from tools.play.document import live_page, waiting_page
 from tools.play.replay import Engine, Replay, TestRun
 
@@ -51,7 +52,8 @@ class Session:
     def __init__(self, call: Call, opening: Opening) -> None:
         self._workspace, self._line, self._opening = call.workspace, call.line, opening
         self._id = secrets.token_hex(8)
-        self._lock = threading.Lock()  # no run may start while the linker writes the program
+        self._lock = threading.Lock()  # no run may start while the snapshot is replaced
+        self._snapshot = call.snapshot.enter_context(Snapshot(call.workspace, call.line, [opening.lab.folder]))
         self._built_code = ""
         self._built: Engine | Problem = Fault("your code cannot be read.")
 
@@ -129,25 +131,24 @@ class Session:
         return library
 
     def _code(self) -> str:
-        try:
-            return digest_of_code(self._workspace, self._opening.lab)
-        except OSError:  # an editor replaces a file right now
-            return self._built_code
+        return digest_of_code(self._workspace, self._opening.lab.folder)
 
     def _build_if_changed(self) -> None:
-        code, lab = self._code(), self._opening.lab.folder
-        if code == self._built_code:
+        if self._code() == self._built_code:
             return
+        lab, is_rebuild = self._opening.lab.folder, bool(self._snapshot.digests)
+        self._built_code = ""
+        self._snapshot.close()
         try:
             with contextlib.redirect_stderr(_Tee()) as output:
-                if self._built_code and self._workspace.enter:  # a folder's view must learn of new files
+                if is_rebuild and self._workspace.enter:  # a folder's view must learn of new files
                     self._workspace.enter(self._workspace, self._line)
-                build = self._workspace.provide([scenarios.target(lab), "raftlab_variables"]).build
+                build = self._snapshot.provide([scenarios.target(lab), "raftlab_variables"]).build
             self._built = Engine(build, lab)
         except BuildFailed:
             self._built = Fault("your code does not compile. Fix the first error, and save the file.",
                                 _BUILD_NOISE.sub("", output.getvalue())[:_LONGEST_ERROR])
-        self._built_code = code
+        self._built_code = self._snapshot.digests[lab]
 
 
 def read_scenario(path: Path) -> str:
